@@ -14,6 +14,8 @@ from provisioning.lab.artifacts.pins import BuildSettings, Toolchain
 
 # The variables for downloads and caches, which the machine may set; any other GO* could change the result.
 _MACHINE = ("GOPROXY", "GOMODCACHE", "GOPATH", "GONOPROXY")
+# Compiler and linker collect garbage rarely until they reach the limit; this does not change the result.
+_COLLECTOR = {"GOGC": "400", "GOMEMLIMIT": "2500MiB"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,4 +49,4 @@ def environment(settings: BuildSettings, build_cache: Path) -> dict[str, str]:
     kept = {
         name: value for name, value in os.environ.items() if not name.startswith("GO") or name in _MACHINE
     }
-    return {**kept, **settings.environment, "GOCACHE": str(build_cache)}
+    return {**kept, **_COLLECTOR, **settings.environment, "GOCACHE": str(build_cache)}
