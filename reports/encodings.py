@@ -7,6 +7,7 @@ import html
 import json
 import re
 from collections.abc import Iterator
+from functools import lru_cache
 from urllib.parse import quote, quote_plus, unquote, unquote_to_bytes
 
 from reports import text as words
@@ -18,6 +19,8 @@ _ESCAPED = re.compile(rb"\\u([0-9A-Fa-f]{4})|\\x([0-9A-Fa-f]{2})|\\([\"'\\/nrt])
 _ENTITY = re.compile(rb"&(?:#\d{1,7}|#[xX][0-9A-Fa-f]{1,6}|[A-Za-z]{2,8});")
 _PLAIN = {b"n": b"\n", b"r": b"\r", b"t": b"\t"}
 _DEPTH = 3
+_RECORDS = range(512, 256 * 1024)
+"""The bytes of a scenario's record. Each new secret is searched in all of them, so they are decoded only once."""
 _SESSION_LENGTH = 16
 _SESSION = re.compile(r'"(?:jti|sid|session\w*|state_checker|\w*token)"\s*:\s*"([^"]{16,})"')
 """The claims of a session's token by which the session is known."""
@@ -83,8 +86,19 @@ def meanings(value: str) -> Iterator[str]:
             yield from (each for each in (text, *text.split(".")) if len(each) >= _SESSION_LENGTH)
 
 
-def decoded(content: bytes) -> Iterator[bytes]:
+def decoded(content: bytes) -> bytes:
     """These bytes and everything that they contain in nested URL, HTML, JSON and base64 encodings."""
+    return (_remembered if len(content) in _RECORDS else _joined)(content)
+
+
+def _joined(content: bytes) -> bytes:
+    return b"\0".join(_layers(content))
+
+
+_remembered = lru_cache(maxsize=1024)(_joined)
+
+
+def _layers(content: bytes) -> Iterator[bytes]:
     layer = [content]
     for _ in range(_DEPTH):
         yield from layer
@@ -93,7 +107,8 @@ def decoded(content: bytes) -> Iterator[bytes]:
             plain = _unescaped(part)
             if plain != part:
                 yield plain
-            following += [runs for each in {part, plain} if (runs := b"\0".join(_of_base64(each)))]
+            if runs := {run for each in {part, plain} for run in _RUN.findall(each)}:
+                following.append(b"\0".join(_of_base64(runs)))
         layer = following
     yield from layer
 
@@ -122,9 +137,9 @@ def _character(found: re.Match[bytes]) -> bytes:
     return html.unescape(found[0].decode("ascii")).encode("utf-8", "surrogatepass")
 
 
-def _of_base64(content: bytes) -> Iterator[bytes]:
+def _of_base64(runs: set[bytes]) -> Iterator[bytes]:
     """Each run of base64 characters, decoded from each possible start of a group of four."""
-    for run in _RUN.findall(content):
+    for run in sorted(runs):
         letters = run.translate(_TO_STANDARD)
         for begin in range(4):
             whole = letters[begin:]

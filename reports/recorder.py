@@ -29,7 +29,7 @@ _TEXT_LIMIT = 32 * 1024
 """Characters of one text in the record; longer texts belong in an attachment."""
 FACT_LIMIT = 64 * 1024
 """Bytes of one fact in the record, as JSON."""
-_REFRESH_EVERY = 10.0
+_REFRESH_EVERY = 60.0
 _REFRESH_SHARE = 0.02
 """During the run the page is refreshed at most every so many seconds, and takes at most this share of the time."""
 _SPARED = frozenset({"path", "media_type"})
@@ -61,7 +61,7 @@ class Recorder:
         self._phases: list[Phase] = []
         self._begun = time.monotonic()
         self._scanned = 0
-        self._head: tuple[int, dict[str, Any]] = (-1, {})
+        self._head: dict[str, tuple[int, Any]] = {}
         self._refresh_at = self._begun + _REFRESH_EVERY
 
     @property
@@ -190,7 +190,7 @@ class Recorder:
     def _fact(self, fact: Any) -> Any:
         """The redacted fact; one that is too long is replaced by its size and SHA-256."""
         clean = self.redactor.data(fact)
-        encoded = json.dumps(clean, ensure_ascii=False).encode("utf-8", "backslashreplace")
+        encoded = _bytes(clean)
         if len(encoded) <= FACT_LIMIT:
             return clean
         return {"left out": {"bytes": len(encoded), "sha256": hashlib.sha256(encoded).hexdigest()}}
@@ -238,13 +238,9 @@ class Recorder:
         self._run = replace(run, updated=self._stamp(), seconds=seconds, weak_secrets=self.redactor.weak)
         head = codec.to_json(replace(self._run, phases=tuple(self._phases), scenarios=()))
         del head["scenarios"]
-        start = json.dumps(head, ensure_ascii=False).encode("utf-8", "backslashreplace")
-        # Apart from the clock, an unchanged head has been scanned already.
-        scanned = self.redactor.generation, head | {"updated": "", "seconds": 0}
-        if scanned != self._head:
-            if names := self.redactor.leaks(start):
-                raise SecretFound(store.RUN_FILE, names, ["the run's own facts"])
-            self._head = scanned
+        start = _bytes(head)
+        if names := self._leaks(head):
+            raise SecretFound(store.RUN_FILE, names, ["the run's own facts"])
         body = b",\n".join(self._written.values())
         try:
             store.write_unchecked(
@@ -253,11 +249,22 @@ class Recorder:
         except OSError as problem:
             self._note(store.unwritten(problem))
 
+    def _leaks(self, head: Mapping[str, Any]) -> tuple[str, ...]:
+        """The names of secrets in the run's own fields. A field is scanned again after a change or a new secret."""
+        for key, value in head.items():
+            scanned = self.redactor.generation, value
+            if self._head.get(key) != scanned and (names := self.redactor.leaks(_bytes(value))):
+                return names
+            self._head[key] = scanned
+        return ()
+
     def _scan_again(self) -> None:
         """Redact and scan again what may hold a secret that has become known since."""
         since, self._scanned = self._scanned, self.redactor.generation
-        self._run = self._safe(self._started())
-        self._phases = [self._safe(phase) for phase in self._phases]
+        head = codec.to_json(replace(self._started(), phases=tuple(self._phases)))
+        if any(self.redactor.affected(_bytes(value), since) for value in head.values()):
+            self._run = self._safe(self._started())
+            self._phases = [self._safe(phase) for phase in self._phases]
         scenarios, written = self._scenarios, self._written
         self._scenarios, self._written = {}, {}
         for name, scenario in scenarios.items():
@@ -280,4 +287,8 @@ class Recorder:
 
 
 def _encoded(scenario: Scenario) -> bytes:
-    return json.dumps(codec.to_json(scenario), ensure_ascii=False).encode("utf-8", "backslashreplace")
+    return _bytes(codec.to_json(scenario))
+
+
+def _bytes(value: Any) -> bytes:
+    return json.dumps(value, ensure_ascii=False).encode("utf-8", "backslashreplace")

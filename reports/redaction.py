@@ -19,6 +19,7 @@ from typing import Any, NamedTuple
 
 from reports import encodings, packed, shapes
 from reports import text as words
+from reports.needles import Needles
 
 WITHHELD = "[withheld: this text could not be checked for secrets]"
 STRONG = 8
@@ -78,7 +79,6 @@ class Redactor:
         "_learning",
         "_long",
         "_marks",
-        "_needles",
         "_of_cookies",
         "_plain",
         "_strong",
@@ -90,16 +90,15 @@ class Redactor:
         """cookies: names of the session cookies of applications."""
         self._cookies = frozenset(cookies)
         self._of_cookies = shapes.of_cookies(self._cookies)
-        self._strong: dict[str, str] = {}
+        self._strong = Needles()
         self._weak: dict[str, str] = {}
         self._long: dict[str, str] = {}
-        self._plain: dict[bytes, str] = {}
+        self._plain = Needles()
         self._values: dict[str, str] = {}
         self._learning = threading.Lock()
         self._generation = 0
         self._marks: list[_Generation] = [_Generation(0, 0, 0)]
         self._cleaned: dict[str, tuple[int, str]] = {}
-        self._needles: tuple[tuple[str, bytes], ...] | None = None
         for name, value in secrets:
             self.know(name, value)
 
@@ -132,23 +131,22 @@ class Redactor:
 
     def _learn(self, name: str, whole: str, raw: bytes) -> None:
         # Other threads may be reading: each dictionary is replaced, never changed.
-        strong, plain, weak, long = dict(self._strong), dict(self._plain), dict(self._weak), dict(self._long)
+        strong, plain, weak, long = self._strong, self._plain, dict(self._weak), dict(self._long)
         for part in _parts(whole):
             if len(part) < STRONG:
                 weak.setdefault(part, name)
                 continue
             for form in encodings.forms(part):
-                strong.setdefault(form, name)
+                strong.add(form.encode("utf-8", "surrogatepass"), name)
             for each in (part, words.clean(part), part.replace(" ", "+")):
-                plain.setdefault(each.encode("utf-8", "surrogatepass"), name)
+                plain.add(each.encode("utf-8", "surrogatepass"), name)
             if len(part) >= _LINE and not _COMMON.match(part):
                 long.setdefault(part, name)
         if len(whole.strip()) >= STRONG:
             for form in encodings.base64_forms(raw):
-                strong.setdefault(form, name)
-        self._strong, self._plain, self._weak, self._long = strong, plain, weak, long
+                strong.add(form.encode(), name)
+        self._weak, self._long = weak, long
         self._values = {**self._values, whole: name}
-        self._needles = None
         self._marks.append(_Generation(len(strong), len(plain), len(weak)))
         self._generation += 1
 
@@ -184,12 +182,8 @@ class Redactor:
         """
         if self._generation == since > 0:
             return ()
-        with self._learning:
-            needles = self._needles = self._needles or tuple(
-                (name, form.encode("utf-8", "surrogatepass")) for form, name in self._strong.items()
-            )
         mark = self._marks[since]
-        found = {name for name, needle in needles[mark.strong :] if needle in content}
+        found = set(self._strong.within(content, mark.strong).values())
         found |= self._decoded_leaks(content, mark.plain)
         if not since and b"PRIVATE KEY-----" in content and _holds_private_key(content):
             found.add("private key")
@@ -235,11 +229,14 @@ class Redactor:
     def _redact(self, value: str) -> str:
         value = self._without_pieces(value)
         # A pattern of all forms would be slow; hardly any text contains one.
-        strong = sorted((form for form in self._strong if form in value), key=len, reverse=True)
+        found = self._strong.within(value.encode("utf-8", "surrogatepass"))
+        names = {form.decode("utf-8", "surrogatepass"): name for form, name in found.items()}
+        strong = sorted(names, key=len, reverse=True)
         weak = sorted((form for form in self._weak if form in value), key=len, reverse=True)
         if strong or weak:
             either = [*map(re.escape, strong), *(rf"(?<!\w){re.escape(form)}(?!\w)" for form in weak)]
-            value = re.sub("|".join(either), self._replacement, value)
+            names = self._weak | names
+            value = re.sub("|".join(either), lambda one: f"[redacted: {names[one[0]]}]", value)
         value = self._of_cookies.sub(r"\g<keep>[redacted: cookie]", shapes.redacted(value))
         if self._decoded_leaks(value.encode("utf-8", "backslashreplace")):
             value = _RUNS.sub(self._unless_it_leaks, value)
@@ -261,17 +258,13 @@ class Redactor:
 
     def _decoded_leaks(self, content: bytes, first: int = 0) -> set[str]:
         """Names of the known secrets, from the ``first`` on, in these bytes after decoding every encoding."""
-        plains = tuple(islice(self._plain.items(), first, None))
-        if not plains:
+        if len(self._plain) <= first:
             return set()
-        return {name for part in encodings.decoded(content) for plain, name in plains if plain in part}
+        return set(self._plain.within(encodings.decoded(content), first).values())
 
     def _unless_it_leaks(self, found: re.Match[str]) -> str:
         names = self._decoded_leaks(found[0].encode("utf-8", "backslashreplace"))
         return f"[redacted: {min(names)}]" if names else found[0]
-
-    def _replacement(self, found: re.Match[str]) -> str:
-        return f"[redacted: {self._strong.get(found[0]) or self._weak[found[0]]}]"
 
 
 def _parts(whole: str) -> list[str]:

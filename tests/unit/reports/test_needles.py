@@ -1,0 +1,26 @@
+"""The index finds exactly what a search for each needle finds."""
+
+from __future__ import annotations
+
+from hypothesis import given
+from hypothesis import strategies as st
+
+from reports.needles import Needles
+
+
+def test_a_needle_of_any_length_is_found_at_any_offset() -> None:
+    needles, every = Needles(), [bytes(range(length, 2 * length)) for length in range(1, 40)]
+    for needle in every:
+        needles.add(needle, "a name")
+    for needle in every:
+        assert all(needle in needles.within(bytes(offset) + needle) for offset in range(17))
+        assert needle not in needles.within(needle[:-1] + bytes(9) + needle[1:])
+
+
+@given(st.lists(st.text("ab", min_size=12, max_size=30), min_size=12, unique=True), st.integers(0, 12))
+def test_needles_that_overlap_are_found_from_the_first_on(texts: list[str], first: int) -> None:
+    needles, content = Needles(), "".join(texts[::3])
+    for text in texts:
+        needles.add(text.encode(), text)
+    found = needles.within(content.encode(), first)
+    assert set(found.values()) == {text for text in texts[first:] if text in content}
