@@ -56,6 +56,7 @@ _UNKNOWN_NAME = ("bad address", "name or service not known", "name resolution", 
 _NOISE = re.compile(r"^(command terminated with exit code \d+|stdio forwarding failed)\r?$", re.MULTILINE)
 _LINGER_MS = 1000
 _PIECE = 65536  # bytes
+_UNREAD = 3600.0  # seconds
 _GRACE = 10.0  # seconds for the start of the prefix (kubectl, ssh) on a busy machine
 
 
@@ -199,6 +200,8 @@ def _keep(process: subprocess.Popen[bytes], theirs: socket.socket) -> None:
         watch.register(end, select.POLLIN)
         if process.stdout is not None:
             watch.register(process.stdout, select.POLLIN)
+            # OpenSSH makes its input, this socket, non-blocking. Only with a timeout does sendall wait for the reader.
+            theirs.settimeout(_UNREAD)
         while (ready := dict(watch.poll())) and process.stdout and process.stdout.fileno() in ready:
             if piece := os.read(process.stdout.fileno(), _PIECE):
                 theirs.sendall(piece)
@@ -208,8 +211,8 @@ def _keep(process: subprocess.Popen[bytes], theirs: socket.socket) -> None:
         if end not in ready:
             watch.unregister(theirs)
             watch.poll(_LINGER_MS)  # nc mostly ends at the end of its input
-    except BrokenPipeError:
-        pass  # the returned socket was closed before all was read
+    except (ConnectionError, TimeoutError):
+        pass  # the returned socket was closed or abandoned before all was read
     finally:
         os.close(end)
         _end(process, theirs)

@@ -205,6 +205,14 @@ def test_a_reset_connection_and_one_closed_in_order_differ(network: Network, van
     assert closed == Truncated("closed without an answer")
 
 
+def test_a_slow_reader_gets_all_of_a_large_answer(network: Network, tmp_path: Path) -> None:
+    vantage, large = ssh_vantage(network, tmp_path), bytes(2_000_000)
+    with listening(network, lambda peer: peer.sendall(large)), vantage.dial(network.address, PORT) as sock:
+        time.sleep(1.0)  # until every buffer on the way is full
+        with sock.makefile("rb") as answer:
+            assert len(answer.read(len(large))) == len(large)
+
+
 def hang_up(listener: socket.socket) -> None:
     connection, _ = listener.accept()
     with connection:
