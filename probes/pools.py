@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import errno
 import socket
+import ssl
 import threading
 import time
 from contextvars import ContextVar
@@ -14,6 +15,7 @@ import urllib3
 from urllib3.connection import HTTPConnection, HTTPSConnection
 from urllib3.connectionpool import HTTPConnectionPool, HTTPSConnectionPool
 from urllib3.exceptions import ConnectTimeoutError, NameResolutionError, NewConnectionError
+from urllib3.util import create_urllib3_context
 
 from probes import sent
 
@@ -55,6 +57,9 @@ def dial_from(pools: urllib3.PoolManager, vantage: Vantage, *, reuse: bool) -> N
 
         def _validate_conn(self, conn: Any) -> None:
             if conn.is_closed:
+                if conn.cert_reqs == "CERT_NONE":
+                    # urllib3's own context would load the system's authorities, which takes longer than a request.
+                    conn.ssl_context = create_urllib3_context(cert_reqs=ssl.CERT_NONE)
                 conn.connect()  # without urllib3's warning about unverified certificates
 
     classes: dict[str, type[HTTPConnectionPool | HTTPSConnectionPool]] = {"http": Pool, "https": TlsPool}

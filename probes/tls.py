@@ -98,7 +98,7 @@ def handshake(
 
     found = shake(verifying)
     if isinstance(found, Untrusted):
-        blind = ssl.create_default_context()
+        blind = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         blind.check_hostname = False
         blind.verify_mode = ssl.CERT_NONE
         why_not = found.reason

@@ -235,7 +235,8 @@ class Browser:
     def _started(self) -> Chromium:
         if self._chromium is not None and self._chromium.is_connected():
             return self._chromium
-        program = shutil.which("chromium")
+        # The shell is the same engine without the browser's own user interface, which each window would load.
+        program = shutil.which("chromium-headless-shell") or shutil.which("chromium")
         if program is None:
             raise CannotObserve("anything in a browser", "this machine", "chromium is not installed")
         if self._playwright is None:
