@@ -37,8 +37,6 @@ QUICK = 3.0
 """Time limit of one request, in seconds."""
 API_SECONDS = 10.0
 """Time limit of one request to the API, in seconds; on a busy machine long lists need more than ``QUICK``."""
-OF_THE_PLATFORM = "app.kubernetes.io/managed-by!=clusterspec"
-"""Label selector that leaves out the objects of scenarios."""
 ON_NODE = 12.0
 """Time limit of one command on a node, in seconds; it includes `kubectl exec` on a busy machine."""
 _AT_ONCE = 24

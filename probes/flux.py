@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 from probes import kubestate, objects
 from probes.flux_troubles import trouble
 from probes.jsonobjects import JsonObject, duration, part, parts
-from probes.kubeapi import refusal
+from probes.kubeapi import NOT_OURS, refusal
 from probes.outcomes import CannotObserve, NetworkFailure
 
 if TYPE_CHECKING:
@@ -143,14 +143,14 @@ class Download:
     failure: str = ""
 
 
-def sources(api: Api) -> tuple[Source, ...]:
+def sources(api: Api, selector: str = NOT_OURS) -> tuple[Source, ...]:
     """Return all sources, sorted. Raises CannotObserve, also if the cluster does not serve GitRepositories."""
-    return tuple(sorted(map(_source, _items(api, "source", SOURCES)), key=str))
+    return tuple(sorted(map(_source, _items(api, "source", SOURCES, selector)), key=str))
 
 
-def kustomizations(api: Api) -> tuple[Kustomization, ...]:
+def kustomizations(api: Api, selector: str = NOT_OURS) -> tuple[Kustomization, ...]:
     """Return all Kustomizations, sorted. Raises CannotObserve, also if the cluster does not serve them."""
-    return tuple(sorted(map(_kustomization, _items(api, "kustomize", ("kustomizations",))), key=str))
+    return tuple(sorted(map(_kustomization, _items(api, "kustomize", ["kustomizations"], selector)), key=str))
 
 
 def helm_releases(api: Api) -> tuple[HelmRelease, ...]:
@@ -214,10 +214,10 @@ def _versions(api: Api, group: str, plurals: Sequence[str]) -> dict[str, str]:
     return found
 
 
-def _items(api: Api, group: str, plurals: Sequence[str]) -> list[JsonObject]:
-    """Return all objects of some kinds, each in the API's preferred version of it."""
-    places = {each: f"/apis/{where}/{each}" for each, where in _versions(api, group, plurals).items()}
-    return [item for each, place in places.items() for item in api.list(f"the {each} of Flux", place)]
+def _items(api: Api, group: str, plurals: Sequence[str], selector: str = NOT_OURS) -> list[JsonObject]:
+    """Return the objects of some kinds; by default not those of scenarios, which have mistakes on purpose."""
+    places = {f"the {one} of Flux": f"/apis/{at}/{one}" for one, at in _versions(api, group, plurals).items()}
+    return [item for what, place in places.items() for item in api.list(what, place, labelSelector=selector)]
 
 
 def _reconciled(item: JsonObject, revision: str) -> dict[str, Any]:

@@ -30,6 +30,8 @@ _client: Any = kubernetes.client
 _config: Any = kubernetes.config
 PAGE = 500
 """Objects per page of a list."""
+OURS, NOT_OURS = "app.kubernetes.io/managed-by=clusterspec", "app.kubernetes.io/managed-by!=clusterspec"
+"""Label selectors for the objects that scenarios create, and for those of the platform."""
 _PAGES = 200
 _CONNECT_TIMEOUT = 5.0
 _WHOLE = 3

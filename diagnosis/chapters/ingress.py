@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from diagnosis.look import OF_THE_PLATFORM, UNRECORDED, Sight, Unseen
+from diagnosis.look import UNRECORDED, Sight, Unseen
 from probes import ingresses
 from probes.ingresses import Ingress, IngressClass
+from probes.kubeapi import NOT_OURS
 from probes.kubeobjects import Workload
 
 
@@ -31,6 +32,6 @@ SIGHTS: Mapping[str, Sight] = {
     "controllers": lambda subject: subject.workloads("ingress"),
     # The new website of a scenario has no certificate yet.
     "without_secret": lambda subject: ingresses.without_secret(
-        subject.api(), ingresses.ingresses(subject.api(), selector=OF_THE_PLATFORM)
+        subject.api(), ingresses.ingresses(subject.api(), selector=NOT_OURS)
     ),
 }

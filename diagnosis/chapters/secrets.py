@@ -8,10 +8,11 @@ from datetime import UTC, datetime
 from functools import partial
 from pathlib import Path
 
-from diagnosis.look import OF_THE_PLATFORM, Sight, Subject, Unseen
+from diagnosis.look import Sight, Subject, Unseen
 from probes import certificates, external_secrets, seal, sealed_secrets
 from probes.certificates import Pair
 from probes.external_secrets import ExternalSecret, Store
+from probes.kubeapi import NOT_OURS
 from probes.kubeobjects import Workload
 from probes.outcomes import NetworkFailure
 from probes.seal import SealStatus
@@ -63,10 +64,8 @@ def _file(subject: Subject, credential: str) -> Path:
 SIGHTS: Mapping[str, Sight] = {
     "servers": _servers,
     "stores": lambda subject: subject.ask(external_secrets.stores),
-    "external_secrets": lambda subject: external_secrets.external_secrets(
-        subject.api(), selector=OF_THE_PLATFORM
-    ),
-    "sealed": lambda subject: sealed_secrets.sealed_secrets(subject.api(), selector=OF_THE_PLATFORM),
+    "external_secrets": lambda subject: external_secrets.external_secrets(subject.api(), selector=NOT_OURS),
+    "sealed": lambda subject: sealed_secrets.sealed_secrets(subject.api(), selector=NOT_OURS),
     "keys": _keys,
     "pair": _pair,
     "operators": lambda subject: subject.workloads_called(EXTERNAL_SECRETS, RELOADER, SEALED_SECRETS),

@@ -11,20 +11,13 @@ from pytest_bdd import scenarios, then, when
 from inventory import Acme, AcmeEnvironment, Planned
 from probes import cert_manager, certificates, tls
 from probes.cert_manager import CertificateResource, Issuer
+from probes.kubeapi import NOT_OURS
 from probes.kubernetes import Api
 from probes.outcomes import NetworkFailure
 from probes.tls import Handshake
 from probes.vantage import Vantage
 from probes.waiting import Patience
-from steps.vocabulary.certificates import (
-    NOT_OURS,
-    PORT,
-    Shown,
-    roots_of,
-    roots_of_staging,
-    shown_at,
-    verified,
-)
+from steps.vocabulary.certificates import PORT, Shown, roots_of, roots_of_staging, shown_at, verified
 from steps.vocabulary.seen import Seen, existing
 from steps.vocabulary.websites import MakeWebsites, Website, Websites
 from steps.wiring import SayUnsupported, Scratch, Wait

@@ -11,12 +11,13 @@ from inventory import Acme, Planned
 from probes import cert_manager, tls
 from probes.cert_manager import CertificateResource
 from probes.certificates import Certificate
+from probes.kubeapi import NOT_OURS
 from probes.kubernetes import Api
 from probes.outcomes import NetworkFailure
 from probes.tls import Handshake
 from probes.vantage import Vantage
 from probes.waiting import Patience
-from steps.vocabulary.certificates import NOT_OURS, PORT, verified
+from steps.vocabulary.certificates import PORT, verified
 from steps.vocabulary.seen import existing
 from steps.vocabulary.websites import MakeWebsites, Website
 from steps.wiring import SayUnsupported, Scratch, Wait

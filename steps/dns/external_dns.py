@@ -9,11 +9,11 @@ from pytest_bdd import given, parsers, scenarios, then, when
 
 from inventory import Planned
 from probes import published, zone
+from probes.kubeapi import NOT_OURS
 from probes.kubernetes import Api
 from probes.published import Host, OwnershipRecord
 from probes.transfer import Record
 from probes.waiting import Patience
-from steps.vocabulary.certificates import NOT_OURS
 from steps.vocabulary.names import (
     Names,
     PublishedIngress,

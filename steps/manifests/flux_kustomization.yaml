@@ -3,6 +3,8 @@ apiVersion: kustomize.toolkit.fluxcd.io/v1
 kind: Kustomization
 metadata: {name: {{ name }}}
 spec:
+  # What it applies belongs to the scenario too.
+  commonMetadata: {labels: {app.kubernetes.io/managed-by: clusterspec}}
   sourceRef: {kind: GitRepository, name: {{ source }}}
   path: {{ path }}
   targetNamespace: {{ namespace }}

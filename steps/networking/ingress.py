@@ -10,12 +10,13 @@ from pytest_bdd import parsers, scenarios, then, when
 from inventory import Planned
 from probes import ingresses, kubernetes, tcp, tls
 from probes.http import Response
+from probes.kubeapi import NOT_OURS
 from probes.kubernetes import Api
 from probes.outcomes import NetworkFailure, Reset, TlsFailed, Truncated
 from probes.tcp import Connected
 from probes.tls import Handshake
 from probes.vantage import Vantage
-from steps.vocabulary.certificates import NOT_OURS, PORT, shown_at
+from steps.vocabulary.certificates import PORT, shown_at
 from steps.vocabulary.ingress import controller_pods, spread_as_planned
 from steps.vocabulary.seen import Seen, existing
 from steps.vocabulary.websites import Websites, request_at

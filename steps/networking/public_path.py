@@ -12,6 +12,7 @@ from probes import anonymous, cert_manager, dns, ingresses, sessions
 from probes.dns import Answer
 from probes.http import Response
 from probes.ingresses import Ingress
+from probes.kubeapi import OURS
 from probes.kubernetes import Api
 from probes.outcomes import NetworkFailure
 from probes.pinned import Pinned
@@ -20,7 +21,6 @@ from probes.together import at_once
 from probes.transfer import Record
 from probes.vantage import Vantage
 from probes.waiting import SYSTEM, Patience
-from steps.vocabulary.certificates import OURS
 from steps.vocabulary.logins import Visits, answers_of, is_answer, unprotected, visits_of
 from steps.vocabulary.names import ZoneRecords
 from steps.vocabulary.seen import Seen

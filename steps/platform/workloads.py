@@ -6,8 +6,8 @@ from pytest_bdd import scenarios, then
 
 from inventory import Planned
 from probes import rollouts
+from probes.kubeapi import NOT_OURS
 from probes.kubernetes import Api
-from steps.vocabulary.certificates import NOT_OURS
 from steps.vocabulary.seen import Seen, existing
 from steps.wiring import Wait
 

@@ -11,11 +11,11 @@ from pytest_bdd import given, parsers, scenarios, then
 from inventory import Planned
 from probes import external_secrets, kubernetes, secrets, vault
 from probes.external_secrets import ExternalSecret, Source
+from probes.kubeapi import NOT_OURS
 from probes.kubernetes import Api
 from probes.outcomes import NetworkFailure
 from probes.secrets import SecretDigests, SecretUse
 from probes.vault import KvSecret, VaultClient
-from steps.vocabulary.certificates import NOT_OURS
 from steps.vocabulary.seen import Seen, existing
 from steps.vocabulary.stores import FromVault
 from steps.vocabulary.vault import VaultServers

@@ -10,10 +10,10 @@ from pytest_bdd import given, scenarios, then, when
 
 from probes import external_secrets, kubernetes, secrets
 from probes.digests import digest
+from probes.kubeapi import NOT_OURS
 from probes.kubernetes import Api, Pod
 from probes.outcomes import NetworkFailure
 from probes.secrets import Consumer
-from steps.vocabulary.certificates import NOT_OURS
 from steps.vocabulary.seen import Seen
 from steps.vocabulary.stores import FromVault
 from steps.vocabulary.vault import ScratchKv

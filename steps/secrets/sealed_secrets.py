@@ -11,11 +11,11 @@ from inventory import Planned
 from probes import sealed_secrets, secrets
 from probes.certificates import Pair
 from probes.digests import digest
+from probes.kubeapi import NOT_OURS
 from probes.kubernetes import Api
 from probes.sealed_secrets import SealedSecret
 from probes.secrets import SecretDigests
 from steps.vocabulary import sealed
-from steps.vocabulary.certificates import NOT_OURS
 from steps.vocabulary.seen import Seen, existing
 from steps.wiring import CredentialFile, Scratch, Wait
 

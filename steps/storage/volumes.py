@@ -10,9 +10,9 @@ from pytest_bdd import given, scenarios, then, when
 
 from inventory import Planned
 from probes import kubernetes, storage
+from probes.kubeapi import NOT_OURS
 from probes.kubernetes import Api
 from probes.storage import Claim, Deployment, Volume
-from steps.vocabulary.certificates import NOT_OURS
 from steps.vocabulary.seen import Seen, existing
 from steps.wiring import InPod, Scratch, Wait
 

@@ -15,9 +15,6 @@ from probes.vantage import Vantage
 from steps.wiring import SayUnsupported
 
 PORT = 443
-OURS = "app.kubernetes.io/managed-by=clusterspec"
-NOT_OURS = "app.kubernetes.io/managed-by!=clusterspec"
-"""Label selectors: the objects of scenarios, and all others."""
 Shown = Mapping[str, "Handshake | NetworkFailure"]
 """Handshakes by host."""
 

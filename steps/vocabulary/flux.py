@@ -15,6 +15,7 @@ from probes import applied, flux, git, ownership
 from probes.applied import Applied
 from probes.flux import Kustomization, Reconciled, Source
 from probes.git import Remote
+from probes.kubeapi import OURS
 from probes.kubernetes import Api
 from probes.ownership import Holdings
 from probes.waiting import Patience
@@ -24,7 +25,6 @@ from steps.wiring import Scratch
 R = TypeVar("R", bound=Reconciled)
 KINDS: Mapping[str, Callable[[Api], tuple[Reconciled, ...]]] = {
     "source": flux.sources,
-    "GitRepository": flux.sources,
     "Kustomization": flux.kustomizations,
     "HelmRelease": flux.helm_releases,
 }
@@ -104,7 +104,8 @@ class OwnFlux:
 
     def troubles(self, kind: str, name: str) -> tuple[str, ...]:
         """Return why the scenario's object is not Ready (`probes.flux_troubles`); nothing while it is."""
-        found = called(self.platform.every(kind), self.scratch.namespace, name)
+        listed = flux.kustomizations if kind == "Kustomization" else flux.sources
+        found = called(listed(self.platform.api, OURS), self.scratch.namespace, name)
         return tuple(one.trouble for one in found if not one.ready)
 
     def _login(self, *, known: bool) -> Mapping[str, str]:

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from probes import sealed_secrets, secrets
+from probes.kubeapi import NOT_OURS
 from probes.kubernetes import Api
 from probes.sealed_secrets import SealedSecret
 from probes.secrets import SecretDigests
-from steps.vocabulary.certificates import NOT_OURS
 
 
 def of_the_platform(api: Api) -> tuple[SealedSecret, ...]:

@@ -17,13 +17,13 @@ from probes.greeting import Greeting
 from probes.greeting import parse as parse_greeting
 from probes.http import Response
 from probes.ingresses import Ingress
+from probes.kubeapi import NOT_OURS
 from probes.kubernetes import Api
 from probes.outcomes import NetworkFailure
 from probes.pinned import Pinned
 from probes.together import at_once
 from probes.vantage import Vantage
 from probes.waiting import SYSTEM
-from steps.vocabulary.certificates import NOT_OURS
 from steps.vocabulary.pods import Greeters, StartGreeters
 from steps.vocabulary.seen import Seen
 from steps.wiring import Scratch
