@@ -108,9 +108,18 @@ rules:
 - apiGroups: [external-secrets.io]
   resources: [externalsecrets]
   verbs: [create, patch]
+- apiGroups: [kustomize.toolkit.fluxcd.io]
+  resources: [kustomizations]
+  verbs: [create, patch]
 - apiGroups: [networking.k8s.io]
   resources: [ingresses]
   verbs: [create, delete, patch]
+- apiGroups: [notification.toolkit.fluxcd.io]
+  resources: [alerts, providers]
+  verbs: [create, patch]
+- apiGroups: [source.toolkit.fluxcd.io]
+  resources: [gitrepositories]
+  verbs: [create, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
