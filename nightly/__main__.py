@@ -11,6 +11,7 @@ import re
 import signal
 import sys
 from collections.abc import Callable
+from dataclasses import replace
 from pathlib import Path
 from types import FrameType
 
@@ -33,7 +34,7 @@ def main(
     provide: Callable[[Inventory, Options], Provider] = provider_for,
 ) -> int:
     """Run one command; return its exit status. root: the checkout whose specification runs."""
-    given = _parser(root).parse_args(arguments)
+    given = _arguments(root, arguments)
     signal.signal(signal.SIGTERM, _interrupt)
     _take_credentials()
     find_own_tools()
@@ -73,11 +74,40 @@ def _run(order: Order, step: str | None) -> int:
         return INTERRUPTED
 
 
+def _arguments(root: Path, arguments: list[str] | None) -> argparse.Namespace:
+    """The command line, with the one inventory, shard and folder that this process has by its index."""
+    parser = _parser(root)
+    given = parser.parse_args(arguments)
+    files: list[Path] = given.inventory
+    shard: Shard | None = given.shard
+    which = 0
+    if shard:
+        which, number = divmod(shard.number, shard.of + 1)
+        given.shard = replace(shard, number=number)
+        if which >= len(files):
+            parser.error(f"--shard: the last index is {len(files) * (shard.of + 1) - 1}, not {shard.number}")
+    elif len(files) > 1:
+        parser.error("--inventory: several need --shard, whose index chooses one")
+    if len({each.stem for each in files}) < len(files):
+        parser.error("--inventory: two files have the same name, and would share their saved runs")
+    given.inventory = files[which]
+    if len(files) > 1:
+        given.run_dir /= given.inventory.stem
+    return given
+
+
 def _parser(root: Path) -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(
         prog="python -m nightly", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
-    parser.add_argument("--inventory", type=Path, required=True, metavar="FILE", help="the cluster")
+    parser.add_argument(
+        "--inventory",
+        type=Path,
+        action="append",
+        required=True,
+        metavar="FILE",
+        help="the cluster; with --shard there may be several, each with N + 1 indexes",
+    )
     parser.add_argument("--tier", choices=TIERS, default="conformance", help="the scenarios (conformance)")
     parser.add_argument(
         "--run-dir",
@@ -111,7 +141,7 @@ def _sharded(text: str) -> Shard:
     """The shard of the command line. Raises ValueError, which argparse reports."""
     numbers, _, night = text.partition("@")
     number, of = map(int, numbers.split("/"))
-    if not 0 <= number <= of or not of or not re.fullmatch(r"[\w-]+", night):
+    if number < 0 or of < 1 or not re.fullmatch(r"[\w-]+", night):
         raise ValueError(text)
     return Shard(number, of, night)
 

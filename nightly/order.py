@@ -11,7 +11,7 @@ from typing import NoReturn
 
 from inventory import Inventory
 from inventory.problem import Problem
-from preflight import checks, table
+from preflight import checks
 from preflight.specification import Collecting
 from provisioning.consent import OPTION, require_consent
 from provisioning.credentials import secret
@@ -138,11 +138,11 @@ class Order:
         return ()
 
     def _missing(self) -> Iterator[str]:
-        collecting = Collecting(self.inventory, self.file)
+        collecting = Collecting(self.inventory, self.file, *TIERS[self.tier])
         tried = checks.run(self.inventory)
         specification = collecting.result()
-        for one in table.needed(tried, specification):
-            if one.wrong:
+        for one in tried:
+            if one.wrong and one.check.lost(specification):
                 yield f"{one.check.name} is missing: {one.wrong}."
 
 

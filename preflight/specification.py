@@ -86,9 +86,9 @@ class Specification:
 
 
 class Collecting:
-    """Collects the scenarios in another process, which starts at once."""
+    """Collects the scenarios in another process, which starts at once. selection: options of pytest."""
 
-    def __init__(self, inventory: Inventory, file: Path) -> None:
+    def __init__(self, inventory: Inventory, file: Path, *selection: str) -> None:
         self._inventory = inventory
         self._folder = tempfile.TemporaryDirectory(prefix="clusterspec-needs-")
         self._file = Path(self._folder.name) / "needs.json"
@@ -101,7 +101,7 @@ class Collecting:
             f"--inventory={file.absolute()}",
         )
         self._process = subprocess.Popen(
-            [*command, "-p", "no:cacheprovider"],
+            [*command, *selection, "-p", "no:cacheprovider"],
             cwd=_ROOT,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,

@@ -6,6 +6,8 @@ kind: Kustomization
 resources:
 - ../base
 - rights.yaml
+# Read it, and then enable it or add --tier=smoke to the CronJob. With neither, every night is unknown.
+# - wide-rights.yaml
 configMapGenerator:
 - name: clusterspec-inventory
   namespace: clusterspec

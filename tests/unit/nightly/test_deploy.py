@@ -111,6 +111,30 @@ def test_each_pod_runs_its_shard_and_only_an_eviction_repeats_it(tmp_path: Path)
     assert job["template"]["spec"]["terminationGracePeriodSeconds"] > session.GRACE
 
 
+def test_the_index_of_a_pod_chooses_inventory_and_shard() -> None:
+    words = "--inventory=a.toml --inventory=b.toml --run-dir=out --shard={}/2@n"
+    given = [__main__._arguments(ROOT, words.format(index).split()) for index in range(6)]
+    assert [(str(each.inventory), str(each.run_dir), each.shard.number) for each in given] == [
+        (f"{name}.toml", f"out/{name}", number) for name in "ab" for number in range(3)
+    ]
+
+
+@pytest.mark.parametrize(
+    ("words", "error"),
+    [
+        ("--shard=3/2@n", "the last index is 2, not 3"),
+        ("--inventory=b.toml", "several need --shard"),
+        ("--inventory=b/a.toml --shard=0/1@n", "two files have the same name"),
+    ],
+)
+def test_an_index_without_one_inventory_is_refused(
+    words: str, error: str, capsys: pytest.CaptureFixture[str]
+) -> None:
+    with pytest.raises(SystemExit, match="2"):
+        __main__._arguments(ROOT, ["--inventory=a.toml", *words.split()])
+    assert error in capsys.readouterr().err
+
+
 def test_a_secret_as_a_volume_gives_the_variables(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     data = tmp_path / "..2026_12_22"
     data.mkdir()
