@@ -146,6 +146,13 @@ def account(
     return Account(whole, "".join(mail[:1]), bool(found.get("admin")), ", ".join(sources))
 
 
+def registration(secret: str, nonce: str, username: str, password: str) -> dict[str, object]:
+    """Return the request that registers an administrator, signed with Synapse's registration secret."""
+    signed = f"{nonce}\x00{username}\x00{password}\x00admin".encode()
+    mac = hmac.new(secret.encode(), signed, hashlib.sha1).hexdigest()
+    return {"nonce": nonce, "username": username, "password": password, "admin": True, "mac": mac}
+
+
 def remove(administration: Administration, username: str) -> None:
     """See `Api.remove`. Synapse only deactivates an account, and never gives its name to another user.
 
@@ -159,9 +166,7 @@ def remove(administration: Administration, username: str) -> None:
     _, found = administration.call("GET", register)
     helper = f"clusterspec-helper-{secrets.token_hex(4)}"
     password = administration.secret(f"the password of {helper}", secrets.token_urlsafe(24)).reveal()
-    signed = f"{found['nonce']}\x00{helper}\x00{password}\x00admin".encode()
-    mac = hmac.new(administration.access.secret.reveal().encode(), signed, hashlib.sha1).hexdigest()
-    body = {"nonce": found["nonce"], "username": helper, "password": password, "admin": True, "mac": mac}
+    body = registration(administration.access.secret.reveal(), found["nonce"], helper, password)
     _, created = administration.call("POST", register, body)
     token = administration.secret(f"the token of {helper}", str(created["access_token"]))
     headers = {"Authorization": f"Bearer {token.reveal()}"}

@@ -1,12 +1,10 @@
 """Nights stop in eleven ways, and the owner learns of each by Prometheus and Alertmanager, with times made short.
 
-A suspended CronJob gives the same signal as a timer that is off: no night ends any more.
+The twelfth, a suspended CronJob, needs the lab: see `test_nightly_kubernetes`.
 """
 
 from __future__ import annotations
 
-import json
-import os
 import subprocess
 import sys
 import time
@@ -14,110 +12,25 @@ from collections.abc import Callable, Iterator
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any
 
 import pytest
-import requests
-import yaml
 
-from probes.waiting import Patience, eventually
+from probes.vantage import LocalVantage
+from probes.waiting import eventually
 from tests import nights
-from tests.house.code import ROOT
 from tests.products import built
 from tests.products.conftest import free_port, running
+from tests.products.watching import DAY, PACKAGES, RULES, SOON, Watch, node_exporter, watching
 from tests.unit.nightly.services import CHECK, Services, services
 from tests.unit.probes.servers import Authority
 
-PACKAGES = ("prometheus", "prometheus-alertmanager", "prometheus-node-exporter")
-RULES = ROOT / "deploy/prometheus/clusterspec.rules.yaml"
-DAY = 100
-"""Seconds in place of the 26 hours."""
-SHORT = {"26 * 3600": str(DAY), "for: 1h": "for: 2s", "for: 5m": "for: 2s"}
-SOON = Patience(within=30.0, every=0.5)
-NOTICED = Patience(within=2.0 * DAY, every=0.5)
 BREAKS = 'assert kettle["degrees"] > 90'
 
 
-@dataclass
-class Watch:
-    """Prometheus and Alertmanager, and a heartbeat endpoint."""
-
-    folder: Path
-    prometheus: str
-    alertmanager: str
-    beats: Services
-    roots: Path
-
-    def scrape(self, name: str, port: int) -> None:
-        """Let Prometheus scrape a machine."""
-        target = [{"targets": [f"127.0.0.1:{port}"]}]
-        (self.folder / "targets" / f"{name}.json").write_text(json.dumps(target))
-
-    def forget(self, name: str) -> None:
-        """The machine is no longer scraped."""
-        (self.folder / "targets" / f"{name}.json").unlink()
-
-    def alerts(self, cluster: str) -> set[str]:
-        """The names of the alerts that Alertmanager has for a cluster."""
-        found = requests.get(
-            f"{self.alertmanager}/api/v2/alerts", {"filter": f'cluster="{cluster}"'}, timeout=9
-        )
-        return {each["labels"]["alertname"] for each in found.json()}
-
-    def value(self, query: str) -> float:
-        """The value of the only series; 0 if there is none."""
-        found = requests.get(f"{self.prometheus}/api/v1/query", {"query": query}, timeout=9).json()
-        return float(next((each["value"][1] for each in found["data"]["result"]), 0))
-
-
 @pytest.fixture(scope="module")
-def watch(tmp_path_factory: pytest.TempPathFactory, authority: Authority) -> Iterator[Watch]:
-    folder, programs = tmp_path_factory.mktemp("watch"), built.debian(*PACKAGES)
-    ports = free_port(), free_port()
-    rules = RULES.read_text()
-    for long, short in SHORT.items():
-        assert long in rules
-        rules = rules.replace(long, short)
-    (folder / "rules.yaml").write_text(rules)
-    (folder / "targets").mkdir()
-    configuration: dict[str, Any] = {
-        "global": {"scrape_interval": "1s", "evaluation_interval": "1s"},
-        "rule_files": ["rules.yaml"],
-        "alerting": {"alertmanagers": [{"static_configs": [{"targets": [f"127.0.0.1:{ports[1]}"]}]}]},
-        "scrape_configs": [{"job_name": "nights", "file_sd_configs": [{"files": ["targets/*.json"]}]}],
-    }
-    (folder / "prometheus.yaml").write_text(yaml.safe_dump(configuration))
-    (folder / "alertmanager.yaml").write_text("{route: {receiver: none}, receivers: [{name: none}]}")
-    with ExitStack() as stack:
-        for name, port, options in (
-            ("prometheus", ports[0], ["--storage.tsdb.path=data"]),
-            ("alertmanager", ports[1], ["--storage.path=alerts", "--cluster.listen-address="]),
-        ):
-            program = [programs / "prometheus"] if name == "prometheus" else _alertmanager(programs)
-            own = folder / name
-            own.mkdir()
-            argv = [f"--config.file={folder / name}.yaml", f"--web.listen-address=127.0.0.1:{port}", *options]
-            stack.enter_context(running(own, *program, *argv, environment={"PATH": os.environ["PATH"]}))
-            _await(f"http://127.0.0.1:{port}/-/ready")
-        beats = stack.enter_context(services(authority.server("127.0.0.1")))
-        urls = [f"http://127.0.0.1:{port}" for port in ports]
-        yield Watch(folder, urls[0], urls[1], beats, authority.file)
-
-
-def _alertmanager(programs: Path) -> list[Path | str]:
-    """The command that starts Alertmanager with the templates of its package, which it reads from /usr/share."""
-    mounted = f'mount --bind {programs.parent / "share"} /usr/share && exec "$0" "$@"'
-    return ["unshare", "--mount", "sh", "-c", mounted, programs / "prometheus-alertmanager"]
-
-
-def _await(url: str) -> None:
-    def ready() -> bool:
-        try:
-            return requests.get(url, timeout=5).ok
-        except requests.ConnectionError:
-            return False
-
-    eventually(ready, bool, expected=f"{url} answers", patience=SOON)
+def watch(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Watch]:
+    with watching(tmp_path_factory.mktemp("watch"), LocalVantage("this machine")) as made:
+        yield made
 
 
 @dataclass
@@ -127,6 +40,7 @@ class Site:
     name: str
     root: Path
     watch: Watch
+    beats: Services
     machine: ExitStack
     environment: dict[str, str] = field(default_factory=dict[str, str])
 
@@ -148,15 +62,15 @@ notifications = "notify"
 {more}
 [nightly.heartbeat]
 kind = "healthchecks"
-url = "https://127.0.0.1:{self.watch.beats.port}"
+url = "https://127.0.0.1:{self.beats.port}"
 credential = "beat"
 """
         nights.written(self.root, self.name, settings, steps)
 
     def night(self) -> int:
         """Run a night; return its exit status."""
-        self.environment.setdefault("NOTIFY", f"jsons://127.0.0.1:{self.watch.beats.port}/hook")
-        known = {"BEAT": CHECK, "REQUESTS_CA_BUNDLE": str(self.watch.roots), **self.environment}
+        self.environment.setdefault("NOTIFY", f"jsons://127.0.0.1:{self.beats.port}/hook")
+        known = {"BEAT": CHECK, **self.environment}
         done = nights.night(self.root, **known)
         sys.stdout.write(done.stdout + done.stderr)
         return done.returncode
@@ -169,21 +83,18 @@ credential = "beat"
 
 
 @pytest.fixture
-def site(tmp_path: Path, watch: Watch, request: pytest.FixtureRequest) -> Iterator[Site]:
+def site(
+    tmp_path: Path, watch: Watch, authority: Authority, request: pytest.FixtureRequest
+) -> Iterator[Site]:
     """A machine with a node_exporter that Prometheus scrapes."""
     name = getattr(request, "param", "healthy")
-    port, figures = free_port(), tmp_path / "figures"
+    address, figures = f"127.0.0.1:{free_port()}", tmp_path / "figures"
     figures.mkdir()
-    argv = (
-        *(built.debian(*PACKAGES) / "prometheus-node-exporter", "--collector.disable-defaults"),
-        *("--collector.textfile", f"--collector.textfile.directory={figures}"),
-        f"--web.listen-address=127.0.0.1:{port}",
-    )
-    with ExitStack() as machine:
-        machine.enter_context(running(tmp_path, *argv, environment={}))
-        made = Site(name, tmp_path, watch, machine)
+    with services(authority.server("127.0.0.1")) as beats, ExitStack() as machine:
+        machine.enter_context(running(tmp_path, *node_exporter(figures, address), environment={}))
+        made = Site(name, tmp_path, watch, beats, machine, {"REQUESTS_CA_BUNDLE": str(authority.file)})
         made.write()
-        watch.scrape(name, port)
+        watch.scrape(name, address)
         yield made
     watch.forget(name)
 
@@ -268,7 +179,7 @@ class Stop:
 
 
 STOPS = {
-    "timer-off-or-cronjob-suspended": Stop(_timer_off, "ClusterspecNoNight", "nothing"),
+    "timer-off": Stop(_timer_off, "ClusterspecNoNight", "nothing"),
     "host-off": Stop(_host_off, "ClusterspecNoNight", "nothing"),
     "hang": Stop(_hang, "ClusterspecNightUnknown"),
     "token-expired": Stop(_token_expired, "ClusterspecNightUnknown"),
@@ -291,16 +202,11 @@ def test_the_owner_learns_that_nights_have_stopped(
     figure = f'clusterspec_night_ended_timestamp_seconds{{cluster="{site.name}",outcome="green"}}'
     eventually(lambda: site.watch.value(figure), bool, expected="Prometheus has the figures", patience=SOON)
     assert site.watch.alerts(site.name) == set()
-    site.watch.beats.pings.clear()
+    site.beats.pings.clear()
     begun = time.monotonic()
     stop.happens(site)
-    eventually(
-        lambda: site.watch.alerts(site.name),
-        lambda alerts: stop.alert in alerts,
-        expected=f"Alertmanager has {stop.alert}",
-        patience=NOTICED,
-    )
-    beats = [event for event, _ in site.watch.beats.pings]
+    site.watch.await_alert(site.name, stop.alert)
+    beats = [event for event, _ in site.beats.pings]
     assert (beats or ["nothing"])[-1] == stop.beat
     with capsys.disabled():
         sys.stdout.write(
@@ -313,7 +219,7 @@ def test_nights_that_take_place_raise_no_alert(site: Site) -> None:
     while time.monotonic() - begun < 1.2 * DAY:
         assert site.night() == 0
         assert site.watch.alerts(site.name) == set()
-    assert {event for event, _ in site.watch.beats.pings[-2:]} == {"start", "success"}
+    assert {event for event, _ in site.beats.pings[-2:]} == {"start", "success"}
 
 
 def test_the_rules_raise_each_alert_when_they_should() -> None:

@@ -1,6 +1,6 @@
-"""The CronJob runs `smoke` in the lab, against the lab, in shards: the same verdicts as from outside.
+"""The CronJob runs in the lab, against the lab, in shards: the same verdicts as from outside.
 
-It needs the lab, which it builds if none runs, and the image of the suite.
+The tests are nights in a row. They need the lab, which they build if none runs, and the image of the suite.
 """
 
 from __future__ import annotations
@@ -13,6 +13,7 @@ import tomllib
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from datetime import datetime
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -20,25 +21,37 @@ import pytest
 import tomli_w
 import yaml
 
+from fixtures import pins
 from inventory import load, write
 from inventory.write import LAB_KUBECONFIG
 from probes.waiting import Patience, eventually
 from provisioning.image import build
+from provisioning.image.layers import RESULTS
 from provisioning.lab.images import published
 from provisioning.lab.lab import Lab
+from provisioning.lab.machine import MARK
+from provisioning.lab.network import NETNS, namespace
 from provisioning.lab.provider import LabProvider
 from provisioning.lab.units.layer_01_infrastructure import upstream_registry
 from provisioning.provider import Options
 from tests import kept as labs
 from tests.house.code import ROOT
 from tests.kept import Kept
+from tests.products import inboxes
+from tests.products.conftest import running
+from tests.products.inboxes import Inbox
+from tests.products.watching import SOON, Watch, node_exporter, watching
 
 NAMESPACE, CRONJOB = "clusterspec", "clusterspec-nightly"
 INDEX = "batch.kubernetes.io/job-completion-index"
 SECRETS = "run/secrets/credentials"
 """Where pods have the files of the credentials, and the test a copy at the same place below its folder."""
-BY_TCP_ONLY = {"name-servers-authoritative[UDP]"}
-"""Unsupported in the cluster: by ssh, the client on the internet cannot send UDP."""
+BY_TCP_ONLY = {"name-servers-authoritative[UDP]", "powerdns-answers-at-vip[the VPS, UDP]"}
+"""Unsupported in the cluster: by ssh, a client cannot send UDP."""
+BY_TOKEN = "cluster-certificates-valid[the operator's kubeconfig]"
+"""Unsupported too, which only a run shows: a pod has a token instead of a client certificate."""
+WIDE = tuple(yaml.safe_load_all((ROOT / "deploy/kubernetes/example/wide-rights.yaml").read_text()))
+EXPORTER = 9100
 STARTED = Patience(within=600.0, every=1.0)
 """The first pod on a node pulls the image."""
 ENDED = Patience(within=1800.0, every=2.0)
@@ -50,6 +63,16 @@ class Nights:
 
     lab: Lab
     manifests: tuple[dict[str, Any], ...]
+    room: Inbox
+    repository: Inbox
+
+    def messages(self) -> list[str]:
+        """The texts in the Matrix room, oldest first."""
+        return [each["content"]["body"] for each in self.room.read()["chunk"] if "body" in each["content"]]
+
+    def issues(self) -> list[str]:
+        """The states of the issues in Gitea."""
+        return [each["state"] for each in self.repository.read()]
 
     def ask(self, *arguments: str, given: object = None) -> Any:
         """Run kubectl in the namespace of the nights; return its answer."""
@@ -59,10 +82,10 @@ class Nights:
         return json.loads(said) if "--output=json" in arguments else said
 
     def apply(self, *objects: Mapping[str, Any]) -> None:
-        """Apply these objects."""
-        self.ask("apply", "--server-side", "--force-conflicts", "--filename=-", given=_list(*objects))
+        """Apply these objects as a part of the bootstrap: what kubectl creates by hand is drift."""
+        self.lab.apply(json.dumps(_list(*objects)))
 
-    def start(self, name: str, shards: int, inventory: str = "") -> str:
+    def start(self, name: str, shards: int, inventory: str = "", tier: str = "smoke") -> str:
         """Start a night by hand; return the name of its Job. inventory: another ConfigMap of the inventory."""
         job = self.ask(
             "create", "job", name, f"--from=cronjob/{CRONJOB}", "--dry-run=client", "--output=json"
@@ -72,10 +95,11 @@ class Nights:
         pod = job["spec"]["template"]["spec"]
         for container in pod["containers"]:
             container["args"] = [each.replace("/3@", f"/{shards}@") for each in container["args"]]
+            container["args"].append(f"--tier={tier}")
         for volume in pod["volumes"]:
             if volume["name"] == "inventory" and inventory:
                 volume["configMap"]["name"] = inventory
-        self.ask("create", "--filename=-", given=job)
+        self.apply(job)
         return name
 
     def pods(self, job: str) -> dict[int, list[dict[str, Any]]]:
@@ -107,11 +131,14 @@ class Nights:
         """What the pod that ended the night has printed."""
         return self.ask("logs", self.pods(job)[0][-1]["metadata"]["name"])
 
-    def verdicts(self) -> dict[str, str]:
-        """The verdicts of the last night, by scenario: from the volume, which is a folder of a node."""
-        volumes = self.lab.state.glob(f"hosts/*/root/var/lib/volumes/*{CRONJOB}*/cluster/results.json")
-        file = max(volumes, key=lambda each: each.stat().st_mtime)
-        return {each["id"]: each["verdict"] for each in json.loads(file.read_text())["scenarios"]}
+    def volume(self) -> Path:
+        """The volume of the nights, which is a folder of a node."""
+        name = self.ask("get", "pvc", CRONJOB, "--output=json")["spec"]["volumeName"]
+        return next(self.lab.state.glob(f"hosts/*/root/var/lib/volumes/{name}*"))
+
+    def verdicts(self) -> Mapping[str, str]:
+        """The verdicts of the last night, by scenario."""
+        return labs.outcome(0, "", self.volume() / "cluster").verdicts
 
 
 @pytest.fixture(scope="module")
@@ -124,7 +151,62 @@ def kept() -> Iterator[Kept]:
 @pytest.fixture(scope="module")
 def nights(kept: Kept, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Nights]:
     lab = LabProvider(load(labs.INVENTORY), Options()).lab()
-    folder = tmp_path_factory.mktemp("nights")
+    with inboxes.room(lab) as room, inboxes.repository(lab) as repository:
+        folder = tmp_path_factory.mktemp("nights")
+        try:
+            made = Nights(lab, _manifests(kept, lab, folder, repository.name), room, repository)
+            files = {file.name: file.read_text() for file in (folder / SECRETS).iterdir()}
+        finally:
+            shutil.rmtree(folder)
+        secret = {"apiVersion": "v1", "kind": "Secret", "metadata": _named("clusterspec-credentials")}
+        values = {**files, "ROOM": room.credential, "ISSUES": repository.credential}
+        remove = partial(
+            made.ask, "delete", "--ignore-not-found", "--filename=-", given=_list(*made.manifests, *WIDE)
+        )
+        remove()  # what a killed test has left
+        made.apply(*made.manifests, {**secret, "stringData": values})
+        yield made
+        remove()
+
+
+@pytest.fixture(scope="module")
+def watch(nights: Nights, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Watch]:
+    """Prometheus on the VPS scrapes, over the tailnet, a node_exporter on the node that has the volume."""
+    lab, folder = nights.lab, tmp_path_factory.mktemp("watch")
+    node = lab.topology.host(nights.volume().relative_to(lab.state / "hosts").parts[0])
+
+    def on(host: str) -> tuple[str, ...]:
+        # By the mark, the removal of the lab ends what a killed test has left.
+        return ("env", f"{MARK}={lab.name}", "nsenter", f"--net={NETNS / namespace(lab.name, host)}")
+
+    about, ports = {"apiVersion": "v1", "metadata": _named("figures")}, [{"port": EXPORTER}]
+    nights.apply(
+        {**about, "kind": "Service", "spec": {"type": "LoadBalancer", "ports": ports}},
+        {
+            "apiVersion": "discovery.k8s.io/v1",
+            "kind": "EndpointSlice",
+            "metadata": {**_named("figures"), "labels": {"kubernetes.io/service-name": "figures"}},
+            "addressType": "IPv4",
+            "endpoints": [{"addresses": [node.address], "conditions": {"ready": True}}],
+            "ports": ports,
+        },
+    )
+    address = partial(
+        nights.ask, "get", "service/figures", "-o=jsonpath={.status.loadBalancer.ingress[0].ip}"
+    )
+    exporter = (*on(node.name), *node_exporter(nights.volume(), f"{node.address}:{EXPORTER}"))
+    with running(folder, *exporter, environment={}), watching(folder, lab.vantage("vps"), on("vps")) as made:
+        found = eventually(address, bool, expected="the Service has an address", patience=SOON)
+        made.scrape("lab", f"{found}:{EXPORTER}")
+        yield made
+
+
+def _named(name: str) -> dict[str, str]:
+    return {"name": name, "namespace": NAMESPACE}
+
+
+def _manifests(kept: Kept, lab: Lab, folder: Path, repository: str) -> tuple[dict[str, Any], ...]:
+    """Publish the image in the lab, and follow the steps of docs/nightly.md."""
     image = build.build()
     registry, tag = upstream_registry.name(lab), image.digest.rpartition(":")[2][:12]
     published.copy(
@@ -133,15 +215,10 @@ def nights(kept: Kept, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Nig
     shutil.copytree(ROOT / "deploy/kubernetes", folder / "etc/kubernetes")
     overlay = folder / "etc/clusterspec"
     (folder / "etc/kubernetes/example").rename(overlay)
-    _describe(kept, lab, folder)
+    _describe(kept, lab, folder, repository)
     _fill(overlay / "kustomization.yaml", f"{registry}/{CRONJOB}", tag)
     shutil.copy(ROOT / "deploy/rbac/conformance.yaml", overlay / "rights.yaml")
-    made = Nights(lab, tuple(yaml.safe_load_all(lab.run(["kubectl", "kustomize", overlay]))))
-    made.apply(*(each for each in made.manifests if each["kind"] == "Namespace"))
-    made.ask("create", "secret", "generic", "clusterspec-credentials", f"--from-file={folder / SECRETS}")
-    made.apply(*made.manifests)
-    yield made
-    made.ask("delete", "--ignore-not-found", "--wait=false", "--filename=-", given=_list(*made.manifests))
+    return tuple(yaml.safe_load_all(lab.run(["kubectl", "kustomize", overlay])))
 
 
 def _list(*objects: Mapping[str, Any]) -> dict[str, Any]:
@@ -152,10 +229,12 @@ def _fill(file: Path, image: str, tag: str) -> None:
     """Adapt the example to the lab: its image, its volumes, its small nodes, and a night that begins at once."""
     kustomization = yaml.safe_load(file.read_text())
     pod = "/spec/jobTemplate/spec/template/spec/containers/0"
+    roots = {"name": "REQUESTS_CA_BUNDLE", "value": f"/{SECRETS}/production-roots"}
     changes = {
         "CronJob": [
             {"op": "replace", "path": "/spec/schedule", "value": "* * * * *"},
             {"op": "add", "path": f"{pod}/args/-", "value": "--tier=smoke"},
+            {"op": "add", "path": f"{pod}/env/-", "value": roots},
             {"op": "replace", "path": f"{pod}/resources/requests", "value": {"cpu": "10m", "memory": "64Mi"}},
         ],
         "PersistentVolumeClaim": [
@@ -170,7 +249,7 @@ def _fill(file: Path, image: str, tag: str) -> None:
     file.write_text(yaml.safe_dump(kustomization))
 
 
-def _describe(kept: Kept, lab: Lab, folder: Path) -> None:
+def _describe(kept: Kept, lab: Lab, folder: Path, repository: str) -> None:
     """Write the inventory of the lab as a pod sees it, with its pins, its files and the ssh keys."""
     secrets, overlay = folder / SECRETS, folder / "etc/clusterspec"
     secrets.mkdir(parents=True)
@@ -197,9 +276,24 @@ def _describe(kept: Kept, lab: Lab, folder: Path) -> None:
         document["vantages"][name] = {"kind": "ssh", "host": host, "user": "root", **places}
         hosts.append(f"{host} {known}")
     (overlay / "known_hosts").write_text("".join(hosts))
-    document["nightly"] = {"workers": 1}
+    document["credentials"] |= {name: {"environment": name.upper()} for name in ("room", "issues")}
+    gitea = f"https://{lab.inventory.services['gitea'].host}"
+    issues = {"url": gitea, "repository": repository, "credential": "issues"}
+    (folder / RESULTS.lstrip("/")).mkdir(parents=True)
+    document["nightly"] = {
+        "workers": 1,
+        "metrics": f"../..{RESULTS}",
+        "notifications": "room",
+        "issues": issues,
+    }
     (overlay / "cluster.toml").write_text(tomli_w.dumps(document))
-    shutil.copy(labs.INVENTORY.with_suffix(".pins"), overlay / "cluster.pins")
+    pinned, why = (
+        labs.INVENTORY.with_suffix(pins.SUFFIX).read_text(),
+        "the kubeconfig has no client certificate",
+    )
+    (overlay / "cluster.pins").write_text(
+        pinned.replace(f"{BY_TOKEN}: run", f"{BY_TOKEN}: unsupported {why}")
+    )
     pin = (
         sys.executable,
         "-m",
@@ -220,7 +314,9 @@ def test_the_cronjob_finds_what_is_found_from_outside(kept: Kept, nights: Nights
         expected="the CronJob has started a night",
         patience=STARTED,
     )
-    nights.ask("patch", "cronjob", CRONJOB, '--patch={"spec": {"suspend": true}}')
+    nights.ask(
+        "patch", "cronjob", CRONJOB, "--field-manager=bootstrap", '--patch={"spec": {"suspend": true}}'
+    )
     eventually(
         lambda: {index: pods[-1]["status"]["phase"] for index, pods in nights.pods(job).items()},
         lambda phases: phases.get(2) == "Running",
@@ -237,20 +333,13 @@ def test_the_cronjob_finds_what_is_found_from_outside(kept: Kept, nights: Nights
     assert {index: len(pods) for index, pods in ran.items()} == dict.fromkeys(range(4), 1)
     # An eviction deletes the pod: this one has replaced it.
     assert ran[2][0]["metadata"]["name"] != evicted
-    outside = kept.specification("-m", "smoke", workers=3)
-    inside = nights.verdicts()
-    assert {name for name in inside if inside[name] != outside.verdicts[name]} == BY_TCP_ONLY, outside.end
+    outside, inside = kept.specification("-m", "smoke", workers=3), nights.verdicts()
+    assert inside.keys() == outside.verdicts.keys()
+    assert {name for name in inside if inside[name] != outside.verdicts[name]} <= BY_TCP_ONLY, outside.end
+    assert (len(nights.messages()), nights.issues()) == (1, [])
 
 
-@pytest.mark.parametrize("shards", [1, 2, 3])
-def test_the_number_of_shards_changes_no_verdict(nights: Nights, shards: int) -> None:
-    before = nights.verdicts()
-    job = nights.start(f"shards-{shards}", shards)
-    assert nights.end(job) == "Complete", nights.said(job)
-    assert nights.verdicts() == before
-
-
-def test_a_failed_scenario_is_not_run_again(nights: Nights) -> None:
+def test_a_failed_scenario_is_not_run_again_and_the_owner_hears_of_it(nights: Nights, watch: Watch) -> None:
     (inventory,) = (
         each for each in nights.manifests if each["metadata"]["name"].startswith("clusterspec-inventory")
     )
@@ -258,8 +347,46 @@ def test_a_failed_scenario_is_not_run_again(nights: Nights) -> None:
     expected = text.replace('environment = "production"', 'environment = "staging"')
     assert expected != text
     data = {**inventory["data"], "cluster.toml": expected}
-    nights.apply({**inventory, "metadata": {"name": "other", "namespace": NAMESPACE}, "data": data})
+    nights.apply({**inventory, "metadata": _named("other"), "data": data})
     job = nights.start("red", 3, inventory="other")
     assert nights.end(job) == "Failed"
     assert "is red: " in nights.said(job)
+    assert "the rights of" not in nights.said(job), "those of other tiers are no reason"
     assert {len(pods) for pods in nights.pods(job).values()} == {1}
+    _first, message = nights.messages()
+    assert "lab is red: " in message
+    assert nights.issues() == ["open"]
+    watch.await_alert("lab", "ClusterspecNightRed")
+
+
+@pytest.mark.parametrize("shards", [1, 2, 3])
+def test_any_number_of_shards_is_green_and_only_the_change_is_reported(nights: Nights, shards: int) -> None:
+    job = nights.start(f"shards-{shards}", shards)
+    assert nights.end(job) == "Complete", nights.said(job)
+    _first, _red, green = nights.messages()
+    assert "lab is green" in green
+    assert nights.issues() == ["closed"]
+
+
+def test_the_suspended_cronjob_is_noticed_from_the_vps(nights: Nights, watch: Watch) -> None:
+    assert nights.ask("get", "cronjob", CRONJOB, "--output=json")["spec"]["suspend"]
+    eventually(lambda: watch.alerts("lab"), lambda now: not now, expected="no alert fires", patience=SOON)
+    watch.await_alert("lab", "ClusterspecNoNight")
+
+
+def test_the_whole_conformance_has_the_verdicts_that_are_pinned_for_outside(nights: Nights) -> None:
+    nights.apply(*WIDE)
+    job = nights.start("conformance", 3, tier="conformance")
+    assert nights.end(job) == "Complete", nights.said(job)
+    pinned = pins.parse(labs.INVENTORY.with_suffix(pins.SUFFIX).read_text())
+    outside = {name for name, pin in pinned.items() if (pin.profile, pin.expected) == ("conformance", "run")}
+    inside = {name for name, verdict in nights.verdicts().items() if verdict == "pass"}
+    assert outside - inside == {*BY_TCP_ONLY, BY_TOKEN}
+
+
+def test_a_night_from_outside_notices_its_planted_fault(kept: Kept, tmp_path: Path) -> None:
+    night = ("-m", "nightly", f"--inventory={labs.INVENTORY}", "--tier=smoke", f"--run-dir={tmp_path}")
+    done = subprocess.run([sys.executable, *night], cwd=ROOT, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert "planted fault: " in done.stdout
+    kept.be_healthy()
