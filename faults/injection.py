@@ -8,6 +8,7 @@ from collections.abc import Callable, Generator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
+from typing import TypeVar
 
 from faults import journal as journals
 from faults import reach
@@ -20,6 +21,9 @@ SHOWS = Patience(within=90.0)
 """How long the symptom of a fault may take to appear."""
 MENDS = Patience(within=180.0, hold=1.0)
 """How long the restoration may take."""
+_BESIDE, _ONCE = Patience(within=30.0, every=1.0), Patience(within=0.0)
+"""Beside other faults: one of them may restart the kubelet or the proxy through which this one is injected."""
+T = TypeVar("T")
 
 
 class CannotInject(Exception):
@@ -49,9 +53,11 @@ def journal_of(target: Target) -> Path:
 
 @contextlib.contextmanager
 def injected(
-    fault: Fault, target: Target, journal: Path, *, progress: Progress = SILENT
+    fault: Fault, target: Target, journal: Path, *, progress: Progress = SILENT, again: Patience = _ONCE
 ) -> Generator[Injected]:
     """Inject a fault for the time of the block. The caller checks the target's health before and after.
+
+    again: how long a step of the injection is repeated while the target does not answer.
 
     Raises:
         CannotInject: the fault cannot be injected here, or had no effect; the target is unchanged.
@@ -59,23 +65,16 @@ def injected(
         NeverObserved: likewise, because the target could not be observed.
 
     """
-    if why := fault.kind.available(target):
-        raise CannotInject(f"{fault.slug} cannot be injected: {why}")
-    if fault.shows is not None and _shows(fault, target):
-        raise CannotInject(
-            f"{fault.slug} would change nothing: its symptom exists already: {fault.shows.expected}"
-        )
-    try:
-        memo = fault.kind.before(target)
-    except (CannotObserve, LookupError, OSError) as error:
-        raise CannotInject(f"{fault.slug} cannot be injected: {error}") from error
+    memo = _step(lambda: _before(fault, target), f"{fault.slug} cannot be injected", again)
     with contextlib.ExitStack() as stack:
         try:
             entry = stack.enter_context(journals.entry(journal, fault.slug, memo, target.identity))
         except FileExistsError as error:
             raise CannotInject(f"{fault.slug} is in the target already: see {error.filename2}") from error
         try:
-            _break(fault, target, memo)
+            _step(
+                lambda: fault.kind.break_(target, memo), f"{fault.slug} could only be injected in part", again
+            )
             _felt(fault, target, progress)
             yield Injected(fault, memo)
         finally:
@@ -91,7 +90,10 @@ def all_injected(
 
     progress: for the slug of a fault. Raises as ``injected``; the other faults are mended then.
     """
-    blocks = [injected(fault, target, journal, progress=progress(fault.slug)) for fault in faults]
+    again = _BESIDE if len(faults) > 1 else _ONCE
+    blocks = [
+        injected(fault, target, journal, progress=progress(fault.slug), again=again) for fault in faults
+    ]
     with ThreadPoolExecutor(max_workers=max(len(blocks), 1)) as pool:
         begun = [pool.submit(block.__enter__) for block in blocks]
         try:
@@ -173,11 +175,33 @@ def _mend_leftover(fault: Fault, target: Target, entry: journals.Entry, progress
         ) from error
 
 
-def _break(fault: Fault, target: Target, memo: Memo) -> None:
+def _before(fault: Fault, target: Target) -> Memo:
+    if why := fault.kind.available(target):
+        raise LookupError(why)
+    if fault.shows is not None and _shows(fault, target):
+        raise CannotInject(
+            f"{fault.slug} would change nothing: its symptom exists already: {fault.shows.expected}"
+        )
+    return fault.kind.before(target)
+
+
+def _step(do: Callable[[], T], failure: str, again: Patience) -> T:
+    """Return the result of a step that may be repeated. Raises CannotInject, which begins with ``failure``."""
+    errors: list[Exception] = []
+
+    def attempt() -> tuple[T, ...]:
+        try:
+            return (do(),)
+        except (CannotObserve, OSError) as error:
+            errors.append(error)
+            return ()
+        except (LookupError, NeverHappened) as error:
+            raise CannotInject(f"{failure}: {error}") from error
+
     try:
-        fault.kind.break_(target, memo)
-    except (CannotObserve, LookupError, OSError) as error:
-        raise CannotInject(f"{fault.slug} could only be injected in part: {error}") from error
+        return eventually(attempt, bool, expected="the target answers", patience=again)[0]
+    except NeverHappened:
+        raise CannotInject(f"{failure}: {errors[-1]}") from errors[-1]
 
 
 def _felt(fault: Fault, target: Target, progress: Progress) -> None:

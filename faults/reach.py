@@ -93,7 +93,6 @@ def forget_deaths(target: Target, *only: str) -> None:
     if found is None:
         return
     for host in only or tuple(each.name for each in found.machines):
-        for state in supervisor.states(found.root(host)):
-            if state.deaths:
-                folder = found.root(host) / "run/service" / state.name
-                subprocess.run(["s6-svdt-clear", str(folder)], check=True, capture_output=True)
+        for state in supervisor.states(found.root(host), died=True):
+            folder = found.root(host) / "run/service" / state.name
+            subprocess.run(["s6-svdt-clear", str(folder)], check=True, capture_output=True)

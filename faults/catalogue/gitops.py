@@ -152,13 +152,14 @@ spec:
           image: "{image}"
           imagePullPolicy: IfNotPresent
           command: [sleep, infinity]
-          readinessProbe: {exec: {command: ["true"]}, initialDelaySeconds: 8, periodSeconds: 1}
+          readinessProbe: {exec: {command: ["true"]}, initialDelaySeconds: 33, periodSeconds: 1}
 """
                 },
             ),
             _source(_HASTY, url="{git url}", ref={"branch": _HASTY}, secretRef={"name": "{gitops.source}"}),
+            # kustomize-controller takes no timeout below 30 s.
             _kustomization(
-                _HASTY, _HASTY, path="./", prune=True, wait=True, timeout="2s", retryInterval="1h"
+                _HASTY, _HASTY, path="./", prune=True, wait=True, timeout="30s", retryInterval="1h"
             ),
         )
     ),

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from faults import symptoms
+from faults.catalogue.names import PUBLIC
 from faults.fault import Fault
 from faults.kinds import kubernetes
 from faults.kinds.patches import Also
@@ -63,6 +64,7 @@ ANNOUNCED_ON_NO_CARD = Fault(
     says="MetalLB announces its addresses on an interface of pods instead of the nodes' interface",
     cause="metallb-announces-lxc",
     turns_red=(_GIVEN, _MOVES),
+    may_turn=PUBLIC,
 )
 SPEAKER_ABSENT = Fault(
     slug="speaker_absent",
@@ -73,5 +75,6 @@ SPEAKER_ABSENT = Fault(
     says="MetalLB has no speaker, so no node announces load balancer addresses",
     cause="announcement-stopped",
     turns_red=(_GIVEN, _MOVES),
+    may_turn=PUBLIC,
     shows=symptoms.gone("metallb", "DaemonSet"),
 )

@@ -31,6 +31,8 @@ OTHERWISE = (
     "bootstrap/*",
 )
 """Features with scenarios that need DNS, for instance for a website."""
+PUBLIC = (*OTHERWISE, "identity/*", "new-image-through-cache")
+"""Those, and the features that use an application at its public name."""
 
 
 def _configured(pattern: str, becomes: str) -> kubernetes.ObjectChanged:
@@ -56,7 +58,7 @@ PRIMARY_ABSENT = Fault(
         SERVED,
         NEW_NAME,
     ),
-    may_turn=(*OTHERWISE, "workloads-have-pods"),
+    may_turn=(*PUBLIC, "workloads-have-pods"),
     shows=symptoms.gone("powerdns"),
     alone=True,
 )
@@ -87,7 +89,7 @@ DNS_VIP_UNANNOUNCED = Fault(
         "axfr-complete[the VPS]",
         NEW_NAME,
     ),
-    may_turn=(*OTHERWISE, "networking/metallb"),
+    may_turn=(*PUBLIC, "networking/metallb"),
     shows=symptoms.dns_vip_unreachable(),
     alone=True,
 )
@@ -160,7 +162,7 @@ FORWARD_TO_RETIRED_VIP = Fault(
     says="the cluster DNS forwards the domain to the DNS VIP of before a renumbering",
     cause="forward-wrong-vip-after-renumber",
     turns_red=("pods-resolve-owner-names", BY_PRIMARY),
-    may_turn=OTHERWISE,
+    may_turn=PUBLIC,
 )
 FORWARD_MISSING = Fault(
     slug="forward_missing",
@@ -223,7 +225,7 @@ SECONDARY_STOPPED = Fault(
         "test-website-resolves-from-root",
         "vps-counts-no-notify",
     ),
-    may_turn=OTHERWISE,
+    may_turn=PUBLIC,
 )
 SECONDARY_FROZEN = Fault(
     slug="secondary_frozen",
@@ -268,7 +270,7 @@ GLUE_MISSING = Fault(
         "test-website-resolves-from-root",
         ZONEMASTER,
     ),
-    may_turn=OTHERWISE,
+    may_turn=PUBLIC,
 )
 DS_LEFT_AT_PARENT = Fault(
     slug="ds_left_at_parent",

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from faults import symptoms
-from faults.catalogue.names import BY_PRIMARY, OTHERWISE
+from faults.catalogue.names import BY_PRIMARY, OTHERWISE, PUBLIC
 from faults.fault import Fault
 from faults.kinds import kubernetes, network
 from faults.kinds.patches import TextReplaced
@@ -103,8 +103,8 @@ COREDNS_ABSENT = Fault(
         BY_PRIMARY,
         "bootstrap/second_run",  # it repairs this
     ),
-    # external-dns and cert-manager find PowerDNS by its name.
-    may_turn=(*OTHERWISE, "workloads-have-pods"),
+    # Pods find PowerDNS, Vault, the identity provider and the Git server by their names.
+    may_turn=(*PUBLIC, "gitops/*", "secrets/*", "workloads-have-pods"),
     shows=symptoms.gone("coredns"),
 )
 METRICS_SERVER_ABSENT = Fault(
@@ -134,7 +134,7 @@ ADVERTISED_ROUTE_MISSING = Fault(
         "ingress-answers-at-vip[the VPS]",
     ),
     # No client on the internet reaches the cluster: single sign-on fails, too.
-    may_turn=(*OTHERWISE, "identity/*", "secrets/vault"),
+    may_turn=(*PUBLIC, "secrets/vault"),
     alone=True,
 )
 TAILNET_WITH_LARGE_PACKETS = Fault(

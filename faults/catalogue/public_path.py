@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from faults import symptoms
-from faults.catalogue.names import NEW_WEBSITE, OTHERWISE
+from faults.catalogue.names import NEW_WEBSITE, OTHERWISE, PUBLIC
 from faults.fault import Fault
 from faults.kinds import certificates, files, kubernetes, process
 from faults.kinds.patches import EACH, TextReplaced
@@ -49,7 +49,7 @@ SNI_TERMINATED_AT_VPS = Fault(
     says="the VPS terminates the TLS of the cluster's websites",
     cause="sni-terminated-at-vps",
     turns_red=(_SAME, _VISITED, NEW_WEBSITE),
-    may_turn=OTHERWISE,
+    may_turn=PUBLIC,
 )
 UNKNOWN_NAMES_PASSED_ON = Fault(
     slug="unknown_names_passed_on",
@@ -72,7 +72,7 @@ VPS_PROXY_STOPPED = Fault(
         NEW_WEBSITE,
         "networking/vps_proxy_resilience",
     ),
-    may_turn=OTHERWISE,
+    may_turn=PUBLIC,
 )
 HTTP_PASSED_ON = Fault(
     slug="http_passed_on",
@@ -100,7 +100,7 @@ INGRESS_ABSENT = Fault(
         _SAME,
         NEW_WEBSITE,
     ),
-    may_turn=(*OTHERWISE, "workloads-have-pods"),
+    may_turn=(*PUBLIC, "workloads-have-pods"),
     shows=symptoms.gone("ingress"),
 )
 INGRESS_CLASS_NOT_DEFAULT = Fault(
@@ -216,7 +216,7 @@ PROXY_HEADER_SENT = Fault(
     says="the VPS sends a PROXY header, which the ingress controller does not expect",
     cause="proxy-header-unexpected",
     turns_red=(_VISITED, _SAME, _OWN_SITES, NEW_WEBSITE),
-    may_turn=(*OTHERWISE, "identity/*", "secrets/vault", "networking/vps_proxy_resilience"),
+    may_turn=(*PUBLIC, "secrets/vault", "networking/vps_proxy_resilience"),
 )
 VPS_CERTIFICATE_ENDING = Fault(
     slug="vps_certificate_ending",
