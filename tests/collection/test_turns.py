@@ -113,18 +113,16 @@ Feature: Two meet
 TIMES = 10
 
 
-@pytest.mark.parametrize("first", ["Vault is", "All is"])
-def test_what_overlaps_is_never_together_whichever_comes_first(suite: Suite, first: str) -> None:
+@pytest.mark.parametrize(("line", "title"), [(4, "Vault is stirred"), (22, "Vault and etcd are stirred")])
+def test_what_overlaps_is_never_together_whichever_comes_first(suite: Suite, line: int, title: str) -> None:
     rows = "\n".join(["      | row |", *(f"      | {number} |" for number in range(TIMES))])
     suite.add("water/kettle", FEATURE.format(rows=rows), STEPS)
-    collected = suite.run_alone("--collect-only", "-q").stdout.lines
-    ids = [line for line in collected if "::" in line]
-    long = first.partition(" ")[0].lower()
-    known = {each: 9.0 if each.rpartition("::")[2].startswith(f"test_{long}_is") else 1.0 for each in ids}
+    known = {f"water-kettle-{line}[{number}]": 9.0 for number in range(TIMES)}
     suite.write("cache/clusterspec/durations/fake.json", json.dumps(known))
     assert suite.run_alone("-n", "3").ret == 0, suite.verdicts()
-    verdicts = [each["verdict"] for each in suite.record()["scenarios"]]
-    assert verdicts == ["pass"] * 4 * TIMES
+    ran = sorted(suite.record()["scenarios"], key=lambda each: each["started"])
+    assert [each["verdict"] for each in ran] == ["pass"] * 4 * TIMES
+    assert next(each["name"] for each in ran if each["name"].startswith("Vault")).startswith(title)
 
 
 def test_what_touches_nothing_in_common_runs_side_by_side(suite: Suite) -> None:
