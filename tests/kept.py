@@ -36,25 +36,31 @@ from provisioning.target import Target
 
 ROOT = Path(__file__).parents[1]
 INVENTORY = ROOT / "inventories/lab.toml"
+REPORTS = ROOT / "reports/out/proof"
+"""The runs with faults, which stay for a person to read."""
 CHECKOUT = hashlib.sha256(str(ROOT).encode()).hexdigest()[:6]
 """Part of the names of further labs that tests build."""
 IMPATIENT = {
     "address_assigned": "12s",
     "announcement_moves": {"within": "12s", "hold": "1s"},
-    "certificate_issued": {"within": "60s", "every": "1s"},
+    "certificate_issued": {"within": "40s", "every": "1s"},
     "etcd": "6s",
+    "image_pulled": "25s",
     "leader": "12s",
     "metrics": "30s",
-    "node_ready": {"within": "60s", "every": "500ms", "hold": "1s"},
+    "node_ready": {"within": "10s", "every": "500ms", "hold": "1s"},
     "no_writes": {"within": "12s", "every": "1s", "hold": "2s"},
     "pod_ready": "20s",
     "record_written": "25s",
-    "reload": "40s",
+    "reload": "25s",
     "service_answers": {"within": "8s", "every": "250ms"},
     "sealed_secret": "15s",
     "secret_synced": "25s",
     "stays_ready": {"within": "6s", "every": "500ms", "hold": "3s"},
     "vault": "15s",
+    "volume_mounted": "30s",
+    "website_answers": {"within": "15s", "every": "500ms", "hold": "2s"},
+    "workload": {"within": "15s", "hold": "2s"},
 }
 """Shorter patience, for scenarios that are expected to fail."""
 MENDED = Patience(within=60.0, every=1.0)
@@ -119,12 +125,16 @@ class Kept:
         eventually(lambda: HEALTHY.observe(now), HEALTHY.until, expected=HEALTHY.expected, patience=MENDED)
 
     def repair(self) -> None:
-        """Build again what a failed test may have left broken, so that the next one has a healthy lab."""
-        try:
-            self.be_healthy()
-        except (AssertionError, CannotObserve):
-            up(self.lab)
-            self.be_healthy()
+        """Build the lab anew, after a test has left it broken."""
+        down(self.lab)
+        up(self.lab)
+        self.describe()
+
+    def describe(self) -> None:
+        """Write the inventories that attach to the lab; each build has another identity."""
+        data = tomllib.loads((HOME / self.lab / "inventory.toml").read_text())
+        self.inventory.write_text(tomli_w.dumps(data))
+        self.impatient.write_text(tomli_w.dumps({**data, "patience": {**data["patience"], **IMPATIENT}}))
 
     def variant(self, name: str, change: Mapping[str, Any]) -> Path:
         """Write a copy of the impatient inventory with changed sections."""
@@ -138,7 +148,7 @@ class Kept:
     def specification(
         self,
         *arguments: str,
-        faults: Iterable[str] = (),
+        faults: Sequence[str] = (),
         only: Iterable[str] | None = None,
         inventory: Path | None = None,
         workers: int = 0,
@@ -148,8 +158,10 @@ class Kept:
         With faults, the patience is short; without, it is the lab's own.
         ``only``: patterns of scenarios, as in ``Fault.turns_red``; other scenarios are not run.
         """
-        out = Path(tempfile.mkdtemp(dir=self.folder, prefix="run-"))
-        parallel = (f"--numprocesses={workers}",) if workers else ()
+        out = REPORTS / faults[0] if faults else Path(tempfile.mkdtemp(dir=self.folder, prefix="run-"))
+        out.mkdir(parents=True, exist_ok=True)
+        (out / "results.json").unlink(missing_ok=True)
+        parallel = (f"--numprocesses={workers}",) if workers > 1 else ()
         run = self.begin(*parallel, *arguments, faults=faults, only=only, inventory=inventory, out=out)
         try:
             said, _ = run.communicate()
@@ -210,23 +222,14 @@ def _kept() -> Kept:
     try:
         if not runs:
             up(lab)
-        made = _described(HOME / lab / "inventory.toml", built=not runs)
+        folder = Path(tempfile.mkdtemp(prefix="clusterspec-proof-"))
+        made = Kept(lab, folder / "lab.toml", folder / "impatient.toml", folder, built=not runs)
+        made.describe()
         made.be_healthy()
     except BaseException:
         if not runs:
             down(lab)
         raise
-    return made
-
-
-def _described(inventory: Path, *, built: bool) -> Kept:
-    """Write the inventories that attach to the lab."""
-    folder = Path(tempfile.mkdtemp(prefix="clusterspec-proof-"))
-    made = Kept(inventory.parent.name, folder / "lab.toml", folder / "impatient.toml", folder, built)
-    data = tomllib.loads(inventory.read_text())
-    data.pop("expected", None)
-    made.inventory.write_text(tomli_w.dumps(data))
-    made.impatient.write_text(tomli_w.dumps({**data, "patience": {**data["patience"], **IMPATIENT}}))
     return made
 
 

@@ -1,40 +1,37 @@
-"""Group the faults that can be injected in one run because their effects can be distinguished."""
+"""The runs of the fault matrix: which faults share one, and which scenarios observe them.
+
+The groups are written down in `batches.txt` and not computed: otherwise each new fault would regroup the others, and
+the matrix would consist of combinations that have never run.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+import itertools
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from pathlib import Path
 
-from diagnosis.incident import Incident
 from diagnosis.scenario import Name
-from faults.fault import Fault
+from faults.fault import Fault, discover
+
+FILE = Path(__file__).with_suffix(".txt")
+Batch = tuple[Fault, ...]
 
 
-def batches(
-    faults: Iterable[Fault], names: Iterable[Name], incidents: Mapping[str, Incident]
-) -> tuple[tuple[Fault, ...], ...]:
-    """Divide faults into a few runs; each joins the first run that it is independent of."""
-    found: list[list[Fault]] = []
-    every = list(names)
-    for fault in faults:
-        place = next(
-            (batch for batch in found if all(apart(fault, other, every, incidents) for other in batch)), None
-        )
-        if place is None:
-            found.append([fault])
-        else:
-            place.append(fault)
-    return tuple(map(tuple, found))
+def batches(faults: Iterable[Fault]) -> tuple[Batch, ...]:
+    """Return the listed groups, and then one for each other of these faults. Raises KeyError for an unknown slug."""
+    known, text = discover(), re.sub(r"#.*", "", FILE.read_text(encoding="utf-8"))
+    listed = [tuple(known[slug] for slug in each.split()) for each in text.split("\n\n") if each.strip()]
+    return (*listed, *((fault,) for fault in faults if fault.slug not in text.split()))
 
 
-def apart(one: Fault, two: Fault, names: Sequence[Name], incidents: Mapping[str, Incident]) -> bool:
-    """Whether two faults have no scenario in common, and neither's cause could explain the other's failures."""
-    if one.alone or two.alone or one.kind.places & two.kind.places:
-        return False
-    return not any(
-        _touches(one, two, name, incidents[two.cause]) or _touches(two, one, name, incidents[one.cause])
-        for name in names
-    )
-
-
-def _touches(one: Fault, two: Fault, name: Name, cause_of_two: Incident) -> bool:
-    return one.turns(name) and (not two.spares(name) or cause_of_two.explains(name))
+def conflicts(batch: Batch, names: Sequence[Name]) -> Iterator[str]:
+    """Yield why a red scenario of this run could not be attributed to one of its faults."""
+    turned = {fault.slug: list(filter(fault.turns, names)) for fault in batch}
+    for one, two in itertools.permutations(batch, 2):
+        if one.alone:
+            yield f"{one.slug} needs a run of its own"
+        for place in one.kind.places & two.kind.places:
+            yield f"{one.slug} and {two.slug} both change {place}"
+        for name in itertools.filterfalse(two.spares, turned[one.slug]):
+            yield f"{two.slug} may turn {name} red, which must notice {one.slug}"

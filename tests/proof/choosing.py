@@ -1,4 +1,4 @@
-"""A plugin for the runs under proof: selects scenarios by ID."""
+"""A plugin for the runs under proof: selects scenarios by ID, and ends their waits early if there are faults."""
 
 from __future__ import annotations
 
@@ -8,6 +8,9 @@ from pathlib import Path
 
 import pytest
 
+LONGEST = 45.0
+"""Seconds. The longest wait of a conformance scenario in a healthy lab is that for Flux' shortest timeout, 30 s."""
+
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """Deselect every scenario that matches none of the patterns."""
@@ -16,8 +19,10 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         return
     patterns: list[str] = json.loads(Path(file).read_text())
     # Not above: this plugin is loaded before pytest rewrites the assertions of the fixtures.
-    from fixtures import scenarios  # noqa: PLC0415
+    from fixtures import options, patience, scenarios  # noqa: PLC0415
 
+    if options.settings(config).faults:
+        config.stash[patience.LONGEST] = LONGEST
     left_out = [item for item in items if not any(map(scenarios.name(item).matches, patterns))]
     config.hook.pytest_deselected(items=left_out)
     items[:] = [item for item in items if item not in left_out]

@@ -1,51 +1,41 @@
 """Fault x scenario: what must notice does, nothing else does, and the first cause that is named is the one injected.
 
-Faults that cannot be mistaken for each other share a run; those with a wide reach have one of their own. Scenarios
-that must notice are run, and some that must not. By default a few faults are proven; `CLUSTERSPEC_PROOF=all` proves
-every fault, and runs the whole conformance profile with one. What only disruptive scenarios notice is proven by these.
+Faults that cannot be mistaken for each other share a run (`batches.txt`). Scenarios that must notice are run, and some
+that must not. By default a few faults are proven; `CLUSTERSPEC_PROOF=all` proves every fault. The report of each run
+stays in `reports/out/proof/`, under the name of its first fault.
 """
 
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 
 import pytest
 
-from diagnosis import causes
 from diagnosis.scenario import Name
-from faults.fault import Fault, discover, relation
+from faults.fault import Fault, discover
 from faults.symptoms import API_SILENT
 from fixtures import pins
 from reports.pins import UNSUPPORTED
-from tests.kept import ROOT, Kept, Outcome
-from tests.proof.batches import batches
+from tests.kept import INVENTORY, Kept, Outcome
+from tests.proof.batches import Batch, batches
 from tests.unit.faults.test_catalogue import SCENARIOS
 
-CONFORMANCE = [
-    name for name, text in SCENARIOS.items() if {"conformance", "planned"} & text.tags == {"conformance"}
-]
-DISRUPTIVE = [
-    name for name, text in SCENARIOS.items() if {"disruptive", "planned"} & text.tags == {"disruptive"}
-]
+FAULTS = discover()
+BOOTSTRAP, CONFORMANCE, DISRUPTIVE = (
+    [name for name, text in SCENARIOS.items() if {profile, "planned"} & text.tags == {profile}]
+    for profile in ("bootstrap", "conformance", "disruptive")
+)
 NAMES = {str(name): name for name in SCENARIOS}
-INCIDENTS = causes.known(relation())
-PINS = pins.parse((ROOT / "inventories/lab.pins").read_text(encoding="utf-8"))
-SUPPORTED = [name for name in CONFORMANCE if PINS[str(name)].expected != UNSUPPORTED]
-PROVABLE = [fault for fault in discover().values() if any(map(fault.turns, SUPPORTED))]
-SHARED = batches([fault for fault in PROVABLE if not fault.alone], CONFORMANCE, INCIDENTS)
-ALONE = [fault for fault in PROVABLE if fault.alone]
+PINS = pins.parse(INVENTORY.with_suffix(pins.SUFFIX).read_text(encoding="utf-8"))
+BATCHES = batches(fault for fault in FAULTS.values() if any(map(fault.turns, CONFORMANCE)))
 ALL = os.environ.get("CLUSTERSPEC_PROOF") == "all"
 at_length = pytest.mark.skipif(not ALL, reason="proven with CLUSTERSPEC_PROOF=all")
-IN_SHORT = (
-    "coredns_absent",
-    "glue_missing",
-    "store_unauthenticated",
-    "unknown_names_passed_on",
-)
-"""One fault for each way to break a target: an object, a machine, a permission, a proxy. All take about an hour."""
-BY_DISRUPTION = ("mirror_without_upstream", "snapshots_empty", "vault_server_sealed")
+IN_SHORT = ("coredns_absent", "glue_missing store_unauthenticated", "unknown_names_passed_on")
+"""One fault for each way to break a target: an object, a machine, a permission, a proxy."""
+BY_DISRUPTION = ("mirror_without_upstream snapshots_empty", "vault_server_sealed")
 """What shows best, or only, where something is broken by the scenario itself."""
+BY_BOOTSTRAP = "program_crashed"
 WITNESSES = (
     "cni-not-owned-by-gitops",
     "pod-to-pod[a pod on the first control-plane node, second control-plane node]",
@@ -58,7 +48,8 @@ WITNESSES = (
 """Fast scenarios of each chapter that run with every fault: those that it does not concern must pass."""
 EACH_OF_MANY = 2
 """How many scenarios per feature run with a fault that affects many: each waits for its whole patience."""
-WORKERS = 3
+WORKERS = 4
+"""The most processes of one run. The start of each costs seconds, so no run has more than red scenarios."""
 AFTERWARDS = (
     "pod-to-service[DNS name]",
     "services-pool-auto-assigned",
@@ -70,73 +61,53 @@ RED = frozenset({"fail", "unknown"})
 
 
 @pytest.fixture(autouse=True)
-def repaired(kept: Kept) -> Iterator[None]:
-    """Leave a healthy lab, also after a failed test."""
+def healthy(kept: Kept) -> Iterator[None]:
+    """Require a healthy lab after each run; one that is not is repaired for the next."""
     yield
-    if ALL:
+    try:
+        kept.be_healthy()
+    except AssertionError:
         kept.repair()
+        raise
 
 
-@pytest.mark.skipif(ALL, reason="all faults are proven")
-@pytest.mark.parametrize("slug", IN_SHORT)
-def test_some_faults_in_short(kept: Kept, slug: str) -> None:
-    fault = discover()[slug]
-    outcome = kept.specification(
-        "-m", "conformance", faults=[slug], only=[*WITNESSES, *map(str, _touched((fault,)))], workers=WORKERS
-    )
-    _judge(outcome, (fault,))
-    assert outcome.causes[0] == fault.cause
-    kept.be_healthy()
+def _batch(slugs: str) -> Batch:
+    return tuple(FAULTS[slug] for slug in slugs.split())
 
 
-@at_length
-@pytest.mark.parametrize("fault", ALONE, ids=[fault.slug for fault in ALONE])
-def test_a_fault_of_wide_reach(kept: Kept, fault: Fault) -> None:
-    blinds = fault.shows is API_SILENT
-    # A worker would have no cluster to attach to, while the run's owner attached before the fault. An observation of a
-    # dead API takes seconds, so one scenario of each feature is enough.
-    witnesses, each = (WITNESSES[-1:], 1) if blinds else (WITNESSES, EACH_OF_MANY)
-    only = [*witnesses, *map(str, _some(_touched((fault,)), each))]
-    outcome = kept.specification(
-        "-m", "conformance", faults=[fault.slug], only=only, workers=0 if blinds else WORKERS
-    )
-    _judge(outcome, (fault,))
-    assert outcome.causes[0] == fault.cause
-    kept.be_healthy()
+def _called(batch: Batch) -> str:
+    return "+".join(fault.slug for fault in batch)
 
 
-@at_length
-@pytest.mark.parametrize("slug", BY_DISRUPTION)
-def test_a_fault_that_disruptive_scenarios_notice(kept: Kept, slug: str) -> None:
-    fault = discover()[slug]
-    only = [*map(str, _touched((fault,), DISRUPTIVE))]
-    outcome = kept.specification("-m", "disruptive", faults=[slug], only=only)
-    assert set(outcome.verdicts) == set(only), outcome.end
-    _judge(outcome, (fault,))
-    assert outcome.causes[0] == fault.cause
-    kept.be_healthy()
+def test_no_fault_is_left_out() -> None:
+    runs = (*BATCHES, *map(_batch, (*BY_DISRUPTION, BY_BOOTSTRAP)))
+    assert {fault.slug for batch in runs for fault in batch} == set(FAULTS)
+
+
+@pytest.mark.parametrize("batch", BATCHES if ALL else [*map(_batch, IN_SHORT)], ids=_called)
+def test_conformance_notices(kept: Kept, batch: Batch) -> None:
+    turned = _turned(batch, CONFORMANCE)
+    witnesses = [name for name in CONFORMANCE if any(map(name.matches, WITNESSES))]
+    if batch[0].shows is API_SILENT:
+        # A worker would have no cluster to attach to, while the run's owner attached before the fault. An observation
+        # of a dead API takes seconds, so one scenario of each feature is enough.
+        _prove(kept, batch, [*_some(turned, 1), witnesses[-1]], workers=0)
+    else:
+        turned = _some(turned, EACH_OF_MANY) if batch[0].alone else turned
+        spared = [name for name in witnesses if all(fault.spares(name) for fault in batch)]
+        _prove(kept, batch, [*turned, *spared], workers=min(len(turned), WORKERS))
 
 
 @at_length
-@pytest.mark.parametrize("batch", SHARED, ids=["+".join(fault.slug for fault in batch) for batch in SHARED])
-def test_faults_that_cannot_be_mistaken_for_each_other(kept: Kept, batch: tuple[Fault, ...]) -> None:
-    only = [*WITNESSES, *map(str, _touched(batch))]
-    outcome = kept.specification(
-        "-m", "conformance", faults=[fault.slug for fault in batch], only=only, workers=WORKERS
-    )
-    _judge(outcome, batch)
-    assert set(outcome.causes) >= {fault.cause for fault in batch}
-    kept.be_healthy()
+@pytest.mark.parametrize("batch", [*map(_batch, BY_DISRUPTION)], ids=_called)
+def test_disruptive_scenarios_notice(kept: Kept, batch: Batch) -> None:
+    _prove(kept, batch, _turned(batch, DISRUPTIVE), workers=len(batch))
 
 
 @at_length
-def test_the_whole_conformance_with_one_fault(kept: Kept) -> None:
-    fault = discover()["pool_outgrown"]
-    outcome = kept.specification("-m", "conformance", faults=[fault.slug], workers=WORKERS)
-    assert len(outcome.verdicts) == len(CONFORMANCE)
-    _judge(outcome, (fault,))
-    assert outcome.causes[0] == fault.cause
-    kept.be_healthy()
+def test_harmless_faults_leave_all_other_scenarios_green(kept: Kept) -> None:
+    """It also shows that the short patience of these runs turns no scenario red by itself."""
+    _prove(kept, tuple(each for each in FAULTS.values() if each.harmless), CONFORMANCE, workers=WORKERS)
 
 
 def test_it_is_all_well_in_the_end(kept: Kept) -> None:
@@ -145,41 +116,58 @@ def test_it_is_all_well_in_the_end(kept: Kept) -> None:
     assert outcome.code == 0, outcome.end
 
 
-def _touched(faults: Iterable[Fault], names: Iterable[Name] = CONFORMANCE) -> list[Name]:
+@at_length
+def test_the_bootstrap_notices(kept: Kept) -> None:
+    """The last test, because the run builds the lab anew."""
+    batch = _batch(BY_BOOTSTRAP)
+    only = map(str, _turned(batch, BOOTSTRAP))
+    outcome = kept.specification("--keep", faults=[BY_BOOTSTRAP], only=only, inventory=INVENTORY)
+    kept.describe()
+    _judge(outcome, batch)
+
+
+def _turned(faults: Iterable[Fault], names: Iterable[Name]) -> list[Name]:
     return [name for name in names if any(fault.turns(name) for fault in faults)]
 
 
 def _some(names: Iterable[Name], each: int) -> list[Name]:
-    """Return so many scenarios of each feature."""
+    """Return so many supported scenarios of each feature."""
     of_feature: dict[str, list[Name]] = {}
     for name in names:
-        of_feature.setdefault(name.feature, []).append(name)
+        if PINS[str(name)].expected != UNSUPPORTED:
+            of_feature.setdefault(name.feature, []).append(name)
     return [name for found in of_feature.values() for name in found[:each]]
 
 
-def _judge(outcome: Outcome, faults: tuple[Fault, ...]) -> None:
+def _prove(kept: Kept, batch: Batch, names: list[Name], workers: int) -> None:
+    """Run these scenarios with the faults in the lab, and judge the run."""
+    modules, only = sorted({f"steps/{name.feature}.py" for name in names}), set(map(str, names))
+    outcome = kept.specification(*modules, faults=[each.slug for each in batch], only=only, workers=workers)
+    assert set(outcome.verdicts) == only, outcome.end
+    _judge(outcome, batch)
+
+
+def _judge(outcome: Outcome, batch: Batch) -> None:
     """Check that every scenario has the verdict that the faults promise, and the cause of its fault."""
-    assert outcome.verdicts, outcome.end
-    wrong: dict[str, str] = {}
-    for known, scenario in outcome.scenarios.items():
-        name = NAMES[known]
-        turning = [fault for fault in faults if fault.turns(name)]
-        red = scenario["verdict"] in RED
-        if scenario["verdict"] == PINS[known].expected == UNSUPPORTED:
-            continue
-        if turning and not red:
-            wrong[known] = f"{scenario['verdict']}, although {turning[0].slug} must turn it red"
-        elif turning and _causes(scenario)[:1] != [turning[0].cause]:
-            wrong[known] = (
-                f"red because of {turning[0].cause}, and called {_causes(scenario)}: {scenario['reason']}"
-            )
-        elif red and not turning and all(fault.spares(name) for fault in faults):
-            wrong[known] = f"{scenario['verdict']}, although nothing is wrong with it: {scenario['reason']}"
-        elif scenario["verdict"] not in {*RED, "pass"}:
-            wrong[known] = scenario["verdict"]
-    assert not wrong, "\n".join([*(f"{name}: {why}" for name, why in wrong.items()), outcome.end])
+    assert set(outcome.verdicts.values()) - {"not-run"}, outcome.end
+    wrong = [f"{known}: {why}" for known in outcome.scenarios if (why := _mismatch(outcome, known, batch))]
+    assert not wrong, "\n".join([*wrong, outcome.end])
+    causes = {fault.cause for fault in batch}
+    assert causes <= set(outcome.causes)
+    assert outcome.causes[0] in causes
     assert outcome.code != 0
 
 
-def _causes(scenario: Mapping[str, list[str]]) -> list[str]:
-    return list(scenario["causes"])
+def _mismatch(outcome: Outcome, known: str, batch: Batch) -> str:
+    scenario, name = outcome.scenarios[known], NAMES[known]
+    verdict, called = scenario["verdict"], scenario["causes"]
+    causes = {fault.cause for fault in batch if fault.turns(name)}
+    if verdict == PINS[known].expected == UNSUPPORTED or (verdict == "pass" and not causes):
+        return ""
+    if verdict not in RED:
+        return f"{verdict}, although it must be red because of {causes}" if causes else verdict
+    if causes and causes.isdisjoint(called[:1]):
+        return f"red because of {causes}, and called {called}: {scenario['reason']}"
+    if all(fault.spares(name) for fault in batch):
+        return f"{verdict}, although nothing is wrong with it: {scenario['reason']}"
+    return ""

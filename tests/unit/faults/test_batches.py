@@ -1,0 +1,32 @@
+"""Every fault has one run in the matrix, in which its scenarios cannot be red because of another fault."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.proof.batches import Batch, batches, conflicts
+from tests.unit.faults.test_catalogue import FAULTS, SCENARIOS
+
+BATCHES = batches(FAULTS.values())
+CONFORMANCE = [name for name, text in SCENARIOS.items() if "conformance" in text.tags]
+
+
+def test_every_fault_has_one_run() -> None:
+    assert sorted(fault.slug for batch in BATCHES for fault in batch) == sorted(FAULTS)
+
+
+@pytest.mark.parametrize("batch", [each for each in BATCHES if each[1:]], ids=lambda batch: batch[0].slug)
+def test_the_faults_of_a_run_cannot_be_mistaken_for_each_other(batch: Batch) -> None:
+    assert list(conflicts(batch, CONFORMANCE)) == []
+
+
+@pytest.mark.parametrize(
+    ("slugs", "why"),
+    [
+        ("quorum_lost workload_idle", "quorum_lost needs a run of its own"),
+        ("http_passed_on idle_connections_cut", "both change vps: /etc/nginx/nginx.conf"),
+        ("vps_proxy_stopped client_public", "vps_proxy_stopped may turn code-needs-client-secret[Gitea] red"),
+    ],
+)
+def test_a_conflict_is_named(slugs: str, why: str) -> None:
+    assert why in "\n".join(conflicts(tuple(FAULTS[slug] for slug in slugs.split()), CONFORMANCE))
