@@ -4,17 +4,19 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
 
-PYTHON ?= python3
+# Debian's own Python is an optimised build; one that pyenv has compiled takes half as long again.
+PYTHON ?= $(firstword $(wildcard /usr/bin/python3.11) python3)
 VENV := .venv
 RUN := $(VENV)/bin/python
 # pytest's options for the specification, for example: make bootstrap OPTIONS="-n 3 --keep". Scenarios mostly wait, so
 # there are more processes than processors.
-OPTIONS ?= -n 3
+OPTIONS ?= -n 4
 # A process that was killed, or left by os._exit(0), cannot report its own end.
 FINISHED = $(RUN) -m reports --require-finished $(patsubst --run-dir=%,%,$(filter --run-dir=%,$(OPTIONS)))
 OWN := -n auto --dist worksteal
-PROOF := tests/rebuild tests/lab tests/proof/test_blinding.py tests/proof/test_matrix.py::test_some_faults_in_short
-export PYTHONDONTWRITEBYTECODE := 1
+PROOF := tests/rebuild tests/lab tests/proof/test_blinding.py tests/proof/test_matrix.py::test_conformance_notices
+# The tests start hundreds of processes, each of which would compile the project again.
+unexport PYTHONDONTWRITEBYTECODE
 
 .PHONY: architecture artifacts bench bootstrap help image lab-down lab-up lint pin plan proof proof-all proof-variants quick reference report rights setup test test-own
 
