@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import secrets
 import time
+from collections import deque
+from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
@@ -98,6 +100,36 @@ def query(
     if not recurse:
         question.flags &= ~dns.flags.RD
     return _exchange(vantage, server, question, tcp=tcp, timeout=timeout, port=port)
+
+
+def queries(
+    vantage: Vantage,
+    server: str,
+    questions: Iterable[tuple[str, str]],
+    *,
+    timeout: float = 5.0,
+    port: int = PORT,
+) -> dict[tuple[str, str], Answer | NetworkFailure]:
+    """Send a `query` without recursion for each pair of name and type, each in about twice `timeout` seconds at most.
+
+    Where the vantage point has TCP only, they share a connection (RFC 7766): each would be a login by ssh.
+    """
+    left, found = deque(questions), dict[tuple[str, str], Answer | NetworkFailure]()
+    while left:
+        if not isinstance(vantage, DatagramVantage):
+            # After any failure, the query is sent by itself, which names it.
+            with (
+                suppress(dns.exception.DNSException, OSError, EOFError),
+                vantage.dial(server, port, timeout=timeout) as sock,
+            ):
+                while left:
+                    question, began = dns.message.make_query(*left[0], flags=0), time.monotonic()
+                    found[left[0]] = _answer(_over_tcp(question, sock, timeout), "tcp", began)
+                    left.popleft()
+        if left:
+            asked = left.popleft()
+            found[asked] = query(vantage, server, *asked, timeout=timeout, port=port, recurse=False)
+    return found
 
 
 def transports(vantage: Vantage) -> frozenset[str]:

@@ -53,7 +53,7 @@ def notify_interval_passes(
 ) -> None:
     seconds = powerdns.notify_interval(in_powerdns()) + SENT
     eventually(
-        lambda: lacking(names.at_primary, ingress.hosts, names.vps),
+        lambda: lacking(names.workstation, names.primary, ingress.hosts, names.vps),
         lambda found: not found,
         expected="the primary keeps the A record",
         patience=Patience(within=seconds, every=1.0, hold=seconds),

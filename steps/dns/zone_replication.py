@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable
 from pytest_bdd import given, parsers, scenarios, then, when
 
 from inventory import Planned
-from probes import powerdns, tcp, zone
+from probes import dns, powerdns, tcp, zone
 from probes.dns import Answer
 from probes.outcomes import Refused, TimedOut, Unreachable
 from probes.serials import InStep
@@ -86,7 +86,7 @@ def vps_serves_every_record(
 
 def _difference_at_vps(records: frozenset[Record], names: Names) -> Difference:
     """Query the VPS for each name and type of these records, and compare."""
-    answers = {pair: names.at_vps(*pair) for pair in sorted({(one.name, one.rdtype) for one in records})}
+    answers = dns.queries(names.internet, names.vps, sorted({(one.name, one.rdtype) for one in records}))
     found = (one for (name, rdtype), answer in answers.items() for one in _records(name, rdtype, answer))
     return zone.compare(records, found)
 

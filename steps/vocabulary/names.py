@@ -180,7 +180,7 @@ def await_at_primary(
 ) -> Mapping[str, str]:
     """Wait until the primary has exactly the VPS' address for each host; return the hosts without it: none."""
     return eventually(
-        lambda: lacking(names.at_primary, hosts, names.vps),
+        lambda: lacking(names.workstation, names.primary, hosts, names.vps),
         lambda found: not found,
         expected=f"the primary has the VPS' address for {_some(hosts)}",
         patience=patience,
@@ -193,7 +193,7 @@ def await_at_vps(
 ) -> Mapping[str, str]:
     """Wait until the VPS serves exactly its own address for each host; return the hosts without it: none."""
     return eventually(
-        lambda: lacking(names.at_vps, hosts, names.vps),
+        lambda: lacking(names.internet, names.vps, hosts, names.vps),
         lambda found: not found,
         expected=f"the VPS serves its own address for {_some(hosts)}",
         patience=patience,
@@ -205,12 +205,10 @@ def _some(hosts: Collection[str]) -> str:
     return next(iter(hosts)) if len(hosts) == 1 else f"{len(hosts)} host names"
 
 
-def lacking(
-    query: Callable[[str, str], Answer | NetworkFailure], hosts: Collection[str], address: str
-) -> Mapping[str, str]:
+def lacking(client: Vantage, server: str, hosts: Collection[str], address: str) -> Mapping[str, str]:
     """Return the hosts that do not resolve to exactly this address, each with its answer."""
-    answers = {host: query(host, "A") for host in hosts}
-    return {host: str(one) for host, one in answers.items() if not given_only(one, address)}
+    answers = dns.queries(client, server, ((host, "A") for host in hosts))
+    return {host: str(one) for (host, _), one in answers.items() if not given_only(one, address)}
 
 
 def given_only(answer: Answer | NetworkFailure, address: str) -> bool:

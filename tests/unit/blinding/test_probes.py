@@ -143,6 +143,8 @@ def failed(value: object, outcome: Outcome) -> bool:  # noqa: C901, PLR0911, PLR
             return value.others == 0
         case str():  # the output itself
             return bool(value) and outcome.program is not None and value == outcome.program[1].strip()
+        case dict() if value.keys() == {(HOST, "A")}:  # of one question
+            return failed(value[HOST, "A"], outcome)
         case (one,):  # of one server
             return failed(one, outcome)
         case _:

@@ -101,6 +101,7 @@ ARGUMENTS: Mapping[str, object] = {
     "password": "pw",
     "places": {"one": "192.0.2.1"},
     "port": 443,
+    "questions": ((HOST, "A"),),
     "rdtype": "A",
     "remote": Remote(URL),
     "seconds": 0.2,

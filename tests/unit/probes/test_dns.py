@@ -137,3 +137,27 @@ def test_distinguishes_failures(here: LocalVantage, udp: int, talking: Callable[
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as mute:
         mute.bind(("127.0.0.1", 0))
         assert ask(mute.getsockname()[1]) == TimedOut()
+
+
+@pytest.mark.parametrize(("most", "connections"), [(9, 1), (2, 3)])
+def test_many_queries_share_a_connection_until_the_server_closes_it(
+    talking: Callable[[Talk], int], most: int, connections: int
+) -> None:
+    accepted: list[socket.socket] = []
+
+    def talk(connection: socket.socket) -> None:
+        accepted.append(connection)
+        for _ in range(most):
+            if length := int.from_bytes(connection.recv(2)):
+                answer = reply(connection.recv(length))
+                connection.sendall(struct.pack("!H", len(answer)) + answer)
+
+    questions = [(f"{name}.example.", "A") for name in ("a", "b", "www", "c")]
+    found = probe.queries(TcpOnly(), "127.0.0.1", questions, port=talking(talk))
+    assert [getattr(found[each], "rcode", "") for each in questions] == [
+        "NXDOMAIN",
+        "NXDOMAIN",
+        "NOERROR",
+        "NXDOMAIN",
+    ]
+    assert len(accepted) == connections

@@ -5,13 +5,14 @@ from __future__ import annotations
 import json
 from datetime import UTC, datetime, timedelta
 from typing import Any
+from urllib.parse import urlencode
 
 import pytest
 
 from probes import applied, flux, ownership
 from probes import flux_troubles as troubles
 from probes.flux import Alert, Download, Kustomization
-from probes.kubeapi import Api
+from probes.kubeapi import NOT_OURS, Api
 from probes.outcomes import CannotObserve
 from probes.ownership import Held, Shared
 from tests.recorded import answers
@@ -27,7 +28,9 @@ GROUPS = {
 
 
 def has(web: WebServer, path: str, items: Any) -> None:
-    web.replies[f"{path}?limit=500"] = 200, {"kind": "List", "metadata": {}, "items": items}
+    # Flux' objects are served only to a request that leaves out those of scenarios.
+    chosen = f"&{urlencode({'labelSelector': NOT_OURS})}" if flux.GROUP in path else ""
+    web.replies[f"{path}?limit=500{chosen}"] = 200, {"kind": "List", "metadata": {}, "items": items}
 
 
 @pytest.fixture(autouse=True)
