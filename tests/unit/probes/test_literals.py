@@ -171,6 +171,7 @@ def test_finds_a_literal_secret_by_name_or_form(name: str, value: str) -> None:
         ("BAO_CLUSTER_ADDR", "https://$(POD_NAME).vault.svc.cluster.local:8201"),
         ("ALLOW_EMPTY_PASSWORD", "yes"),
         ("PASSWORD_MIN_LENGTH", "12"),
+        ("PASSWORD_HASHING_ITERATIONS", "5"),
         ("MAX_TOKENS", "4096"),
         ("SMTP_AUTH", "login"),
         ("PWD", "/data"),
