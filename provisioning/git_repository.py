@@ -65,7 +65,10 @@ def push(vantage: Vantage, remote: Remote, branch: str, files: Mapping[str, str]
 def remove(vantage: Vantage, remote: Remote, branch: str) -> None:
     """Delete a branch on the server; a missing one is ignored. Raises CannotObserve."""
     if git.branches(vantage, remote, branch):
-        _git(vantage, remote, "push", "--quiet", remote.url, f":refs/heads/{branch}")
+        # git pushes only from a repository, and the suite's image is none.
+        with tempfile.TemporaryDirectory(prefix="clusterspec-") as folder:
+            _git(vantage, remote, "-C", folder, "init", "--quiet")
+            _git(vantage, remote, "-C", folder, "push", "--quiet", remote.url, f":refs/heads/{branch}")
 
 
 def _url(api: Api, namespace: str, name: str) -> str:

@@ -66,7 +66,8 @@ def remote(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Remote]:
         server.wait()
 
 
-def test_a_branch_is_pushed_replaced_and_removed(remote: Remote) -> None:
+def test_a_branch_is_pushed_replaced_and_removed(remote: Remote, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir("/")  # which is no repository
     first = git_repository.push(HERE, remote, "test", {"a/map.yaml": "one"})
     assert git.branches(HERE, remote, "tes*") == {"test": first}
     second = git_repository.push(HERE, remote, "test", {})
