@@ -16,6 +16,7 @@ import os
 import shutil
 import stat
 import threading
+import time
 from collections.abc import Callable, Generator, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -80,7 +81,7 @@ class Store:
         """
         entry = self.entry(name, digest)
         with self._locked(entry.name, waiting):
-            if self.damage(name, digest) is None:
+            if self._sound(name, digest):
                 return entry
             unfinished = self.root / ".unfinished" / entry.name
             _remove(unfinished)  # left by a killed build, whose lock is free
@@ -91,6 +92,21 @@ class Store:
             _remove(entry)
             unfinished.rename(entry)
         return entry
+
+    def _sound(self, name: str, digest: str) -> bool:
+        """Return whether an entry is undamaged. Its gigabytes are read once a day, and after a file has changed."""
+        entry = self.entry(name, digest)
+        if not self.holds(name, digest):
+            return False
+        found = {path: (entry / path).lstat() for path in (MANIFEST, *walk(entry))}
+        files = [(path, one.st_ino, one.st_mode, one.st_size, one.st_mtime_ns) for path, one in found.items()]
+        state = hashlib.sha256(repr((digest, time.strftime("%F"), sorted(files))).encode()).hexdigest()
+        verified = self.root / ".locks" / f"{entry.name}.verified"
+        if not verified.exists() or verified.read_text() != state:
+            if self.damage(name, digest) is not None:
+                return False
+            verified.write_text(state)
+        return True
 
     @contextmanager
     def _locked(self, name: str, waiting: Waiting) -> Generator[None]:

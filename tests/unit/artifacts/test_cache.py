@@ -57,6 +57,19 @@ def spoil_content(entry: Path) -> None:
     (entry / "bin" / "etcd").write_bytes(b"Program")
 
 
+def test_a_verified_entry_is_read_again_only_after_a_change(
+    store: cache.Store, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    file = store.obtain("etcd", KEY, fill) / "bin" / "etcd"
+    os.utime(file, (0, 0))  # so that the change has another time on any file system
+    store.obtain("etcd", KEY, never)
+    with monkeypatch.context() as patch:
+        patch.setattr(cache, "_facts", never)
+        spoil_content(store.obtain("etcd", KEY, never))
+    store.obtain("etcd", KEY, fill)
+    assert file.read_bytes() == b"program"
+
+
 def lose_a_file(entry: Path) -> None:
     (entry / "bin" / "etcd").unlink()
 
