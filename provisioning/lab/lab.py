@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 import re
 import shlex
 import shutil
@@ -124,7 +125,8 @@ class Lab:
 
     def api(self) -> Api:
         """The API as cluster administrator, from the workstation by the API VIP."""
-        return Api(self.kubeconfig, self.vantage("workstation"))
+        written = self.kubeconfig.stat().st_mtime_ns if self.kubeconfig.exists() else 0
+        return _api(self.kubeconfig, self.vantage("workstation"), written)
 
     def power_on(self, host: Host) -> None:
         """Connect a host to its networks and boot it."""
@@ -169,11 +171,11 @@ class Lab:
         ]
 
     def crashes(self) -> dict[tuple[str, str], tuple[int, str]]:
-        """Return for each (host, program) its crashes since boot, and the last exit."""
+        """Return for each (host, program) that has died its crashes since boot, and the last exit."""
         return {
             (host.name, state.name): (state.crashes, state.last_exit)
             for host in self.machines
-            for state in supervisor.states(self.root(host.name))
+            for state in supervisor.states(self.root(host.name), died=True)
         }
 
     def log(self, unit: str) -> Path | None:
@@ -266,6 +268,12 @@ class Lab:
             msg = f"`{shlex.join(command)}` failed: {done.stderr.strip() or done.stdout.strip()}"
             raise OSError(msg)
         return done.stdout
+
+
+@functools.lru_cache(maxsize=1)
+def _api(kubeconfig: Path, vantage: NamespaceVantage, _written: int) -> Api:
+    """Parse a kubeconfig once: for each look of each gate, that would be a third of this process's work."""
+    return Api(kubeconfig, vantage)
 
 
 def needed(section: T | None, name: str) -> T:

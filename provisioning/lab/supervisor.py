@@ -97,12 +97,21 @@ def order(root: Path, name: str, *flags: str) -> None:
     _call("s6-svc", *flags, str(root / "run/service" / name))
 
 
-def states(root: Path) -> tuple[State, ...]:
-    """Return the state of every declared program; empty if the machine is off."""
+def states(root: Path, *, died: bool = False) -> tuple[State, ...]:
+    """Return the state of every declared program; empty if the machine is off. died: only of those that have."""
     live = root / "run/service"
     if not (live / ".s6-svscan").exists():
         return ()
-    return tuple(_state(folder) for folder in sorted(live.iterdir()) if (folder / "run").exists())
+    declared = (folder for folder in sorted(live.iterdir()) if (folder / "run").exists())
+    return tuple(_state(folder) for folder in declared if not died or _has_died(folder))
+
+
+def _has_died(folder: Path) -> bool:
+    """Whether s6 has recorded an exit. Gates ask for every program every few seconds, so this starts no process."""
+    try:
+        return (folder / "supervise/death_tally").stat().st_size > 0
+    except FileNotFoundError:
+        return False
 
 
 def _state(folder: Path) -> State:
@@ -113,7 +122,8 @@ def _state(folder: Path) -> State:
         )
     up, wanted, seconds, pid, code, signal = words[:6]
     # One line per exit: the time, then "exitcode N" or "signal NAME".
-    tally = [" ".join(line.split()[1:]) for line in _call("s6-svdt", str(folder), check=False).splitlines()]
+    exits = _call("s6-svdt", str(folder), check=False) if _has_died(folder) else ""
+    tally = [" ".join(line.split()[1:]) for line in exits.splitlines()]
     ended = tally[-1] if tally else ""
     if not ended and up == "false":
         ended = f"signal {signal}" if code == "-1" else f"exit {code}"

@@ -2,7 +2,7 @@ apiVersion: source.toolkit.fluxcd.io/v1
 kind: GitRepository
 metadata: {name: flux-system, namespace: flux-system}
 spec:
-  interval: 1m
+  interval: 20s
   url: ssh://git@git.example/srv/git/platform.git
   ref: {branch: main}
   secretRef: {name: flux-system}

@@ -14,6 +14,8 @@ registration_shared_secret_path: /etc/synapse-secrets/registration/secret
 trusted_key_servers: []
 federation_domain_whitelist: []
 enable_registration: false
+# Passwords of a lab are random, and each removal of an account hashes one.
+bcrypt_rounds: 4
 # All clients have the same source address, that of the VPS or of the ingress controller.
 rc_login:
   address: {per_second: 50, burst_count: 200}

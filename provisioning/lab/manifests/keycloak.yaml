@@ -48,6 +48,9 @@ spec:
               valueFrom: {secretKeyRef: {name: identity-admin, key: password}}
             # It does not start without root certificates, and the image's JVM has none.
             - {name: KC_TRUSTSTORE_PATHS, value: /etc/cluster-ca/ca.crt}
+            # Passwords of a lab are random, and scenarios hash hundreds of them.
+            - {name: KC_SPI_PASSWORD_HASHING__ARGON2__ITERATIONS, value: "1"}
+            - {name: KC_SPI_PASSWORD_HASHING__ARGON2__MEMORY, value: "256"}
             # JVM options for a fast start and little memory.
             - {name: JAVA_OPTS_GC, value: "-XX:+UseSerialGC"}
             - {name: JAVA_OPTS_KC_HEAP, value: "-Xms64m -Xmx384m"}

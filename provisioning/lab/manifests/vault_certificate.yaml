@@ -12,4 +12,5 @@ spec:
   commonName: {{ service }}.{{ namespace }}.svc
   dnsNames: {{ names | tojson }}
   ipAddresses: [127.0.0.1]
+  privateKey: {algorithm: ECDSA}
   issuerRef: {name: {{ issuer }}, kind: ClusterIssuer}

@@ -67,7 +67,7 @@ else
 fi
 
 for name in passwd group shadow nsswitch.conf protocols services ld.so.cache ld.so.conf ld.so.conf.d \
-    alternatives ssl localtime os-release login.defs iproute2 netconfig; do
+    alternatives ssl localtime os-release login.defs iproute2 netconfig testssl; do
     if [ -e "/etc/$name" ] && [ ! -e "$root/etc/$name" ]; then
         cp -a "/etc/$name" "$root/etc/"
     fi
@@ -82,6 +82,7 @@ umount -l /old
 rmdir /old 2>/dev/null || true
 # Mounts of volumes must propagate between pods and the node in both directions.
 mount --make-rshared /
-exec env -i HOME=/root LANG=C.UTF-8 "CLUSTERSPEC_LAB=$LAB" "CLUSTERSPEC_HOST=$HOST" \
+# All machines share a few processors: a Go program spends less of them with one thread and fewer garbage collections.
+exec env -i HOME=/root LANG=C.UTF-8 GOMAXPROCS=1 GOGC=200 "CLUSTERSPEC_LAB=$LAB" "CLUSTERSPEC_HOST=$HOST" \
     PATH=/opt/clusterspec/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
     s6-svscan /run/service

@@ -35,6 +35,7 @@ patches:
         value:
           - --events-addr=http://notification-controller.flux-system.svc.cluster.local./
           - --log-encoding=json
+          - --max-retry-delay=10s
           - --storage-path=/data
           - --storage-adv-addr=source-controller.flux-system.svc.cluster.local.
   - target: {kind: Deployment, name: kustomize-controller}

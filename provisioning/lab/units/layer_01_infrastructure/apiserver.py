@@ -60,6 +60,9 @@ def start(lab: Lab) -> None:
             "--audit-log-maxsize=10",
             "--audit-log-maxbackup=1",
             files={AUDIT_POLICY: lab.render("audit_policy.yaml")},
+            # Unlike the machine's other programs, it has a large heap and many clients.
+            GOGC="100",
+            GOMAXPROCS="2",
         )
 
 

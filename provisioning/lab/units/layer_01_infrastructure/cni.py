@@ -42,6 +42,7 @@ def start(lab: Lab) -> None:
             "--kubeconfig-file=/etc/kubernetes/cni.conf",
             f"--iface={lab.inventory.node.interface}",
             "--ip-masq",
+            "--iptables-resync=120",  # by default it starts a dozen processes every 5 s
             NODE_NAME=host.name,
         )
 

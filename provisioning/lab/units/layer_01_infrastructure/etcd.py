@@ -44,6 +44,8 @@ def start(lab: Lab) -> None:
             # election whenever the machine is busy.
             "--heartbeat-interval=250",
             "--election-timeout=2500",
+            # All members share one disk with everything else, and a lab machine's power cut loses no written page.
+            "--unsafe-no-fsync",
             "--snapshot-count=10000",
             "--logger=zap",
             "--log-level=warn",
