@@ -113,7 +113,7 @@ Feature: Two meet
 TIMES = 10
 
 
-@pytest.mark.parametrize(("line", "title"), [(4, "Vault is stirred"), (22, "Vault and etcd are stirred")])
+@pytest.mark.parametrize(("line", "title"), [(3, "Vault is stirred"), (21, "Vault and etcd are stirred")])
 def test_what_overlaps_is_never_together_whichever_comes_first(suite: Suite, line: int, title: str) -> None:
     rows = "\n".join(["      | row |", *(f"      | {number} |" for number in range(TIMES))])
     suite.add("water/kettle", FEATURE.format(rows=rows), STEPS)

@@ -46,7 +46,11 @@ NAMESPACE, CRONJOB = "clusterspec", "clusterspec-nightly"
 INDEX = "batch.kubernetes.io/job-completion-index"
 SECRETS = "run/secrets/credentials"
 """Where pods have the files of the credentials, and the test a copy at the same place below its folder."""
-BY_TCP_ONLY = {"name-servers-authoritative[UDP]", "powerdns-answers-at-vip[the VPS, UDP]"}
+BY_TCP_ONLY = {
+    "name-servers-authoritative[UDP]",
+    "powerdns-answers-at-vip[the VPS, UDP]",
+    *(f"answer-fits-size[{size}]" for size in (512, 1232, 4096)),
+}
 """Unsupported in the cluster: by ssh, a client cannot send UDP."""
 BY_TOKEN = "cluster-certificates-valid[the operator's kubeconfig]"
 """Unsupported too, which only a run shows: a pod has a token instead of a client certificate."""
@@ -84,6 +88,11 @@ class Nights:
     def apply(self, *objects: Mapping[str, Any]) -> None:
         """Apply these objects as a part of the bootstrap: what kubectl creates by hand is drift."""
         self.lab.apply(json.dumps(_list(*objects)))
+
+    def suspend(self, *, suspended: bool) -> None:
+        """Suspend the CronJob, or resume it."""
+        patch = json.dumps({"spec": {"suspend": suspended}})
+        self.ask("patch", "cronjob", CRONJOB, "--field-manager=bootstrap", f"--patch={patch}")
 
     def start(self, name: str, shards: int, inventory: str = "", tier: str = "smoke") -> str:
         """Start a night by hand; return the name of its Job. inventory: another ConfigMap of the inventory."""
@@ -226,13 +235,14 @@ def _list(*objects: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _fill(file: Path, image: str, tag: str) -> None:
-    """Adapt the example to the lab: its image, its volumes, its small nodes, and a night that begins at once."""
+    """Adapt the example to the lab: its image, its volumes, its small nodes, and a night every minute."""
     kustomization = yaml.safe_load(file.read_text())
     pod = "/spec/jobTemplate/spec/template/spec/containers/0"
     roots = {"name": "REQUESTS_CA_BUNDLE", "value": f"/{SECRETS}/production-roots"}
     changes = {
         "CronJob": [
             {"op": "replace", "path": "/spec/schedule", "value": "* * * * *"},
+            {"op": "add", "path": "/spec/suspend", "value": True},
             {"op": "add", "path": f"{pod}/args/-", "value": "--tier=smoke"},
             {"op": "add", "path": f"{pod}/env/-", "value": roots},
             {"op": "replace", "path": f"{pod}/resources/requests", "value": {"cpu": "10m", "memory": "64Mi"}},
@@ -308,15 +318,14 @@ def _describe(kept: Kept, lab: Lab, folder: Path, repository: str) -> None:
 
 
 def test_the_cronjob_finds_what_is_found_from_outside(kept: Kept, nights: Nights) -> None:
+    nights.suspend(suspended=False)
     (job,) = eventually(
         lambda: [each["metadata"]["name"] for each in nights.ask("get", "jobs", "--output=json")["items"]],
         bool,
         expected="the CronJob has started a night",
         patience=STARTED,
     )
-    nights.ask(
-        "patch", "cronjob", CRONJOB, "--field-manager=bootstrap", '--patch={"spec": {"suspend": true}}'
-    )
+    nights.suspend(suspended=True)
     eventually(
         lambda: {index: pods[-1]["status"]["phase"] for index, pods in nights.pods(job).items()},
         lambda phases: phases.get(2) == "Running",
