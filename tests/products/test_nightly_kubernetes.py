@@ -299,7 +299,7 @@ def _describe(kept: Kept, lab: Lab, folder: Path, repository: str) -> None:
     (overlay / "cluster.toml").write_text(tomli_w.dumps(document))
     pinned, why = (
         labs.INVENTORY.with_suffix(pins.SUFFIX).read_text(),
-        "the kubeconfig has no client certificate",
+        "as seen in a run: the kubeconfig has no client certificate",
     )
     (overlay / "cluster.pins").write_text(
         pinned.replace(f"{BY_TOKEN}: run", f"{BY_TOKEN}: unsupported {why}")

@@ -103,6 +103,7 @@ def test_each_pod_runs_its_shard_and_only_an_eviction_repeats_it(tmp_path: Path)
     ]
     assert [each.number for each in shards] == [0, *(each.number for each in shards[0].others)]
     assert job["parallelism"] == job["completions"], "pod 0 waits for the others"
+    assert cronjob["spec"]["startingDeadlineSeconds"] >= 3600, "or a late controller manager skips a night"
 
     evicted, ended = job["podFailurePolicy"]["rules"]
     assert (evicted["action"], ended["action"]) == ("Ignore", "FailIndex")
