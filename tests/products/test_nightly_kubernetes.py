@@ -11,7 +11,7 @@ import subprocess
 import sys
 import tomllib
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime
 from functools import partial
 from pathlib import Path
@@ -69,6 +69,8 @@ class Nights:
     manifests: tuple[dict[str, Any], ...]
     room: Inbox
     repository: Inbox
+    first: dict[str, str] = field(default_factory=dict[str, str])
+    """The verdicts of the first night."""
 
     def messages(self) -> list[str]:
         """The texts in the Matrix room, oldest first."""
@@ -344,7 +346,9 @@ def test_the_cronjob_finds_what_is_found_from_outside(kept: Kept, nights: Nights
     assert ran[2][0]["metadata"]["name"] != evicted
     outside, inside = kept.specification("-m", "smoke", workers=3), nights.verdicts()
     assert inside.keys() == outside.verdicts.keys()
-    assert {name for name in inside if inside[name] != outside.verdicts[name]} <= BY_TCP_ONLY, outside.end
+    differing = {name for name in inside if inside[name] != outside.verdicts[name]}
+    assert differing == {"name-servers-authoritative[UDP]"}, outside.end
+    nights.first.update(inside)
     assert (len(nights.messages()), nights.issues()) == (1, [])
 
 
@@ -372,6 +376,7 @@ def test_a_failed_scenario_is_not_run_again_and_the_owner_hears_of_it(nights: Ni
 def test_any_number_of_shards_is_green_and_only_the_change_is_reported(nights: Nights, shards: int) -> None:
     job = nights.start(f"shards-{shards}", shards)
     assert nights.end(job) == "Complete", nights.said(job)
+    assert nights.verdicts() == nights.first
     _first, _red, green = nights.messages()
     assert "lab is green" in green
     assert nights.issues() == ["closed"]

@@ -16,6 +16,7 @@ from diagnosis.scenario import Name
 from faults.fault import Fault, discover
 from faults.symptoms import API_SILENT
 from fixtures import pins
+from probes.outcomes import CannotObserve
 from reports.pins import UNSUPPORTED
 from tests.kept import INVENTORY, Kept, Outcome
 from tests.proof.batches import Batch, batches
@@ -66,7 +67,7 @@ def healthy(kept: Kept) -> Iterator[None]:
     yield
     try:
         kept.be_healthy()
-    except AssertionError:
+    except (AssertionError, CannotObserve):
         kept.repair()
         raise
 

@@ -94,9 +94,13 @@ def test_only_the_pins_decide_how_go_builds(monkeypatch: pytest.MonkeyPatch) -> 
     made = {
         name: value for name, value in toolchain.environment(settings, Path("/c")).items() if "GO" in name
     }
-    assert (
-        made == {"GOFLAGS": "-mod=readonly", "GOMODCACHE": "/modules", "GOCACHE": "/c"} | toolchain._COLLECTOR
-    )
+    assert made == {
+        "GOFLAGS": "-mod=readonly",
+        "GOMODCACHE": "/modules",
+        "GOCACHE": "/c",
+        "GOGC": "400",
+        "GOMEMLIMIT": "2500MiB",
+    }
 
 
 PROXY = Wheel("proxy", "proxy-bin", "1.2.3", ("proxy",), Check(("proxy", "version"), "1.2.3"))
