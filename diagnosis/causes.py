@@ -123,6 +123,12 @@ def candidates(scenario: Name, proven: Iterable[str]) -> tuple[str, ...]:
     return tuple(dict.fromkeys((*proven, *named)))
 
 
+def identified(evidence: Evidence, relation: Mapping[str, Iterable[str]]) -> bool:
+    """Tell whether a cause of this scenario, or of its feature, matches."""
+    close = (each for each in known(relation).values() if each.breadth(evidence.scenario) < CHAPTER)
+    return any(each.matches(evidence) for each in close)
+
+
 class Naming:
     """Identifies the causes of a run's red scenarios, in the order in which they ended.
 

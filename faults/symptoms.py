@@ -46,6 +46,11 @@ def _felt(expected: str, observe: Callable[[Target], bool]) -> Gate[Target]:
     return Gate(observe, expected, bool)
 
 
+def both(one: Gate[Target], two: Gate[Target]) -> Gate[Target]:
+    """Two symptoms at the same time."""
+    return _felt(f"{one.expected}, and {two.expected}", lambda target: one.holds(target) and two.holds(target))
+
+
 def not_ready(on: str) -> Gate[Target]:
     """A node is not Ready. on: which nodes, in the words of `faults.hosts`."""
 

@@ -95,7 +95,7 @@ def dial(
     raise CannotResolve(host, "it has no address")
 
 
-def inside(namespace: Path | None, work: Callable[[], T], timeout: float) -> T:
+def inside(namespace: Path | None, work: Callable[[], T], timeout: float | None) -> T:
     """Call a function in a new thread inside the namespace.
 
     Raises:
@@ -137,7 +137,8 @@ def _connected(
     if namespace is None:
         sock = socket.socket(family, kind)
     else:
-        sock = inside(namespace, lambda: socket.socket(family, kind), timeout)
+        # Without a time limit: a busy machine is no silent network, and a late socket would stay open.
+        sock = inside(namespace, lambda: socket.socket(family, kind), None)
     try:
         sock.settimeout(timeout)
         if kind == socket.SOCK_STREAM:

@@ -318,7 +318,7 @@ def _since(found: Result, history: Sequence[Past]) -> str:
 
 
 def _causes(run: Run, results: Sequence[Result]) -> tuple[KnownCause, ...]:
-    """Known causes of red scenarios: confirmed ones first, then by the number of scenarios that they explain."""
+    """Known causes of red scenarios: confirmed ones first, then by how many scenarios they explain best."""
     catalogue = {incident.slug: incident for incident in run.incidents}
     seen: dict[str, list[Scenario]] = {}
     candidates: dict[str, list[Scenario]] = {}
@@ -328,10 +328,11 @@ def _causes(run: Run, results: Sequence[Result]) -> tuple[KnownCause, ...]:
                 seen.setdefault(cause, []).append(each.scenario)
             for tag in each.scenario.incidents if not each.scenario.causes else ():
                 candidates.setdefault(tag, []).append(each.scenario)
+    best = Counter(cause for each in results if each.verdict in RED for cause in each.scenario.causes[:1])
     return tuple(
         KnownCause(catalogue.get(slug) or Incident(slug), certain, tuple(scenarios))
         for certain, found in ((True, seen), (False, candidates))
-        for slug, scenarios in sorted(found.items(), key=lambda item: -len(item[1]))
+        for slug, scenarios in sorted(found.items(), key=lambda item: (-best[item[0]], -len(item[1])))
         if certain or slug not in seen
     )
 

@@ -10,6 +10,7 @@ from probes.flux import Download
 from probes.ownership import Holdings
 
 _PENDING = frozenset({"pending-install", "pending-rollback", "pending-upgrade"})
+_OF_FLUX = frozenset(f"{each}-controller" for each in ("source", "kustomize", "helm", "notification"))
 _NO_HELM = "The lab has no helm-controller."
 
 
@@ -30,10 +31,10 @@ def _suspended(look: Look) -> bool:
 
 
 def _down(look: Look) -> bool:
-    """A Deployment of Flux has no ready pod."""
+    """A Deployment of Flux has no ready pod; its namespace may have others, such as a dashboard."""
     planned = seen(look.planned, None)
     return planned is not None and any(
-        each.namespace == planned.namespace and each.ready == 0 for each in seen(look.workloads, ())
+        each.namespace == planned.namespace and each.name in _OF_FLUX and each.ready == 0 for each in seen(look.workloads, ())
     )
 
 

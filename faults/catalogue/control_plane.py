@@ -18,6 +18,7 @@ _NEEDS_THE_API = (
     "nodes/kernel",
     "nodes/nodes",
     "observability/*",
+    "storage-class-default",
 )
 _NEEDS_NEW_PODS = (
     "networking/cni",

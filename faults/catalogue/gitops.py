@@ -167,7 +167,7 @@ spec:
     cause="timeout-race",
     turns_red=(_APPLIED,),
     may_turn=("workloads-have-pods", _ORDER),
-    shows=symptoms.troubled("Kustomization", _HASTY, troubles.UNHEALTHY),
+    shows=symptoms.both(symptoms.troubled("Kustomization", _HASTY, troubles.UNHEALTHY), symptoms.pods("Deployment", "{gitops.namespace}", _HASTY, 1)),
 )
 _SHARED = "clusterspec-shared"
 OWNERS_FIGHTING = Fault(

@@ -10,6 +10,18 @@ import pytest
 
 LONGEST = 45.0
 """Seconds. The longest wait of a conformance scenario in a healthy lab is that for Flux' shortest timeout, 30 s."""
+_PRIORITY, _LOWEST = os.getpriority(os.PRIO_PROCESS, 0), 19
+
+
+def pytest_addoption() -> None:
+    """Let the first worker start first: once it has collected, the faults are injected while the others start."""
+    if os.environ.get("PYTEST_XDIST_WORKER", "gw0") != "gw0":
+        os.setpriority(os.PRIO_PROCESS, 0, _LOWEST)
+
+
+def pytest_collection_finish() -> None:
+    """Restore the priority; that needs root, as the lab does."""
+    os.setpriority(os.PRIO_PROCESS, 0, _PRIORITY)
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:

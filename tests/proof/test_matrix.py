@@ -37,20 +37,21 @@ IN_SHORT = ("coredns_absent", "glue_missing store_unauthenticated", "unknown_nam
 BY_DISRUPTION = ("mirror_without_upstream snapshots_empty", "vault_server_sealed")
 """What shows best, or only, where something is broken by the scenario itself."""
 BY_BOOTSTRAP = "program_crashed"
+WITHOUT_API = "sealing-key-strong"
 WITNESSES = (
-    "cni-not-owned-by-gitops",
+    "storage-class-default",
     "pod-to-pod[a pod on the first control-plane node, second control-plane node]",
     "pools-as-planned",
     "vps-route-over-tailnet",
     "component-has-leader",
     "nodes-ready",
-    "sealing-key-strong",
+    WITHOUT_API,
 )
 """Fast scenarios of each chapter that run with every fault: those that it does not concern must pass."""
 EACH_OF_MANY = 2
 """How many scenarios per feature run with a fault that affects many: each waits for its whole patience."""
-WORKERS = 4
-"""The most processes of one run. The start of each costs seconds, so no run has more than red scenarios."""
+WORKERS = 8
+"""The most processes of one run. Red scenarios wait, so each gets a process; more would only cost their start."""
 AFTERWARDS = (
     "pod-to-service[DNS name]",
     "services-pool-auto-assigned",
@@ -92,7 +93,7 @@ def test_conformance_notices(kept: Kept, batch: Batch) -> None:
     if batch[0].shows is API_SILENT:
         # A worker would have no cluster to attach to, while the run's owner attached before the fault. An observation
         # of a dead API takes seconds, so one scenario of each feature is enough.
-        _prove(kept, batch, [*_some(turned, 1), witnesses[-1]], workers=0)
+        _prove(kept, batch, [*_some(turned, 1), NAMES[WITHOUT_API]], workers=0)
     else:
         turned = _some(turned, EACH_OF_MANY) if batch[0].alone else turned
         spared = [name for name in witnesses if all(fault.spares(name) for fault in batch)]
@@ -108,7 +109,7 @@ def test_disruptive_scenarios_notice(kept: Kept, batch: Batch) -> None:
 @at_length
 def test_harmless_faults_leave_all_other_scenarios_green(kept: Kept) -> None:
     """It also shows that the short patience of these runs turns no scenario red by itself."""
-    _prove(kept, tuple(each for each in FAULTS.values() if each.harmless), CONFORMANCE, workers=WORKERS)
+    _prove(kept, tuple(each for each in FAULTS.values() if each.harmless), CONFORMANCE, workers=4)
 
 
 def test_it_is_all_well_in_the_end(kept: Kept) -> None:
