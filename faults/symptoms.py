@@ -48,7 +48,9 @@ def _felt(expected: str, observe: Callable[[Target], bool]) -> Gate[Target]:
 
 def both(one: Gate[Target], two: Gate[Target]) -> Gate[Target]:
     """Two symptoms at the same time."""
-    return _felt(f"{one.expected}, and {two.expected}", lambda target: one.holds(target) and two.holds(target))
+    return _felt(
+        f"{one.expected}, and {two.expected}", lambda target: one.holds(target) and two.holds(target)
+    )
 
 
 def not_ready(on: str) -> Gate[Target]:
@@ -203,11 +205,14 @@ def unanswered(which: str) -> Gate[Target]:
 
 
 def dns_vip_unreachable() -> Gate[Target]:
-    """The DNS VIP accepts no connection, from any place: each router forgets the announcing node at its own time."""
+    """The DNS VIP accepts no connection, from any place."""
 
     def observe(target: Target) -> bool:
         places = (target.vantages["workstation"], target.vantages["vps"])
         vip = str(target.inventory.vips.dns)
+        # Each connection confirms the ARP entry of the node that announced it, which then would never expire.
+        for host in ("workstation", "gateway") if reach.lab_of(target) else ():
+            reach.within(target, host, "ip", "neighbour", "flush", "to", vip)
         return not any(isinstance(tcp.connect(each, vip, _DNS, 2.0), Connected) for each in places)
 
     return _felt("nothing reaches the DNS VIP", observe)

@@ -167,7 +167,10 @@ spec:
     cause="timeout-race",
     turns_red=(_APPLIED,),
     may_turn=("workloads-have-pods", _ORDER),
-    shows=symptoms.both(symptoms.troubled("Kustomization", _HASTY, troubles.UNHEALTHY), symptoms.pods("Deployment", "{gitops.namespace}", _HASTY, 1)),
+    shows=symptoms.both(
+        symptoms.troubled("Kustomization", _HASTY, troubles.UNHEALTHY),
+        symptoms.pods("Deployment", "{gitops.namespace}", _HASTY, 1),
+    ),
 )
 _SHARED = "clusterspec-shared"
 OWNERS_FIGHTING = Fault(

@@ -55,7 +55,6 @@ class Harm(ABC):
             self._hold_off(target, reconciler)
         for at, was in memo["was"].items():
             self._harm(target, at, was)
-        self._settle(target, tuple(memo["was"]))
 
     def mend(self, target: Target, memo: Memo) -> None:
         """Restore each place, then resume the reconcilers."""
@@ -63,7 +62,6 @@ class Harm(ABC):
             self._undo(target, at, was)
         for reconciler in memo["held"]:
             self._release(target, reconciler)
-        self._settle(target, tuple(memo["was"]))
 
     def mended(self, target: Target, memo: Memo) -> bool:
         """Return whether every place has its original state."""
@@ -87,9 +85,6 @@ class Harm(ABC):
     @abstractmethod
     def _undone(self, target: Target, at: str, was: Any, /) -> bool:
         """Return whether a place has its original state."""
-
-    def _settle(self, _target: Target, _places: tuple[str, ...], /) -> None:  # noqa: B027 - most have none
-        """Wait until the change, or its reversal, has taken effect."""
 
     def _reconciler(self, _target: Target, _at: str, /) -> Any:
         """Return, as JSON, the controller that would reconcile a place; None if there is none."""

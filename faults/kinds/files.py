@@ -38,8 +38,8 @@ class FileChanged(Harm):
     missing folders are ignored. changes: pairs (regular expression, replacement). Names in braces are replaced in all
     of them (`faults.words`).
     restarts: the program to restart; "" for none.
-    api: it is an API server, which is killed instead of terminated; the fault, or its mending, is complete when all API
-    servers answer again.
+    api: it is an API server, which is killed instead of terminated; the next one follows when it answers again. If all
+    were down together, the kubelets would back off and start no pod for up to a minute.
     """
 
     on: str
@@ -67,18 +67,14 @@ class FileChanged(Harm):
     def _harm(self, target: Target, at: str, was: str) -> None:
         for file in self._files(target, at):
             change(file, partial(_replaced, self._pairs(target, at)))
-        _restart(target, at, was, at_once=self.api)
+        _restart(target, at, was, api=self.api)
 
     def _undo(self, target: Target, at: str, was: str) -> None:
-        put_back(target, at, was, self._files(target, at), at_once=self.api)
+        put_back(target, at, was, self._files(target, at), api=self.api)
 
     def _undone(self, target: Target, at: str, was: str) -> bool:
         back = not any(map(is_kept, self._files(target, at)))
         return back and (not was or reach.runs(target, at, was))
-
-    def _settle(self, target: Target, places: tuple[str, ...]) -> None:
-        for host in places if self.api else ():
-            _await_api(target, host)
 
     def _files(self, target: Target, at: str) -> list[Path]:
         root = reach.lab(target).root(at)
@@ -152,15 +148,13 @@ class FileMade(Harm):
         return not is_kept(Path(at)) if was else not Path(at).exists()
 
 
-def put_back(
-    target: Target, host: str, program: str, files: Iterable[Path], *, at_once: bool = False
-) -> None:
+def put_back(target: Target, host: str, program: str, files: Iterable[Path], *, api: bool = False) -> None:
     """Restore the changed files of a host, and restart the program that reads them."""
     changed = [file for file in files if is_kept(file)]
     for file in changed:
         restore(file)
     if changed:
-        _restart(target, host, program, at_once=at_once)
+        _restart(target, host, program, api=api)
     # After the restart: an interrupted mending is repeated as long as an original exists.
     for file in changed:
         forget(file)
@@ -206,18 +200,22 @@ def _kept(file: Path) -> Path:
     return file.with_name(file.name + _KEPT)
 
 
-def _restart(target: Target, host: str, program: str, *, at_once: bool = False) -> None:
-    """Restart a program; ``at_once`` kills it, since the termination of an API server takes a minute."""
+def _restart(target: Target, host: str, program: str, *, api: bool = False) -> None:
+    """Restart a program; an API server is killed, since its termination takes a minute, and must answer again."""
     root = reach.lab(target).root(host)
     # A machine that is off reads the files at its next boot.
     if program and (root / "run/service" / program).exists() and reach.is_on(target, host):
-        supervisor.order(root, program, "-k" if at_once else "-r")
+        supervisor.order(root, program, "-k" if api else "-r")
         eventually(
             lambda: reach.runs(target, host, program),
             bool,
             expected=f"{program} of {host} runs again",
             patience=_RUNS_AGAIN,
         )
+        if api:
+            _await_api(target, host)
+            # If the VIP has left this node meanwhile, its kubelet would use a dead connection from the VIP for 45 s.
+            _restart(target, host, "kubelet")
 
 
 def _await_api(target: Target, host: str) -> None:
