@@ -142,7 +142,7 @@ class Naming:
         self._latest: tuple[Scenario, Evidence] | None = None
 
     def causes(self, scenario: Scenario) -> tuple[str, ...]:
-        """Return the slugs of the causes that match a red scenario; the most specific first.
+        """Return the slugs of the causes that match a red scenario; an underlying one first, then the most specific.
 
         Several that can explain its whole chapter at most only resemble the cause: then none is returned.
         """
@@ -153,6 +153,7 @@ class Naming:
         found = [
             slug for slug, each in self._known.items() if breadths[slug] < NONE and each.matches(evidence)
         ]
+        breadths |= {slug: -1 for slug in found if self._known[slug].underlies}
         closest = min((breadths[slug] for slug in found), default=NONE)
         vague = closest >= CHAPTER and sum(breadths[slug] == closest for slug in found) > 1
         return () if vague else tuple(sorted(found, key=breadths.__getitem__))

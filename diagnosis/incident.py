@@ -109,6 +109,7 @@ class Incident:
     matches: tells from typed facts whether this is the cause; false when they were not observed.
     about: the scenarios that it can explain beside those that its faults turn red, as patterns of `Name.matches`.
     closes: returns the public hosts that clients cannot use because of it.
+    underlies: nodes and pods fail in its wake, so it precedes the other causes that match.
     reproduce: the command that reproduces it in the lab, or "".
     unproven: why no fault reproduces it, or "".
     """
@@ -120,6 +121,7 @@ class Incident:
     matches: Callable[[Evidence], bool] = never
     about: tuple[str, ...] = ()
     closes: Callable[[Evidence], frozenset[str]] = nothing
+    underlies: bool = False
     reproduce: str = ""
     unproven: str = ""
 

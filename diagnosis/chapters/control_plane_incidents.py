@@ -137,6 +137,7 @@ INCIDENTS = (
         cure="Start it, or repair its health check.",
         matches=on(Look, _unheld),
         about=("*",),
+        underlies=True,
         reproduce="pytest -m conformance --fault api_vip_unheld",
     ),
     Incident(
@@ -187,6 +188,7 @@ INCIDENTS = (
         cure="Start a second member. If their data is lost, restore a snapshot.",
         matches=on(Look, _quorum_lost),
         about=("*",),
+        underlies=True,
         reproduce="pytest -m conformance --fault quorum_lost",
     ),
     Incident(

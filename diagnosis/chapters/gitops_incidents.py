@@ -34,7 +34,8 @@ def _down(look: Look) -> bool:
     """A Deployment of Flux has no ready pod; its namespace may have others, such as a dashboard."""
     planned = seen(look.planned, None)
     return planned is not None and any(
-        each.namespace == planned.namespace and each.name in _OF_FLUX and each.ready == 0 for each in seen(look.workloads, ())
+        each.namespace == planned.namespace and each.name in _OF_FLUX and each.ready == 0
+        for each in seen(look.workloads, ())
     )
 
 

@@ -111,13 +111,16 @@ def test_what_a_look_could_not_observe_counts_as_the_last_one_observed_it() -> N
     assert naming.causes(_red(_attached(SECOND[:1]))) == ()
 
 
-def test_a_cause_of_the_very_scenario_stands_before_one_of_its_chapter(
-    monkeypatch: pytest.MonkeyPatch,
+@pytest.mark.parametrize(("underlies", "order"), [(False, ("b", "a")), (True, ("a", "b"))])
+def test_a_cause_of_the_very_scenario_stands_before_one_of_its_chapter_unless_that_underlies_it(
+    monkeypatch: pytest.MonkeyPatch, order: tuple[str, ...], *, underlies: bool
 ) -> None:
     wide, close = (Incident(slug, "", "", "", matches=lambda _: True) for slug in ("a", "b"))
-    monkeypatch.setattr(causes, "discover", lambda: {"a": wide, "b": close})
+    monkeypatch.setattr(
+        causes, "discover", lambda: {"a": dataclasses.replace(wide, underlies=underlies), "b": close}
+    )
     naming = Naming({"a": ("storage/*",), "b": ("storage/*", "storage-class-default")})
-    assert naming.causes(_red()) == ("b", "a")
+    assert naming.causes(_red()) == order
 
 
 def test_a_saved_run_is_made_a_recording(tmp_path: Path) -> None:

@@ -291,6 +291,11 @@ def test_causes_that_were_seen_come_before_candidates() -> None:
     assert causes[0].incident.cause == "ICMP is swallowed"
 
 
+def test_a_cause_that_is_only_ever_the_second_does_not_lead() -> None:
+    made = run(scenario("a", FAIL, causes=("mtu", "wide")), scenario("b", FAIL, causes=("acl", "wide")))
+    assert [each.incident.slug for each in judge(made).causes] == ["mtu", "acl", "wide"]
+
+
 def test_unsupported_is_listed_by_capability() -> None:
     made = run(
         HOLDS,
