@@ -35,18 +35,24 @@ def _unreachable_for_apiserver(look: Look) -> bool:
 
 
 def _programs(evidence: Evidence) -> list[NodeService]:
-    """The services of the nodes, from the look and from the scenario's observations."""
+    """The services of the nodes that are on, from the look and from the scenario's observations."""
     machines = evidence.look(nodes.Look)
-    found = seen(machines.programs, {}).values() if machines else ()
-    return [*evidence.facts(NodeService), *(each for one in found for each in one)]
+    if machines is None:
+        return [*evidence.facts(NodeService)]
+    found = (own for name, own in seen(machines.programs, {}).items() if name not in machines.off)
+    observed = () if machines.off else evidence.facts(NodeService)
+    return [*observed, *(each for one in found for each in one)]
 
 
 def _agent_down(evidence: Evidence) -> bool:
-    """An agent of the CNI is down on some node."""
-    look = evidence.look(Look)
+    """An agent of the CNI is down on some node that is on."""
+    look, machines = evidence.look(Look), evidence.look(nodes.Look)
+    off = len(machines.off) if machines else 0
     workloads = (each for each in (seen(look.workloads, ()) if look else ()) if each.name in CNI)
     programs = (each for each in _programs(evidence) if each.name in CNI)
-    return any(each.ready < each.desired for each in workloads) or any(not each.well for each in programs)
+    return any(each.ready + off < each.desired for each in workloads) or any(
+        not each.well for each in programs
+    )
 
 
 def _no_proxy(evidence: Evidence) -> bool:

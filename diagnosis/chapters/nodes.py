@@ -15,7 +15,7 @@ from probes import anonymous, kubernetes, node, tcp
 from probes.http import Response
 from probes.kubeobjects import Node
 from probes.node import ClockOffset, Interface
-from probes.outcomes import CannotObserve, NetworkFailure
+from probes.outcomes import CannotObserve, NetworkFailure, TimedOut, Unreachable
 from probes.supervised import NodeService
 from probes.tcp import Connected
 from probes.together import at_once
@@ -64,6 +64,13 @@ class Look:
         """The nodes in the API are exactly the planned ones."""
         plan, names = seen(self.plan, None), {each.name for each in seen(self.nodes, ())}
         return plan is not None and names == {each.name for each in plan.nodes}
+
+    @property
+    def off(self) -> frozenset[str]:
+        """The nodes that are NotReady and have an unreachable address."""
+        kubelets = seen(self.kubelets, {})
+        lost = (each.name for each in seen(self.nodes, ()) if ready(each) != READY)
+        return frozenset(name for name in lost if isinstance(kubelets.get(name), TimedOut | Unreachable))
 
     def program(self, host: str, name: str) -> NodeService | None:
         """Return a service of a node by its name; None if it was not seen."""

@@ -8,7 +8,7 @@ from diagnosis.look import seen
 from inventory.cluster import CONTROLPLANE
 from probes.http import Response
 from probes.kubeobjects import Pod
-from probes.outcomes import Refused, TimedOut, Unreachable
+from probes.outcomes import Refused
 from probes.resolvers import Resolver
 from probes.supervised import NodeService, ServiceState
 from probes.tcp import Connected
@@ -26,12 +26,6 @@ MINUTE = 60
 
 def _not_ready(look: Look) -> set[str]:
     return {each.name for each in seen(look.nodes, ()) if ready(each) != READY}
-
-
-def _off(look: Look) -> bool:
-    """A NotReady node has an unreachable address."""
-    kubelets = seen(look.kubelets, {})
-    return any(isinstance(kubelets.get(name), TimedOut | Unreachable) for name in _not_ready(look))
 
 
 def _hangs(look: Look) -> bool:
@@ -156,7 +150,7 @@ INCIDENTS = (
         symptom="A node is NotReady and does not answer; its pods are gone.",
         cause="The machine has no power, or its kernel crashed.",
         cure="Power it on, and find out why it went off.",
-        matches=on(Look, _off),
+        matches=on(Look, lambda look: bool(look.off)),
         about=("*", "ingress-node-lost"),
         reproduce="pytest -m conformance --fault worker_powered_off",
     ),

@@ -54,7 +54,8 @@ QUORUM_LOST = Fault(
     ),
     says="two of three members of etcd are down",
     cause="etcd-quorum-lost",
-    turns_red=(*_NEEDS_THE_API, "nodes/etcd", "nodes/high_availability"),
+    # The last member still lists all three, as planned.
+    turns_red=(*_NEEDS_THE_API, "etcd-client-certificate", "nodes/high_availability"),
     may_turn=("vps-route-over-tailnet",),
     shows=symptoms.API_SILENT,
     alone=True,

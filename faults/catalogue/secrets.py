@@ -57,6 +57,7 @@ VAULT_SEALED = Fault(
         "vault-restore",
     ),
     may_turn=("identity/*", "networking/public_path", "certificates/*", _ORDER),
+    shows=symptoms.store("{secret store}", ready=False),
     alone=True,
 )
 STORE_UNAUTHENTICATED = Fault(

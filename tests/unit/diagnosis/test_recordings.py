@@ -34,6 +34,11 @@ ALIKE: set[tuple[str, str]] = {
     ("pod-route-missing", "pods_closed_to_the_api"),
 }
 """(a cause, the recording of another) where the first is true as well: it is the more general one."""
+ALSO = {
+    "alert_undelivered (recorded)": {"kustomization-path-missing"},  # its failure is what the Alert reports
+    "same_path_twice (recorded)": {"tls-secret-missing"},  # the second Ingress has no Certificate
+}
+"""Further causes that a real fault brings with it."""
 ASPECTS = {
     "address-pool-drift": "ranges",
     "also-notify-hostname-crash": "also-notify",
@@ -115,13 +120,19 @@ def test_a_recording_is_matched_by_no_other_cause_of_its_chapter(recording: str)
     table = next(table for table in tables().values() if any(one.slug == cause for one in table))
     others = {one.slug for one in table if one.slug != cause and _matched(one, recording)}
     beside = {FAULTS[slug].cause for slug in RECORDED.get(recording, {}).get("beside", ())}
-    assert others - beside == {general for general, case in ALIKE if case == fault_of(recording)}
+    alike = {general for general, case in ALIKE if case == fault_of(recording)}
+    assert others - beside == alike | ALSO.get(recording, set())
 
 
 @pytest.mark.parametrize("one", INCIDENTS, ids=lambda one: one.slug)
 def test_no_cause_is_recognised_on_a_healthy_cluster(one: Incident) -> None:
     assert not _matched(one, HEALTHY)
     assert not any(one.matches(made(each.HEALTHY, each.HEALTHY_FACTS)) for each in HAND)
+
+
+@pytest.mark.parametrize("cause", ["cilium-bad-value-crash", "kubeproxy-replacement-off"])
+def test_the_programs_of_a_node_that_is_off_are_no_cause(cause: str) -> None:
+    assert not _matched(discover()[cause], f"worker_powered_off{RUN}")
 
 
 @pytest.mark.parametrize(("cause", "looks"), OTHER_SIGNS)
@@ -152,6 +163,11 @@ def test_every_fault_of_a_converted_cause_has_a_recording() -> None:
         if one.unproven and one.matches is not never and one.matches is not contradicted
     }
     assert set(map(fault_of, RECORDINGS)) == shown | (alone - ASPECTS.keys())
+
+
+def test_every_fault_is_recorded_from_a_real_run() -> None:
+    """After `make proof-all`, `python -m tests.proof.record` makes the recording of a new fault."""
+    assert FAULTS.keys() <= {fault_of(name) for name, each in RECORDED.items() if not each["handwritten"]}
 
 
 def test_every_cause_without_a_fault_says_why() -> None:
