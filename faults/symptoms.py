@@ -143,7 +143,7 @@ def pods(kind: str, namespace: str, name: str, number: int) -> Gate[Target]:
         there = [pod for pod in kubernetes.pods(api, space) if own.fullmatch(pod.name)]
         return found is not None and found.complete and found.desired == number == len(there)
 
-    return _felt(f"{kind} {namespace}/{name} has {number} pods", observe)
+    return _felt(f"the {kind} has {number} ready pods", observe)
 
 
 def gone(service: str, kind: str = "Deployment") -> Gate[Target]:

@@ -12,6 +12,7 @@ from probes.routes import Hop, NoRoute
 from probes.supervised import NodeService, ServiceState
 
 PROXY = "kube-proxy"
+_loops = on(dns.Look, lambda look: seen(look.loops, otherwise=False))
 
 
 def _hops(look: Look) -> list[Hop | NoRoute]:
@@ -86,7 +87,7 @@ def _filtered(evidence: Evidence) -> bool:
     hops = _hops(look)
     routed = bool(hops) and all(isinstance(each, Hop) for each in hops)
     by_a_service = _no_proxy(evidence) or _no_dns(look) or _no_speaker(look) or _wrong_interface(look)
-    return routed and not by_a_service
+    return routed and not by_a_service and not _loops(evidence)
 
 
 def _outside_route(look: Look) -> bool:
@@ -259,7 +260,7 @@ INCIDENTS = (
         symptom="Pods resolve Services, but no public name.",
         cause="Cluster DNS forwards public names to itself, as by a loopback address in the node's resolv.conf.",
         cure="Forward to a resolver outside the cluster.",
-        matches=on(dns.Look, lambda look: seen(look.loops, otherwise=False)),
+        matches=_loops,
         reproduce="pytest -m conformance --fault cluster_dns_asks_itself",
     ),
 )

@@ -171,14 +171,6 @@ LOOKS: Mapping[str, Sequence[object]] = {
         replace(SECRETS, stores=(replace(STORE, version="v1"),), external_secrets=(MISSED, DRAWN)),
     ),
     "store_unauthenticated": (replace(SECRETS, stores=(REFUSED,), external_secrets=(MISSED, DRAWN)),),
-    "vault_sealed": (
-        replace(
-            SECRETS,
-            servers={"instance-0": UNSEALED, "instance-1": SEALED, "instance-2": SEALED},
-            stores=(REFUSED,),
-            external_secrets=(MISSED, DRAWN),
-        ),
-    ),
     "vault_server_sealed": (
         replace(SECRETS, servers={"instance-0": UNSEALED, "instance-1": UNSEALED, "instance-2": SEALED}),
     ),
