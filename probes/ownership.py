@@ -93,6 +93,8 @@ class Holdings:
 def beside_git(api: Api, kustomizations: Collection[Kustomization]) -> Holdings:
     """Search all objects without an owner reference, with one request for each kind and page.
 
+    An object with nothing but a name has no field manager, and is not found.
+
     Raises:
         CannotObserve: also when a single kind could not be listed, or nothing exists.
 

@@ -182,6 +182,7 @@ CNI_OWNED_BY_GITOPS = Fault(
     says="Flux owns an object of the CNI",
     cause="flux-manages-cni",
     turns_red=("cni-not-owned-by-gitops",),
+    may_turn=("no-object-beside-git",),
 )
 ETCD_OPEN = Fault(
     slug="etcd_open",

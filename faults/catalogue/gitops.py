@@ -276,7 +276,8 @@ OBJECT_BESIDE_GIT = Fault(
     slug="object_beside_git",
     kind=ObjectAdded(
         f"/api/v1/{_SPACE}/configmaps",
-        {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "by-hand"}},
+        # With data: the API records no field manager for an object that has nothing but a name.
+        {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "by-hand"}, "data": {"by": "hand"}},
         by="kubectl-create",
     ),
     says="a ConfigMap exists that was created with kubectl",

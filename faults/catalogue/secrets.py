@@ -245,6 +245,7 @@ SEALED_FOR_ANOTHER = Fault(
     says="a SealedSecret was sealed for another cluster",
     cause="sealedsecret-wrong-keypair",
     turns_red=("sealed-secrets-open",),
+    may_turn=("sealed-values-kept",),  # it reports the same object, where the suite has the key of layer 00
     harmless=True,
 )
 SEALED_SECRETS_ABSENT = Fault(
