@@ -9,6 +9,7 @@ from __future__ import annotations
 import subprocess
 
 from probes.kubernetes import Api
+from probes.waiting import Patience, eventually
 from provisioning.lab import network, supervisor, topology
 from provisioning.lab.artifacts.build import RECORD, Artifacts
 from provisioning.lab.lab import HOME, Lab
@@ -76,6 +77,17 @@ def within(target: Target, host: str, *argv: str) -> str:
 def is_on(target: Target, host: str) -> bool:
     """Return whether a machine of the lab has power."""
     return LabPower(lab(target)).is_on(host)
+
+
+def await_restart(target: Target, host: str, program: str) -> None:
+    """Wait until a program of a lab's machine runs again, and has had 2 s to open its port. Raises NeverHappened."""
+    patience = Patience(within=30.0, every=0.25, hold=2.0)
+    eventually(
+        lambda: runs(target, host, program),
+        bool,
+        expected=f"{program} of {host} runs again",
+        patience=patience,
+    )
 
 
 def runs(target: Target, host: str, program: str) -> bool:

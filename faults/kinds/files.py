@@ -24,8 +24,6 @@ from provisioning.target import Target
 
 LAYER_00 = "layer 00"
 _KEPT = ".before-fault"
-_RUNS_AGAIN = Patience(within=30.0, every=0.25, hold=2.0)
-"""The hold is the time in which a started server opens its port."""
 _API_BACK = Patience(within=60.0, every=0.25)
 Pairs = tuple[tuple[str, str], ...]
 
@@ -206,12 +204,7 @@ def _restart(target: Target, host: str, program: str, *, api: bool = False) -> N
     # A machine that is off reads the files at its next boot.
     if program and (root / "run/service" / program).exists() and reach.is_on(target, host):
         supervisor.order(root, program, "-k" if api else "-r")
-        eventually(
-            lambda: reach.runs(target, host, program),
-            bool,
-            expected=f"{program} of {host} runs again",
-            patience=_RUNS_AGAIN,
-        )
+        reach.await_restart(target, host, program)
         if api:
             _await_api(target, host)
             # If the VIP has left this node meanwhile, its kubelet would use a dead connection from the VIP for 45 s.

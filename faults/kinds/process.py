@@ -48,6 +48,8 @@ class ProgramInterrupted(Harm):
             _hold(target).pause(at, was)
         if self.by in {"kill", "crash"} and (lab := reach.lab_of(target)):
             supervisor.order(lab.root(at), was, "-k")
+        if self.by == "crash":
+            reach.await_restart(target, at, was)
 
     def _undo(self, target: Target, at: str, was: str) -> None:
         if self.by == "crash":
