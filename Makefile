@@ -62,7 +62,7 @@ plan: setup ## print the units of the bootstrap
 proof: setup artifacts ## kill builds, blind the suite and inject some faults; check that the right scenarios fail
 	$(RUN) -m pytest $(PROOF)
 
-proof-all: setup artifacts ## inject every fault; check that the right scenarios fail (about two hours)
+proof-all: setup artifacts ## inject every fault; check that the right scenarios fail (about 100 minutes)
 	CLUSTERSPEC_PROOF=all $(RUN) -m pytest -v --durations=0 tests/proof
 
 proof-variants: setup ## test products in versions that the lab does not run: NAME=gitea, image, nightly, talos or vault
