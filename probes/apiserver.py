@@ -6,10 +6,11 @@ import json
 import time
 import uuid
 from dataclasses import dataclass, field
+from functools import partial
 from typing import TYPE_CHECKING
 
 from probes.kubeapi import Api, refusal
-from probes.outcomes import CannotObserve, Malformed, NetworkFailure
+from probes.outcomes import CannotObserve, Malformed, NetworkFailure, Truncated
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -23,6 +24,10 @@ _DENIED = (401, 403)
 _ANNOTATION = "clusterspec/last-write"
 _LATE = 3.0
 """Extra seconds for the error of a busy server, which would else count as no answer."""
+_TRIES = 3
+"""How often a write is sent while the server closes the connection. At the time limit, the request's handler and the
+timeout filter race; if the handler has begun its 504, the filter aborts the connection (k8s.io/apiserver,
+pkg/server/filters/timeout.go). That is neither a refusal nor a success."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -126,7 +131,7 @@ def can_write(
         address: "HOST" or "HOST:PORT"; None for the kubeconfig's server.
         namespace: of the Lease.
         name: of the Lease.
-        timeout: the server's time limit in seconds; the call takes at most 8 s more.
+        timeout: the server's time limit in seconds; each of up to three tries takes at most 8 s more.
 
     Raises:
         CannotObserve: the Lease does not exist, or the credentials lack the right; or as `api_health`.
@@ -139,7 +144,11 @@ def can_write(
     path = f"{lease}?timeout={max(1, int(timeout) - 1)}s"
     body = {"metadata": {"annotations": {_ANNOTATION: nonce}}}
     began = time.monotonic()
-    reply = api.request("PATCH", path, what=what, body=body, kind="application/merge-patch+json")
+    send = partial(api.request, "PATCH", path, what=what, body=body, kind="application/merge-patch+json")
+    reply = send()
+    for _ in range(_TRIES - 1):
+        if isinstance(reply, Truncated):
+            reply = send()
     if isinstance(reply, NetworkFailure):
         return reply
     if reply.status in (*_DENIED, 404):

@@ -17,7 +17,7 @@ import pytest
 from probes import kubernetes as probe
 from probes import metallb
 from probes.metallb import Advertisement
-from probes.outcomes import CannotObserve, Refused, TimedOut
+from probes.outcomes import CannotObserve, Refused, TimedOut, Truncated
 from probes.vantage import LocalVantage, NamespaceVantage
 from tests.unit.probes.servers import Talk, WebServer
 
@@ -505,6 +505,19 @@ def test_an_address_has_the_apis_port_by_default(kubeconfig: Callable[..., Path]
     assert probe.Api(file, here).server == "https://10.0.3.1:6443"
     assert probe.Api(file, here, address="10.0.1.2").server == "https://10.0.1.2:6443"
     assert probe.Api(file, here, address="10.0.1.2:8443").server == "https://10.0.1.2:8443"
+
+
+@pytest.mark.parametrize(("aborted", "outcome"), [(2, probe.Written), (3, Truncated)])
+def test_an_aborted_write_is_sent_again(
+    web: WebServer, kubeconfig: Callable[..., Path], here: LocalVantage, aborted: int, outcome: type
+) -> None:
+    def answer(body: object) -> object:
+        if len(web.asked) <= aborted:
+            raise ConnectionAbortedError
+        return body
+
+    web.replies["/apis/coordination.k8s.io/v1/namespaces/n/leases/l?timeout=9s"] = (200, answer)
+    assert isinstance(probe.can_write(here, kubeconfig(web.url), namespace="n", name="l"), outcome)
 
 
 def test_a_write_counts_only_when_it_comes_back(
