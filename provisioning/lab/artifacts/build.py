@@ -28,7 +28,7 @@ class Artifacts:
     ``bin`` has every built program (kube-apiserver, etcd, coredns …). ``image_seed`` is a containerd root with all
     images, for ``images.plant``. ``images`` maps an image's name to its reference ("pause":
     "clusterspec.lab/pause:0.1.7"), ``versions`` each artifact and Debian package to its version. ``manifests`` has a
-    folder with the product's own manifests for each artifact that has some.
+    folder with the product's own manifests for each artifact that has some, and one with all charts.
     """
 
     bin: Path
@@ -84,7 +84,7 @@ def ensure(progress: Progress = silent, root: Path | None = None) -> Artifacts:
     )
     pinned_here = (*pins.modules, *pins.wheels, *pins.pythons, *pins.mavens)
     versions = {**packages, **{pin.name: pin.version for pin in pinned_here}}
-    manifest_files = _manifests(pins, go, binaries, place, Task(progress, "manifests", total - 2, total))
+    manifest_files = _manifests(pins, go, place, Task(progress, "manifests", total - 2, total))
     images = definitions.load()
     archive = _archive(images, made, versions, place, Task(progress, "images", total - 1, total))
     planted = _seed(archive, versions, place, Task(progress, "image-seed", total, total))
@@ -165,11 +165,11 @@ def _gather(pins: Pins, entries: Mapping[str, Path], place: Place) -> Path:
     return place.store.obtain("programs", key, make) / "bin"
 
 
-def _manifests(pins: Pins, go: toolchain.Go, binaries: Path, place: Place, task: Task) -> Path:
+def _manifests(pins: Pins, go: toolchain.Go, place: Place, task: Task) -> Path:
     """Return the folder with the products' own manifests."""
 
     def make(folder: Path) -> None:
-        manifests.export(pins, go, folder, build_cache=place.build_cache, binaries=binaries)
+        manifests.export(pins, go, folder, build_cache=place.build_cache)
 
     return obtain("manifests", manifests.key(pins), make, place, task)
 

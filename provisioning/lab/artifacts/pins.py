@@ -70,17 +70,13 @@ class Check:
 
 @dataclass(frozen=True, slots=True)
 class Chart:
-    """A Helm chart in a module's source that is rendered to the file ``to``; paths are the module's.
+    """A Helm chart in a folder of a module's source.
 
-    With ``templates``, only the templates in that folder are rendered: a chart's resource definitions.
+    ``added`` maps patterns of the module's files to folders of the chart: what the product adds when it releases it.
     """
 
-    to: str
-    chart: str
-    templates: str | None
-    release: str
-    namespace: str
-    values: Mapping[str, Any]
+    folder: str
+    added: Mapping[str, str] = field(default_factory=dict[str, str])
 
 
 @dataclass(frozen=True, slots=True)
@@ -269,7 +265,7 @@ def _go(entry: Mapping[str, Any], common: Mapping[str, Any], modules: Path) -> G
         check=_check(entry["check"]) if "check" in entry else None,
         folder=modules / entry.get("folder", entry["name"]),
         manifests=tuple(entry.get("manifests", ())),
-        charts=tuple(_chart(chart) for chart in entry.get("charts", ())),
+        charts=tuple(Chart(**chart) for chart in entry.get("charts", ())),
         instead=dict(entry.get("instead", {})),
         edits=tuple(Edit(**edit) for edit in entry.get("edits", ())),
         folders=dict(entry.get("folders", {})),
@@ -278,11 +274,6 @@ def _go(entry: Mapping[str, Any], common: Mapping[str, Any], modules: Path) -> G
 
 def _check(entry: Mapping[str, Any]) -> Check:
     return Check(tuple(entry["command"]), entry["prints"])
-
-
-def _chart(entry: Mapping[str, Any]) -> Chart:
-    with_defaults: dict[str, Any] = {"templates": None, "values": {}, **entry}
-    return Chart(**with_defaults)
 
 
 def _wheel(entry: Mapping[str, Any]) -> Wheel:

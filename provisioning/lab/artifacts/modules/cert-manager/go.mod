@@ -4,7 +4,7 @@ go 1.24.0
 
 require (
 	github.com/cert-manager/cert-manager v1.11.5
-	helm.sh/helm/v3 v3.11.1
+	helm.sh/helm/v3 v3.11.1 // indirect
 )
 
 require (
@@ -182,7 +182,6 @@ require (
 replace github.com/cert-manager/cert-manager => ./product
 
 tool (
-	clusterspec.lab/artifacts/cert-manager/chart
 	github.com/cert-manager/cert-manager/cmd/cainjector
 	github.com/cert-manager/cert-manager/cmd/controller
 	github.com/cert-manager/cert-manager/cmd/webhook

@@ -1,0 +1,59 @@
+"""Pack the charts in the products' sources as a Helm repository: archives and their index."""
+
+from __future__ import annotations
+
+import gzip
+import hashlib
+import io
+import tarfile
+from collections.abc import Iterable, Mapping
+from pathlib import Path
+
+import yaml
+
+from provisioning.lab.artifacts.pins import Chart
+
+Files = Mapping[str, bytes]
+"""The files of a chart, by their paths in it."""
+INDEX = "index.yaml"
+_UNUSED = ("ci", "tests")
+"""Helm would store these folders with every revision of a release."""
+
+
+def read(chart: Chart, source: Path, version: str) -> Files:
+    """Return a chart of a module's source. One that has no version of its own yet gets that of the module."""
+    folder = source / chart.folder
+    # Helm would take a README among the templates for a manifest.
+    paths = (
+        file.relative_to(folder) for file in folder.rglob("*") if file.is_file() and file.suffix != ".md"
+    )
+    files = {str(path): (folder / path).read_bytes() for path in paths if path.parts[0] not in _UNUSED}
+    for pattern, to in chart.added.items():
+        files |= {f"{to}/{file.name}": file.read_bytes() for file in source.glob(pattern)}
+    if template := files.pop("Chart.template.yaml", None):
+        about = yaml.safe_load(template) | {"version": version, "appVersion": version}
+        files["Chart.yaml"] = yaml.safe_dump(about).encode()
+    return files
+
+
+def publish(charts: Iterable[Files], folder: Path) -> None:
+    """Create the folder of a repository. Its index has relative URLs, so any server can offer it."""
+    folder.mkdir()
+    entries: dict[str, object] = {}
+    for files in charts:
+        about = yaml.safe_load(files["Chart.yaml"])
+        name, archive = f"{about['name']}-{about['version']}.tgz", _packed(about["name"], files)
+        (folder / name).write_bytes(archive)
+        entries[about["name"]] = [about | {"urls": [name], "digest": hashlib.sha256(archive).hexdigest()}]
+    (folder / INDEX).write_text(yaml.safe_dump({"apiVersion": "v1", "entries": entries}))
+
+
+def _packed(name: str, files: Files) -> bytes:
+    """Return an archive without times and owners, so that the same files have the same digest."""
+    packed = io.BytesIO()
+    with tarfile.open(fileobj=packed, mode="w") as archive:
+        for path, content in sorted(files.items()):
+            entry = tarfile.TarInfo(f"{name}/{path}")
+            entry.size = len(content)
+            archive.addfile(entry, io.BytesIO(content))
+    return gzip.compress(packed.getvalue(), mtime=0)
