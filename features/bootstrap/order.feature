@@ -13,7 +13,7 @@ Feature: The bootstrap starts everything after its dependencies
   @id:secrets-before-identity-before-applications @requires:units
   Scenario: Secrets come first, then the identity provider, then its applications
     Then these units started in order: vault, vault_configuration, external_secrets_config, relying_parties
-    And these units started in order: drawn_secrets, identity_provider, realm, relying_parties
+    And these units started in order: authentik_admin, authentik, realm, relying_parties
     And the unit of every application with single sign-on started after relying_parties
 
   @id:nothing-starts-before-its-secrets

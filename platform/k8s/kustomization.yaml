@@ -2,9 +2,30 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
   - flux-system
+  - applications.yaml
+  - authentik/flux-kustomization.yaml
+  - authentik-admin/flux-kustomization.yaml
+  - cert-manager/flux-kustomization.yaml
+  - cert-manager-environment/flux-kustomization.yaml
+  - cert-manager-trust/flux-kustomization.yaml
   - core/flux-kustomization.yaml
   - etcd-snapshot/flux-kustomization.yaml
   - external-dns/flux-kustomization.yaml
+  - external-secrets-config/flux-kustomization.yaml
+  - external-secrets-operator/flux-kustomization.yaml
+  - flux-receiver/flux-kustomization.yaml
+  - harbor/flux-kustomization.yaml
+  - ingress-nginx/flux-kustomization.yaml
+  - metallb/flux-kustomization.yaml
+  - metallb-config/flux-kustomization.yaml
   - metrics-server/flux-kustomization.yaml
+  - nix-cache/flux-kustomization.yaml
   - powerdns/flux-kustomization.yaml
+  - probe/flux-kustomization.yaml
+  - sso-secrets/flux-kustomization.yaml
   - storage/flux-kustomization.yaml
+  - test-app/flux-kustomization.yaml
+  - vault/flux-kustomization.yaml
+  - vault-certificate/flux-kustomization.yaml
+  - vault-ingress/flux-kustomization.yaml
+  - vault-snapshot/flux-kustomization.yaml

@@ -20,7 +20,7 @@ from probes import kubernetes
 from provisioning import vantages
 from provisioning.converge import at_rest, converge
 from provisioning.events import Everyone, PhaseLog
-from provisioning.lab import machine, network, preconditions, supervisor, sweep, topology
+from provisioning.lab import fixed, machine, network, preconditions, supervisor, sweep, topology
 from provisioning.lab.artifacts import build as artifacts
 from provisioning.lab.artifacts import progress
 from provisioning.lab.lab import HOME, Lab
@@ -169,6 +169,10 @@ class LabProvider:
                 "Proxmox CSI",
                 "there is no hypervisor with disks",
             ),
+            "a reconciler of HelmReleases over Helm": (
+                "Flux' helm-controller",
+                "only its API types are available as a Go module",
+            ),
             "OpenBao": ("Vault", "it is not available as a package; OpenBao has the same API"),
             "Keycloak": (
                 "authentik",
@@ -194,6 +198,7 @@ class LabProvider:
     def check(self) -> None:
         """Raise one Problem that says why the lab cannot be built here."""
         preconditions.check(self.state)
+        fixed.check(self.inventory)
 
     def generation(self) -> str:
         """Return the identifier of this build of the lab; empty if the lab is incomplete."""

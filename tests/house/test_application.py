@@ -17,8 +17,7 @@ NUMBERS = {"Seven": 7, "Eight": 8, "Nine": 9}
 LAB = "provisioning/lab"
 NEW = (
     *(f"applications/gitea/{name}.py" for name in ("__init__", "api", "pages")),
-    f"{LAB}/units/layer_03_configuration/gitea.py",
-    f"{LAB}/manifests/gitea.yaml",
+    *(f"platform/k8s/{name}.yaml" for name in ("applications/gitea", "gitea/gitea", "gitea-secrets/secrets")),
     f"{LAB}/images/gitea.toml",
 )
 LONGER = {
@@ -46,6 +45,7 @@ host = "wiki.test-cluster.agentydragon.com"
 FOUND = """
 import json
 from pathlib import Path
+from tempfile import mkdtemp
 
 from fixtures.rows import expand
 from inventory import load
@@ -53,26 +53,27 @@ from provisioning.graph import plan
 from provisioning.lab.artifacts import pins
 from provisioning.lab.images import definitions
 from provisioning.lab.units.discovery import discover
-from provisioning.lab.units.layer_02_services.drawn_secrets import drawn
-from provisioning.lab.units.layer_02_services.external_secrets_config import kept
-from provisioning.lab.units.layer_03_configuration.public_names import entrances
+from tests.unit.discovery import paper
 
 lab = load(Path("inventories/lab.toml"))
+objects = paper.built(lab, Path(mkdtemp(dir=".")))
+secrets = "/api/v1/secrets"
 print(json.dumps({
     "scenarios": ["Wiki"] in [list(row) for row in expand(["each:relying-party"], [["<party>"]], lambda: lab)],
     "unit": "wiki" in {unit.name for batch in plan(discover()) for unit in batch},
     "program": "wiki" in {wheel.name for wheel in pins.load().wheels},
     "image": "wiki" in {image.name for image in definitions.load()},
-    "Ingress": "wiki" in {each.service for each in entrances()},
-    "password": "wiki" in {each.service for each in drawn()},
-    "client secret": "wiki" in {each.service for each in kept(lab.relying_parties)},
+    "Ingress": ("/apis/networking.k8s.io/v1/ingresses", "wiki", "wiki") in objects,
+    "password": (secrets, "wiki", "wiki-admin-password") in objects,
+    "client secret": "wiki" in objects[secrets, "identity", "identity-clients"]["data"],
+    "variables": "${" not in json.dumps([*objects.values()]),
 }))
 """
 
 
 def test_an_application_takes_as_many_files_as_the_text_says(tmp_path: Path) -> None:
     for path in tracked():
-        if path.suffix not in {".md", ".png"} and path.relative_to(ROOT).parts[0] not in {"docs", "tests"}:
+        if path.suffix not in {".json", ".md", ".png"} and path.relative_to(ROOT).parts[0] != "docs":
             copy = tmp_path / path.relative_to(ROOT)
             copy.parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(path, copy)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 
 from provisioning.lab.units import kustomization
 
@@ -57,34 +57,44 @@ PLATFORM = {
 """The Kustomizations of the platform, with what each depends on."""
 
 OTHERS = {
-    "a unit of the lab applies it": (
-        *("cert-manager", "cert-manager-environment", "cert-manager-trust", "external-secrets-config"),
-        *("external-secrets-operator", "gitea", "ingress-nginx", "matrix", "metallb", "metallb-config"),
-        *("powerdns-zones", "test-app", "vault", "vault-ingress"),
-    ),
     "a unit of the lab does it by an API, without tofu-controller": (
-        *("authentik-blueprint-gitea-provider", "authentik-blueprint-gitea-secret"),
-        *("authentik-blueprint-matrix-provider", "authentik-blueprint-matrix-secret"),
-        *(
-            "authentik-blueprint-users",
-            "authentik-blueprint-vault",
-            "sso-secrets",
-            "vault-oidc-auth",
-            "vault-token",
-        ),
+        *("authentik-blueprint-gitea-provider", "authentik-blueprint-matrix-provider"),
+        *("authentik-blueprint-users", "authentik-blueprint-vault", "vault-oidc-auth", "vault-token"),
     ),
-    "a unit of the lab does without this operator": ("powerdns-operator", "reflector", "vault-operator"),
+    "a unit of the lab does without this operator": (
+        *("powerdns-operator", "powerdns-zones", "reflector", "vault-operator"),
+    ),
     "its product is in no registry from which the lab is built": (
-        *("authentik", "authentik-blueprint-grafana-provider", "authentik-blueprint-grafana-secret"),
+        *("authentik-blueprint-grafana-provider", "authentik-blueprint-grafana-secret"),
         *("authentik-blueprint-harbor-provider", "authentik-blueprint-harbor-secret"),
-        *("authentik-blueprint-kagent", "harbor", "harbor-proxy-cache", "loki", "monitoring-namespace"),
-        *("monitoring-stack", "nix-cache"),
+        *("authentik-blueprint-kagent", "harbor-proxy-cache", "loki", "monitoring-namespace"),
+        "monitoring-stack",
     ),
 }
 """Why the lab's repository lacks the others."""
 
-OWN = {"etcd-snapshot": {"storage"}}
+OWN = {
+    *("applications", "authentik-admin", "etcd-snapshot", "flux-receiver", "probe"),
+    *("vault-certificate", "vault-snapshot"),
+}
 """Those that only the lab has."""
+
+LEFT_OUT = {
+    "authentik": ("vault external-secrets-config sso-secrets", "Keycloak reads nothing from Vault"),
+    "authentik-blueprint-matrix-secret": ("matrix", "Synapse must not start before its Secrets exist"),
+    "core": ("cert-manager", "nothing in the lab's core has a certificate"),
+    "external-secrets-operator": ("vault", "it generates Keycloak's password, which needs no Vault"),
+    "harbor": ("external-secrets-config authentik vault", "docker-registry has no login"),
+    "powerdns": ("external-secrets-config", "the unit platform_secrets generates its keys"),
+}
+"""Dependencies that the lab lacks, and why it can. With them, Vault, PowerDNS and Keycloak would start in turn."""
+
+ADDED = {
+    "harbor": "external-dns",
+    "matrix": "authentik-blueprint-matrix-secret",
+    "test-app": "cert-manager-environment external-dns",
+}
+"""Dependencies that only the lab has: its gates wait for public names, and its pods for no Secret."""
 
 
 def repository() -> dict[str, set[str]]:
@@ -97,15 +107,17 @@ def repository() -> dict[str, set[str]]:
 
 def test_every_kustomization_is_in_the_repository_or_has_a_reason() -> None:
     others = [name for names in OTHERS.values() for name in names]
-    assert sorted([*others, *(repository().keys() - OWN.keys())]) == sorted(PLATFORM)
+    assert sorted([*others, *(repository().keys() - OWN)]) == sorted(PLATFORM)
 
 
 def test_the_dependencies_are_those_of_the_platform() -> None:
     """A dependency that the repository lacks counts for what that one depends on."""
     found = repository()
-    for name, needs in found.items():
-        expected = OWN.get(name) or _reduced(_present(name, found.keys()), found.keys())
-        assert (name, needs) == (name, expected)
+    platform = {name: _present(name, found.keys()) for name in found.keys() - OWN}
+    lacking = {name: rest for name, needs in platform.items() if (rest := needs - _all(name, found))}
+    more = {name: rest for name in platform if (rest := found[name] - OWN - _all(name, platform))}
+    assert lacking == {name: set(needs.split()) for name, (needs, _) in LEFT_OUT.items()}
+    assert more == {name: set(needs.split()) for name, needs in ADDED.items()}
 
 
 def _present(name: str, known: Collection[str]) -> set[str]:
@@ -114,12 +126,6 @@ def _present(name: str, known: Collection[str]) -> set[str]:
     return {one for need in needs for one in ({need} if need in known else _present(need, known))}
 
 
-def _reduced(needs: set[str], known: Collection[str]) -> set[str]:
-    """Without those that another one depends on."""
-    implied = {inner for need in needs for inner in _all(need, known)}
-    return needs - implied
-
-
-def _all(name: str, known: Collection[str]) -> set[str]:
-    inner = _present(name, known)
-    return inner | {each for one in inner for each in _all(one, known)}
+def _all(name: str, graph: Mapping[str, set[str]]) -> set[str]:
+    """The dependencies, and theirs."""
+    return graph[name] | {each for one in graph[name] for each in _all(one, graph)}

@@ -10,4 +10,4 @@ spec:
   wait: true
   sourceRef: {kind: GitRepository, name: flux-system}
   postBuild: {substituteFrom: [{kind: ConfigMap, name: cluster-settings}]}
-  dependsOn: [{name: storage}]
+  dependsOn: [{name: storage}, {name: metallb-config}]

@@ -29,8 +29,8 @@ def password() -> str:
     return secrets.token_urlsafe(32)
 
 
-def tsig_key() -> str:
-    """Return a new key for HMAC-SHA-256, in base64."""
+def symmetric_key() -> str:
+    """Return a new key of 256 bits, in base64."""
     return base64.b64encode(secrets.token_bytes(32)).decode()
 
 

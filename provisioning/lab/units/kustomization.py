@@ -1,12 +1,14 @@
 """Units for the Flux Kustomizations of the platform's repository: Flux applies them, and the plan waits for them.
 
-A Kustomization needs what its `dependsOn` names. It is ready when Flux has applied the newest commit of the Git server,
-and its workloads are complete now: Flux' own condition may be minutes old.
+A Kustomization needs what its `dependsOn` names, and the units whose outputs it reads. It belongs to layer 02, or to
+the one in its label `layer`. It is ready when Flux has applied the newest commit of the Git server, and its workloads
+and HelmReleases are complete now: Flux' own condition may be an hour old.
 """
 
 from __future__ import annotations
 
 from collections import defaultdict
+from functools import partial
 from typing import TYPE_CHECKING
 
 import yaml
@@ -16,7 +18,7 @@ from probes.jsonobjects import JsonObject, part, parts
 from provisioning.gates import Gate
 from provisioning.graph import Layer, Unit
 from provisioning.lab.lab import REPOSITORY
-from provisioning.lab.units import readiness, rollout
+from provisioning.lab.units import login_start, outputs, readiness, rollout
 from provisioning.lab.units.layer_01_infrastructure import git_server
 
 if TYPE_CHECKING:
@@ -30,30 +32,45 @@ INVALID = "BuildFailed: "
 _WORKLOADS = ("DaemonSet", "Deployment", "StatefulSet")
 
 
-def units(more: Mapping[str, Callable[[Lab], tuple[str, ...]]]) -> tuple[Unit[Lab], ...]:
+def units(
+    more: Mapping[str, Callable[[Lab], tuple[str, ...]]], patience: Mapping[str, str]
+) -> tuple[Unit[Lab], ...]:
     """Return a unit for each Kustomization of the repository.
 
-    more: for names of Kustomizations, functions that return what else they lack.
+    more: for names of Kustomizations, functions that return what else they lack. patience: for slow ones, its name.
     """
-    return tuple(_unit(found, more.get(found["metadata"]["name"])) for found in written())
+    named = {found["metadata"]["name"]: found for found in written()}
+    return tuple(_unit(found, more.get(name), patience.get(name)) for name, found in named.items())
 
 
 def written() -> Iterator[JsonObject]:
     """Yield the Kustomizations as they are in the repository, without the root."""
-    for file in sorted(REPOSITORY.glob("k8s/*/flux-kustomization.yaml")):
-        yield yaml.safe_load(file.read_text())
+    for pattern in ("*/flux-kustomization.yaml", "applications.yaml", "applications/*.yaml"):
+        for file in sorted((REPOSITORY / "k8s").glob(pattern)):
+            yield from (one for one in yaml.safe_load_all(file.read_text()) if one["kind"] == "Kustomization")
 
 
-def _unit(found: JsonObject, more: Callable[[Lab], tuple[str, ...]] | None) -> Unit[Lab]:
+def _unit(
+    found: JsonObject, more: Callable[[Lab], tuple[str, ...]] | None, patience: str | None
+) -> Unit[Lab]:
     name = found["metadata"]["name"]
+    layer = Layer(part(found, "metadata", "labels").get("layer", Layer.SERVICES))
+    read = (one["name"] for one in parts(found, "spec", "postBuild", "substituteFrom"))
+    needs = (
+        *(_of_plan(need["name"]) for need in parts(found, "spec", "dependsOn")),
+        *(_of_plan(one.removesuffix(outputs.SUFFIX)) for one in read if one.endswith(outputs.SUFFIX)),
+    )
+    if "relying_parties" in needs:
+        more = partial(login_start.astray, party=name)
     return Unit(
         name=_of_plan(name),
-        layer=Layer.SERVICES,
-        needs=("flux", *(_of_plan(need["name"]) for need in parts(found, "spec", "dependsOn"))),
+        layer=layer,
+        needs=("flux", *needs),
         gate=Gate(
             observe=lambda lab: lacking(lab, name) or (more(lab) if more else ()),
             expected=f"the Kustomization {name} is applied, and works",
-            patience="workload",
+            # Layer 03 waits for public certificates.
+            patience=patience or ("workload" if layer is Layer.SERVICES else "test_site"),
             hopeless=hopeless,
         ),
     )
@@ -68,27 +85,35 @@ def lacking(lab: Lab, name: str) -> tuple[str, ...]:
     path = f"/apis/kustomize.toolkit.fluxcd.io/v1/namespaces/{NAMESPACE}/kustomizations/{name}"
     found = lab.api().get(f"Kustomization {name}", path, optional=True)
     if why := readiness.why_not(found):
-        return (f"{name}: {why}",)
+        # While Flux waits for the health of what it has applied, its condition names no object.
+        return (f"{name}: {why}", *_incomplete(lab, found or {}))
     applied, newest = part(found or {}, "status").get("lastAppliedRevision", ""), git_server.head(lab)
     if not str(applied).endswith(newest):
         return (f"{name}: {applied} is applied, but the Git server has {newest}",)
-    return tuple(
-        phrase
-        for namespace, names in workloads(found or {}).items()
-        for phrase in rollout.lacking(lab, namespace, *names)
-    )
+    return tuple(_incomplete(lab, found or {}))
 
 
-def workloads(found: JsonObject) -> Mapping[str, list[str]]:
-    """Return the workloads ("deployment/name") that a Kustomization has applied, by namespace."""
-    applied: dict[str, list[str]] = defaultdict(list)
+def _incomplete(lab: Lab, found: JsonObject) -> Iterator[str]:
+    """Yield what the workloads and HelmReleases in the inventory of a Kustomization or HelmRelease lack."""
+    workloads: dict[str, list[str]] = defaultdict(list)
     for entry in parts(found, "status", "inventory", "entries"):
         kind, _, namespace, name = flux.applied(entry["id"])
         if kind in _WORKLOADS:
-            applied[namespace].append(f"{kind.lower()}/{name}")
-    return applied
+            workloads[namespace or found["metadata"]["namespace"]].append(f"{kind.lower()}/{name}")
+        elif kind == "HelmRelease":
+            what, group = f"HelmRelease {namespace}/{name}", f"/apis/helm.{flux.GROUP}/v2"
+            release = lab.api().get(
+                what, f"{group}/namespaces/{namespace}/helmreleases/{name}", optional=True
+            )
+            if why := readiness.why_not(release):
+                yield f"{what}: {why}"
+            yield from _incomplete(lab, release or {})
+    for namespace, names in workloads.items():
+        yield from rollout.lacking(lab, namespace, *names)
 
 
 def hopeless(lacks: tuple[str, ...]) -> str | None:
     """Return why waiting longer is pointless, or None."""
-    return next((phrase for phrase in lacks if INVALID in phrase), None) or rollout.hopeless(lacks)
+    # The condition may be from before the outputs existed.
+    invalid = (phrase for phrase in lacks if INVALID in phrase and outputs.SUFFIX not in phrase)
+    return next(invalid, None) or rollout.hopeless(lacks)

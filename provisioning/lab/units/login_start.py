@@ -8,9 +8,8 @@ from urllib.parse import urlsplit
 from applications.catalogue import APPLICATIONS
 from probes.oidc.relying_party import Start
 from probes.oidc.walk import Walker
-from provisioning.gates import Gate
 from provisioning.lab.lab import needed
-from provisioning.lab.units import publishing, rollout
+from provisioning.lab.units import publishing
 from provisioning.lab.units.layer_01_infrastructure import acme
 
 if TYPE_CHECKING:
@@ -19,24 +18,10 @@ if TYPE_CHECKING:
 _SECONDS = 5.0
 
 
-def reached(party: str, workload: str) -> Gate[Lab]:
-    """Return a gate that passes when the workload ("deployment/name") runs and a login at its party can start."""
-    return Gate(
-        observe=lambda lab: lacking(lab, party, workload),
-        expected=f"a login at {party} leads to the identity provider's public address",
-        patience="login_start",
-        hopeless=rollout.hopeless,
-    )
-
-
-def lacking(lab: Lab, party: str, workload: str) -> tuple[str, ...]:
-    """Return what prevents a client on the internet from reaching the provider's login page."""
-    namespace = lab.inventory.services[party].namespace
-    return rollout.lacking(lab, namespace, workload) or astray(lab, party)
-
-
 def astray(lab: Lab, party: str) -> tuple[str, ...]:
     """Return the address to which a login leads, if it is not the provider's public one."""
+    if found := publishing.uncertified(lab, party):
+        return found
     planned = lab.inventory.relying_parties[party]
     provider = urlsplit(needed(lab.inventory.identity, "identity").issuer).hostname
     walker = Walker(publishing.visitor(lab), acme.roots(lab, lab.acme.environment), timeout=_SECONDS)

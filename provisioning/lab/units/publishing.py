@@ -1,8 +1,8 @@
-"""Publish services by an Ingress, and check that clients reach them by name."""
+"""Whether clients reach a service by its public name."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from http import HTTPStatus
 from typing import TYPE_CHECKING
 
@@ -15,37 +15,6 @@ if TYPE_CHECKING:
     from probes.outcomes import NetworkFailure
     from probes.vantage import NamespaceVantage
     from provisioning.lab.lab import Lab
-
-NEEDS = ("ingress", "external_dns", "issuers", "vps_name_server", "vps_proxy")
-"""The units that a service needs before clients outside the cluster reach it by its public name."""
-
-
-@dataclass(frozen=True, slots=True)
-class Entrance:
-    """The Ingress of an inventory's service, and the Service behind it, whose port is "http"."""
-
-    service: str
-    ingress: str
-    backend: str
-
-    @property
-    def certificate(self) -> str:
-        """The name of the Certificate and of its Secret."""
-        return f"{self.ingress}-tls"
-
-
-def publish(lab: Lab, entrance: Entrance) -> None:
-    """Apply the Ingress, in a namespace that is created if missing: the Ingress may precede the service."""
-    known = lab.inventory.services[entrance.service]
-    manifest = lab.render(
-        "published.yaml",
-        entrance=entrance,
-        namespace=known.namespace,
-        host=known.host,
-        issuer=lab.acme.issuer,
-        ingress_class=lab.ingress.class_name,
-    )
-    lab.apply(manifest)
 
 
 def visitor(lab: Lab) -> NamespaceVantage:
@@ -64,17 +33,27 @@ def answer(lab: Lab, vantage: NamespaceVantage, url: str) -> Response | NetworkF
     return http.get(vantage, url, verify=acme.roots(lab, lab.acme.environment), timeout=5.0)
 
 
-def unserved(lab: Lab, vantage: NamespaceVantage, url: str) -> tuple[str, ...]:
-    """Return the response of a public URL if it is not a 200."""
+def unserved(
+    lab: Lab,
+    service: str,
+    path: str,
+    *,
+    vantage: NamespaceVantage | None = None,
+    status: int = HTTPStatus.OK,
+    text: str = "",
+) -> tuple[str, ...]:
+    """Return why a path of a service lacks this status or text; by default for a client on the internet."""
+    if found := uncertified(lab, service):
+        return found
+    vantage, url = vantage or visitor(lab), f"https://{lab.inventory.services[service].host}{path}"
     said = answer(lab, vantage, url)
-    served = isinstance(said, Response) and said.status == HTTPStatus.OK
+    served = isinstance(said, Response) and said.status == status and text in said.text
     return () if served else (f"{url} from {vantage.name}: {said}",)
 
 
-def uncertified(lab: Lab, *entrances: Entrance) -> tuple[str, ...]:
-    """Return why these services' certificates are not ready."""
-    lacking: list[str] = []
-    for entrance in entrances:
-        namespace = lab.inventory.services[entrance.service].namespace
-        lacking += readiness.certificates(lab, namespace, entrance.certificate)
-    return tuple(lacking)
+def uncertified(lab: Lab, service: str) -> tuple[str, ...]:
+    """Return why the Certificates in a service's namespace are not ready."""
+    path = f"/apis/cert-manager.io/v1/namespaces/{lab.inventory.services[service].namespace}/certificates"
+    found = lab.api().list("Certificates", path)
+    lacks = tuple(f"{one['metadata']['name']}: {why}" for one in found if (why := readiness.why_not(one)))
+    return lacks if found else (f"{service} has no Certificate yet",)

@@ -1,4 +1,4 @@
-"""The lab on paper: its own units apply their manifests to an API server on loopback, without a machine or a program.
+"""The lab on paper: the objects of its repository in an API server on loopback, without a machine or a program.
 
 What other programs would add is added here: addresses of load balancers, and the Secrets of External Secrets.
 """
@@ -8,8 +8,10 @@ from __future__ import annotations
 import json
 import subprocess
 from base64 import b64encode
+from collections import ChainMap
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
+from functools import cache
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
@@ -25,37 +27,11 @@ from provisioning.lab.artifacts.build import Artifacts
 from provisioning.lab.images import definitions
 from provisioning.lab.lab import REPOSITORY, Lab
 from provisioning.lab.topology import from_inventory
-from provisioning.lab.units import kustomization
+from provisioning.lab.units import kustomization, settings
+from provisioning.lab.units.layer_00_persistent_auth import sealed_files
 from provisioning.lab.units.layer_01_infrastructure import acme, coredns, upstream_registry
-from provisioning.lab.units.layer_02_services import (
-    address_pools,
-    drawn_secrets,
-    external_secrets,
-    external_secrets_certificate,
-    external_secrets_config,
-    flux,
-    identity_provider,
-    ingress,
-    internal_authority,
-    platform_secrets,
-    probe,
-    registry,
-    sealed_secrets,
-    vault,
-    vault_certificate,
-    vault_snapshot,
-)
-from provisioning.lab.units.layer_03_configuration import (
-    gitea,
-    internal_ca,
-    issuers,
-    public_names,
-    public_roots,
-    registry_published,
-    synapse,
-    test_site,
-    vault_ingress,
-)
+from provisioning.lab.units.layer_02_services import platform_secrets, trust, vault_configuration, zone
+from provisioning.lab.units.layer_03_configuration import relying_parties
 from repository.reading.substitution import Variables
 from tests.unit.probes.servers import serving
 from tests.unit.provisioning.kubeconfigs import written
@@ -66,48 +42,26 @@ FIXED = {
     "/version": {"gitVersion": "v1.36.3"},
     "/api/v1/namespaces/kube-system": {"kind": "Namespace", "metadata": {"uid": IDENTITY}},
 }
-STARTS = (
-    coredns.start,
-    address_pools.refused,
-    platform_secrets.start,
-    ingress.start,
-    probe.start,
-    internal_authority.start,
-    vault_certificate.start,
-    vault.start,
-    vault_snapshot.start,
-    external_secrets_certificate.start,
-    external_secrets.start,
-    drawn_secrets.lacking,
-    external_secrets_config.lacking,
-    identity_provider.start,
-    registry.start,
-    issuers.start,
-    internal_ca.start,
-    public_roots.start,
-    public_names.start,
-    registry_published.start,
-    vault_ingress.start,
-    test_site.start,
-    gitea.start,
-    synapse.start,
-)
-"""What the units of the lab apply, in the order of their needs."""
-UPSTREAM = {
-    # workload, kind, namespace, labels, image: of the products' own manifests, which the lab takes from their modules.
-    "metallb": tuple(
-        (name, kind, "metallb-system", {"app": "metallb", "component": name}, f"metallb-{name}")
-        for name, kind in (("controller", "Deployment"), ("speaker", "DaemonSet"))
+CHARTS = {
+    "metallb": (
+        ("metallb-controller", "Deployment", "metallb", "metallb-controller"),
+        ("metallb-speaker", "DaemonSet", "metallb", "metallb-speaker"),
     ),
-    "cert-manager": tuple(
-        (name, "Deployment", "cert-manager", {"app.kubernetes.io/name": label}, f"cert-manager-{component}")
-        for name, label, component in (
-            ("cert-manager", "cert-manager", "controller"),
-            ("cert-manager-cainjector", "cainjector", "cainjector"),
-            ("cert-manager-webhook", "webhook", "webhook"),
-        )
+    "cert-manager": (
+        ("cert-manager", "Deployment", "cert-manager", "cert-manager-controller"),
+        ("cert-manager-cainjector", "Deployment", "cainjector", "cert-manager-cainjector"),
+        ("cert-manager-webhook", "Deployment", "webhook", "cert-manager-webhook"),
+    ),
+    "external-dns": (("external-dns", "Deployment", "external-dns", "external-dns"),),
+    "external-secrets": (
+        ("external-secrets", "Deployment", "external-secrets", "external-secrets"),
+        ("external-secrets-webhook", "Deployment", "external-secrets-webhook", "external-secrets"),
+    ),
+    "sealed-secrets": (
+        ("sealed-secrets-controller", "Deployment", "sealed-secrets", "sealed-secrets-controller"),
     ),
 }
+"""The workloads of the charts, which need the artifacts: name, kind, label app.kubernetes.io/name, and image."""
 PLURALS = {
     "GitRepository": "gitrepositories",
     "Ingress": "ingresses",
@@ -166,28 +120,20 @@ class PaperLab(Lab):
                 self.objects.put(item)
         return ""
 
-    def kustomize(self, name: str, **values: object) -> str:
-        own = [self.render(f"{name}/controller.yaml", **values)] if name in OWN else []
-        return "\n---\n".join(
-            (*own, *(yaml.safe_dump(self._workload(*one)) for one in UPSTREAM.get(name, ())))
-        )
-
-    def _workload(
-        self, name: str, kind: str, namespace: str, labels: dict[str, str], image: str
-    ) -> dict[str, Any]:
-        arguments = {"cert-manager": [f"--dns01-recursive-nameservers={self.inventory.node.resolvers[0]}:53"]}
-        container = {"image": self.artifacts.images[image], "args": arguments.get(name, [])}
-        template = {"metadata": {"labels": labels}, "spec": {"containers": [container]}}
-        metadata = {"name": name, "namespace": namespace, "labels": labels}
-        return {"apiVersion": "apps/v1", "kind": kind, "metadata": metadata, "spec": {"template": template}}
-
-
-OWN = ("external-secrets", "sealed-secrets")
-"""Kustomizations that have a manifest of the lab's own."""
-
 
 def built(inventory: Inventory, folder: Path, root: str = "a root certificate") -> Objects:
     """The objects of the lab. root: the certificate of all its authorities (PEM)."""
+    lab = empty(inventory, folder, root)
+    with served(lab.objects, folder):
+        coredns.start(lab)
+        platform_secrets.start(lab)
+        _by_flux(lab)
+    _by_others(lab.objects, inventory)
+    return lab.objects
+
+
+def empty(inventory: Inventory, folder: Path, root: str = "a root certificate") -> PaperLab:
+    """The lab after layer 01."""
     objects = Objects()
     objects.root = root
     versions = dict.fromkeys((image.version_of for image in definitions.load()), "1")
@@ -197,35 +143,67 @@ def built(inventory: Inventory, folder: Path, root: str = "a root certificate") 
     for name, value in (("folder", folder), ("objects", objects)):
         object.__setattr__(lab, name, value)
     _files(lab)
-    with served(objects, folder):
-        for start in STARTS:
-            start(lab)
-        for name in ("metallb", "cert-manager"):
-            lab.apply(lab.kustomize(name))
-        _by_flux(lab)
-        lab.apply(lab.kustomize("sealed-secrets", namespace=sealed_secrets.namespace(lab), checksum=""))
-    _by_others(objects, inventory)
-    return objects
+    return lab
+
+
+def variables(lab: PaperLab) -> dict[str, Mapping[str, str]]:
+    """The ConfigMaps from which Flux takes variables."""
+    return {
+        "cluster-settings": settings.values(lab),
+        "relying-parties-outputs": relying_parties.values(lab),
+        "trust-outputs": trust.values(lab),
+        "vault-configuration-outputs": vault_configuration.OUTPUTS,
+        "zone-outputs": zone.OUTPUTS,
+    }
 
 
 def _by_flux(lab: PaperLab) -> None:
-    """Apply the platform's repository as Flux does."""
-    values = Variables(flux.settings(lab))
+    """Apply the platform's repository as Flux does; a variable without a value remains."""
+    known = variables(lab)
     for found in kustomization.written():
-        command = ["kubectl", "kustomize", str(REPOSITORY / found["spec"]["path"])]
-        done = subprocess.run(command, check=True, capture_output=True, text=True)
-        lab.apply(values.put_into(done.stdout))
+        values = ChainMap(*(known[one["name"]] for one in found["spec"]["postBuild"]["substituteFrom"]))
+        lab.apply(Variables(values, complete=False).put_into(_rendered(REPOSITORY / found["spec"]["path"])))
+    for item in [*lab.objects.values()]:
+        if item["kind"] == "HelmRelease":
+            _install(lab, item)
+
+
+@cache
+def _rendered(folder: Path) -> str:
+    if not (folder / "kustomization.yaml").exists():
+        return "---\n".join(file.read_text() for file in folder.glob("*.yaml"))
+    return subprocess.run(["kubectl", "kustomize", folder], check=True, capture_output=True, text=True).stdout
+
+
+def _install(lab: PaperLab, release: dict[str, Any]) -> None:
+    values, own = release["spec"]["values"], release["metadata"]
+    arguments = [
+        *values.get("extraArgs", ()),
+        *(f"--domain-filter={one}" for one in values.get("domainFilters", ())),
+        *([f"--txt-owner-id={values['txtOwnerId']}"] if "txtOwnerId" in values else []),
+    ]
+    for name, kind, label, image in CHARTS[own["name"]]:
+        given = {"args": arguments, "env": values.get("env", [])} if name == own["name"] else {}
+        metadata = {"name": name, "namespace": own["namespace"], "labels": {"app.kubernetes.io/name": label}}
+        pod = {
+            "metadata": metadata,
+            "spec": {"containers": [{"image": lab.artifacts.images[image], **given}]},
+        }
+        lab.objects.put(
+            {"apiVersion": "apps/v1", "kind": kind, "metadata": metadata, "spec": {"template": pod}}
+        )
 
 
 def _files(lab: PaperLab) -> None:
     """The root certificates that other units have made."""
     (lab.pki / "shared").mkdir(parents=True)
     certificates.authority(lab.pki / "shared/ca", "the cluster's authority")
-    needed = (acme.https_authority(lab), upstream_registry.authority(lab))
+    needed = (acme.https_authority(lab), upstream_registry.authority(lab), lab.persistent / "sealing.crt")
     for file in (*needed, *(acme.roots(lab, name) for name in ("production", "staging"))):
         file.parent.mkdir(parents=True, exist_ok=True)
         file.write_text(lab.objects.root)
-    name = internal_authority.SECRET
+    sealed_files.file(lab).write_text(json.dumps({"spec": {"encryptedData": {sealed_files.KEY: "sealed"}}}))
+    name = trust.SECRET
     metadata = {"name": name, "namespace": lab.inventory.services["cert-manager"].namespace}
     lab.objects.put({"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "data": {"tls.crt": ""}})
 

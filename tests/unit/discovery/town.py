@@ -18,7 +18,7 @@ import dns.rrset
 from inventory import Inventory
 from probes.vantage import Completed, LocalVantage
 from provisioning.lab.lab import MANIFESTS
-from provisioning.lab.units.layer_03_configuration.zone import wanted
+from provisioning.lab.units.layer_02_services.zone import wanted
 from tests.unit.probes.servers import Threaded, serving
 from tests.unit.probes.sites import Answer, Asked, Said
 

@@ -2,22 +2,27 @@
 
 from __future__ import annotations
 
+import json
 import re
+from dataclasses import replace
+from pathlib import Path
 from types import SimpleNamespace
 from typing import Any, cast
 
 import pytest
 
 from inventory import load
-from provisioning.lab import certificates, topology
+from inventory.problem import Problem
+from provisioning.lab import certificates, fixed, topology
 from provisioning.lab.artifacts.build import Artifacts
 from provisioning.lab.images import definitions
 from provisioning.lab.lab import REPOSITORY, Lab
-from provisioning.lab.units import kustomization
+from provisioning.lab.units import kustomization, settings
 from provisioning.lab.units.layer_01_infrastructure import git_server
-from provisioning.lab.units.layer_02_services import flux, kustomizations
+from provisioning.lab.units.layer_02_services import kustomizations
 from repository.reading.substitution import VARIABLE
 from tests.house.code import ROOT
+from tests.unit.discovery import paper
 
 HEAD = "0123456789abcdef0123456789abcdef01234567"
 READY = {"type": "Ready", "status": "True", "observedGeneration": 1}
@@ -28,26 +33,42 @@ def lab(tmp_path: Any, monkeypatch: pytest.MonkeyPatch) -> Lab:
     inventory = load(ROOT / "inventories" / "lab.toml")
     images = {image.name: f"clusterspec.lab/{image.name}:1" for image in definitions.load()}
     monkeypatch.setattr("provisioning.lab.lab.HOME", tmp_path)
-    artifacts = Artifacts(tmp_path, tmp_path, images, {}, tmp_path)
+    versions = {image.version_of: "1" for image in definitions.load()}
+    artifacts = Artifacts(tmp_path, tmp_path, images, versions, tmp_path)
     made = Lab("paper", inventory, topology.from_inventory(inventory), artifacts)
     (made.pki / "shared").mkdir(parents=True)
     certificates.authority(made.pki / "shared/ca", "the cluster's authority")
+    made.persistent.mkdir(parents=True)
+    (made.persistent / "sealing.crt").touch()
     return made
 
 
-def test_every_variable_of_the_manifests_has_a_value(lab: Lab) -> None:
-    texts = [path.read_text() for path in REPOSITORY.rglob("*") if path.is_file() and path.suffix != ".py"]
-    used = {found[2] for text in texts for found in VARIABLE.finditer(text)}
-    known = flux.settings(lab)
-    assert len(used) > 10
-    assert used - known.keys() == set()
-    assert {name for name in known.keys() - used if not name.startswith("image_")} == set()
+def test_every_variable_has_a_value_in_its_kustomization(lab: Lab, tmp_path: Path) -> None:
+    objects = paper.built(lab.inventory, tmp_path)
+    assert len(objects) > 100
+    assert VARIABLE.findall(json.dumps([*objects.values()])) == []
+
+
+def test_every_setting_is_used(lab: Lab, tmp_path: Path) -> None:
+    files = (path for path in REPOSITORY.glob("k8s/*/*") if path.is_file() and path.suffix != ".py")
+    used = {found[2] for file in files for found in VARIABLE.finditer(file.read_text())}
+    unused = settings.values(paper.empty(lab.inventory, tmp_path)).keys() - used
+    # The inventory plans Harbor, and the lab has only a stand-in.
+    assert {name for name in unused if not name.startswith("image_")} == {"harbor_host"}
+
+
+def test_an_inventory_that_contradicts_the_repository_is_refused(lab: Lab) -> None:
+    fixed.check(lab.inventory)
+    services = {**lab.inventory.services, "vault": replace(lab.inventory.services["vault"], namespace="safe")}
+    with pytest.raises(Problem, match=r"services\.vault\.namespace must be vault"):
+        fixed.check(replace(lab.inventory, services=services))
 
 
 def test_a_unit_needs_what_its_kustomization_depends_on() -> None:
     needs = {unit.name: unit.needs for unit in kustomizations.UNITS}
     assert needs["storage"] == ("flux", "core")
     assert needs["external_dns"] == ("flux", "powerdns")
+    assert needs["vault_snapshot"] == ("flux", "vault", "vault_configuration")
 
 
 def test_the_conditions_beyond_workloads_belong_to_kustomizations_that_exist() -> None:

@@ -12,7 +12,7 @@ from socket import socket
 import pytest
 
 from inventory import Credential, Gitops, LeftOut, load
-from probes import git
+from probes import flux_history, git
 from probes.git import Remote
 from probes.outcomes import CannotObserve
 from probes.vantage import LocalVantage
@@ -72,6 +72,8 @@ def test_a_branch_is_pushed_replaced_and_removed(remote: Remote, monkeypatch: py
     assert git.branches(HERE, remote, "tes*") == {"test": first}
     second = git_repository.push(HERE, remote, "test", {})
     assert git.branches(HERE, remote) == {"test": second}
+    applied = flux_history.on_server(HERE, remote, [f"test@sha1:{first}", f"test@sha1:{second}"])
+    assert {one.commit: one.kept for one in applied} == {first: False, second: True}
     for _ in range(2):
         git_repository.remove(HERE, remote, "test")
     assert git.branches(HERE, remote) == {}

@@ -7,10 +7,10 @@ from contextlib import contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from threading import Thread
-from typing import Any
+from types import SimpleNamespace
+from typing import Any, cast
 from urllib.parse import parse_qs, urlsplit
 
-import jinja2
 import pytest
 import yaml
 
@@ -20,9 +20,10 @@ from provisioning.identity.administration import Person, administration, origin,
 from provisioning.identity.authentik import Authentik
 from provisioning.identity.keycloak import Keycloak
 from provisioning.identity.keycloak_flows import Step, allowed_only
-from provisioning.lab.lab import MANIFESTS
+from provisioning.lab.lab import REPOSITORY, Lab
 from provisioning.lab.units.layer_03_configuration import relying_parties
 from provisioning.secret import Secret
+from repository.reading.substitution import Variables
 
 INVENTORIES = Path(__file__).parents[3] / "inventories"
 LAB, LIVE = (load(INVENTORIES / name) for name in ("lab.toml", "example-live.toml"))
@@ -163,31 +164,24 @@ def test_a_client_gets_codes_only_and_at_one_place_only(name: str) -> None:
     assert "hidden" not in repr(made)
 
 
-def test_what_gitea_is_told_is_a_script_that_a_shell_reads() -> None:
-    environment = jinja2.Environment(
-        loader=jinja2.FileSystemLoader(MANIFESTS), undefined=jinja2.StrictUndefined, autoescape=False
-    )
-    script = environment.get_template("gitea.sh").render(
-        host="git.example.org",
-        source="identity",
-        issuer="https://i",
-        scopes=["email", "groups"],
-        admin_group="g",
-    )
+def configured(party: str, key: str) -> str:
+    """A file in a ConfigMap of an application, with the outputs of its client."""
+    values = Variables(relying_parties.values(cast("Lab", SimpleNamespace(inventory=LAB))))
+    objects = yaml.safe_load_all(values.put_into((REPOSITORY / f"k8s/{party}/{party}.yaml").read_text()))
+    return next(one["data"][key] for one in objects if key in one.get("data", ()))
+
+
+def test_gitea_is_configured_by_a_script_that_a_shell_reads() -> None:
+    script = configured("gitea", "configure.sh")
     assert subprocess.run(["sh", "-n"], input=script, text=True, check=False).returncode == 0
     # The last set: everything from there to the end of its lines is one command.
     options = script.rpartition("set -- ")[2].partition("\n#")[0]
-    assert '--scopes "groups"' in options
+    assert '--scopes "email,profile,groups"' in options
     assert all(line.endswith("\\") for line in options.splitlines()[:-1])
 
 
 def test_synapse_makes_names_of_the_claims_that_the_inventory_names() -> None:
-    environment = jinja2.Environment(
-        loader=jinja2.FileSystemLoader(MANIFESTS), undefined=jinja2.StrictUndefined, autoescape=False
-    )
-    text = environment.get_template("homeserver.yaml").render(
-        inventory=LAB, host="m", provider="identity", issuer="https://i", party=LAB.relying_parties["matrix"]
-    )
+    text = configured("matrix", "homeserver.yaml")
     provider = yaml.safe_load(text)["oidc_providers"][0]
     assert (
         provider["user_mapping_provider"]["config"]["localpart_template"] == "{{ user.preferred_username }}"

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, cast
 import pytest
 
 from inventory import load
-from provisioning.lab.units.layer_03_configuration.internal_ca import authorities
+from provisioning.lab.units.layer_02_services.trust import internal_roots
 
 if TYPE_CHECKING:
     from provisioning.lab.lab import Lab
@@ -38,4 +38,4 @@ def test_the_bundle(environment: str, trusted: str, tmp_path: Path) -> None:
         state=tmp_path,
         api=lambda: SimpleNamespace(get=get),
     )
-    assert authorities(cast("Lab", lab)) == trusted
+    assert internal_roots(cast("Lab", lab)) == trusted

@@ -13,8 +13,8 @@ from repository.rules.secrets_not_literal import LINE
 
 FILES = sorted(path for root in (MANIFESTS, REPOSITORY) for path in root.rglob("*.*") if path.is_file())
 VALUES = re.compile(r"^(?:data|stringData):[ \t]*(\S.*)?\n((?:[ \t]+.*\n?)*)", re.MULTILINE)
-PUT_IN = re.compile(r"[\"']?\{\{.*\}\}[\"']?")
-"""The placeholders of the renderer."""
+PUT_IN = re.compile(r"[\"']?(\{\{.*\}\}|\$\{\w+\})[\"']?")
+"""The placeholders of the renderer and of Flux."""
 INNOCENT = re.compile(r"true|false|/.*|\$\(.*|\{\w+: .*")
 """A switch, a path, a command substitution, and a reference."""
 VARIABLE = re.compile(

@@ -10,9 +10,15 @@ import pytest
 
 from inventory import load
 from provisioning.lab.units import credentials
-from provisioning.lab.units.layer_02_services import vault, vault_api, vault_configuration
-from provisioning.lab.units.layer_02_services.vault import Replica
+from provisioning.lab.units.layer_02_services import (
+    vault_api,
+    vault_configuration,
+)
+from provisioning.lab.units.layer_02_services import (
+    vault_initialization as vault,
+)
 from provisioning.lab.units.layer_02_services.vault_api import Refused
+from provisioning.lab.units.layer_02_services.vault_initialization import Replica
 from provisioning.secret import Secret
 
 if TYPE_CHECKING:

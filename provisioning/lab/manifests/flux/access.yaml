@@ -12,7 +12,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: {name: flux-controllers}
 rules:
-  - apiGroups: [source.toolkit.fluxcd.io, kustomize.toolkit.fluxcd.io, notification.toolkit.fluxcd.io]
+  - apiGroups: [source.toolkit.fluxcd.io, kustomize.toolkit.fluxcd.io, helm.toolkit.fluxcd.io, notification.toolkit.fluxcd.io]
     resources: ["*"]
     verbs: ["*"]
   - {apiGroups: [""], resources: [configmaps, namespaces, secrets, serviceaccounts], verbs: [get, list, watch]}
@@ -27,9 +27,11 @@ subjects:
   - {kind: ServiceAccount, name: {{ controller }}, namespace: flux-system}
 {% endfor %}
 ---
-# It applies whatever the repository has.
+# They apply whatever the repository has.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata: {name: flux-reconciler}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: cluster-admin}
-subjects: [{kind: ServiceAccount, name: kustomize-controller, namespace: flux-system}]
+subjects:
+  - {kind: ServiceAccount, name: kustomize-controller, namespace: flux-system}
+  - {kind: ServiceAccount, name: helm-controller, namespace: flux-system}

@@ -3,6 +3,7 @@ kind: Kustomization
 namespace: flux-system
 resources:
   - access.yaml
+  - helm_controller_stand_in.yaml
   - upstream/source-controller/deployment.yaml
   - upstream/source-controller/service.yaml
   - upstream/kustomize-controller/deployment.yaml
@@ -46,8 +47,8 @@ patches:
           - --events-addr=http://notification-controller.flux-system.svc.cluster.local./
           - --log-encoding=json
           # A bootstrap is a chain of dependencies; the default is 30 s for each.
-          - --requeue-dependency=1s
-          - --concurrent=8
+          - --requeue-dependency=2s
+          - --concurrent=16
   - target: {kind: Deployment, name: notification-controller}
     patch: |
       - op: replace

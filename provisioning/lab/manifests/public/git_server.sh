@@ -8,5 +8,13 @@ if [ ! -e {{ path }} ]; then
   chown -R git:git /srv/git
   mv {{ path }}.new {{ path }}
 fi
+# As at GitHub, a push does not wait for its webhook, and succeeds without it.
+mkdir -p {{ path }}/hooks
+cat >{{ path }}/hooks/post-receive <<'HOOK'
+#!/bin/sh
+[ -e /etc/git/webhook ] || exit 0
+curl --config /etc/git/webhook --max-time 10 --data '{}' </dev/null >/dev/null 2>&1 &
+HOOK
+chmod 755 {{ path }}/hooks/post-receive
 mkdir -p -m 755 /run/sshd
 exec /usr/sbin/sshd -D -e -f /etc/git/sshd_config

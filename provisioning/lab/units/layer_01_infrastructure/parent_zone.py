@@ -9,7 +9,7 @@ from probes import dns
 from probes.dns import Answer
 from provisioning.gates import Gate
 from provisioning.graph import Layer, Unit
-from provisioning.lab.units.layer_01_infrastructure import git_server
+from provisioning.lab.units.layer_01_infrastructure import chart_repository, git_server
 
 if TYPE_CHECKING:
     from provisioning.lab.lab import Lab
@@ -43,6 +43,7 @@ def zone(lab: Lab, name: str) -> list[str]:
         hosts.update(lab.inventory.registry.mirrored if lab.inventory.registry else ())
         return [
             f"{SERVER} IN A {lab.inventory.lab.parent}",
+            f"{chart_repository.NAME}. IN A {lab.inventory.lab.parent}",
             f"{git_server.name()}. IN A {lab.inventory.lab.parent}",
             *(f"{host}. IN A {lab.inventory.lab.internet}" for host in sorted(filter(None, hosts))),
         ]

@@ -8,12 +8,11 @@ from typing import TYPE_CHECKING
 from probes.jsonobjects import part
 from provisioning.gates import Gate
 from provisioning.graph import Layer, Unit
-from provisioning.lab.units import kustomization, rollout
+from provisioning.lab.units import kustomization, rollout, settings
 from provisioning.lab.units.layer_01_infrastructure import git_server
 from provisioning.lab.units.layer_02_services import repository
-from provisioning.lab.units.layer_02_services.flux_definitions import CONTROLLERS
+from provisioning.lab.units.layer_02_services.flux_definitions import CONTROLLERS, STAND_IN
 from provisioning.lab.units.layer_02_services.platform_secrets import encoded
-from provisioning.lab.units.layer_02_services.powerdns_api import EXPIRE, MINIMUM
 
 if TYPE_CHECKING:
     from provisioning.lab.lab import Lab
@@ -24,27 +23,6 @@ _ASKED = "reconcile.fluxcd.io/requestedAt"
 _SOURCE = f"/apis/source.toolkit.fluxcd.io/v1/namespaces/{ROOT}/gitrepositories/{ROOT}"
 
 
-def settings(lab: Lab) -> dict[str, str]:
-    """Return the values of the variables in the manifests; "image_NAME" is the reference of an image."""
-    cluster, names = lab.inventory.cluster, lab.dns
-    return {
-        "cluster_authority": encoded(lab.pki / "shared/ca.crt"),
-        "dns_expire": str(EXPIRE),
-        "dns_minimum": str(MINIMUM),
-        "dns_refresh": str(int(names.refresh)),
-        "dns_retry": str(int(names.retry)),
-        "dns_transfer_clients": ",".join(map(str, names.transfer_clients)),
-        "dns_vip": str(lab.inventory.vips.dns),
-        "domain": cluster.domain,
-        "name_server": names.nameservers[0],
-        "node_network": str(cluster.node_network),
-        "pod_network": str(cluster.pod_network),
-        "storage_class": lab.storage.class_name,
-        "vps_address": str(lab.inventory.lab.vps_public),
-        **{f"image_{name.replace('-', '_')}": reference for name, reference in lab.artifacts.images.items()},
-    }
-
-
 def start(lab: Lab) -> None:
     """Apply the controllers, their settings, and the objects by which they follow the repository."""
     access = {
@@ -53,7 +31,7 @@ def start(lab: Lab) -> None:
         "known_hosts": encoded(repository.known_hosts(lab)),
     }
     lab.apply(lab.kustomize("flux", *CONTROLLERS, controllers=CONTROLLERS))
-    lab.apply(lab.render("flux_settings.yaml", settings=settings(lab), access=access))
+    lab.apply(lab.render("flux_settings.yaml", settings=settings.values(lab), access=access))
     lab.apply(git_server.SYNC.read_text())
     _prompt(lab)
 
@@ -74,14 +52,25 @@ def _prompt(lab: Lab) -> None:
 
 def lacking(lab: Lab) -> tuple[str, ...]:
     """Return which controllers are not ready, or why the repository's newest commit is not applied."""
-    names = (f"deployment/{controller}" for controller in CONTROLLERS)
+    names = (f"deployment/{controller}" for controller in (*CONTROLLERS, STAND_IN))
     return rollout.lacking(lab, ROOT, *names) or kustomization.lacking(lab, ROOT)
 
 
 UNIT: Unit[Lab] = Unit(
     name="flux",
     layer=Layer.SERVICES,
-    needs=("nodes", "coredns", "flux_definitions", "platform_secrets", "repository"),
+    needs=(
+        "nodes",
+        "coredns",
+        "chart_repository",
+        "acme",
+        "upstream_registry",
+        "sealed_files",
+        "sealing_key",
+        "flux_definitions",
+        "platform_secrets",
+        "repository",
+    ),
     start=start,
     gate=Gate(
         observe=lacking,

@@ -11,6 +11,8 @@ if TYPE_CHECKING:
     from provisioning.lab.lab import Lab
 
 CONTROLLERS = ("source-controller", "kustomize-controller", "notification-controller")
+STAND_IN = "helm-controller"
+"""Its Deployment and its definition are the lab's own."""
 SERVED = ("kustomize.toolkit.fluxcd.io/v1/kustomizations", "source.toolkit.fluxcd.io/v1/gitrepositories")
 """What the bootstrap itself creates."""
 
@@ -22,7 +24,8 @@ def start(lab: Lab) -> None:
         for controller in CONTROLLERS
         for file in sorted((lab.artifacts.manifests / controller).glob("*.toolkit.fluxcd.io_*.yaml"))
     )
-    lab.apply("\n---\n".join(file.read_text() for file in files))
+    texts = (lab.render("helm_release_definition.yaml"), *(file.read_text() for file in files))
+    lab.apply("\n---\n".join(texts))
 
 
 def served(lab: Lab) -> bool:

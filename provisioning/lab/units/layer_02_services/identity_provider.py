@@ -1,20 +1,13 @@
-"""The identity provider: Keycloak, with its database on a volume.
-
-It starts as early as possible: its first start creates the database and takes longer than any other program's.
-"""
+"""Access to the identity provider, Keycloak."""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from provisioning.gates import Gate
-from provisioning.graph import Layer, Unit
-from provisioning.identity.administration import origin, realm_of
+from provisioning.identity.administration import realm_of
 from provisioning.identity.keycloak import Keycloak
 from provisioning.lab.lab import needed
-from provisioning.lab.units import credentials, publishing, rollout
-from provisioning.lab.units.layer_02_services.drawn_secrets import PASSWORD, Drawn
-from provisioning.lab.units.publishing import Entrance
+from provisioning.lab.units import credentials, publishing
 
 if TYPE_CHECKING:
     from inventory import Identity
@@ -22,8 +15,6 @@ if TYPE_CHECKING:
 
 SERVICE, ADMINISTRATOR = "identity", "identity-admin"
 """The name of the Service and the Ingress, and of the Secret with the administrator's password."""
-ENTRANCE = Entrance("identity", SERVICE, SERVICE)
-DRAWN = (Drawn("identity", ADMINISTRATOR, 32, {"username": "admin", "password": PASSWORD}),)
 
 
 def namespace(lab: Lab) -> str:
@@ -34,18 +25,6 @@ def namespace(lab: Lab) -> str:
 def settings(lab: Lab) -> Identity:
     """Return the section `[identity]`."""
     return needed(lab.inventory.identity, "identity")
-
-
-def start(lab: Lab) -> None:
-    """Apply it."""
-    identity = settings(lab)
-    manifest = lab.render(
-        "keycloak.yaml",
-        namespace=namespace(lab),
-        address=origin(identity),
-        administrator=identity.administrator,
-    )
-    lab.apply(manifest)
 
 
 def address(lab: Lab) -> str:
@@ -71,17 +50,3 @@ def administration(lab: Lab) -> Keycloak:
     return Keycloak(
         publishing.inside(lab), address(lab), realm_of(identity), identity.administrator, secret, None
     )
-
-
-UNIT: Unit[Lab] = Unit(
-    name="identity_provider",
-    layer=Layer.SERVICES,
-    needs=("storage", "coredns", "drawn_secrets"),
-    start=start,
-    gate=Gate(
-        observe=lambda lab: rollout.lacking(lab, namespace(lab), "deployment/keycloak"),
-        expected="the identity provider runs",
-        patience="identity_provider",
-        hopeless=rollout.hopeless,
-    ),
-)

@@ -1,15 +1,16 @@
 """What Flux applies from the platform's repository: a unit for each of its Kustomizations.
 
-To move a unit of this folder there: move its manifests to `platform/k8s/NAME/`, and delete it. What its gate observed
-beyond complete workloads goes into `MORE`.
+`MORE` has what a gate observes beyond complete workloads. At an application with single sign-on, a login must start.
 """
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from probes import http
 from probes.kubernetes import node_metrics
-from provisioning.lab.units import first_run, kustomization
+from provisioning.lab.units import first_run, kustomization, publishing
+from provisioning.lab.units.layer_01_infrastructure import registry_mirrors
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -23,8 +24,24 @@ def unmeasured(lab: Lab) -> tuple[str, ...]:
     return tuple(f"{host.name} has no metrics" for host in lab.nodes if host.name not in measured)
 
 
+def unanswered(lab: Lab) -> tuple[str, ...]:
+    """Return why HTTP gets no response at the ingress VIP. Any response shows that the LAN reaches a pod."""
+    url = f"http://{lab.inventory.vips.ingress}/"
+    answer = http.get(lab.vantage("workstation"), url, timeout=3.0)
+    return () if isinstance(answer, http.Response) else (f"{url} from the workstation: {answer}",)
+
+
 MORE: Mapping[str, Callable[[Lab], tuple[str, ...]]] = {
     "etcd-snapshot": lambda lab: first_run.lacking(lab, "kube-system", "etcd-snapshot"),
+    "harbor": lambda lab: publishing.unserved(
+        lab, "registry", f"{registry_mirrors.PREFIX}/v2/", vantage=lab.vantage(lab.nodes[-1].name)
+    ),
+    "ingress-nginx": unanswered,
     "metrics-server": unmeasured,
+    "test-app": lambda lab: publishing.unserved(
+        lab, "test-app", "/", text=str(lab.inventory.services["test-app"].host)
+    ),
+    "vault-ingress": lambda lab: publishing.unserved(lab, "vault", "/v1/sys/health?standbyok=true"),
+    "vault-snapshot": lambda lab: first_run.lacking(lab, "vault", "vault-snapshot"),
 }
-UNITS = kustomization.units(MORE)
+UNITS = kustomization.units(MORE, patience={"authentik": "identity_provider"})

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from provisioning.graph import Layer, Unit
 from provisioning.lab.units import credentials
 from provisioning.lab.units.layer_01_infrastructure import pki
-from provisioning.lab.units.layer_02_services import powerdns_api
+from provisioning.lab.units.layer_02_services import powerdns_api, vault_api, webhook_certificate
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -22,7 +22,14 @@ if TYPE_CHECKING:
 def start(lab: Lab) -> None:
     """Create the missing ones."""
     powerdns_api.key(lab)
+    credentials.keep(
+        lab, vault_api.KEYS, "unseal-key", vault_api.namespace(lab), make=credentials.symmetric_key
+    )
+    credentials.keep(lab, "webhook-token", "token", "flux-system")
     credentials.keep(lab, "mariadb", "MARIADB_PASSWORD", powerdns_api.NAMESPACE)
+    # MetalLB's controller would make this one, while the speakers wait.
+    credentials.keep(lab, "metallb-memberlist", "secretkey", "metallb-system")
+    lab.apply(lab.render("metallb_certificate.yaml", **webhook_certificate.encoded(lab)))
     certificate = lab.pki / "metrics-server"
     if not certificate.with_suffix(".crt").exists():
         pki.sign(lab, certificate, "metrics-server", serves=("metrics-server.kube-system.svc",))

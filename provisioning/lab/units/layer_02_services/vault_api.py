@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from probes import http
 from probes.outcomes import CannotObserve, NetworkFailure
 from provisioning.lab.units import credentials
-from provisioning.lab.units.layer_02_services import internal_authority
+from provisioning.lab.units.layer_02_services import trust
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -100,7 +100,7 @@ def connect(lab: Lab, name: str = SERVICE, *, token: Secret | None = None) -> Va
     """
     within = namespace(lab)
     vantage = replace(lab.vantage(lab.controlplanes[0].name), nameservers=(lab.cluster_dns,))
-    return Vault(vantage, address(within, name), internal_authority.root_file(lab), token)
+    return Vault(vantage, address(within, name), trust.root_file(lab), token)
 
 
 def root_token(lab: Lab) -> Secret | None:

@@ -11,7 +11,8 @@ from typing import TYPE_CHECKING, Any
 
 from provisioning.gates import Gate
 from provisioning.graph import Layer, Unit
-from provisioning.lab.units.layer_02_services import external_secrets, vault_api
+from provisioning.lab.units import outputs
+from provisioning.lab.units.layer_02_services import vault_api
 from provisioning.lab.units.layer_02_services.vault_api import Refused
 
 if TYPE_CHECKING:
@@ -25,6 +26,7 @@ KV, KUBERNETES = "kv", "kubernetes"
 AUDIENCE = "vault"
 """The audience of service account tokens that Vault accepts."""
 READ_SECRETS, SNAPSHOT, ADMIN = "external-secrets", "snapshot", "admin"
+OUTPUTS = {"vault_audience": AUDIENCE, "vault_engine": KV, "vault_login": KUBERNETES}
 POLICIES = {
     READ_SECRETS: f'path "{KV}/data/*" {{ capabilities = ["read"] }}\n'
     f'path "{KV}/metadata/*" {{ capabilities = ["read", "list"] }}\n',
@@ -36,7 +38,7 @@ POLICIES = {
 def roles(lab: Lab) -> dict[str, dict[str, Any]]:
     """Return the roles of the Kubernetes auth method: External Secrets, and the CronJob that takes snapshots."""
     return {
-        READ_SECRETS: _role(external_secrets.ACCOUNT, external_secrets.NAMESPACE, READ_SECRETS),
+        READ_SECRETS: _role("external-secrets", "external-secrets-system", READ_SECRETS),
         SNAPSHOT: _role("vault-snapshot", vault_api.namespace(lab), SNAPSHOT),
     }
 
@@ -95,13 +97,14 @@ def refused(lab: Lab) -> str:
         correct(lab)
     except Refused as refusal:
         return str(refusal)
+    outputs.publish(lab, "vault_configuration", OUTPUTS)
     return ""
 
 
 UNIT: Unit[Lab] = Unit(
     name="vault_configuration",
     layer=Layer.SERVICES,
-    needs=("vault",),
+    needs=("vault", "vault_initialization"),
     gate=Gate(
         observe=refused,
         expected="Vault has its mounts, its policies and the client secrets",

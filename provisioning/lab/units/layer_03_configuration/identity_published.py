@@ -19,7 +19,11 @@ if TYPE_CHECKING:
 
 def lacking(lab: Lab) -> tuple[str, ...]:
     """Return what prevents a pod, or a client on the internet, from reading the provider's discovery document."""
-    return _unseen(lab, publishing.inside(lab)) or _unseen(lab, publishing.visitor(lab))
+    return (
+        publishing.uncertified(lab, "identity")
+        or _unseen(lab, publishing.inside(lab))
+        or _unseen(lab, publishing.visitor(lab))
+    )
 
 
 def _unseen(lab: Lab, vantage: NamespaceVantage) -> tuple[str, ...]:
@@ -35,7 +39,7 @@ def _unseen(lab: Lab, vantage: NamespaceVantage) -> tuple[str, ...]:
 UNIT: Unit[Lab] = Unit(
     name="identity_published",
     layer=Layer.CONFIGURATION,
-    needs=("realm", "public_names"),
+    needs=("realm", "cert_manager_environment", "external_dns", "vps_name_server", "vps_proxy"),
     gate=Gate(
         observe=lacking,
         expected="pods and clients on the internet read the identity provider's discovery document at its public name",

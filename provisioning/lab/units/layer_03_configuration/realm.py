@@ -90,6 +90,6 @@ def start(lab: Lab) -> str:
 UNIT: Unit[Lab] = Unit(
     name="realm",
     layer=Layer.CONFIGURATION,
-    needs=("identity_provider",),
+    needs=("authentik",),
     start=start,
 )

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import urlsplit
 
 from provisioning.graph import Layer, Unit
-from provisioning.lab.units import credentials
+from provisioning.lab.units import credentials, outputs
 from provisioning.lab.units.layer_02_services import identity_provider
 
 if TYPE_CHECKING:
@@ -25,7 +25,25 @@ def start(lab: Lab) -> str:
     for name, party in lab.inventory.relying_parties.items():
         secret = credentials.given(lab, CLIENTS, name, identity_provider.namespace(lab))
         keycloak.put_client(client(party, secret, (foreign,) if foreign else ()))
+    outputs.publish(lab, "relying_parties", values(lab))
     return f"clients {', '.join(lab.inventory.relying_parties)}"
+
+
+def values(lab: Lab) -> dict[str, str]:
+    """Return the outputs, PARTY_SETTING: what each application must know about its client."""
+    return {
+        f"{name.replace('-', '_')}_{setting}": value
+        for name, party in lab.inventory.relying_parties.items()
+        for setting, value in {
+            "admin_group": party.admin_group or "",
+            "client_id": party.client_id,
+            "issuer": identity_provider.settings(lab).issuer_of(party.client_id),
+            # The URL at which a login starts ends with the application's name for the provider.
+            "provider": party.login_start.rpartition("/")[2].removeprefix("oidc-"),
+            "scopes": ",".join(scope for scope in party.scopes if scope != "openid"),
+            "username_claim": party.username_claim,
+        }.items()
+    }
 
 
 def client(party: RelyingParty, secret: Secret, scopes: tuple[str, ...] = ()) -> dict[str, Any]:
@@ -58,6 +76,7 @@ def client(party: RelyingParty, secret: Secret, scopes: tuple[str, ...] = ()) ->
 UNIT: Unit[Lab] = Unit(
     name="relying_parties",
     layer=Layer.CONFIGURATION,
-    needs=("realm", "external_secrets_config"),
+    # The applications start after this unit, and read the discovery document at once.
+    needs=("realm", "identity_published", "sso_secrets"),
     start=start,
 )

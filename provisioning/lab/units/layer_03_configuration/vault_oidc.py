@@ -8,8 +8,7 @@ from probes.jsonobjects import part
 from provisioning.gates import Gate
 from provisioning.graph import Layer, Unit
 from provisioning.lab.units import credentials, login_start
-from provisioning.lab.units.layer_02_services import identity_provider, vault_api, vault_configuration
-from provisioning.lab.units.layer_03_configuration.public_roots import authorities
+from provisioning.lab.units.layer_02_services import identity_provider, trust, vault_api, vault_configuration
 
 if TYPE_CHECKING:
     from provisioning.lab.lab import Lab
@@ -39,7 +38,7 @@ def _provider(lab: Lab) -> dict[str, Any]:
     secret = credentials.given(lab, SECRET, "client_secret", vault_api.namespace(lab))
     return {
         "oidc_discovery_url": identity_provider.settings(lab).issuer_of(party.client_id),
-        "oidc_discovery_ca_pem": authorities(lab),
+        "oidc_discovery_ca_pem": trust.public_roots(lab),
         "oidc_client_id": party.client_id,
         "oidc_client_secret": secret.reveal(),
         "default_role": _role_name(lab),
@@ -91,7 +90,7 @@ def lacking(lab: Lab) -> tuple[str, ...]:
 UNIT: Unit[Lab] = Unit(
     name="vault_oidc",
     layer=Layer.CONFIGURATION,
-    needs=("vault_ingress", "identity_published", "relying_parties", "external_secrets_config"),
+    needs=("vault_ingress", "relying_parties"),
     gate=Gate(
         observe=lacking,
         expected="a login at Vault leads to the identity provider's public address",

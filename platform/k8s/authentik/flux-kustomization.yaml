@@ -1,0 +1,14 @@
+# Keycloak stands for authentik.
+apiVersion: kustomize.toolkit.fluxcd.io/v1
+kind: Kustomization
+metadata: {name: authentik, namespace: flux-system}
+spec:
+  interval: 1h
+  retryInterval: 5s
+  timeout: 5m
+  path: ./k8s/authentik
+  prune: true
+  wait: true
+  sourceRef: {kind: GitRepository, name: flux-system}
+  postBuild: {substituteFrom: [{kind: ConfigMap, name: cluster-settings}]}
+  dependsOn: [{name: authentik-admin}, {name: storage}, {name: ingress-nginx}]

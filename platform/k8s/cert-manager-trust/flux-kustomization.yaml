@@ -1,0 +1,21 @@
+# The internal certificate authority. It needs no DNS and no internet.
+apiVersion: kustomize.toolkit.fluxcd.io/v1
+kind: Kustomization
+metadata: {name: cert-manager-trust, namespace: flux-system}
+spec:
+  interval: 1h
+  retryInterval: 5s
+  timeout: 5m
+  path: ./k8s/cert-manager-trust
+  prune: true
+  wait: true
+  healthCheckExprs:
+    - apiVersion: cert-manager.io/v1
+      kind: Certificate
+      current: status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')
+    - apiVersion: cert-manager.io/v1
+      kind: ClusterIssuer
+      current: status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')
+  sourceRef: {kind: GitRepository, name: flux-system}
+  postBuild: {substituteFrom: [{kind: ConfigMap, name: cluster-settings}]}
+  dependsOn: [{name: cert-manager}]

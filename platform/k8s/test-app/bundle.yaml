@@ -1,0 +1,5 @@
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: cluster-internal-ca-bundle, namespace: test-app}
+data:
+  ca-certificates.crt: ${internal_roots}

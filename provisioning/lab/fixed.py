@@ -1,0 +1,34 @@
+"""What the manifests of the platform's repository spell out, so that a lab's inventory cannot change it."""
+
+from __future__ import annotations
+
+from inventory import Inventory, load
+from inventory.problem import Problem
+from provisioning.lab.lab import REPOSITORY
+
+DESCRIBED = REPOSITORY.parent / "inventories/lab.toml"
+
+
+def check(inventory: Inventory) -> None:
+    """Raise a Problem that names the keys in which an inventory contradicts the repository."""
+    given = _fixed(inventory)
+    if wrong := [
+        f"{key} must be {value}" for key, value in _fixed(load(DESCRIBED)).items() if given.get(key) != value
+    ]:
+        raise Problem(
+            f"the lab is built from platform/k8s, so {'; '.join(wrong)}",
+            "correct the inventory, or change platform/k8s together with inventories/lab.toml",
+        )
+
+
+def _fixed(inventory: Inventory) -> dict[str, object]:
+    return {
+        **{f"services.{name}.namespace": one.namespace for name, one in inventory.services.items()},
+        **{f"auto_assign of the pool {pool.name}": str(pool.auto_assign).lower() for pool in inventory.pools},
+        **{f"the pool {pool.name}": ", ".join(map(str, pool.addresses)) for pool in inventory.pools},
+        "acme.issuer": inventory.acme and inventory.acme.issuer,
+        "the pools": ", ".join(sorted(pool.name for pool in inventory.pools)),
+        "the relying parties": ", ".join(sorted(inventory.relying_parties)),
+        "probe.daemonset": inventory.probe and inventory.probe.daemonset,
+        "probe.namespace": inventory.probe and inventory.probe.namespace,
+    }

@@ -1,0 +1,9 @@
+# The chart has this Secret without data; Helm adopts it and keeps them.
+apiVersion: v1
+kind: Secret
+metadata: {name: metallb-webhook-cert, namespace: metallb-system}
+data:
+  ca.crt: {{ ca_crt }}
+  ca.key: {{ ca_key }}
+  tls.crt: {{ tls_crt }}
+  tls.key: {{ tls_key }}

@@ -1,0 +1,41 @@
+"""A Helm repository outside the cluster, with the products' own charts. Stands for their public repositories."""
+
+from __future__ import annotations
+
+import shutil
+from http import HTTPStatus
+from typing import TYPE_CHECKING
+
+from probes import http
+from provisioning.gates import Gate
+from provisioning.graph import Layer, Unit
+from provisioning.lab.artifacts import charts, manifests
+
+if TYPE_CHECKING:
+    from provisioning.lab.lab import Lab
+
+HOST, NAME = "parent", "charts.example"
+_FOLDER = "/srv/charts"
+
+
+def start(lab: Lab) -> None:
+    """Copy the charts to the machine, and declare its web server."""
+    served = lab.root(HOST) / _FOLDER.lstrip("/")
+    shutil.copytree(lab.artifacts.manifests / manifests.CHARTS, served, dirs_exist_ok=True)
+    lab.declare(HOST, "chart-repository", "/bin/busybox", "httpd", "-f", "-h", _FOLDER)
+
+
+def offers(lab: Lab) -> bool:
+    """Return whether a node gets the index, by the repository's name."""
+    reply = http.get(lab.vantage(lab.nodes[-1].name), f"http://{NAME}/{charts.INDEX}", timeout=5.0)
+    return isinstance(reply, http.Response) and reply.status == HTTPStatus.OK
+
+
+UNIT: Unit[Lab] = Unit(
+    name="chart_repository",
+    layer=Layer.INFRASTRUCTURE,
+    needs=("public_resolver",),
+    on=HOST,
+    start=start,
+    gate=Gate(observe=offers, until=bool, expected="a node reaches the Helm repository", patience="machine"),
+)

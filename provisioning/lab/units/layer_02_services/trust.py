@@ -1,0 +1,71 @@
+"""The root certificates that programs in the cluster trust, for the ConfigMaps of the repository.
+
+This stands for trust-manager, but only a bootstrap updates the bundles.
+"""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+import json
+from typing import TYPE_CHECKING
+
+from probes.jsonobjects import part
+from probes.outcomes import CannotObserve
+from provisioning.graph import Layer, Unit
+from provisioning.lab.units import outputs
+from provisioning.lab.units.layer_01_infrastructure import acme
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from provisioning.lab.lab import Lab
+
+SECRET = "cluster-root-ca-secret"  # noqa: S105 - the name of one
+
+
+def root(lab: Lab) -> str:
+    """Return the root certificate as PEM. Raises CannotObserve as `Api.get`, and while it does not exist."""
+    path = f"/api/v1/namespaces/cert-manager/secrets/{SECRET}"
+    encoded = part(lab.api().get(SECRET, path) or {}, "data").get("tls.crt")
+    if not encoded:
+        raise CannotObserve(SECRET, "the workstation", "it has no certificate yet")
+    return base64.b64decode(str(encoded)).decode()
+
+
+def root_file(lab: Lab) -> Path:
+    """Return a file with the root certificate, for clients outside the cluster. Raises as `root`."""
+    file, now = lab.state / "internal-root.pem", root(lab)
+    if not (file.exists() and file.read_text() == now):
+        new = file.with_suffix(".new")
+        new.write_text(now)
+        new.replace(file)
+    return file
+
+
+def public_roots(lab: Lab) -> str:
+    """Return the roots (PEM) that verify public names. On the platform, each image has them."""
+    return acme.roots(lab, lab.acme.environment).read_text() + root(lab)
+
+
+def internal_roots(lab: Lab) -> str:
+    """Return the internal root (PEM), and with staging those of the ACME authority."""
+    return root(lab) + (acme.roots(lab, "staging").read_text() if lab.acme.environment == "staging" else "")
+
+
+def values(lab: Lab) -> dict[str, str]:
+    """Return the outputs; the bundles are JSON, because Flux removes line breaks. Raises as `root`."""
+    public = public_roots(lab)
+    return {
+        "internal_roots": json.dumps(internal_roots(lab)),
+        "public_roots": json.dumps(public),
+        "roots_checksum": hashlib.sha256(public.encode()).hexdigest(),
+    }
+
+
+UNIT: Unit[Lab] = Unit(
+    name="trust",
+    layer=Layer.SERVICES,
+    needs=("cert_manager_trust", "acme"),
+    start=lambda lab: outputs.publish(lab, "trust", values(lab)),
+)

@@ -1,0 +1,117 @@
+"""Initialize Vault's three Raft peers. On the platform, its operator does this.
+
+The peers do not join by themselves (no `retry_join`): on a new cluster, a server that looks for others before the
+first one is initialized would create a second cluster, or crash. This unit initializes the first server, and then
+calls the others' API to join it. It stores the root token in a Secret of the cluster, and nowhere else.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+from probes.kubernetes import workloads
+from provisioning.gates import Gate
+from provisioning.graph import Layer, Unit
+from provisioning.lab.units import credentials
+from provisioning.lab.units.layer_02_services import vault_api
+from provisioning.lab.units.layer_02_services.vault_api import KEYS, REPLICAS, ROOT_TOKEN, Refused
+from provisioning.secret import Secret
+
+if TYPE_CHECKING:
+    from provisioning.lab.lab import Lab
+
+STABLE = "1s"
+"""How long a server must be stable before it becomes a voter. The default is 10 s."""
+_INITIALIZED = 90.0
+"""The timeout of an initialization in seconds."""
+
+
+@dataclass(frozen=True, slots=True)
+class Replica:
+    """The state of a server, which it reports without authentication."""
+
+    name: str
+    initialized: bool
+    sealed: bool
+
+
+def lacking(lab: Lab) -> tuple[str, ...]:
+    """Continue the initialization as far as possible, and return what is missing."""
+    # The cluster DNS would cache an NXDOMAIN for Services that Flux has not applied yet.
+    if not workloads(lab.api(), vault_api.namespace(lab)):
+        return ("Flux has not applied Vault yet",)
+    try:
+        return together(lab, tuple(_replica(lab, name) for name in REPLICAS))
+    except Refused as refusal:
+        return (str(refusal),)
+
+
+def _replica(lab: Lab, name: str) -> Replica:
+    said = vault_api.connect(lab, name).get("sys/seal-status") or {}
+    return Replica(name, initialized=bool(said.get("initialized")), sealed=bool(said.get("sealed", True)))
+
+
+def together(lab: Lab, replicas: tuple[Replica, ...]) -> tuple[str, ...]:
+    """Initialize the first server if none is, make the others join, and return what three voters lack.
+
+    Raises CannotObserve and Refused as the requests of `Vault`.
+    """
+    within = vault_api.namespace(lab)
+    if not any(one.initialized for one in replicas):
+        _initialize(lab, replicas[0].name)
+        return ("the first replica was initialized just now",)
+    leader = next((one.name for one in replicas if one.initialized and not one.sealed), None)
+    if leader is None:
+        return ("no replica is unsealed",)
+    vault = vault_api.as_root(lab)
+    _trust_sooner(vault)
+    for one in replicas:
+        if not one.initialized:
+            body = {
+                "leader_api_addr": vault_api.address(within, leader),
+                "leader_ca_cert": vault.roots.read_text(),
+                "retry": False,
+            }
+            vault_api.connect(lab, one.name).send("POST", "sys/storage/raft/join", body)
+    sealed = tuple(f"{one.name} is sealed" for one in replicas if one.initialized and one.sealed)
+    return sealed or not_voting(vault.get("sys/storage/raft/configuration") or {})
+
+
+def not_voting(configuration: dict[str, Any]) -> tuple[str, ...]:
+    """Return the reason for each server that does not vote, from the answer of sys/storage/raft/configuration."""
+    servers = configuration.get("data", {}).get("config", {}).get("servers", ())
+    voters = {one["node_id"] for one in servers if one.get("voter")}
+    return tuple(f"{name} does not vote yet" for name in REPLICAS if name not in voters)
+
+
+def _initialize(lab: Lab, name: str) -> None:
+    # The servers unseal themselves (auto-unseal); the recovery keys are for a lost root token.
+    # The token is in this one answer only, and is lost if the request times out.
+    said = vault_api.connect(lab, name).send(
+        "PUT", "sys/init", {"recovery_shares": 1, "recovery_threshold": 1}, timeout=_INITIALIZED
+    )
+    values = {
+        ROOT_TOKEN: Secret(ROOT_TOKEN, said["root_token"]),
+        "recovery-key": Secret("recovery-key", said["recovery_keys_base64"][0]),
+    }
+    credentials.add(lab, KEYS, vault_api.namespace(lab), values)
+
+
+def _trust_sooner(vault: vault_api.Vault) -> None:
+    path = "sys/storage/raft/autopilot/configuration"
+    known = (vault.get(path) or {}).get("data", {})
+    if known.get("server_stabilization_time") != STABLE:
+        vault.send("POST", path, {"server_stabilization_time": STABLE})
+
+
+UNIT: Unit[Lab] = Unit(
+    name="vault_initialization",
+    layer=Layer.SERVICES,
+    needs=("vault_certificate", "storage"),
+    gate=Gate(
+        observe=lacking,
+        expected="three Vault servers are unsealed and vote",
+        patience="workload",
+    ),
+)

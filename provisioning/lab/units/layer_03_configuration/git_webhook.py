@@ -1,0 +1,40 @@
+"""The webhook by which the Git server reports each push to the Receiver of Flux."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from probes.jsonobjects import part
+from provisioning.gates import Gate
+from provisioning.graph import Layer, Unit
+from provisioning.lab.units import publishing
+from provisioning.lab.units.layer_01_infrastructure import acme, git_server
+
+if TYPE_CHECKING:
+    from provisioning.lab.lab import Lab
+
+_SERVICE = "flux-receiver"
+_RECEIVER = "/apis/notification.toolkit.fluxcd.io/v1/namespaces/flux-system/receivers/git-server"
+
+
+def start(lab: Lab) -> None:
+    """Write the configuration of the server's hook. The path is a secret, so curl reads it from a file."""
+    path = part(lab.api().get("the Receiver", _RECEIVER) or {}, "status")["webhookPath"]
+    lab.write(git_server.HOST, "/etc/git/roots.pem", acme.roots(lab, lab.acme.environment).read_text())
+    url = f"https://{lab.inventory.services[_SERVICE].host}{path}"
+    lab.write(git_server.HOST, "/etc/git/webhook", f"url = {url}\ncacert = /etc/git/roots.pem\n")
+
+
+UNIT: Unit[Lab] = Unit(
+    name="git_webhook",
+    layer=Layer.CONFIGURATION,
+    needs=("flux_receiver",),
+    on=git_server.HOST,
+    start=start,
+    gate=Gate(
+        # The real path would change the GitRepository in every bootstrap.
+        observe=lambda lab: publishing.unserved(lab, _SERVICE, "/hook/unknown", status=404),
+        expected="the Receiver's public name answers with a trusted certificate",
+        patience="test_site",
+    ),
+)

@@ -1,0 +1,28 @@
+"""Values that a unit hands to Flux when its work is done.
+
+A Kustomization that has `UNIT-outputs` in `postBuild.substituteFrom` cannot be built before this ConfigMap exists. So
+it waits for a unit as `dependsOn` makes it wait for another Kustomization.
+"""
+
+from __future__ import annotations
+
+import json
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from provisioning.lab.lab import Lab
+
+SUFFIX = "-outputs"
+
+
+def publish(lab: Lab, unit: str, values: Mapping[str, str]) -> None:
+    """Apply the ConfigMap of a unit; no value may be a secret. Raises as `Lab.kubectl`."""
+    metadata = {
+        "name": unit.replace("_", "-") + SUFFIX,
+        "namespace": "flux-system",
+        # Flux reconciles at once, not after its retryInterval.
+        "labels": {"reconcile.fluxcd.io/watch": "Enabled"},
+    }
+    lab.apply(json.dumps({"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": values}))

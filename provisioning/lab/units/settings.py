@@ -1,0 +1,101 @@
+"""The values of the variables (`${name}`) in the platform's repository: the ConfigMap `cluster-settings`."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from string import Template
+from typing import TYPE_CHECKING
+
+import yaml
+
+from provisioning.identity.administration import origin
+from provisioning.lab.images.definitions import REGISTRY
+from provisioning.lab.lab import REPOSITORY
+from provisioning.lab.units.layer_00_persistent_auth import sealed_files
+from provisioning.lab.units.layer_01_infrastructure import acme, registry_mirrors, upstream_registry
+from provisioning.lab.units.layer_02_services import identity_provider
+from provisioning.lab.units.layer_02_services.platform_secrets import encoded
+from provisioning.lab.units.layer_02_services.powerdns_api import EXPIRE, MINIMUM
+from provisioning.lab.units.layer_03_configuration import relying_parties
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from provisioning.lab.lab import Lab
+
+_CHARTS = ("cert-manager", "external-dns", "external-secrets", "metallb", "sealed-secrets")
+"""Their values take the name and the tag of an image separately."""
+
+
+def values(lab: Lab) -> dict[str, str]:
+    """Return the values by name. Lists and texts of several lines are JSON: Flux removes line breaks."""
+    found = _of_cluster(lab) | _of_services(lab)
+    return found | _checksums(lab, found)
+
+
+def _of_cluster(lab: Lab) -> dict[str, str]:
+    cluster, names = lab.inventory.cluster, lab.dns
+    return {
+        "cluster_authority": encoded(lab.pki / "shared/ca.crt"),
+        "dns_expire": str(EXPIRE),
+        "dns_minimum": str(MINIMUM),
+        "dns_refresh": str(int(names.refresh)),
+        "dns_retry": str(int(names.retry)),
+        "dns_transfer_clients": ",".join(map(str, names.transfer_clients)),
+        "dns_vip": str(lab.inventory.vips.dns),
+        "domain": cluster.domain,
+        "images": REGISTRY,
+        "name_server": names.nameservers[0],
+        "node_network": str(cluster.node_network),
+        "pod_network": str(cluster.pod_network),
+        "resolvers": ",".join(f"{address}:53" for address in lab.inventory.node.resolvers),
+        "sealing_checksum": hashlib.sha256((lab.persistent / "sealing.crt").read_bytes()).hexdigest(),
+        "storage_class": lab.storage.class_name,
+        "vps_address": str(lab.inventory.lab.vps_public),
+        **{f"version_{_variable(name)}": lab.artifacts.versions[name] for name in _CHARTS},
+        **{f"image_{_variable(name)}": reference for name, reference in lab.artifacts.images.items()},
+    }
+
+
+def _of_services(lab: Lab) -> dict[str, str]:
+    inventory, identity = lab.inventory, identity_provider.settings(lab)
+    clients = [
+        {"secretKey": party, "remoteRef": {"key": f"sso/{party}", "property": "client_secret"}}
+        for party in inventory.relying_parties
+    ]
+    sealed = yaml.safe_load(sealed_files.file(lab).read_text())
+    return {
+        "acme_authority": encoded(acme.https_authority(lab)),
+        "acme_directory": lab.acme.chosen.directory,
+        "attic_sealed": sealed["spec"]["encryptedData"][sealed_files.KEY],
+        "clients": json.dumps(clients),
+        "identity_administrator": identity.administrator,
+        "identity_origin": origin(identity),
+        "ingress_class": lab.ingress.class_name,
+        "ingress_replicas": str(lab.ingress.replicas),
+        "ingress_vip": str(inventory.vips.ingress),
+        "node_interface": inventory.node.interface,
+        "registry_prefix": registry_mirrors.PREFIX,
+        "upstream_authority": json.dumps(upstream_registry.authority(lab).read_text()),
+        "upstream_registry": upstream_registry.name(lab),
+        "userinfo": identity_provider.userinfo(lab),
+        **{f"{_variable(name)}_host": one.host for name, one in inventory.services.items() if one.host},
+    }
+
+
+def _checksums(lab: Lab, values: Mapping[str, str]) -> dict[str, str]:
+    """Return FOLDER_checksum for each folder that uses it: as an annotation, it replaces pods after any change."""
+    found: dict[str, str] = {}
+    for folder in sorted((REPOSITORY / "k8s").iterdir()):
+        name = f"{_variable(folder.name)}_checksum"
+        text = "".join(file.read_text() for file in sorted(folder.glob("*.yaml")))
+        if f"${{{name}}}" in text:
+            filled = Template(text).safe_substitute({**values, **relying_parties.values(lab)})
+            # With a prefix, so that YAML never reads it as a number.
+            found[name] = f"sha256-{hashlib.sha256(filled.encode()).hexdigest()}"
+    return found
+
+
+def _variable(name: str) -> str:
+    return name.replace("-", "_")
