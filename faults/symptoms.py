@@ -313,6 +313,16 @@ def troubled(kind: str, name: str, trouble: str) -> Gate[Target]:
     return _felt(f"a {kind} is not Ready, because {trouble}", observe)
 
 
+def upgraded(name: str, status: str) -> Gate[Target]:
+    """A HelmRelease has more than one revision, and the latest has this status of Helm."""
+
+    def observe(target: Target) -> bool:
+        found = (one.upgrades for one in flux.helm_releases(reach.api(target)) if one.name == name)
+        return any(len(upgrades) > 1 and upgrades[0].status == status for upgrades in found)
+
+    return _felt(f"the upgrade of a HelmRelease is {status}", observe)
+
+
 def shared(key: str) -> Gate[Target]:
     """Several Kustomizations have applied an object. key: as of `probes.flux.object_key`, with names in braces."""
 

@@ -107,13 +107,15 @@ class HelmRelease(Reconciled):
 
     upgrades: tuple[Upgrade, ...] = ()
 
+    @property
+    def repeated(self) -> bool:
+        """Whether its latest revision has the same chart and values as the one before."""
+        made = [(one.chart, one.values) for one in self.upgrades[:2]]
+        return len(set(made)) < len(made)
+
     def restless(self, commit: datetime) -> bool:
         """Tell whether it was upgraded twice after this commit was fetched, or once without any change."""
-        if len(self.upgrades) < 2:  # noqa: PLR2004 - two in a row
-            return False
-        last, before = self.upgrades[:2]
-        same = (last.chart, last.values) == (before.chart, before.values)
-        return same or (before.number > 1 and before.deployed > commit)
+        return self.repeated or any(one.number > 1 and one.deployed > commit for one in self.upgrades[1:2])
 
     def __str__(self) -> str:
         return f"{Reconciled.__str__(self)}; " + (

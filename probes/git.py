@@ -1,4 +1,4 @@
-"""A Git server, as `git` sees it from a vantage point. Nothing is cloned.
+"""A Git server, as `git` sees it from a vantage point. No file is checked out.
 
 Private keys and tokens reach `git` as files, and never its command line.
 """
@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 import shlex
+import tempfile
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
@@ -67,6 +68,18 @@ def branches(
     if done.returncode or not all(found):
         raise CannotObserve(f"the branches of {remote.url}", vantage.name, said(done))
     return {line[2]: line[1] for line in found if line}
+
+
+def commits(vantage: Vantage, remote: Remote, branch: str, *, timeout: float = 60.0) -> frozenset[str]:
+    """Return the hashes of a branch's history. vantage: has the files of this machine. Raises as `branches`."""
+    with tempfile.TemporaryDirectory(prefix="clusterspec-") as folder:
+        only = ("--quiet", "--bare", "--single-branch", "--filter=tree:0", f"--branch={branch}")
+        done = vantage.run(remote.command("clone", *only, remote.url, folder), timeout=timeout)
+        if not done.returncode:
+            done = vantage.run(remote.command(f"--git-dir={folder}", "rev-list", "HEAD"), timeout=timeout)
+    if done.returncode:
+        raise CannotObserve(f"the history of {branch} at {remote.url}", vantage.name, said(done))
+    return frozenset(done.stdout.split())
 
 
 def unknown_key() -> str:

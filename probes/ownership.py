@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from probes.kubeapi import Api
     from probes.objects import Kind
 
-_TOOLS = re.compile(r"(kubectl|helm|k9s|Lens|Mozilla|curl|Terraform|terraform|pulumi)\b.*")
+_TOOLS = re.compile(r"(kubectl|helm(?!-controller)|k9s|Lens|Mozilla|curl|Terraform|terraform|pulumi)\b.*")
 """The names that tools of persons give themselves as field managers."""
 _OURS = ("app.kubernetes.io/managed-by", "clusterspec")
 _OF_HELM = "helm.toolkit.fluxcd.io/name"
@@ -39,18 +39,20 @@ class Held:
 
     key: as of `probes.flux.object_key`. owner: the Kustomization that its labels name, "NAMESPACE/NAME", or "".
     tools: with which a person wrote fields of it. tracked: its owner has it in its inventory.
+    pruned: its owner has deleted it, and a finalizer keeps it.
     """
 
     key: str
     owner: str = ""
     tools: tuple[str, ...] = ()
     tracked: bool = False
+    pruned: bool = False
 
     def __str__(self) -> str:
         whose = f"of {self.owner}" if self.owner else "of no Kustomization"
         lost = "" if self.tracked or not self.owner else ", which does not have it in its inventory"
         by = f", written with {', '.join(self.tools)}" if self.tools else ""
-        return f"{self.key} {whose}{lost}{by}"
+        return f"{self.key} {whose}{lost}{by}{', being deleted' if self.pruned else ''}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -156,7 +158,8 @@ def _held(every: Collection[tuple[Kind, JsonObject]], owners: dict[str, str]) ->
         named = _owner(labels)
         tools = tuple(sorted(set(_tools(metadata))))
         if tools or (named and key not in owners):
-            yield Held(key, owners.get(key, named), tools, tracked=key in owners)
+            pruned = bool(named) and key not in owners and "deletionTimestamp" in metadata
+            yield Held(key, owners.get(key, named), tools, tracked=key in owners, pruned=pruned)
 
 
 def _tools(metadata: JsonObject) -> Iterator[str]:

@@ -6,12 +6,12 @@ from diagnosis.chapters.gitops import Look, troubled
 from diagnosis.incident import Evidence, Incident, on
 from diagnosis.look import seen
 from probes import flux_troubles as troubles
-from probes.flux import Download
+from probes.flux import Download, HelmRelease
+from probes.flux_history import AppliedCommit
 from probes.ownership import Holdings
 
 _PENDING = frozenset({"pending-install", "pending-rollback", "pending-upgrade"})
 _OF_FLUX = frozenset(f"{each}-controller" for each in ("source", "kustomize", "helm", "notification"))
-_NO_HELM = "The lab has no helm-controller."
 
 
 def _wrong_branch(look: Look) -> bool:
@@ -91,8 +91,16 @@ INCIDENTS = (
         symptom="A change that was applied is undone, and no commit reverts it.",
         cause="The branch was force-pushed, and lacks commits that it had.",
         cure="Push the lost commits again (`git reflog`), and protect the branch.",
-        about=("latest-commit-applied",),
-        unproven="Flux applies the new history without an error: no observation shows the lost commits.",
+        matches=lambda evidence: any(not each.kept for each in evidence.facts(AppliedCommit)),
+        reproduce="pytest -m conformance --fault history_rewritten",
+    ),
+    Incident(
+        slug="pruned-in-use",
+        symptom="A component works, and loses a volume or its namespace at its next restart.",
+        cause="A commit removed or moved a manifest, and Flux pruned the object. Only a finalizer keeps it.",
+        cure="Save its data before a pod ends. Annotate such objects `kustomize.toolkit.fluxcd.io/prune: disabled`.",
+        matches=lambda evidence: any(one.pruned for each in evidence.facts(Holdings) for one in each.unowned),
+        reproduce="pytest -m conformance --fault claim_pruned",
     ),
     Incident(
         slug="kustomization-path-missing",
@@ -149,7 +157,9 @@ INCIDENTS = (
         symptom="A component is missing after a rebuild.",
         cause="It was installed by hand, or its deletion failed after it had been removed from Git.",
         cure="Commit it, delete it, or list it in gitops.unowned.",
-        matches=lambda evidence: any(each.unowned for each in evidence.facts(Holdings)),
+        matches=lambda evidence: any(
+            not one.pruned for each in evidence.facts(Holdings) for one in each.unowned
+        ),
         reproduce="pytest -m conformance --fault object_beside_git",
     ),
     Incident(
@@ -162,11 +172,18 @@ INCIDENTS = (
     ),
     Incident(
         slug="helm-release-pending",
-        symptom='A HelmRelease fails with "another operation is in progress".',
-        cause="helm-controller was stopped during an upgrade.",
-        cure="Run `helm rollback`, then `flux reconcile helmrelease --force`.",
+        symptom='A HelmRelease stays in pending-upgrade, or fails with "another operation is in progress".',
+        cause="Helm waits for an object that never gets ready, or helm-controller was stopped during an upgrade.",
+        cure="Correct that object in Git; or run `helm rollback`, then `flux reconcile helmrelease --force`.",
         matches=on(Look, _pending),
-        about=("flux-ready[HelmRelease]",),
-        unproven=_NO_HELM,
+        reproduce="pytest -m conformance --fault release_pending",
+    ),
+    Incident(
+        slug="helm-release-forced",
+        symptom="A HelmRelease has a new revision with the same chart and values as the one before.",
+        cause="A person or a script forced an upgrade.",
+        cure="Find who sets its annotation reconcile.fluxcd.io/forceAt, and change releases only in Git.",
+        matches=lambda evidence: any(each.repeated for each in evidence.facts(HelmRelease)),
+        reproduce="pytest -m conformance --fault release_forced",
     ),
 )

@@ -13,7 +13,7 @@ from probes.kubeobjects import Workload
 from probes.metallb import AddressPool, Advertisement
 from probes.routes import Hop, NoRoute
 
-SPEAKER = "speaker"
+SPEAKERS = ("speaker", "metallb-speaker")
 DNS = frozenset({"coredns", "kube-dns"})
 CNI = frozenset({"calico", "calico-node", "cilium", "flannel", "kube-flannel", "kube-flannel-ds"})
 """The names of the agents of CNIs, as workloads or as services of a node."""
@@ -74,5 +74,5 @@ SIGHTS: Mapping[str, Sight] = {
     "pools": lambda subject: subject.ask(metallb.address_pools),
     "advertisements": lambda subject: subject.ask(metallb.advertisements),
     "hops": _hops,
-    "workloads": lambda subject: subject.workloads_called(SPEAKER, *DNS, *CNI),
+    "workloads": lambda subject: subject.workloads_called(*SPEAKERS, *DNS, *CNI),
 }

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from diagnosis.chapters import dns, nodes
-from diagnosis.chapters.networking import CNI, DNS, SPEAKER, Look
+from diagnosis.chapters.networking import CNI, DNS, SPEAKERS, Look
 from diagnosis.incident import Evidence, Incident, contradicted, contradicted_in, either, on
 from diagnosis.look import seen
 from probes.objects import Object
@@ -68,7 +68,7 @@ def _no_dns(look: Look) -> bool:
 
 def _no_speaker(look: Look) -> bool:
     """No speaker of MetalLB is ready."""
-    return any(each.name == SPEAKER and each.ready == 0 for each in seen(look.workloads, ()))
+    return any(each.name in SPEAKERS and each.ready == 0 for each in seen(look.workloads, ()))
 
 
 def _wrong_interface(look: Look) -> bool:

@@ -1,4 +1,4 @@
-"""Faults of Flux: its sources, Kustomizations, Deployments and Alerts, and what is in the cluster beside Git."""
+"""Faults of Flux: its objects and its Deployments, and what is in the cluster beside Git."""
 
 from __future__ import annotations
 
@@ -43,6 +43,34 @@ def _kustomization(name: str, source: str = "{gitops.source}", **spec: Any) -> O
     )
 
 
+def _release(name: str, then: dict[str, Any]) -> ObjectAdded:
+    """Add a HelmRelease that installs only a ServiceAccount, and patch it: no history can be restored."""
+    chart = {"chart": "sealed-secrets", "sourceRef": {"kind": "HelmRepository", "name": "sealed-secrets"}}
+    return ObjectAdded(
+        f"/apis/helm.toolkit.fluxcd.io/v2/{_SPACE}/helmreleases",
+        {
+            "apiVersion": "helm.toolkit.fluxcd.io/v2",
+            "kind": "HelmRelease",
+            "metadata": {"name": name},
+            "spec": {
+                "interval": "1h",
+                "timeout": "1h",
+                "chart": {"spec": chart},
+                "install": {"crds": "Skip"},
+                "values": {"createController": False, "rbac": {"create": False}},
+            },
+        },
+        then=then,
+    )
+
+
+def followed(branch: str) -> tuple[ObjectAdded, ObjectAdded]:
+    """Add a source and a Kustomization, of the branch's name, that apply each of its commits soon."""
+    where = {"url": "{git url}", "ref": {"branch": branch}, "secretRef": {"name": "{gitops.source}"}}
+    how = {"prune": True, "wait": True, "deletionPolicy": "WaitForTermination"}
+    return _source(branch, interval="5s", **where), _kustomization(branch, branch, path="./", **how)
+
+
 def _without_pod(name: str) -> ObjectChanged:
     return ObjectChanged(f"/apis/apps/v1/{_SPACE}/deployments/{name}", {"spec": {"replicas": 0}})
 
@@ -81,7 +109,7 @@ BRANCH_WRONG = Fault(
     says="the platform's source names a branch that does not exist",
     cause="git-branch-wrong",
     turns_red=(_SOURCES_READY, _LATEST),
-    may_turn=(_ORDER,),
+    may_turn=("history-kept", _ORDER),
     shows=symptoms.troubled("GitRepository", "{gitops.source}", troubles.NO_BRANCH),
 )
 KUSTOMIZATION_PATH_MISSING = Fault(
@@ -197,6 +225,38 @@ metadata: {name: clusterspec-shared, namespace: "{gitops.namespace}"}
     turns_red=("single-owner",),
     may_turn=(_ORDER,),
     shows=symptoms.shared(f"ConfigMap {{gitops.namespace}}/{_SHARED}"),
+)
+_ENDLESS_JOB = """
+apiVersion: batch/v1
+kind: Job
+metadata: {name: clusterspec-pending}
+spec:
+  parallelism: 0
+  template:
+    spec: {restartPolicy: Never, containers: [{name: never, image: never.invalid/never}]}
+"""
+RELEASE_PENDING = Fault(
+    slug="release_pending",
+    kind=_release("clusterspec-pending", {"spec": {"values": {"extraDeploy": [_ENDLESS_JOB]}}}),
+    says="a HelmRelease is stuck in pending-upgrade: it waits for a Job that never gets a pod",
+    cause="helm-release-pending",
+    turns_red=(_READY("HelmRelease"),),
+    shows=symptoms.upgraded("clusterspec-pending", "pending-upgrade"),
+)
+RELEASE_FORCED = Fault(
+    slug="release_forced",
+    kind=_release(
+        "clusterspec-forced",
+        {
+            "metadata": {
+                "annotations": {f"reconcile.fluxcd.io/{key}": "once" for key in ("requestedAt", "forceAt")}
+            }
+        },
+    ),
+    says="a HelmRelease gains a revision without a commit, as by `flux reconcile helmrelease --force`",
+    cause="helm-release-forced",
+    turns_red=("upgrades-need-commits",),
+    shows=symptoms.upgraded("clusterspec-forced", "deployed"),
 )
 KUSTOMIZE_CONTROLLER_ABSENT = Fault(
     slug="kustomize_controller_absent",

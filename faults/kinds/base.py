@@ -46,7 +46,7 @@ class Harm(ABC):
         was = {at: self._look(target, at) for at in self._where(target)}
         if not was:
             raise LookupError(f"{target.name} has nothing that {self} could change")
-        reconcilers = [found for at in was if (found := self._reconciler(target, at)) is not None]
+        reconcilers = [found for at in was for found in self._reconcilers(target, at)]
         return {"was": was, "held": reconcilers}
 
     def break_(self, target: Target, memo: Memo) -> None:
@@ -86,9 +86,9 @@ class Harm(ABC):
     def _undone(self, target: Target, at: str, was: Any, /) -> bool:
         """Return whether a place has its original state."""
 
-    def _reconciler(self, _target: Target, _at: str, /) -> Any:
-        """Return, as JSON, the controller that would reconcile a place; None if there is none."""
-        return None
+    def _reconcilers(self, _target: Target, _at: str, /) -> Iterable[Any]:
+        """Return, as JSON, the controllers that would reconcile a place."""
+        return ()
 
     def _hold_off(self, _target: Target, _reconciler: Any, /) -> None:  # noqa: B027 - most have none
         """Suspend the reconciler; idempotent."""

@@ -17,7 +17,7 @@ from cryptography.x509.oid import NameOID
 
 from faults import reach
 from faults.kinds.base import Change, Harm
-from faults.kinds.kubernetes import NOT_FOUND, beside, get, secret_path, send
+from faults.kinds.kubernetes import NOT_FOUND, OfCluster, beside, get, secret_path, send
 from faults.words import filled
 from inventory import Acme
 from probes import cert_manager, tls
@@ -33,7 +33,7 @@ Json = dict[str, Any]
 
 
 @dataclass(frozen=True, slots=True)
-class OtherAuthority(Change):
+class OtherAuthority(OfCluster, Change):
     """The issuer uses the other ACME environment, and one website has a certificate from there.
 
     service: the website's, in the inventory. The ConfigMap with root certificates for programs gets the staging ones.
@@ -47,6 +47,9 @@ class OtherAuthority(Change):
             return _NO_ACME
         certificate(target, self.service)
         return None if acme.environment == "production" else "staging is already in use"
+
+    def _objects(self, target: Target, _at: str) -> Iterable[str]:
+        return _issuer(target), _bundle(target)[0]
 
     def _read(self, target: Target, _at: str) -> Json:
         issuer = _issuer(target)

@@ -11,16 +11,24 @@ from faults.kinds.base import Harm
 from faults.words import filled
 from inventory import LeftOut
 from probes import git
+from probes.waiting import Patience, eventually
 from provisioning import git_repository
+from provisioning.gates import Gate
 from provisioning.target import Target
+
+_APPLIED = Patience(within=90.0, every=1.0)
 
 
 @dataclass(frozen=True, slots=True)
 class BranchPushed(Harm):
-    """The repository has another branch. files: path and text, with names in braces (`faults.words`)."""
+    """The repository has another branch. files: path and text, with names in braces (`faults.words`).
+
+    after: what the push waits for, if it replaces the commit of an earlier part of the fault.
+    """
 
     branch: str
     files: Mapping[str, str]
+    after: Gate[Target] | None = None
 
     @property
     def places(self) -> frozenset[str]:
@@ -37,6 +45,8 @@ class BranchPushed(Harm):
             return str(missing)
 
     def _harm(self, target: Target, _at: str, _was: None) -> None:
+        if gate := self.after:
+            eventually(lambda: gate.observe(target), gate.until, expected=gate.expected, patience=_APPLIED)
         files = {path: filled(target, text) for path, text in self.files.items()}
         with ExitStack() as stack:
             remote = git_repository.remote(target.inventory, reach.api(target), stack, pushes=True)

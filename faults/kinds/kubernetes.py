@@ -38,10 +38,14 @@ class OfCluster(Harm):
 
     __slots__ = ()
 
-    def _reconciler(self, target: Target, at: str) -> str | None:
-        """Return the path if Flux applies the object."""
-        labels = part(get(target, at) or {}, "metadata", "labels")
-        return at if flux.OWNER in labels else None
+    def _objects(self, _target: Target, at: str, /) -> Iterable[str]:
+        """Return the paths of the objects that change with a place."""
+        return (at,)
+
+    def _reconcilers(self, target: Target, at: str) -> Iterable[str]:
+        """Return the paths of those that Flux applies."""
+        found = {path: get(target, path) or {} for path in self._objects(target, at)}
+        return [path for path, one in found.items() if flux.OWNER in part(one, "metadata", "labels")]
 
     def _hold_off(self, target: Target, reconciler: str) -> None:
         send(target, "PATCH", reconciler, _held("disabled"))
@@ -253,10 +257,12 @@ def unstarted(name: str, container: Json, replicas: int = 0) -> Json:
 
 
 def settled(found: Mapping[str, Any]) -> bool:
-    """Return whether an object is not a workload, or a workload with every pod ready."""
+    """Return whether an object is not a workload, or a workload with every pod ready, or a HelmRelease that is done."""
     status, spec = found.get("status", {}), found.get("spec", {})
     if status.get("observedGeneration", 0) < found["metadata"].get("generation", 0) and "template" in spec:
         return False
+    if found.get("kind") == "HelmRelease":
+        return bool(status.get("observedGeneration") == found["metadata"]["generation"])
     if "desiredNumberScheduled" in status:
         wanted, have = status["desiredNumberScheduled"], status.get("numberReady", 0)
         return bool(status.get("updatedNumberScheduled", 0) == wanted == have)

@@ -19,6 +19,10 @@ Feature: Flux applies the platform's Git repository
     Then the platform's source has fetched it
     And every Kustomization of this source has applied it
 
+  @id:history-kept
+  Scenario: No force push has removed an applied commit
+    Then every commit that Flux has applied within 2 days is still on its branch
+
   @id:fetched-manifests-available
   Scenario: Fetched manifests are available
     Then what every source has fetched can be downloaded

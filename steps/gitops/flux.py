@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 
 from pytest_bdd import given, parsers, scenarios, then
 
 from probes import flux as probe
-from probes import git, kubernetes
+from probes import flux_history, git, kubernetes
 from probes.flux import Kustomization, Source
 from probes.git import Remote
 from probes.vantage import Vantage
@@ -64,6 +64,13 @@ def _has(found: tuple[Kustomization, ...], flux: Flux) -> bool:
 
 def _of(source: Source, found: tuple[Kustomization, ...]) -> tuple[Kustomization, ...]:
     return tuple(one for one in found if one.source == f"{source.kind} {source.key}")
+
+
+@then(parsers.parse("every commit that Flux has applied within {days:d} days is still on its branch"))
+def history_is_kept(workstation: Vantage, git_remote: Remote, flux: Flux, seen: Seen, days: int) -> None:
+    applied = flux_history.revisions(flux.api, flux.source().url, datetime.now(UTC) - timedelta(days=days))
+    found = seen("the applied commits", flux_history.on_server(workstation, git_remote, applied))
+    assert [str(one) for one in existing("applied commit", found) if not one.kept] == []
 
 
 @then("what every source has fetched can be downloaded")

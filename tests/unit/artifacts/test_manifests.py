@@ -1,18 +1,21 @@
-"""Which manifests are exported, and how a chart of a module is rendered."""
+"""Which manifests are exported, and how a chart of a module is packed."""
 
 from __future__ import annotations
 
+import hashlib
 import json
+import tarfile
 from dataclasses import replace
 from pathlib import Path
 
 import pytest
+import yaml
 
 from provisioning.lab.artifacts import manifests, pins
 from provisioning.lab.artifacts.pins import Chart, GoModule
 from provisioning.lab.artifacts.toolchain import Go
 
-CHART = Chart("all.yaml", "deploy/chart", None, "product", "space", {"creator": "static"})
+CHART = Chart("chart", {"deploy/*.yaml": "crds"})
 
 
 def script(path: Path, body: str) -> Path:
@@ -29,42 +32,42 @@ def module(tmp_path: Path) -> GoModule:
     (source / "deploy").mkdir(parents=True)
     (source / "deploy" / "namespace.yaml").write_text("kind: Namespace\n")
     (source / "deploy" / "notes.md").touch()
+    (source / "chart" / "tests").mkdir(parents=True)
+    (source / "chart" / "tests" / "one.yaml").touch()
+    (source / "chart" / "Chart.yaml").write_text("{name: made, version: 1.2.3}")
     etcd = pins.load().module("etcd")
     (tmp_path / "go.sum").write_text(f"{etcd.module} {etcd.version} h1:abc=\n")
     return replace(etcd, name="product", folder=tmp_path, manifests=("deploy/*.yaml",), charts=(CHART,))
 
 
 def export(modules: tuple[GoModule, ...], folder: Path) -> Path:
-    """What is exported by a go that says where the source is, and a renderer that prints its arguments."""
+    """What is exported by a go that says where the source is."""
     answer = json.dumps({"Dir": str(folder / "source")})
     go = Go(script(folder / "go", f"echo '{answer}'"), "go1.27.3", "amd64")
-    script(folder / "bin" / manifests.RENDERER, 'for word in "$@"; do echo "$word"; done')
     into = folder / "into"
     into.mkdir()
     wanted = replace(pins.load(), modules=modules)
-    manifests.export(wanted, go, into, build_cache=folder / "cache", binaries=folder / "bin")
+    manifests.export(wanted, go, into, build_cache=folder / "cache")
     return into
 
 
-def test_files_are_copied_and_charts_rendered(module: GoModule, tmp_path: Path) -> None:
+def test_files_are_copied_and_charts_packed(module: GoModule, tmp_path: Path) -> None:
     made = export((module, replace(module, name="other", manifests=(), charts=())), tmp_path)
     assert {path.relative_to(made).as_posix() for path in made.rglob("*") if path.is_file()} == {
-        "product/all.yaml",
+        "charts/index.yaml",
+        "charts/made-1.2.3.tgz",
         "product/namespace.yaml",
     }
-    assert (made / "product" / "all.yaml").read_text().splitlines() == [
-        f"-chart={tmp_path}/source/deploy/chart",
-        "-release=product",
-        "-namespace=space",
-        f"-version={module.version}",
-        '-values={"creator": "static"}',
-    ]
+    (entry,) = yaml.safe_load((made / "charts/index.yaml").read_text())["entries"]["made"]
+    file = made / "charts" / entry["urls"][0]
+    assert entry["digest"] == hashlib.sha256(file.read_bytes()).hexdigest()
+    with tarfile.open(file) as archive:
+        assert archive.getnames() == ["made/Chart.yaml", "made/crds/namespace.yaml"]
 
 
-def test_a_charts_definitions_are_a_folder_of_their_own(module: GoModule, tmp_path: Path) -> None:
-    chart = replace(CHART, templates="deploy/crds")
-    made = export((replace(module, charts=(chart,)),), tmp_path)
-    assert f"-templates={tmp_path}/source/deploy/crds" in (made / "product/all.yaml").read_text().splitlines()
+def test_an_unreleased_chart_gets_the_version_of_its_module(module: GoModule, tmp_path: Path) -> None:
+    (tmp_path / "source/chart/Chart.yaml").rename(tmp_path / "source/chart/Chart.template.yaml")
+    assert (export((module,), tmp_path) / f"charts/made-{module.version}.tgz").is_file()
 
 
 def test_key_changes_with_what_is_exported(module: GoModule) -> None:
@@ -76,8 +79,8 @@ def test_key_changes_with_what_is_exported(module: GoModule) -> None:
         replace(module, version="v9"),
         replace(module, manifests=()),
         replace(module, charts=()),
-        replace(module, charts=(replace(CHART, values={}),)),
-        replace(module, charts=(replace(CHART, namespace="other"),)),
+        replace(module, charts=(replace(CHART, added={}),)),
+        replace(module, charts=(replace(CHART, folder="other"),)),
     ]
     assert len({key(variant) for variant in variants}) == len(variants)
     assert key(module, replace(module, name="other", manifests=(), charts=())) == key(module)

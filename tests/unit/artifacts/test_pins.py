@@ -49,7 +49,7 @@ def test_everything_that_the_lab_starts_is_pinned() -> None:
     tools = {"kubeadm", "kubectl", "etcdctl"}
     services = {"metallb-controller", "metallb-speaker", "metrics-server"}
     certificates = {"cert-manager-controller", "cert-manager-webhook", "cert-manager-cainjector"}
-    others = {"external-dns", "local-path-provisioner", "render-chart"}
+    others = {"external-dns", "local-path-provisioner", "helm-controller-stand-in"}
     secrets = {"sealed-secrets-controller", "kubeseal", "external-secrets"}
     assert control_plane | node | tools | services | certificates | others | secrets <= binaries
     assert {"etcdutl", "gitea"} <= binaries

@@ -57,8 +57,6 @@ NOT_TO_BE_BROKEN = {
     "bootstrap-within-time": "likewise",
     "units-start-after-their-needs": "likewise",
     "secrets-before-identity-before-applications": "likewise",
-    "flux-ready[HelmRelease]": "the lab has no helm-controller; tests/recorded/helm_controller.toml has its answers",
-    "upgrades-need-commits": "likewise",
     "cluster-certificates-valid[the operator's kubeconfig]": "the suite itself uses this kubeconfig",
     "cluster-certificates-valid[the client and front-proxy authorities]": (
         "a new authority would make every certificate of the cluster invalid"
@@ -319,7 +317,7 @@ def test_a_symptom_is_asked_with_the_names_of_the_inventory(monkeypatch: pytest.
     assert [gate.holds(seen_from_here) for gate in gates] == [True, True, False, False]
     assert asked == [
         ("Deployment", "kube-system", "sealed-secrets-controller"),
-        ("DaemonSet", "metallb-system", "speaker"),
+        ("DaemonSet", "metallb-system", "metallb-speaker"),
         ("test.test-cluster.agentydragon.com",),
         ("test.test-cluster.agentydragon.com",),
         ("/apis/apps/v1/namespaces/identity/deployments/keycloak",),

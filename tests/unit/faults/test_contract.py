@@ -605,8 +605,8 @@ class Held(Change):
         self.value = value
         self.done.append(f"write {value}")
 
-    def _reconciler(self, _target: object, _at: str) -> str:
-        return "gitops"
+    def _reconcilers(self, _target: object, _at: str) -> list[str]:
+        return ["gitops"]
 
     def _hold_off(self, _target: object, reconciler: str) -> None:
         self.done.append(f"hold off {reconciler}")
