@@ -1,4 +1,4 @@
-"""Manage the lab: `python -m provisioning up | status | down | plan | shell | kubeconfig | labs`."""
+"""Manage the lab: `python -m provisioning up | status | down | plan | layers | shell | kubeconfig | labs`."""
 
 from __future__ import annotations
 
@@ -64,6 +64,10 @@ def _parser() -> argparse.ArgumentParser:
         ("up", _up, "build the lab, or converge the running one"),
     ):
         commands.add_parser(name, help=about).set_defaults(command=function)
+    layers = commands.add_parser("layers", help="run ./bootstrap.sh or tofu in the lab's copy of platform/")
+    layers.add_argument("program", metavar="COMMAND")
+    layers.add_argument("words", nargs=argparse.REMAINDER, metavar="ARGUMENT")
+    layers.set_defaults(command=_layers)
     shell = commands.add_parser("shell", help="open a shell on a host, or run a command there")
     shell.add_argument("host", help="controlplane0, worker0, vps, parent, internet, gateway, workstation, …")
     shell.add_argument(
@@ -86,6 +90,10 @@ def _up(given: argparse.Namespace) -> int:
     print(f"  attach to it:  --inventory={provider.attached_inventory}")
     print("  use kubectl:   python -m provisioning shell workstation kubectl get nodes")
     return 0
+
+
+def _layers(given: argparse.Namespace) -> int:
+    return _provider(given).in_layers([given.program, *given.words])
 
 
 def _down(given: argparse.Namespace) -> int:

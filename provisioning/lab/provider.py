@@ -18,17 +18,20 @@ from inventory import Credential, Inventory, as_existing, with_roots, write
 from inventory.problem import Problem
 from probes import kubernetes
 from provisioning import vantages
-from provisioning.converge import at_rest, converge
+from provisioning.converge import at_rest
 from provisioning.events import Everyone, PhaseLog
+from provisioning.graph import plan
 from provisioning.lab import fixed, machine, network, preconditions, supervisor, sweep, topology
 from provisioning.lab.artifacts import build as artifacts
 from provisioning.lab.artifacts import progress
 from provisioning.lab.lab import HOME, Lab
+from provisioning.lab.layers import workspace
+from provisioning.lab.layers.api import Operations
 from provisioning.lab.units import discovery
 from provisioning.target import Target
 
 if TYPE_CHECKING:
-    from collections.abc import Generator
+    from collections.abc import Generator, Sequence
 
     from provisioning.provider import Options
 
@@ -212,31 +215,40 @@ class LabProvider:
         with self._exclusively():
             if not self.generation():
                 sweep.sweep(self.name)
-            self._make_room_for_watches()
-            lab = self._lab(verified=True)
-            self.state.mkdir(parents=True, exist_ok=True, mode=0o700)
-            self._recorded.write_text(json.dumps(asdict(lab.artifacts), default=str))
-            self.persistent.mkdir(parents=True, exist_ok=True, mode=0o700)
-            begun = time.monotonic()
-            converge(
-                discovery.discover(),
-                lab,
-                build=self.options.build,
-                listener=Everyone((PhaseLog(self.state / "phases.jsonl"), self.options.listener)),
-            )
-            identity = kubernetes.identity(lab.api())
-            (self.state / "identity").write_text(identity)
-            attached = as_existing(
-                self.inventory,
-                kubeconfig=lab.kubeconfig,
-                identity=identity,
-                namespaces={name: network.namespace(self.name, name) for name in self.inventory.vantages},
-            )
-            self.attached_inventory.write_text(write(attached))
-            self._remember(lab, time.monotonic() - begun)
-            if not self.generation():
-                (self.state / "generation").write_text(uuid.uuid4().hex)
+            workspace.bootstrap(self._operations())
         return self.attach()
+
+    def in_layers(self, argv: Sequence[str]) -> int:
+        """Run a command beside `bootstrap.sh`, on the lab as it is, complete or not; return its status."""
+        self.check()
+        with self._exclusively():
+            return workspace.run(self._operations(), argv)
+
+    def _operations(self) -> Operations:
+        """Prepare this machine for the layers, and check the graph of all units."""
+        units = {unit.name: unit for batch in plan(discovery.discover()) for unit in batch}
+        self._make_room_for_watches()
+        lab = self._lab(verified=True)
+        self.state.mkdir(parents=True, exist_ok=True, mode=0o700)
+        self._recorded.write_text(json.dumps(asdict(lab.artifacts), default=str))
+        listener = Everyone((PhaseLog(self.state / "phases.jsonl"), self.options.listener))
+        begun = time.monotonic()
+        return Operations(lab, units, self.options.build, listener, lambda: self._complete(lab, begun))
+
+    def _complete(self, lab: Lab, begun: float) -> None:
+        """Write the files by which the lab counts as running and can be attached to."""
+        identity = kubernetes.identity(lab.api())
+        (self.state / "identity").write_text(identity)
+        attached = as_existing(
+            self.inventory,
+            kubeconfig=lab.kubeconfig,
+            identity=identity,
+            namespaces={name: network.namespace(self.name, name) for name in self.inventory.vantages},
+        )
+        self.attached_inventory.write_text(write(attached))
+        self._remember(lab, time.monotonic() - begun)
+        if not self.generation():
+            (self.state / "generation").write_text(uuid.uuid4().hex)
 
     def _make_room_for_watches(self) -> None:
         """Raise the kernel's limit of inotify instances: a lab needs 70, and the usual limit of 128 is for all of root.

@@ -27,8 +27,10 @@ def sweep(lab: str) -> None:
     # PID 1 of each machine first: the kernel then kills the rest of the machine.
     machine.kill([one.pid for one in machine.running(lab)])
     # Then the lab's processes outside the machines. The launcher of a machine ends by itself. A process with our marker
-    # that the user exported would be this process or one of its parents.
-    machine.kill([pid for pid in machine.processes(lab) if pid not in _ancestors()])
+    # that the user exported would be this process or one of its parents. The script of a killed build may start another
+    # process meanwhile.
+    while left := [pid for pid in machine.processes(lab) if pid not in _ancestors()]:
+        machine.kill(left)
     for space in network.namespaces(lab):
         network.remove(space)
     machine.remove_cgroups(lab)

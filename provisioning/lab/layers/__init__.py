@@ -1,0 +1,1 @@
+"""The lab as `platform/bootstrap.sh` and its Terraform layers see it."""

@@ -1,0 +1,159 @@
+"""The lab's API, which is to the layers what the hypervisor's is to the owner's: HTTP on a Unix socket.
+
+`POST /METHOD/ARGUMENT/…` calls a method of `Operations`. Requests are answered one at a time in the thread that serves,
+so that an interrupt reaches the units, and no work outlives this process.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import socketserver
+from dataclasses import dataclass, field, replace
+from http import HTTPStatus
+from http.server import BaseHTTPRequestHandler
+from typing import TYPE_CHECKING, Any
+from urllib.parse import unquote
+
+from inventory.problem import Problem
+from probes.outcomes import CannotObserve
+from probes.waiting import eventually
+from provisioning.converge import STARTS, ProvisioningFailed, converge
+from provisioning.graph import Layer, Unit
+from provisioning.lab.layers.resources import KINDS
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+    from pathlib import Path
+
+    from provisioning.events import Listener
+    from provisioning.lab.lab import Lab
+
+
+@dataclass(slots=True)
+class Operations:
+    """What the provider and the script ask of the lab.
+
+    units: by name. complete: called when the last layer has converged.
+    ready: the units that ran for this apply; each runs once, however many resources it makes.
+    failure: the first error of this apply.
+    """
+
+    lab: Lab
+    units: Mapping[str, Unit[Lab]]
+    build: str
+    listener: Listener
+    complete: Callable[[], None]
+    ready: set[str] = field(default_factory=set[str])
+    failure: Exception | None = None
+
+    def begin(self) -> None:
+        """A plan or an apply begins."""
+        self.ready.clear()
+        self.failure = None
+
+    def create(self, kind: str, name: str) -> str:
+        """Make an object, or adopt the existing one; return its id."""
+        self._unless_failed()
+        how = KINDS[kind]
+        unit = self.units[how.unit]
+        if how.create:
+            how.create(self.lab, name)
+        else:
+            self._run(unit.layer, None if how.whole_layer else self._with_needs(unit))
+        if not (made := self.read(kind, name)):
+            raise ProvisioningFailed(unit, f"it has not made the {kind} {name}")
+        return made
+
+    def read(self, kind: str, name: str) -> str:
+        """Return the id of an object; "" if it does not exist."""
+        self._unless_failed()
+        what = f"the {kind} {name}"
+
+        def observe() -> str:
+            try:
+                return KINDS[kind].read(self.lab, name)
+            except ConnectionError as error:
+                raise CannotObserve(what, "this machine", str(error)) from error
+
+        try:
+            return eventually(observe, lambda _: True, expected=f"{what} can be read", patience=STARTS)
+        except (CannotObserve, OSError) as error:
+            raise ProvisioningFailed(self.units[KINDS[kind].unit], str(error)) from error
+
+    def delete(self, kind: str, name: str, planned: str) -> None:
+        """Delete an object if it exists, but not one with another id than the plan has."""
+        if not (found := self.read(kind, name)):
+            return
+        if found != planned:
+            raise Problem(f"the {kind} {name} is {found}, and no longer {planned}", "make a new plan")
+        self.ready.clear()
+        KINDS[kind].delete(self.lab, name)
+        if self.read(kind, name):
+            raise Problem(f"the {kind} {name} still exists after its deletion", "delete it again")
+
+    def converge(self, layer: str) -> None:
+        """Run the units of a layer that its apply has not run, and wait for their gates."""
+        self._run(Layer(layer))
+        self.ready.clear()
+        if Layer(layer) is max(Layer):
+            self.complete()
+
+    def _unless_failed(self) -> None:
+        # Otherwise each of the resources that wait for their turn would use up the patience again.
+        if self.failure:
+            raise self.failure
+
+    def _with_needs(self, unit: Unit[Lab]) -> set[str]:
+        needs = (self.units[name] for name in unit.needs)
+        return {unit.name}.union(*(self._with_needs(need) for need in needs if need.layer is unit.layer))
+
+    def _run(self, layer: Layer, only: set[str] | None = None) -> None:
+        """Run units of one layer. The script has converged the layers below, or was told to start above them."""
+        left = {name for name, unit in self.units.items() if unit.layer is layer} - self.ready
+        names = left if only is None else left & only
+        units = (self.units[name] for name in sorted(names))
+        try:
+            converge(
+                (replace(unit, needs=tuple(need for need in unit.needs if need in names)) for unit in units),
+                self.lab,
+                build=self.build,
+                listener=self.listener,
+            )
+        except ProvisioningFailed as failed:
+            later = (name for name, unit in self.units.items() if layer < unit.layer)
+            failed.never_started = tuple(sorted({*failed.never_started, *(left - names), *later}))
+            raise
+        self.ready |= names
+
+
+class _Server(socketserver.UnixStreamServer):
+    # OpenTofu sends ten requests at once, and Go does not wait for room in the queue.
+    request_queue_size = 128
+    timeout = 0.05
+
+
+def server(socket: Path, operations: Operations) -> socketserver.UnixStreamServer:
+    """Listen. `handle_request` answers one request, or returns after a moment without one."""
+    offered = (operations.begin, operations.create, operations.read, operations.delete, operations.converge)
+    methods: dict[str, Callable[..., str | None]] = {method.__name__: method for method in offered}
+
+    class Handler(BaseHTTPRequestHandler):
+        def do_POST(self) -> None:
+            _, method, *arguments = map(unquote, self.path.split("/"))
+            try:
+                status, text = HTTPStatus.OK, methods[method](*arguments) or ""
+            except Exception as error:  # noqa: BLE001 - raised again when the command has ended
+                operations.failure = operations.failure or error
+                # Without the cause: it may quote a secret, and nothing redacts what OpenTofu prints.
+                said = error.says if isinstance(error, Problem) else type(error).__name__
+                status, text = HTTPStatus.INTERNAL_SERVER_ERROR, f"{said}\n"
+            with contextlib.suppress(ConnectionError):  # the client was interrupted
+                self.send_response(status)
+                self.send_header("Content-Length", str(len(text.encode())))
+                self.end_headers()
+                self.wfile.write(text.encode())
+
+        def log_message(self, format: str, *args: Any) -> None:  # noqa: A002 - as the base class has it
+            """Nothing: the units have events of their own."""
+
+    return _Server(str(socket), Handler)

@@ -1,0 +1,166 @@
+"""The types of resources of the lab's Terraform provider: what makes, observes and deletes each."""
+
+from __future__ import annotations
+
+import hashlib
+import shutil
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from probes.jsonobjects import part
+from provisioning.lab import machine, network
+from provisioning.lab.units.layer_02_services import identity_provider, vault_api
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+    from pathlib import Path
+
+    from provisioning.lab.lab import Lab
+
+
+@dataclass(frozen=True, slots=True)
+class Kind:
+    """One type of resource. Its functions take the resource's name.
+
+    unit: makes all resources of this type, after the units that it needs.
+    read: returns the id, which is never a secret; "" if there is no such object. Raises if that is not known.
+    create: makes one resource in place of the unit.
+    whole_layer: all other units of the layer run beside the unit.
+    """
+
+    unit: str
+    read: Callable[[Lab, str], str]
+    delete: Callable[[Lab, str], object]
+    create: Callable[[Lab, str], object] | None = None
+    whole_layer: bool = False
+
+
+def _fingerprint(file: Path) -> str:
+    return f"sha256:{hashlib.sha256(file.read_bytes()).hexdigest()}" if file.exists() else ""
+
+
+def _persistent(unit: str, public: str, *private: str) -> Kind:
+    """Files of layer 00, by their suffixes; the id is the fingerprint of the public one."""
+
+    def files(lab: Lab, name: str) -> list[Path]:
+        return [lab.persistent / f"{name}{suffix}" for suffix in (public, *private)]
+
+    def read(lab: Lab, name: str) -> str:
+        found = files(lab, name)
+        return _fingerprint(found[0]) if all(file.exists() for file in found) else ""
+
+    def delete(lab: Lab, name: str) -> None:
+        for file in files(lab, name):
+            file.unlink()
+
+    return Kind(unit, read, delete)
+
+
+def _network(lab: Lab, _name: str) -> str:
+    """The namespaces of the segments, and of the hosts that are no machines."""
+    parts = (*lab.topology.networks, *(host for host in lab.topology.hosts if host not in lab.machines))
+    wanted = {network.namespace(lab.name, each.name) for each in parts}
+    return ",".join(sorted(wanted & set(network.namespaces(lab.name))))
+
+
+def _delete_network(lab: Lab, name: str) -> None:
+    for space in _network(lab, name).split(","):
+        network.remove(space)
+
+
+def _disk(lab: Lab, name: str) -> Path:
+    # By the topology, so that no name leads to another folder.
+    return lab.root(lab.topology.host(name).name)
+
+
+def _machine(lab: Lab, name: str) -> str:
+    on = any(one.host == name for one in machine.running(lab.name))
+    return network.namespace(lab.name, name) if on else ""
+
+
+def _delete_machine(lab: Lab, name: str) -> None:
+    machine.power_off(lab.name, lab.topology.host(name))
+    if not machine.running(lab.name):
+        machine.remove_cgroups(lab.name)
+
+
+def _cluster(lab: Lab, _name: str) -> str:
+    """The fingerprint of its authority. Not from the API: a cluster that is down must be planned to be repaired."""
+    return _fingerprint(lab.pki / "shared/ca.crt") if lab.kubeconfig.exists() else ""
+
+
+def _reset(lab: Lab, _name: str) -> None:
+    """Boot every machine with an empty disk, as a reset of Talos does, and remove the certificates."""
+    (lab.state / "generation").unlink(missing_ok=True)
+    for host in lab.machines:
+        machine.power_off(lab.name, host)
+    for host in lab.machines:
+        if lab.root(host.name).exists():
+            shutil.rmtree(lab.root(host.name))
+        lab.power_on(host)
+    shutil.rmtree(lab.pki)
+    lab.kubeconfig.unlink()
+
+
+def _flux(lab: Lab, name: str) -> str:
+    path = f"/apis/kustomize.toolkit.fluxcd.io/v1/namespaces/{name}/kustomizations/{name}"
+    found = lab.api().get(f"Kustomization {name}", path, optional=True)
+    return str(part(found or {}, "metadata").get("uid", ""))
+
+
+def _uninstall_flux(lab: Lab, name: str) -> None:
+    """Remove the controllers, their objects and the deploy key. As with `flux uninstall`, what they applied stays."""
+    # The controllers end first: they would prune everything.
+    lab.kubectl("delete", "deployments", "--all", f"--namespace={name}", "--cascade=foreground")
+    lab.kubectl("delete", "secret", name, f"--namespace={name}", "--ignore-not-found")
+    defined = lab.kubectl("get", "customresourcedefinitions", "--output=name").stdout.split()
+    kinds = [each.partition("/")[2] for each in defined if each.endswith(".toolkit.fluxcd.io")]
+    objects = lab.kubectl("get", ",".join(kinds), "--all-namespaces", "--output=json").stdout
+    released = '--patch={"metadata":{"finalizers":null}}'
+    lab.kubectl("patch", "--filename=-", "--type=merge", released, stdin=objects)
+    lab.kubectl("delete", "customresourcedefinitions", *kinds)
+
+
+def _realm(lab: Lab, name: str) -> str:
+    found = identity_provider.administration(lab).realm()
+    return str(found["id"]) if found and found["realm"] == name else ""
+
+
+def _client(lab: Lab, name: str) -> str:
+    keycloak = identity_provider.administration(lab)
+    found = keycloak.realm() and keycloak.client(name)
+    return str(found["id"]) if found else ""
+
+
+def _vault_auth(lab: Lab, name: str) -> str:
+    return str(part(vault_api.as_root(lab).get("sys/auth") or {}, "data", f"{name}/").get("accessor", ""))
+
+
+KINDS: Mapping[str, Kind] = {
+    "ssh_key": _persistent("operator_identity", ".pub", ""),
+    "sealing_key": _persistent("sealing_key_pair", ".crt", ".key"),
+    "token": _persistent("sealed_files", ".sealed.yaml"),
+    "network": Kind("network_segments", _network, _delete_network),
+    "volume": Kind(
+        "machines",
+        lambda lab, name: str(_disk(lab, name)) if _disk(lab, name).is_dir() else "",
+        lambda lab, name: shutil.rmtree(_disk(lab, name).parent),
+        create=lambda lab, name: _disk(lab, name).mkdir(parents=True, exist_ok=True),
+    ),
+    "machine": Kind("machines", _machine, _delete_machine),
+    "cluster": Kind("nodes", _cluster, _reset, whole_layer=True),
+    "flux": Kind("flux", _flux, _uninstall_flux),
+    "realm": Kind("realm", _realm, lambda lab, _: identity_provider.administration(lab).call("DELETE", "")),
+    "client": Kind(
+        "relying_parties",
+        _client,
+        lambda lab, name: identity_provider.administration(lab).remove_client(name),
+    ),
+    "vault_auth": Kind(
+        "vault_oidc",
+        _vault_auth,
+        lambda lab, name: vault_api.as_root(lab).send("DELETE", f"sys/auth/{name}"),
+        whole_layer=True,
+    ),
+}
+"""By the type's name without "lab_"; `artifacts/modules/terraform-provider-lab` has the same names."""
