@@ -81,6 +81,8 @@ def plug(lab: str, topology: Topology, host: Host) -> None:
     for nic in host.nics:
         network = topology.network(nic.network)
         length = ipaddress.ip_network(network.prefix).prefixlen
+        # The same after a power cut, as a real card's: neighbours would send to the old one until their caches expire.
+        mac = f"02:00:{ipaddress.IPv4Address(nic.address).packed.hex(':')}"
         _ip(
             [
                 f"link add name {host.name} mtu {network.mtu} type veth peer name {nic.device} netns {space}",
@@ -90,7 +92,7 @@ def plug(lab: str, topology: Topology, host: Host) -> None:
         )
         _ip(
             [
-                f"link set dev {nic.device} mtu {network.mtu} up",
+                f"link set dev {nic.device} address {mac} mtu {network.mtu} up",
                 f"address add {nic.address}/{length} dev {nic.device}",
             ],
             space,
