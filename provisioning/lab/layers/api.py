@@ -108,7 +108,7 @@ class Operations:
         return {unit.name}.union(*(self._with_needs(need) for need in needs if need.layer is unit.layer))
 
     def _run(self, layer: Layer, only: set[str] | None = None) -> None:
-        """Run units of one layer. The script has converged the layers below, or was told to start above them."""
+        """Run units of one layer. The script has converged the layers below, or started above them."""
         left = {name for name, unit in self.units.items() if unit.layer is layer} - self.ready
         names = left if only is None else left & only
         units = (self.units[name] for name in sorted(names))

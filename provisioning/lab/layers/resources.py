@@ -103,6 +103,11 @@ def _reset(lab: Lab, _name: str) -> None:
 
 
 def _flux(lab: Lab, name: str) -> str:
+    definition = (
+        "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/kustomizations.kustomize.toolkit.fluxcd.io"
+    )
+    if lab.api().get("the definition of Kustomizations", definition, optional=True) is None:
+        return ""
     path = f"/apis/kustomize.toolkit.fluxcd.io/v1/namespaces/{name}/kustomizations/{name}"
     found = lab.api().get(f"Kustomization {name}", path, optional=True)
     return str(part(found or {}, "metadata").get("uid", ""))
