@@ -1,0 +1,152 @@
+"""`platform/` with OpenTofu and the lab's provider. Layer 00 is the real one; no machine is started."""
+
+from __future__ import annotations
+
+import subprocess
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+import pytest
+
+from inventory import load
+from inventory.problem import Problem
+from provisioning import events
+from provisioning.converge import ProvisioningFailed
+from provisioning.graph import Layer
+from provisioning.lab import machine, topology
+from provisioning.lab.artifacts import build
+from provisioning.lab.lab import REPOSITORY, Lab
+from provisioning.lab.layers import workspace
+from provisioning.lab.layers.api import Operations
+from provisioning.lab.layers.resources import KINDS
+from provisioning.lab.units import discovery
+from provisioning.rebuild import states
+from tests.kept import INVENTORY
+
+FIRST, SECOND = Layer.PERSISTENT_AUTH, Layer.INFRASTRUCTURE
+CAUSE = "what only the unit may say"
+
+
+def _fail(_lab: Lab) -> None:
+    raise OSError(CAUSE)
+
+
+@pytest.fixture
+def operations(monkeypatch: pytest.MonkeyPatch) -> Iterator[Operations]:
+    """A lab in a temporary folder, in which every unit above layer 00 fails."""
+    # Not tmp_path, which is too long for a socket.
+    with TemporaryDirectory(prefix="layers-") as folder:
+        home, inventory = Path(folder), load(INVENTORY)
+        monkeypatch.setattr("provisioning.lab.lab.HOME", home)
+        provider = "terraform-provider-lab"
+        for artifact, program in {
+            "opentofu": "tofu",
+            "sealed-secrets": "kubeseal",
+            provider: provider,
+        }.items():
+            (home / program).symlink_to(build.only(artifact) / program)
+        artifacts = build.Artifacts(home, home, {}, {}, home)
+        lab = Lab(home.name, inventory, topology.from_inventory(inventory), artifacts)
+        lab.state.mkdir()
+        lab.persistent.mkdir(parents=True)
+        units = {
+            unit.name: unit if unit.layer is FIRST else replace(unit, start=_fail)
+            for unit in discovery.discover()
+        }
+        log = events.PhaseLog(lab.state / "phases")
+        yield Operations(lab, units, "test", log, lambda: pytest.fail("the lab counts as complete"))
+
+
+def bootstrap(operations: Operations, *options: str) -> ProvisioningFailed:
+    with pytest.raises(ProvisioningFailed) as raised:
+        workspace.run(operations, ("./bootstrap.sh", *options))
+    return raised.value
+
+
+def tofu(operations: Operations, layer: Layer, *arguments: str) -> int:
+    return workspace.run(operations, ("tofu", f"-chdir=terraform/{layer}", *arguments))
+
+
+def ran(operations: Operations) -> list[str]:
+    return sorted(event.unit for event in events.read(operations.lab.state / "phases"))
+
+
+def kept(operations: Operations) -> dict[str, bytes]:
+    return {file.name: file.read_bytes() for file in operations.lab.persistent.iterdir()}
+
+
+@pytest.mark.parametrize(
+    "options", ["--force", "02-services", "--start-from", "--start-from=02", "--start-from .."]
+)
+def test_the_script_refuses_what_it_does_not_know(options: str) -> None:
+    argv = [str(REPOSITORY / "bootstrap.sh"), *options.split()]
+    done = subprocess.run(argv, capture_output=True, text=True, check=False)
+    assert (done.returncode, "usage:" in done.stderr) == (2, True)
+
+
+def test_every_type_is_in_the_layer_of_its_unit() -> None:
+    layers = {unit.name: unit.layer for unit in discovery.discover()}
+    for name, kind in KINDS.items():
+        assert f'resource "lab_{name}"' in (REPOSITORY / f"terraform/{layers[kind.unit]}/main.tf").read_text()
+
+
+def test_a_failed_unit_is_named_and_ends_the_script(
+    operations: Operations, capfd: pytest.CaptureFixture[str]
+) -> None:
+    failed = bootstrap(operations)
+    assert (failed.unit, failed.cause) == ("network_segments", f"OSError: {CAUSE}")
+    assert sorted([*ran(operations), *failed.never_started]) == sorted(operations.units)
+    printed = capfd.readouterr().err
+    assert failed.unit in printed
+    assert CAUSE not in printed
+
+
+def test_start_from_leaves_the_layers_below_alone(operations: Operations) -> None:
+    assert bootstrap(operations, "--start-from", "02-services").layer is Layer.SERVICES
+    assert kept(operations) == {}
+
+
+def test_layer_00_is_adopted_and_then_never_changes(operations: Operations) -> None:
+    operations.converge(str(FIRST))
+    keys = kept(operations)
+    bootstrap(operations)
+    adopted = kept(operations)
+    assert keys.items() < adopted.items()
+    assert len(states.read(operations.lab.persistent / "terraform.tfstate").things) == 6
+    bootstrap(operations)
+    assert ran(operations).count("sealing_key_pair") == 3
+    assert tofu(operations, FIRST, "plan", "-destroy") == 1
+    assert kept(operations) == adopted
+
+
+def test_a_plan_observes_and_a_saved_plan_deletes(operations: Operations) -> None:
+    disk, only = operations.lab.root("worker0"), "-target=lab_volume.root"
+    assert tofu(operations, SECOND, "init") == 0
+    assert tofu(operations, SECOND, "apply", "-auto-approve", only) == 0
+    assert tofu(operations, SECOND, "plan", "-detailed-exitcode", only) == 0
+    operations.lab.root("worker1").rmdir()
+    assert tofu(operations, SECOND, "plan", "-detailed-exitcode", only) == 2
+    assert tofu(operations, SECOND, "plan", "-destroy", "-refresh=false", "-out=saved") == 0
+    with pytest.raises(Problem, match="no longer another"):
+        operations.delete("volume", "worker0", "another")
+    assert disk.exists()
+    assert tofu(operations, SECOND, "apply", "saved") == 0
+    assert not disk.exists()
+
+
+def test_an_interrupt_ends_the_script_and_all_that_it_started(
+    operations: Operations, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    running: list[int] = []
+
+    def interrupt(*_: object, **__: object) -> None:
+        running.extend(machine.processes(operations.lab.name))
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr("provisioning.lab.layers.api.converge", interrupt)
+    with pytest.raises(KeyboardInterrupt):
+        workspace.run(operations, ("./bootstrap.sh",))
+    assert running
+    assert machine.processes(operations.lab.name) == ()
