@@ -182,7 +182,7 @@ INCIDENTS = (
         slug="helm-release-forced",
         symptom="A HelmRelease has a new revision with the same chart and values as the one before.",
         cause="A person or a script forced an upgrade.",
-        cure="Find who sets its annotation reconcile.fluxcd.io/forceAt, and change releases only in Git.",
+        cure="Find the client that sets its annotation reconcile.fluxcd.io/forceAt, and change releases only in Git.",
         matches=lambda evidence: any(each.repeated for each in evidence.facts(HelmRelease)),
         reproduce="pytest -m conformance --fault release_forced",
     ),

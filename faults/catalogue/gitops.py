@@ -286,7 +286,8 @@ NOTIFICATION_CONTROLLER_ABSENT = Fault(
     says="notification-controller is scaled to zero",
     cause="flux-down",
     turns_red=("flux-running", "push-reported", "mistake-alerts"),
-    may_turn=(_ORDER, "workloads-have-pods"),
+    # The Receiver is a website.
+    may_turn=(_ORDER, "workloads-have-pods", "networking/public_path", "networking/vps_proxy_resilience"),
 )
 ARTIFACTS_UNAVAILABLE = Fault(
     slug="artifacts_unavailable",

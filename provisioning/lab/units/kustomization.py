@@ -8,6 +8,7 @@ and HelmReleases are complete now: Flux' own condition may be an hour old.
 from __future__ import annotations
 
 from collections import defaultdict
+from datetime import UTC, datetime, timedelta
 from functools import partial
 from typing import TYPE_CHECKING
 
@@ -29,6 +30,7 @@ if TYPE_CHECKING:
 NAMESPACE = "flux-system"
 INVALID = "BuildFailed: "
 """The reason of a condition that only another commit can change."""
+_LATE = timedelta(seconds=60)
 _WORKLOADS = ("DaemonSet", "Deployment", "StatefulSet")
 
 
@@ -86,11 +88,19 @@ def lacking(lab: Lab, name: str) -> tuple[str, ...]:
     found = lab.api().get(f"Kustomization {name}", path, optional=True)
     if why := readiness.why_not(found):
         # While Flux waits for the health of what it has applied, its condition names no object.
-        return (f"{name}: {why}", *_incomplete(lab, found or {}))
+        return (f"{name}: {why}", *(_incomplete(lab, found) if found and _is_late(found) else ()))
     applied, newest = part(found or {}, "status").get("lastAppliedRevision", ""), git_server.head(lab)
     if not str(applied).endswith(newest):
         return (f"{name}: {applied} is applied, but the Git server has {newest}",)
     return tuple(_incomplete(lab, found or {}))
+
+
+def _is_late(found: JsonObject) -> bool:
+    """Return whether a condition has lasted long. To look at every workload sooner would slow a bootstrap down."""
+    changes = (
+        datetime.fromisoformat(one["lastTransitionTime"]) for one in parts(found, "status", "conditions")
+    )
+    return any(datetime.now(UTC) - change > _LATE for change in changes)
 
 
 def _incomplete(lab: Lab, found: JsonObject) -> Iterator[str]:

@@ -39,15 +39,14 @@ def unserved(
     path: str,
     *,
     vantage: NamespaceVantage | None = None,
-    status: int = HTTPStatus.OK,
     text: str = "",
 ) -> tuple[str, ...]:
-    """Return why a path of a service lacks this status or text; by default for a client on the internet."""
+    """Return why a path of a service is no 200 with this text; by default for a client on the internet."""
     if found := uncertified(lab, service):
         return found
     vantage, url = vantage or visitor(lab), f"https://{lab.inventory.services[service].host}{path}"
     said = answer(lab, vantage, url)
-    served = isinstance(said, Response) and said.status == status and text in said.text
+    served = isinstance(said, Response) and said.status == HTTPStatus.OK and text in said.text
     return () if served else (f"{url} from {vantage.name}: {said}",)
 
 

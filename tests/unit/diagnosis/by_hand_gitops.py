@@ -84,7 +84,7 @@ LOOKS: Mapping[str, Sequence[object]] = {
     "deploy_key_revoked": (_source(troubles.REFUSED),),
     "git_host_key_changed": (_source(troubles.HOST_KEY),),
     "git_server_unknown": (_source(troubles.UNREACHABLE),),
-    "helm-release-pending": (
+    "release_pending": (
         replace(LOOK, releases=(replace(RELEASE, upgrades=(replace(UPGRADE, status="pending-upgrade"),)),)),
     ),
     "kustomization_path_missing": (_kustomization(troubles.NO_PATH),),

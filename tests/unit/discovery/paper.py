@@ -146,7 +146,7 @@ def empty(inventory: Inventory, folder: Path, root: str = "a root certificate") 
     return lab
 
 
-def variables(lab: PaperLab) -> dict[str, Mapping[str, str]]:
+def variables(lab: PaperLab) -> dict[str, dict[str, str]]:
     """The ConfigMaps from which Flux takes variables."""
     return {
         "cluster-settings": settings.values(lab),

@@ -130,6 +130,7 @@ def test_the_live_cluster_is_the_lab_with_other_surroundings() -> None:
     assert (live.nodes, live.vips, live.pools, live.routes) == (lab.nodes, lab.vips, lab.pools, lab.routes)
     # The names that features use, and the host names; namespaces may differ.
     hosts = [{name: service.host for name, service in each.services.items()} for each in (live, lab)]
+    del hosts[1]["flux-receiver"]  # the platform's Flux only polls
     assert {name: hosts[0][name] for name in hosts[1]} == hosts[1]
     assert (live.ingress, live.storage) == (lab.ingress, lab.storage)
     assert live.dns

@@ -25,7 +25,12 @@ from tests.house.code import ROOT
 from tests.unit.discovery import paper
 
 HEAD = "0123456789abcdef0123456789abcdef01234567"
-READY = {"type": "Ready", "status": "True", "observedGeneration": 1}
+READY = {
+    "type": "Ready",
+    "status": "True",
+    "observedGeneration": 1,
+    "lastTransitionTime": "2026-01-01T00:00:00Z",
+}
 
 
 @pytest.fixture
