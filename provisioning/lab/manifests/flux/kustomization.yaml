@@ -51,6 +51,8 @@ patches:
           - --concurrent=16
   - target: {kind: Deployment, name: notification-controller}
     patch: |
+      # On a worker, like every website with one pod: a scenario powers off the control-plane node with the ingress VIP.
+      - {op: remove, path: /spec/template/spec/tolerations}
       - op: replace
         path: /spec/template/spec/containers/0/args
         value: [--log-encoding=json]
