@@ -176,6 +176,10 @@ class LabProvider:
                 "Flux' helm-controller",
                 "only its API types are available as a Go module",
             ),
+            "a Terraform provider that calls the lab's units": (
+                "the providers of Proxmox, Talos, Flux and authentik",
+                "they are not available as Go modules",
+            ),
             "OpenBao": ("Vault", "it is not available as a package; OpenBao has the same API"),
             "Keycloak": (
                 "authentik",
