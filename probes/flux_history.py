@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from probes import flux, git
 from probes.jsonobjects import part, parts
 from probes.kubeapi import NOT_OURS
+from probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:
     from collections.abc import Collection
@@ -55,7 +56,10 @@ def revisions(api: Api, url: str, since: datetime) -> frozenset[str]:
 
 
 def on_server(vantage: Vantage, remote: git.Remote, applied: Collection[str]) -> tuple[AppliedCommit, ...]:
-    """Look revisions up on the Git server; sorted. Raises as `git.commits`."""
+    """Look revisions up on the Git server; sorted. Raises as `git.commits`, and without a revision."""
     pairs = sorted((found[1], found[2]) for one in applied if (found := _REVISION.fullmatch(one)))
+    if not pairs or len(pairs) != len(applied):
+        why = f"Flux names no commit of a followed branch: {sorted(applied)}"
+        raise CannotObserve("the applied commits", vantage.name, why)
     known = {branch: git.commits(vantage, remote, branch) for branch in dict(pairs)}
     return tuple(AppliedCommit(branch, commit, commit in known[branch]) for branch, commit in pairs)

@@ -22,6 +22,7 @@ if TYPE_CHECKING:
     from probes.vantage import Completed, Vantage
 
 _COMMIT = re.compile(r"([0-9a-f]{40,64})\trefs/heads/(.+)")
+_HASHES = re.compile(r"([0-9a-f]{40,64}\n)+")
 _HELPER = 'f() { test "$1" = get && printf "username=git\\npassword=%s\\n" "$(cat {file})"; }; f'
 """A credential helper, which git runs in a shell. GitHub, GitLab and Gitea accept a token with any user name."""
 
@@ -77,7 +78,7 @@ def commits(vantage: Vantage, remote: Remote, branch: str, *, timeout: float = 6
         done = vantage.run(remote.command("clone", *only, remote.url, folder), timeout=timeout)
         if not done.returncode:
             done = vantage.run(remote.command(f"--git-dir={folder}", "rev-list", "HEAD"), timeout=timeout)
-    if done.returncode:
+    if done.returncode or not _HASHES.fullmatch(done.stdout):
         raise CannotObserve(f"the history of {branch} at {remote.url}", vantage.name, said(done))
     return frozenset(done.stdout.split())
 

@@ -70,7 +70,7 @@ def _of(source: Source, found: tuple[Kustomization, ...]) -> tuple[Kustomization
 def history_is_kept(workstation: Vantage, git_remote: Remote, flux: Flux, seen: Seen, days: int) -> None:
     applied = flux_history.revisions(flux.api, flux.source().url, datetime.now(UTC) - timedelta(days=days))
     found = seen("the applied commits", flux_history.on_server(workstation, git_remote, applied))
-    assert [str(one) for one in existing("applied commit", found) if not one.kept] == []
+    assert [str(one) for one in found if not one.kept] == []
 
 
 @then("what every source has fetched can be downloaded")
