@@ -12,14 +12,14 @@ kind: ClusterRole
 metadata: {name: clusterspec-read}
 rules:
 - apiGroups: ['']
+  resources: [configmaps, serviceaccounts]
+  verbs: [get]
+- apiGroups: ['']
   resources: [events, nodes]
   verbs: [list]
 - apiGroups: ['']
   resources: [namespaces, pods, services]
   verbs: [get, list]
-- apiGroups: ['']
-  resources: [serviceaccounts]
-  verbs: [get]
 - apiGroups: [apps]
   resources: [daemonsets, deployments, statefulsets]
   verbs: [get, list]
@@ -88,6 +88,9 @@ rules:
 - apiGroups: ['']
   resources: [secrets]
   verbs: [get]
+- apiGroups: ['*']
+  resources: ['*']
+  verbs: [list]
 ---
 # Optional, so not bound: runs commands in pods. In a privileged pod, that is root on its node.
 apiVersion: rbac.authorization.k8s.io/v1
