@@ -29,6 +29,12 @@ def _source(name: str, **spec: Any) -> ObjectAdded:
     return ObjectAdded(_SOURCES, {**about, "metadata": {"name": name}, "spec": {"interval": "1h", **spec}})
 
 
+def _of_branch(branch: str, **spec: Any) -> ObjectAdded:
+    """Add a source, of the branch's name, for a branch of the platform's repository."""
+    where = {"url": "{git url}", "ref": {"branch": branch}, "secretRef": {"name": "{gitops.source}"}}
+    return _source(branch, **where, **spec)
+
+
 def _kustomization(name: str, source: str = "{gitops.source}", **spec: Any) -> ObjectAdded:
     """Add a Kustomization; by default of a path that does not exist, so that it applies nothing."""
     given = {"path": f"./clusterspec/{name}", "prune": False, "interval": "1h", "retryInterval": "10s"}
@@ -66,9 +72,8 @@ def _release(name: str, then: dict[str, Any]) -> ObjectAdded:
 
 def followed(branch: str) -> tuple[ObjectAdded, ObjectAdded]:
     """Add a source and a Kustomization, of the branch's name, that apply each of its commits soon."""
-    where = {"url": "{git url}", "ref": {"branch": branch}, "secretRef": {"name": "{gitops.source}"}}
     how = {"prune": True, "wait": True, "deletionPolicy": "WaitForTermination"}
-    return _source(branch, interval="5s", **where), _kustomization(branch, branch, path="./", **how)
+    return _of_branch(branch, interval="5s"), _kustomization(branch, branch, path="./", **how)
 
 
 def _without_pod(name: str) -> ObjectChanged:
@@ -184,7 +189,7 @@ spec:
 """
                 },
             ),
-            _source(_HASTY, url="{git url}", ref={"branch": _HASTY}, secretRef={"name": "{gitops.source}"}),
+            _of_branch(_HASTY),
             # kustomize-controller takes no timeout below 30 s.
             _kustomization(
                 _HASTY, _HASTY, path="./", prune=True, wait=True, timeout="30s", retryInterval="1h"
@@ -215,7 +220,7 @@ metadata: {name: clusterspec-shared, namespace: "{gitops.namespace}"}
 """
                 },
             ),
-            _source(_SHARED, url="{git url}", ref={"branch": _SHARED}, secretRef={"name": "{gitops.source}"}),
+            _of_branch(_SHARED),
             _kustomization("owner-one", _SHARED, path="./", prune=True),
             _kustomization("owner-two", _SHARED, path="./", prune=True),
         )

@@ -234,13 +234,12 @@ class Lab:
     def kustomize(self, name: str, *products: str, **values: object) -> str:
         """Build the kustomization `manifests/<name>/` over the product's own manifests; return the objects as YAML.
 
-        products: if there are several, or one of another name; the manifests of each are in `upstream/<product>/`.
+        products: the manifests of each are in `upstream/<product>/`.
         """
         folder = self.state / "kustomize" / name
         shutil.rmtree(folder, ignore_errors=True)
-        for product in products or (name,):
-            to = folder / "upstream" / (product if products else "")
-            shutil.copytree(self.artifacts.manifests / product, to)
+        for product in products:
+            shutil.copytree(self.artifacts.manifests / product, folder / "upstream" / product)
         for template in (MANIFESTS / name).iterdir():
             # The values may contain keys, so only root may read the folder.
             (folder / template.name).write_text(self.render(f"{name}/{template.name}", **values))
