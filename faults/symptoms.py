@@ -247,14 +247,19 @@ def provider_calls_itself(host: str) -> Gate[Target]:
     return _felt("the identity provider's issuer is its name inside the cluster", observe)
 
 
-def store(name: str, *, ready: bool) -> Gate[Target]:
-    """The ClusterSecretStore is Ready, or not."""
+def unsynced(name: str, *, ready: bool, version: str = "v2") -> Gate[Target]:
+    """An ExternalSecret of a ClusterSecretStore has failed, which it does only at its next refresh.
+
+    ready, version: the state of the store, and the version of the secrets engine that it reads.
+    """
 
     def observe(target: Target) -> bool:
-        found = {each.name: each.ready for each in external_secrets.stores(reach.api(target))}
-        return found.get(filled(target, name)) is ready
+        api, wanted = reach.api(target), (filled(target, name), ready, version)
+        stores = [one for one in external_secrets.stores(api) if (one.name, one.ready, one.version) == wanted]
+        failed = [one for one in external_secrets.external_secrets(api) if not one.ready]
+        return any(one.is_from(store) for store in stores for one in failed)
 
-    return _felt(f"the ClusterSecretStore is {'' if ready else 'not '}Ready", observe)
+    return _felt("an ExternalSecret cannot read its ClusterSecretStore", observe)
 
 
 def drawn(namespace: str, name: str, *, seconds: int) -> Gate[Target]:

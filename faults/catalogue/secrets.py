@@ -57,7 +57,7 @@ VAULT_SEALED = Fault(
         "vault-restore",
     ),
     may_turn=("identity/*", "networking/public_path", "certificates/*", _ORDER),
-    shows=symptoms.store("{secret store}", ready=False),
+    shows=symptoms.unsynced("{secret store}", ready=False),
     alone=True,
 )
 STORE_UNAUTHENTICATED = Fault(
@@ -76,7 +76,7 @@ STORE_UNAUTHENTICATED = Fault(
         _VAULT_CHANGE,
     ),
     may_turn=(_ORDER,),
-    shows=symptoms.store("{secret store}", ready=False),
+    shows=symptoms.unsynced("{secret store}", ready=False),
 )
 STORE_OF_KV_VERSION_1 = Fault(
     slug="store_of_kv_version_1",
@@ -88,6 +88,7 @@ STORE_OF_KV_VERSION_1 = Fault(
     cause="store-kv-version",
     turns_red=(_SYNCED, _VAULT_CHANGE),
     may_turn=("secrets/external_secrets", _ORDER),
+    shows=symptoms.unsynced("{secret store}", ready=True, version="v1"),
 )
 SECRET_NOT_IN_VAULT = Fault(
     slug="secret_not_in_vault",
