@@ -124,9 +124,17 @@ def _emit_duration(seconds: float) -> str:
     return f"{Decimal(repr(seconds)).normalize():f}s"
 
 
+@dataclass(frozen=True, slots=True)
+class Origin:
+    """The context of a validation. folder: where relative paths start. destroyed: files need not exist."""
+
+    folder: Path
+    destroyed: bool = False
+
+
 def _placed(path: Path, info: ValidationInfo, fits: Callable[[Path], bool], what: str) -> Path:
     try:
-        path = cast("Path", info.context) / path.expanduser()
+        path = cast("Origin", info.context).folder / path.expanduser()
         if fits(path):
             return path
         found = f'"{path}", which is not a {what}'
@@ -136,7 +144,10 @@ def _placed(path: Path, info: ValidationInfo, fits: Callable[[Path], bool], what
 
 
 def _file(path: Path, info: ValidationInfo) -> Path:
-    return _placed(path, info, lambda path: path.is_file() and os.access(path, os.R_OK), "readable file")
+    def fits(path: Path) -> bool:
+        return cast("Origin", info.context).destroyed or (path.is_file() and os.access(path, os.R_OK))
+
+    return _placed(path, info, fits, "readable file")
 
 
 def _folder(path: Path, info: ValidationInfo) -> Path:

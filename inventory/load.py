@@ -10,6 +10,7 @@ from pathlib import Path
 from inventory import checks
 from inventory.errors import InventoryError, InventoryErrors
 from inventory.grammar import keys
+from inventory.kinds import Origin
 from inventory.model import Inventory
 from inventory.read import read
 
@@ -17,24 +18,26 @@ _ALLOWED = "an inventory: a TOML file in UTF-8"
 _BYTE_ORDER_MARKS = (codecs.BOM_UTF8, codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
 
 
-def load(path: Path) -> Inventory:
+def load(path: Path, *, destroyed: bool = False) -> Inventory:
     """Read one inventory. Relative paths in it start at its own folder.
+
+    destroyed: a rebuild may have removed files that it names, such as the kubeconfig.
 
     Raises:
         InventoryErrors: all errors at once, in the order of the sections in ``inventories/README.md``.
 
     """
     try:
-        return checked(_toml(path), path)
+        return checked(_toml(path), path, destroyed=destroyed)
     except RecursionError:
         raise InventoryErrors(
             [InventoryError(str(path), "", "tables or lists that are nested too deeply", _ALLOWED)]
         ) from None
 
 
-def checked(document: dict[str, object], path: Path) -> Inventory:
+def checked(document: dict[str, object], path: Path, *, destroyed: bool = False) -> Inventory:
     """Return the inventory of a parsed document that is, or will be, at this path. Raises as `load`."""
-    sections, findings = read(document, path.absolute().parent)
+    sections, findings = read(document, Origin(path.absolute().parent, destroyed))
     findings += checks.run(sections, findings)
     if not findings:
         return Inventory(**sections)

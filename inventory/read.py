@@ -9,7 +9,6 @@ from __future__ import annotations
 import contextlib
 import difflib
 from collections.abc import Iterator, Mapping
-from pathlib import Path
 from typing import Any, cast, get_args
 
 from pydantic import ValidationError
@@ -31,6 +30,7 @@ from inventory.grammar import (
     keys,
     names_at,
 )
+from inventory.kinds import Origin
 from inventory.model import Inventory
 
 _REFERENCE = "a reference in [credentials]: file, environment or kubernetes_secret"
@@ -39,25 +39,25 @@ _NAME = "[key]"
 """The end of pydantic's location for a table whose name is not allowed."""
 
 
-def read(document: Mapping[str, Any], folder: Path) -> tuple[dict[str, Any], list[Finding]]:
-    """Return every section that is at least partly valid, and all errors. Relative paths start at `folder`."""
+def read(document: Mapping[str, Any], origin: Origin) -> tuple[dict[str, Any], list[Finding]]:
+    """Return every section that is at least partly valid, and all errors."""
     try:
-        inventory = adapter(Inventory).validate_python(document, context=folder)
+        inventory = adapter(Inventory).validate_python(document, context=origin)
     except ValidationError as error:
         faults = error.errors(include_url=False)
     else:
         return {name: getattr(inventory, name) for name in keys(Inventory)}, [*_same_names(document)]
     broken, findings = _explained(document, faults)
-    return _sections(_without(document, broken), folder), [*findings, *_same_names(document)]
+    return _sections(_without(document, broken), origin), [*findings, *_same_names(document)]
 
 
-def _sections(document: Mapping[str, Any], folder: Path) -> dict[str, Any]:
+def _sections(document: Mapping[str, Any], origin: Origin) -> dict[str, Any]:
     """Read each section by itself, since others may be missing."""
     read: dict[str, Any] = {}
     for name, (hint, default) in keys(Inventory).items():
         if name in document:
             with contextlib.suppress(ValidationError):  # already reported
-                read[name] = adapter(hint).validate_python(document[name], context=folder)
+                read[name] = adapter(hint).validate_python(document[name], context=origin)
         elif default is not REQUIRED:
             read[name] = default
     return read

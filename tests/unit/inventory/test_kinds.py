@@ -12,7 +12,7 @@ from inventory.grammar import adapter
 
 
 def parse(kind: Any, raw: object) -> object:
-    return adapter(kind).validate_python(raw, context=Path())
+    return adapter(kind).validate_python(raw, context=kinds.Origin(Path()))
 
 
 def refused(kind: Any, raw: object) -> str:
