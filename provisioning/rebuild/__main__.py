@@ -10,7 +10,7 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from inventory import load
+from inventory import InventoryErrors, load
 from inventory.problem import Problem
 from probes.outcomes import CannotObserve
 from provisioning.consent import OPTION, PLAN_OPTION, Consent
@@ -30,18 +30,22 @@ def main(arguments: Sequence[str] | None = None) -> int:
         PLAN_OPTION, dest="plan", metavar="SHA256", help="the hash that the first run printed"
     )
     parser.add_argument("--resume", action="store_true", help="continue a rebuild that was cut")
+    parser.add_argument("--destroy-only", action="store_true", help="stop before the procedure")
     given = parser.parse_args(arguments)
     try:
-        inventory = load(given.inventory)
+        inventory = load(given.inventory, destroyed=given.resume)
         consent = Consent(given.name, given.plan, resume=given.resume)
         with start.rebuild(inventory, consent, Console(), _agrees) as run:
-            run.go((*run.destruction, *run.construction))
-    except (Problem, CannotObserve) as problem:
+            run.go((*run.destruction, *(() if given.destroy_only else run.construction)))
+    except (Problem, InventoryErrors, CannotObserve) as problem:
         print(f"error: {problem}", file=sys.stderr)
         return 1
     except KeyboardInterrupt:
         print("interrupted; if something was destroyed, repeat the command with --resume", file=sys.stderr)
         return 130
+    if given.destroy_only:
+        print(f"{inventory.cluster.name} was destroyed. To build it, replace --destroy-only by --resume.")
+        return 0
     print(f"{inventory.cluster.name} was rebuilt. Now update cluster.identity, and judge it:")
     print(f"  pytest -m conformance --inventory={given.inventory}")
     return 0

@@ -47,13 +47,29 @@ class Journal:
     @classmethod
     def all(cls, cluster: str) -> list[Journal]:
         """Every journal of a cluster, oldest first."""
-        return [cls._read(path.parent) for path in sorted(home(cluster).glob("*/journal.jsonl"))]
+        return cls.below(home(cluster))
+
+    @classmethod
+    def below(cls, folder: Path) -> list[Journal]:
+        """Every journal below a folder, oldest first."""
+        return [cls._read(path.parent) for path in sorted(folder.rglob("journal.jsonl"))]
 
     @classmethod
     def _read(cls, folder: Path) -> Journal:
         # A killed process may leave an incomplete last line.
         complete = (folder / "journal.jsonl").read_text(encoding="utf-8").rpartition("\n")[0]
         return cls(folder, [cast("Entry", json.loads(line)) for line in complete.splitlines()])
+
+    @property
+    def phases(self) -> Path:
+        """The file with an event for each phase and resource (`provisioning.events.read`)."""
+        return self.folder / "phases.jsonl"
+
+    @property
+    def working(self) -> int:
+        """The process group of a command that still runs, even if its rebuild was killed; else 0."""
+        group = (self.last("process") or {"group": 0})["group"]
+        return group if group and watch.alive(group) else 0
 
     def write(self, what: str, **more: Any) -> None:
         """Append an entry; it is on disk when this returns."""

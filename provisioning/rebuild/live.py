@@ -110,6 +110,15 @@ def _answers(workstation: Vantage, address: str) -> bool:
     return True
 
 
+def state(inventory: Inventory) -> str:
+    """Return how far the cluster is now: a procedure may fail after it has made one."""
+    try:
+        ready = sum(node.ready for node in kubernetes.nodes(_api(inventory)))
+    except CannotObserve:
+        return "the cluster's API does not answer"
+    return f"the cluster's API answers, and {ready} of {len(inventory.nodes)} nodes are Ready"
+
+
 def converged(inventory: Inventory) -> str:
     """Wait until every node is Ready; return the identity of the new cluster.
 

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
 
 from inventory.problem import Problem
+from probes.outcomes import CannotObserve
 from provisioning.consent import PLAN_OPTION
 from provisioning.events import Listener, Outcome, PhaseEvent, Silence
 from provisioning.rebuild import gate, live, sentinels, streams, watch
@@ -78,10 +79,9 @@ class Run:
             Problem: one failed; or a persistent layer has changed, which stops everything.
 
         """
-        running = self.journal.last("process")
-        if running and running["group"] and watch.alive(running["group"]):
+        if group := self.journal.working:
             raise Problem(
-                f"the process group {running['group']} of this rebuild still works",
+                f"the process group {group} of this rebuild still works",
                 "wait until it has ended; do not kill it",
             )
         if waiting := [phase.name for phase in after if not self.journal.done(phase.name)]:
@@ -103,7 +103,7 @@ class Run:
             detail = "it was over" if phase.over() else phase.work()
             self.site.intact(self.agreement.content["kept"])
             outcome = Outcome.READY
-        except Problem as problem:
+        except (Problem, CannotObserve) as problem:
             detail = str(problem)
             raise
         finally:
@@ -152,32 +152,33 @@ class Run:
                 self.journal.write(f"{APPLIES}{layer.name}")
                 ended = self.site.tool.apply(layer, plan, log, self._limits(), self._note)
             said = streams.messages(log)
+            forgotten = [
+                each for each in streams.failed_commands(said) if gate.matches(each, layer.spec.forgets)
+            ]
             for event in streams.phases(said, self.build, layer.name):
-                self.listener.finished(event)
+                # A failure that the inventory expects does not make the run red.
+                expected = replace(event, outcome=Outcome.READY, detail="its command failed; it is forgotten")
+                self.listener.finished(expected if event.unit in forgotten else event)
             if ended.code == 0 and not ended.stopped and layer.state().empty:
                 self._note(0)
                 return f"{len(deletes)} deleted"
-            self._stopped(ended, layer.name)
+            self._stopped(ended, layer.name, [said])
             self.site.resting()
-            self._forget(layer, said, log)
+            self._forget(layer, sorted(forgotten), said, log)
         raise Problem(f"{layer.name} could not be destroyed", f"read the streams in {self.journal.folder}")
 
-    def _stopped(self, ended: Ended, what: str) -> None:
+    def _stopped(self, ended: Ended, what: str, said: Sequence[Stream]) -> None:
         self._note(0)
         if ended.stopped:
             self.journal.write("stopped", why=ended.stopped)
+            waits = "".join(f"\n  it waited for {each}" for one in said for each in streams.unfinished(one))
             raise Problem(
-                f"{what} was interrupted: {ended.stopped}",
+                f"{what} was interrupted: {ended.stopped}{waits}",
                 f"repair the cause, and repeat the command with --resume (output: {self.journal.folder})",
             )
 
-    def _forget(self, layer: Layer, stream: Stream, log: Path) -> None:
+    def _forget(self, layer: Layer, forgotten: Sequence[str], stream: Stream, log: Path) -> None:
         """Remove resources from the state whose only task, a command, has failed. Raises Problem if there is none."""
-        forgotten = [
-            address
-            for address in sorted(streams.failed_commands(stream))
-            if gate.matches(address, layer.spec.forgets)
-        ]
         if not forgotten:
             said = "; ".join(streams.errors(stream)) or "the tool gave no reason"
             raise Problem(
@@ -212,12 +213,13 @@ class Run:
         errors = [error for each in said for error in streams.errors(each)]
         self.journal.write("ended", code=ended.code, errors=errors)
         self._report(said)
-        self._stopped(ended, "the procedure")
+        self._stopped(ended, "the procedure", said)
         self.site.checkout.follow()
         if ended.code or errors:
             raise Problem(
-                f"the procedure ended with {ended.code}: {'; '.join(errors) or 'it gave no reason'}",
-                f"read {log}, repair it, and use --resume",
+                f"the procedure ended with {ended.code}: {'; '.join(errors) or 'it gave no reason'}\n"
+                f"  {live.state(self.site.inventory)}",
+                f"read {log}, repair it, and use --resume; import what exists and is in no state",
             )
         if empty := [layer.name for layer in self.site.doomed if layer.state().empty]:
             raise Problem(
@@ -279,10 +281,20 @@ class Run:
 def residue(site: Site) -> tuple[str, ...]:
     """What a destroy has left of the ephemeral layers."""
     return (
-        *(f"the kubelet of {node} still answers" for node in live.still_there(site.inventory)),
+        *(f"the kubelet of {node} still answers" for node in _answering(site)),
         *(f"{layer.name} has resources" for layer in site.doomed if not layer.state().empty),
         *sentinels.residue(site.rebuild),
     )
+
+
+def _answering(site: Site) -> list[str]:
+    try:
+        return live.still_there(site.inventory)
+    except CannotObserve:
+        # The way to the nodes may be gone with them. Then only the hypervisor can tell.
+        if "machines" not in site.rebuild.residue:
+            raise
+        return []
 
 
 def _usual(cluster: str, phase: str) -> float:

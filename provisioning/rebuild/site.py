@@ -131,10 +131,9 @@ def _reasons(site: Site) -> Iterator[Problem]:
 
 def _risks(site: Site) -> Iterator[Problem]:
     builds = [
-        datetime.fromisoformat(entry["at"])
+        datetime.fromisoformat(each.entries[-1]["at"])
         for each in Journal.all(site.name)
-        for entry in each.entries
-        if entry["what"] == "begins" and entry["phase"] == "procedure"
+        if each.begun("procedure")
     ]
     try:
         yield from live.risks(site.inventory, site.rebuild, builds)

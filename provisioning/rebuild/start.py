@@ -8,7 +8,7 @@ from collections.abc import Callable, Generator
 from inventory import Inventory
 from inventory.problem import Problem
 from provisioning.consent import OPTION, PLAN_OPTION, Consent
-from provisioning.events import Listener
+from provisioning.events import Everyone, Listener, PhaseLog
 from provisioning.rebuild import agreement, journal, live, site
 from provisioning.rebuild.agreement import Agreement
 from provisioning.rebuild.journal import Journal
@@ -33,7 +33,7 @@ def rebuild(
     here = _named(inventory, consent)
     with journal.alone(here.checkout.root):
         run = _resumed(here, consent) if consent.resume else _new(here, consent, agrees)
-        run.listener = listener
+        run.listener = Everyone((PhaseLog(run.journal.phases), listener))
         yield run
 
 

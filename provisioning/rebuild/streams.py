@@ -103,6 +103,15 @@ def failed_commands(stream: Stream) -> frozenset[str]:
     return frozenset(each["addr"] for each in found if each["resource_type"] in _RUNS_ONLY_COMMANDS)
 
 
+def unfinished(stream: Stream) -> list[str]:
+    """The addresses of the resources whose change began and did not succeed, sorted."""
+    begun, complete = (
+        {message["hook"]["resource"]["addr"] for message in stream if message["type"] == kind}
+        for kind in ("apply_start", "apply_complete")
+    )
+    return sorted(begun - complete)
+
+
 def planned(stream: Stream) -> frozenset[str]:
     """The addresses that an `apply` meant to change: they tell which layer a stream belongs to."""
     return frozenset(

@@ -10,7 +10,6 @@ import time
 import pytest
 
 from inventory.problem import Problem
-from provisioning.rebuild import watch
 from provisioning.rebuild.journal import COMPLETE, Journal, unfinished
 from tests.rebuild.conftest import NAME, Owner
 
@@ -22,8 +21,8 @@ def test_a_rebuild_leaves_the_persistent_layer_and_makes_another_cluster(owner: 
     assert owner.machines() == ["machine-1500", "machine-2000"]
     assert owner.state(0).read_bytes() == kept
     assert commit(owner) != head, "the commits of Flux' provider were not followed"
-    assert {event.outcome for event in owner.seen} == {"ready", "failed"}
-    assert [event.unit for event in owner.seen if event.outcome == "failed"] == ["terraform_data.volumes"]
+    assert {event.outcome for event in owner.seen} == {"ready"}
+    assert [event.unit for event in owner.seen if "forgotten" in event.detail] == ["terraform_data.volumes"]
     assert {"destroy 02-services", "procedure", "judge", "terraform_data.flux"} <= {
         event.unit for event in owner.seen
     }
@@ -74,8 +73,7 @@ def killed(owner: Owner, plan: str, *, resume: bool) -> int:
 def settle() -> None:
     """Wait for the tool that the killed process has left, as an owner is asked to."""
     for journal in Journal.all(NAME):
-        entry = journal.last("process")
-        while entry and entry["group"] and watch.alive(entry["group"]):
+        while journal.working:
             time.sleep(0.05)
 
 

@@ -1,0 +1,86 @@
+"""Ways in which other people's rebuilds have failed (docs/rebuild.md). Each is refused, survived or named."""
+
+from __future__ import annotations
+
+import json
+import re
+import subprocess
+
+import pytest
+
+from inventory.problem import Problem
+from provisioning.rebuild import __main__ as command
+from tests.rebuild.conftest import NAME, Owner
+
+MACHINES = ["machine-1500", "machine-2000"]
+
+
+def push(owner: Owner, layer: int, pattern: str, by: str) -> None:
+    """Change a layer, as its owner does."""
+    file = owner.layer(layer) / "main.tf"
+    text, changes = re.subn(pattern, by, file.read_text(), flags=re.DOTALL)
+    assert changes == 1
+    file.write_text(text)
+    git = ("git", "-C", owner.root, "-c", "user.name=owner", "-c", "user.email=")
+    subprocess.run([*git, "commit", "--quiet", "--all", "--message=Change"], check=True)
+    subprocess.run([*git, "push", "--quiet"], check=True)
+
+
+def test_a_resource_stays_protected_when_its_block_is_removed(owner: Owner) -> None:
+    owner.refuses = True
+    push(owner, 1, r"# The first hazard.*", "")
+    owner.edit('deadline = "2m"', 'deadline = "2m"\nprotected = ["*.volumes"]')
+    with pytest.raises(Problem, match=r"terraform_data\.volumes is protected"):
+        owner.planned()
+
+
+def test_a_machine_that_has_left_the_state_and_still_exists_is_refused(owner: Owner) -> None:
+    owner.refuses = True
+    forget = ["tofu", "state", "rm", 'terraform_data.machine["2000"]']
+    subprocess.run(forget, cwd=owner.layer(1), check=True, capture_output=True)
+    with pytest.raises(Problem, match="no plan deletes the machines 2000"):
+        owner.planned()
+
+
+def test_a_machine_that_the_provider_has_only_stopped_is_named(owner: Owner) -> None:
+    push(owner, 1, r"rm \S+/machine-\S+}", "true")
+    with pytest.raises(Problem, match=r"the destroy has left:\n  machines: \S+machine-"):
+        owner.rebuild(owner.planned().digest)
+
+
+def test_a_destroy_that_hangs_names_what_it_waits_for(owner: Owner) -> None:
+    push(owner, 2, r"\$\{self.input}/flux.sh remove", "exec sleep 600")
+    owner.edit('deadline = "2m"', 'deadline = "5s"')
+    with pytest.raises(Problem, match=r"more than 5 s\n  it waited for terraform_data\.flux"):
+        owner.rebuild(owner.planned().digest)
+    assert owner.machines() == MACHINES
+
+
+def test_a_cluster_that_runs_after_a_failed_procedure_is_reported_and_kept(owner: Owner) -> None:
+    plan, works, fails = (
+        owner.planned().digest,
+        '["./bootstrap.sh"]',
+        json.dumps(["sh", "-c", "! ./bootstrap.sh"]),
+    )
+    owner.edit(works, fails)
+    with pytest.raises(Problem, match=r"(?s)ended with 1.*2 of 2 nodes are Ready"):
+        owner.rebuild(plan)
+    made = owner.identity
+    owner.edit(fails, works)
+    owner.rebuild(plan, resume=True)
+    assert owner.identity == made
+
+
+def test_data_that_the_new_cluster_lacks_is_named_after_a_pause_without_a_credential(
+    owner: Owner, capsys: pytest.CaptureFixture[str]
+) -> None:
+    made_by_a_layer = owner.outside / "talosconfig"
+    made_by_a_layer.touch()
+    owner.edit("[rebuild]\n", f'[credentials.talosconfig]\nfile = "{made_by_a_layer}"\n\n[rebuild]\n')
+    options = [f"--inventory={owner.inventory_file}", f"--confirm-target={NAME}"]
+    options.append(f"--confirm-plan={owner.planned().digest}")
+    assert (command.main([*options, "--destroy-only"]), owner.machines()) == (0, [])
+    made_by_a_layer.unlink()
+    (owner.outside / "sentinel").unlink()
+    assert (command.main([*options, "--resume"]), owner.machines()) == (1, MACHINES)
+    assert "these sentinels did not survive: git" in capsys.readouterr().err
