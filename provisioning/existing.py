@@ -24,7 +24,12 @@ class ExistingProvider:
     """Attaches by the kubeconfig and the vantage points of the inventory."""
 
     def __init__(self, inventory: Inventory, _options: Options | None = None) -> None:
-        self.inventory = inventory
+        self._described = inventory
+
+    @property
+    def inventory(self) -> Inventory:
+        """What the cluster must be."""
+        return self._described
 
     @property
     def capabilities(self) -> frozenset[str]:

@@ -26,13 +26,16 @@ class RebuildProvider(ExistingProvider):
     """Attaches as to any existing cluster. Destroys it only by the consent in the options."""
 
     def __init__(self, inventory: Inventory, options: Options) -> None:
-        # After a rebuild, the cluster has another identity than the file says.
-        identity = agreement.successor(inventory)
-        super().__init__(replace(inventory, cluster=replace(inventory.cluster, identity=identity)))
-        self._described = inventory
+        super().__init__(inventory)
         self._options = options
         self._consent = options.rebuild or Consent(None)
         self._made: list[Built] = []
+
+    @property
+    def inventory(self) -> Inventory:
+        """The inventory with the identity of the newest rebuild, which another process may have made just now."""
+        cluster = replace(self._described.cluster, identity=agreement.successor(self._described))
+        return replace(self._described, cluster=cluster)
 
     @property
     def capabilities(self) -> frozenset[str]:
@@ -69,7 +72,7 @@ class RebuildProvider(ExistingProvider):
                 work.go(work.construction, after=work.destruction if cut else ())
             finally:
                 self._made += [Built(address) for address in sorted(work.planned)]
-        return RebuildProvider(self._described, self._options).attach()
+        return self.attach()
 
     def units(self) -> Sequence[Built]:
         """What the last build of this provider had to do."""

@@ -22,7 +22,7 @@ def test_scenarios_destroy_and_build_a_cluster(owner: Owner) -> None:
     with pytest.raises(Problem, match="nothing was destroyed yet") as listed:
         provider(owner, None).check()
     plan = listed.value.change.rpartition("=")[2]
-    chosen = provider(owner, plan)
+    chosen, of_a_worker = provider(owner, plan), provider(owner, plan)
     chosen.check()
     assert (chosen.generation(), chosen.attach().identity) == (before, before)
 
@@ -31,5 +31,6 @@ def test_scenarios_destroy_and_build_a_cluster(owner: Owner) -> None:
 
     built = chosen.build()
     assert built.identity == built.inventory.cluster.identity == owner.identity != before
+    assert of_a_worker.generation() == of_a_worker.attach().identity == owner.identity
     assert {"procedure", "terraform_data.flux"} <= {unit.name for unit in chosen.units()}
     assert provider(owner, plan).build().identity == owner.identity, "the procedure made another cluster"
