@@ -27,6 +27,7 @@ if TYPE_CHECKING:
 
 T = TypeVar("T")
 HOME = Path("/var/lib/clusterspec")
+WORKSPACE = "workspace"
 MANIFESTS = Path(__file__).parent / "manifests"
 REPOSITORY = Path(__file__).parents[2] / "platform"
 """The platform's repository, from which Flux makes what is on the cluster."""
@@ -58,6 +59,16 @@ class Lab:
     def persistent(self) -> Path:
         """The folder of layer 00, which a destroy keeps."""
         return HOME / "persistent" / self.name
+
+    @property
+    def workspace(self) -> Path:
+        """The folder of what a rebuild keeps and a sweep removes: the repository, its checkout and the states."""
+        return self.persistent / WORKSPACE
+
+    @property
+    def git_storage(self) -> Path:
+        """The folder that is /srv/git on the Git server. Like GitHub, it survives the machines."""
+        return self.workspace / "git"
 
     @property
     def pki(self) -> Path:
@@ -131,7 +142,8 @@ class Lab:
     def power_on(self, host: Host) -> None:
         """Connect a host to its networks and boot it."""
         network.plug(self.name, self.topology, host)
-        machine.power_on(self.name, host.name, self.root(host.name), self.artifacts.bin)
+        git = self.git_storage if host.role == "parent" else None
+        machine.power_on(self.name, host.name, self.root(host.name), self.artifacts.bin, git)
 
     def declare(self, host: str, name: str, *argv: object, **environment: str) -> bool:
         """Declare a supervised program on a machine; return False if it was declared already."""

@@ -147,7 +147,7 @@ def running(lab: str) -> tuple[Running, ...]:
     return tuple(sorted(found, key=lambda one: one.host))
 
 
-def power_on(lab: str, host: str, root: Path, programs: Path) -> None:
+def power_on(lab: str, host: str, root: Path, programs: Path, git: Path | None = None) -> None:
     """Boot a machine whose network namespace exists; return when its supervisor answers.
 
     Args:
@@ -155,6 +155,7 @@ def power_on(lab: str, host: str, root: Path, programs: Path) -> None:
         host: the host's name, as in the topology.
         root: folder of its root file system; created if missing, and kept over a power cut like a disk.
         programs: folder of the built programs, mounted as /opt/clusterspec/bin.
+        git: a folder that is mounted as /srv/git.
 
     Raises:
         OSError: the machine did not boot; the text ends with its console output.
@@ -191,6 +192,7 @@ def power_on(lab: str, host: str, root: Path, programs: Path) -> None:
                 "LAB": lab,
                 "HOST": host,
                 "BIN": str(programs),
+                "GIT_STORAGE": str(git or ""),
                 MARK: lab,
                 HOST_MARK: host,
             },

@@ -11,7 +11,7 @@ import shutil
 from pathlib import Path
 
 from provisioning.lab import machine, network
-from provisioning.lab.lab import HOME
+from provisioning.lab.lab import HOME, WORKSPACE
 
 
 def sweep(lab: str) -> None:
@@ -34,7 +34,8 @@ def sweep(lab: str) -> None:
     for space in network.namespaces(lab):
         network.remove(space)
     machine.remove_cgroups(lab)
-    shutil.rmtree(HOME / lab, ignore_errors=False, onerror=_unless_gone)
+    for folder in (HOME / "persistent" / lab / WORKSPACE, HOME / lab):
+        shutil.rmtree(folder, ignore_errors=False, onerror=_unless_gone)
 
 
 def _unless_gone(_function: object, _path: str, error: tuple[object, BaseException, object]) -> None:
@@ -58,6 +59,7 @@ def labs() -> tuple[str, ...]:
     if HOME.is_dir():
         names = {entry.name for entry in HOME.iterdir() if entry.is_dir()}
     names -= {"persistent"}
+    names |= {folder.parent.name for folder in HOME.glob(f"persistent/*/{WORKSPACE}")}
     for top in machine.hierarchies():
         group = top / "clusterspec"
         if group.is_dir():

@@ -74,7 +74,7 @@ def ran(operations: Operations) -> list[str]:
 
 
 def kept(operations: Operations) -> dict[str, bytes]:
-    return {file.name: file.read_bytes() for file in operations.lab.persistent.iterdir()}
+    return {file.name: file.read_bytes() for file in operations.lab.persistent.iterdir() if file.is_file()}
 
 
 @pytest.mark.parametrize(

@@ -54,6 +54,7 @@ class Operations:
     def create(self, kind: str, name: str) -> str:
         """Make an object, or adopt the existing one; return its id."""
         self._unless_failed()
+        self.lab.state.mkdir(parents=True, exist_ok=True, mode=0o700)
         how = KINDS[kind]
         unit = self.units[how.unit]
         if how.create:
@@ -87,12 +88,14 @@ class Operations:
         if found != planned:
             raise Problem(f"the {kind} {name} is {found}, and no longer {planned}", "make a new plan")
         self.ready.clear()
+        (self.lab.state / "generation").unlink(missing_ok=True)
         KINDS[kind].delete(self.lab, name)
         if self.read(kind, name):
             raise Problem(f"the {kind} {name} still exists after its deletion", "delete it again")
 
     def converge(self, layer: str) -> None:
         """Run the units of a layer that its apply has not run, and wait for their gates."""
+        self.lab.state.mkdir(parents=True, exist_ok=True, mode=0o700)
         self._run(Layer(layer))
         self.ready.clear()
         if Layer(layer) is max(Layer):

@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
+import contextlib
 import hashlib
+import os
 import shutil
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from probes.jsonobjects import part
 from provisioning.lab import machine, network
-from provisioning.lab.units.layer_02_services import identity_provider, vault_api
+from provisioning.lab.units.layer_02_services import identity_provider, repository, vault_api
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -90,16 +92,26 @@ def _cluster(lab: Lab, _name: str) -> str:
 
 
 def _reset(lab: Lab, _name: str) -> None:
-    """Boot every machine with an empty disk, as a reset of Talos does, and remove the certificates."""
-    (lab.state / "generation").unlink(missing_ok=True)
+    """Boot every machine with an empty disk, as a reset of Talos does, and remove the cluster's files."""
     for host in lab.machines:
         machine.power_off(lab.name, host)
     for host in lab.machines:
         if lab.root(host.name).exists():
             shutil.rmtree(lab.root(host.name))
         lab.power_on(host)
-    shutil.rmtree(lab.pki)
-    lab.kubeconfig.unlink()
+    # The authority and the kubeconfig last: as long as they exist, a deletion that was cut is repeated.
+    for path in sorted(lab.state.iterdir(), key=lambda each: each in {lab.pki, lab.kubeconfig}):
+        if path.name != "hosts":
+            (shutil.rmtree if path.is_dir() else os.unlink)(path)
+
+
+def _delete_volume(lab: Lab, name: str) -> None:
+    """Remove a machine's folder, and the lab's with the last one."""
+    folder = _disk(lab, name).parent
+    shutil.rmtree(folder)
+    with contextlib.suppress(OSError):
+        folder.parent.rmdir()
+        lab.state.rmdir()
 
 
 def _flux(lab: Lab, name: str) -> str:
@@ -124,6 +136,7 @@ def _uninstall_flux(lab: Lab, name: str) -> None:
     released = '--patch={"metadata":{"finalizers":null}}'
     lab.kubectl("patch", "--filename=-", "--type=merge", released, stdin=objects)
     lab.kubectl("delete", "customresourcedefinitions", *kinds)
+    repository.uninstall(lab)
 
 
 def _realm(lab: Lab, name: str) -> str:
@@ -149,7 +162,7 @@ KINDS: Mapping[str, Kind] = {
     "volume": Kind(
         "machines",
         lambda lab, name: str(_disk(lab, name)) if _disk(lab, name).is_dir() else "",
-        lambda lab, name: shutil.rmtree(_disk(lab, name).parent),
+        _delete_volume,
         create=lambda lab, name: _disk(lab, name).mkdir(parents=True, exist_ok=True),
     ),
     "machine": Kind("machines", _machine, _delete_machine),

@@ -1,24 +1,27 @@
-"""Run a command in the lab's copy of `platform/`, which has the states, while the lab's API is served."""
+"""Run commands in the operator's checkout of the lab's repository, which has the states, while the API is served."""
 
 from __future__ import annotations
 
 import contextlib
 import json
 import os
-import shutil
 import signal
 import subprocess
+from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from inventory.problem import Problem
 from provisioning.identity.administration import realm_of
 from provisioning.lab import machine
-from provisioning.lab.lab import REPOSITORY, needed
+from provisioning.lab.lab import needed
 from provisioning.lab.layers import api
+from provisioning.lab.units.layer_01_infrastructure import git_server
+from provisioning.lab.units.layer_02_services import repository
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Callable, Generator, Mapping, Sequence
     from pathlib import Path
+    from socketserver import BaseServer
     from typing import IO
 
     from provisioning.lab.lab import Lab
@@ -31,30 +34,26 @@ _LAST = 15
 """How many lines of a failed script's output an error has."""
 
 
-def bootstrap(operations: api.Operations) -> None:
-    """Run `bootstrap.sh` without a network. Raises as `run`, and Problem if the script itself fails."""
-    log = operations.lab.state / "bootstrap.log"
-    with log.open("wb") as output:
-        status = run(
-            operations, ("unshare", "--net", "env", "TF_CLI_ARGS=-no-color", "./bootstrap.sh"), output
-        )
-    if status != 0:
-        last = "\n".join(log.read_text(errors="replace").splitlines()[-_LAST:])
-        raise Problem(f"bootstrap.sh ended with status {status}:\n{last}", f"see {log}")
+@dataclass(frozen=True, slots=True)
+class Shell:
+    """The operator's shell in the checkout. The API answers only while one of its methods runs."""
 
+    operations: api.Operations
+    server: BaseServer
+    folder: Path
+    environment: Mapping[str, str]
 
-def run(operations: api.Operations, argv: Sequence[str], output: IO[bytes] | None = None) -> int:
-    """Return the status of a command. If it failed after an operation had, that error is raised instead."""
-    lab = operations.lab
-    folder = _copy(lab)
-    # With the PID, so that the command of a killed run cannot reach this one.
-    socket = lab.state / f"api-{os.getpid()}.sock"
-    socket.unlink(missing_ok=True)
-    with api.server(socket, operations) as server:
+    def run(
+        self, argv: Sequence[str], output: IO[bytes] | None = None, *, kill: Callable[[], bool] = bool
+    ) -> int:
+        """Return the status of a command. If it failed after an operation had, that error is raised instead.
+
+        kill: whether to end it by SIGKILL now. What it has started goes on.
+        """
         process = subprocess.Popen(
             argv,
-            cwd=folder,
-            env=_environment(lab, socket, _install(lab, folder)),
+            cwd=self.folder,
+            env=self.environment,
             stdin=subprocess.DEVNULL if output else None,
             stdout=output,
             stderr=output,
@@ -62,15 +61,63 @@ def run(operations: api.Operations, argv: Sequence[str], output: IO[bytes] | Non
             start_new_session=True,
         )
         try:
-            while process.poll() is None:
-                server.handle_request()
-        finally:
-            server.server_close()
-            socket.unlink(missing_ok=True)
+            self.serve(lambda: process.poll() is None and not kill())
+        except BaseException:
+            self.server.server_close()
             _end(process)
-    if process.returncode != 0 and operations.failure:
-        raise operations.failure
-    return process.returncode
+            raise
+        process.kill()
+        if process.wait() > 0 and self.operations.failure:
+            raise self.operations.failure
+        return process.returncode
+
+    def script(self, name: str, argv: Sequence[str], *, kill: Callable[[], bool] = bool) -> tuple[int, str]:
+        """Run a command without a network; return its status and its output, which is also in `NAME.log`."""
+        log = self.operations.lab.workspace / f"{name}.log"
+        with log.open("wb") as output:
+            status = self.run(("unshare", "--net", *argv), output, kill=kill)
+        return status, log.read_text(errors="replace")
+
+    def require(self, name: str, ended: tuple[int, str], status: int = 0) -> None:
+        """Raise Problem, with the end of its output, unless a script has ended with this status."""
+        if ended[0] != status:
+            last = "\n".join(ended[1].splitlines()[-_LAST:])
+            log = self.operations.lab.workspace / f"{name}.log"
+            raise Problem(f"the {name} ended with status {ended[0]}:\n{last}", f"see {log}")
+
+    def serve(self, busy: Callable[[], object]) -> None:
+        """Answer requests as long as something works."""
+        while busy():
+            self.server.handle_request()
+
+
+@contextlib.contextmanager
+def shell(operations: api.Operations) -> Generator[Shell]:
+    """Commit `platform/`, bring the checkout up to date, and listen."""
+    lab = operations.lab
+    folder = _checkout(lab)
+    # With the PID, so that the command of a killed run cannot reach this one.
+    socket = lab.workspace / f"api-{os.getpid()}.sock"
+    socket.unlink(missing_ok=True)
+    try:
+        with api.server(socket, operations) as server:
+            yield Shell(operations, server, folder, _environment(lab, socket, _install(lab, folder)))
+    finally:
+        socket.unlink(missing_ok=True)
+
+
+def bootstrap(operations: api.Operations) -> None:
+    """Run `bootstrap.sh`. Raises as `Shell.run`, and Problem if the script itself fails."""
+    with shell(operations) as here:
+        here.require(
+            "bootstrap", here.script("bootstrap", ("env", "TF_CLI_ARGS=-no-color", "./bootstrap.sh"))
+        )
+
+
+def run(operations: api.Operations, argv: Sequence[str]) -> int:
+    """Run one command, as `Shell.run`."""
+    with shell(operations) as here:
+        return here.run(argv)
 
 
 def _end(process: subprocess.Popen[bytes]) -> None:
@@ -81,22 +128,20 @@ def _end(process: subprocess.Popen[bytes]) -> None:
                 process.wait(_SAVING)
 
 
-def _copy(lab: Lab) -> Path:
-    """Bring the script and the layers of the copy up to date; its states remain."""
-    folder = lab.state / "platform"
-    for old in folder.glob("terraform/*/*.tf"):
-        old.unlink()
-    for pattern in (".gitignore", "bootstrap.sh", "terraform/*/*.tf"):
-        for file in REPOSITORY.glob(pattern):
-            to = folder / file.relative_to(REPOSITORY)
-            to.parent.mkdir(parents=True, exist_ok=True)
-            shutil.copy(file, to)
+def _checkout(lab: Lab) -> Path:
+    """Return the checkout, at the newest commit. Its states remain, which Git ignores."""
+    folder = lab.workspace / "platform"
+    repository.publish(lab)
+    if not folder.exists():
+        lab.run(["git", "clone", git_server.repository(lab), folder])
+    lab.run(["git", "-C", folder, "fetch"])
+    lab.run(["git", "-C", folder, "reset", "--hard", "@{upstream}"])
     return folder
 
 
 def _install(lab: Lab, folder: Path) -> Path:
     """Return a configuration of OpenTofu with one source of providers: a folder that has the lab's."""
-    mirror, program = lab.state / "providers", (lab.artifacts.bin / _PROVIDER).resolve()
+    mirror, program = lab.workspace / "providers", (lab.artifacts.bin / _PROVIDER).resolve()
     system = f"linux_{_ARCHITECTURES.get(os.uname().machine, os.uname().machine)}"
     link = mirror / "clusterspec.lab/clusterspec/lab/0.1.0" / system / _PROVIDER
     if link.resolve() != program:
@@ -106,14 +151,14 @@ def _install(lab: Lab, folder: Path) -> Path:
         link.parent.mkdir(parents=True, exist_ok=True)
         link.unlink(missing_ok=True)
         link.symlink_to(program)
-    file = lab.state / "tofu.tfrc"
+    file = lab.workspace / "tofu.tfrc"
     file.write_text(f'provider_installation {{\n  filesystem_mirror {{\n    path = "{mirror}"\n  }}\n}}\n')
     return file
 
 
 def _environment(lab: Lab, socket: Path, configuration: Path) -> dict[str, str]:
     # A killed provider leaves its socket behind; here a sweep removes it.
-    temporary = lab.state / "tmp"
+    temporary = lab.workspace / "tmp"
     temporary.mkdir(exist_ok=True)
     inventory = lab.inventory
     return {
@@ -127,10 +172,12 @@ def _environment(lab: Lab, socket: Path, configuration: Path) -> dict[str, str]:
         "LAB_API": str(socket),
         "PATH": f"{lab.artifacts.bin}:{os.environ['PATH']}",
         "TMPDIR": str(temporary),
+        "XDG_STATE_HOME": str(lab.workspace / "state"),
         "TF_CLI_CONFIG_FILE": str(configuration),
         "TF_IN_AUTOMATION": "1",
         "TF_VAR_clients": json.dumps([party.client_id for party in inventory.relying_parties.values()]),
         "TF_VAR_cluster": inventory.cluster.name,
+        "TF_VAR_disks": str(lab.state / "hosts"),
         "TF_VAR_machines": json.dumps([host.name for host in lab.machines]),
         "TF_VAR_persistent_state": str(lab.persistent / "terraform.tfstate"),
         "TF_VAR_realm": realm_of(needed(inventory.identity, "identity")),

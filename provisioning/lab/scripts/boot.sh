@@ -1,6 +1,6 @@
 #!/bin/sh
 # PID 1 of a lab machine: creates its root file system and then becomes the supervisor.
-#   $1 root folder; HOST, LAB, BIN (folder of the built programs) come from the environment
+#   $1 root folder; HOST, LAB, BIN (folder of the built programs) and GIT_STORAGE come from the environment
 set -eu
 root=$1
 hostname "$HOST"
@@ -27,6 +27,10 @@ neighbours=$(cd "$BIN/../.." && pwd)
 mount --bind "$neighbours" "$root/opt/clusterspec/artifacts"
 mount -o remount,ro,bind "$root/opt/clusterspec/artifacts"
 ln -sfn "artifacts${BIN#"$neighbours"}" "$root/opt/clusterspec/bin"
+if [ -n "${GIT_STORAGE:-}" ]; then
+    mkdir -p "$root/srv/git"
+    mount --bind "$GIT_STORAGE" "$root/srv/git"
+fi
 mount -t proc proc "$root/proc"
 # Kernel settings belong to this machine; only those of the network are separate in each lab machine. A kubelet also
 # sets some others: it gets files of its own, which nothing reads.
@@ -78,6 +82,8 @@ cp -a "$root/etc/s6/." "$root/run/service/"
 
 cd "$root"
 pivot_root . old
+# Outside its own root, the supervisor would start the services of this machine.
+[ "$(cat /etc/hostname)" = "$HOST" ] && [ -d /old/proc ] || exit 1
 umount -l /old
 rmdir /old 2>/dev/null || true
 # Mounts of volumes must propagate between pods and the node in both directions.

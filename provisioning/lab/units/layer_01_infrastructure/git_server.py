@@ -5,6 +5,7 @@ The operator may push; Flux' deploy key may only fetch this one repository.
 
 from __future__ import annotations
 
+from pathlib import Path
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
@@ -41,7 +42,7 @@ def known_host(lab: Lab) -> str:
 
 
 def start(lab: Lab) -> None:
-    """Declare the ssh server, with an empty repository on the first start."""
+    """Declare the ssh server."""
     path = urlsplit(url()).path
     fetching = f"restrict,command=\"git-upload-pack '{path}'\""
     keys = {key: (lab.persistent / f"{key}.pub").read_text() for key in ("operator", "deploy")}
@@ -51,7 +52,7 @@ def start(lab: Lab) -> None:
         "/bin/sh",
         "/etc/git/serve.sh",
         files={
-            "/etc/git/serve.sh": lab.render("public/git_server.sh", path=path, branch=BRANCH),
+            "/etc/git/serve.sh": lab.render("public/git_server.sh", path=path),
             "/etc/git/sshd_config": lab.render("public/git_sshd_config"),
             "/etc/git/authorized_keys": f"{keys['operator']}{fetching} {keys['deploy']}",
             "/etc/git/host.key": (lab.persistent / "git_host").read_text(),
@@ -59,9 +60,14 @@ def start(lab: Lab) -> None:
     )
 
 
+def repository(lab: Lab) -> Path:
+    """Return the folder of the bare repository."""
+    return lab.git_storage / Path(urlsplit(url()).path).name
+
+
 def head(lab: Lab) -> str:
     """Return the commit of the branch as the server has it now. Raises CannotObserve if there is none."""
-    file = lab.root(HOST) / urlsplit(url()).path.lstrip("/") / "refs/heads" / BRANCH
+    file = repository(lab) / "refs/heads" / BRANCH
     try:
         return file.read_text().strip()
     except FileNotFoundError as error:

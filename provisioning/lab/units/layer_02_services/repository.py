@@ -1,4 +1,7 @@
-"""The platform's repository on the Git server: the operator pushes `platform/` if the branch has other files."""
+"""The platform's repository on the Git server. The operator commits `platform/`; layer 02 commits Flux' own manifests.
+
+As with Flux' provider, destroying layer 02 removes them by another commit, so the operator's checkout falls behind.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +18,8 @@ if TYPE_CHECKING:
 
     from provisioning.lab.lab import Lab
 
-_TITLE = "platform: as the bootstrap has it"
+_FLUX = "k8s/flux-system"
+_BRANCH = f"refs/heads/{git_server.BRANCH}"
 
 
 def known_hosts(lab: Lab) -> Path:
@@ -23,48 +27,50 @@ def known_hosts(lab: Lab) -> Path:
     return lab.state / "git_known_hosts"
 
 
+def publish(lab: Lab) -> str:
+    """Commit the files of `platform/`, without those of Flux. Creates the repository if it is missing."""
+    folder = git_server.repository(lab)
+    # The server's user writes to it too. Its branches stay files, so that the lab reads them without Git.
+    lab.run(["git", "init", "--bare", "--shared=0666", f"--initial-branch={git_server.BRANCH}", folder])
+    lab.run(["git", f"--git-dir={folder}", "config", "gc.auto", "0"])
+    lab.run(["git", f"--git-dir={folder}", "config", "receive.denyNonFastForwards", "false"])
+    return _commit(lab, "operator", "platform: as the project has it", "add", "--all", ".", f":!{_FLUX}")
+
+
 def start(lab: Lab) -> str:
-    """Push the files, as a commit on top of the branch."""
+    """Commit the manifests of Flux."""
     known_hosts(lab).write_text(git_server.known_host(lab))
-    branch = git_server.BRANCH
-    with TemporaryDirectory(prefix="repository-", dir=lab.state) as folder:
+    return _commit(lab, "Flux", "Add Flux sync manifests", "add", "--all", _FLUX)
 
-        def git(*arguments: object) -> str:
-            return _git(lab, f"--git-dir={folder}", f"--work-tree={REPOSITORY}", *arguments)
 
-        git("init", "--quiet", f"--initial-branch={branch}")
-        git("fetch", "--quiet", git_server.url(), "+refs/heads/*:refs/remotes/origin/*")
-        git("add", "--all")
-        tree, parent = (
-            git("write-tree"),
-            git("for-each-ref", "--format=%(objectname)", f"refs/remotes/origin/{branch}"),
-        )
+def uninstall(lab: Lab) -> str:
+    """Commit their removal."""
+    return _commit(lab, "Flux", "Uninstall Flux", "rm", "-rf", "--cached", "--ignore-unmatch", _FLUX)
+
+
+def _commit(lab: Lab, author: str, subject: str, *edit: str) -> str:
+    """Commit the effect of a Git command on the branch's files, if it has one. Raises OSError."""
+    with TemporaryDirectory(prefix="index-", dir=lab.workspace) as folder:
+        environment = {
+            "GIT_CONFIG_NOSYSTEM": "1",
+            "GIT_DIR": str(git_server.repository(lab)),
+            "GIT_INDEX_FILE": f"{folder}/index",
+            "GIT_WORK_TREE": str(REPOSITORY),
+            **{f"GIT_{role}_{key}": author for role in ("AUTHOR", "COMMITTER") for key in ("NAME", "EMAIL")},
+        }
+
+        def git(*arguments: str) -> str:
+            return lab.run(["git", "-C", REPOSITORY, *arguments], environment=environment).strip()
+
+        parent = git("for-each-ref", "--format=%(objectname)", _BRANCH)
+        git("read-tree", parent or "--empty")
+        git(*edit)
+        tree = git("write-tree")
         if parent and git("rev-parse", f"{parent}^{{tree}}") == tree:
             return f"{parent[:12]} is there already"
-        commit = git("commit-tree", tree, "-m", _TITLE, *(("-p", parent) if parent else ()))
-        git("push", "--quiet", git_server.url(), f"{commit}:refs/heads/{branch}")
-        return f"pushed {commit[:12]}"
-
-
-def _git(lab: Lab, *arguments: object) -> str:
-    """Run Git on the workstation with the operator's key. Raises OSError, or ConnectionError without the server."""
-    ssh = (
-        f"ssh -F none -i {lab.persistent / 'operator'} -o IdentitiesOnly=yes -o BatchMode=yes -o ConnectTimeout=10"
-        f" -o UserKnownHostsFile={known_hosts(lab)} -o HostKeyAlias={git_server.name()}"
-        f" -o HostName={lab.inventory.lab.parent}"
-    )
-    environment = {
-        "GIT_CONFIG_GLOBAL": "/dev/null",
-        "GIT_CONFIG_NOSYSTEM": "1",
-        "GIT_SSH_COMMAND": ssh,
-        **{f"GIT_{role}_{key}": "operator" for role in ("AUTHOR", "COMMITTER") for key in ("NAME", "EMAIL")},
-    }
-    argv = ["env", *(f"{name}={value}" for name, value in environment.items()), "git", *map(str, arguments)]
-    done = lab.vantage("workstation").run(argv)
-    if done.returncode != 0:
-        msg = f"`git {arguments[2]}` failed: {done.stderr.strip()}"
-        raise ConnectionError(msg) if "Could not read from remote" in done.stderr else OSError(msg)
-    return done.stdout.strip()
+        commit = git("commit-tree", tree, "-m", subject, *(("-p", parent) if parent else ()))
+        git("update-ref", _BRANCH, commit, parent)
+        return f"committed {commit[:12]}"
 
 
 UNIT: Unit[Lab] = Unit(
