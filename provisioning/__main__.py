@@ -1,4 +1,4 @@
-"""Manage the lab: `python -m provisioning up | status | down | plan | layers | shell | kubeconfig | labs`."""
+"""Manage the lab: `python -m provisioning up | status | down | plan | layers | rehearse | shell | labs | …`."""
 
 from __future__ import annotations
 
@@ -60,11 +60,14 @@ def _parser() -> argparse.ArgumentParser:
         ("kubeconfig", _kubeconfig, "print the path of the administrator's kubeconfig"),
         ("labs", _labs, "list the labs that exist on this machine, complete or not"),
         ("plan", _plan, "print the units of the bootstrap by layer, with needs and gates"),
+        ("rehearse", _rehearse, "destroy the running lab and build it again, as an owner's cluster"),
         ("status", _status, "show the machines and their services"),
         ("up", _up, "build the lab, or converge the running one"),
     ):
         commands.add_parser(name, help=about).set_defaults(command=function)
-    layers = commands.add_parser("layers", help="run ./bootstrap.sh or tofu in the lab's copy of platform/")
+    layers = commands.add_parser(
+        "layers", help="run ./bootstrap.sh or tofu in the lab's checkout of platform/"
+    )
     layers.add_argument("program", metavar="COMMAND")
     layers.add_argument("words", nargs=argparse.REMAINDER, metavar="ARGUMENT")
     layers.set_defaults(command=_layers)
@@ -89,6 +92,14 @@ def _up(given: argparse.Namespace) -> int:
     print(f"the lab {provider.name} is up after {time.monotonic() - begun:.1f} s")
     print(f"  attach to it:  --inventory={provider.attached_inventory}")
     print("  use kubectl:   python -m provisioning shell workstation kubectl get nodes")
+    return 0
+
+
+def _rehearse(given: argparse.Namespace) -> int:
+    provider, begun = _provider(given), time.monotonic()
+    provider.begin_rebuild()
+    provider.end_rebuild()
+    print(f"the lab {provider.name} was rebuilt in {time.monotonic() - begun:.1f} s")
     return 0
 
 

@@ -119,10 +119,10 @@ class Kept:
 
         return eventually(attached, lambda _: True, expected=f"{self.lab} can be attached", patience=MENDED)
 
-    def be_healthy(self) -> None:
+    def be_healthy(self, patience: Patience = MENDED) -> None:
         """Wait until the lab is healthy again."""
         now = self.target()
-        eventually(lambda: HEALTHY.observe(now), HEALTHY.until, expected=HEALTHY.expected, patience=MENDED)
+        eventually(lambda: HEALTHY.observe(now), HEALTHY.until, expected=HEALTHY.expected, patience=patience)
 
     def repair(self) -> None:
         """Build the lab anew, after a test has left it broken."""
@@ -152,13 +152,16 @@ class Kept:
         only: Iterable[str] | None = None,
         inventory: Path | None = None,
         workers: int = 0,
+        out: Path | None = None,
     ) -> Outcome:
         """Run the specification against the lab, with these faults in it for the whole run.
 
         With faults, the patience is short; without, it is the lab's own.
         ``only``: patterns of scenarios, as in ``Fault.turns_red``; other scenarios are not run.
         """
-        out = REPORTS / faults[0] if faults else Path(tempfile.mkdtemp(dir=self.folder, prefix="run-"))
+        out = out or (
+            REPORTS / faults[0] if faults else Path(tempfile.mkdtemp(dir=self.folder, prefix="run-"))
+        )
         out.mkdir(parents=True, exist_ok=True)
         (out / "results.json").unlink(missing_ok=True)
         parallel = (f"--numprocesses={workers}",) if workers > 1 else ()

@@ -25,7 +25,7 @@ from provisioning.lab import fixed, machine, network, preconditions, supervisor,
 from provisioning.lab.artifacts import build as artifacts
 from provisioning.lab.artifacts import progress
 from provisioning.lab.lab import HOME, Lab
-from provisioning.lab.layers import workspace
+from provisioning.lab.layers import rehearsal, workspace
 from provisioning.lab.layers.api import Operations
 from provisioning.lab.units import discovery
 from provisioning.target import Target
@@ -70,11 +70,18 @@ class LabPower:
 
     def on(self, node: str) -> None:
         """Restore the power; the machine boots, and this does not wait for it."""
-        if not self.is_on(node):
-            self.lab.power_on(self.lab.topology.host(node))
+        host = self.lab.topology.host(node)
+        if self.is_on(node):
+            return
+        if host in self.lab.machines:
+            self.lab.power_on(host)
+        else:
+            network.plug(self.lab.name, self.lab.topology, host)
 
     def is_on(self, node: str) -> bool:
-        """Return whether the machine runs."""
+        """Return whether the machine runs; a host without processes, such as the gateway, whether it is connected."""
+        if self.lab.topology.host(node) not in self.lab.machines:
+            return network.namespace(self.lab.name, node) in network.namespaces(self.lab.name)
         return any(one.host == node for one in machine.running(self.lab.name))
 
     def hosts(self) -> tuple[str, ...]:
@@ -222,6 +229,24 @@ class LabProvider:
             workspace.bootstrap(self._operations())
         return self.attach()
 
+    def begin_rebuild(self) -> None:
+        """Destroy the running lab as an owner's cluster is destroyed: by saved plans of its layers."""
+        self.attach()
+        with self.rehearsed() as rebuild:
+            rebuild.destroy()
+
+    def end_rebuild(self) -> Target:
+        """Build it again after `begin_rebuild`, as an owner's cluster is."""
+        with self.rehearsed() as rebuild:
+            rebuild.build()
+        return self.attach()
+
+    @contextlib.contextmanager
+    def rehearsed(self) -> Generator[rehearsal.Rehearsal]:
+        """Provide the command that rebuilds the lab."""
+        with self._exclusively(), workspace.shell(self._operations()) as shell:
+            yield rehearsal.Rehearsal(shell, self.options.listener)
+
     def in_layers(self, argv: Sequence[str]) -> int:
         """Run a command beside `bootstrap.sh`, on the lab as it is, complete or not; return its status."""
         self.check()
@@ -233,8 +258,6 @@ class LabProvider:
         units = {unit.name: unit for batch in plan(discovery.discover()) for unit in batch}
         self._make_room_for_watches()
         lab = self._lab(verified=True)
-        self.state.mkdir(parents=True, exist_ok=True, mode=0o700)
-        self._recorded.write_text(json.dumps(asdict(lab.artifacts), default=str))
         listener = Everyone((PhaseLog(self.state / "phases.jsonl"), self.options.listener))
         begun = time.monotonic()
         return Operations(lab, units, self.options.build, listener, lambda: self._complete(lab, begun))
@@ -242,6 +265,7 @@ class LabProvider:
     def _complete(self, lab: Lab, begun: float) -> None:
         """Write the files by which the lab counts as running and can be attached to."""
         identity = kubernetes.identity(lab.api())
+        self._recorded.write_text(json.dumps(asdict(lab.artifacts), default=str))
         (self.state / "identity").write_text(identity)
         attached = as_existing(
             self.inventory,
@@ -297,7 +321,7 @@ class LabProvider:
 
     def destroy(self) -> None:
         """Remove the lab, complete or not, except layer 00; does nothing if there is no lab."""
-        if self.state.exists() or self.name in sweep.labs():
+        if self.name in sweep.labs():
             with self._exclusively():
                 sweep.sweep(self.name)
 

@@ -8,10 +8,11 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
 
+from tests.lab.conftest import kept, pytest_sessionfinish
 from tests.unit.probes.browser.conftest import authority, browser
 from tests.unit.probes.servers import Authority
 
-__all__ = ["authority", "browser"]
+__all__ = ["authority", "browser", "kept", "pytest_sessionfinish"]
 
 
 def free_port() -> int:

@@ -153,13 +153,6 @@ class Nights:
 
 
 @pytest.fixture(scope="module")
-def kept() -> Iterator[Kept]:
-    with labs.kept() as lab:
-        yield lab
-    labs.remove()
-
-
-@pytest.fixture(scope="module")
 def nights(kept: Kept, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Nights]:
     lab = LabProvider(load(labs.INVENTORY), Options()).lab()
     with inboxes.room(lab) as room, inboxes.repository(lab) as repository:

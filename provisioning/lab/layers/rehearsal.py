@@ -1,0 +1,95 @@
+"""Rebuild the lab as an owner's cluster is rebuilt: by `python -m provisioning.rebuild`, unchanged, in the checkout.
+
+Every rehearsal kills that command once, in the middle of layer 01, and resumes it.
+"""
+
+from __future__ import annotations
+
+import re
+import signal
+import sys
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING
+
+from provisioning import events
+from provisioning.consent import OPTION, PLAN_OPTION
+from provisioning.lab.lab import REPOSITORY
+from provisioning.rebuild.journal import Journal
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+    from pathlib import Path
+
+    from provisioning.lab.lab import Lab
+    from provisioning.lab.layers.workspace import Shell
+
+NAME = "rebuild"
+"""The name of its log, and the label of its events."""
+
+
+def describe(lab: Lab) -> Path:
+    """Write the inventory of the running lab with `[rebuild]`; return its path."""
+    _inventory(lab).write_text((lab.state / "inventory.toml").read_text() + lab.render("rebuild.toml"))
+    return _inventory(lab)
+
+
+def _inventory(lab: Lab) -> Path:
+    return lab.workspace / "inventory.toml"
+
+
+@dataclass(frozen=True, slots=True)
+class Rehearsal:
+    """One rebuild of the lab. Its methods raise Problem, with the end of the command's output."""
+
+    shell: Shell
+    listener: events.Listener
+
+    @property
+    def journal(self) -> Journal:
+        """The newest journal, as it is now."""
+        return Journal.below(self._lab.workspace / "state")[-1]
+
+    def plan(self) -> str:
+        """Plan the destroy, as an owner's first command does; return the option that agrees to it."""
+        describe(self._lab)
+        ended = self.command()
+        found = re.search(rf"{PLAN_OPTION}=[0-9a-f]{{64}}", ended[1])
+        self.shell.require(NAME, ended, 1 if found else 0)
+        return found[0] if found else ""
+
+    def destroy(self) -> None:
+        """Destroy the ephemeral layers."""
+        agreed = self.plan()
+        self._do(agreed, "--destroy-only", kill=lambda: not self._lab.kubeconfig.exists())
+        self.settle()
+        self._do(agreed, "--destroy-only", "--resume")
+
+    def build(self) -> None:
+        """Build them again, and judge the rebuild."""
+        self._do(f"{PLAN_OPTION}={(self.journal.last('consent') or {})['plan']}", "--resume")
+
+    def settle(self) -> None:
+        """Wait for the tool that a killed command has left, as an owner is asked to."""
+        journal = self.journal
+        self.shell.serve(lambda: journal.working)
+
+    def command(self, *options: str, kill: Callable[[], bool] = bool) -> tuple[int, str]:
+        """Run the command once; return its status and its output. kill: as in `Shell.run`."""
+        program = ("env", f"PYTHONPATH={REPOSITORY.parent}", sys.executable, "-m", "provisioning.rebuild")
+        named = (f"--inventory={_inventory(self._lab)}", f"{OPTION}={self._lab.inventory.cluster.name}")
+        return self.shell.script(NAME, (*program, *named, *options), kill=kill)
+
+    def _do(self, *options: str, kill: Callable[[], bool] | None = None) -> None:
+        """Run the command to its end or its kill, and pass its events on."""
+        known = len(events.read(self.journal.phases))
+        try:
+            self.shell.require(
+                NAME, self.command(*options, kill=kill or bool), -signal.SIGKILL if kill else 0
+            )
+        finally:
+            for event in events.read(self.journal.phases)[known:]:
+                self.listener.finished(replace(event, build=NAME))
+
+    @property
+    def _lab(self) -> Lab:
+        return self.shell.operations.lab

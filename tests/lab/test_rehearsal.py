@@ -1,0 +1,50 @@
+"""The rebuild of the lab has met the hazards of the owner's procedure."""
+
+from __future__ import annotations
+
+import pytest
+
+from inventory import load
+from inventory.problem import Problem
+from provisioning import events
+from provisioning.lab.provider import LabProvider
+from provisioning.provider import Options
+from provisioning.rebuild.journal import COMPLETE, Journal
+from tests import kept as labs
+from tests.kept import Kept
+
+
+def provider() -> LabProvider:
+    return LabProvider(load(labs.INVENTORY), Options())
+
+
+def test_the_rebuild_was_killed_and_has_survived_the_hazards(kept: Kept) -> None:
+    """In `make test` it is that of the specification."""
+    if not _complete():
+        done = labs.provisioning(kept.lab, "rehearse")
+        kept.describe()
+        assert done.returncode == 0, done.stdout + done.stderr
+    journal = _complete()[0]
+    begun = [each["phase"] for each in journal.entries if each["what"] == "begins"]
+    assert begun.count("destroy 01-infrastructure") == 2
+    assert (journal.last("forgets") or {})["address"] == "terraform_data.retained_volumes"
+    said = {event.unit: event.detail for event in events.read(journal.phases)}
+    assert (said["residue"], said["judge"]) == ("nothing; Uninstall Flux", "2 sentinels survived")
+
+
+def _complete() -> list[Journal]:
+    return [each for each in Journal.below(provider().lab().workspace / "state") if each.last(COMPLETE)]
+
+
+@pytest.mark.usefixtures("kept")
+def test_without_the_state_of_layer_00_the_script_would_make_it_anew_and_a_rebuild_is_refused() -> None:
+    state = provider().persistent / "terraform.tfstate"
+    aside = state.rename(state.with_suffix(".aside"))
+    try:
+        with (
+            provider().rehearsed() as rebuild,
+            pytest.raises(Problem, match="00-persistent-auth has no resources"),
+        ):
+            rebuild.plan()
+    finally:
+        aside.rename(state)
