@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from datetime import datetime
+from functools import lru_cache
 from typing import TYPE_CHECKING
 
 from cryptography import x509
@@ -15,7 +16,7 @@ from probes.outcomes import CannotObserve
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from cryptography.hazmat.primitives.asymmetric.types import PublicKeyTypes
+    from cryptography.hazmat.primitives.asymmetric.types import PrivateKeyTypes, PublicKeyTypes
 
 
 @dataclass(frozen=True, slots=True)
@@ -109,6 +110,12 @@ def _parsed(certificate: x509.Certificate) -> Certificate:
     )
 
 
+@lru_cache(maxsize=4)
+def private_key(pem: bytes) -> PrivateKeyTypes:
+    """Read a private key, once: to validate a long RSA key takes seconds. Raises TypeError and ValueError."""
+    return serialization.load_pem_private_key(pem, password=None)
+
+
 def public_key_of(private_pem: bytes, origin: str) -> str:
     """Return the SHA-256 of a private key's public half, as `Certificate.public_key`.
 
@@ -117,7 +124,7 @@ def public_key_of(private_pem: bytes, origin: str) -> str:
 
     """
     try:
-        key = serialization.load_pem_private_key(private_pem, password=None)
+        key = private_key(private_pem)
     except (TypeError, ValueError) as error:
         what = "a private key"
         # The library's message may quote the key.

@@ -4,11 +4,14 @@ from __future__ import annotations
 
 import contextlib
 import errno
+import hashlib
 import socket
 import ssl
 import threading
 import time
 from contextvars import ContextVar
+from functools import lru_cache
+from pathlib import Path
 from typing import TYPE_CHECKING, Any, cast
 
 import urllib3
@@ -60,10 +63,30 @@ def dial_from(pools: urllib3.PoolManager, vantage: Vantage, *, reuse: bool) -> N
                 if conn.cert_reqs == "CERT_NONE":
                     # urllib3's own context would load the system's authorities, which takes longer than a request.
                     conn.ssl_context = create_urllib3_context(cert_reqs=ssl.CERT_NONE)
+                elif conn.ca_certs and conn.assert_hostname is None:
+                    conn.ssl_context = _trusting(
+                        *map(_version, (conn.ca_certs, conn.cert_file, conn.key_file))
+                    )
+                    conn.ca_certs = conn.cert_file = conn.key_file = None
                 conn.connect()  # without urllib3's warning about unverified certificates
 
     classes: dict[str, type[HTTPConnectionPool | HTTPSConnectionPool]] = {"http": Pool, "https": TlsPool}
     cast("Any", pools).pool_classes_by_scheme = classes
+
+
+def _version(path: str | None) -> tuple[str, bytes] | None:
+    return (path, hashlib.sha256(Path(path).read_bytes()).digest()) if path else None
+
+
+@lru_cache(maxsize=16)
+def _trusting(*files: tuple[str, bytes] | None) -> ssl.SSLContext:
+    """Return a context of the authorities, a certificate and its key. To load them takes as long as a request."""
+    authorities, certificate, key = (each and each[0] for each in files)
+    context = create_urllib3_context()
+    context.load_verify_locations(authorities)
+    if certificate:
+        context.load_cert_chain(certificate, key)
+    return context
 
 
 class _Announcing:

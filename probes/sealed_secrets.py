@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 
 from cryptography import x509
 from cryptography.exceptions import InvalidTag
-from cryptography.hazmat.primitives import hashes, serialization
+from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import padding
 from cryptography.hazmat.primitives.asymmetric.rsa import RSAPrivateKey, RSAPublicKey
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
@@ -137,7 +137,7 @@ def unsealed(api: Api, key: bytes, selector: str = "") -> Mapping[str, Mapping[s
     A value that the key does not decrypt has the digest "". Raises CannotObserve, also without an RSA key.
     """
     try:
-        private = serialization.load_pem_private_key(key, password=None)
+        private = certificates.private_key(key)
     except (TypeError, ValueError) as error:  # the library's message may quote the key
         raise CannotObserve("the sealing key", "this machine", type(error).__name__) from None
     if not isinstance(private, RSAPrivateKey):

@@ -121,6 +121,13 @@ class Store:
             yield
 
 
+def content_hash(file: Path) -> bytes:
+    """The SHA-256 of a file; at the top of an entry, that of its manifest, against which it has been verified."""
+    manifest = file.with_name(MANIFEST)
+    facts = json.loads(manifest.read_bytes())["files"][file.name] if manifest.exists() else _facts(file)
+    return bytes.fromhex(facts["sha256"])
+
+
 def describe(folder: Path) -> dict[str, dict[str, Any]]:
     """Map every path below ``folder``, except the manifest, to its mode and its content hash or link target."""
     return {path: _facts(folder / path) for path in walk(folder)}

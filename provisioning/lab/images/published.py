@@ -10,6 +10,7 @@ import hashlib
 import io
 import json
 import tarfile
+from functools import cache
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
@@ -73,6 +74,7 @@ def _name(repository: Path, tag: str, digest: str) -> None:
     _link(repository / "_manifests/tags" / tag / "current", digest)
 
 
+@cache
 def _layer(path: str, content: bytes, mode: int) -> tuple[bytes, bytes]:
     """Return a layer with one file, plain and compressed; the result is deterministic."""
     plain = io.BytesIO()

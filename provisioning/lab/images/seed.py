@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 from collections.abc import Mapping
 from pathlib import Path
 
@@ -19,8 +18,7 @@ def root(folder: Path) -> Path:
 
 def key(tar: Path, versions: Mapping[str, str]) -> str:
     """The cache key: the images, containerd's version, and the script."""
-    with tar.open("rb") as file:
-        images = hashlib.file_digest(file, "sha256").digest()
+    images = cache.content_hash(tar)
     inputs = {"images": images, "containerd": versions["containerd"].encode(), "script": SCRIPT.read_bytes()}
     return cache.key(inputs)
 

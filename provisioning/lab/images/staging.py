@@ -87,7 +87,7 @@ def _of_tree(tree: Tree, trees: Mapping[str, Path]) -> Iterator[Copy]:
         source = root / path
         if source.is_file():
             known = f"{root.name}/{path}" if made else None
-            yield Copy(source.resolve(), tree.to / path, known=known)
+            yield Copy(source.resolve() if source.is_symlink() else source, tree.to / path, known=known)
         elif source.is_symlink():
             raise Problem(f"{source} does not lead to a file", "omit it by `without`")
 
