@@ -23,7 +23,7 @@ spec:
     startupapicheck: {enabled: false}
     global:
       # A new leader waits for the end of the old one's lease, so it is short.
-      leaderElection: {leaseDuration: 15s, renewDeadline: 10s, retryPeriod: 2s}
+      leaderElection: {leaseDuration: 20s, renewDeadline: 15s, retryPeriod: 5s}
     image: {repository: "${images}/cert-manager-controller", tag: "${version_cert_manager}"}
     # The published images set the user themselves.
     securityContext: {runAsUser: 65532}

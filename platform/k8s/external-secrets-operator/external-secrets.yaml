@@ -24,7 +24,7 @@ spec:
     processPushSecret: false
     log: {timeEncoding: iso8601}
     # How soon the status of a store shows lost or restored permissions; the default is 5 min.
-    extraArgs: {store-requeue-interval: 5s}
+    extraArgs: {store-requeue-interval: 15s}
     resources: {requests: {cpu: 10m, memory: 48Mi}, limits: {memory: 512Mi}}
     certController: {create: false}
     webhook:

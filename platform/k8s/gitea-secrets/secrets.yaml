@@ -3,7 +3,7 @@ kind: ExternalSecret
 metadata: {name: gitea-oauth-client-secret, namespace: gitea}
 spec:
   # The platform has 24 h. Short, so that a scenario can wait for a refresh.
-  refreshInterval: 10s
+  refreshInterval: 30s
   secretStoreRef: {kind: ClusterSecretStore, name: vault-backend}
   target: {name: gitea-oauth-client-secret}
   data:

@@ -3,7 +3,7 @@ kind: ExternalSecret
 metadata: {name: identity-clients, namespace: identity}
 spec:
   # The platform has 24 h. Short, so that a scenario can wait for a refresh.
-  refreshInterval: 10s
+  refreshInterval: 30s
   secretStoreRef: {kind: ClusterSecretStore, name: vault-backend}
   target: {name: identity-clients}
   data: ${clients}
@@ -13,7 +13,7 @@ kind: ExternalSecret
 metadata: {name: vault-oauth-client-secret, namespace: vault}
 spec:
   # The platform has 24 h. Short, so that a scenario can wait for a refresh.
-  refreshInterval: 10s
+  refreshInterval: 30s
   secretStoreRef: {kind: ClusterSecretStore, name: vault-backend}
   target: {name: vault-oauth-client-secret}
   data:

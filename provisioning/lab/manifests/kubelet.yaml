@@ -33,6 +33,8 @@ imageGCHighThresholdPercent: 100
 # A scenario must see within its patience that a node is dead.
 nodeLeaseDurationSeconds: 12
 nodeStatusUpdateFrequency: 4s
+# The default, which the line above would replace: an unchanged status would reach every watcher of nodes every 4 s.
+nodeStatusReportFrequency: 5m
 serializeImagePulls: false
 maxPods: 60
 logging:

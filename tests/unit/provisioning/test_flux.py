@@ -82,7 +82,7 @@ def test_the_conditions_beyond_workloads_belong_to_kustomizations_that_exist() -
 
 def answering(lab: Lab, monkeypatch: pytest.MonkeyPatch, **status: Any) -> None:
     """Let the API have a Kustomization with this status, and the Git server its newest commit."""
-    branch = lab.root(git_server.HOST) / "srv/git/platform.git/refs/heads/main"
+    branch = lab.git_storage / "platform.git/refs/heads/main"
     branch.parent.mkdir(parents=True)
     branch.write_text(f"{HEAD}\n")
     found = {"metadata": {"generation": 1}, "status": status}

@@ -46,8 +46,8 @@ patches:
         value:
           - --events-addr=http://notification-controller.flux-system.svc.cluster.local./
           - --log-encoding=json
-          # A bootstrap is a chain of dependencies; the default is 30 s for each.
-          - --requeue-dependency=2s
+          # A bootstrap is a chain of dependencies; the default is 30 s for each. Every attempt writes a status and an event.
+          - --requeue-dependency=4s
           - --concurrent=16
   - target: {kind: Deployment, name: notification-controller}
     patch: |
