@@ -83,6 +83,15 @@ INCIDENTS = (
         unproven=_STATIC,
     ),
     Incident(
+        slug="restore-lives-in-git",
+        symptom="Deleted objects or old data return after a rebuild, or after each interval of Flux.",
+        cause="A Restore, or a Job with ttlSecondsAfterFinished, is in a folder that Flux applies.",
+        cure="Remove it from Git after it has run, or remove its TTL.",
+        matches=contradicted,
+        about=("decision-jobs-run-once",),
+        unproven=_STATIC,
+    ),
+    Incident(
         slug="layer2-needs-vault",
         symptom="The first apply of a layer fails to connect; on an existing platform it works.",
         cause="A layer configures the provider of a service that this or a later layer deploys.",

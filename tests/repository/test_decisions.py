@@ -37,6 +37,7 @@ CASES = [
     for file in sorted(BREAKS.glob("*.toml"))
     for case in tomllib.loads(file.read_text(encoding="utf-8"))["case"]
 ]
+OF_THE_LAB = tomllib.loads((HERE / "platform_breaks.toml").read_text(encoding="utf-8"))
 
 
 def held(root: Path) -> Audit:
@@ -100,8 +101,14 @@ def test_a_small_change_violates_exactly_its_rule(slug: str, case: dict[str, Any
     assert broken.unread == ()
 
 
-def changed(root: Path, changes: list[dict[str, str]]) -> Path:
-    shutil.copytree(OBEYS, root)
+@pytest.mark.parametrize("slug", OF_THE_LAB)
+def test_a_small_change_of_the_labs_repository_violates_exactly_its_rule(slug: str, tmp_path: Path) -> None:
+    broken = held(changed(tmp_path / "repository", [OF_THE_LAB[slug]], REPOSITORY))
+    assert [name for name, each in broken.judgements.items() if each.verdict is Verdict.FAIL] == [slug]
+
+
+def changed(root: Path, changes: list[dict[str, str]], original: Path = OBEYS) -> Path:
+    shutil.copytree(original, root)
     for change in changes:
         file = root / change["file"]
         text = file.read_text(encoding="utf-8") if file.exists() else ""

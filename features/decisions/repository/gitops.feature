@@ -42,3 +42,8 @@ Feature: GitOps: Flux applies Kustomizations in dependency order
   Scenario: Versions are pinned
     A rebuild must install the versions that were tested.
     Then the repository has no violation of versions-are-pinned
+
+  @id:decision-jobs-run-once
+  Scenario: Flux applies no Job with a TTL, and no Restore
+    Flux would run them again.
+    Then the repository has no violation of jobs-run-once
