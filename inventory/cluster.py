@@ -170,6 +170,8 @@ class Capabilities(Table):
     """destroy the cluster and build it anew; only the lab"""
     power: kinds.Flag = False
     """switch machines off and on; an existing cluster needs `cluster.identity` and `[power]` for it"""
+    blackout: kinds.Flag = False
+    """switch all nodes off at once; needs `power`"""
     processes: kinds.Flag = False
     """stop and pause single services of a machine; only the lab"""
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from ipaddress import IPv4Address
+from ipaddress import IPv4Address, IPv4Network
 from pathlib import Path
 from typing import Annotated, Literal
 
@@ -161,6 +161,11 @@ class Inventory(Table):
     def resolver(self) -> str:
         """The first DNS resolver of the nodes. Raises LeftOut."""
         return self._given(next(iter(self.node.resolvers), None), "node.resolvers")
+
+    @property
+    def own_networks(self) -> tuple[IPv4Network, ...]:
+        """The addresses at which only a running cluster answers DNS queries: Services, pods and the DNS VIP."""
+        return (self.cluster.service_network, self.cluster.pod_network, IPv4Network(self.vips.dns))
 
     @property
     def own_site(self) -> str:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
+from ipaddress import IPv4Address, IPv4Network
 from typing import TYPE_CHECKING
 
 from probes import dns
@@ -11,6 +12,8 @@ from probes.dns import Answer
 from probes.outcomes import CannotObserve, NetworkFailure
 
 if TYPE_CHECKING:
+    from collections.abc import Iterable
+
     from probes.vantage import Vantage
 
 _FILE = "/proc/1/root/etc/resolv.conf"
@@ -29,6 +32,10 @@ class Resolver:
     def works(self) -> bool:
         """Whether it returned an address."""
         return isinstance(self.answer, Answer) and bool(self.answer.data("A"))
+
+    def is_in(self, networks: Iterable[IPv4Network]) -> bool:
+        """Whether its address is in one of these IPv4 networks."""
+        return ":" not in self.address and any(IPv4Address(self.address) in each for each in networks)
 
     def __str__(self) -> str:
         return f"{self.address}: {self.answer}"

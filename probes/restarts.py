@@ -81,6 +81,11 @@ class Container:
     restarts: int
     last: str = ""
 
+    @property
+    def out_of_memory(self) -> bool:
+        """Whether the kernel ended it at its memory limit."""
+        return self.last.startswith("OOMKilled")
+
     def __str__(self) -> str:
         last = f", last {self.last}" if self.last else ""
         return f"{self.namespace}/{self.pod} {self.name}: {self.restarts} restarts{last}"

@@ -35,11 +35,33 @@ def of(api: Api, node: str, cut: datetime) -> tuple[str, ...]:
     return (*silent, *(f"{name} has a status from before {cut:%H:%M:%S}" for name in sorted(names)))
 
 
+def ready_since(api: Api) -> dict[str, datetime]:
+    """Return for each namespace when (UTC) the last of its ready pods became ready with its present containers.
+
+    Raises:
+        CannotObserve: as every reader of `probes.kubernetes`.
+
+    """
+    found = (
+        (
+            max([datetime.fromisoformat(ready["lastTransitionTime"]), *_starts(pod)]),
+            pod["metadata"]["namespace"],
+        )
+        for pod in api.list("the pods of all namespaces", "/api/v1/pods")
+        for ready in _ready(pod)
+    )
+    return {namespace: since for since, namespace in sorted(found)}
+
+
 def _is_old(pod: JsonObject, cut: datetime) -> bool:
+    return bool(_ready(pod)) and any(one <= cut for one in _starts(pod))
+
+
+def _ready(pod: JsonObject) -> list[JsonObject]:
     conditions = parts(pod, "status", "conditions")
-    if not any((one.get("type"), one.get("status")) == ("Ready", "True") for one in conditions):
-        return False
-    starts = [
-        part(one, "state", "running").get("startedAt") for one in parts(pod, "status", "containerStatuses")
-    ]
-    return any(datetime.fromisoformat(one) <= cut for one in starts if one)
+    return [one for one in conditions if (one.get("type"), one.get("status")) == ("Ready", "True")]
+
+
+def _starts(pod: JsonObject) -> list[datetime]:
+    running = (part(one, "state", "running") for one in parts(pod, "status", "containerStatuses"))
+    return [datetime.fromisoformat(one["startedAt"]) for one in running if one.get("startedAt")]

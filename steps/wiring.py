@@ -72,6 +72,13 @@ class Power(Protocol):
     def is_on(self, node: str) -> bool: ...
 
 
+class Router(Protocol):
+    """Switches the router between the cluster and the internet; it is on after the scenario."""
+
+    def off(self) -> None: ...
+    def on(self) -> None: ...
+
+
 class Scratch(Protocol):
     """The scenario's own namespace. `apply` takes the name of a template in `steps/manifests/`.
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import dataclass
 from datetime import UTC, datetime
 
 from probes import stale_status
@@ -11,6 +12,8 @@ from probes.waiting import Patience
 from provisioning.target import Power
 from workbench.making import Named
 from workbench.run import Run
+
+_ROUTER = "gateway"
 
 
 class RestoringPower(Named[None]):
@@ -62,3 +65,18 @@ class RestoringPower(Named[None]):
 
     def _stale(self, node: str) -> tuple[str, ...]:
         return stale_status.of(self._api, node, self._cut[node])
+
+
+@dataclass(frozen=True, slots=True)
+class Router:
+    """The lab's router, without which the cluster reaches neither the internet nor the VPS."""
+
+    power: Power
+
+    def off(self) -> None:
+        """Cut its power."""
+        self.power.off(_ROUTER)
+
+    def on(self) -> None:
+        """Restore its power."""
+        self.power.on(_ROUTER)

@@ -43,3 +43,7 @@ Feature: The cluster consists of the planned nodes
   @id:nodes-resolve-public-names
   Scenario: Every node resolves public names
     Then every resolver of every node resolves the ACME directory's host
+
+  @id:node-resolvers-outside
+  Scenario: Nodes start without the cluster's DNS
+    Then every node has a resolver outside the cluster

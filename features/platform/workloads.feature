@@ -1,6 +1,6 @@
 @conformance
 Feature: Every workload can be rolled out and moved
-  When this fails, pods run, but the next update, drain or lost node takes an application down.
+  When this fails, the next update, drain or lost node takes an application down.
   Not covered: whether new pods become Ready; node capacity.
 
   @id:rollouts-finished @readonly
@@ -23,3 +23,7 @@ Feature: Every workload can be rolled out and moved
   @id:aggregated-apis-available @readonly
   Scenario: Every aggregated API is Available
     Then every APIService with a Service is Available
+
+  @id:none-out-of-memory @readonly
+  Scenario: No container runs out of memory
+    Then no container's last restart had the reason OOMKilled

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from ipaddress import IPv4Network
 from itertools import combinations
 
+import pytest
 from pytest_bdd import scenarios, then
 
 from inventory import Acme, Planned
@@ -17,6 +18,8 @@ from steps.wiring import At, InPod, OnNode, Wait
 
 scenarios("nodes/nodes.feature")
 
+Resolvers = Mapping[str, tuple[resolvers.Resolver, ...]]
+"""By the node's name."""
 CONTROL_PLANE = "control-plane"
 TAINT = "node-role.kubernetes.io/control-plane=:NoSchedule"
 
@@ -139,10 +142,19 @@ def workers_announce_addresses(api: Api, inventory: Planned, seen: Seen) -> None
     assert [one.name for one in existing("worker", found) if not one.balanced] == []
 
 
-@then("every resolver of every node resolves the ACME directory's host")
-def nodes_resolve_public_names(at_node: At, inventory: Planned, acme: Acme, seen: Seen) -> None:
+@pytest.fixture
+def node_resolvers(at_node: At, inventory: Planned, acme: Acme, seen: Seen) -> Resolvers:
     found = {one.name: resolvers.resolvers(at_node(one.name), acme.chosen.host) for one in inventory.nodes}
-    seen(f"the answers for {acme.chosen.host}", found, "every node")
-    assert {name: bool(each) and all(one.works for one in each) for name, each in found.items()} == (
-        dict.fromkeys(found, True)
-    )
+    return seen(f"the answers for {acme.chosen.host}", found, "every node")
+
+
+@then("every resolver of every node resolves the ACME directory's host")
+def nodes_resolve_public_names(node_resolvers: Resolvers) -> None:
+    works = {name: bool(each) and all(one.works for one in each) for name, each in node_resolvers.items()}
+    assert works == dict.fromkeys(node_resolvers, True)
+
+
+@then("every node has a resolver outside the cluster")
+def resolvers_are_outside(node_resolvers: Resolvers, inventory: Planned) -> None:
+    own = inventory.own_networks
+    assert [name for name, each in node_resolvers.items() if all(one.is_in(own) for one in each)] == []

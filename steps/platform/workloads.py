@@ -5,7 +5,7 @@ from __future__ import annotations
 from pytest_bdd import scenarios, then
 
 from inventory import Planned
-from probes import rollouts
+from probes import restarts, rollouts
 from probes.kubeapi import NOT_OURS
 from probes.kubernetes import Api
 from steps.vocabulary.seen import Seen, existing
@@ -57,3 +57,9 @@ def apis_are_available(eventually: Wait, api: Api) -> None:
         expected="at least one aggregated API exists, and all are Available",
         patience="service_answers",
     )
+
+
+@then("no container's last restart had the reason OOMKilled")
+def none_is_out_of_memory(api: Api, seen: Seen) -> None:
+    restarted = [one for one in existing("container", restarts.containers(api)) if one.restarts]
+    assert [str(one) for one in seen("the restarted containers", restarted) if one.out_of_memory] == []

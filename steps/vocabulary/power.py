@@ -11,7 +11,7 @@ from steps.vocabulary import places
 from steps.wiring import Power
 
 
-class Outages(Protocol):
+class Outages(Power, Protocol):
     """The machines that a scenario switched off."""
 
     def outdated(self) -> tuple[str, ...]:

@@ -1,0 +1,26 @@
+@disruptive @requires:power @requires:blackout
+Feature: The platform starts by itself after a power cut
+  When this fails, two services wait for each other.
+  Not covered: the VPS' power, damaged disks, a registry cache without its upstream.
+
+  Background:
+    Given every workload of the platform has all its pods
+    And a user in the allowed group
+
+  @id:cold-start
+  Scenario: All nodes lose power
+    When all nodes lose power, and it returns
+    Then within 10 minutes the user signs in to every application
+    And within 10 minutes every workload has new, ready pods
+    And all Vault servers are running and unsealed
+    And Flux fetches the platform's repository
+
+  @id:cold-start-without-internet @requires:processes
+  Scenario: The internet returns after the nodes
+    When the router is off
+    And all nodes lose power, and it returns
+    Then within 10 minutes these have new, ready pods: coredns, metallb, ingress, powerdns, vault, identity
+    When the router is on again
+    Then within 10 minutes the user signs in to every application
+    And within 10 minutes every workload has new, ready pods
+    And Flux fetches the platform's repository

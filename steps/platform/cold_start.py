@@ -1,0 +1,161 @@
+"""The platform starts by itself after a power cut."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, field
+from datetime import UTC, datetime
+
+from pytest_bdd import parsers, scenarios, then, when
+
+from inventory import Acme, Planned
+from probes import flux, kubernetes, resolvers, stale_status
+from probes.kubeapi import OURS
+from probes.kubernetes import Api
+from probes.oidc import codes
+from probes.oidc.relying_party import SignedIn, Start
+from probes.oidc.signin import Callback
+from probes.waiting import Patience
+from steps.vocabulary.flux import INTERVAL, OwnFlux, called, within
+from steps.vocabulary.people import Person
+from steps.vocabulary.power import Outages, switch
+from steps.vocabulary.relying_parties import GetParty, Party
+from steps.vocabulary.seen import Seen
+from steps.vocabulary.services import NamespacesOf
+from steps.wiring import At, Router, Wait
+
+scenarios("platform/cold_start.feature")
+
+HOLD = 10.0
+"""Seconds for which pods must stay ready: one may crash because another one is not there yet."""
+SOURCE = "after-the-cut"
+
+
+@dataclass(slots=True)
+class ColdStart:
+    """The time since the power returned. logins: seconds until the first one, by application."""
+
+    api: Api
+    power: Outages
+    began: datetime = field(default_factory=lambda: datetime.now(UTC))
+    logins: dict[str, int] = field(default_factory=dict[str, int])
+
+    def within(self, minutes: int, hold: float = 0.0) -> Patience:
+        """Return what is left of so many minutes."""
+        return Patience(within=max(minutes * 60 - self.seconds(datetime.now(UTC)), 1), every=2.0, hold=hold)
+
+    def seconds(self, until: datetime) -> int:
+        return round((until - self.began).total_seconds())
+
+    def pending(self, namespaces: Collection[str] = ()) -> list[str]:
+        """Return what has not started again; of the workloads, only those in these namespaces, if there are any."""
+        workloads = [one for one in kubernetes.workloads(self.api) if not one.complete]
+        chosen = (one for one in workloads if not namespaces or one.namespace in namespaces)
+        return [*self.power.outdated(), *map(str, chosen)]
+
+    def order(self) -> Mapping[str, int]:
+        """Return the seconds until the last pod of each namespace was ready, the first namespace first."""
+        found = sorted(stale_status.ready_since(self.api).items(), key=lambda each: each[1])
+        return {namespace: self.seconds(since) for namespace, since in found}
+
+    def sign_in(self, party: Party, kind: str, person: Person) -> object:
+        """Try a login, unless one has succeeded; return how it ended."""
+        if party.name in self.logins:
+            return SignedIn(party.username_of(person))
+        visitor = party.visitor()
+        ended: object = party.begin(visitor)
+        if isinstance(ended, Start):
+            ended = codes.sign_in(visitor, kind, ended.location, person.username, person.password)
+        if isinstance(ended, Callback):
+            ended = party.finish(visitor, ended.url)
+        if isinstance(ended, SignedIn):
+            self.logins[party.name] = self.seconds(datetime.now(UTC))
+        return ended
+
+
+@when("the router is off")
+def router_off(router: Router) -> None:
+    router.off()
+
+
+@when("all nodes lose power, and it returns", target_fixture="cold")
+def power_is_cut(
+    api: Api, power: Outages, inventory: Planned, at_node: At, acme: Acme, seen: Seen
+) -> ColdStart:
+    seen(
+        "the resolvers before the power cut",
+        resolvers.resolvers(at_node(first := inventory.nodes[0].name), acme.chosen.host),
+        first,
+    )
+    switch(power, switch(power, tuple(inventory.nodes), "off"), "on")
+    return ColdStart(api, power)
+
+
+@then(parsers.parse("within {minutes:d} minutes these have new, ready pods: {services}"))
+def services_start(
+    cold: ColdStart, namespaces_of: NamespacesOf, eventually: Wait, seen: Seen, minutes: int, services: str
+) -> None:
+    namespaces = set(namespaces_of(*services.split(", ")).values())
+    eventually(
+        lambda: cold.pending(namespaces),
+        lambda pending: not pending,
+        expected=f"every workload of {services} has new, ready pods",
+        patience=cold.within(minutes, HOLD),
+    )
+    seen("what has not started without the internet", cold.pending())
+
+
+@when("the router is on again")
+def router_on(router: Router, cold: ColdStart, seen: Seen) -> None:
+    router.on()
+    seen("seconds from the power until the internet", cold.seconds(datetime.now(UTC)))
+
+
+@then(parsers.parse("within {minutes:d} minutes the user signs in to every application"))
+def user_signs_in(
+    cold: ColdStart,
+    relying_party: GetParty,
+    inventory: Planned,
+    person: Person,
+    eventually: Wait,
+    seen: Seen,
+    minutes: int,
+) -> None:
+    parties = [relying_party(name) for name in inventory.relying_parties]
+    eventually(
+        lambda: {one.name: cold.sign_in(one, inventory.identity.kind, person) for one in parties},
+        lambda found: bool(found) and all(isinstance(each, SignedIn) for each in found.values()),
+        expected="the user has signed in to every application",
+        patience=cold.within(minutes),
+        vantage="the public internet",
+    )
+    seen("seconds from the power until the first login", cold.logins, "the public internet")
+
+
+@then(parsers.parse("within {minutes:d} minutes every workload has new, ready pods"))
+def workloads_start(cold: ColdStart, eventually: Wait, seen: Seen, minutes: int) -> None:
+    eventually(
+        cold.pending,
+        lambda pending: not pending,
+        expected="every workload has new, ready pods",
+        patience=cold.within(minutes, HOLD),
+    )
+    seen("seconds from the power until each namespace was ready", cold.order())
+
+
+@then("Flux fetches the platform's repository")
+def flux_fetches(own_flux: OwnFlux, eventually: Wait) -> None:
+    eventually(
+        own_flux.platform.source,
+        lambda found: found.ready,
+        expected="the platform's source is Ready",
+        patience=within(INTERVAL),
+    )
+    # That may be from before the power cut.
+    own_flux.source(SOURCE)
+    eventually(
+        lambda: called(flux.sources(own_flux.platform.api, OURS), own_flux.scratch.namespace, SOURCE),
+        lambda found: any(one.ready for one in found),
+        expected="a new GitRepository of the platform's branch is Ready",
+        patience=within(INTERVAL),
+    )
