@@ -23,6 +23,7 @@ from probes import (
     http,
     kubernetes,
     ownership,
+    restarts,
     serials,
     tcp,
     tls,
@@ -248,18 +249,20 @@ def provider_calls_itself(host: str) -> Gate[Target]:
 
 
 def unsynced(name: str, *, ready: bool, version: str = "v2") -> Gate[Target]:
-    """An ExternalSecret of a ClusterSecretStore has failed, which it does only at its next refresh.
+    """ExternalSecrets of a ClusterSecretStore have failed, which each does only at its next refresh.
 
-    ready, version: the state of the store, and the version of the secrets engine that it reads.
+    ready, version: the state of the store, and the version of the secrets engine that it reads. A store that is
+    Ready is the cause only if all of them have failed.
     """
 
     def observe(target: Target) -> bool:
         api, wanted = reach.api(target), (filled(target, name), ready, version)
         stores = [one for one in external_secrets.stores(api) if (one.name, one.ready, one.version) == wanted]
-        failed = [one for one in external_secrets.external_secrets(api) if not one.ready]
-        return any(one.is_from(store) for store in stores for one in failed)
+        found = external_secrets.external_secrets(api)
+        failed = [not one.ready for store in stores for one in found if one.is_from(store)]
+        return any(failed) and (all(failed) or not ready)
 
-    return _felt("an ExternalSecret cannot read its ClusterSecretStore", observe)
+    return _felt("ExternalSecrets cannot read their ClusterSecretStore", observe)
 
 
 def drawn(namespace: str, name: str, *, seconds: int) -> Gate[Target]:
@@ -295,6 +298,16 @@ def waits(namespace: str, reason: str) -> Gate[Target]:
         return any((each.namespace, each.reason) == wanted for each in found)
 
     return _felt(f"a container is waiting with reason {reason}", observe)
+
+
+def out_of_memory(pod: str) -> Gate[Target]:
+    """A container of a pod was restarted after OOMKilled."""
+    return _felt(
+        "a container was OOMKilled",
+        lambda target: any(
+            one.pod == pod and one.out_of_memory for one in restarts.containers(reach.api(target))
+        ),
+    )
 
 
 def runs(path: str, words: str) -> Gate[Target]:

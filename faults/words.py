@@ -164,6 +164,9 @@ _DERIVED: Mapping[str, Callable[[Inventory], object]] = {
     "pool of dns": lambda inventory: _pool(inventory, inventory.vips.dns).name,
     "half of the services": _half,  # the first half of the pool's addresses
     "mirrored registry": lambda inventory: _there(inventory, "registry").mirrored[0],
+    "unseen image": lambda inventory: _there(inventory, "registry").unseen[-1],
+    # the address that kubeadm chooses
+    "cluster dns": lambda inventory: inventory.cluster.service_network[10],
     # relative to the zone
     "website": lambda inventory: _relative(inventory, _there(inventory, "services.test-app.host")),
     "login path": lambda inventory: _there(inventory, "services.test-app.login_paths")[0],

@@ -111,6 +111,14 @@ INCIDENTS = (
         reproduce="pytest -m conformance --fault kustomization_path_missing",
     ),
     Incident(
+        slug="manifests-not-built",
+        symptom="A Kustomization reports BuildFailed, and keeps its last revision.",
+        cause="A manifest is invalid, or has a variable that postBuild does not set, as scripts in ConfigMaps do.",
+        cure="Read the condition's message. Write `$${NAME}` for a variable that is not one of Flux.",
+        matches=on(Look, troubled(troubles.BUILD)),
+        reproduce="pytest -m conformance --fault variable_unset",
+    ),
+    Incident(
         slug="kustomization-suspended",
         symptom="Commits to one component have no effect, without an error.",
         cause="It was suspended for a repair (`flux suspend`), and not resumed.",

@@ -28,13 +28,17 @@ Kubelet = Response | Connected | NetworkFailure
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """The planned nodes. version: of Kubernetes; vip: the API's; sysctls: the unsafe ones that are allowed."""
+    """The planned nodes. version: of Kubernetes; vip: the API's; sysctls: the unsafe ones that are allowed.
+
+    own: the networks in which only the running cluster answers.
+    """
 
     nodes: tuple[Planned, ...]
     version: str
     vip: str
     pod_network: IPv4Network
     sysctls: frozenset[str]
+    own: tuple[IPv4Network, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -109,6 +113,7 @@ def _plan(subject: Subject) -> Plan:
         vip=str(inventory.vips.api),
         pod_network=inventory.cluster.pod_network,
         sysctls=frozenset(inventory.node.unsafe_sysctls),
+        own=inventory.own_networks,
     )
 
 

@@ -144,6 +144,13 @@ def _read_only_port(evidence: Evidence) -> bool:
     return bool(evidence.facts(Connected))
 
 
+def _resolves_by_itself(evidence: Evidence) -> bool:
+    """A resolver of a node is a Service or a pod of the cluster."""
+    look = evidence.look(Look)
+    plan = seen(look.plan, None) if look else None
+    return plan is not None and any(each.is_in(plan.own) for each in evidence.facts(Resolver))
+
+
 INCIDENTS = (
     Incident(
         slug="node-powered-off",
@@ -327,5 +334,14 @@ INCIDENTS = (
         cure="Correct the node's resolvers.",
         matches=lambda evidence: any(not each.works for each in evidence.facts(Resolver)),
         reproduce="pytest -m conformance --fault node_without_resolver",
+    ),
+    Incident(
+        slug="resolver-in-cluster",
+        symptom="After a power cut no public name resolves; Flux and image pulls fail with 'no such host'.",
+        cause="The nodes use the cluster's own DNS, which forwards to the resolvers of its node: itself.",
+        cure="Give every node a resolver outside the cluster, and restart the pods of the cluster DNS.",
+        matches=_resolves_by_itself,
+        underlies=True,
+        reproduce="pytest -m conformance --fault resolver_in_cluster",
     ),
 )

@@ -8,13 +8,14 @@ from datetime import UTC, datetime
 from functools import partial
 from pathlib import Path
 
-from diagnosis.look import Sight, Subject, Unseen
-from probes import certificates, external_secrets, seal, sealed_secrets
+from diagnosis.look import UNRECORDED, Sight, Subject, Unseen
+from probes import certificates, external_secrets, restarts, seal, sealed_secrets
 from probes.certificates import Pair
 from probes.external_secrets import ExternalSecret, Store
 from probes.kubeapi import NOT_OURS
 from probes.kubeobjects import Workload
 from probes.outcomes import NetworkFailure
+from probes.restarts import WaitedFor
 from probes.seal import SealStatus
 from probes.sealed_secrets import Key, SealedSecret
 from probes.together import at_once
@@ -28,6 +29,7 @@ class Look:
 
     servers: of Vault, by pod. external_secrets, sealed: without those of scenarios. keys: of the sealed-secrets
     controller. pair: of layer 00. operators: the Deployments of External Secrets, sealed-secrets and Reloader.
+    lacked: the Secrets and ConfigMaps that Vault's pods have lacked within the last hour.
     """
 
     servers: Mapping[str, SealStatus | NetworkFailure] | Unseen
@@ -38,6 +40,7 @@ class Look:
     pair: Pair | Unseen
     operators: tuple[Workload, ...] | Unseen
     at: datetime | Unseen
+    lacked: tuple[WaitedFor, ...] | Unseen = UNRECORDED
 
 
 def _servers(subject: Subject) -> Mapping[str, SealStatus | NetworkFailure]:
@@ -70,4 +73,7 @@ SIGHTS: Mapping[str, Sight] = {
     "pair": _pair,
     "operators": lambda subject: subject.workloads_called(EXTERNAL_SECRETS, RELOADER, SEALED_SECRETS),
     "at": lambda _: datetime.now(tz=UTC),
+    "lacked": lambda subject: restarts.waited_for(
+        subject.api(), subject.inventory.services["vault"].namespace
+    ),
 }

@@ -34,6 +34,13 @@ def _a_server_sealed(look: Look) -> bool:
     return SealStatus(sealed=True) in seen(look.servers, {}).values()
 
 
+def _without_key(look: Look) -> bool:
+    """No server of Vault is unsealed, and their pods lack a Secret or one of its keys."""
+    lacks = any(each.missing.of == "Secret" for each in seen(look.lacked, ()))
+    servers = seen(look.servers, {}).values()
+    return lacks and bool(servers) and SealStatus(sealed=False) not in servers
+
+
 def _store_refused(look: Look) -> bool:
     """A store is not Ready, although every server of Vault is unsealed."""
     refused = any(not each.ready for each in seen(look.stores, ()))
@@ -112,6 +119,15 @@ INCIDENTS = (
         matches=on(Look, _a_server_sealed),
         about=("secrets/*", "platform/*"),
         reproduce="pytest -m conformance --fault vault_server_sealed",
+    ),
+    Incident(
+        slug="unseal-key-missing",
+        symptom="After a power cut no Vault server starts; their pods have the event FailedMount.",
+        cause="The unseal key is no longer in its Secret. Only the running servers had it, or Vault itself.",
+        cure="Restore the Secret from a copy outside the cluster. Never fill it from Vault.",
+        matches=on(Look, _without_key),
+        about=("secrets/*",),
+        reproduce="pytest -m disruptive --fault unseal_key_only_in_vault",
     ),
     Incident(
         slug="vault-cluster-addr",

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from diagnosis.chapters.storage_incidents import rolled
 from diagnosis.incident import Evidence, Incident
+from probes.restarts import Container
 from probes.rollouts import ApiService, Budget, NextPod, Rollout
 
 
@@ -68,5 +69,13 @@ INCIDENTS = (
         cure="Restore the Service, or delete the APIService.",
         matches=lambda evidence: any(not each.available for each in evidence.facts(ApiService)),
         reproduce="pytest -m conformance --fault aggregated_api_dead",
+    ),
+    Incident(
+        slug="out-of-memory",
+        symptom="A pod is Ready most of the time, and its work stalls: source-controller with a large Helm index.",
+        cause="A container reaches its memory limit again and again.",
+        cure="Raise the limit, or find the input that has grown.",
+        matches=lambda evidence: any(each.out_of_memory for each in evidence.facts(Container)),
+        reproduce="pytest -m conformance --fault memory_limit_reached",
     ),
 )

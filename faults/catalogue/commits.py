@@ -1,15 +1,15 @@
-"""Faults in Git that Flux applies without an error. Each has a branch of its own."""
+"""Faults in Git. Each has a branch of its own."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 
-from faults import reach
+from faults import reach, symptoms
 from faults.catalogue.gitops import followed
 from faults.fault import Fault
 from faults.kinds.git import BranchPushed
 from faults.kinds.together import Together
-from probes import flux
+from probes import flux, flux_troubles
 from provisioning.gates import Gate
 from provisioning.target import Target
 
@@ -83,4 +83,20 @@ CLAIM_PRUNED = Fault(
     turns_red=("no-object-beside-git",),
     may_turn=("claims-not-deleted", "history-kept", "bootstrap/second_run"),
     shows=_applied("clusterspec-pruned", 2),
+)
+VARIABLE_UNSET = Fault(
+    slug="variable_unset",
+    kind=Together(
+        (
+            BranchPushed(
+                "clusterspec-unset", {"script.yaml": _MAP % "script" + "data: {run: 'echo ${HOME}'}"}
+            ),
+            *followed("clusterspec-unset", postBuild={"substitute": {"another": "one"}}),
+        )
+    ),
+    says="a script in a ConfigMap has a variable, which Flux takes for one of its own",
+    cause="manifests-not-built",
+    turns_red=("flux-ready[Kustomization]",),
+    may_turn=("bootstrap/second_run",),
+    shows=symptoms.troubled("Kustomization", "clusterspec-unset", flux_troubles.BUILD),
 )

@@ -70,9 +70,9 @@ def _release(name: str, then: dict[str, Any]) -> ObjectAdded:
     )
 
 
-def followed(branch: str) -> tuple[ObjectAdded, ObjectAdded]:
+def followed(branch: str, **spec: Any) -> tuple[ObjectAdded, ObjectAdded]:
     """Add a source and a Kustomization, of the branch's name, that apply each of its commits soon."""
-    how = {"prune": True, "wait": True, "deletionPolicy": "WaitForTermination"}
+    how = {"prune": True, "wait": True, "deletionPolicy": "WaitForTermination", **spec}
     return _of_branch(branch, interval="5s"), _kustomization(branch, branch, path="./", **how)
 
 

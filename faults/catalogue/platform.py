@@ -18,6 +18,13 @@ _SNAPSHOTS = tuple(f"/apis/batch/v1/namespaces/{{{store} snapshots}}" for store 
 _NOTHING = TextReplaced(((r'mv "\$name\.new" "\$name"', 'rm "$name.new"; : >"$name"'),))
 _EMPTY = {"containers": {EACH: {"command": _NOTHING, "args": _NOTHING}}}
 
+
+def without_fallback(on: str) -> files.FileChanged:
+    """The mirror of these nodes falls back to the cache itself."""
+    change = (r'(?ms)^server = "[^"]*"$(.*?\[host\."([^"]+)"\])', r'server = "\2"\1')
+    return files.FileChanged(on=on, paths=(_HOSTS,), changes=(change,))
+
+
 REGISTRY_DOWN = Fault(
     slug="registry_down",
     kind=kubernetes.scaled_down("registry"),
@@ -43,11 +50,7 @@ REGISTRY_MIRROR_SKIPPED = Fault(
 )
 MIRROR_WITHOUT_UPSTREAM = Fault(
     slug="mirror_without_upstream",
-    kind=files.FileChanged(
-        on="second worker",
-        paths=(_HOSTS,),
-        changes=((r'(?ms)^server = "[^"]*"$(.*?\[host\."([^"]+)"\])', r'server = "\2"\1'),),
-    ),
+    kind=without_fallback("second worker"),
     says="the second worker's mirror falls back to the cache itself",
     cause="mirror-without-fallback",
     turns_red=(_FALLBACK, "pulls-without-cache"),

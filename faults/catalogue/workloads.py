@@ -5,6 +5,7 @@ from __future__ import annotations
 from base64 import b64encode
 from typing import Any
 
+from faults import symptoms
 from faults.fault import Fault
 from faults.kinds import kubernetes
 from faults.kinds.certificates import made
@@ -162,4 +163,38 @@ WEBHOOK_AUTHORITY_ENDING = Fault(
     turns_red=("cluster-certificates-valid[the webhooks' authorities]",),
     may_turn=(_ORDER,),
     harmless=True,
+)
+MEMORY_LIMIT_REACHED = Fault(
+    slug="memory_limit_reached",
+    kind=kubernetes.ObjectAdded(
+        kubernetes.beside("gitea", "v1 pods"),
+        {
+            "apiVersion": "v1",
+            "kind": "Pod",
+            "metadata": {"name": "hungry"},
+            "spec": {
+                "terminationGracePeriodSeconds": 0,
+                "volumes": [{"name": "once", "emptyDir": {}}],
+                "containers": [
+                    {
+                        **_WAITS,
+                        "image": "{image}",
+                        # Only at its first start: tail keeps the endless line in memory.
+                        "command": [
+                            "sh",
+                            "-c",
+                            "mkdir /once/done && exec tail /dev/zero; exec sleep infinity",
+                        ],
+                        "volumeMounts": [{"name": "once", "mountPath": "/once"}],
+                        "resources": {"limits": {"memory": "32Mi"}},
+                    }
+                ],
+            },
+        },
+    ),
+    says="a container has reached its memory limit, and runs again",
+    cause="out-of-memory",
+    turns_red=("none-out-of-memory",),
+    may_turn=("bootstrap/*",),
+    shows=symptoms.out_of_memory("hungry"),
 )

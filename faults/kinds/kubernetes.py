@@ -64,6 +64,7 @@ class ObjectChanged(OfCluster):
     (`faults.words`).
     rolls: path of a Deployment that is restarted after the change; "" for none.
     anew: the object is immutable: it is deleted and created again.
+    settles: the injection waits until the changed workload has rolled out.
     """
 
     path: str
@@ -71,6 +72,7 @@ class ObjectChanged(OfCluster):
     on: str = ""
     rolls: str = ""
     anew: bool = False
+    settles: bool = False
 
     @property
     def places(self) -> frozenset[str]:
@@ -108,6 +110,8 @@ class ObjectChanged(OfCluster):
         else:
             send(target, "PATCH", at, was["patch"])
         self._roll(target, at.rpartition("/")[2])
+        if self.settles:
+            _await_rollout(target, at)
 
     def _undo(self, target: Target, at: str, was: Json) -> None:
         if not self.anew:
@@ -153,7 +157,7 @@ class ObjectAdded(Harm):
         collection = at.rpartition("/")[0] + (f"?fieldManager={self.by}" if self.by else "")
         send(target, "POST", collection, filled_in(target, self.manifest), fine=(CONFLICT,))
         if self.then and not holds(get(target, at) or {}, self.then):
-            eventually(lambda: is_settled(target, at), bool, expected=f"{at} has rolled out", patience=_RUNS)
+            _await_rollout(target, at)
             send(target, "PATCH", at, dict(self.then))
 
     def _undo(self, target: Target, at: str, _was: None) -> None:
@@ -267,7 +271,9 @@ def settled(found: Mapping[str, Any]) -> bool:
         wanted, have = status["desiredNumberScheduled"], status.get("numberReady", 0)
         return bool(status.get("updatedNumberScheduled", 0) == wanted == have)
     if "template" in spec and "replicas" in spec:
-        return bool(status.get("readyReplicas", 0) == spec["replicas"] == status.get("replicas", 0))
+        return all(
+            status.get(key, 0) == spec["replicas"] for key in ("readyReplicas", "replicas", "updatedReplicas")
+        )
     return True
 
 
@@ -326,6 +332,10 @@ def beside(service: str, collection: str) -> str:
 def workload(service: str, kind: str = "deployments") -> str:
     """Return the path of the workload of an inventory's service, with names in braces."""
     return f"{beside(service, f'apps/v1 {kind}')}/{{services.{service}.workload}}"
+
+
+def _await_rollout(target: Target, path: str) -> None:
+    eventually(lambda: is_settled(target, path), bool, expected=f"{path} has rolled out", patience=_RUNS)
 
 
 def _held(value: str | None) -> Json:

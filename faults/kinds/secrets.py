@@ -102,17 +102,17 @@ class SecretOverwritten(ExistingObject):
     """A value of a Secret is replaced. The original is kept in the same Secret, under another key.
 
     A controller that would restore the value must be suspended. path: of the Secret in the API; names in braces are
-    replaced (`faults.words`). key: of the value; "" for the first. by: returns the new value.
+    replaced (`faults.words`). key: of the value; "" for the first. by: returns the new value; None removes the key.
     """
 
     key: str = ""
-    by: Callable[[], str] = secrets.token_urlsafe
+    by: Callable[[], str] | None = secrets.token_urlsafe
 
     def _harm(self, target: Target, at: str, _was: None) -> None:
         data = _data(target, at)
         if not _kept(data):
             key = self.key or min(data)
-            other = base64.b64encode(self.by().encode()).decode()
+            other = self.by and base64.b64encode(self.by().encode()).decode()
             send(target, "PATCH", at, {"data": {key + _BEFORE: data[key], key: other}})
 
     def _undo(self, target: Target, at: str, _was: None) -> None:

@@ -10,6 +10,8 @@ import pytest
 
 LONGEST = 45.0
 """Seconds. The longest wait of a conformance scenario in a healthy lab is that for Flux' shortest timeout, 30 s."""
+VARIABLE = "CLUSTERSPEC_PROOF_LONGEST"
+"""Has other seconds."""
 _PRIORITY, _LOWEST = os.getpriority(os.PRIO_PROCESS, 0), 19
 
 
@@ -34,7 +36,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     from fixtures import options, patience, scenarios  # noqa: PLC0415
 
     if options.settings(config).faults:
-        config.stash[patience.LONGEST] = LONGEST
+        config.stash[patience.LONGEST] = float(os.environ.get(VARIABLE, LONGEST))
     left_out = [item for item in items if not any(map(scenarios.name(item).matches, patterns))]
     config.hook.pytest_deselected(items=left_out)
     items[:] = [item for item in items if item not in left_out]

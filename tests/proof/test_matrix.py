@@ -37,6 +37,8 @@ IN_SHORT = ("coredns_absent", "glue_missing store_unauthenticated", "unknown_nam
 BY_DISRUPTION = ("mirror_without_upstream snapshots_empty", "vault_server_sealed")
 """What shows best, or only, where something is broken by the scenario itself."""
 BY_BOOTSTRAP = "program_crashed"
+BY_COLD_START = ("cache_needs_itself", "resolver_in_cluster", "unseal_key_only_in_vault")
+"""Proven by `tests/products/test_cold_start.py`."""
 WITHOUT_API = "sealing-key-strong"
 WITNESSES = (
     "storage-class-default",
@@ -82,7 +84,7 @@ def _called(batch: Batch) -> str:
 
 
 def test_no_fault_is_left_out() -> None:
-    runs = (*BATCHES, *map(_batch, (*BY_DISRUPTION, BY_BOOTSTRAP)))
+    runs = (*BATCHES, *map(_batch, (*BY_DISRUPTION, BY_BOOTSTRAP, *BY_COLD_START)))
     assert {fault.slug for batch in runs for fault in batch} == set(FAULTS)
 
 

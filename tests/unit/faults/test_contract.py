@@ -53,7 +53,7 @@ HOST = "test.test-cluster.agentydragon.com"
 
 def deployment(name: str) -> dict[str, Any]:
     spec = {"replicas": 1, "template": {"metadata": {}, "spec": {"containers": [CONTAINER]}}}
-    status = {"readyReplicas": 1, "replicas": 1}
+    status = {"readyReplicas": 1, "replicas": 1, "updatedReplicas": 1}
     return {"kind": "Deployment", "metadata": {"name": name}, "spec": spec, "status": status}
 
 

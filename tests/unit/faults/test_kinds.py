@@ -69,10 +69,11 @@ def test_a_label_that_was_empty_comes_back_empty() -> None:
 @pytest.mark.parametrize(
     ("status", "settled"),
     [
-        ({"replicas": 2, "readyReplicas": 2, "observedGeneration": 3}, True),
-        ({"replicas": 2, "readyReplicas": 2, "observedGeneration": 2}, False),
-        ({"replicas": 2, "readyReplicas": 1, "observedGeneration": 3}, False),
-        ({"replicas": 3, "readyReplicas": 2, "observedGeneration": 3}, False),
+        ({"replicas": 2, "updatedReplicas": 2, "readyReplicas": 2, "observedGeneration": 3}, True),
+        ({"replicas": 2, "readyReplicas": 2, "observedGeneration": 3}, False),
+        ({"replicas": 2, "updatedReplicas": 2, "readyReplicas": 2, "observedGeneration": 2}, False),
+        ({"replicas": 2, "updatedReplicas": 2, "readyReplicas": 1, "observedGeneration": 3}, False),
+        ({"replicas": 3, "updatedReplicas": 2, "readyReplicas": 2, "observedGeneration": 3}, False),
         ({}, False),
     ],
 )

@@ -1,0 +1,53 @@
+"""The lab starts by itself after a power cut, and each fault that prevents that is named."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from probes.waiting import Patience
+from tests import kept as labs
+from tests.kept import Kept
+from tests.proof import choosing
+from tests.proof.test_matrix import BY_COLD_START, FAULTS
+
+MODULE = "steps/platform/cold_start.py"
+BOTH = ("cold-start", "cold-start-without-internet")
+LONGEST = 240
+"""Seconds after which a wait of a run with a fault fails; a healthy lab needs half of them."""
+BACKS_OFF = Patience(within=300.0, every=2.0)
+"""A kubelet retries a failed pod after up to five minutes."""
+
+
+@pytest.fixture
+def blackout(kept: Kept) -> Iterator[Path]:
+    """The lab's own inventory, with the capability. A lab that has not started again is built anew."""
+    file = kept.folder / "blackout.toml"
+    file.write_text(labs.INVENTORY.read_text().replace("blackout = false", "blackout = true"))
+    yield file
+    try:
+        kept.be_healthy(BACKS_OFF)
+    except AssertionError:
+        kept.repair()
+
+
+def test_the_lab_starts_after_both_power_cuts(kept: Kept, blackout: Path) -> None:
+    outcome = kept.specification(MODULE, inventory=blackout, out=labs.REPORTS / "cold_start")
+    assert outcome.verdicts == dict.fromkeys(BOTH, "pass"), outcome.end
+
+
+@pytest.mark.parametrize(
+    ("fault", "scenario"),
+    [(fault, one) for fault in BY_COLD_START for one in BOTH if one in FAULTS[fault].turns_red],
+)
+def test_a_cold_start_notices(
+    kept: Kept, blackout: Path, monkeypatch: pytest.MonkeyPatch, fault: str, scenario: str
+) -> None:
+    monkeypatch.setenv(choosing.VARIABLE, str(LONGEST))
+    outcome = kept.specification(MODULE, faults=[fault], only=[scenario], inventory=blackout)
+    found = outcome.scenarios[scenario]
+    assert (found["verdict"], found["causes"][:1]) == ("fail", [FAULTS[fault].cause]), outcome.end
+    assert re.search(r"pass \w+ all nodes lose power", outcome.said), "it was red before the power cut"
