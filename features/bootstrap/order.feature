@@ -1,6 +1,6 @@
 @bootstrap @requires:rebuild
 Feature: The bootstrap starts everything after its dependencies
-  When this fails, containers crash until their Secrets exist, or units wait for each other for ever.
+  When this fails, containers crash until their Secrets exist, or units wait for each other.
   Not covered: the order after a node's restart.
 
   Background:

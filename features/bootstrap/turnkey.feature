@@ -1,6 +1,6 @@
 @bootstrap @requires:rebuild
 Feature: One command bootstraps the platform from scratch
-  When this fails, the report's timeline ends at the failed unit, with its last observation and log.
+  When this fails, the report's timeline ends at the failed unit.
   Not covered: the time for downloads and compilation.
 
   Background:

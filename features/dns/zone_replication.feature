@@ -1,5 +1,5 @@
 Feature: The VPS serves the zone as a secondary
-  It retrieves the zone from the primary by zone transfer (AXFR) after each refresh interval.
+  It transfers the zone (AXFR) after each refresh interval.
 
   When this fails, new names are not public and get no certificate; after expiry no name resolves.
   Not covered: IXFR, resolver caches.

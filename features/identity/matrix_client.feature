@@ -1,6 +1,6 @@
 @conformance
 Feature: Matrix clients sign users in by single sign-on
-  When this fails, the homeserver's own page may work, but no client can sign in.
+  When this fails, no Matrix client can sign in.
   Not covered: Element, encryption.
 
   @id:matrix-offers-sso @readonly

@@ -1,8 +1,8 @@
 @conformance @browser
 Feature: Users sign in to every application at the identity provider
-  A real browser on the public internet is used, with the roots of the ACME environment.
+  A real browser on the public internet trusts the ACME environment.
 
-  When this fails, users cannot sign in, or have the wrong rights. The report has the last page and a trace.
+  When this fails, users cannot sign in, or have the wrong rights.
   Not covered: open sessions after a change of groups; the rights in Harbor's user list; Vault's command line; Element.
 
   @id:sso-admin

@@ -1,6 +1,6 @@
 @conformance
 Feature: kubectl top works
-  When this fails, "kubectl top" says that metrics are not available, and autoscalers stop.
+  When this fails, "kubectl top" and autoscalers have no metrics.
   Not covered: history, accuracy.
 
   @id:node-metrics @readonly

@@ -1,6 +1,6 @@
 @disruptive @touches:registry
 Feature: Nodes pull images without the registry cache
-  When this fails, a cache that is down stops all new pods, including its own.
+  When this fails, no new pod starts, not even the cache's.
   Not covered: a cache that hangs or serves corrupt images.
 
   Background:

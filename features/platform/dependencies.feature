@@ -1,6 +1,6 @@
 @conformance @readonly
 Feature: No workload waits for itself
-  When this fails, the cluster runs until its next rebuild; then workloads wait forever for each other's Secrets.
+  When this fails, workloads wait for each other's Secrets after a rebuild.
   Not covered: dependencies at run time, Secrets created by hand.
 
   @id:dependencies-acyclic

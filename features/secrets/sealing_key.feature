@@ -1,6 +1,6 @@
 @conformance @readonly
 Feature: Layer 00 keeps the sealing key pair across rebuilds
-  When this fails, the next rebuild stops because no key decrypts the secrets in Git.
+  When this fails, a rebuilt cluster cannot decrypt the secrets in Git.
   Not covered: the key pair in the cluster (sealed_secrets.feature).
 
   @id:sealing-key-strong

@@ -1,6 +1,6 @@
 @conformance
 Feature: Vault stores secrets on three Raft peers
-  When this fails, a sealed server goes unnoticed until quorum is lost, or new pods wait for their Secrets.
+  When this fails, Vault loses its quorum, or new pods wait for their Secrets.
   Not covered: policies; audit devices; storage of the unseal key.
 
   @id:vault-unsealed
