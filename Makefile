@@ -14,7 +14,7 @@ OPTIONS ?= -n 4
 # A process that was killed, or left by os._exit(0), cannot report its own end.
 FINISHED = $(RUN) -m reports --require-finished $(patsubst --run-dir=%,%,$(filter --run-dir=%,$(OPTIONS)))
 OWN := -n auto --dist worksteal
-PROOF := tests/rebuild tests/lab tests/proof/test_blinding.py tests/proof/test_matrix.py::test_conformance_notices
+PROOF := tests/lab tests/proof/test_blinding.py tests/proof/test_matrix.py::test_conformance_notices
 # The tests start hundreds of processes, each of which would compile the project again.
 unexport PYTHONDONTWRITEBYTECODE
 
@@ -60,13 +60,14 @@ plan: setup ## print the units of the bootstrap
 	@$(RUN) -m provisioning plan
 
 proof: setup artifacts ## kill builds, blind the suite and inject some faults; check that the right scenarios fail
+	$(RUN) -m pytest $(OWN) tests/rebuild
 	$(RUN) -m pytest $(PROOF)
 
 proof-all: setup artifacts ## inject every fault; check that the right scenarios fail (about 100 minutes)
 	CLUSTERSPEC_PROOF=all $(RUN) -m pytest -v --durations=0 tests/proof
 
-proof-variants: setup ## test products in versions that the lab does not run: NAME=gitea, image, nightly, talos or vault
-	$(RUN) -m pytest tests/products $(if $(NAME),-k $(NAME))
+proof-variants: setup ## run what is too heavy for make test: NAME=cold_start, gitea, image, nightly, rebuild, talos or vault
+	$(RUN) -m pytest tests/products $(if $(NAME),-k test_$(NAME))
 
 quick: setup lint ## run the style and type checks, and the tests that need no lab
 	$(RUN) -m pytest $(OWN) tests/unit tests/house -q
@@ -87,6 +88,7 @@ $(VENV)/.ready: requirements.lock debian-packages.txt setup.sh
 	touch $@
 
 test: lint test-own artifacts ## run all checks, the project's own tests, the specification, and the proof
+	$(RUN) -m pytest $(OWN) tests/rebuild
 	trap '$(RUN) -m provisioning down' EXIT; \
 	$(RUN) -m pytest $(OPTIONS) --keep; \
 	$(FINISHED); \
@@ -94,3 +96,4 @@ test: lint test-own artifacts ## run all checks, the project's own tests, the sp
 
 test-own: setup ## run the project's own tests that need no lab
 	$(RUN) -m pytest $(OWN) tests/unit tests/collection tests/house tests/repository
+	$(RUN) -m pytest -q -m decision --repository=platform --no-report
