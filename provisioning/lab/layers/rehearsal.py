@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from provisioning.lab.layers.workspace import Shell
 
 NAME = "rebuild"
-"""The name of its log, and the label of its events."""
+"""The name of its log, and the label of the events after the destroy."""
 
 
 def describe(lab: Lab) -> Path:
@@ -82,13 +82,15 @@ class Rehearsal:
     def _do(self, *options: str, kill: Callable[[], bool] | None = None) -> None:
         """Run the command to its end or its kill, and pass its events on."""
         known = len(events.read(self.journal.phases))
+        # In one timeline, a resource's deletion and its creation would share a row.
+        label = "destroy" if "--destroy-only" in options else NAME
         try:
             self.shell.require(
                 NAME, self.command(*options, kill=kill or bool), -signal.SIGKILL if kill else 0
             )
         finally:
             for event in events.read(self.journal.phases)[known:]:
-                self.listener.finished(replace(event, build=NAME))
+                self.listener.finished(replace(event, build=label))
 
     @property
     def _lab(self) -> Lab:
