@@ -249,17 +249,21 @@ def remove() -> None:
 
 def provisioning(lab: str, *words: str) -> subprocess.CompletedProcess[str]:
     """Run a command of `python -m provisioning` on the lab with this name."""
-    return subprocess.run(command(*words), **_as(lab), capture_output=True, text=True, check=False)
+    return subprocess.run(command(lab, *words), **_as(lab), capture_output=True, text=True, check=False)
 
 
 def start(lab: str, *words: str, said: Path) -> subprocess.Popen[str]:
     """Start such a command without waiting for it. Its output goes to a file: a full pipe would block it."""
     with said.open("w") as file:
-        return subprocess.Popen(command(*words), **_as(lab), stdout=file, stderr=subprocess.STDOUT, text=True)
+        return subprocess.Popen(
+            command(lab, *words), **_as(lab), stdout=file, stderr=subprocess.STDOUT, text=True
+        )
 
 
-def command(*words: str) -> list[str]:
-    return [sys.executable, "-m", "provisioning", *words]
+def command(lab: str, *words: str) -> list[str]:
+    # Machines have 16 times the weight of a process. Beside those of two labs, a command would starve without as much.
+    weight = () if lab == lab_name() else ("nice", "--adjustment=-12")
+    return [*weight, sys.executable, "-m", "provisioning", *words]
 
 
 def _as(lab: str) -> Mapping[str, Any]:
