@@ -11,6 +11,7 @@ from cryptography.hazmat.primitives.asymmetric.rsa import RSAPrivateKey, generat
 
 from faults.fault import Fault
 from faults.kinds.files import LAYER_00, FileMade
+from probes.certificates import private_key
 from provisioning.target import Target
 
 _KEY, _CERTIFICATE = "sealing.key", "sealing.crt"
@@ -28,7 +29,7 @@ def _another_key(_target: Target, file: Path) -> None:
 
 def _ends_soon(_target: Target, file: Path) -> None:
     """Write a certificate for the same key that expires in a few days."""
-    key = serialization.load_pem_private_key(file.with_name(_KEY).read_bytes(), password=None)
+    key = private_key(file.with_name(_KEY).read_bytes())
     if not isinstance(key, RSAPrivateKey):
         raise OSError(f"{file.with_name(_KEY)} holds no RSA key")
     old = x509.load_pem_x509_certificate(file.read_bytes())

@@ -21,6 +21,7 @@ from faults.kinds.kubernetes import NOT_FOUND, OfCluster, beside, get, secret_pa
 from faults.words import filled
 from inventory import Acme
 from probes import cert_manager, tls
+from probes.certificates import private_key
 from probes.tls import Handshake
 from provisioning.target import Target
 
@@ -146,7 +147,7 @@ def ending(authority: str) -> Callable[[Target, Path], None]:
         base, now = reach.lab(target).pki / authority, datetime.now(tz=UTC)
         old = x509.load_pem_x509_certificate(file.read_bytes())
         issuer = x509.load_pem_x509_certificate(base.with_suffix(".crt").read_bytes())
-        signer = serialization.load_pem_private_key(base.with_suffix(".key").read_bytes(), password=None)
+        signer = private_key(base.with_suffix(".key").read_bytes())
         builder = x509.CertificateBuilder(
             issuer.subject, old.subject, old.public_key(), old.serial_number + 1
         )

@@ -11,6 +11,8 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, rsa
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
+from probes.certificates import private_key
+
 if TYPE_CHECKING:
     from pathlib import Path
 
@@ -43,7 +45,7 @@ def sign(
     With `serves` it is a serving certificate for these names and IPv4 addresses, otherwise a client certificate.
     """
     issuer = x509.load_pem_x509_certificate(authority_at.with_suffix(".crt").read_bytes())
-    signer = serialization.load_pem_private_key(authority_at.with_suffix(".key").read_bytes(), password=None)
+    signer = private_key(authority_at.with_suffix(".key").read_bytes())
     key = ec.generate_private_key(ec.SECP256R1())
     names = [x509.NameAttribute(NameOID.COMMON_NAME, name)]
     if group:
