@@ -41,6 +41,8 @@ scenarios("networking/public_path.feature")
 
 WRITTEN = 60.0
 """Seconds until a new host is at the primary at the latest, as the feature promises."""
+WITHDRAWN = Patience(within=15.0, every=1.0)
+"""Another scenario's host still has its record and its route for a moment after its Ingress was deleted."""
 HOPS = ("resolved by the primary", "resolved by the VPS", "certificate issued", "answers the public internet")
 SECRET = "new-tls"  # noqa: S105 - the name of one
 GONE = "NXDOMAIN"
@@ -287,15 +289,18 @@ def only_planned_hosts_are_public(
     websites: Websites,
     own_answers: OwnAnswers,
     zone_records: ZoneRecords,
-    seen: Seen,
+    eventually: Wait,
 ) -> None:
-    hosts = _unplanned(websites, zone_records(), ingresses.ingresses(api, selector=OURS))
-    answers = _by_sni(Pinned(internet, _vps(inventory)), hosts)
-    assert [
-        host
-        for host, one in seen("the answers of unplanned hosts", answers, internet).items()
-        if isinstance(one, Response) and not alike(one, own_answers.unknown)
-    ] == []
+    vps = Pinned(internet, _vps(inventory))
+    eventually(
+        lambda: _by_sni(vps, _unplanned(websites, zone_records(), ingresses.ingresses(api, selector=OURS))),
+        lambda answers: all(
+            alike(one, own_answers.unknown) for one in answers.values() if isinstance(one, Response)
+        ),
+        expected="no unplanned host answers the public internet",
+        patience=WITHDRAWN,
+        vantage=internet.name,
+    )
 
 
 def _by_sni(vps: Pinned, hosts: Iterable[str]) -> Mapping[str, Response | NetworkFailure]:
