@@ -64,8 +64,7 @@ class Evidence:
     def _keep_text(self, made: Attachment, scenario_id: str, content: str | bytes) -> Attachment:
         whole, valid = text.decoded(content) if isinstance(content, bytes) else (content, True)
         # Redact before truncating: half a secret is not recognised.
-        clean = self._redactor.document if "json" in made.media_type else self._redactor.text
-        kept, cut = text.truncated(clean(whole), TEXT_LIMIT)
+        kept, cut = text.truncated(_clean(whole, made.media_type, self._redactor), TEXT_LIMIT)
         notes = [] if valid else ["It is not valid UTF-8; other bytes are written as \\xff."]
         notes += [cut] if cut else []
         made = replace(made, note=" ".join(notes))
@@ -78,10 +77,9 @@ class Evidence:
             bound = text.size(BINARY_LIMIT)
             return replace(made, note=f"Not kept: {text.size(len(content))} exceeds the limit of {bound}.")
         try:
-            scrubbed = self._redactor.scrubbed(content)
+            content = redacted(content, made.media_type, self._redactor)
         except Exception:  # noqa: BLE001 - what cannot be unpacked cannot be checked
             return replace(made, note="Withheld: it could not be checked for secrets.")
-        content = content if scrubbed is None else scrubbed
         made = replace(made, size=len(content))
         if names := self._redactor.leaks_packed(content):
             return replace(made, note=f"Withheld because it contains a secret ({text.listed(list(names))}).")
@@ -112,6 +110,17 @@ class Evidence:
             else _SUFFIXES.get(made.media_type, ".txt" if is_text(made.media_type) else "")
         )
         return f"{next(self._number):03d}-{text.slug(made.name.removesuffix(ending), 40)}{ending.lower()}"
+
+
+def redacted(content: bytes, media_type: str, redactor: Redactor) -> bytes:
+    """A text, zip or PNG without secrets; other content unchanged. Raises if an archive cannot be unpacked."""
+    if is_text(media_type):
+        return _clean(text.decoded(content)[0], media_type, redactor).encode("utf-8", "backslashreplace")
+    return redactor.scrubbed(content) or content
+
+
+def _clean(whole: str, media_type: str, redactor: Redactor) -> str:
+    return redactor.document(whole) if "json" in media_type else redactor.text(whole)
 
 
 def is_text(media_type: str) -> bool:

@@ -64,20 +64,27 @@ def history(out: Path, run: Run) -> list[Past]:
 
 
 def remove_leaks(folder: Path, run: Run, redactor: Redactor) -> Iterable[str]:
-    """Remove evidence that holds a secret which became known later; yields a sentence for each removed file."""
+    """Redact evidence that holds a secret which its writer did not know, such as another process' session in a log.
+
+    A file that cannot be redacted is removed; yields a sentence for each.
+    """
     owners = {
-        attachment.path: scenario.name
+        attachment.path: (scenario.name, attachment.media_type)
         for scenario in run.scenarios
         for attachment in attachments.of_scenario(scenario)
         if attachment.path
     }
     for path in sorted(each for each in (folder / "evidence").rglob("*") if each.is_file()):
-        if names := redactor.leaks_packed(path.read_bytes()):
-            path.unlink()
-            owner = owners.get(path.relative_to(folder).as_posix(), "a scenario that did not finish")
-            yield (
-                f"Evidence of “{owner}” was removed because it contained a secret ({text.listed(list(names))})."
-            )
+        content = path.read_bytes()
+        if names := redactor.leaks_packed(content):
+            unowned = ("a scenario that did not finish", "")
+            owner, media_type = owners.get(path.relative_to(folder).as_posix(), unowned)
+            try:
+                store.write(path, attachments.redacted(content, media_type, redactor), redactor, list)
+            except Exception:  # noqa: BLE001 - what cannot be unpacked or written must not stay
+                path.unlink(missing_ok=True)
+                secrets = text.listed(list(names))
+                yield f"Evidence of “{owner}” was removed because it contained a secret ({secrets})."
 
 
 def _sources(run: Run, folder: Path, redactor: Redactor) -> list[str]:

@@ -4,19 +4,21 @@ from __future__ import annotations
 
 import errno
 import hashlib
+import io
 import json
 import os
 import signal
 import subprocess
 import sys
 import time
+import zipfile
 from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
+from reports import packed, store
 from reports import recorder as module
-from reports import store
 from reports.attachments import Evidence
 from reports.judge import judge
 from reports.model import Attachment, Observation, Phase, Run, Scenario, Verdict
@@ -243,6 +245,21 @@ def test_a_document_with_a_secret_is_not_written_and_the_scenario_is_named(
     assert any("“leaky”" in reason and "vault password" in reason for reason in judged.why_red)
     for path in tmp_path.rglob("*.*"):
         assert SECRET.encode() not in path.read_bytes(), path
+
+
+@pytest.mark.parametrize("media_type", ["text/plain", "application/json", "application/zip"])
+def test_evidence_with_the_secret_of_another_process_is_redacted_and_kept(
+    recorder: Recorder, media_type: str
+) -> None:
+    log, archive = json.dumps({"lines": [f"session {SECRET} began", "filler " * 400]}), io.BytesIO()
+    with zipfile.ZipFile(archive, "w", zipfile.ZIP_DEFLATED) as packing:
+        packing.writestr("trace.json", log)
+    content = archive.getvalue() if "zip" in media_type else log
+    attached = Evidence(recorder.folder, Redactor()).attach("a", "log", content, media_type)
+    recorder.scenario_finished(scenario("a", attachments=(attached,)))
+    assert not any("Evidence" in reason for reason in recorder.run_finished().why_red)
+    kept = (recorder.folder / attached.path).read_bytes()
+    assert b"session [redacted: vault password] began" in b"".join([kept, *packed.unpacked(kept)])
 
 
 def test_a_leak_in_a_document_leaves_an_explanation_in_its_place(
