@@ -37,8 +37,8 @@ if TYPE_CHECKING:
 
     from probes.vantage import Vantage
 
-SECONDS = 30.0
-"""How long a page may take to load, and an element to appear."""
+SECONDS = 60.0
+"""How long a page may take to load, and an element to appear. Vault's took over 20 s while a lab started pods."""
 _STARTS = 90.0
 """How long Chromium itself may take to start: several may do so at once, each for the first time."""
 FLAGS = (
