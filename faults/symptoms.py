@@ -13,6 +13,7 @@ from datetime import datetime
 
 from diagnosis.chapters import dns, identity, public_path
 from faults import hosts, reach, subject
+from faults.kinds import etcd
 from faults.kinds.kubernetes import get, settled
 from faults.words import filled
 from probes import (
@@ -38,7 +39,7 @@ from probes.tls import Handshake
 from provisioning.gates import Gate
 from provisioning.target import Target
 
-_DNS, _HTTPS = 53, 443
+_DNS, _HTTPS, _ETCD = 53, 443, 2379
 _ENDINGS = {"Deployment": "-[a-z0-9]+-[a-z0-9]{5}", "DaemonSet": "-[a-z0-9]{5}"}
 """The suffix of the names of a workload's pods."""
 
@@ -73,6 +74,18 @@ def admits_strangers(on: str, port: int) -> Gate[Target]:
         return isinstance(answer, Response)
 
     return _felt(f"port {port} of the {on} answers without a client certificate", observe)
+
+
+def alarmed(on: str) -> Gate[Target]:
+    """A node's etcd member has started, and etcd has an alarm. on: which node, in the words of `faults.hosts`."""
+
+    def observe(target: Target) -> bool:
+        answer = tcp.connect(
+            target.vantages["workstation"], hosts.address(target, hosts.one(target, on)), _ETCD
+        )
+        return isinstance(answer, Connected) and bool(etcd.alarms(target))
+
+    return _felt(f"the etcd member of the {on} listens, and etcd has an alarm", observe)
 
 
 def reports(on: str, condition: str) -> Gate[Target]:

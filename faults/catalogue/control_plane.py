@@ -223,6 +223,7 @@ ETCD_SPACE_EXCEEDED = Fault(
     turns_red=("etcd-members-healthy",),
     # No lease is renewed, and no object can be created.
     may_turn=("*",),
+    shows=symptoms.alarmed("third control-plane node"),
     alone=True,
 )
 BOOTSTRAP_TOKEN_PERMANENT = Fault(

@@ -38,7 +38,12 @@ class AlarmsDisarmed(Harm):
         _etcdctl(target, "alarm", "disarm")
 
     def _undone(self, target: Target, _at: str, _was: None) -> bool:
-        return not _etcdctl(target, "alarm", "list").strip()
+        return not alarms(target)
+
+
+def alarms(target: Target) -> str:
+    """Return the alarms of all members, one per line. Raises OSError if the first member does not answer."""
+    return _etcdctl(target, "alarm", "list").strip()
 
 
 def _never_started(target: Target) -> list[str]:
