@@ -154,8 +154,7 @@ def looks(subject: Subject) -> Mapping[str, Any]:
 def _looks(
     subject: Subject, wanted: Mapping[str, tuple[type[Any], Mapping[str, Sight]]], within: float = SECONDS
 ) -> Mapping[str, Any]:
-    late = Unseen(f"it took more than {within:g} s")
-    values = {(chapter, name): late for chapter, (_, sights) in wanted.items() for name in sights}
+    values = {(chapter, name): _late(within) for chapter, (_, sights) in wanted.items() for name in sights}
     found: dict[tuple[str, str], object] = {**values}
     asked: queue.SimpleQueue[tuple[tuple[str, str], Sight]] = queue.SimpleQueue()
     for chapter, name in values:
@@ -179,6 +178,15 @@ def _looks(
         chapter: kind(**{name: now[chapter, name] for name in sights})
         for chapter, (kind, sights) in wanted.items()
     }
+
+
+def _late(within: float) -> Unseen:
+    return Unseen(f"it took more than {within:g} s")
+
+
+def is_unfinished(look: Any) -> bool:
+    """Return whether the time ended before a field of this look was observed."""
+    return any(getattr(look, each.name) == _late(SECONDS) for each in dataclasses.fields(look))
 
 
 def tried(ask: Callable[[], T]) -> T | Unseen:

@@ -46,6 +46,8 @@ def test_a_look_has_what_was_seen_and_why_the_rest_was_not() -> None:
     never.set()
     assert found["a"] == Look(1, Unseen("LookupError: it is not there"), Unseen("it took more than 0.2 s"))
     assert look.described(found["a"]).splitlines()[:2] == ["== one", "1"]
+    assert look.is_unfinished(Look(1, 2, Unseen("it took more than 30 s")))
+    assert not look.is_unfinished(Look(1, 2, Unseen("LookupError: it is not there")))
 
 
 @pytest.mark.parametrize("chapter", look.places())
