@@ -220,4 +220,7 @@ def _felt(fault: Fault, target: Target, progress: Progress) -> None:
 
 
 def _shows(fault: Fault, target: Target) -> bool:
-    return fault.shows is not None and fault.shows.holds(target)
+    try:
+        return fault.shows is not None and fault.shows.holds(target)
+    except OSError as error:  # a program failed, as etcdctl does during an election
+        raise CannotObserve(f"the symptom of {fault.slug}", "this machine", str(error)) from error
