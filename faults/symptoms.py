@@ -154,7 +154,7 @@ def pods(kind: str, namespace: str, name: str, number: int) -> Gate[Target]:
         found = look(api, space, own_name)
         # Exclude workloads whose names begin with this one's.
         own = re.compile(rf"{re.escape(own_name)}{_ENDINGS[kind]}")
-        there = [pod for pod in kubernetes.pods(api, space) if own.fullmatch(pod.name)]
+        there = [pod for pod in kubernetes.pods(api, space) if own.fullmatch(pod.name) and not pod.ended]
         return found is not None and found.complete and found.desired == number == len(there)
 
     return _felt(f"the {kind} has {number} ready pods", observe)
