@@ -298,7 +298,8 @@ def unscheduled(namespace: str, name: str) -> Gate[Target]:
 
     def observe(target: Target) -> bool:
         found = kubernetes.pods(reach.api(target), filled(target, namespace))
-        return {pod.phase for pod in found if pod.name.startswith(f"{name}-")} == {"Pending", "Running"}
+        own = [pod for pod in found if pod.name.startswith(f"{name}-") and not pod.ended]
+        return {pod.phase for pod in own} == {"Pending", "Running"}
 
     return _felt(f"a pod of {name} is Pending while another one runs", observe)
 
