@@ -35,6 +35,7 @@ from provisioning.target import Target
 
 _ELECTS = Patience(within=40.0, every=0.5)
 _UNSEALS = Patience(within=90.0, every=0.5)
+_SYNCS = Patience(within=90.0, every=3.0)
 _PROMPTED = "clusterspec/prompted"
 Json = dict[str, Any]
 _ACTIVE = "sealedsecrets.bitnami.com/sealed-secrets-key"
@@ -85,13 +86,10 @@ class VaultSealed(Harm):
             expected="all of Vault's servers are ready",
             patience=_UNSEALS,
         )
-        for path in _unsynced(target):
-            send(
-                target,
-                "PATCH",
-                path,
-                {"metadata": {"annotations": {_PROMPTED: datetime.now(tz=UTC).isoformat()}}},
-            )
+        # An ExternalSecret that is prompted before its store is Ready fails again, and pauses for longer.
+        eventually(
+            lambda: _prompt(target), lambda left: not left, expected="all secrets are synced", patience=_SYNCS
+        )
 
     def _undone(self, target: Target, _at: str, was: Json) -> bool:
         return all(_is_ready(get(target, path)) for path in was.values()) and not _unsynced(target)
@@ -190,6 +188,14 @@ def _make(target: Target, path: str, data: Mapping[str, str], *, active: bool) -
     metadata = {"name": name, "labels": {_ACTIVE: "active"} if active else {}}
     made = {"apiVersion": "v1", "kind": "Secret", "type": "kubernetes.io/tls", "metadata": metadata}
     send(target, "POST", collection, {**made, "data": data}, fine=(CONFLICT,))
+
+
+def _prompt(target: Target) -> list[str]:
+    """Make External Secrets reconcile what is not synced; return those paths."""
+    paths, now = _unsynced(target), datetime.now(tz=UTC).isoformat()
+    for path in paths:
+        send(target, "PATCH", path, {"metadata": {"annotations": {_PROMPTED: now}}}, fine=(NOT_FOUND,))
+    return paths
 
 
 def _unsynced(target: Target) -> list[str]:

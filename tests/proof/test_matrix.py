@@ -154,6 +154,7 @@ def _prove(kept: Kept, batch: Batch, names: list[Name], workers: int) -> None:
 def _judge(outcome: Outcome, batch: Batch) -> None:
     """Check that every scenario has the verdict that the faults promise, and the cause of its fault."""
     assert set(outcome.verdicts.values()) - {"not-run"}, outcome.end
+    assert "was not restored" not in outcome.said, outcome.end
     wrong = [f"{known}: {why}" for known in outcome.scenarios if (why := _mismatch(outcome, known, batch))]
     assert not wrong, "\n".join([*wrong, outcome.end])
     causes = {fault.cause for fault in batch}
