@@ -144,6 +144,12 @@ def silent(on: str) -> Gate[Target]:
     return _felt(f"the API of the {on} does not answer", observe)
 
 
+def _alive(target: Target, namespace: str) -> list[kubernetes.Pod]:
+    """Return the pods that have not ended. An evicted pod stays beside its replacement."""
+    found = kubernetes.pods(reach.api(target), filled(target, namespace))
+    return [pod for pod in found if pod.phase not in {"Succeeded", "Failed"}]
+
+
 def pods(kind: str, namespace: str, name: str, number: int) -> Gate[Target]:
     """A workload has exactly so many pods, and all are ready. kind: "Deployment" or "DaemonSet"."""
 
@@ -154,7 +160,7 @@ def pods(kind: str, namespace: str, name: str, number: int) -> Gate[Target]:
         found = look(api, space, own_name)
         # Exclude workloads whose names begin with this one's.
         own = re.compile(rf"{re.escape(own_name)}{_ENDINGS[kind]}")
-        there = [pod for pod in kubernetes.pods(api, space) if own.fullmatch(pod.name) and not pod.ended]
+        there = [pod for pod in _alive(target, namespace) if own.fullmatch(pod.name)]
         return found is not None and found.complete and found.desired == number == len(there)
 
     return _felt(f"the {kind} has {number} ready pods", observe)
@@ -297,9 +303,8 @@ def unscheduled(namespace: str, name: str) -> Gate[Target]:
     """A pod of a workload is Pending while another one runs."""
 
     def observe(target: Target) -> bool:
-        found = kubernetes.pods(reach.api(target), filled(target, namespace))
-        own = [pod for pod in found if pod.name.startswith(f"{name}-") and not pod.ended]
-        return {pod.phase for pod in own} == {"Pending", "Running"}
+        found = _alive(target, namespace)
+        return {pod.phase for pod in found if pod.name.startswith(f"{name}-")} == {"Pending", "Running"}
 
     return _felt(f"a pod of {name} is Pending while another one runs", observe)
 

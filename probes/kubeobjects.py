@@ -75,11 +75,6 @@ class Pod:
     terminating: bool = False
     sysctls: tuple[str, ...] = ()
 
-    @property
-    def ended(self) -> bool:
-        """Whether it will never run again. An evicted pod stays like this beside its replacement."""
-        return self.phase in {"Succeeded", "Failed"}
-
     def __str__(self) -> str:
         state = "Terminating" if self.terminating else "Ready" if self.ready else f"{self.phase}, not Ready"
         why = f" ({self.reason})" if self.reason else ""
