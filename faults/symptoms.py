@@ -11,7 +11,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from datetime import datetime
 
-from diagnosis.chapters import dns, identity, public_path
+from diagnosis.chapters import control_plane, dns, identity, public_path
 from faults import hosts, reach, subject
 from faults.kinds import etcd
 from faults.kinds.kubernetes import get, settled
@@ -39,7 +39,7 @@ from probes.tls import Handshake
 from provisioning.gates import Gate
 from provisioning.target import Target
 
-_DNS, _HTTPS, _ETCD = 53, 443, 2379
+_DNS, _HTTPS = 53, 443
 _ENDINGS = {"Deployment": "-[a-z0-9]+-[a-z0-9]{5}", "DaemonSet": "-[a-z0-9]{5}"}
 """The suffix of the names of a workload's pods."""
 
@@ -80,9 +80,8 @@ def alarmed(on: str) -> Gate[Target]:
     """A node's etcd member has started, and etcd has an alarm. on: which node, in the words of `faults.hosts`."""
 
     def observe(target: Target) -> bool:
-        answer = tcp.connect(
-            target.vantages["workstation"], hosts.address(target, hosts.one(target, on)), _ETCD
-        )
+        place = hosts.address(target, hosts.one(target, on))
+        answer = tcp.connect(target.vantages["workstation"], place, control_plane.ETCD)
         return isinstance(answer, Connected) and bool(etcd.alarms(target))
 
     return _felt(f"the etcd member of the {on} listens, and etcd has an alarm", observe)
