@@ -25,6 +25,7 @@ spec:
       # A new leader waits for the end of the old one's lease, so it is short.
       leaderElection: {leaseDuration: 20s, renewDeadline: 15s, retryPeriod: 5s}
     image: {repository: "${images}/cert-manager-controller", tag: "${version_cert_manager}"}
+    resources: {requests: {cpu: 20m}}
     # The published images set the user themselves.
     securityContext: {runAsUser: 65532}
     extraArgs:
@@ -34,9 +35,11 @@ spec:
       - --dns01-check-retry-period=2s
     cainjector:
       image: {repository: "${images}/cert-manager-cainjector", tag: "${version_cert_manager}"}
+      resources: {requests: {cpu: 20m}}
       securityContext: {runAsUser: 65532}
     webhook:
       image: {repository: "${images}/cert-manager-webhook", tag: "${version_cert_manager}"}
+      resources: {requests: {cpu: 20m}}
       securityContext: {runAsUser: 65532}
       # Ready as soon as it answers, not after a fixed delay; a slow answer must not cause a restart.
       readinessProbe: {initialDelaySeconds: 1, periodSeconds: 1, timeoutSeconds: 3}

@@ -101,7 +101,7 @@ spec:
           # It answers before it has read the Ingresses, with 404 during the first two seconds.
           readinessProbe: {httpGet: {path: /ping, port: ping}, initialDelaySeconds: 2, periodSeconds: 1, timeoutSeconds: 3, failureThreshold: 2}
           livenessProbe: {httpGet: {path: /ping, port: ping}, initialDelaySeconds: 30, timeoutSeconds: 10, failureThreshold: 5}
-          resources: {requests: {cpu: 20m, memory: 64Mi}, limits: {memory: 512Mi}}
+          resources: {requests: {cpu: 100m, memory: 64Mi}, limits: {memory: 512Mi}}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -23,6 +23,7 @@ spec:
     controller:
       image: {repository: "${images}/metallb-controller", tag: "${version_metallb}"}
       tolerations: [{key: node-role.kubernetes.io/control-plane, effect: NoSchedule}]
+      resources: {requests: {cpu: 20m}}
       # Five nodes share two cores while the lab starts: a slow answer must not cause a restart.
       livenessProbe: {timeoutSeconds: 10}
       readinessProbe: {initialDelaySeconds: 1, periodSeconds: 3, timeoutSeconds: 5}
@@ -30,6 +31,9 @@ spec:
       image: {repository: "${images}/metallb-speaker", tag: "${version_metallb}"}
       # Layer 2 mode needs no BGP.
       frr: {enabled: false}
+      # A request is the container's CPU weight. Without one, a speaker on a busy node answers ARP and memberlist late,
+      # and the others suspect that it has failed.
+      resources: {requests: {cpu: 500m}}
       livenessProbe: {timeoutSeconds: 10}
       readinessProbe: {initialDelaySeconds: 1, periodSeconds: 3, timeoutSeconds: 5}
   postRenderers:

@@ -74,7 +74,7 @@ spec:
             - {containerPort: 9153, name: metrics, protocol: TCP}
           livenessProbe: {httpGet: {path: /health, port: 8080}, initialDelaySeconds: 30, timeoutSeconds: 10, failureThreshold: 5}
           readinessProbe: {httpGet: {path: /ready, port: 8181}, periodSeconds: 2}
-          resources: {requests: {cpu: 10m, memory: 30Mi}, limits: {memory: 170Mi}}
+          resources: {requests: {cpu: 100m, memory: 30Mi}, limits: {memory: 170Mi}}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
