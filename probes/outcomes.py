@@ -177,7 +177,7 @@ def _chain(exc: BaseException) -> Iterator[BaseException]:
         queue.extend(one for one in inner if isinstance(one, BaseException))
 
 
-def _one(exc: BaseException, after: float) -> NetworkFailure | None:  # noqa: C901, PLR0911 - a table
+def _one(exc: BaseException, after: float) -> NetworkFailure | None:  # noqa: C901, PLR0911, PLR0912 - a table
     match exc:
         case CannotResolve():
             return Unresolvable(exc.name, exc.reason)
@@ -193,7 +193,9 @@ def _one(exc: BaseException, after: float) -> NetworkFailure | None:  # noqa: C9
             return Reset()
         case ssl.SSLCertVerificationError():
             return Untrusted(getattr(exc, "verify_message", None) or str(exc))
-        case ssl.SSLEOFError() | ssl.SSLZeroReturnError() | EOFError() | http.client.IncompleteRead():
+        case http.client.IncompleteRead():
+            return Truncated("closed within the body of the answer")
+        case ssl.SSLEOFError() | ssl.SSLZeroReturnError() | EOFError():
             return Truncated()
         case ssl.SSLError():
             return TlsFailed(getattr(exc, "reason", None) or str(exc))

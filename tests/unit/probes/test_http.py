@@ -45,7 +45,7 @@ def test_a_session_posts_and_keeps_cookies(here: LocalVantage, web: WebServer) -
 
 def test_a_short_body_is_truncated(here: LocalVantage, web: WebServer) -> None:
     web.replies["/"] = (200, b"half <cut>")
-    assert http.get(here, web.url + "/") == Truncated()
+    assert http.get(here, web.url + "/") == Truncated("closed within the body of the answer")
 
 
 def test_other_failures(here: LocalVantage, talking: Callable[[Talk], int]) -> None:

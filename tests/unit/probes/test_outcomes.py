@@ -52,7 +52,7 @@ def wrapped(inner: BaseException) -> list[BaseException]:
         (CannotResolve("a.example", "NXDOMAIN"), Unresolvable("a.example", "NXDOMAIN")),
         (socket.gaierror(-2, "Name or service not known"), Unresolvable("", "Name or service not known")),
         (http.client.RemoteDisconnected("gone"), Truncated("closed without an answer")),
-        (http.client.IncompleteRead(b"ab", 10), Truncated()),
+        (http.client.IncompleteRead(b"ab", 10), Truncated("closed within the body of the answer")),
         (ssl.SSLEOFError(8, "eof"), Truncated()),
         (ssl.SSLError(1, "[SSL: WRONG_VERSION_NUMBER] x"), TlsFailed("('1', 'x')")),
         (http.client.BadStatusLine("hello"), Malformed("BadStatusLine: hello")),
