@@ -107,8 +107,8 @@ def _credential(target: Target, api: Api, stack: ExitStack, name: str) -> Path:
     return credential_files.file(target.inventory, api, name, stack)
 
 
-def _report(failure: str) -> None:
-    print(f"  not removed: {failure}", file=sys.stderr)  # noqa: T201 - a command writes to the terminal
+def _report(text: str) -> None:
+    print(f"  {text}", file=sys.stderr)  # noqa: T201 - a command writes to the terminal
 
 
 def of_one_build(phases: Iterable[PhaseEvent]) -> Mapping[str, PhaseEvent]:

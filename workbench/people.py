@@ -19,6 +19,8 @@ from workbench.run import PREFIX, Run
 
 T = TypeVar("T")
 CREDENTIAL = "identity-admin"
+_TRIES = 3
+"""Attempts at a change whose connection is closed. It prepares a scenario; an observation is never repeated so."""
 
 
 class People(Named[Person]):
@@ -35,7 +37,7 @@ class People(Named[Person]):
         run: Run,
         say: Callable[[str], None],
     ) -> None:
-        """allowed: the group that may sign in. say: is called with each account that could not be removed."""
+        """allowed: the group that may sign in. say: receives each repeated request, and each account that remains."""
         super().__init__(run)
         self._provider, self._vantage, self._allowed = provider, vantage, allowed
         self._accounts, self._say = accounts, say
@@ -43,12 +45,17 @@ class People(Named[Person]):
 
     def make(self, *groups: str, enabled: bool = True, outside: bool = False) -> Person:
         """Create a user in these groups and, unless outside, in the group that may sign in."""
-        name = self._note(self.run.new_name())
-        password = Secret(f"the password of {name}", secrets.token_urlsafe(18))
-        person = Person(name, f"{name}@{MAIL}", "Ada", "Example", password)
         into = groups if outside else (self._allowed, *groups)
-        self._do(f"the user {name}", lambda: self._provider.create_person(person, into, enabled=enabled))
-        return person
+
+        def create() -> Person:
+            # A new name each time, since an interrupted attempt may have created its user.
+            name = self._note(self.run.new_name())
+            password = Secret(f"the password of {name}", secrets.token_urlsafe(18))
+            person = Person(name, f"{name}@{MAIL}", "Ada", "Example", password)
+            self._provider.create_person(person, into, enabled=enabled)
+            return person
+
+        return self._do("a new user", create)
 
     def join(self, person: Person, group: str) -> None:
         """Add a user to a group."""
@@ -65,7 +72,7 @@ class People(Named[Person]):
     def _begin(self, names: list[str]) -> None:
         """Remove the users' accounts: one that an application keeps is no failure of the scenario."""
         for failure in self._accounts.remove(names):
-            self._say(failure)
+            self._say(f"left for the next run: {failure}")
 
     def _patience(self) -> Patience:
         """One attempt only if the identity provider failed the last request too."""
@@ -77,15 +84,19 @@ class People(Named[Person]):
     def _take_away(self, name: str) -> None:
         self._ask(f"{name} removed", lambda: self._provider.remove_person(name))
 
-    def _do(self, what: str, work: Callable[[], None]) -> None:
+    def _do(self, what: str, work: Callable[[], T]) -> T:
         self._answers = False
-        self._ask(what, work)
+        done = self._ask(what, work)
         self._answers = True
+        return done
 
-    def _ask(self, what: str, work: Callable[[], T]) -> T:
+    def _ask(self, what: str, work: Callable[[], T], tries: int = _TRIES) -> T:
         try:
             return work()
         except OSError as error:
+            if isinstance(error, ConnectionResetError) and tries > 1:
+                self._say(f"{what}: {error}; the request is repeated")
+                return self._ask(what, work, tries - 1)
             raise CannotObserve(what, self._vantage.name, str(error)) from None
 
 
@@ -98,8 +109,8 @@ def people(
 ) -> People:
     """Return what creates users at the inventory's identity provider, by its public name.
 
-    credential: returns the file of a credential by its name. say: is called with each account that could not be
-    removed. Raises ValueError: the inventory has no [identity].
+    credential: returns the file of a credential by its name. say: see `People`.
+    Raises ValueError: the inventory has no [identity].
     """
     identity, roots = inventory.identity, inventory.public_roots
     if identity is None:

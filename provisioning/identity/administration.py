@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Protocol
 from urllib.parse import urlsplit
 
+from probes.outcomes import NetworkFailure, Reset, Truncated
 from provisioning.secret import Secret
 
 if TYPE_CHECKING:
@@ -89,6 +90,12 @@ def administration(
     if identity.kind == "authentik":
         return Authentik(vantage, base, secret, roots)
     return Keycloak(vantage, base, realm_of(identity), identity.administrator, secret, roots)
+
+
+def unanswered(base: str, vantage: Vantage, failure: NetworkFailure) -> ConnectionError:
+    """Return the error of a request without a response; ConnectionResetError if its open connection was closed."""
+    kind = ConnectionResetError if isinstance(failure, Reset | Truncated) else ConnectionError
+    return kind(f"{base} from {vantage.name}: {failure}")
 
 
 def origin(identity: Identity) -> str:

@@ -12,6 +12,7 @@ from urllib.parse import urlencode
 
 from probes import http
 from probes.outcomes import CannotObserve, NetworkFailure
+from provisioning.identity.administration import unanswered
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -138,5 +139,5 @@ class Authentik:
         except CannotObserve as error:
             raise OSError(str(error)) from None
         if isinstance(reply, NetworkFailure):
-            raise OSError(f"{self._base} from {self._vantage.name}: {reply}")
+            raise unanswered(self._base, self._vantage, reply)
         return reply

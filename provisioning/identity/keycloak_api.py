@@ -13,6 +13,7 @@ from urllib.parse import quote, urlencode
 from probes import http
 from probes.jsonobjects import parsed
 from probes.outcomes import CannotObserve, NetworkFailure
+from provisioning.identity.administration import unanswered
 from provisioning.secret import Secret
 
 if TYPE_CHECKING:
@@ -119,7 +120,7 @@ class KeycloakApi:
         except CannotObserve as error:
             raise ConnectionError(str(error)) from None
         if isinstance(reply, NetworkFailure):
-            raise ConnectionError(f"{self._base} from {self._vantage.name}: {reply}")
+            raise unanswered(self._base, self._vantage, reply)
         return reply
 
 

@@ -10,14 +10,17 @@ import pytest
 
 from probes import http
 from probes.http import Response
-from probes.outcomes import CannotObserve, Refused
+from probes.outcomes import CannotObserve, NetworkFailure, Refused, Reset, TimedOut, Truncated
+from probes.vantage import LocalVantage
 from probes.waiting import Patience
 from provisioning import secret
-from provisioning.identity.administration import Person
+from provisioning.identity.administration import Person, unanswered
 from tests.unit.workbench.notes import DEAD, EVERYBODY_S, OLD, RUN
 from workbench import accounts, people
 from workbench.accounts import Accounts
 from workbench.people import People
+
+HERE = LocalVantage("the public internet")
 
 
 class Provider:
@@ -28,6 +31,7 @@ class Provider:
         self.locked = set[str]()
         self.away = 0
         self.asked = 0
+        self.error = OSError("HTTP 503: not now")
 
     def create_person(self, person: Person, groups: Any, *, enabled: bool = True) -> None:
         self.known[person.username] = set(groups)
@@ -58,7 +62,7 @@ class Provider:
         self.asked += 1
         if self.away:
             self.away -= 1
-            raise OSError("HTTP 503: not now")
+            raise self.error
 
 
 class Everywhere:
@@ -94,8 +98,7 @@ def said() -> list[str]:
 
 @pytest.fixture
 def own(provider: Any, everywhere: Any, said: list[str]) -> People:
-    vantage: Any = SimpleNamespace(name="the public internet")
-    return People(provider, vantage, "allowed", everywhere, RUN, said.append)
+    return People(provider, HERE, "allowed", everywhere, RUN, said.append)
 
 
 def test_a_person_is_in_the_allowed_group_unless_outside(own: People, provider: Provider) -> None:
@@ -128,20 +131,44 @@ def test_people_go_with_their_accounts_and_what_stays_there_is_said(
     own.remove()
     assert provider.known == {}
     assert everywhere.removed == [names], "once, however often the provider is asked"
-    assert said == ["the account at Gitea: away"]
+    assert said == ["left for the next run: the account at Gitea: away"]
 
 
 def test_a_person_who_is_half_made_goes_too_and_a_provider_that_is_away_is_asked_once(
     own: People, provider: Provider
 ) -> None:
     provider.away = 2
-    with pytest.raises(CannotObserve, match="the user clusterspec-"):
+    with pytest.raises(CannotObserve, match="a new user"):
         own.make()
     with pytest.raises(CannotObserve, match=r"removed from the public internet: HTTP 503: not now"):
         own.remove()
     assert provider.asked == 2
     own.remove()
     assert provider.known == {}
+
+
+@pytest.mark.parametrize("failure", [Truncated(), Reset()])
+def test_a_closed_connection_is_reported_and_the_work_is_repeated_twice(
+    own: People, provider: Provider, said: list[str], failure: NetworkFailure
+) -> None:
+    provider.error, provider.away = unanswered("https://auth.example.org", HERE, failure), 2
+    person = own.make()
+    assert len(provider.known) == 3, "each attempt has its own name"
+    assert said == [f"a new user: {provider.error}; the request is repeated"] * 2
+    provider.away = 3
+    with pytest.raises(CannotObserve, match=str(failure)):
+        own.join(person, "admins")
+    own.remove()
+    assert provider.known == {}
+
+
+@pytest.mark.parametrize("failure", [Refused(), TimedOut(15)])
+def test_work_is_not_repeated_if_the_provider_does_not_answer(
+    own: People, provider: Provider, failure: NetworkFailure
+) -> None:
+    provider.error, provider.away = unanswered("https://auth.example.org", HERE, failure), 1
+    with pytest.raises(CannotObserve, match=str(failure)):
+        own.make()
 
 
 def test_only_people_of_dead_runs_are_swept_with_their_accounts(
