@@ -11,7 +11,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from datetime import datetime
 
-from diagnosis.chapters import control_plane, dns, identity, public_path
+from diagnosis.chapters import dns, identity, public_path
 from faults import hosts, reach, subject
 from faults.kinds import etcd
 from faults.kinds.kubernetes import get, settled
@@ -29,6 +29,7 @@ from probes import (
     tcp,
     tls,
 )
+from probes.etcd import ETCD_PORT
 from probes.exposure import Visit
 from probes.http import Response
 from probes.jsonobjects import part
@@ -81,7 +82,7 @@ def alarmed(on: str) -> Gate[Target]:
 
     def observe(target: Target) -> bool:
         place = hosts.address(target, hosts.one(target, on))
-        answer = tcp.connect(target.vantages["workstation"], place, control_plane.ETCD)
+        answer = tcp.connect(target.vantages["workstation"], place, ETCD_PORT)
         return isinstance(answer, Connected) and bool(etcd.alarms(target))
 
     return _felt(f"the etcd member of the {on} listens, and etcd has an alarm", observe)

@@ -16,6 +16,8 @@ if TYPE_CHECKING:
 
     from probes.vantage import Vantage
 
+ETCD_PORT = 2379
+"""The port for clients."""
 _OK = 200
 _ALARM = re.compile(r"\b(NOSPACE|CORRUPT)\b")
 
@@ -76,6 +78,11 @@ class Member:
 
     def __str__(self) -> str:
         return f"{self.name or 'a member that never started'} at {', '.join(self.peer_urls)}"
+
+
+def endpoint(address: object) -> str:
+    """Return the URL at which the member with this address serves clients."""
+    return f"https://{address}:{ETCD_PORT}"
 
 
 def status(

@@ -9,6 +9,7 @@ from typing import TypeVar
 from diagnosis.look import QUICK, Sight, Subject, Unseen
 from probes import anonymous, kubernetes, leadership, tcp
 from probes.apiserver import ApiHealth
+from probes.etcd import ETCD_PORT
 from probes.http import Response
 from probes.kubeobjects import Workload
 from probes.leadership import Leadership
@@ -17,7 +18,7 @@ from probes.tcp import Connected
 from probes.together import at_once
 
 COMPONENTS = ("kube-scheduler", "kube-controller-manager")
-_API, ETCD = 6443, 2379
+_API = 6443
 T = TypeVar("T")
 
 
@@ -69,7 +70,7 @@ def _anonymous(subject: Subject) -> Mapping[str, Response | NetworkFailure]:
 
 def _members(subject: Subject) -> Mapping[str, Connected | NetworkFailure]:
     workstation = subject.vantages["workstation"]
-    return _each(subject, lambda place: tcp.connect(workstation, place, ETCD, QUICK))
+    return _each(subject, lambda place: tcp.connect(workstation, place, ETCD_PORT, QUICK))
 
 
 def _leaders(subject: Subject) -> Mapping[str, Leadership | None]:

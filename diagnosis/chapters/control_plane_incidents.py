@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from diagnosis.chapters import nodes
-from diagnosis.chapters.control_plane import ETCD, Look
+from diagnosis.chapters.control_plane import Look
 from diagnosis.incident import Evidence, Incident, contradicted, either, on
 from diagnosis.look import seen
 from probes.access import Allowed, BootstrapToken
-from probes.etcd import Member, Status
+from probes.etcd import ETCD_PORT, Member, Status
 from probes.expiry import Validity
 from probes.http import Response
 from probes.outcomes import Refused
@@ -247,7 +247,7 @@ INCIDENTS = (
         cause="A member of etcd does not require client certificates.",
         cure="Set --client-cert-auth and --trusted-ca-file for every member.",
         matches=lambda evidence: any(
-            each.status == _OK and each.port == ETCD for each in evidence.facts(Response)
+            each.status == _OK and each.port == ETCD_PORT for each in evidence.facts(Response)
         ),
         reproduce="pytest -m conformance --fault etcd_open",
     ),

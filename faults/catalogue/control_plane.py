@@ -6,6 +6,7 @@ from faults import symptoms
 from faults.fault import Fault
 from faults.kinds import etcd, files, kubernetes, process
 from faults.kinds.together import Together
+from probes.etcd import ETCD_PORT
 
 _RBAC = "/apis/rbac.authorization.k8s.io/v1"
 _SERVICES = "node-services-run"
@@ -196,7 +197,7 @@ ETCD_OPEN = Fault(
     says="the etcd member of the third control-plane node answers clients without a certificate",
     cause="etcd-open",
     turns_red=("etcd-client-certificate",),
-    shows=symptoms.admits_strangers("third control-plane node", 2379),
+    shows=symptoms.admits_strangers("third control-plane node", ETCD_PORT),
 )
 ETCD_MEMBER_MISSING = Fault(
     slug="etcd_member_missing",

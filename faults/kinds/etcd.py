@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from faults import reach
 from faults.kinds.base import Harm
 from faults.words import filled
+from probes.etcd import endpoint
 from provisioning.target import Target
 
 
@@ -59,9 +60,7 @@ def _etcdctl(target: Target, *argv: str) -> str:
     pki = lab.root(first.name) / "etc/kubernetes/pki/etcd"
     files = (f"--{option}={pki / name}" for option, name in _FILES.items())
     program = str(lab.artifacts.bin / "etcdctl")
-    return reach.within(
-        target, first.name, program, f"--endpoints=https://{first.address}:2379", *files, *argv
-    )
+    return reach.within(target, first.name, program, f"--endpoints={endpoint(first.address)}", *files, *argv)
 
 
 _FILES = {"cacert": "ca.crt", "cert": "healthcheck-client.crt", "key": "healthcheck-client.key"}

@@ -9,6 +9,7 @@ from pytest_bdd import parsers, scenarios, then
 
 from inventory import Planned
 from probes import expiry
+from probes.etcd import ETCD_PORT
 from probes.expiry import Validity
 from probes.kubernetes import Api
 from probes.outcomes import NetworkFailure
@@ -18,7 +19,7 @@ from steps.wiring import SayUnsupported
 
 scenarios("certificates/cluster.feature")
 
-API_PORT, KUBELET_PORT, ETCD_PORT = 6443, 10250, 2379
+API_PORT, KUBELET_PORT = 6443, 10250
 CertificatesOf = Callable[[str], "tuple[Validity | NetworkFailure, ...]"]
 
 

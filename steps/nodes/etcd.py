@@ -8,7 +8,7 @@ from pytest_bdd import scenarios, then
 
 from inventory import Planned
 from probes import anonymous
-from probes.etcd import Member, Status
+from probes.etcd import Member, Status, endpoint
 from probes.http import Response
 from probes.outcomes import NetworkFailure
 from probes.vantage import Vantage
@@ -45,5 +45,5 @@ def clients_need_a_certificate(
 
 
 def _anonymous(workstation: Vantage, inventory: Planned) -> Mapping[str, Response | NetworkFailure]:
-    urls = {one.name: f"https://{one.address}:{etcd.CLIENT_PORT}/version" for one in inventory.controlplanes}
+    urls = {one.name: f"{endpoint(one.address)}/version" for one in inventory.controlplanes}
     return {name: anonymous.get(workstation, url) for name, url in urls.items()}

@@ -15,7 +15,6 @@ from probes.together import at_once
 from probes.vantage import Vantage
 from steps.wiring import CredentialFile
 
-CLIENT_PORT = 2379
 States = dict[str, "Status | NetworkFailure"]
 """The status of each member, by the name of its control-plane node."""
 Access = Certificates | Path | None
@@ -37,7 +36,7 @@ def states(workstation: Vantage, inventory: Planned, access: Access) -> States:
 
 def _status(workstation: Vantage, address: str, access: Access) -> Status | NetworkFailure:
     if isinstance(access, Certificates):
-        return etcd.status(workstation, _url(address), access)
+        return etcd.status(workstation, etcd.endpoint(address), access)
     return talos.etcd_status(workstation, address, access)
 
 
@@ -45,17 +44,13 @@ def members(workstation: Vantage, inventory: Planned, access: Access) -> tuple[M
     """Return the members that the one on the first control-plane node lists."""
     first = str(inventory.controlplanes[0].address)
     if isinstance(access, Certificates):
-        return etcd.members(workstation, _url(first), access)
+        return etcd.members(workstation, etcd.endpoint(first), access)
     return talos.etcd_members(workstation, first, access)
 
 
 def address(member: Member) -> str:
     """Return the address at which a member expects its peers; "" without one."""
     return next((urlsplit(url).hostname or "" for url in member.peer_urls), "")
-
-
-def _url(address: str) -> str:
-    return f"https://{address}:{CLIENT_PORT}"
 
 
 def healthy(found: States) -> bool:

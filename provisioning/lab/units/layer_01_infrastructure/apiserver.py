@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from probes.etcd import endpoint
 from probes.kubernetes import ApiHealth, api_health
 from provisioning.gates import Gate
 from provisioning.graph import Layer, Unit
@@ -17,7 +18,7 @@ AUDIT_POLICY, AUDIT_LOG = "/etc/kubernetes/audit.yaml", "/var/log/kubernetes/aud
 
 def start(lab: Lab) -> None:
     """Declare the API servers."""
-    stores = ",".join(f"https://{host.address}:2379" for host in lab.controlplanes)
+    stores = ",".join(endpoint(host.address) for host in lab.controlplanes)
     for host in lab.controlplanes:
         lab.serve(
             host.name,

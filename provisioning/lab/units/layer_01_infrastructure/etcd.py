@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from probes.etcd import Certificates, status
+from probes.etcd import Certificates, endpoint, status
 from probes.outcomes import NetworkFailure
 from provisioning.gates import Gate
 from provisioning.graph import Layer, Unit
@@ -30,8 +30,8 @@ def start(lab: Lab) -> None:
             f"--initial-cluster-token={lab.name}",
             f"--initial-advertise-peer-urls=https://{host.address}:2380",
             f"--listen-peer-urls=https://{host.address}:2380",
-            f"--advertise-client-urls=https://{host.address}:2379",
-            f"--listen-client-urls=https://127.0.0.1:2379,https://{host.address}:2379",
+            f"--advertise-client-urls={endpoint(host.address)}",
+            f"--listen-client-urls={endpoint('127.0.0.1')},{endpoint(host.address)}",
             f"--cert-file={PKI}/server.crt",
             f"--key-file={PKI}/server.key",
             "--client-cert-auth",
@@ -58,7 +58,7 @@ def leaderless(lab: Lab) -> tuple[str, ...]:
     ours = Certificates(pki / "ca.crt", pki / "healthcheck-client.crt", pki / "healthcheck-client.key")
     found: list[str] = []
     for host in lab.controlplanes:
-        said = status(lab.vantage("workstation"), f"https://{host.address}:2379", ours, timeout=2.0)
+        said = status(lab.vantage("workstation"), endpoint(host.address), ours, timeout=2.0)
         if isinstance(said, NetworkFailure) or not said.leader:
             found.append(f"{host.name}: {said}")
     return tuple(found)
