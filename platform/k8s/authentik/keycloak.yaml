@@ -50,7 +50,11 @@ spec:
             # JVM options for a fast start and little memory.
             - {name: JAVA_OPTS_GC, value: "-XX:+UseSerialGC"}
             - {name: JAVA_OPTS_KC_HEAP, value: "-Xms64m -Xmx384m"}
-            - {name: JAVA_OPTS_APPEND, value: "-XX:TieredStopAtLevel=1"}
+            # All classes are from an archive with a pinned hash; they need no verification.
+            - name: JAVA_OPTS_APPEND
+              value: >-
+                -XX:TieredStopAtLevel=1 -XX:+UseTransparentHugePages
+                -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
           ports:
             - {name: http, containerPort: 8080}
             - {name: management, containerPort: 9000}

@@ -84,7 +84,8 @@ data:
     mkdir -p /data/secrets
     for name in secret_key internal_token jwt_secret; do
       [ -s "/data/secrets/$name" ] && continue
-      gitea generate secret "$(echo "$name" | tr a-z A-Z)" >"/data/secrets/$name.new"
+      # 32 bytes in base64url, the form of a JWT secret. Each `gitea generate secret` would take seconds to start.
+      head -c 32 /dev/urandom | base64 | tr '+/' '-_' | tr -d '=\n' >"/data/secrets/$name.new"
       mv "/data/secrets/$name.new" "/data/secrets/$name"
     done
     gitea migrate
