@@ -7,6 +7,7 @@ and never leaves the browser.
 from __future__ import annotations
 
 import re
+from contextlib import suppress
 from typing import TYPE_CHECKING, cast
 
 from probes.browser.outcomes import Greeted, Refused, Stuck
@@ -49,16 +50,24 @@ def begin(page: Page, site: Site) -> Page | Stuck:
         _choose(page, site)
         if site.role:
             page.locator("input[name=role]").fill(site.role)
-    button = page.get_by_role("button", name=_BUTTON)
-    try:
-        with page.expect_popup(timeout=_AGAIN) as opened:
-            button.click()
-    except BrowserTimedOut:
-        with page.expect_popup() as opened:
-            button.click()
-    window = opened.value
+    window = _opened(page)
     window.wait_for_load_state("domcontentloaded")
     return window
+
+
+def _opened(page: Page) -> Page:
+    """Click the button and return the window that opens, by whichever click."""
+    button = page.get_by_role("button", name=_BUTTON)
+    with page.expect_popup() as opened:
+        button.click()
+        with suppress(BrowserTimedOut):
+            if not opened.is_done():
+                page.wait_for_event("popup", timeout=_AGAIN)
+        # If the first click's window is only late, the button accepts no second one.
+        with suppress(BrowserTimedOut):
+            if not opened.is_done():
+                button.click(timeout=_AGAIN)
+    return opened.value
 
 
 def _choose(page: Page, site: Site) -> None:
