@@ -24,10 +24,11 @@ if TYPE_CHECKING:
 
 SCRIPTS = Path(__file__).parent / "scripts"
 CGROUPS = Path("/sys/fs/cgroup")
-_SHARES = {"cpu.shares": 16 * 1024, "cpu.weight": 16 * 100}
-"""The weight of all labs' machines, 16 times that of any other process (cgroup v1, v2).
+_SHARES = {"cpu.shares": 8 * 1024, "cpu.weight": 8 * 100}
+"""The weight of all labs' machines, 8 times that of any other process (cgroup v1, v2).
 
 By default they all together get as much processor time as one browser, and their leases expire while three run.
+With 16, a browser beside a busy lab needs 45 s to load Vault's interface.
 """
 MARK = "CLUSTERSPEC_LAB"
 HOST_MARK = "CLUSTERSPEC_HOST"
