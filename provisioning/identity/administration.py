@@ -6,15 +6,20 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Protocol
 from urllib.parse import urlsplit
 
-from probes.outcomes import NetworkFailure, Reset, Truncated
+from probes import http
+from probes.outcomes import CannotObserve, NetworkFailure, Reset, Truncated
 from provisioning.secret import Secret
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Mapping
     from pathlib import Path
 
     from inventory import Identity, Inventory
+    from probes.http import Response
     from probes.vantage import Vantage
+
+SECONDS = 15.0
+"""The timeout of a request: the first ones after a start are slow."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,6 +95,33 @@ def administration(
     if identity.kind == "authentik":
         return Authentik(vantage, base, secret, roots)
     return Keycloak(vantage, base, realm_of(identity), identity.administrator, secret, roots)
+
+
+@dataclass(frozen=True, slots=True)
+class Server:
+    """A provider as a vantage point reaches it. base: without a path. roots: PEM; None: this machine's."""
+
+    vantage: Vantage
+    base: str
+    roots: Path | None
+
+    def send(self, method: str, path: str, headers: Mapping[str, str], body: bytes | None) -> Response:
+        """Return the response, with any status. Raises ConnectionError if there is none, as `unanswered`."""
+        try:
+            reply = http.request(
+                self.vantage,
+                method,
+                self.base + path,
+                verify=self.roots or True,
+                headers=headers,
+                body=body,
+                timeout=SECONDS,
+            )
+        except CannotObserve as error:
+            raise ConnectionError(str(error)) from None
+        if isinstance(reply, NetworkFailure):
+            raise unanswered(self.base, self.vantage, reply)
+        return reply
 
 
 def unanswered(base: str, vantage: Vantage, failure: NetworkFailure) -> ConnectionError:

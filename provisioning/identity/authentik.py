@@ -10,9 +10,7 @@ import json
 from typing import TYPE_CHECKING, Any, cast
 from urllib.parse import urlencode
 
-from probes import http
-from probes.outcomes import CannotObserve, NetworkFailure
-from provisioning.identity.administration import unanswered
+from provisioning.identity.administration import Server
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -24,7 +22,6 @@ if TYPE_CHECKING:
     from provisioning.identity.administration import Person
     from provisioning.secret import Secret
 
-SECONDS = 15.0
 _PAGE = 100
 _OK = range(200, 300)
 _NOT_FOUND = 404
@@ -36,7 +33,7 @@ class Authentik:
 
     def __init__(self, vantage: Vantage, base: str, token: Secret, roots: Path | None) -> None:
         """base: "https://auth.example.org"; roots: PEM, None for the machine's."""
-        self._vantage, self._base, self._token, self._roots = vantage, base, token, roots
+        self._server, self._token = Server(vantage, base, roots), token
 
     def create_person(self, person: Person, groups: Iterable[str], *, enabled: bool = True) -> None:
         """See `Administration`. Authentik has one field for the whole name."""
@@ -126,18 +123,4 @@ class Authentik:
             "Accept": "application/json",
             "Content-Type": "application/json",
         }
-        try:
-            reply = http.request(
-                self._vantage,
-                method,
-                self._base + path,
-                verify=self._roots or True,
-                headers=headers,
-                body=body,
-                timeout=SECONDS,
-            )
-        except CannotObserve as error:
-            raise OSError(str(error)) from None
-        if isinstance(reply, NetworkFailure):
-            raise unanswered(self._base, self._vantage, reply)
-        return reply
+        return self._server.send(method, path, headers, body)

@@ -10,10 +10,8 @@ import time
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote, urlencode
 
-from probes import http
 from probes.jsonobjects import parsed
-from probes.outcomes import CannotObserve, NetworkFailure
-from provisioning.identity.administration import unanswered
+from provisioning.identity.administration import Server
 from provisioning.secret import Secret
 
 if TYPE_CHECKING:
@@ -22,8 +20,6 @@ if TYPE_CHECKING:
     from probes.http import Response
     from probes.vantage import Vantage
 
-SECONDS = 15.0
-"""The timeout of a request: the first ones after a start are slow."""
 _FRESH = 30.0
 """Seconds until a new token is requested; a token is valid for a minute."""
 _OK = range(200, 300)
@@ -54,7 +50,7 @@ class KeycloakApi:
 
         """
         self.realm_name = realm
-        self._vantage, self._base, self._roots = vantage, base, roots
+        self._server = Server(vantage, base, roots)
         self._administrator, self._secret = administrator, secret
         self._token: Secret | None = None
         self._since = 0.0
@@ -79,7 +75,7 @@ class KeycloakApi:
             headers["Content-Type"] = "application/json"
         encoded = None if body is None else json.dumps(body).encode()
         where = f"{path}?{urlencode(query)}" if query else path
-        reply = self._send(method, where, headers, encoded)
+        reply = self._server.send(method, where, headers, encoded)
         if reply.status == _NOT_FOUND and optional:
             return None
         if reply.status not in _OK:
@@ -98,30 +94,12 @@ class KeycloakApi:
             }
             path = "/realms/master/protocol/openid-connect/token"
             headers = {"Content-Type": "application/x-www-form-urlencoded"}
-            reply = self._send("POST", path, headers, urlencode(form).encode())
+            reply = self._server.send("POST", path, headers, urlencode(form).encode())
             token = (parsed(reply.body) or {}).get("access_token")
             if reply.status not in _OK or not token:
                 raise OSError(f"Keycloak rejects the login of '{self._administrator}': {_words(reply)}")
             self._token, self._since = Secret("keycloak-token", str(token)), time.monotonic()
         return self._token
-
-    def _send(self, method: str, path: str, headers: dict[str, str], body: bytes | None) -> Response:
-        verify = True if self._roots is None else self._roots
-        try:
-            reply = http.request(
-                self._vantage,
-                method,
-                self._base + path,
-                verify=verify,
-                headers=headers,
-                body=body,
-                timeout=SECONDS,
-            )
-        except CannotObserve as error:
-            raise ConnectionError(str(error)) from None
-        if isinstance(reply, NetworkFailure):
-            raise unanswered(self._base, self._vantage, reply)
-        return reply
 
 
 def _words(reply: Response) -> str:
