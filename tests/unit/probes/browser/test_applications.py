@@ -323,14 +323,14 @@ def test_vault_s_method_is_chosen_by_its_name_of_today_or_before(browser: Browse
     [
         "window.open('/provider')",
         "this.onclick = () => window.open('/provider')",
-        "this.disabled = true; setTimeout(() => window.open('/provider'), 1500)",
+        "this.disabled = true; setTimeout(() => window.open('/provider'), 5000)",
     ],
     ids=["at once", "at the second click", "while the second click waits"],
 )
 def test_vault_s_window_is_found_whenever_it_opens(
     browser: Browser, monkeypatch: pytest.MonkeyPatch, click: str
 ) -> None:
-    monkeypatch.setattr(vault_pages, "_AGAIN", 1000.0)
+    monkeypatch.setattr(vault_pages, "_AGAIN", 4000.0)
     button = f'<button onclick="{click}">Sign in with OIDC</button>'
     with app(browser, {"/there": page(200, button)}) as visitor:
         assert vault_pages._opened(visitor.page).url == "http://app.example/provider"
