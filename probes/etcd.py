@@ -85,11 +85,9 @@ def endpoint(address: object) -> str:
     return f"https://{address}:{ETCD_PORT}"
 
 
-def status(
-    vantage: Vantage, endpoint: str, certs: Certificates, timeout: float = 5.0
-) -> Status | NetworkFailure:
+def status(vantage: Vantage, url: str, certs: Certificates, timeout: float = 5.0) -> Status | NetworkFailure:
     """Return the status of the member at an endpoint, in `timeout` seconds at most. It needs no quorum."""
-    reply = _ask(vantage, endpoint, certs, "/v3/maintenance/status", {}, timeout=timeout)
+    reply = _ask(vantage, url, certs, "/v3/maintenance/status", {}, timeout=timeout)
     if isinstance(reply, NetworkFailure):
         return reply
     return Status(
@@ -104,10 +102,10 @@ def status(
 
 
 def members(
-    vantage: Vantage, endpoint: str, certs: Certificates, timeout: float = 5.0
+    vantage: Vantage, url: str, certs: Certificates, timeout: float = 5.0
 ) -> tuple[Member, ...] | NetworkFailure:
     """Return all members of the cluster, sorted by name, as the member at an endpoint lists them. It needs a leader."""
-    reply = _ask(vantage, endpoint, certs, "/v3/cluster/member/list", {}, timeout=timeout)
+    reply = _ask(vantage, url, certs, "/v3/cluster/member/list", {}, timeout=timeout)
     if isinstance(reply, NetworkFailure):
         return reply
     found = (
@@ -124,12 +122,12 @@ def members(
 
 
 def _ask(
-    vantage: Vantage, endpoint: str, certs: Certificates, path: str, body: JsonObject, *, timeout: float
+    vantage: Vantage, url: str, certs: Certificates, path: str, body: JsonObject, *, timeout: float
 ) -> JsonObject | NetworkFailure:
     reply = http.request(
         vantage,
         "POST",
-        endpoint.rstrip("/") + path,
+        url.rstrip("/") + path,
         verify=certs.ca,
         cert=(certs.cert, certs.key),
         headers={"Content-Type": "application/json"},
