@@ -251,6 +251,8 @@ def _parse(data: Mapping[str, Any], modules: Path) -> Pins:
 
 def _go(entry: Mapping[str, Any], common: Mapping[str, Any], modules: Path) -> GoModule:
     ldflags = [flag.replace("{version}", entry["version"]) for flag in entry.get("ldflags", ())]
+    # The last -gcflags that matches a package replaces the earlier ones.
+    not_inlined = [f"-gcflags={pattern}=-dwarf=false -l" for pattern in common.get("not_inlined", ())]
     return GoModule(
         name=entry["name"],
         module=entry["module"],
@@ -258,7 +260,7 @@ def _go(entry: Mapping[str, Any], common: Mapping[str, Any], modules: Path) -> G
         go_sum=entry["go_sum"],
         binaries=dict(entry["binaries"]),
         settings=BuildSettings(
-            flags=(*common["flags"], *entry.get("flags", ())),
+            flags=(*common["flags"], *not_inlined, *entry.get("flags", ())),
             ldflags=(*common["ldflags"], *ldflags),
             environment={**common["environment"], **entry.get("environment", {})},
         ),

@@ -14,8 +14,8 @@ from provisioning.lab.artifacts.pins import BuildSettings, Toolchain
 
 # The variables for downloads and caches, which the machine may set; any other GO* could change the result.
 _MACHINE = ("GOPROXY", "GOMODCACHE", "GOPATH", "GONOPROXY")
-# Compiler and linker collect garbage rarely until they reach the limit; this does not change the result.
-_COLLECTOR = {"GOGC": "400", "GOMEMLIMIT": "2500MiB"}
+# Compiler and linker collect garbage only at the limit; this does not change the result.
+_COLLECTOR = {"GOGC": "off", "GOMEMLIMIT": "2500MiB"}
 
 
 @dataclass(frozen=True, slots=True)

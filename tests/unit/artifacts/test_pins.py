@@ -42,6 +42,34 @@ def test_pins_and_folders_agree() -> None:
     assert {module.folder for module in loaded.modules} == set(pins.MODULES.iterdir())
 
 
+def _required(folder: Path) -> dict[str, str]:
+    """The versions that a go.mod requires, by module."""
+    text = re.sub(r"(?ms)^exclude \(.*?^\)", "", (folder / "go.mod").read_text())
+    return dict(re.findall(r"(?m)^\t(\S+) (v\S+)", text))
+
+
+def test_a_module_with_the_client_go_of_kubernetes_does_not_compile_it_again() -> None:
+    """Go compiles a package again if the version of anything that it imports differs."""
+    imported = ("k8s.io/api", "k8s.io/apimachinery", "k8s.io/kube-openapi", "k8s.io/utils")
+    imported += ("golang.org/x/net", "golang.org/x/sys", "golang.org/x/text", "google.golang.org/protobuf")
+    first = _required(pins.MODULES / "kubernetes")
+    differing = [
+        (folder.name, module)
+        for folder in pins.MODULES.iterdir()
+        if (required := _required(folder)).get("k8s.io/client-go") == first["k8s.io/client-go"]
+        for module in imported
+        if required[module] != first[module]
+    ]
+    assert differing == []
+
+
+def test_the_common_flags_reach_the_packages_that_are_not_inlined() -> None:
+    """Of several -gcflags that match a package, Go uses only the last."""
+    flags = [flag for flag in pins.load().module("etcd").settings.flags if flag.startswith("-gcflags=")]
+    common, *others = (flag.split("=", 2)[2] for flag in flags)
+    assert set(others) == {f"{common} -l"}
+
+
 def test_everything_that_the_lab_starts_is_pinned() -> None:
     binaries = {binary for module in pins.load().modules for binary in module.binaries}
     control_plane = {"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"}

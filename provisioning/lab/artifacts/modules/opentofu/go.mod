@@ -263,4 +263,6 @@ require (
 
 replace github.com/hashicorp/hcl/v2 => github.com/opentofu/hcl/v2 v2.20.2-0.20251021132045-587d123c2828
 
+replace github.com/opentofu/opentofu => ./product
+
 tool github.com/opentofu/opentofu/cmd/tofu
