@@ -11,9 +11,10 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, cast
 
 from probes.browser.outcomes import Greeted, Refused, Stuck
-from probes.browser.session import BrowserTimedOut, place
+from probes.browser.session import SECONDS, BrowserTimedOut, place
 from probes.browser.site import FORBIDDEN, OK, Held, Site, allowed, ask, halted
 from probes.jsonobjects import JsonObject, part
+from probes.waiting import NeverHappened, Patience, eventually
 
 if TYPE_CHECKING:
     from playwright.sync_api import Page, Response
@@ -24,6 +25,8 @@ _METHODS = "select[name=auth-method], select[name=selectedAuthMethod]"
 _METHOD = "oidc"
 _REVOKE = re.compile(r"^(revoke|confirm)$", re.IGNORECASE)
 _COMPLAINTS = ".message-inline.is-danger, .message.is-danger, .hds-alert--color-critical"
+_FINAL = "login failed"
+"""How the server's refusal of a code reads. Any other complaint may be about an earlier click."""
 _STORED = """() => Object.keys(localStorage).filter(key => key.startsWith("vault-")).map(key => {
     try { return JSON.parse(localStorage.getItem(key)).token; } catch { return null; }
 }).find(Boolean) ?? "" """
@@ -88,9 +91,15 @@ def _is_start(reply: Response, site: Site) -> bool:
 
 def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
     """See `Pages.landed`."""
-    try:
-        page.wait_for_url(_INSIDE, wait_until="commit")
-    except BrowserTimedOut:
+    refusals = page.locator(_COMPLAINTS).filter(has_text=_FINAL)
+    with suppress(NeverHappened):
+        eventually(
+            lambda: bool(refusals.count() or _INSIDE.search(page.url)),
+            bool,
+            expected="Vault opens its pages or refuses the login",
+            patience=Patience(SECONDS),
+        )
+    if not _INSIDE.search(page.url):
         said = " ".join(page.locator(_COMPLAINTS).all_inner_texts()).strip()
         if said:
             return Refused("Vault", said)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 
@@ -10,8 +11,8 @@ import pytest
 
 from applications.catalogue import APPLICATIONS
 from applications.vault import pages as vault_pages
-from probes.browser.outcomes import Stuck
-from probes.browser.session import Browser, Visitor
+from probes.browser.outcomes import Refused, Stuck
+from probes.browser.session import SECONDS, Browser, Visitor
 from probes.browser.site import Held, Site
 from tests.recorded import answers
 from tests.unit.probes.browser.places import Reply, World, listening_site
@@ -334,6 +335,15 @@ def test_vault_s_window_is_found_whenever_it_opens(
     button = f'<button onclick="{click}">Sign in with OIDC</button>'
     with app(browser, {"/there": page(200, button)}) as visitor:
         assert vault_pages._opened(visitor.page).url == "http://app.example/provider"
+
+
+def test_vault_s_refusal_of_a_code_ends_the_login_and_an_earlier_complaint_does_not(browser: Browser) -> None:
+    later = "setTimeout(() => document.querySelector('p').textContent = 'Vault login failed.', 1500)"
+    text = f'<p class="hds-alert--color-critical">Missing auth_url.</p><script>{later}</script>'
+    with app(browser, {"/there": page(200, text)}) as visitor:
+        began = time.monotonic()
+        assert vault.landed(visitor.page, SITE) == Refused("Vault", "Vault login failed.")
+        assert time.monotonic() - began < SECONDS
 
 
 def of_a_token(good: Reply, otherwise: Reply) -> Callable[[Mapping[str, str]], Reply]:
