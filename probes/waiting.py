@@ -76,7 +76,7 @@ class Progress(Protocol):
     """Receives the progress of a long wait; times in seconds."""
 
     def __call__(self, expected: str, observed: object, elapsed: float, within: float) -> None:
-        """Receive the latest observation."""
+        """Receive the latest observation. `within` is the deadline, or the end of a hold that lasts beyond it."""
         ...
 
 
@@ -226,6 +226,7 @@ class _Wait:
         self.history: list[Seen] = []
         self.looks = 0
         self.held = 0.0
+        self.end = patience.within  # or the end of the current hold
         self.reported: Seen | None = None
         self.reported_at = 0.0
 
@@ -255,8 +256,8 @@ class _Wait:
                         raise NeverHappened(self._report(reason))
             if since is None and self._elapsed() >= self.patience.within:
                 raise self._failure()
-            end = self.patience.within if since is None else since + self.patience.hold
-            self._pause(min(self._elapsed() + self.patience.every, end))
+            self.end = self.patience.within if since is None else since + self.patience.hold
+            self._pause(min(self._elapsed() + self.patience.every, self.end))
 
     def _elapsed(self) -> float:
         return self.clock.now() - self.start
@@ -271,7 +272,7 @@ class _Wait:
         elapsed, last = self._elapsed(), self.history[-1]
         if elapsed >= QUIET and (last is not self.reported or elapsed - self.reported_at >= REPEAT):
             self.reported, self.reported_at = last, elapsed
-            self.progress(self.expected, last.value, elapsed, self.patience.within)
+            self.progress(self.expected, last.value, elapsed, max(self.end, self.patience.within))
 
     def _pause(self, until: float) -> None:
         """Sleep, and report progress in long pauses."""

@@ -251,6 +251,17 @@ def test_progress_is_reported_in_a_long_pause_too(clock: FakeClock) -> None:
     assert [elapsed for _, elapsed in calls] == [2.0, 7.0, 12.0, 17.0, 20.0]
 
 
+def test_progress_of_a_hold_beyond_the_deadline_has_the_end_of_the_hold(clock: FakeClock) -> None:
+    ends: set[float] = set()
+
+    def progress(expected: str, observed: object, elapsed: float, within: float) -> None:
+        del expected, observed, elapsed
+        ends.add(within)
+
+    holds(lambda: "up", is_up, expected="up", patience=Patience(1, hold=20), clock=clock, progress=progress)
+    assert ends == {20.0}
+
+
 def test_holds_requires_it_from_the_first_observation(clock: FakeClock) -> None:
     assert holds(lambda: "up", is_up, expected="up", patience=Patience(5, hold=10), clock=clock) == "up"
     assert clock.time == 1010.0
