@@ -56,7 +56,7 @@ class Status:
 
 
 def ensure(progress: Progress = silent, root: Path | None = None) -> Artifacts:
-    """Return all artifacts, verified if cached, otherwise built; without a cache about 30 min on 2 cores.
+    """Return all artifacts, verified if cached, otherwise built; without a cache 30 to 50 min on 2 cores.
 
     Raises Problem if a Debian package or the toolchain is missing or a build fails; finished artifacts stay in the
     cache. ``root`` is the cache folder, by default ``cache.default_root()``.
