@@ -98,7 +98,7 @@ def test_only_the_pins_decide_how_go_builds(monkeypatch: pytest.MonkeyPatch) -> 
         "GOFLAGS": "-mod=readonly",
         "GOMODCACHE": "/modules",
         "GOCACHE": "/c",
-        "GOGC": "400",
+        "GOGC": "off",
         "GOMEMLIMIT": "2500MiB",
     }
 
