@@ -54,8 +54,6 @@ class Unseen:
 
 UNRECORDED = Unseen("it was not recorded")
 """The value of a field that an older record does not have."""
-LATE = Unseen(f"it took more than {SECONDS:g} s")
-"""The value of a field for which the time ended."""
 
 
 def seen(value: T | Unseen | None, otherwise: T) -> T:
@@ -156,7 +154,7 @@ def looks(subject: Subject) -> Mapping[str, Any]:
 def _looks(
     subject: Subject, wanted: Mapping[str, tuple[type[Any], Mapping[str, Sight]]], within: float = SECONDS
 ) -> Mapping[str, Any]:
-    values = {(chapter, name): LATE for chapter, (_, sights) in wanted.items() for name in sights}
+    values = {(chapter, name): _late(within) for chapter, (_, sights) in wanted.items() for name in sights}
     found: dict[tuple[str, str], object] = {**values}
     asked: queue.SimpleQueue[tuple[tuple[str, str], Sight]] = queue.SimpleQueue()
     for chapter, name in values:
@@ -182,9 +180,13 @@ def _looks(
     }
 
 
+def _late(within: float) -> Unseen:
+    return Unseen(f"it took more than {within:g} s")
+
+
 def is_unfinished(look: Any) -> bool:
     """Return whether the time ended before a field of this look was observed."""
-    return any(getattr(look, each.name) == LATE for each in dataclasses.fields(look))
+    return any(getattr(look, each.name) == _late(SECONDS) for each in dataclasses.fields(look))
 
 
 def tried(ask: Callable[[], T]) -> T | Unseen:

@@ -44,9 +44,9 @@ def test_a_look_has_what_was_seen_and_why_the_rest_was_not() -> None:
     sights: Mapping[str, Sight] = {"one": lambda _: 1, "two": _broken, "three": lambda _: never.wait()}
     found = look._looks(subject.of(target()), {"a": (Look, sights)}, within=0.2)
     never.set()
-    assert found["a"] == Look(1, Unseen("LookupError: it is not there"), look.LATE)
+    assert found["a"] == Look(1, Unseen("LookupError: it is not there"), Unseen("it took more than 0.2 s"))
     assert look.described(found["a"]).splitlines()[:2] == ["== one", "1"]
-    assert look.is_unfinished(found["a"])
+    assert look.is_unfinished(Look(1, 2, Unseen("it took more than 30 s")))
     assert not look.is_unfinished(Look(1, 2, Unseen("LookupError: it is not there")))
 
 
