@@ -6,6 +6,7 @@ import hashlib
 import ssl
 from dataclasses import dataclass, field
 from datetime import datetime
+from functools import cache
 from typing import TYPE_CHECKING, Any, cast
 
 from cryptography import x509
@@ -80,8 +81,7 @@ def handshake(
         timeout: seconds for the connection, and again for the handshake.
 
     """
-    verifying = ssl.create_default_context(cafile=None if ca is None else str(ca))
-    verifying.check_hostname = server_name is not None
+    verifying = (_trusting_the_system if ca is None else _trusting)(ca, named=server_name is not None)
 
     def shake(context: ssl.SSLContext) -> tuple[list[bytes], str] | NetworkFailure:
         try:
@@ -106,6 +106,16 @@ def handshake(
         if not isinstance(found, NetworkFailure):
             return _described(*found, why_not)
     return found if isinstance(found, NetworkFailure) else _described(*found, "")
+
+
+def _trusting(ca: Path | None, *, named: bool) -> ssl.SSLContext:
+    context = ssl.create_default_context(cafile=ca)
+    context.check_hostname = named
+    return context
+
+
+_trusting_the_system = cache(_trusting)
+"""To load the system's roots takes as long as ten handshakes."""
 
 
 def _chain(secure: ssl.SSLSocket) -> list[bytes]:
