@@ -194,7 +194,8 @@ class Kept:
         faults = tuple(faults)
         inventory = inventory or (self.impatient if faults else self.inventory)
         command = [
-            *(sys.executable, "-m", "pytest", "-p", "tests.proof.choosing", "-p", "no:cacheprovider"),
+            *(sys.executable, "-m", "pytest", "-p", "no:cacheprovider"),
+            *("-p", "tests.proof.choosing", "-p", "tests.proof.forking"),
             *(f"--inventory={inventory}", f"--run-dir={out}", "--confirm-target=lab"),
             *(f"--fault={fault}" for fault in faults),
             *arguments,
