@@ -8,14 +8,17 @@ from __future__ import annotations
 
 import itertools
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
 from diagnosis.scenario import Name
 from faults.fault import Fault, discover
+from faults.symptoms import API_SILENT
 
 FILE = Path(__file__).with_suffix(".txt")
 Batch = tuple[Fault, ...]
+FEW = 5
+"""A fault that turns at most so many scenarios red runs with all of them."""
 
 
 def batches(faults: Iterable[Fault]) -> tuple[Batch, ...]:
@@ -23,6 +26,30 @@ def batches(faults: Iterable[Fault]) -> tuple[Batch, ...]:
     known, text = discover(), re.sub(r"#.*", "", FILE.read_text(encoding="utf-8"))
     listed = [tuple(known[slug] for slug in each.split()) for each in text.split("\n\n") if each.strip()]
     return (*listed, *((fault,) for fault in faults if fault.slug not in text.split()))
+
+
+def observers(faults: Sequence[Fault], names: Sequence[Name]) -> Mapping[str, list[Name]]:
+    """Return the scenarios that run with each fault, by its slug.
+
+    Each scenario runs with the fault that turns the fewest red. A fault with more than ``FEW`` also runs with the first
+    scenario of each other feature that it turns red; without an API of each chapter, because these run one at a time.
+    """
+    turned = {fault.slug: list(filter(fault.turns, names)) for fault in faults}
+    widest_first = sorted(turned, key=lambda slug: -len(turned[slug]))
+    narrowest = {name: slug for slug in widest_first for name in turned[slug]}
+    found: dict[str, list[Name]] = {}
+    for fault in faults:
+        every = turned[fault.slug]
+        chosen = [name for name in every if narrowest[name] == fault.slug or len(every) <= FEW]
+        for name in every:
+            if all(_part(fault, name) != _part(fault, each) for each in chosen):
+                chosen.append(name)
+        found[fault.slug] = chosen
+    return found
+
+
+def _part(fault: Fault, name: Name) -> str:
+    return name.feature.partition("/")[0] if fault.shows is API_SILENT else name.feature
 
 
 def conflicts(batch: Batch, names: Sequence[Name]) -> Iterator[str]:

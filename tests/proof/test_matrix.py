@@ -1,8 +1,8 @@
 """Fault x scenario: what must notice does, nothing else does, and the first cause that is named is the one injected.
 
-Faults that cannot be mistaken for each other share a run (`batches.txt`). Scenarios that must notice are run, and some
-that must not. By default a few faults are proven; `CLUSTERSPEC_PROOF=all` proves every fault. The report of each run
-stays in `reports/out/proof/`, under the name of its first fault.
+Faults that cannot be mistaken for each other share a run (`batches.txt`). Scenarios that must notice are run
+(`batches.observers`), and some that must not. By default a few faults are proven; `CLUSTERSPEC_PROOF=all` proves every
+fault. The report of each run stays in `reports/out/proof/`, under the name of its first fault.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from fixtures import pins
 from probes.outcomes import CannotObserve
 from reports.pins import UNSUPPORTED
 from tests.kept import INVENTORY, Kept, Outcome
-from tests.proof.batches import Batch, batches
+from tests.proof.batches import Batch, batches, observers
 from tests.unit.faults.test_catalogue import SCENARIOS
 
 FAULTS = discover()
@@ -30,6 +30,8 @@ BOOTSTRAP, CONFORMANCE, DISRUPTIVE = (
 NAMES = {str(name): name for name in SCENARIOS}
 PINS = pins.parse(INVENTORY.with_suffix(pins.SUFFIX).read_text(encoding="utf-8"))
 BATCHES = batches(fault for fault in FAULTS.values() if any(map(fault.turns, CONFORMANCE)))
+SUPPORTED = [name for name in CONFORMANCE if PINS[str(name)].expected != UNSUPPORTED]
+OBSERVERS = observers([*FAULTS.values()], SUPPORTED)
 ALL = os.environ.get("CLUSTERSPEC_PROOF") == "all"
 at_length = pytest.mark.skipif(not ALL, reason="proven with CLUSTERSPEC_PROOF=all")
 IN_SHORT = ("coredns_absent", "glue_missing store_unauthenticated", "unknown_names_passed_on")
@@ -50,9 +52,7 @@ WITNESSES = (
     WITHOUT_API,
 )
 """Fast scenarios of each chapter that run with every fault: those that it does not concern must pass."""
-EACH_OF_MANY = 2
-"""How many scenarios per feature run with a fault that affects many: each waits for its whole patience."""
-WORKERS = 8
+WORKERS = 10
 """The most processes of one run. Red scenarios wait, so each gets a process; more would only cost their start."""
 AFTERWARDS = (
     "pod-to-service[DNS name]",
@@ -90,14 +90,13 @@ def test_no_fault_is_left_out() -> None:
 
 @pytest.mark.parametrize("batch", BATCHES if ALL else [*map(_batch, IN_SHORT)], ids=_called)
 def test_conformance_notices(kept: Kept, batch: Batch) -> None:
-    turned = _turned(batch, CONFORMANCE)
+    # A fault may add what a scenario needs, which is unsupported without it.
+    turned = [name for fault in batch for name in OBSERVERS[fault.slug] or _turned([fault], CONFORMANCE)]
     witnesses = [name for name in CONFORMANCE if any(map(name.matches, WITNESSES))]
     if batch[0].shows is API_SILENT:
-        # A worker would have no cluster to attach to, while the run's owner attached before the fault. An observation
-        # of a dead API takes seconds, so one scenario of each feature is enough.
-        _prove(kept, batch, [*_some(turned, 1), NAMES[WITHOUT_API]], workers=0)
+        # A worker would have no cluster to attach to, while the run's owner attached before the fault.
+        _prove(kept, batch, [*turned, NAMES[WITHOUT_API]], workers=0)
     else:
-        turned = _some(turned, EACH_OF_MANY) if batch[0].alone else turned
         spared = [name for name in witnesses if all(fault.spares(name) for fault in batch)]
         _prove(kept, batch, [*turned, *spared], workers=min(len(turned), WORKERS))
 
@@ -132,15 +131,6 @@ def test_the_bootstrap_notices(kept: Kept) -> None:
 
 def _turned(faults: Iterable[Fault], names: Iterable[Name]) -> list[Name]:
     return [name for name in names if any(fault.turns(name) for fault in faults)]
-
-
-def _some(names: Iterable[Name], each: int) -> list[Name]:
-    """Return so many supported scenarios of each feature."""
-    of_feature: dict[str, list[Name]] = {}
-    for name in names:
-        if PINS[str(name)].expected != UNSUPPORTED:
-            of_feature.setdefault(name.feature, []).append(name)
-    return [name for found in of_feature.values() for name in found[:each]]
 
 
 def _prove(kept: Kept, batch: Batch, names: list[Name], workers: int) -> None:
