@@ -82,7 +82,7 @@ def _kubeconfig(kept: Kept, target: Target, token: str) -> Path:
 
 def test_without_rights_nothing_is_known(kept: Kept, blind: Path) -> None:
     inventory = kept.variant("blind", {"credentials": {"kubeconfig": {"file": str(blind)}}})
-    outcome = kept.specification("-m", "conformance", only=LOOKS_AT_THE_API, inventory=inventory, workers=2)
+    outcome = kept.specification("-m", "conformance", only=LOOKS_AT_THE_API, inventory=inventory, workers=6)
     assert len(outcome.verdicts) > 10, outcome.end
     assert set(outcome.verdicts.values()) == {"unknown"}, outcome.end
     assert outcome.code != 0
