@@ -31,7 +31,8 @@ OTHERWISE = (
     "bootstrap/*",
 )
 """Features with scenarios that need DNS, for instance for a website."""
-PUBLIC = (*OTHERWISE, "identity/*", "new-image-through-cache")
+VAULT_UI = "vault-page-public"
+PUBLIC = (*OTHERWISE, "identity/*", "new-image-through-cache", VAULT_UI)
 """Those, and the features that use an application at its public name."""
 
 

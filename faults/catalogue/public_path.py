@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from faults import symptoms
-from faults.catalogue.names import NEW_WEBSITE, OTHERWISE, PUBLIC
+from faults.catalogue.names import NEW_WEBSITE, OTHERWISE, PUBLIC, VAULT_UI
 from faults.fault import Fault
 from faults.kinds import certificates, files, kubernetes, process
 from faults.kinds.patches import EACH, TextReplaced
@@ -48,7 +48,7 @@ SNI_TERMINATED_AT_VPS = Fault(
     kind=_proxy((r"\.{cluster.domain} cluster;", ".{cluster.domain} own_sites;")),
     says="the VPS terminates the TLS of the cluster's websites",
     cause="sni-terminated-at-vps",
-    turns_red=(_SAME, _VISITED, NEW_WEBSITE),
+    turns_red=(_SAME, _VISITED, NEW_WEBSITE, VAULT_UI),
     may_turn=PUBLIC,
 )
 UNKNOWN_NAMES_PASSED_ON = Fault(

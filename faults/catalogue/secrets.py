@@ -56,7 +56,8 @@ VAULT_SEALED = Fault(
         "login-requests-unique[Vault]",
         "vault-restore",
     ),
-    may_turn=("identity/*", "networking/public_path", "certificates/*", _ORDER),
+    # The third server stays Ready as a standby, and serves the static pages of the UI.
+    may_turn=("vault-page-public", "identity/*", "networking/public_path", "certificates/*", _ORDER),
     shows=symptoms.unsynced("{secret store}", ready=False),
     alone=True,
 )
