@@ -115,7 +115,7 @@ def _trusting(ca: Path | None, *, named: bool) -> ssl.SSLContext:
 
 
 _trusting_the_system = cache(_trusting)
-"""To load the system's roots takes as long as ten handshakes."""
+"""To load the system's roots takes about 0.1 s."""
 
 
 def _chain(secure: ssl.SSLSocket) -> list[bytes]:

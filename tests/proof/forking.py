@@ -72,7 +72,7 @@ def pytest_cmdline_main(config: pytest.Config) -> Iterator[Any]:
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(
             gateway_io, "create_io", lambda *how, **named: ready.pop() if ready else start(*how, **named)
-        )  # pyright: ignore[reportUnknownLambdaType, reportUnknownArgumentType]
+        )
         return (yield)
 
 
