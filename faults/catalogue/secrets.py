@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from faults import symptoms
+from faults.catalogue.names import VAULT_UI
 from faults.fault import Fault
 from faults.kinds import kubernetes, secrets
 from faults.kinds.together import Together
@@ -57,7 +58,7 @@ VAULT_SEALED = Fault(
         "vault-restore",
     ),
     # The third server stays Ready as a standby, and serves the static pages of the UI.
-    may_turn=("vault-page-public", "identity/*", "networking/public_path", "certificates/*", _ORDER),
+    may_turn=(VAULT_UI, "identity/*", "networking/public_path", "certificates/*", _ORDER),
     shows=symptoms.unsynced("{secret store}", ready=False),
     alone=True,
 )
