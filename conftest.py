@@ -14,4 +14,9 @@ def modules(folder: str) -> list[str]:
 
 # Plugins import each other, so their assertions must be rewritten before the first import.
 pytest.register_assert_rewrite("fixtures", "steps")
-pytest_plugins = [*modules("fixtures"), *modules("steps/vocabulary")]
+
+
+def pytest_addhooks(pluginmanager: pytest.PytestPluginManager) -> None:
+    """Register the plugins. For each name in ``pytest_plugins``, pytest would read all installed entry points."""
+    for name in (*modules("fixtures"), *modules("steps/vocabulary")):
+        pluginmanager.import_plugin(name)
