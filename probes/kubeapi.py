@@ -13,6 +13,7 @@ from urllib.parse import urlencode, urlsplit
 import kubernetes.client
 import kubernetes.config
 import urllib3
+import yaml
 
 from probes import memory, rights, sent
 from probes.jsonobjects import JsonObject, parsed, part, parts
@@ -93,9 +94,10 @@ class Api:
         """
         configuration = _client.Configuration()
         try:
-            _config.load_kube_config(
-                str(kubeconfig), client_configuration=configuration, persist_config=False
-            )
+            # The client's own parser is in Python, and takes longer than a request.
+            written = yaml.load(kubeconfig.read_bytes(), Loader=yaml.CSafeLoader)
+            loader = _config.kube_config.KubeConfigLoader(written, config_base_path=str(kubeconfig.parent))
+            loader.load_and_set(configuration)
         except Exception as error:  # noqa: BLE001 - the client, YAML and base64 each have their own
             # Other errors may quote the file, which contains credentials.
             safe = isinstance(error, (_config.ConfigException, OSError))

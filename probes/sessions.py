@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from probes.outcomes import Malformed, NetworkFailure, classify
+from probes.tls import trusting
 
 if TYPE_CHECKING:
     from collections.abc import Generator
@@ -99,7 +100,7 @@ def session(
     vantage: Vantage, host: str, roots: Path | None
 ) -> Generator[Session | NetworkFailure, None, None]:
     """Open a connection to a website. roots: as for `ssl`. Raises CannotObserve as `Vantage.dial`."""
-    context = ssl.create_default_context(cafile=None if roots is None else str(roots))
+    context = trusting(roots)
     with ExitStack() as opened:
         try:
             plain = opened.enter_context(vantage.dial(host, _PORT, timeout=10.0))

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import ssl
+import threading
 from dataclasses import dataclass, field
 from datetime import datetime
 from functools import cache
@@ -81,7 +82,7 @@ def handshake(
         timeout: seconds for the connection, and again for the handshake.
 
     """
-    verifying = (_trusting_the_system if ca is None else _trusting)(ca, named=server_name is not None)
+    verifying = trusting(ca, named=server_name is not None)
 
     def shake(context: ssl.SSLContext) -> tuple[list[bytes], str] | NetworkFailure:
         try:
@@ -108,14 +109,22 @@ def handshake(
     return found if isinstance(found, NetworkFailure) else _described(*found, "")
 
 
+def trusting(ca: Path | None, *, named: bool = True) -> ssl.SSLContext:
+    """Return a client's context, which the caller must not change. ca: as for `handshake`; named: verify the name."""
+    if ca is not None:
+        return _trusting(ca, named=named)
+    with _loading:
+        return _trusting_the_system(None, named=named)
+
+
 def _trusting(ca: Path | None, *, named: bool) -> ssl.SSLContext:
     context = ssl.create_default_context(cafile=ca)
     context.check_hostname = named
     return context
 
 
-_trusting_the_system = cache(_trusting)
-"""To load the system's roots takes about 0.1 s."""
+_trusting_the_system, _loading = cache(_trusting), threading.Lock()
+"""To load the system's roots takes about 0.1 s, so other threads wait for the first one."""
 
 
 def _chain(secure: ssl.SSLSocket) -> list[bytes]:
