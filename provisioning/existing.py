@@ -23,8 +23,9 @@ class WrongCluster(Problem):
 class ExistingProvider:
     """Attaches by the kubeconfig and the vantage points of the inventory."""
 
-    def __init__(self, inventory: Inventory, _options: Options | None = None) -> None:
+    def __init__(self, inventory: Inventory, options: Options | None = None) -> None:
         self._described = inventory
+        self._verified = options.identity if options else ""
 
     @property
     def inventory(self) -> Inventory:
@@ -47,7 +48,7 @@ class ExistingProvider:
         self._identified(credentials.kubeconfig(self.inventory), workstation)
 
     def attach(self) -> Target:
-        """Return the target, after ``check``."""
+        """Return the target, after ``check`` unless the options have its identity."""
         kubeconfig = credentials.kubeconfig(self.inventory)
         places = vantages.with_a_client(self.inventory)
         return Target(
@@ -55,7 +56,7 @@ class ExistingProvider:
             provider="existing",
             inventory=self.inventory,
             kubeconfig=kubeconfig,
-            identity=self._identified(kubeconfig, places["workstation"]),
+            identity=self._verified or self._identified(kubeconfig, places["workstation"]),
             vantages=places,
             capabilities=self.capabilities,
             power=CommandPower.of(self.inventory) if self.inventory.capabilities.power else None,

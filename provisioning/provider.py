@@ -24,12 +24,14 @@ class Options:
     build: the label of this build's events.
     listener: receives the events of a build.
     rebuild: the consent of the command line to rebuild an owner's cluster; None: it is only attached to.
+    identity: of the cluster, if another process of this run has verified it; attaching then needs no API.
     """
 
     keep: bool = False
     build: str = "bootstrap"
     listener: Listener = field(default_factory=Silence)
     rebuild: Consent | None = None
+    identity: str = ""
 
 
 @dataclass(frozen=True, slots=True)

@@ -72,6 +72,8 @@ class FakeProvider:
     def attach(self) -> Target:
         if self.trouble == "unreachable":
             raise Problem("the cluster does not answer", "make it answer")
+        if self.trouble == "lost" and "PYTEST_XDIST_WORKER" in os.environ and not self.options.identity:
+            raise Problem("the cluster no longer answers", "make it answer")
         if self.trouble == "exits":
             os._exit(0)
         return Target(

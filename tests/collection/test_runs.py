@@ -131,6 +131,13 @@ def test_an_existing_cluster_that_does_not_answer_is_a_finding(suite: Suite) -> 
     assert suite.verdicts() == {"It is hot": "not-run"}
 
 
+def test_a_worker_has_the_cluster_that_was_lost_after_the_run_began(suite: Suite) -> None:
+    suite.add("water/kettle")
+    suite.write("inventories/lab.toml", EXISTING)
+    suite.run_alone("--trouble", "lost", "-n", "2")
+    assert suite.verdicts() == {"It is hot": "pass"}
+
+
 def test_an_existing_cluster_is_not_disrupted_without_its_name(suite: Suite) -> None:
     suite.add("water/kettle", profile("disruptive", "It is cooled"))
     suite.write("inventories/lab.toml", EXISTING)

@@ -137,6 +137,11 @@ def test_without_a_pinned_identity_any_cluster_is_looked_at(cluster: Cluster) ->
     assert ExistingProvider(inventory()).attach().identity == OTHER
 
 
+def test_an_identity_that_the_run_has_verified_needs_no_api(cluster: Cluster) -> None:
+    cluster.forbids()
+    assert ExistingProvider(inventory(IDENTITY), Options(identity=IDENTITY)).attach().identity == IDENTITY
+
+
 def test_another_cluster_than_the_pinned_one_is_refused(cluster: Cluster) -> None:
     cluster.says(identity=OTHER)
     error = problem(inventory(IDENTITY))
