@@ -11,7 +11,7 @@ import pkgutil
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import fields, replace
-from functools import cache
+from functools import cache, lru_cache
 from typing import Any, Protocol, cast
 
 from diagnosis import chapters, facts
@@ -238,7 +238,9 @@ def looks_of(scenario: Scenario, read: Read) -> Mapping[type, object]:
     return {type(each): each for each in found if each is not None}
 
 
+@lru_cache(maxsize=64)
 def _look(text: str) -> object | None:
+    """Decode a look once: scenarios that fail together have the same."""
     try:
         return facts.decode(json.loads(text))
     except ValueError:

@@ -208,6 +208,21 @@ def test_what_explains_a_red_scenario_is_on_record(suite: Suite) -> None:
     assert "breaks.py" in found["breaks"]["steps"][0]["attachments"][0]["text"]
 
 
+def test_scenarios_that_fail_together_share_their_evidence(
+    suite: Suite, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("reports.attachments.INLINE", 0)
+    for name in ("is_otherwise", "is_not_seen"):
+        suite.add(f"ends/{name}", feature(name, "@conformance"), IMPORTS + ENDS[name].steps)
+    suite.run()
+    first, second = (
+        {each["path"] for each in scenario["attachments"] if each["name"] in places()}
+        for scenario in suite.record()["scenarios"]
+    )
+    assert first == second
+    assert len(first) == len(places())
+
+
 def test_rows_of_an_outline_have_names_of_their_own(suite: Suite) -> None:
     outline = FEATURE.replace("Scenario: It", "Scenario Outline: It").replace("a kettle", "a <thing>")
     steps = STEPS.replace('@given("a kettle"', '@given(parsers.parse("a {thing}")').replace(
