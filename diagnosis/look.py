@@ -83,6 +83,18 @@ class Once:
         return cast("T", answer.result())
 
 
+class _AskedOnce(Api):
+    """The API of one look: a GET that several chapters send reaches the server once."""
+
+    def __init__(self, *given: Any, **named: Any) -> None:
+        super().__init__(*given, **named)
+        self._once = Once()
+
+    def request(self, method: str, path: str, *, what: str, **more: Any) -> Any:
+        send = partial(super().request, method, path, what=what, **more)
+        return self._once((path, str(more)), send) if method == "GET" else send()
+
+
 @dataclass(frozen=True, slots=True)
 class Subject:
     """The observed platform.
@@ -129,8 +141,8 @@ class Subject:
         workstation = self.vantages["workstation"]
         for place in (None, *(str(each.address) for each in self.inventory.controlplanes)):
             if kubernetes.api_health(workstation, self.kubeconfig, place, timeout=QUICK).answering:
-                return Api(self.kubeconfig, workstation, address=place, timeout=API_SECONDS)
-        return Api(self.kubeconfig, workstation, timeout=QUICK)
+                return _AskedOnce(self.kubeconfig, workstation, address=place, timeout=API_SECONDS)
+        return _AskedOnce(self.kubeconfig, workstation, timeout=QUICK)
 
 
 Sight = Callable[[Subject], object]
@@ -154,7 +166,8 @@ def looks(subject: Subject) -> Mapping[str, Any]:
 def _looks(
     subject: Subject, wanted: Mapping[str, tuple[type[Any], Mapping[str, Sight]]], within: float = SECONDS
 ) -> Mapping[str, Any]:
-    values = {(chapter, name): _late(within) for chapter, (_, sights) in wanted.items() for name in sights}
+    late = Unseen(f"it took more than {within:g} s")
+    values = {(chapter, name): late for chapter, (_, sights) in wanted.items() for name in sights}
     found: dict[tuple[str, str], object] = {**values}
     asked: queue.SimpleQueue[tuple[tuple[str, str], Sight]] = queue.SimpleQueue()
     for chapter, name in values:
@@ -178,15 +191,6 @@ def _looks(
         chapter: kind(**{name: now[chapter, name] for name in sights})
         for chapter, (kind, sights) in wanted.items()
     }
-
-
-def _late(within: float) -> Unseen:
-    return Unseen(f"it took more than {within:g} s")
-
-
-def is_unfinished(look: Any) -> bool:
-    """Return whether the time ended before a field of this look was observed."""
-    return any(getattr(look, each.name) == _late(SECONDS) for each in dataclasses.fields(look))
 
 
 def tried(ask: Callable[[], T]) -> T | Unseen:

@@ -39,6 +39,7 @@ __all__ = [
     "clock",
     "interfaces",
     "pod_host",
+    "rough_clock",
     "services",
     "shell_host",
 ]
@@ -165,18 +166,24 @@ def clock(api: Api, name: str) -> ClockOffset:
         CannotObserve: the kubelet did not answer through the API, or its `Date` header did not change.
 
     """
-    what, path = f"the clock of {name}", f"/api/v1/nodes/{name}/proxy/healthz"
     until = time.time() + _CHANGES
-    before, latest = _tick(api, path, what), float("inf")
+    before, latest = _tick(api, name), float("inf")
     while before.ended < until:
-        now = _tick(api, path, what)
+        now = _tick(api, name)
         # The header has whole seconds: the node's time was less than the next one, and is at least this one.
         latest = min(latest, before.shown + 1 - before.began)
         if now.shown > before.shown:
             earliest = now.shown - now.ended
             return ClockOffset((earliest + latest) / 2, abs(latest - earliest) / 2)
         before = now
-    raise CannotObserve(what, api.vantage.name, "its Date header does not change")
+    raise CannotObserve(f"the clock of {name}", api.vantage.name, "its Date header does not change")
+
+
+def rough_clock(api: Api, name: str) -> ClockOffset:
+    """Return that offset by one request; it is uncertain by more than half a second. Raises as `clock`."""
+    now = _tick(api, name)
+    earliest, latest = now.shown - now.ended, now.shown + 1 - now.began
+    return ClockOffset((earliest + latest) / 2, (latest - earliest) / 2)
 
 
 def unsafe_sysctls(api: Api, name: str) -> frozenset[str]:
@@ -230,9 +237,9 @@ class _Tick(NamedTuple):
     ended: float
 
 
-def _tick(api: Api, path: str, what: str) -> _Tick:
-    began = time.time()
-    reply = api.request("GET", path, what=what)
+def _tick(api: Api, name: str) -> _Tick:
+    what, began = f"the clock of {name}", time.time()
+    reply = api.request("GET", f"/api/v1/nodes/{name}/proxy/healthz", what=what)
     ended = time.time()
     if isinstance(reply, NetworkFailure) or reply.status != _OK or reply.data != b"ok":
         because = str(reply) if isinstance(reply, NetworkFailure) else refusal(reply)

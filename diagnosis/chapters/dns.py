@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass
+from functools import partial
 
 from diagnosis.look import QUICK, UNRECORDED, Sight, Subject, Unseen, seen
 from inventory.services import Dns
@@ -13,6 +14,7 @@ from probes.kubeobjects import Workload
 from probes.outcomes import NetworkFailure
 from probes.powerdns import Pod, Service
 from probes.serials import Soa
+from probes.together import at_once
 from probes.transfer import Transfer, Transferred
 from probes.vantage import Vantage
 
@@ -132,7 +134,7 @@ def soa(subject: Subject, which: str) -> Answer | NetworkFailure:
 
 
 def _soas(subject: Subject) -> Mapping[str, Answer | NetworkFailure]:
-    return {name: soa(subject, name) for name in _servers(subject)}
+    return at_once(partial(soa, subject), _servers(subject))
 
 
 def _name_servers(subject: Subject) -> Mapping[str, Answer | NetworkFailure]:
@@ -173,18 +175,16 @@ def _transfers(subject: Subject) -> Mapping[str, Transfer]:
         WORKSTATION: ("workstation", _vip(subject)),
         INTERNET: ("internet", _public(subject)),
     }
-    return {
-        name: transfer.fetch(
-            subject.vantages[place],
-            server,
-            _zone(subject),
-            timeout=QUICK,
-            idle=_SILENT,
-            within=2 * _SILENT,
+
+    def ask(name: str) -> Transfer:
+        place, server = requests[name]
+        return transfer.fetch(
+            subject.vantages[place], server, _zone(subject), timeout=QUICK, idle=_SILENT, within=2 * _SILENT
         )
-        for name, (place, server) in requests.items()
-        if place in subject.inventory.vantages
-    }
+
+    return at_once(
+        ask, (name for name, (place, _) in requests.items() if place in subject.inventory.vantages)
+    )
 
 
 def pod(subject: Subject) -> Pod:

@@ -157,5 +157,5 @@ SIGHTS: Mapping[str, Sight] = {
     "interfaces": lambda subject: on_each_node(
         subject, lambda name: node.interfaces(node.shell_host(subject.on_node(name), timeout=ON_NODE))
     ),
-    "clocks": lambda subject: on_each_node(subject, partial(node.clock, subject.api())),
+    "clocks": lambda subject: on_each_node(subject, partial(node.rough_clock, subject.api())),
 }

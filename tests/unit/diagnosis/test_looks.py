@@ -19,6 +19,7 @@ from diagnosis.incident import Incident
 from diagnosis.look import Sight, Subject, Unseen, seen
 from faults import subject
 from faults.fault import discover, relation
+from probes.kubeapi import Api
 from probes.storage import StorageClass
 from reports.model import Attachment, Observation, Scenario, Step, Verdict
 from tests.proof.record import recording
@@ -46,8 +47,16 @@ def test_a_look_has_what_was_seen_and_why_the_rest_was_not() -> None:
     never.set()
     assert found["a"] == Look(1, Unseen("LookupError: it is not there"), Unseen("it took more than 0.2 s"))
     assert look.described(found["a"]).splitlines()[:2] == ["== one", "1"]
-    assert look.is_unfinished(Look(1, 2, Unseen("it took more than 30 s")))
-    assert not look.is_unfinished(Look(1, 2, Unseen("LookupError: it is not there")))
+
+
+def test_a_look_sends_each_get_once(monkeypatch: pytest.MonkeyPatch) -> None:
+    sent: list[str] = []
+    monkeypatch.setattr(Api, "__init__", lambda *_: None)
+    monkeypatch.setattr(Api, "request", lambda _, method, path, **__: sent.append(f"{method} {path}"))
+    api = look._AskedOnce()
+    for method, path in (("GET", "/a"), ("GET", "/b"), ("POST", "/a")) * 2:
+        api.request(method, path, what=str(len(sent)))
+    assert sent == ["GET /a", "GET /b", "POST /a", "POST /a"]
 
 
 @pytest.mark.parametrize("chapter", look.places())

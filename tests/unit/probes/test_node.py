@@ -104,6 +104,13 @@ def test_measures_the_clock(ahead: float) -> None:
     assert offset.uncertainty < 0.2
 
 
+@pytest.mark.parametrize("ahead", [0.0, -1.3, 100.25])
+def test_measures_the_clock_roughly(ahead: float) -> None:
+    offset = node.rough_clock(cast("Any", Kubelet(ahead)), "worker0")
+    assert abs(offset.seconds - ahead) <= offset.uncertainty + 0.001
+    assert 0.5 <= offset.uncertainty < 1.0
+
+
 def test_reads_the_unsafe_sysctls_of_a_kubelet(api: Api, web: WebServer) -> None:
     path, allowed = "/api/v1/nodes/worker0/proxy/configz", ["net.ipv4.*", "net.core.somaxconn"]
     web.replies[path] = (200, {"kubeletconfig": {"allowedUnsafeSysctls": allowed}})
