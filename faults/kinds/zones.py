@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import shlex
+import threading
 from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any
@@ -24,6 +25,8 @@ KIND = "kind"
 Json = dict[str, Any]
 NOWHERE = "the inventory has no [dns]"
 _OF_TYPE = re.compile(r"^(\S+)\t(\d+)\tIN\t(\S+)\t(.*)$", re.MULTILINE)
+_SOA = threading.Lock()
+"""Faults are injected side by side. To raise the serial, pdnsutil reads and writes the whole SOA."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,10 +83,12 @@ class ZoneChanged(Change):
         elif not values:
             run(target, CLUSTER, "pdnsutil", "delete-rrset", zone, *rrset)
         else:
-            later = [_later(target, each) for each in values] if _is_soa(at) else values
-            run(target, CLUSTER, "pdnsutil", "replace-rrset", zone, *rrset, value["ttl"], *later)
+            with _SOA:
+                later = [_later(target, each) for each in values] if _is_soa(at) else values
+                run(target, CLUSTER, "pdnsutil", "replace-rrset", zone, *rrset, value["ttl"], *later)
         if rrset and not _is_soa(at):
-            run(target, CLUSTER, "pdnsutil", "increase-serial", zone)
+            with _SOA:
+                run(target, CLUSTER, "pdnsutil", "increase-serial", zone)
 
     def _undo(self, target: Target, at: str, was: Json) -> None:
         if self.returns:
@@ -120,7 +125,8 @@ class SerialReset(ZoneChanged):
     def _harm(self, target: Target, at: str, was: Json) -> None:
         changed = self._alter(target, at, was)
         zone, (soa,) = target.inventory.cluster.domain, changed["values"]
-        run(target, CLUSTER, "pdnsutil", "replace-rrset", zone, *at.split(), changed["ttl"], soa)
+        with _SOA:
+            run(target, CLUSTER, "pdnsutil", "replace-rrset", zone, *at.split(), changed["ttl"], soa)
 
     def _undone(self, target: Target, at: str, was: Json) -> bool:
         now, before = (int(each["values"][0].split()[2]) for each in (self._read(target, at), was))
