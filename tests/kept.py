@@ -9,6 +9,7 @@ from __future__ import annotations
 import functools
 import hashlib
 import json
+import multiprocessing
 import os
 import shutil
 import subprocess
@@ -21,6 +22,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+import pytest
 import tomli_w
 
 from faults.health import HEALTHY
@@ -63,8 +65,11 @@ IMPATIENT = {
     "workload": {"within": "15s", "hold": "2s"},
 }
 """Shorter patience, for scenarios that are expected to fail."""
-MENDED = Patience(within=60.0, every=1.0)
-"""How long the lab may take to be healthy after a fault has been mended."""
+PLUGINS = ("-p", "no:cacheprovider", "-p", "tests.proof.choosing", "-p", "tests.proof.forking")
+_ANEW, _WARM = multiprocessing.get_context("spawn"), multiprocessing.get_context("forkserver")
+_WARM.set_forkserver_preload(["tests.proof.warm"])
+MENDED = Patience(within=180.0, every=1.0)
+"""How long the lab may take to be healthy after a fault has been mended. Keycloak needs up to 90 s to start."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -165,45 +170,70 @@ class Kept:
         out.mkdir(parents=True, exist_ok=True)
         (out / "results.json").unlink(missing_ok=True)
         parallel = (f"--numprocesses={workers}",) if workers > 1 else ()
-        run = self.begin(*parallel, *arguments, faults=faults, only=only, inventory=inventory, out=out)
+        words, environment = self._command((*parallel, *arguments), faults, only, inventory, out)
+        said = out / "output.txt"
+        # Another inventory may have other rows than those that the warm process has collected.
+        start = _WARM if faults and inventory is None else _ANEW
+        run = start.Process(target=_run, args=(words, environment, said))
+        run.start()
         try:
-            said, _ = run.communicate()
+            run.join()
         except BaseException:
             # It may have injected a fault, and needs time to mend it.
             run.terminate()
-            run.communicate()
+            run.join()
             raise
-        (out / "output.txt").write_text(said)
-        return outcome(run.returncode, said, out)
+        assert run.exitcode is not None
+        return outcome(run.exitcode, said.read_text(), out)
 
     def begin(
         self,
         *arguments: str,
-        faults: Iterable[str] = (),
+        faults: Sequence[str] = (),
         only: Iterable[str] | None = None,
         inventory: Path | None = None,
         out: Path | None = None,
     ) -> subprocess.Popen[str]:
         """Start such a run without waiting for it."""
         out = out or Path(tempfile.mkdtemp(dir=self.folder, prefix="run-"))
+        words, environment = self._command(arguments, faults, only, inventory, out)
+        return subprocess.Popen(
+            [sys.executable, "-m", "pytest", *words],
+            cwd=ROOT,
+            env=environment,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+        )
+
+    def _command(
+        self,
+        arguments: Sequence[str],
+        faults: Sequence[str],
+        only: Iterable[str] | None,
+        inventory: Path | None,
+        out: Path,
+    ) -> tuple[list[str], dict[str, str]]:
+        """Return pytest's arguments and the environment of a run."""
         environment = {**os.environ}
         if only is not None:
             chosen = out / "only.json"
             chosen.write_text(json.dumps(list(only)))
             environment["CLUSTERSPEC_PROOF_ONLY"] = str(chosen)
-        faults = tuple(faults)
         inventory = inventory or (self.impatient if faults else self.inventory)
-        command = [
-            *(sys.executable, "-m", "pytest", "-p", "no:cacheprovider"),
-            *("-p", "tests.proof.choosing", "-p", "tests.proof.forking"),
-            *(f"--inventory={inventory}", f"--run-dir={out}", "--confirm-target=lab"),
-            *(f"--fault={fault}" for fault in faults),
-            *arguments,
-        ]
-        pipe = subprocess.PIPE
-        return subprocess.Popen(
-            command, cwd=ROOT, env=environment, stdout=pipe, stderr=subprocess.STDOUT, text=True
-        )
+        where = (f"--inventory={inventory}", f"--run-dir={out}", "--confirm-target=lab")
+        return [*PLUGINS, *where, *(f"--fault={fault}" for fault in faults), *arguments], environment
+
+
+def _run(words: list[str], environment: Mapping[str, str], said: Path) -> None:
+    """Run pytest in this new process, with its output in the file ``said``."""
+    os.chdir(ROOT)
+    os.environ.clear()
+    os.environ.update(environment)
+    with said.open("w") as file:
+        os.dup2(file.fileno(), 1)
+        os.dup2(file.fileno(), 2)
+    sys.exit(pytest.main(words))
 
 
 def outcome(code: int, said: str, out: Path) -> Outcome:
@@ -220,28 +250,36 @@ def kept() -> Iterator[Kept]:
 
 
 @functools.cache
+def planned() -> Kept:
+    """Return the lab without building it, for a test that does; its inventories are not written yet."""
+    folder = Path(tempfile.mkdtemp(prefix="clusterspec-proof-"))
+    return Kept(lab_name(), folder / "lab.toml", folder / "impatient.toml", folder, built=not _runs())
+
+
+@functools.cache
 def _kept() -> Kept:
-    lab = lab_name()
-    runs = bool(LabProvider(load(INVENTORY), Options()).generation())
+    made = planned()
     try:
-        if not runs:
-            up(lab)
-        folder = Path(tempfile.mkdtemp(prefix="clusterspec-proof-"))
-        made = Kept(lab, folder / "lab.toml", folder / "impatient.toml", folder, built=not runs)
+        if not _runs():
+            up(made.lab)
         made.describe()
         made.be_healthy()
     except BaseException:
-        if not runs:
-            down(lab)
+        remove()
         raise
     return made
 
 
+def _runs() -> bool:
+    return bool(LabProvider(load(INVENTORY), Options()).generation())
+
+
 def remove() -> None:
     """Remove the files of these tests, and the lab if they have built it."""
-    if not _kept.cache_info().currsize:
+    if not planned.cache_info().currsize:
         return
-    made = _kept()
+    made = planned()
+    planned.cache_clear()
     _kept.cache_clear()
     shutil.rmtree(made.folder, ignore_errors=True)
     if made.built:

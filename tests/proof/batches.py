@@ -32,7 +32,7 @@ def observers(faults: Sequence[Fault], names: Sequence[Name]) -> Mapping[str, li
     """Return the scenarios that run with each fault, by its slug.
 
     Each scenario runs with the fault that turns the fewest red. A fault with more than ``FEW`` also runs with the first
-    scenario of each other feature that it turns red; without an API of each chapter, because these run one at a time.
+    scenario of each other feature that it turns red; without an API of each chapter: all fail alike.
     """
     turned = {fault.slug: list(filter(fault.turns, names)) for fault in faults}
     widest_first = sorted(turned, key=lambda slug: -len(turned[slug]))

@@ -48,7 +48,7 @@ class Forked(Popen2IO):
 def _serve() -> NoReturn:
     """Do what the command line of a new worker does."""
     try:
-        sys.stdin = sys.__stdin__
+        sys.stdin = os.fdopen(0, closefd=False)
         exec(gateway_io.popen_bootstrapline, {})
         atexit._run_exitfuncs()  # pyright: ignore[reportPrivateUsage] - os._exit omits them
     except BaseException:  # noqa: BLE001 - nothing may return into the owner's code
@@ -62,7 +62,6 @@ def pytest_cmdline_main(config: pytest.Config) -> Iterator[Any]:
     """Fork the workers, and give them to execnet. One that replaces a dead worker starts as usual."""
     if not config.option.numprocesses:
         return (yield)
-    _import_the_rest()
     gc.freeze()
     sys.stdout.flush()
     ready: list[Forked] = []
@@ -74,13 +73,3 @@ def pytest_cmdline_main(config: pytest.Config) -> Iterator[Any]:
             gateway_io, "create_io", lambda *how, **named: ready.pop() if ready else start(*how, **named)
         )
         return (yield)
-
-
-def _import_the_rest() -> None:
-    """Import what every process of a run with faults needs, and the plugins do not import."""
-    # Not above: this plugin is loaded before pytest rewrites the assertions of the fixtures.
-    from diagnosis.causes import tables  # noqa: PLC0415
-    from faults.fault import discover  # noqa: PLC0415
-
-    tables()
-    discover()

@@ -18,6 +18,7 @@ from faults.symptoms import API_SILENT
 from fixtures import pins
 from probes.outcomes import CannotObserve
 from reports.pins import UNSUPPORTED
+from tests import kept as labs
 from tests.kept import INVENTORY, Kept, Outcome
 from tests.proof.batches import Batch, batches, observers
 from tests.unit.faults.test_catalogue import SCENARIOS
@@ -44,7 +45,6 @@ BY_COLD_START = ("cache_needs_itself", "resolver_in_cluster", "unseal_key_only_i
 WITHOUT_API = "sealing-key-strong"
 WITNESSES = (
     "storage-class-default",
-    "pod-to-pod[a pod on the first control-plane node, second control-plane node]",
     "pools-as-planned",
     "vps-route-over-tailnet",
     "component-has-leader",
@@ -52,6 +52,8 @@ WITNESSES = (
     WITHOUT_API,
 )
 """Fast scenarios of each chapter that run with every fault: those that it does not concern must pass."""
+WITH_PODS = NAMES["pod-to-pod[a pod on the first control-plane node, second control-plane node]"]
+"""A witness that costs as much as all others, so it runs only with the faults of its chapter."""
 WORKERS = 10
 """The most processes of one run. Red scenarios wait, so each gets a process; more would only cost their start."""
 AFTERWARDS = (
@@ -65,14 +67,15 @@ RED = frozenset({"fail", "unknown"})
 
 
 @pytest.fixture(autouse=True)
-def healthy(kept: Kept) -> Iterator[None]:
+def healthy() -> Iterator[None]:
     """Require a healthy lab after each run; one that is not is repaired for the next."""
     yield
-    try:
-        kept.be_healthy()
-    except (AssertionError, CannotObserve):
-        kept.repair()
-        raise
+    with labs.kept() as lab:
+        try:
+            lab.be_healthy()
+        except (AssertionError, CannotObserve):
+            lab.repair()
+            raise
 
 
 def _batch(slugs: str) -> Batch:
@@ -93,12 +96,12 @@ def test_conformance_notices(kept: Kept, batch: Batch) -> None:
     # A fault may add what a scenario needs, which is unsupported without it.
     turned = [name for fault in batch for name in OBSERVERS[fault.slug] or _turned([fault], CONFORMANCE)]
     witnesses = [name for name in CONFORMANCE if any(map(name.matches, WITNESSES))]
+    witnesses += [WITH_PODS] if any(name.matches("networking/*") for name in turned) else []
     if batch[0].shows is API_SILENT:
-        # A worker would have no cluster to attach to, while the run's owner attached before the fault.
-        _prove(kept, batch, [*turned, NAMES[WITHOUT_API]], workers=0)
+        spared = [NAMES[WITHOUT_API]]
     else:
         spared = [name for name in witnesses if all(fault.spares(name) for fault in batch)]
-        _prove(kept, batch, [*turned, *spared], workers=min(len(turned), WORKERS))
+    _prove(kept, batch, [*turned, *spared], workers=min(len(turned), WORKERS))
 
 
 @at_length
@@ -120,12 +123,11 @@ def test_it_is_all_well_in_the_end(kept: Kept) -> None:
 
 
 @at_length
-def test_the_bootstrap_notices(kept: Kept) -> None:
-    """The last test, because the run builds the lab anew."""
+def test_the_bootstrap_notices() -> None:
+    """The first test (`conftest.py`): the others use the lab that this run builds."""
     batch = _batch(BY_BOOTSTRAP)
     only = map(str, _turned(batch, BOOTSTRAP))
-    outcome = kept.specification("--keep", faults=[BY_BOOTSTRAP], only=only, inventory=INVENTORY)
-    kept.describe()
+    outcome = labs.planned().specification("--keep", faults=[BY_BOOTSTRAP], only=only, inventory=INVENTORY)
     _judge(outcome, batch)
 
 

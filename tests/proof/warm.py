@@ -1,0 +1,38 @@
+"""Prepares the process from which the runs with faults are forked (`tests.kept`); only that process imports this.
+
+Imports, pydantic's schemas and the parsed specification are the same in every run, and take longer than most scenarios.
+"""
+
+from __future__ import annotations
+
+import gc
+import inspect
+import json
+
+import pytest
+
+from diagnosis import facts
+from diagnosis.causes import tables
+from faults.fault import discover
+from inventory import load
+from probes.certificates import private_key
+from probes.tls import trusting
+from provisioning.lab.lab import HOME
+from provisioning.lab.provider import lab_name
+from reports import pages
+from tests.kept import PLUGINS
+from tests.proof.record import PLACE
+
+_INVENTORY = HOME / lab_name() / "inventory.toml"
+
+pytest.main([*PLUGINS, f"--inventory={_INVENTORY}", "--collect-only", "-qq"])
+tables()
+discover()
+trusting(None)
+pages.template("index.html")
+for recording in PLACE.glob("*.json"):
+    facts.decode(json.loads(recording.read_bytes()))
+if key := load(_INVENTORY).credentials["sealing_key"].file:
+    private_key(key.read_bytes())
+inspect.getmodule(discover.__code__)  # indexes the files of all modules, which pytest needs for a traceback
+gc.freeze()
