@@ -72,7 +72,7 @@ class FakeProvider:
     def attach(self) -> Target:
         if self.trouble == "unreachable":
             raise Problem("the cluster does not answer", "make it answer")
-        if self.trouble == "lost" and "PYTEST_XDIST_WORKER" in os.environ and not self.options.identity:
+        if self.trouble == "lost" and not self.options.identity:
             raise Problem("the cluster no longer answers", "make it answer")
         if self.trouble == "exits":
             os._exit(0)
@@ -98,4 +98,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 def pytest_clusterspec_provider(
     config: pytest.Config, inventory: Inventory, options: Options
 ) -> FakeProvider:
-    return FakeProvider(config.rootpath, inventory, options, str(config.getoption("trouble")))
+    trouble = str(config.getoption("trouble"))
+    if trouble == "lost" and not hasattr(config, "workerinput"):
+        trouble = ""  # it is lost after the owner has attached
+    return FakeProvider(config.rootpath, inventory, options, trouble)
