@@ -187,16 +187,11 @@ class Kept:
         return outcome(run.exitcode, said.read_text(), out)
 
     def begin(
-        self,
-        *arguments: str,
-        faults: Sequence[str] = (),
-        only: Iterable[str] | None = None,
-        inventory: Path | None = None,
-        out: Path | None = None,
+        self, *arguments: str, faults: Sequence[str] = (), only: Iterable[str] | None = None
     ) -> subprocess.Popen[str]:
         """Start such a run without waiting for it."""
-        out = out or Path(tempfile.mkdtemp(dir=self.folder, prefix="run-"))
-        words, environment = self._command(arguments, faults, only, inventory, out)
+        out = Path(tempfile.mkdtemp(dir=self.folder, prefix="run-"))
+        words, environment = self._command(arguments, faults, only, None, out)
         return subprocess.Popen(
             [sys.executable, "-m", "pytest", *words],
             cwd=ROOT,
