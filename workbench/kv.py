@@ -16,10 +16,11 @@ _ABSENT = 404
 
 
 class ScratchKv:
-    """Secrets below one path: ``path(name)`` in the engine ``mount``."""
+    """Secrets below one path: ``path(name)`` in the engine ``mount``. empty: Vault has accepted no write."""
 
     def __init__(self, servers: VaultServers, folder: str) -> None:
         self._servers, self._folder, self.mount = servers, folder, servers.engine
+        self.empty = True
 
     def path(self, name: str) -> str:
         """Return the path of a secret in the engine."""
@@ -27,7 +28,9 @@ class ScratchKv:
 
     def write(self, name: str, **values: str) -> int | NetworkFailure:
         """Write a new version of a secret; return its number."""
+        was_empty, self.empty = self.empty, False  # a write without an answer may have arrived
         reply = _ask(self._servers, "create_or_update_secret", self.path(name), values)
+        self.empty = was_empty and isinstance(reply, VaultRefused)
         return reply if isinstance(reply, NetworkFailure) else int(reply["data"]["version"])
 
 
@@ -39,16 +42,20 @@ class KvFolders(Named[ScratchKv]):
     def __init__(self, servers: VaultServers, run: Run) -> None:
         super().__init__(run)
         self._servers = servers
+        self._own: dict[str, ScratchKv] = {}
 
     def make(self) -> ScratchKv:
         """Return a folder; it exists in Vault once it has a secret."""
-        return ScratchKv(self._servers, self._note(self.run.new_name()))
+        name = self._note(self.run.new_name())
+        return self._own.setdefault(name, ScratchKv(self._servers, name))
 
     def _found(self) -> list[str]:
         return [each.strip("/") for each in self._listed(ROOT)]
 
     def _take_away(self, name: str) -> None:
-        self._remove(f"{ROOT}/{name}")
+        # A sealed Vault would refuse the removal of an empty folder for the whole patience.
+        if name not in self._own or not self._own[name].empty:
+            self._remove(f"{ROOT}/{name}")
 
     def _remove(self, path: str) -> None:
         for name in self._listed(path):

@@ -96,6 +96,13 @@ def test_a_vault_that_is_sealed_keeps_its_secrets_and_that_is_said(
     assert engine.kept == {}
 
 
+def test_a_folder_whose_writes_were_all_refused_needs_no_removal(engine: Engine, folders: KvFolders) -> None:
+    engine.sealed = True
+    assert folders.make().write("tea", leaf="green") == VaultRefused(503)
+    folders.remove()
+    assert folders.made == []
+
+
 def test_only_secrets_of_dead_runs_are_swept(engine: Engine, folders: KvFolders) -> None:
     engine.kept = {f"clusterspec/{name}/tea": [{}] for name in EVERYBODY_S}
     assert sorted(folders.sweep()) == sorted([DEAD, OLD])
