@@ -38,7 +38,7 @@ QUICK = 3.0
 API_SECONDS = 10.0
 """Time limit of one request to the API, in seconds; on a busy machine long lists need more than ``QUICK``."""
 ON_NODE = 12.0
-"""Time limit of one command on a node, in seconds; it includes `kubectl exec` on a busy machine."""
+"""Time limit of one command on a node or in a pod, in seconds; it includes `kubectl exec` on a busy machine."""
 _AT_ONCE = 24
 
 

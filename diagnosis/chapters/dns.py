@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from functools import partial
 
-from diagnosis.look import QUICK, UNRECORDED, Sight, Subject, Unseen, seen
+from diagnosis.look import ON_NODE, QUICK, UNRECORDED, Sight, Subject, Unseen, seen
 from inventory.services import Dns
 from probes import cert_manager, corefile, dns, powerdns, serials, transfer
 from probes.dns import Answer
@@ -214,7 +214,7 @@ def probing(subject: Subject) -> str:
 def _tsig(subject: Subject) -> Mapping[str, Mapping[str, str]]:
     namespace = subject.inventory.services["cert-manager"].namespace
     return {
-        "PowerDNS": powerdns.update_keys(_inside(subject)),
+        "PowerDNS": powerdns.update_keys(_inside(subject), timeout=ON_NODE),
         "cert-manager": cert_manager.update_keys(subject.api(), namespace),
     }
 
@@ -229,7 +229,7 @@ SIGHTS: Mapping[str, Sight] = {
     "pod": pod,
     "probing": probing,
     "services": lambda subject: powerdns.services(subject.api(), _namespace(subject)),
-    "kind": lambda subject: powerdns.zone_kind(_inside(subject), _zone(subject)),
+    "kind": lambda subject: powerdns.zone_kind(_inside(subject), _zone(subject), timeout=ON_NODE),
     "kind_at_vps": lambda subject: powerdns.zone_kind(subject.vantages["vps"], _zone(subject)),
     "workloads": lambda subject: subject.workloads("powerdns", "external-dns"),
     "forwarded": lambda subject: corefile.forwarded(subject.api(), _zone(subject)),
