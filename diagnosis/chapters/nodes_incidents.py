@@ -159,6 +159,7 @@ INCIDENTS = (
         cure="Power it on, and find out why it went off.",
         matches=on(Look, lambda look: bool(look.off)),
         about=("*", "ingress-node-lost"),
+        underlies=True,
         reproduce="pytest -m conformance --fault worker_powered_off",
     ),
     Incident(
@@ -168,6 +169,7 @@ INCIDENTS = (
         cure="Restart the kubelet, or the machine.",
         matches=on(Look, _hangs),
         about=("*",),
+        underlies=True,
         reproduce="pytest -m conformance --fault kubelet_paused",
     ),
     Incident(

@@ -191,3 +191,11 @@ def test_a_repository_contradicts_a_decision_by_a_violation_without_a_waiver(
     finding: Finding, *, expected: bool
 ) -> None:
     assert contradicted(Evidence(Name("decisions/repository/x", "y"), findings=(finding,))) is expected
+
+
+@pytest.mark.parametrize("cause", ["kubelet-hangs", "node-powered-off"])
+def test_a_lost_node_precedes_other_causes_and_matches_no_other_fault(cause: str) -> None:
+    """Its pods are not ready either, and to scale their Deployments up would cure nothing."""
+    one = discover()[cause]
+    assert one.underlies
+    assert {cause_of(each) for each in RECORDED if _matched(one, each)} == {cause}
