@@ -61,7 +61,6 @@ IDENTITY_PROVIDER_503 = Fault(
     turns_red=(*_EVERYWHERE, *_SIGNED_IN),
     may_turn=("login-requests-unique", _VISITED, "networking/vps_proxy_resilience", "workloads-have-pods"),
     shows=symptoms.provider_fails(503),
-    alone=True,
 )
 CLIENT_SECRET_DIFFERS = Fault(
     slug="client_secret_differs",
@@ -144,7 +143,6 @@ ISSUER_INTERNAL = Fault(
         _VISITED,
     ),
     shows=symptoms.provider_calls_itself(_INTERNAL),
-    alone=True,
 )
 GITEA_BEFORE_ITS_SECRET = Fault(
     slug="gitea_before_its_secret",
@@ -173,7 +171,6 @@ GITEA_BEFORE_ITS_SECRET = Fault(
         "bootstrap/second_run",
     ),
     shows=symptoms.waits("{services.gitea.namespace}", "CreateContainerConfigError"),
-    alone=True,
 )
 SYNAPSE_ROUTE_404 = Fault(
     slug="synapse_route_404",

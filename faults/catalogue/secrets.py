@@ -60,7 +60,6 @@ VAULT_SEALED = Fault(
     # The third server stays Ready as a standby, and serves the static pages of the UI.
     may_turn=(VAULT_UI, "identity/*", "networking/public_path", "certificates/*", _ORDER),
     shows=symptoms.unsynced("{secret store}", ready=False),
-    alone=True,
 )
 STORE_UNAUTHENTICATED = Fault(
     slug="store_unauthenticated",

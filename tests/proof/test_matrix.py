@@ -54,7 +54,7 @@ WITNESSES = (
 """Fast scenarios of each chapter that run with every fault: those that it does not concern must pass."""
 WITH_PODS = NAMES["pod-to-pod[a pod on the first control-plane node, second control-plane node]"]
 """A witness that costs as much as all others, so it runs only with the faults of its chapter."""
-WORKERS = 10
+WORKERS = 14
 """The most processes of one run. Red scenarios wait, so each gets a process; more would only cost their start."""
 AFTERWARDS = (
     "pod-to-service[DNS name]",
@@ -117,7 +117,7 @@ def test_harmless_faults_leave_all_other_scenarios_green(kept: Kept) -> None:
 
 
 def test_it_is_all_well_in_the_end(kept: Kept) -> None:
-    outcome = kept.specification("-m", "conformance", only=AFTERWARDS, workers=2)
+    outcome = kept.specification("-m", "conformance", only=AFTERWARDS, workers=4)
     assert {name for name, verdict in outcome.verdicts.items() if verdict != "pass"} == set(), outcome.end
     assert outcome.code == 0, outcome.end
 
