@@ -66,6 +66,16 @@ def not_ready(on: str) -> Gate[Target]:
     return _felt(f"the {on} is not Ready", observe)
 
 
+def unmeasured(on: str) -> Gate[Target]:
+    """The Metrics API leaves out a node; until its next scrape it serves the last values."""
+
+    def observe(target: Target) -> bool:
+        measured = {each.name for each in kubernetes.node_metrics(reach.api(target))}
+        return measured.isdisjoint(hosts.select(target, on))
+
+    return _felt(f"the Metrics API does not list the {on}", observe)
+
+
 def admits_strangers(on: str, port: int) -> Gate[Target]:
     """A node's server answers a client without a certificate. on: which node, in the words of `faults.hosts`."""
 

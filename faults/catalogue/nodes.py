@@ -100,6 +100,7 @@ KUBELET_UNDEAD = Fault(
     says="the kubelet of the second worker is down, but its lease is renewed: the node stays Ready",
     cause="zombie-kubelet",
     turns_red=_LOST_NODE,
+    shows=symptoms.unmeasured("second worker"),
     alone=True,
 )
 EXTRA_ADDRESS_ON_INTERFACE = Fault(
