@@ -92,6 +92,13 @@ def dependent(own_flux: OwnFlux, git_branch: GitBranch, pod_image: str) -> None:
 
 @then("the ConfigMap is created after the pod is ready")
 def waits(own_flux: OwnFlux, eventually: Wait) -> None:
+    eventually(
+        own_flux.objects,
+        lambda found: POD in found and found[POD].since is not None,
+        expected="the pod is ready",
+        patience="pod_ready",
+    )
+    # Flux notices it at its next health check, and retries the dependant after --requeue-dependency.
     found = eventually(
         own_flux.objects,
         lambda found: found.keys() == {NAME, POD},
