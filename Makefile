@@ -63,7 +63,7 @@ proof: setup artifacts ## kill builds, blind the suite and inject some faults; c
 	$(RUN) -m pytest $(OWN) tests/rebuild
 	$(RUN) -m pytest $(PROOF)
 
-proof-all: setup artifacts ## inject every fault; check that the right scenarios fail (about two hours)
+proof-all: setup artifacts ## inject every fault; check that the right scenarios fail (about 90 minutes)
 	CLUSTERSPEC_PROOF=all $(RUN) -m pytest -v --durations=0 tests/proof
 
 proof-variants: setup ## run what is too heavy for make test: NAME=cold_start, gitea, image, nightly, rebuild, talos or vault
