@@ -98,7 +98,7 @@ def waits(own_flux: OwnFlux, eventually: Wait) -> None:
         expected="the pod is ready",
         patience="pod_ready",
     )
-    # Flux notices it at its next health check, and retries the dependant after --requeue-dependency.
+    # Flux notices it at its next health check, and retries the other Kustomization after --requeue-dependency.
     found = eventually(
         own_flux.objects,
         lambda found: found.keys() == {NAME, POD},
