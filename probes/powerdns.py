@@ -153,12 +153,12 @@ def records(inside: Vantage, name: str) -> frozenset[Record]:
     return found
 
 
-def zone_kind(inside: Vantage, name: str, *, timeout: float = _LONG) -> str:
+def zone_kind(inside: Vantage, name: str) -> str:
     """Return the kind of a zone: "Native", "Master" or "Slave" (newer releases: "Primary", "Secondary").
 
     Raises CannotObserve.
     """
-    output = _output(inside, f"the zone {name}", ("pdnsutil", "show-zone", name), timeout)
+    output = _output(inside, f"the zone {name}", ("pdnsutil", "show-zone", name))
     found = _KIND.search(output)
     if found is None:
         raise CannotObserve(f"the zone {name}", inside.name, output[:200])
@@ -181,8 +181,8 @@ def counters(vantage: Vantage, port: int) -> Mapping[str, int]:
     return found
 
 
-def _output(inside: Vantage, what: str, argv: tuple[str, ...], timeout: float = _LONG) -> str:
-    done: Completed = inside.run(argv, timeout=timeout)
+def _output(inside: Vantage, what: str, argv: tuple[str, ...]) -> str:
+    done: Completed = inside.run(argv, timeout=_LONG)
     if done.returncode:
         # Its output is left out: it may have a password.
         raise CannotObserve(
@@ -213,12 +213,12 @@ def _ready(item: JsonObject) -> bool:
     return any(one["type"] == "Ready" and one["status"] == "True" for one in conditions)
 
 
-def update_keys(inside: Vantage, *, timeout: float = _LONG) -> Mapping[str, str]:
+def update_keys(inside: Vantage) -> Mapping[str, str]:
     """Return the digests of the TSIG keys, by their names. Raises CannotObserve."""
     what = "the TSIG keys"
     lines = [
         line.split()
-        for line in _output(inside, what, ("pdnsutil", "list-tsig-keys"), timeout).splitlines()
+        for line in _output(inside, what, ("pdnsutil", "list-tsig-keys")).splitlines()
         if line.strip()
     ]
     if any(len(line) != len(("name", "algorithm", "key")) for line in lines):

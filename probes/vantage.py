@@ -172,6 +172,27 @@ class ExecVantage:
         return relay.dial(self.name, self.prefix, host, port, timeout)
 
 
+@dataclass(frozen=True, slots=True)
+class Limited:
+    """Another vantage point, where a program has at most `seconds`, whatever its caller allows."""
+
+    place: Vantage
+    seconds: float
+
+    @property
+    def name(self) -> str:
+        """That of the other vantage point."""
+        return self.place.name
+
+    def run(self, argv: Sequence[str], *, timeout: float = 30.0, stdin: bytes | None = None) -> Completed:
+        """Run a program with the shorter of the two limits."""
+        return self.place.run(argv, timeout=min(timeout, self.seconds), stdin=stdin)
+
+    def dial(self, host: str, port: int, *, timeout: float = 5.0) -> socket.socket:
+        """Open a TCP connection, with the caller's limit."""
+        return self.place.dial(host, port, timeout=timeout)
+
+
 def run(
     vantage: str,
     argv: Sequence[str],

@@ -16,7 +16,7 @@ from probes.powerdns import Pod, Service
 from probes.serials import Soa
 from probes.together import at_once
 from probes.transfer import Transfer, Transferred
-from probes.vantage import Vantage
+from probes.vantage import Limited, Vantage
 
 PRIMARY, VPS, PARENT = "primary", "VPS", "parent"
 WORKSTATION, INTERNET = "workstation", "the public internet"
@@ -198,7 +198,7 @@ def _namespace(subject: Subject) -> str:
 
 def _inside(subject: Subject) -> Vantage:
     found = pod(subject)
-    return subject.in_pod(found.namespace, found.name)
+    return Limited(subject.in_pod(found.namespace, found.name), ON_NODE)
 
 
 def settings(subject: Subject) -> Mapping[str, str]:
@@ -214,7 +214,7 @@ def probing(subject: Subject) -> str:
 def _tsig(subject: Subject) -> Mapping[str, Mapping[str, str]]:
     namespace = subject.inventory.services["cert-manager"].namespace
     return {
-        "PowerDNS": powerdns.update_keys(_inside(subject), timeout=ON_NODE),
+        "PowerDNS": powerdns.update_keys(_inside(subject)),
         "cert-manager": cert_manager.update_keys(subject.api(), namespace),
     }
 
@@ -229,8 +229,10 @@ SIGHTS: Mapping[str, Sight] = {
     "pod": pod,
     "probing": probing,
     "services": lambda subject: powerdns.services(subject.api(), _namespace(subject)),
-    "kind": lambda subject: powerdns.zone_kind(_inside(subject), _zone(subject), timeout=ON_NODE),
-    "kind_at_vps": lambda subject: powerdns.zone_kind(subject.vantages["vps"], _zone(subject)),
+    "kind": lambda subject: powerdns.zone_kind(_inside(subject), _zone(subject)),
+    "kind_at_vps": lambda subject: powerdns.zone_kind(
+        Limited(subject.vantages["vps"], ON_NODE), _zone(subject)
+    ),
     "workloads": lambda subject: subject.workloads("powerdns", "external-dns"),
     "forwarded": lambda subject: corefile.forwarded(subject.api(), _zone(subject)),
     "chain": _chain,

@@ -35,6 +35,7 @@ LEFT_OUT = {
     "probes.pinned.Pinned": "a way to look",
     "probes.oidc.relying_party.Access": "given by the caller, with its secret",
     "probes.transfer._Received": "within one probe",
+    "probes.vantage.Limited": "a way to look",
     "probes.vault.VaultClient": "a way to look",
 }
 """Dataclasses of probes that are no observations."""

@@ -31,7 +31,7 @@ from probes.outcomes import (
     Unreachable,
     Unresolvable,
 )
-from probes.vantage import DatagramVantage, ExecVantage, LocalVantage, NamespaceVantage, Vantage
+from probes.vantage import DatagramVantage, ExecVantage, Limited, LocalVantage, NamespaceVantage, Vantage
 from probes.waiting import Patience, eventually
 from tests.unit.probes.servers import Network, Talk
 
@@ -401,6 +401,12 @@ def test_a_program_gets_its_input_and_a_deadline_holds_for_its_children_too(here
     with pytest.raises(CannotObserve, match="No such file"):
         here.run(("/no/such/program",))
     assert time.monotonic() - began < 5
+
+
+@pytest.mark.parametrize(("limit", "asked"), [(0.2, 60.0), (60.0, 0.2)])
+def test_the_shorter_of_two_limits_ends_a_program(here: LocalVantage, limit: float, asked: float) -> None:
+    with pytest.raises(CannotObserve, match=r"not ended after 0\.2 s"):
+        Limited(here, limit).run(("sleep", "60"), timeout=asked)
 
 
 def test_ssh_gets_one_quoted_word() -> None:
