@@ -16,11 +16,10 @@ _ABSENT = 404
 
 
 class ScratchKv:
-    """Secrets below one path: ``path(name)`` in the engine ``mount``. empty: Vault has accepted no write."""
+    """Secrets below one path: ``path(name)`` in the engine ``mount``. made: the folders that need a removal."""
 
-    def __init__(self, servers: VaultServers, folder: str) -> None:
-        self._servers, self._folder, self.mount = servers, folder, servers.engine
-        self.empty = True
+    def __init__(self, servers: VaultServers, folder: str, made: list[str]) -> None:
+        self._servers, self._folder, self._made, self.mount = servers, folder, made, servers.engine
 
     def path(self, name: str) -> str:
         """Return the path of a secret in the engine."""
@@ -28,9 +27,11 @@ class ScratchKv:
 
     def write(self, name: str, **values: str) -> int | NetworkFailure:
         """Write a new version of a secret; return its number."""
-        was_empty, self.empty = self.empty, False  # a write without an answer may have arrived
+        if first := self._folder not in self._made:
+            self._made.append(self._folder)  # a write without an answer may have arrived
         reply = _ask(self._servers, "create_or_update_secret", self.path(name), values)
-        self.empty = was_empty and isinstance(reply, VaultRefused)
+        if first and isinstance(reply, VaultRefused):
+            self._made.remove(self._folder)  # a sealed Vault would refuse its removal for the whole patience
         return reply if isinstance(reply, NetworkFailure) else int(reply["data"]["version"])
 
 
@@ -42,20 +43,16 @@ class KvFolders(Named[ScratchKv]):
     def __init__(self, servers: VaultServers, run: Run) -> None:
         super().__init__(run)
         self._servers = servers
-        self._own: dict[str, ScratchKv] = {}
 
     def make(self) -> ScratchKv:
         """Return a folder; it exists in Vault once it has a secret."""
-        name = self._note(self.run.new_name())
-        return self._own.setdefault(name, ScratchKv(self._servers, name))
+        return ScratchKv(self._servers, self.run.new_name(), self.made)
 
     def _found(self) -> list[str]:
         return [each.strip("/") for each in self._listed(ROOT)]
 
     def _take_away(self, name: str) -> None:
-        # A sealed Vault would refuse the removal of an empty folder for the whole patience.
-        if name not in self._own or not self._own[name].empty:
-            self._remove(f"{ROOT}/{name}")
+        self._remove(f"{ROOT}/{name}")
 
     def _remove(self, path: str) -> None:
         for name in self._listed(path):
