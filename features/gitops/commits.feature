@@ -18,7 +18,8 @@ Feature: Commits reach the cluster
   @id:dependant-waits
   Scenario: A Kustomization waits for its dependency
     Given a Kustomization with a ConfigMap, which depends on one with a slow pod
-    Then the ConfigMap is created after the pod is ready
+    When that pod becomes ready
+    Then the ConfigMap is created afterwards
 
   @id:push-reported
   Scenario: The Git server reports a push

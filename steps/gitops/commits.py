@@ -90,15 +90,19 @@ def dependent(own_flux: OwnFlux, git_branch: GitBranch, pod_image: str) -> None:
     own_flux.kustomization(NAME, NAME, "./later", needs=POD)
 
 
-@then("the ConfigMap is created after the pod is ready")
-def waits(own_flux: OwnFlux, eventually: Wait) -> None:
+@when("that pod becomes ready")
+def pod_becomes_ready(own_flux: OwnFlux, eventually: Wait) -> None:
     eventually(
         own_flux.objects,
         lambda found: POD in found and found[POD].since is not None,
         expected="the pod is ready",
         patience="pod_ready",
     )
-    # Flux notices it at its next health check, and retries the other Kustomization after --requeue-dependency.
+
+
+@then("the ConfigMap is created afterwards")
+def waits(own_flux: OwnFlux, eventually: Wait) -> None:
+    # Flux notices the ready pod at its next health check, and retries the Kustomization after --requeue-dependency.
     found = eventually(
         own_flux.objects,
         lambda found: found.keys() == {NAME, POD},
