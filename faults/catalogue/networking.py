@@ -134,7 +134,7 @@ ADVERTISED_ROUTE_MISSING = Fault(
         "ingress-answers-at-vip[the VPS]",
     ),
     # No client on the internet reaches the cluster: single sign-on fails, too.
-    may_turn=(*PUBLIC, "secrets/vault"),
+    may_turn=PUBLIC,
     alone=True,
 )
 TAILNET_WITH_LARGE_PACKETS = Fault(

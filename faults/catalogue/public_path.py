@@ -216,7 +216,7 @@ PROXY_HEADER_SENT = Fault(
     says="the VPS sends a PROXY header, which the ingress controller does not expect",
     cause="proxy-header-unexpected",
     turns_red=(_VISITED, _SAME, _OWN_SITES, NEW_WEBSITE),
-    may_turn=(*PUBLIC, "secrets/vault", "networking/vps_proxy_resilience"),
+    may_turn=(*PUBLIC, "networking/vps_proxy_resilience"),
 )
 VPS_CERTIFICATE_ENDING = Fault(
     slug="vps_certificate_ending",
