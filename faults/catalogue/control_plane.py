@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from faults import symptoms
 from faults.fault import Fault
-from faults.kinds import etcd, files, kubernetes, process
+from faults.kinds import certificates, etcd, files, kubernetes, process
+from faults.kinds.patches import TextReplaced
 from faults.kinds.together import Together
 from probes.etcd import ETCD_PORT
 
 _RBAC = "/apis/rbac.authorization.k8s.io/v1"
+_ENDING = certificates.made(["front-proxy-ca"], by="front-proxy-ca", days=3)[0].decode()
 _SERVICES = "node-services-run"
 _NEEDS_THE_API = (
     "decisions/*",
@@ -244,4 +246,22 @@ BOOTSTRAP_TOKEN_PERMANENT = Fault(
     cause="bootstrap-token-permanent",
     turns_red=("bootstrap-tokens-expire",),
     may_turn=("bootstrap/second_run",),
+)
+OPERATOR_CERTIFICATE_ENDING = Fault(
+    slug="operator_certificate_ending",
+    kind=files.FileMade(files.OPERATOR, "admin.kubeconfig", certificates.ending_in_kubeconfig),
+    says="the client certificate in the operator's kubeconfig expires in three days",
+    cause="cluster-certificate-ending",
+    turns_red=("cluster-certificates-valid[the operator's kubeconfig]",),
+)
+FRONT_PROXY_AUTHORITY_ENDING = Fault(
+    slug="front_proxy_authority_ending",
+    # The API servers keep what they find there beside their own authorities.
+    kind=kubernetes.ObjectChanged(
+        kubernetes.beside("coredns", "v1 configmaps/extension-apiserver-authentication"),
+        {"data": {"requestheader-client-ca-file": TextReplaced(((r"\Z", _ENDING),))}},
+    ),
+    says="a front-proxy authority that the API servers publish expires in three days",
+    cause="cluster-certificate-ending",
+    turns_red=("cluster-certificates-valid[the client and front-proxy authorities]",),
 )

@@ -9,6 +9,7 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any, cast
 
+import yaml
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
@@ -144,20 +145,28 @@ def ending(authority: str) -> Callable[[Target, Path], None]:
     """Return a function that signs the certificate in a file anew, for three days. authority: in the lab's PKI."""
 
     def sign(target: Target, file: Path) -> None:
-        base, now = reach.lab(target).pki / authority, datetime.now(tz=UTC)
-        old = x509.load_pem_x509_certificate(file.read_bytes())
-        issuer = x509.load_pem_x509_certificate(base.with_suffix(".crt").read_bytes())
-        signer = private_key(base.with_suffix(".key").read_bytes())
-        builder = x509.CertificateBuilder(
-            issuer.subject, old.subject, old.public_key(), old.serial_number + 1
-        )
-        builder = builder.not_valid_before(now - timedelta(days=1)).not_valid_after(now + timedelta(days=3))
-        for each in old.extensions:
-            builder = builder.add_extension(each.value, critical=each.critical)
-        signed_again = builder.sign(cast("CertificateIssuerPrivateKeyTypes", signer), hashes.SHA256())
-        file.write_bytes(signed_again.public_bytes(serialization.Encoding.PEM))
+        file.write_bytes(_ending(target, authority, file.read_bytes()))
 
     return sign
+
+
+def ending_in_kubeconfig(target: Target, file: Path) -> None:
+    """Sign the client certificate in a kubeconfig anew, for three days."""
+    text = file.read_text()
+    old = yaml.safe_load(text)["users"][0]["user"]["client-certificate-data"]
+    file.write_text(text.replace(old, _encoded(_ending(target, "shared/ca", base64.b64decode(old)))))
+
+
+def _ending(target: Target, authority: str, pem: bytes) -> bytes:
+    """Return a certificate with the same subject, key and extensions, and three days left."""
+    base, now = reach.lab(target).pki / authority, datetime.now(tz=UTC)
+    old = x509.load_pem_x509_certificate(pem)
+    signer = cast("CertificateIssuerPrivateKeyTypes", private_key(base.with_suffix(".key").read_bytes()))
+    builder = x509.CertificateBuilder(old.issuer, old.subject, old.public_key(), old.serial_number + 1)
+    builder = builder.not_valid_before(now - timedelta(days=1)).not_valid_after(now + timedelta(days=3))
+    for each in old.extensions:
+        builder = builder.add_extension(each.value, critical=each.critical)
+    return builder.sign(signer, hashes.SHA256()).public_bytes(serialization.Encoding.PEM)
 
 
 def made(names: list[str], *, by: str, days: int) -> tuple[bytes, bytes]:

@@ -22,7 +22,7 @@ from probes.waiting import Patience, eventually
 from provisioning.lab import supervisor
 from provisioning.target import Target
 
-LAYER_00 = "layer 00"
+LAYER_00, OPERATOR = "layer 00", "the operator's files"
 _KEPT = ".before-fault"
 _API_BACK = Patience(within=60.0, every=0.25)
 Pairs = tuple[tuple[str, str], ...]
@@ -96,8 +96,8 @@ def command_line(on: str, program: str, *changes: tuple[str, str], api: bool = F
 class FileMade(Harm):
     """A file is replaced, or exists although it should not.
 
-    on: a host, in the words of `faults.hosts`, or `LAYER_00`. path: from its root. make: writes the given file; its
-    content may differ each time. restarts: the program of the host to restart; "" for none.
+    on: a host, in the words of `faults.hosts`, `LAYER_00` or `OPERATOR`. path: from its root. make: writes the given
+    file; its content may differ each time. restarts: the program of the host to restart; "" for none.
     """
 
     on: str
@@ -118,7 +118,8 @@ class FileMade(Harm):
 
     def _where(self, target: Target) -> Iterable[str]:
         lab = reach.lab(target)
-        root = lab.persistent if self.on == LAYER_00 else lab.root(hosts.one(target, self.on))
+        own = {LAYER_00: lab.persistent, OPERATOR: lab.state}
+        root = own.get(self.on) or lab.root(hosts.one(target, self.on))
         return (str(root / self.path),)
 
     def _look(self, _target: Target, at: str) -> bool:

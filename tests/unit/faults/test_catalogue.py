@@ -57,10 +57,6 @@ NOT_TO_BE_BROKEN = {
     "bootstrap-within-time": "likewise",
     "units-start-after-their-needs": "likewise",
     "secrets-before-identity-before-applications": "likewise",
-    "cluster-certificates-valid[the operator's kubeconfig]": "the suite itself uses this kubeconfig",
-    "cluster-certificates-valid[the client and front-proxy authorities]": (
-        "a new authority would make every certificate of the cluster invalid"
-    ),
 }
 """Scenarios that fail with no fault, and the reason."""
 LETS_IN = frozenset({"client_public", "code_lifetime_long", "outsiders_let_in", "redirect_uri_open"})

@@ -366,7 +366,11 @@ class World:
 def world(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> World:
     made = World(tmp_path)
     lab = SimpleNamespace(
-        name="lab", root=lambda _host: tmp_path, persistent=tmp_path / "etc", declare=made.declare
+        name="lab",
+        root=lambda _host: tmp_path,
+        persistent=tmp_path / "etc",
+        state=tmp_path,
+        declare=made.declare,
     )
     for name, value in {
         "api": made,
@@ -429,6 +433,7 @@ KINDS: Mapping[str, Kind] = {
     "command line": files.command_line("first worker", "prog", ("--name=a.b", "--name={spare}")),
     "file made anew": files.FileMade(files.LAYER_00, "conf", _again),
     "file made": files.FileMade("first worker", "etc/more", _again),
+    "file of the operator": files.FileMade(files.OPERATOR, "etc/conf", _again),
     "stopped": process.ProgramInterrupted("etcd", "every control-plane node"),
     "killed": process.ProgramInterrupted("{vps.proxy}", "vps", by="kill"),
     "paused": process.ProgramInterrupted("kubelet", "second worker", by="pause"),
