@@ -31,19 +31,18 @@ def kill(api: Api, namespace: str, pod: str) -> None:
 
 
 class IdlePods:
-    """One idle pod on every node, in the pod network; removed with their namespace."""
+    """Idle pods in the pod network, at most one on each node; removed with their namespace."""
 
     def __init__(
         self, target: Target, probe: Probe, api: Api, scratch: Scratch, progress: Progress = SILENT
     ) -> None:
-        """Create the pods, with the image of the probe pods. Raises CannotObserve: the API refuses one."""
+        """Look up the image of the probe pods, which every node has. Raises CannotObserve."""
         self._target, self._api, self._scratch, self._progress = target, api, scratch, progress
-        image = image_of(api, probe.namespace, probe.daemonset)
-        for each in target.inventory.nodes:
-            scratch.create(_idle(each.name, image))
+        self._image = image_of(api, probe.namespace, probe.daemonset)
 
     def on(self, node: str) -> Vantage:
-        """Return the vantage point in the pod on a node, once the pod is ready. Raises CannotObserve."""
+        """Apply the pod on a node, and return the vantage point in it once it is ready. Raises CannotObserve."""
+        self._scratch.create(_idle(node, self._image))
         namespace, pod = self._scratch.namespace, f"{_IDLE}-{node}"
 
         def state() -> str:

@@ -47,15 +47,13 @@ def test_a_pod_that_was_not_there_to_be_killed_is_unknown() -> None:
         pods.kill(api, "vault", "instance-0")
 
 
-def test_a_pod_to_look_from_is_on_every_node_and_waited_for(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_pod_to_look_from_is_created_on_demand_and_waited_for(monkeypatch: pytest.MonkeyPatch) -> None:
     made: list[dict[str, Any]] = []
     ready = {"idle-worker0": True, "idle-worker1": False}
     monkeypatch.setattr(pods, "image_of", lambda *_: "an-image")
     found = [SimpleNamespace(name=name, ready=well) for name, well in ready.items()]
     monkeypatch.setattr(pods.kubernetes, "pods", lambda *_: found)
-    nodes = [SimpleNamespace(name=name) for name in ("worker0", "worker1")]
     inventory = SimpleNamespace(
-        nodes=nodes,
         patience={pods.READY: Patience(within=0.0)},
         vantages={"workstation": SimpleNamespace(kind="local")},
     )
@@ -64,13 +62,14 @@ def test_a_pod_to_look_from_is_on_every_node_and_waited_for(monkeypatch: pytest.
     probe: Any = SimpleNamespace(namespace="p", daemonset="d")
     api: Any = Notes()
     idle = IdlePods(target, probe, api, scratch)
+    assert made == []
+    assert idle.on("worker0").name == "a pod on worker0"
+    with pytest.raises(CannotObserve, match="a pod on the node of idle-worker1"):
+        idle.on("worker1")
     assert [(each["metadata"]["name"], each["spec"]["nodeSelector"]) for each in made] == [
         ("idle-worker0", {"kubernetes.io/hostname": "worker0"}),
         ("idle-worker1", {"kubernetes.io/hostname": "worker1"}),
     ]
-    assert idle.on("worker0").name == "a pod on worker0"
-    with pytest.raises(CannotObserve, match="a pod on the node of idle-worker1"):
-        idle.on("worker1")
 
 
 @pytest.fixture
