@@ -123,6 +123,9 @@ def test_what_overlaps_is_never_together_whichever_comes_first(suite: Suite, lin
     ran = sorted(suite.record()["scenarios"], key=lambda each: each["started"])
     assert [each["verdict"] for each in ran] == ["pass"] * 4 * TIMES
     assert next(each["name"] for each in ran if each["name"].startswith("Vault")).startswith(title)
+    assert all(each["name"].startswith("All is") for each in ran[-TIMES:])
+    for name in ("Vault is", "Vault and etcd", "The registry"):
+        assert len({each["worker"] for each in ran if each["name"].startswith(name)}) == 1, name
 
 
 def test_what_touches_nothing_in_common_runs_side_by_side(suite: Suite) -> None:
