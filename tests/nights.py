@@ -43,9 +43,7 @@ def night(root: Path, *arguments: str, **environment: str) -> subprocess.Complet
     surroundings = {
         **os.environ,
         "CLUSTERSPEC_CACHE": str(root / "cache"),
-        "PYTHONDONTWRITEBYTECODE": "",
-        # To compile the modules is most of what a process does.
-        "PYTHONPYCACHEPREFIX": str(ROOT / ".pytest_cache/d/bytecode"),
+        "PYTHONDONTWRITEBYTECODE": "",  # to compile the modules is most of what a process does
         "PYTHONPATH": str(ROOT),
         "XDG_STATE_HOME": str(root / "state"),
         **environment,

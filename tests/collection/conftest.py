@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import os
 import re
 import shutil
 import textwrap
@@ -57,16 +56,13 @@ class Suite:
     """A checkout in a temporary folder."""
 
     pytester: pytest.Pytester
-    bytecode: Path
-    """Where the processes of all tests keep compiled modules; to compile them is most of what a process does."""
 
     @property
     def environment(self) -> dict[str, str]:
         """For processes of its own."""
         return {
             "PYTHONPATH": str(ROOT),
-            "PYTHONDONTWRITEBYTECODE": "",
-            "PYTHONPYCACHEPREFIX": str(self.bytecode),
+            "PYTHONDONTWRITEBYTECODE": "",  # to compile the modules is most of what a process does
             "XDG_STATE_HOME": str(self.root / "state"),
         }
 
@@ -124,24 +120,22 @@ class Suite:
         return len(file.read_text().splitlines()) if file.exists() else 0
 
 
-@pytest.fixture(scope="session")
-def bytecode(pytestconfig: pytest.Config) -> Path:
-    return pytestconfig.cache.mkdir("bytecode") if pytestconfig.cache else Path(os.devnull)
-
-
 def checkout(folder: Path, *plugins: str) -> None:
     """Write what a checkout has besides its specification and its inventory."""
     shutil.copy(ROOT / "pyproject.toml", folder)
     every = [*PLUGINS, "tests.collection.fake_target", *plugins]
     (folder / "conftest.py").write_text(
-        f"import pytest\npytest.register_assert_rewrite('fixtures')\npytest_plugins = {every!r}\n"
+        "import pytest\npytest.register_assert_rewrite('fixtures')\n"
+        "def pytest_addhooks(pluginmanager):\n"
+        f"    for name in {every!r}:\n"
+        "        pluginmanager.import_plugin(name)\n"
     )
 
 
 @pytest.fixture
-def suite(pytester: pytest.Pytester, bytecode: Path, monkeypatch: pytest.MonkeyPatch) -> Suite:
+def suite(pytester: pytest.Pytester, monkeypatch: pytest.MonkeyPatch) -> Suite:
     monkeypatch.setenv("CLUSTERSPEC_CACHE", str(pytester.path / "cache"))
     checkout(pytester.path)
-    made = Suite(pytester, bytecode)
+    made = Suite(pytester)
     made.write("inventories/lab.toml", INVENTORY)
     return made
