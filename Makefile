@@ -10,11 +10,14 @@ VENV := .venv
 RUN := $(VENV)/bin/python
 # pytest's options for the specification, for example: make bootstrap OPTIONS="-n 3 --keep". Scenarios mostly wait, so
 # there are more processes than processors.
-OPTIONS ?= -n 4
+OPTIONS ?= -n 6
 # A process that was killed, or left by os._exit(0), cannot report its own end.
 FINISHED = $(RUN) -m reports --require-finished $(patsubst --run-dir=%,%,$(filter --run-dir=%,$(OPTIONS)))
 OWN := -n auto --dist worksteal
-PROOF := tests/lab tests/proof/test_blinding.py tests/proof/test_matrix.py::test_conformance_notices
+# A running lab would only take processor time from these. The killed builds share a lab name, and so one process.
+WITHOUT_LAB := -n 2 --dist loadfile --no-loadscope-reorder -k 'not two_labs' tests/lab/test_kill.py tests/rebuild
+PROOF := -k 'not test_kill.py or two_labs' \
+	tests/lab tests/proof/test_blinding.py tests/proof/test_matrix.py::test_conformance_notices
 # The tests start hundreds of processes, each of which would compile the project again.
 unexport PYTHONDONTWRITEBYTECODE
 
@@ -60,7 +63,7 @@ plan: setup ## print the units of the bootstrap
 	@$(RUN) -m provisioning plan
 
 proof: setup artifacts ## kill builds, blind the suite and inject some faults; check that the right scenarios fail
-	$(RUN) -m pytest $(OWN) tests/rebuild
+	$(RUN) -m pytest $(WITHOUT_LAB)
 	$(RUN) -m pytest $(PROOF)
 
 proof-all: setup artifacts ## inject every fault; check that the right scenarios fail (about 90 minutes)
@@ -88,7 +91,7 @@ $(VENV)/.ready: requirements.lock debian-packages.txt setup.sh
 	touch $@
 
 test: lint test-own artifacts ## run all checks, the project's own tests, the specification, and the proof
-	$(RUN) -m pytest $(OWN) tests/rebuild
+	$(RUN) -m pytest $(WITHOUT_LAB)
 	trap '$(RUN) -m provisioning down' EXIT; \
 	$(RUN) -m pytest $(OPTIONS) --keep; \
 	$(FINISHED); \
