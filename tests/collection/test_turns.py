@@ -124,8 +124,15 @@ def test_what_overlaps_is_never_together_whichever_comes_first(suite: Suite, lin
     assert [each["verdict"] for each in ran] == ["pass"] * 4 * TIMES
     assert next(each["name"] for each in ran if each["name"].startswith("Vault")).startswith(title)
     assert all(each["name"].startswith("All is") for each in ran[-TIMES:])
-    for name in ("Vault is", "Vault and etcd", "The registry"):
-        assert len({each["worker"] for each in ran if each["name"].startswith(name)}) == 1, name
+
+
+def test_one_worker_runs_all_scenarios_with_a_browser(suite: Suite) -> None:
+    for name in "abc":
+        suite.add(f"water/{name}", f"@browser {KETTLE}")
+    suite.add("water/kettle")
+    assert suite.run_alone("-n", "2").ret == 0, suite.verdicts()
+    workers = {each["id"]: each["worker"] for each in suite.record()["scenarios"]}
+    assert workers["water-a-3"] == workers["water-b-3"] == workers["water-c-3"] != workers["water-kettle-3"]
 
 
 def test_what_touches_nothing_in_common_runs_side_by_side(suite: Suite) -> None:
