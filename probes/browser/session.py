@@ -19,7 +19,7 @@ from playwright.sync_api import BrowserContext, ConsoleMessage, Page, Playwright
 from playwright.sync_api import Error as BrowserError
 from playwright.sync_api import TimeoutError as BrowserTimedOut
 
-from probes.browser import trust
+from probes.browser import priority, trust
 from probes.browser.socks import LOOPBACK, Relay
 from probes.outcomes import (
     CannotObserve,
@@ -241,7 +241,7 @@ class Browser:
             raise CannotObserve("anything in a browser", "this machine", "chromium is not installed")
         if self._playwright is None:
             trust.establish(self.folder, self.roots)
-            with _temporary(self.folder):
+            with _temporary(self.folder), priority.raised():
                 self._playwright = sync_playwright().start()
         try:
             self._chromium = self._playwright.chromium.launch(
@@ -256,6 +256,7 @@ class Browser:
         except BrowserError as error:
             why = error.message.splitlines()[0]
             raise CannotObserve("anything in a browser", "this machine", f"Chromium: {why}") from error
+        priority.raise_session(self._chromium)
         return self._chromium
 
 

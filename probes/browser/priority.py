@@ -1,0 +1,40 @@
+"""More processor time for the browser, where the run has CAP_SYS_NICE; elsewhere nothing changes.
+
+Beside a lab and five other scenarios on two processors, a login to Vault took up to 77 s. Its authorization code lives
+for 60 s.
+"""
+
+from __future__ import annotations
+
+import os
+from contextlib import contextmanager, suppress
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from playwright.sync_api import Browser, Error
+
+if TYPE_CHECKING:
+    from collections.abc import Generator
+
+NICE = -7
+"""About 5 times the weight of another process, and so less than the 8 of a lab, whose leases must not expire."""
+
+
+@contextmanager
+def raised() -> Generator[None]:
+    """Let the programs that this thread starts inside the block inherit `NICE`."""
+    before = os.getpriority(os.PRIO_PROCESS, 0)
+    with suppress(PermissionError):
+        os.setpriority(os.PRIO_PROCESS, 0, NICE)
+    try:
+        yield
+    finally:
+        os.setpriority(os.PRIO_PROCESS, 0, before)
+
+
+def raise_session(chromium: Browser) -> None:
+    """Give `NICE` to Chromium's own session: with autogroups, that of a process counts only inside it (sched(7))."""
+    with suppress(OSError, Error):
+        protocol: Any = chromium.new_browser_cdp_session()
+        process = protocol.send("SystemInfo.getProcessInfo")["processInfo"][0]
+        Path(f"/proc/{process['id']}/autogroup").write_text(str(NICE), encoding="ascii")

@@ -1,0 +1,31 @@
+"""The browser gets more processor time, and the process that starts it does not."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from probes.browser import priority
+from probes.browser.session import Browser
+
+OWN_GROUP = Path("/proc/self/autogroup")
+pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="only root may raise a priority")
+
+
+def test_the_priority_is_raised_only_inside_the_block() -> None:
+    before = os.nice(0)
+    with priority.raised():
+        assert os.nice(0) == -7
+    assert os.nice(0) == before
+
+
+@pytest.mark.skipif(not OWN_GROUP.exists(), reason="this kernel has no autogroups")
+def test_only_the_session_of_the_browser_is_raised(browser: Browser) -> None:
+    protocol: Any = browser._started().new_browser_cdp_session()  # pyright: ignore[reportPrivateUsage]
+    process = protocol.send("SystemInfo.getProcessInfo")["processInfo"][0]
+    group = Path(f"/proc/{process['id']}/autogroup").read_text()
+    assert group.endswith(" nice -7\n")
+    assert group != OWN_GROUP.read_text()
