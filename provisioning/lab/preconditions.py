@@ -17,6 +17,7 @@ TOOLS = {
     "keepalived": "keepalived",
     "nginx": "nginx libnginx-mod-stream",
     "nsenter": "util-linux",
+    "chrt": "util-linux",
     "pdns_recursor": "pdns-recursor",
     "pdns_server": "pdns-server pdns-backend-bind pdns-backend-sqlite3",
     "pebble": "pebble",

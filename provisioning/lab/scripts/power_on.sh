@@ -8,6 +8,9 @@ shift 3
 for group in "$@"; do
     echo $$ >"$group/cgroup.procs"
 done
-exec nsenter --net="$net" \
+# Hundreds of programs share a few processors, and mostly wake up for a timer. All of them inherit that timers within
+# 5 ms expire together, and that a wake-up does not preempt the running program.
+echo 5000000 >/proc/$$/timerslack_ns
+exec chrt --batch 0 nsenter --net="$net" \
     unshare --cgroup --mount --uts --ipc --pid --fork --propagation private \
     /bin/sh "$boot" "$root"
