@@ -15,8 +15,8 @@ from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 
 from bench import builds, decisions, fleet, logins, transfers, websites
-from inventory import InventoryErrors
-from inventory.problem import Problem
+from clusterspec.inventory import InventoryErrors
+from clusterspec.inventory.problem import Problem
 
 PARTS: Mapping[str, Callable[[argparse.Namespace], Iterator[Mapping[str, float]]]] = {
     "builds": builds.measure,

@@ -13,19 +13,19 @@ from dataclasses import replace
 from pathlib import Path
 
 from bench import outage
-from inventory import Inventory, load
-from provisioning.converge import converge
-from provisioning.events import Console, read
-from provisioning.gates import Gate
-from provisioning.graph import Layer, Unit
-from provisioning.lab import sweep, topology
-from provisioning.lab.artifacts import build as artifacts
-from provisioning.lab.lab import Lab
-from provisioning.lab.provider import NAME_VARIABLE, LabProvider
-from provisioning.lab.units import discovery
-from provisioning.lab.units.layer_01_infrastructure import kubelet, nodes
-from provisioning.provider import Options
-from provisioning.target import Target
+from clusterspec.inventory import Inventory, load
+from clusterspec.provisioning.converge import converge
+from clusterspec.provisioning.events import Console, read
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab import sweep, topology
+from clusterspec.provisioning.lab.artifacts import build as artifacts
+from clusterspec.provisioning.lab.lab import Lab
+from clusterspec.provisioning.lab.provider import NAME_VARIABLE, LabProvider
+from clusterspec.provisioning.lab.units import discovery
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import kubelet, nodes
+from clusterspec.provisioning.provider import Options
+from clusterspec.provisioning.target import Target
 
 ROOT = Path(__file__).parents[1]
 INVENTORY = ROOT / "inventories/lab.toml"

@@ -13,16 +13,16 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from bench.builds import ROOT
-from repository.read import read
+from clusterspec.repository.read import read
 
 _AUDIT = """
 import sys
 from datetime import date
 from pathlib import Path
-from repository.audit import audit
-from repository.read import read
-from repository.rule import discover
-from repository.waivers import Waivers
+from clusterspec.repository.audit import audit
+from clusterspec.repository.read import read
+from clusterspec.repository.rule import discover
+from clusterspec.repository.waivers import Waivers
 audit(read(Path(sys.argv[1])), discover().values(), Waivers(), date.today())
 """
 

@@ -20,11 +20,12 @@ from pathlib import Path
 from playwright.sync_api import sync_playwright
 
 from bench.builds import ROOT
-from probes.browser.session import FLAGS
-from reports import fleet, history, results, store, text
-from reports.judge import judge
-from reports.model import Run, Scenario, Verdict
-from reports.past import Past
+from clusterspec import text
+from clusterspec.probes.browser.session import FLAGS
+from clusterspec.reports import fleet, history, results, store
+from clusterspec.reports.judge import judge
+from clusterspec.reports.model import Run, Scenario, Verdict
+from clusterspec.reports.past import Past
 
 _RED = 0.0003
 """Probability that a scenario that passed in the recorded run fails in a simulated one."""

@@ -11,22 +11,22 @@ from contextlib import ExitStack
 from functools import partial
 from pathlib import Path
 
-from applications.catalogue import APPLICATIONS
 from bench import builds
-from inventory import load
-from probes.browser import login
-from probes.browser.outcomes import Landed
-from probes.browser.providers import PROVIDERS
-from probes.browser.session import Browser
-from probes.browser.site import Site
-from probes.kubernetes import Api
-from provisioning import credential_files
-from provisioning.events import PhaseEvent, read
-from provisioning.lab.units import discovery
-from provisioning.provider import Options, provider_for
-from provisioning.target import Target
-from workbench.people import people
-from workbench.run import Run
+from clusterspec.applications.catalogue import APPLICATIONS
+from clusterspec.inventory import load
+from clusterspec.probes.browser import login
+from clusterspec.probes.browser.outcomes import Landed
+from clusterspec.probes.browser.providers import PROVIDERS
+from clusterspec.probes.browser.session import Browser
+from clusterspec.probes.browser.site import Site
+from clusterspec.probes.kubernetes import Api
+from clusterspec.provisioning import credential_files
+from clusterspec.provisioning.events import PhaseEvent, read
+from clusterspec.provisioning.lab.units import discovery
+from clusterspec.provisioning.provider import Options, provider_for
+from clusterspec.provisioning.target import Target
+from clusterspec.workbench.people import people
+from clusterspec.workbench.run import Run
 
 LOGINS = 20
 """Sign-ins of the same user at each application, after the first one."""

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from concurrent.futures import ThreadPoolExecutor
 
-from faults import hosts
-from faults.health import HEALTHY
-from probes.kubernetes import Api
-from probes.outcomes import CannotObserve, NetworkFailure
-from probes.waiting import SYSTEM, Patience, eventually
-from provisioning.target import Target
+from clusterspec.faults import hosts
+from clusterspec.faults.health import HEALTHY
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.waiting import SYSTEM, Patience, eventually
+from clusterspec.provisioning.target import Target
 
 EVERY = 0.05
 """Seconds between two requests, each over a new connection with a timeout of a second."""

@@ -17,12 +17,12 @@ from pathlib import Path
 import dns.query
 import dns.zone
 
-from probes import dns as names
-from probes import transfer, zone
-from probes.dns import Answer
-from probes.transfer import Transferred
-from probes.vantage import LocalVantage
-from probes.waiting import Patience, eventually
+from clusterspec.probes.nameservers import dns as names
+from clusterspec.probes.nameservers import transfer, zone
+from clusterspec.probes.nameservers.dns import Answer
+from clusterspec.probes.nameservers.transfer import Transferred
+from clusterspec.probes.vantage import LocalVantage
+from clusterspec.probes.waiting import Patience, eventually
 
 RECORDS = 10_000
 ZONE = "large.example."

@@ -18,14 +18,15 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
 
-from inventory import load
-from probes import dns, http, ingresses
-from probes.dns import Answer
-from probes.http import Response
-from probes.kubernetes import Api
-from probes.waiting import Patience, eventually
-from provisioning.provider import Options, provider_for
-from provisioning.target import Target
+from clusterspec.inventory import load
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.nameservers import dns
+from clusterspec.probes.nameservers.dns import Answer
+from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.web import http, ingresses
+from clusterspec.probes.web.http import Response
+from clusterspec.provisioning.provider import Options, provider_for
+from clusterspec.provisioning.target import Target
 
 NAMES, PER_INGRESS, WORKERS = 1_000, 100, 16
 _PORT = 9115

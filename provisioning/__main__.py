@@ -10,18 +10,19 @@ import time
 from pathlib import Path
 from typing import TYPE_CHECKING, NoReturn
 
-from inventory import InventoryErrors, load
-from inventory.problem import Problem
-from probes.outcomes import CannotObserve
-from provisioning.events import Console
-from provisioning.provider import Options
+from clusterspec import paths
+from clusterspec.inventory import InventoryErrors, load
+from clusterspec.inventory.problem import Problem
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.provisioning.events import Console
+from clusterspec.provisioning.provider import Options
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from provisioning.lab.provider import LabProvider
+    from clusterspec.provisioning.lab.provider import LabProvider
 
-DEFAULT = Path(__file__).resolve().parents[1] / "inventories/lab.toml"
+DEFAULT = paths.LAB_INVENTORY
 
 
 def main(arguments: list[str] | None = None) -> int:
@@ -81,7 +82,7 @@ def _parser() -> argparse.ArgumentParser:
 
 
 def _provider(given: argparse.Namespace) -> LabProvider:
-    from provisioning.lab.provider import LabProvider  # noqa: PLC0415 - needs Linux, and --help does not
+    from clusterspec.provisioning.lab.provider import LabProvider  # noqa: PLC0415 - needs Linux, and --help does not
 
     return LabProvider(load(given.inventory), Options(build="up", listener=Console()))
 
@@ -121,7 +122,7 @@ def _kubeconfig(given: argparse.Namespace) -> int:
 
 
 def _labs(_given: argparse.Namespace) -> int:
-    from provisioning.lab import machine, sweep  # noqa: PLC0415 - as above
+    from clusterspec.provisioning.lab import machine, sweep  # noqa: PLC0415 - as above
 
     for lab in sweep.labs():
         print(f"{lab}: {len(machine.running(lab))} machines running")
@@ -129,15 +130,15 @@ def _labs(_given: argparse.Namespace) -> int:
 
 
 def _plan(_given: argparse.Namespace) -> int:
-    from provisioning.graph import picture  # noqa: PLC0415
-    from provisioning.lab.units import discovery  # noqa: PLC0415 - as above
+    from clusterspec.provisioning.graph import picture  # noqa: PLC0415
+    from clusterspec.provisioning.lab.units import discovery  # noqa: PLC0415 - as above
 
     print(picture(discovery.discover()))
     return 0
 
 
 def _status(given: argparse.Namespace) -> int:
-    from provisioning.lab import machine, supervisor  # noqa: PLC0415 - as above
+    from clusterspec.provisioning.lab import machine, supervisor  # noqa: PLC0415 - as above
 
     provider = _provider(given)
     lab, on = provider.lab(), {one.host: one.pid for one in machine.running(provider.name)}
@@ -154,7 +155,7 @@ def _status(given: argparse.Namespace) -> int:
 
 
 def _shell(given: argparse.Namespace) -> int:
-    from provisioning.lab import machine, network  # noqa: PLC0415 - as above
+    from clusterspec.provisioning.lab import machine, network  # noqa: PLC0415 - as above
 
     provider = _provider(given)
     lab = provider.lab()

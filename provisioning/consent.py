@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from inventory.problem import Problem
-from probes.kubernetes import Api, identity
-from probes.outcomes import CannotObserve
-from provisioning.target import Target
+from clusterspec.inventory.problem import Problem
+from clusterspec.probes.kubernetes import Api, identity
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.provisioning.target import Target
 
 OPTION = "--confirm-target"
 PLAN_OPTION = "--confirm-plan"

@@ -14,13 +14,13 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any, Protocol, TypeVar
 
-from inventory import Inventory
-from inventory.problem import Problem
-from probes.outcomes import CannotObserve
-from probes.waiting import SYSTEM, Clock, NeverHappened, NeverObserved, Patience, eventually
-from provisioning.events import Listener, Outcome, PhaseEvent, Silence, Wait
-from provisioning.gates import Gate
-from provisioning.graph import Layer, PlanError, Unit, order, plan, sorter
+from clusterspec.inventory import Inventory
+from clusterspec.inventory.problem import Problem
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.waiting import SYSTEM, Clock, NeverHappened, NeverObserved, Patience, eventually
+from clusterspec.provisioning.events import Listener, Outcome, PhaseEvent, Silence, Wait
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, PlanError, Unit, order, plan, sorter
 
 PARALLEL = 16
 """The maximum number of units in progress. Units mostly wait, so this exceeds the number of processors."""

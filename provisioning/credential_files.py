@@ -7,12 +7,12 @@ from contextlib import ExitStack
 from functools import partial
 from pathlib import Path
 
-from inventory import Inventory
-from inventory.problem import Problem
-from probes import memory
-from probes.kubernetes import Api
-from probes.outcomes import CannotObserve
-from provisioning import credentials
+from clusterspec.inventory import Inventory
+from clusterspec.inventory.problem import Problem
+from clusterspec.probes import memory
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.provisioning import credentials
 
 
 def file(inventory: Inventory, api: Api, name: str, stack: ExitStack) -> Path:

@@ -7,12 +7,12 @@ from base64 import b64decode
 from collections.abc import Callable, Mapping
 from pathlib import Path
 
-from inventory import Credential, Inventory
-from inventory.problem import Problem
-from probes.jsonobjects import part
-from probes.kubeapi import Api
-from provisioning.kubeconfig import learn
-from provisioning.secret import Secret
+from clusterspec.inventory import Credential, Inventory
+from clusterspec.inventory.problem import Problem
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.jsonobjects import part
+from clusterspec.provisioning.kubeconfig import learn
+from clusterspec.provisioning.secret import Secret
 
 ReadSecret = Callable[[str, str], Mapping[str, str]]
 """Returns the decoded keys of a Kubernetes Secret, by namespace and name."""

@@ -11,7 +11,7 @@ from enum import StrEnum
 from pathlib import Path
 from typing import Protocol, TextIO
 
-from probes.describe import describe
+from clusterspec.probes.describe import describe
 
 
 class Outcome(StrEnum):

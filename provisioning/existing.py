@@ -5,15 +5,15 @@ from __future__ import annotations
 from pathlib import Path
 from typing import NoReturn
 
-from inventory import Inventory
-from inventory.problem import Problem
-from probes.kubernetes import Api, identity
-from probes.outcomes import CannotObserve
-from probes.vantage import Vantage
-from provisioning import credentials, vantages
-from provisioning.power import CommandPower
-from provisioning.provider import Options
-from provisioning.target import Target
+from clusterspec.inventory import Inventory
+from clusterspec.inventory.problem import Problem
+from clusterspec.probes.kubernetes import Api, identity
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Vantage
+from clusterspec.provisioning import credentials, vantages
+from clusterspec.provisioning.power import CommandPower
+from clusterspec.provisioning.provider import Options
+from clusterspec.provisioning.target import Target
 
 
 class WrongCluster(Problem):

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from operator import not_
 from typing import Any, Generic, TypeVar
 
-from probes.waiting import never
+from clusterspec.probes.waiting import never
 
 C = TypeVar("C")
 

@@ -7,13 +7,13 @@ from collections.abc import Mapping
 from contextlib import ExitStack
 from pathlib import Path
 
-from inventory import Inventory, LeftOut
-from probes import flux, git
-from probes.git import Remote
-from probes.kubeapi import Api
-from probes.outcomes import CannotObserve
-from probes.vantage import Vantage
-from provisioning import credential_files
+from clusterspec.inventory import Inventory, LeftOut
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.gitops import flux, git
+from clusterspec.probes.gitops.git import Remote
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Vantage
+from clusterspec.provisioning import credential_files
 
 KEY, KNOWN_HOSTS, TOKEN = "git-key", "git-known-hosts", "git-token"
 """The credentials for the Git server."""

@@ -10,9 +10,9 @@ from typing import Any
 
 import yaml
 
-from inventory.problem import Problem
-from probes import sent
-from probes.jsonobjects import JsonObject, part, parts
+from clusterspec.inventory.problem import Problem
+from clusterspec.probes import sent
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 _SECTIONS = frozenset({"clusters", "contexts", "users", "current-context"})
 _SECRET = re.compile(r"(?i)(key-data|password|secret|token)$")

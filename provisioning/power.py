@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from inventory import Inventory, PowerCommands
-from inventory.problem import Problem
-from probes.outcomes import CannotObserve
-from probes.vantage import Completed, LocalVantage
+from clusterspec.inventory import Inventory, PowerCommands
+from clusterspec.inventory.problem import Problem
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Completed, LocalVantage
 
 _SECONDS = 60.0
 _HERE = LocalVantage("the machine that runs the suite")

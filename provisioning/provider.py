@@ -7,11 +7,11 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Protocol
 
-from inventory import Inventory
-from inventory.problem import Problem
-from provisioning.consent import Consent
-from provisioning.events import Listener, Silence
-from provisioning.target import Target
+from clusterspec.inventory import Inventory
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.consent import Consent
+from clusterspec.provisioning.events import Listener, Silence
+from clusterspec.provisioning.target import Target
 
 __all__ = ["Options", "Problem", "Provider", "Residue", "provider_for"]
 
@@ -76,9 +76,9 @@ class Provider(Protocol):
 
 # Names, not classes: the lab's modules are imported only when needed.
 _PROVIDERS: Mapping[str, str] = {
-    "existing": "provisioning.existing:ExistingProvider",
-    "lab": "provisioning.lab.provider:LabProvider",
-    "terraform": "provisioning.rebuild.provider:RebuildProvider",
+    "existing": "clusterspec.provisioning.existing:ExistingProvider",
+    "lab": "clusterspec.provisioning.lab.provider:LabProvider",
+    "terraform": "clusterspec.provisioning.rebuild.provider:RebuildProvider",
 }
 
 

@@ -9,7 +9,7 @@ import weakref
 from collections.abc import Generator, Iterable
 from typing import NoReturn
 
-from probes import sent
+from clusterspec.probes import sent
 
 _made: list[weakref.ref[Secret]] = []
 

@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Protocol
 
-from inventory import Inventory
-from probes.vantage import Vantage
+from clusterspec.inventory import Inventory
+from clusterspec.probes.vantage import Vantage
 
 
 class Power(Protocol):

@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections.abc import Mapping
 from contextlib import suppress
 
-from inventory import Inventory, Probe, VantageName, VantageSpec
-from inventory.problem import Problem
-from probes import kubernetes, rights
-from probes.kubernetes import Api
-from probes.outcomes import CannotObserve
-from probes.vantage import DatagramVantage, ExecVantage, LocalVantage, NamespaceVantage, Vantage
-from provisioning.target import Target
+from clusterspec.inventory import Inventory, Probe, VantageName, VantageSpec
+from clusterspec.inventory.problem import Problem
+from clusterspec.probes import kubernetes
+from clusterspec.probes.cluster import rights
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import DatagramVantage, ExecVantage, LocalVantage, NamespaceVantage, Vantage
+from clusterspec.provisioning.target import Target
 
 SPOKEN: Mapping[VantageName, str] = {
     "workstation": "the operator's workstation",

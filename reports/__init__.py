@@ -4,3 +4,7 @@
 ``judge`` decides the verdict, ``html``, ``results`` and ``junit`` render it, ``publish`` writes the documents.
 ``python -m reports`` judges and renders a saved run again.
 """
+
+from clusterspec import aliases
+
+aliases.serve(__name__, "reports")

@@ -20,14 +20,15 @@ import sys
 from dataclasses import replace
 from pathlib import Path
 
-from diagnosis.causes import Naming, candidates, discover, name_of
-from faults.fault import causes, relation
-from reports import attachments, commands, publish, roots, store
-from reports.judge import judge
-from reports.model import Attachment, Incident, Run, Scenario
-from reports.redaction import Redactor
+from clusterspec import paths
+from clusterspec.diagnosis.causes import Naming, candidates, discover, name_of
+from clusterspec.faults.fault import causes, relation
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import attachments, commands, publish, roots, store
+from clusterspec.reports.judge import judge
+from clusterspec.reports.model import Attachment, Incident, Run, Scenario
 
-OUT = Path(__file__).parent / "out"
+OUT = paths.runs()
 
 
 def main(arguments: list[str] | None = None) -> int:

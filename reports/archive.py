@@ -12,9 +12,9 @@ import shutil
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
-from reports import history, store
-from reports.model import Verdict
-from reports.past import Past
+from clusterspec.reports import history, store
+from clusterspec.reports.model import Verdict
+from clusterspec.reports.past import Past
 
 VERDICTS, EVIDENCE = 400, 20
 _OBSERVED = frozenset({Verdict.PASS, Verdict.FAIL, Verdict.UNKNOWN})

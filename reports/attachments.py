@@ -8,9 +8,10 @@ import re
 from dataclasses import replace
 from pathlib import Path
 
-from reports import store, text
-from reports.model import Attachment, Scenario
-from reports.redaction import Redactor
+from clusterspec import text
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import store
+from clusterspec.reports.model import Attachment, Scenario
 
 INLINE = 2 * 1024
 """Characters up to which a text is kept in ``run.json`` itself."""

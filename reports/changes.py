@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
-from reports.model import RED, Run, Verdict
-from reports.past import Past
+from clusterspec.reports.model import RED, Run, Verdict
+from clusterspec.reports.past import Past
 
 
 @dataclass(frozen=True, slots=True)

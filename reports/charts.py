@@ -7,9 +7,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import chain, groupby
 
-from reports import chapters, results, timeline, trends
-from reports.model import RED, Run, Scenario, Verdict
-from reports.past import Past
+from clusterspec.reports import chapters, results, timeline, trends
+from clusterspec.reports.model import RED, Run, Scenario, Verdict
+from clusterspec.reports.past import Past
 
 SHOWN = 90
 """Runs on the page."""

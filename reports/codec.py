@@ -13,7 +13,7 @@ from typing import Any, TypeVar
 
 from pydantic import TypeAdapter, ValidationError
 
-from reports.model import SCHEMA, Run
+from clusterspec.reports.model import SCHEMA, Run
 
 T = TypeVar("T")
 _SURROGATE = re.compile("[\ud800-\udfff]")

@@ -8,10 +8,12 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from reports import archive, fleet, history, rights, store, terminal, text
-from reports.model import RED, Incident
-from reports.past import Past
-from reports.redaction import Redactor
+from clusterspec import rbac as rights
+from clusterspec import text
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import archive, fleet, history, store, terminal
+from clusterspec.reports.model import RED, Incident
+from clusterspec.reports.past import Past
 
 _NEAR = 8
 """Names in a message."""

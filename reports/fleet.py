@@ -8,10 +8,11 @@ from dataclasses import dataclass
 from datetime import timedelta
 from pathlib import Path
 
-from reports import chapters, charts, pages, text
-from reports.history import History
-from reports.model import RED, Incident, Verdict
-from reports.past import Past
+from clusterspec import text
+from clusterspec.reports import chapters, charts, pages
+from clusterspec.reports.history import History
+from clusterspec.reports.model import RED, Incident, Verdict
+from clusterspec.reports.past import Past
 
 PAGE = "fleet.html"
 _SILENT = timedelta(hours=26)

@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from reports import text
-from reports.model import Graph, GraphNode
+from clusterspec import text
+from clusterspec.reports.model import Graph, GraphNode
 
 WIDTH, HEIGHT = 168, 26
 """Size of a box in pixels."""

@@ -15,10 +15,11 @@ from functools import cache
 from pathlib import Path
 from typing import Any, TypeVar, cast
 
-from reports import results, store, text
-from reports.judge import judge
-from reports.model import Verdict
-from reports.past import Past, past
+from clusterspec import text
+from clusterspec.reports import results, store
+from clusterspec.reports.judge import judge
+from clusterspec.reports.model import Verdict
+from clusterspec.reports.past import Past, past
 
 T = TypeVar("T")
 FILE = "history.sqlite"

@@ -6,12 +6,12 @@ import base64
 import hashlib
 from pathlib import Path
 
-from reports import charts, graphs, pages, results, roots, timeline, trends, view
-from reports.judge import Judged
-from reports.model import Run, Verdict
-from reports.past import past
-from reports.pins import pinned
-from reports.redaction import Redactor
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import charts, graphs, pages, results, roots, timeline, trends, view
+from clusterspec.reports.judge import Judged
+from clusterspec.reports.model import Run, Verdict
+from clusterspec.reports.past import past
+from clusterspec.reports.pins import pinned
 
 _SHOWN_ORDER = (
     Verdict.PASS,

@@ -21,11 +21,13 @@ from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from reports import changes, pins, rights, text, trends
-from reports.changes import Changes
-from reports.model import RED, Incident, Pin, Run, Scenario, Step, Verdict
-from reports.past import Past
-from reports.pins import PLANNED
+from clusterspec import rbac as rights
+from clusterspec import text
+from clusterspec.reports import changes, pins, trends
+from clusterspec.reports.changes import Changes
+from clusterspec.reports.model import RED, Incident, Pin, Run, Scenario, Step, Verdict
+from clusterspec.reports.past import Past
+from clusterspec.reports.pins import PLANNED
 
 REQUIRES = "requires:"
 PROFILES = ("bootstrap", "conformance", "disruptive", "decision", PLANNED)

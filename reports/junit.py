@@ -14,10 +14,10 @@ from pathlib import Path
 
 from junitparser import Error, Failure, JUnitXml, Properties, Property, Skipped, TestCase, TestSuite
 
-from reports.judge import Judged, Result
-from reports.model import Run, Step, Verdict
-from reports.redaction import Redactor
-from reports.text import clean, duration, first_line
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports.judge import Judged, Result
+from clusterspec.reports.model import Run, Step, Verdict
+from clusterspec.text import clean, duration, first_line
 
 _OUTCOMES = {
     Verdict.FAIL: Failure,

@@ -8,9 +8,9 @@ from dataclasses import replace
 from datetime import datetime
 from pathlib import Path
 
-from reports import attachments, codec, publish, store
-from reports.model import Run, Scenario, Verdict
-from reports.redaction import Redactor
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import attachments, codec, publish, store
+from clusterspec.reports.model import Run, Scenario, Verdict
 
 
 def merge(out: Path, parts: Mapping[Path, str], selection: str, *, broken_off: Iterable[Path] = ()) -> Run:

@@ -265,7 +265,7 @@ class Run:
     values, are compared with the last green run, and so are ``objects``, the last change of each object of the cluster.
     ``faults`` were injected for the whole run, so it says nothing about
     the history of the target. ``limits`` are sentences about what a green run does not prove. ``weak_secrets``
-    names secrets that are too short for the final scan (``reports.redaction``). ``rights`` are as in a scenario:
+    names secrets that are too short for the final scan (``redaction.redactor``). ``rights`` are as in a scenario:
     what attaching to an existing cluster needed.
     """
 

@@ -10,7 +10,8 @@ from typing import Any
 from jinja2 import Environment, FileSystemLoader, StrictUndefined, Template
 from markupsafe import Markup
 
-from reports import text, view
+from clusterspec import text
+from clusterspec.reports import view
 
 _TEMPLATES = Path(__file__).with_name("templates")
 

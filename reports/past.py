@@ -6,8 +6,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from reports import text
-from reports.model import Verdict
+from clusterspec import text
+from clusterspec.reports.model import Verdict
 
 
 @dataclass(frozen=True, slots=True)

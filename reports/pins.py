@@ -6,11 +6,11 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING
 
-from reports import text
-from reports.model import Pin, Run, Verdict
+from clusterspec import text
+from clusterspec.reports.model import Pin, Run, Verdict
 
 if TYPE_CHECKING:
-    from reports.judge import Result
+    from clusterspec.reports.judge import Result
 
 RUN, PLANNED, UNSUPPORTED, KNOWN_FAILURE = "run", "planned", "unsupported", "known-failure"
 """The verdicts that a pin can expect."""

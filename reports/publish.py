@@ -7,12 +7,13 @@ import html as escaping
 from collections.abc import Callable, Iterable
 from pathlib import Path
 
-from reports import attachments, changes, codec, html, junit, results, status, store, text
-from reports.history import History, consult, whole
-from reports.judge import Judged, judge
-from reports.model import Run, Scenario
-from reports.past import Past
-from reports.redaction import Redactor, SecretFound
+from clusterspec import text
+from clusterspec.redaction.redactor import Redactor, SecretFound
+from clusterspec.reports import attachments, changes, codec, html, junit, results, status, store
+from clusterspec.reports.history import History, consult, whole
+from clusterspec.reports.judge import Judged, judge
+from clusterspec.reports.model import Run, Scenario
+from clusterspec.reports.past import Past
 
 Renderer = Callable[[Run, Judged, Path, Redactor], str]
 

@@ -17,11 +17,12 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
-from reports import archive, codec, publish, store, text
-from reports.attachments import Evidence
-from reports.judge import Judged
-from reports.model import Fact, Phase, Run, Scenario, Step, Verdict
-from reports.redaction import Redactor, SecretFound
+from clusterspec import text
+from clusterspec.redaction.redactor import Redactor, SecretFound
+from clusterspec.reports import archive, codec, publish, store
+from clusterspec.reports.attachments import Evidence
+from clusterspec.reports.judge import Judged
+from clusterspec.reports.model import Fact, Phase, Run, Scenario, Step, Verdict
 
 NOT_REACHED = "The run ended before this scenario was reached."
 UNFINISHED = "The run ended while this scenario was running."

@@ -7,11 +7,11 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from reports import codec, roots
-from reports.judge import Judged, Result, profiles
-from reports.model import Run, Scenario, Verdict
-from reports.pins import pinned
-from reports.redaction import Redactor
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import codec, roots
+from clusterspec.reports.judge import Judged, Result, profiles
+from clusterspec.reports.model import Run, Scenario, Verdict
+from clusterspec.reports.pins import pinned
 
 SCHEMA_FILE = Path(__file__).with_name("results.schema.json")
 VERSION = 1

@@ -8,9 +8,9 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any, cast
 
-from reports import text
-from reports.judge import Judged, Result
-from reports.model import Incident, Run, Scenario, Verdict
+from clusterspec import text
+from clusterspec.reports.judge import Judged, Result
+from clusterspec.reports.model import Incident, Run, Scenario, Verdict
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,11 +10,12 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from reports import chapters, charts, pages, results, text
-from reports.judge import Judged
-from reports.model import RED, Run, Verdict
-from reports.past import Past, past
-from reports.redaction import Redactor
+from clusterspec import text
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import chapters, charts, pages, results
+from clusterspec.reports.judge import Judged
+from clusterspec.reports.model import RED, Run, Verdict
+from clusterspec.reports.past import Past, past
 
 PAGE, BADGE = "status.html", "badge.svg"
 _NAME = re.compile(r"[\w -]+")

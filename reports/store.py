@@ -24,9 +24,9 @@ from collections.abc import Callable, Iterable
 from datetime import UTC, datetime
 from pathlib import Path
 
-from reports import codec
-from reports.model import Run
-from reports.redaction import Redactor, SecretFound
+from clusterspec.redaction.redactor import Redactor, SecretFound
+from clusterspec.reports import codec
+from clusterspec.reports.model import Run
 
 RUN_FILE = "run.json"
 RESULTS_FILE = "results.json"

@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from reports import changes, chapters, text, trends
-from reports.model import RED, Incident, Verdict
-from reports.past import Past
+from clusterspec import text
+from clusterspec.reports import changes, chapters, trends
+from clusterspec.reports.model import RED, Incident, Verdict
+from clusterspec.reports.past import Past
 
 _MARKS = {
     Verdict.PASS: ".",

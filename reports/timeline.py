@@ -6,8 +6,8 @@ import math
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from reports import text
-from reports.model import Phase
+from clusterspec import text
+from clusterspec.reports.model import Phase
 
 _TICKS = 6
 _ROUND = (20, 30, 60, 120, 300, 600, 900, 1800, 3600)

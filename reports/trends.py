@@ -7,9 +7,9 @@ import math
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
-from reports import text
-from reports.model import RED, Verdict
-from reports.past import Past
+from clusterspec import text
+from clusterspec.reports.model import RED, Verdict
+from clusterspec.reports.past import Past
 
 RECENT, BEFORE = 14, 30
 """The latest runs, and those before them with which they are compared."""

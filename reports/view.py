@@ -12,12 +12,13 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from reports import attachments, text
-from reports import chapters as names
-from reports.charts import Story, Strip
-from reports.judge import Judged, Result
-from reports.model import RED, Attachment, Observation, Run, Scenario, Verdict
-from reports.redaction import Redactor
+from clusterspec import text
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import attachments
+from clusterspec.reports import chapters as names
+from clusterspec.reports.charts import Story, Strip
+from clusterspec.reports.judge import Judged, Result
+from clusterspec.reports.model import RED, Attachment, Observation, Run, Scenario, Verdict
 
 _NOT_COVERED = "Not covered:"
 _IMAGES = frozenset({"image/png", "image/jpeg", "image/gif", "image/webp", "image/svg+xml"})

@@ -1,1 +1,5 @@
 """What the sentences of `features/` mean: one module a feature, and one or two lines over a probe a sentence."""
+
+from clusterspec import aliases
+
+aliases.serve(__name__, "steps")

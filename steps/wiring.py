@@ -10,10 +10,10 @@ from typing import NoReturn, Protocol, TypeAlias, TypeVar
 
 from testinfra.host import Host
 
-from probes.supervised import NodeService
-from probes.transfer import Record
-from probes.vantage import Vantage
-from probes.waiting import Patience, never
+from clusterspec.probes.nameservers.transfer import Record
+from clusterspec.probes.nodes.supervised import NodeService
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.waiting import Patience, never
 
 T = TypeVar("T")
 

@@ -25,16 +25,16 @@ from typing import Any
 import pytest
 import tomli_w
 
-from faults.health import HEALTHY
-from inventory import load
-from inventory.problem import Problem
-from probes.outcomes import CannotObserve
-from probes.waiting import Patience, eventually
-from provisioning import provider
-from provisioning.lab.lab import HOME
-from provisioning.lab.provider import LabProvider, lab_name
-from provisioning.provider import Options
-from provisioning.target import Target
+from clusterspec.faults.health import HEALTHY
+from clusterspec.inventory import load
+from clusterspec.inventory.problem import Problem
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.provisioning import provider
+from clusterspec.provisioning.lab.lab import HOME
+from clusterspec.provisioning.lab.provider import LabProvider, lab_name
+from clusterspec.provisioning.provider import Options
+from clusterspec.provisioning.target import Target
 
 ROOT = Path(__file__).parents[1]
 INVENTORY = ROOT / "inventories/lab.toml"

@@ -8,7 +8,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from nightly.__main__ import main
+from clusterspec.nightly.__main__ import main
 from tests.collection.conftest import FEATURE, INVENTORY, ROOT, STEPS, checkout, with_ids
 
 KETTLE = STEPS.replace(

@@ -6,17 +6,17 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Protocol
 from urllib.parse import urlsplit
 
-from probes import http
-from probes.outcomes import CannotObserve, NetworkFailure, Reset, Truncated
-from provisioning.secret import Secret
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, Reset, Truncated
+from clusterspec.probes.web import http
+from clusterspec.provisioning.secret import Secret
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
     from pathlib import Path
 
-    from inventory import Identity, Inventory
-    from probes.http import Response
-    from probes.vantage import Vantage
+    from clusterspec.inventory import Identity, Inventory
+    from clusterspec.probes.vantage import Vantage
+    from clusterspec.probes.web.http import Response
 
 SECONDS = 15.0
 """The timeout of a request: the first ones after a start are slow."""
@@ -85,8 +85,8 @@ def administration(
 
     """
     # Here, so that each product's module can take `Person` from this one.
-    from provisioning.identity.authentik import Authentik  # noqa: PLC0415
-    from provisioning.identity.keycloak import Keycloak  # noqa: PLC0415
+    from clusterspec.provisioning.identity.authentik import Authentik  # noqa: PLC0415
+    from clusterspec.provisioning.identity.keycloak import Keycloak  # noqa: PLC0415
 
     identity = inventory.identity
     if identity is None:

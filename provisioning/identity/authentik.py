@@ -10,17 +10,17 @@ import json
 from typing import TYPE_CHECKING, Any, cast
 from urllib.parse import urlencode
 
-from provisioning.identity.administration import Server
+from clusterspec.provisioning.identity.administration import Server
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
     from pathlib import Path
 
-    from probes.http import Response
-    from probes.jsonobjects import JsonObject
-    from probes.vantage import Vantage
-    from provisioning.identity.administration import Person
-    from provisioning.secret import Secret
+    from clusterspec.probes.jsonobjects import JsonObject
+    from clusterspec.probes.vantage import Vantage
+    from clusterspec.probes.web.http import Response
+    from clusterspec.provisioning.identity.administration import Person
+    from clusterspec.provisioning.secret import Secret
 
 _PAGE = 100
 _OK = range(200, 300)

@@ -9,15 +9,15 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, cast
 from urllib.parse import quote
 
-from probes.jsonobjects import part
-from provisioning.identity.keycloak_api import KeycloakApi
-from provisioning.secret import Secret
+from clusterspec.probes.jsonobjects import part
+from clusterspec.provisioning.identity.keycloak_api import KeycloakApi
+from clusterspec.provisioning.secret import Secret
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
-    from probes.jsonobjects import JsonObject
-    from provisioning.identity.administration import Person
+    from clusterspec.probes.jsonobjects import JsonObject
+    from clusterspec.provisioning.identity.administration import Person
 
 _MANY = "1000"
 

@@ -10,15 +10,15 @@ import time
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote, urlencode
 
-from probes.jsonobjects import parsed
-from provisioning.identity.administration import Server
-from provisioning.secret import Secret
+from clusterspec.probes.jsonobjects import parsed
+from clusterspec.provisioning.identity.administration import Server
+from clusterspec.provisioning.secret import Secret
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from probes.http import Response
-    from probes.vantage import Vantage
+    from clusterspec.probes.vantage import Vantage
+    from clusterspec.probes.web.http import Response
 
 _FRESH = 30.0
 """Seconds until a new token is requested; a token is valid for a minute."""

@@ -9,13 +9,13 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, cast
 from urllib.parse import quote
 
-from probes.jsonobjects import part
+from clusterspec.probes.jsonobjects import part
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from probes.jsonobjects import JsonObject
-    from provisioning.identity.keycloak import Keycloak
+    from clusterspec.probes.jsonobjects import JsonObject
+    from clusterspec.provisioning.identity.keycloak import Keycloak
 
 BUILT_IN = "browser"
 """The built-in flow of every realm."""

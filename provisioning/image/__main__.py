@@ -7,9 +7,9 @@ import subprocess
 import sys
 from collections.abc import Sequence
 
-from inventory.problem import Problem
-from provisioning.image import build
-from provisioning.lab.artifacts.progress import Console
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.image import build
+from clusterspec.provisioning.lab.artifacts.progress import Console
 
 
 def main(arguments: Sequence[str] | None = None) -> int:

@@ -11,14 +11,15 @@ from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
-from provisioning.image import layers
-from provisioning.image.layers import Layer
-from provisioning.lab.artifacts import cache, processes
-from provisioning.lab.artifacts.places import Place, obtain
-from provisioning.lab.artifacts.progress import Progress, State, Task, silent
-from provisioning.lab.images import definitions, layout
+from clusterspec import paths
+from clusterspec.provisioning.image import layers
+from clusterspec.provisioning.image.layers import Layer
+from clusterspec.provisioning.lab.artifacts import cache, processes
+from clusterspec.provisioning.lab.artifacts.places import Place, obtain
+from clusterspec.provisioning.lab.artifacts.progress import Progress, State, Task, silent
+from clusterspec.provisioning.lab.images import definitions, layout
 
-ROOT = Path(__file__).parents[2]
+ROOT = paths.ROOT
 TAG = "clusterspec"
 _LAYOUT = "layout"
 _RECIPE = b"1"  # increase it when this module's output changes for the same inputs

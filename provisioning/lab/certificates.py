@@ -11,7 +11,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, rsa
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
-from probes.certificates import private_key
+from clusterspec.probes.pki.certificates import private_key
 
 if TYPE_CHECKING:
     from pathlib import Path

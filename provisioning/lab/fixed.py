@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from inventory import Inventory, load
-from inventory.problem import Problem
-from provisioning.lab.lab import REPOSITORY
+from clusterspec.inventory import Inventory, load
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.lab.lab import REPOSITORY
 
 DESCRIBED = REPOSITORY.parent / "inventories/lab.toml"
 

@@ -13,23 +13,24 @@ from typing import TYPE_CHECKING, TypeVar
 
 import jinja2
 
-from probes.kubernetes import Api
-from probes.vantage import NamespaceVantage
-from provisioning.lab import machine, network, supervisor
+from clusterspec import paths
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.vantage import NamespaceVantage
+from clusterspec.provisioning.lab import machine, network, supervisor
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
-    from inventory import Acme, Dns, Ingress, Inventory, Storage, Vps
-    from probes.vantage import Completed
-    from provisioning.lab.artifacts.build import Artifacts
-    from provisioning.lab.topology import Host, Topology
+    from clusterspec.inventory import Acme, Dns, Ingress, Inventory, Storage, Vps
+    from clusterspec.probes.vantage import Completed
+    from clusterspec.provisioning.lab.artifacts.build import Artifacts
+    from clusterspec.provisioning.lab.topology import Host, Topology
 
 T = TypeVar("T")
 HOME = Path("/var/lib/clusterspec")
 WORKSPACE = "workspace"
 MANIFESTS = Path(__file__).parent / "manifests"
-REPOSITORY = Path(__file__).parents[2] / "platform"
+REPOSITORY = paths.PLATFORM
 """The platform's repository, from which Flux makes what is on the cluster."""
 _UNANSWERED = re.compile(
     "connection refused|connection reset|connection lost|i/o timeout|TLS handshake timeout|EOF|etcdserver:"

@@ -15,12 +15,12 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from probes.outcomes import CannotObserve
-from probes.waiting import Patience, eventually
-from provisioning.lab import network
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.provisioning.lab import network
 
 if TYPE_CHECKING:
-    from provisioning.lab.topology import Host
+    from clusterspec.provisioning.lab.topology import Host
 
 SCRIPTS = Path(__file__).parent / "scripts"
 CGROUPS = Path("/sys/fs/cgroup")

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from provisioning.lab.topology import Host, Network, Route, Topology
+    from clusterspec.provisioning.lab.topology import Host, Network, Route, Topology
 
 NETNS = Path("/run/netns")
 BRIDGE = "segment0"

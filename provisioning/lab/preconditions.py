@@ -6,8 +6,8 @@ import os
 import shutil
 from pathlib import Path
 
-from inventory.problem import Problem
-from provisioning.lab import machine
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.lab import machine
 
 TOOLS = {
     "containerd": "containerd",

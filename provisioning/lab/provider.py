@@ -14,26 +14,27 @@ from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from inventory import Credential, Inventory, as_existing, with_roots, write
-from inventory.problem import Problem
-from probes import kubernetes
-from provisioning import vantages
-from provisioning.converge import at_rest
-from provisioning.events import Everyone, PhaseLog
-from provisioning.graph import plan
-from provisioning.lab import fixed, machine, network, preconditions, supervisor, sweep, topology
-from provisioning.lab.artifacts import build as artifacts
-from provisioning.lab.artifacts import progress
-from provisioning.lab.lab import HOME, Lab
-from provisioning.lab.layers import rehearsal, workspace
-from provisioning.lab.layers.api import Operations
-from provisioning.lab.units import discovery
-from provisioning.target import Target
+from clusterspec import paths
+from clusterspec.inventory import Credential, Inventory, as_existing, with_roots, write
+from clusterspec.inventory.problem import Problem
+from clusterspec.probes import kubernetes
+from clusterspec.provisioning import vantages
+from clusterspec.provisioning.converge import at_rest
+from clusterspec.provisioning.events import Everyone, PhaseLog
+from clusterspec.provisioning.graph import plan
+from clusterspec.provisioning.lab import fixed, machine, network, preconditions, supervisor, sweep, topology
+from clusterspec.provisioning.lab.artifacts import build as artifacts
+from clusterspec.provisioning.lab.artifacts import progress
+from clusterspec.provisioning.lab.lab import HOME, Lab
+from clusterspec.provisioning.lab.layers import rehearsal, workspace
+from clusterspec.provisioning.lab.layers.api import Operations
+from clusterspec.provisioning.lab.units import discovery
+from clusterspec.provisioning.target import Target
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Sequence
 
-    from provisioning.provider import Options
+    from clusterspec.provisioning.provider import Options
 
 NAME_VARIABLE = "CLUSTERSPEC_LAB_NAME"
 _WATCHES = Path("/proc/sys/fs/inotify/max_user_instances")
@@ -48,7 +49,7 @@ def lab_name() -> str:
         Problem: the name from the environment is not valid.
 
     """
-    checkout = Path(__file__).resolve().parents[2]
+    checkout = paths.ROOT
     name = os.environ.get(NAME_VARIABLE) or f"cs-{hashlib.sha256(str(checkout).encode()).hexdigest()[:6]}"
     if not _NAME.fullmatch(name) or name == "persistent":
         raise Problem(

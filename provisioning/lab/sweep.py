@@ -11,8 +11,8 @@ import shutil
 import subprocess
 from pathlib import Path
 
-from provisioning.lab import machine, network
-from provisioning.lab.lab import HOME, WORKSPACE
+from clusterspec.provisioning.lab import machine, network
+from clusterspec.provisioning.lab.lab import HOME, WORKSPACE
 
 
 def sweep(lab: str) -> None:

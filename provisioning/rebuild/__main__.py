@@ -10,13 +10,13 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from inventory import InventoryErrors, load
-from inventory.problem import Problem
-from probes.outcomes import CannotObserve
-from provisioning.consent import OPTION, PLAN_OPTION, Consent
-from provisioning.events import Console
-from provisioning.rebuild import start
-from provisioning.rebuild.agreement import Agreement
+from clusterspec.inventory import InventoryErrors, load
+from clusterspec.inventory.problem import Problem
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.provisioning.consent import OPTION, PLAN_OPTION, Consent
+from clusterspec.provisioning.events import Console
+from clusterspec.provisioning.rebuild import start
+from clusterspec.provisioning.rebuild.agreement import Agreement
 
 _TYPED = 8
 

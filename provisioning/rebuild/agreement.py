@@ -9,15 +9,15 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, cast
 
-from inventory import Inventory
-from inventory.problem import Problem
-from provisioning.consent import OPTION, PLAN_OPTION
-from provisioning.rebuild import gate, sentinels, watch
-from provisioning.rebuild.gate import Deletion
-from provisioning.rebuild.journal import Journal
-from provisioning.rebuild.site import Site
-from provisioning.rebuild.states import Layer
-from provisioning.rebuild.tool import sealed
+from clusterspec.inventory import Inventory
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.consent import OPTION, PLAN_OPTION
+from clusterspec.provisioning.rebuild import gate, sentinels, watch
+from clusterspec.provisioning.rebuild.gate import Deletion
+from clusterspec.provisioning.rebuild.journal import Journal
+from clusterspec.provisioning.rebuild.site import Site
+from clusterspec.provisioning.rebuild.states import Layer
+from clusterspec.provisioning.rebuild.tool import sealed
 
 _FILE = "agreement.json"
 

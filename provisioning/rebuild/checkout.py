@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from inventory.problem import Problem
+from clusterspec.inventory.problem import Problem
 
 _SECONDS = 120
 # https://github.com/fluxcd/terraform-provider-flux: creating and destroying `flux_bootstrap_git` commits its manifests.

@@ -13,9 +13,9 @@ from dataclasses import dataclass
 from functools import cache
 from typing import Any, cast
 
-from inventory.problem import Problem
-from inventory.rebuild import Machines, RebuildLayer
-from provisioning.rebuild.states import Thing
+from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.rebuild import Machines, RebuildLayer
+from clusterspec.provisioning.rebuild.states import Thing
 
 FORMATS = ("1.0", "1.1", "1.2")
 _KEPT = (["no-op"], ["read"])

@@ -12,8 +12,8 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any, cast
 
-from inventory.problem import Problem
-from provisioning.rebuild import watch
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.rebuild import watch
 
 Entry = Mapping[str, Any]
 _PRIVATE_FOLDER = 0o700

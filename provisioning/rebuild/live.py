@@ -7,18 +7,20 @@ from collections.abc import Iterator, Sequence
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
-from inventory import Inventory
-from inventory.problem import Problem
-from inventory.rebuild import Rebuild
-from probes import backups, cert_manager, kubernetes
-from probes.jsonobjects import part
-from probes.kubernetes import Api
-from probes.outcomes import CannotObserve
-from probes.vantage import Vantage
-from probes.waiting import NeverHappened, Patience, eventually
-from provisioning import credentials, vantages
-from provisioning.consent import require_consent
-from provisioning.existing import ExistingProvider, WrongCluster
+from clusterspec.inventory import Inventory
+from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.rebuild import Rebuild
+from clusterspec.probes import kubernetes
+from clusterspec.probes.cluster import backups
+from clusterspec.probes.jsonobjects import part
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.pki import cert_manager
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.waiting import NeverHappened, Patience, eventually
+from clusterspec.provisioning import credentials, vantages
+from clusterspec.provisioning.consent import require_consent
+from clusterspec.provisioning.existing import ExistingProvider, WrongCluster
 
 _KUBELET = 10250
 _DIAL_SECONDS = 2.0

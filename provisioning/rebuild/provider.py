@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
-from inventory import Inventory
-from provisioning.consent import Consent
-from provisioning.existing import ExistingProvider
-from provisioning.provider import Options, Residue
-from provisioning.rebuild import agreement, journal, run, start
-from provisioning.rebuild.site import Site
-from provisioning.target import Target
+from clusterspec.inventory import Inventory
+from clusterspec.provisioning.consent import Consent
+from clusterspec.provisioning.existing import ExistingProvider
+from clusterspec.provisioning.provider import Options, Residue
+from clusterspec.provisioning.rebuild import agreement, journal, run, start
+from clusterspec.provisioning.rebuild.site import Site
+from clusterspec.provisioning.target import Target
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,19 +8,19 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
 
-from inventory.problem import Problem
-from probes.outcomes import CannotObserve
-from provisioning.consent import PLAN_OPTION
-from provisioning.events import Listener, Outcome, PhaseEvent, Silence
-from provisioning.rebuild import gate, live, sentinels, streams, watch
-from provisioning.rebuild.agreement import Agreement, plan_file
-from provisioning.rebuild.gate import Refused
-from provisioning.rebuild.journal import APPLIES, COMPLETE, Journal
-from provisioning.rebuild.site import Site
-from provisioning.rebuild.states import Layer
-from provisioning.rebuild.streams import Stream, Streams
-from provisioning.rebuild.tool import sealed
-from provisioning.rebuild.watch import Ended, Limits
+from clusterspec.inventory.problem import Problem
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.provisioning.consent import PLAN_OPTION
+from clusterspec.provisioning.events import Listener, Outcome, PhaseEvent, Silence
+from clusterspec.provisioning.rebuild import gate, live, sentinels, streams, watch
+from clusterspec.provisioning.rebuild.agreement import Agreement, plan_file
+from clusterspec.provisioning.rebuild.gate import Refused
+from clusterspec.provisioning.rebuild.journal import APPLIES, COMPLETE, Journal
+from clusterspec.provisioning.rebuild.site import Site
+from clusterspec.provisioning.rebuild.states import Layer
+from clusterspec.provisioning.rebuild.streams import Stream, Streams
+from clusterspec.provisioning.rebuild.tool import sealed
+from clusterspec.provisioning.rebuild.watch import Ended, Limits
 
 LAYER = "rebuild"
 """The layer of the phases that belong to no layer."""

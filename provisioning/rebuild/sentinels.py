@@ -7,10 +7,10 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import get_args
 
-from inventory.problem import Problem
-from inventory.rebuild import Rebuild, Sentinel, SentinelName
-from probes.outcomes import CannotObserve
-from probes.vantage import Completed, LocalVantage
+from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.rebuild import Rebuild, Sentinel, SentinelName
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Completed, LocalVantage
 
 _HERE = LocalVantage("the operator's workstation")
 _SECONDS = 600.0

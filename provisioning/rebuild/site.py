@@ -7,16 +7,16 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from datetime import datetime
 
-from inventory import Inventory
-from inventory.problem import Problem
-from inventory.rebuild import Rebuild
-from probes.outcomes import CannotObserve
-from provisioning.rebuild import journal, live, states
-from provisioning.rebuild.checkout import Checkout
-from provisioning.rebuild.gate import Rules
-from provisioning.rebuild.journal import Journal
-from provisioning.rebuild.states import Layer
-from provisioning.rebuild.tool import Tool
+from clusterspec.inventory import Inventory
+from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.rebuild import Rebuild
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.provisioning.rebuild import journal, live, states
+from clusterspec.provisioning.rebuild.checkout import Checkout
+from clusterspec.provisioning.rebuild.gate import Rules
+from clusterspec.provisioning.rebuild.journal import Journal
+from clusterspec.provisioning.rebuild.states import Layer
+from clusterspec.provisioning.rebuild.tool import Tool
 
 _FREE = 2**30
 """Bytes that must be free: a tool that cannot save its state forgets what it made."""

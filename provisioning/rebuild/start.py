@@ -5,15 +5,15 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Callable, Generator
 
-from inventory import Inventory
-from inventory.problem import Problem
-from provisioning.consent import OPTION, PLAN_OPTION, Consent
-from provisioning.events import Everyone, Listener, PhaseLog
-from provisioning.rebuild import agreement, journal, live, site
-from provisioning.rebuild.agreement import Agreement
-from provisioning.rebuild.journal import Journal
-from provisioning.rebuild.run import Run
-from provisioning.rebuild.site import Site
+from clusterspec.inventory import Inventory
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.consent import OPTION, PLAN_OPTION, Consent
+from clusterspec.provisioning.events import Everyone, Listener, PhaseLog
+from clusterspec.provisioning.rebuild import agreement, journal, live, site
+from clusterspec.provisioning.rebuild.agreement import Agreement
+from clusterspec.provisioning.rebuild.journal import Journal
+from clusterspec.provisioning.rebuild.run import Run
+from clusterspec.provisioning.rebuild.site import Site
 
 
 def _never(_agreement: Agreement) -> bool:

@@ -14,10 +14,10 @@ from itertools import combinations
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from inventory.problem import Problem
-from inventory.rebuild import Rebuild, RebuildLayer
-from probes.jsonobjects import part
-from provisioning.secret import Secret
+from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.rebuild import Rebuild, RebuildLayer
+from clusterspec.probes.jsonobjects import part
+from clusterspec.provisioning.secret import Secret
 
 _VERSION = 4
 

@@ -14,7 +14,7 @@ from itertools import pairwise
 from pathlib import Path
 from typing import Any, cast
 
-from provisioning.events import Outcome, PhaseEvent
+from clusterspec.provisioning.events import Outcome, PhaseEvent
 
 _ENDS = {"apply_complete": Outcome.READY, "apply_errored": Outcome.FAILED}
 

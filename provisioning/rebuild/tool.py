@@ -15,10 +15,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, cast
 
-from inventory.problem import Problem
-from provisioning.rebuild import watch
-from provisioning.rebuild.states import Layer
-from provisioning.rebuild.watch import Ended, Limits
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.rebuild import watch
+from clusterspec.provisioning.rebuild.states import Layer
+from clusterspec.provisioning.rebuild.watch import Ended, Limits
 
 MISLEADING = ("TF_CLI_ARGS", "TF_WORKSPACE", "TF_DATA_DIR", "TF_FORCE_LOCAL_BACKEND", "TF_REATTACH_PROVIDERS")
 """Variables, or their beginnings, by which a command acts on other things than its arguments say."""

@@ -16,7 +16,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from types import FrameType
 
-from inventory.problem import Problem
+from clusterspec.inventory.problem import Problem
 
 _POLL = 0.05
 PRIVATE = 0o600

@@ -8,15 +8,15 @@ from dataclasses import dataclass
 import pytest
 from pytest_bdd import given, scenarios, then, when
 
-from probes import kubernetes
-from probes.certificates import Pair
-from probes.kubernetes import Api
-from probes.leftovers import Leftovers
-from probes.secrets import SecretDigests
-from probes.vantage import Vantage
-from steps.vocabulary import sealed
-from steps.vocabulary.seen import Seen
-from steps.wiring import Provider, Target, Wait
+from clusterspec.probes import kubernetes
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.leftovers import Leftovers
+from clusterspec.probes.pki.certificates import Pair
+from clusterspec.probes.secret_stores.secrets import SecretDigests
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.vocabulary import sealed
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.wiring import Provider, Target, Wait
 
 scenarios("bootstrap/destroy.feature")
 

@@ -8,12 +8,13 @@ from itertools import pairwise
 
 from pytest_bdd import parsers, scenarios, then
 
-from inventory import Planned
-from probes import kubernetes, restarts
-from probes.kubernetes import Api
-from steps.vocabulary.seen import Seen, existing
-from steps.vocabulary.services import NamespacesOf
-from steps.wiring import Bootstrap, Phase
+from clusterspec.inventory import Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.workloads import restarts
+from clusterspec.steps.vocabulary.seen import Seen, existing
+from clusterspec.steps.vocabulary.services import NamespacesOf
+from clusterspec.steps.wiring import Bootstrap, Phase
 
 scenarios("bootstrap/order.feature")
 

@@ -7,15 +7,15 @@ from dataclasses import dataclass
 
 from pytest_bdd import given, scenarios, then, when
 
-from inventory import Planned
-from probes import objects
-from probes.certificates import Pair
-from probes.describe import describe
-from probes.kubernetes import Api
-from probes.objects import Changes, Object
-from probes.supervised import NodeService
-from steps.vocabulary.seen import Seen
-from steps.wiring import Bootstrap, Provider, ServicesOn
+from clusterspec.inventory import Planned
+from clusterspec.probes.cluster import objects
+from clusterspec.probes.cluster.objects import Changes, Object
+from clusterspec.probes.describe import describe
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.nodes.supervised import NodeService
+from clusterspec.probes.pki.certificates import Pair
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.wiring import Bootstrap, Provider, ServicesOn
 
 scenarios("bootstrap/second_run.feature")
 

@@ -6,11 +6,11 @@ from collections.abc import Mapping
 
 from pytest_bdd import parsers, scenarios, then
 
-from inventory import Planned
-from probes import kubernetes
-from probes.kubernetes import Api
-from steps.vocabulary.seen import Seen
-from steps.wiring import Bootstrap, ServicesOn
+from clusterspec.inventory import Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.kubernetes import Api
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.wiring import Bootstrap, ServicesOn
 
 scenarios("bootstrap/turnkey.feature")
 

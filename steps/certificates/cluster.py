@@ -7,15 +7,15 @@ from collections.abc import Callable
 import pytest
 from pytest_bdd import parsers, scenarios, then
 
-from inventory import Planned
-from probes import expiry
-from probes.etcd import ETCD_PORT
-from probes.expiry import Validity
-from probes.kubernetes import Api
-from probes.outcomes import NetworkFailure
-from probes.vantage import Vantage
-from steps.vocabulary.seen import Seen, existing
-from steps.wiring import SayUnsupported
+from clusterspec.inventory import Planned
+from clusterspec.probes.cluster.etcd import ETCD_PORT
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.pki import expiry
+from clusterspec.probes.pki.expiry import Validity
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.vocabulary.seen import Seen, existing
+from clusterspec.steps.wiring import SayUnsupported
 
 scenarios("certificates/cluster.feature")
 

@@ -8,19 +8,26 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from pytest_bdd import scenarios, then, when
 
-from inventory import Acme, AcmeEnvironment, Planned
-from probes import cert_manager, certificates, tls
-from probes.cert_manager import CertificateResource, Issuer
-from probes.kubeapi import NOT_OURS
-from probes.kubernetes import Api
-from probes.outcomes import NetworkFailure
-from probes.tls import Handshake
-from probes.vantage import Vantage
-from probes.waiting import Patience
-from steps.vocabulary.certificates import PORT, Shown, roots_of, roots_of_staging, shown_at, verified
-from steps.vocabulary.seen import Seen, existing
-from steps.vocabulary.websites import MakeWebsites, Website, Websites
-from steps.wiring import SayUnsupported, Scratch, Wait
+from clusterspec.inventory import Acme, AcmeEnvironment, Planned
+from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.pki import cert_manager, certificates, tls
+from clusterspec.probes.pki.cert_manager import CertificateResource, Issuer
+from clusterspec.probes.pki.tls import Handshake
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.waiting import Patience
+from clusterspec.steps.vocabulary.certificates import (
+    PORT,
+    Shown,
+    roots_of,
+    roots_of_staging,
+    shown_at,
+    verified,
+)
+from clusterspec.steps.vocabulary.seen import Seen, existing
+from clusterspec.steps.vocabulary.websites import MakeWebsites, Website, Websites
+from clusterspec.steps.wiring import SayUnsupported, Scratch, Wait
 
 scenarios("certificates/issuance.feature")
 

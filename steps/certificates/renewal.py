@@ -7,20 +7,20 @@ from datetime import UTC, datetime, timedelta
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from inventory import Acme, Planned
-from probes import cert_manager, tls
-from probes.cert_manager import CertificateResource
-from probes.certificates import Certificate
-from probes.kubeapi import NOT_OURS
-from probes.kubernetes import Api
-from probes.outcomes import NetworkFailure
-from probes.tls import Handshake
-from probes.vantage import Vantage
-from probes.waiting import Patience
-from steps.vocabulary.certificates import PORT, verified
-from steps.vocabulary.seen import existing
-from steps.vocabulary.websites import MakeWebsites, Website
-from steps.wiring import SayUnsupported, Scratch, Wait
+from clusterspec.inventory import Acme, Planned
+from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.pki import cert_manager, tls
+from clusterspec.probes.pki.cert_manager import CertificateResource
+from clusterspec.probes.pki.certificates import Certificate
+from clusterspec.probes.pki.tls import Handshake
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.waiting import Patience
+from clusterspec.steps.vocabulary.certificates import PORT, verified
+from clusterspec.steps.vocabulary.seen import existing
+from clusterspec.steps.vocabulary.websites import MakeWebsites, Website
+from clusterspec.steps.wiring import SayUnsupported, Scratch, Wait
 
 scenarios("certificates/renewal.feature")
 

@@ -8,16 +8,16 @@ from pathlib import Path
 
 from pytest_bdd import parsers, scenarios, then, when
 
-from inventory import Acme, Planned
-from probes import testssl, tls
-from probes.outcomes import NetworkFailure
-from probes.testssl import Report
-from probes.tls import Handshake
-from probes.vantage import Vantage
-from steps.vocabulary.certificates import PORT
-from steps.vocabulary.places import Having
-from steps.vocabulary.seen import Seen
-from steps.vocabulary.websites import Websites
+from clusterspec.inventory import Acme, Planned
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.pki import testssl, tls
+from clusterspec.probes.pki.testssl import Report
+from clusterspec.probes.pki.tls import Handshake
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.vocabulary.certificates import PORT
+from clusterspec.steps.vocabulary.places import Having
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.websites import Websites
 
 scenarios("certificates/tls.feature")
 

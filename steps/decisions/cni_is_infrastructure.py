@@ -6,10 +6,10 @@ import re
 
 from pytest_bdd import given, scenarios, then
 
-from probes import objects
-from probes.kubernetes import Api
-from probes.objects import Object
-from steps.vocabulary.seen import Seen
+from clusterspec.probes.cluster import objects
+from clusterspec.probes.cluster.objects import Object
+from clusterspec.probes.kubernetes import Api
+from clusterspec.steps.vocabulary.seen import Seen
 
 scenarios("decisions/cni_is_infrastructure.feature")
 

@@ -8,16 +8,16 @@ from ipaddress import IPv4Address
 import pytest
 from pytest_bdd import parsers, scenarios, then
 
-from inventory import Planned
-from probes import dns, zone, zonemaster
-from probes.dns import Answer
-from probes.outcomes import NetworkFailure
-from probes.vantage import Vantage
-from probes.zonemaster import Finding
-from steps.vocabulary.names import Names, Speaking, ZoneRecords, given_only
-from steps.vocabulary.places import Having
-from steps.vocabulary.seen import Seen
-from steps.wiring import SayUnsupported
+from clusterspec.inventory import Planned
+from clusterspec.probes.nameservers import dns, zone, zonemaster
+from clusterspec.probes.nameservers.dns import Answer
+from clusterspec.probes.nameservers.zonemaster import Finding
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.vocabulary.names import Names, Speaking, ZoneRecords, given_only
+from clusterspec.steps.vocabulary.places import Having
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.wiring import SayUnsupported
 
 scenarios("dns/delegation.feature")
 

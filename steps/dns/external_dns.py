@@ -7,14 +7,14 @@ from dataclasses import dataclass
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from inventory import Planned
-from probes import published, zone
-from probes.kubeapi import NOT_OURS
-from probes.kubernetes import Api
-from probes.published import Host, OwnershipRecord
-from probes.transfer import Record
-from probes.waiting import Patience
-from steps.vocabulary.names import (
+from clusterspec.inventory import Planned
+from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.nameservers import published, zone
+from clusterspec.probes.nameservers.published import Host, OwnershipRecord
+from clusterspec.probes.nameservers.transfer import Record
+from clusterspec.probes.waiting import Patience
+from clusterspec.steps.vocabulary.names import (
     Names,
     PublishedIngress,
     PublishIngress,
@@ -24,8 +24,8 @@ from steps.vocabulary.names import (
     given_only,
     is_nxdomain,
 )
-from steps.vocabulary.seen import Seen, existing
-from steps.wiring import Scratch, Wait
+from clusterspec.steps.vocabulary.seen import Seen, existing
+from clusterspec.steps.wiring import Scratch, Wait
 
 scenarios("dns/external_dns.feature")
 

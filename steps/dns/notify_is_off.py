@@ -6,13 +6,13 @@ from collections.abc import Callable, Mapping
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from inventory import Planned
-from probes import notify, powerdns
-from probes.notify import Capture
-from probes.outcomes import CannotObserve
-from probes.vantage import Vantage
-from probes.waiting import Patience
-from steps.vocabulary.names import (
+from clusterspec.inventory import Planned
+from clusterspec.probes.nameservers import notify, powerdns
+from clusterspec.probes.nameservers.notify import Capture
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.waiting import Patience
+from clusterspec.steps.vocabulary.names import (
     Names,
     PublishedIngress,
     PublishIngress,
@@ -20,8 +20,8 @@ from steps.vocabulary.names import (
     lacking,
     new_ingress_at_primary,
 )
-from steps.vocabulary.seen import Seen
-from steps.wiring import SayUnsupported, Wait
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.wiring import SayUnsupported, Wait
 
 scenarios("dns/notify_is_off.feature")
 

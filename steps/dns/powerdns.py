@@ -6,17 +6,19 @@ from collections.abc import Callable
 
 from pytest_bdd import given, parsers, scenarios, then
 
-from inventory import Planned
-from probes import corefile, dns, kubernetes, powerdns, tcp
-from probes.dns import Answer
-from probes.kubernetes import Api
-from probes.outcomes import NetworkFailure, Refused, TimedOut, Unreachable
-from probes.powerdns import Pod
-from probes.tcp import Connected
-from probes.vantage import Vantage
-from steps.vocabulary.names import NXDOMAIN, Names, Speaking, VantageOf, given_only
-from steps.vocabulary.seen import Seen
-from steps.wiring import At, Scratch, Wait
+from clusterspec.inventory import Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.nameservers import corefile, dns, powerdns
+from clusterspec.probes.nameservers.dns import Answer
+from clusterspec.probes.nameservers.powerdns import Pod
+from clusterspec.probes.network import tcp
+from clusterspec.probes.network.tcp import Connected
+from clusterspec.probes.outcomes import NetworkFailure, Refused, TimedOut, Unreachable
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.vocabulary.names import NXDOMAIN, Names, Speaking, VantageOf, given_only
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.wiring import At, Scratch, Wait
 
 scenarios("dns/powerdns.feature")
 

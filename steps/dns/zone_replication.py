@@ -6,17 +6,18 @@ from collections.abc import Callable, Iterable
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from inventory import Planned
-from probes import dns, powerdns, tcp, zone
-from probes.dns import Answer
-from probes.outcomes import Refused, TimedOut, Unreachable
-from probes.serials import InStep
-from probes.tcp import Connected
-from probes.transfer import Record, RefusedTransfer, Transferred
-from probes.vantage import Vantage
-from probes.waiting import Patience
-from probes.zone import Difference
-from steps.vocabulary.names import (
+from clusterspec.inventory import Planned
+from clusterspec.probes.nameservers import dns, powerdns, zone
+from clusterspec.probes.nameservers.dns import Answer
+from clusterspec.probes.nameservers.serials import InStep
+from clusterspec.probes.nameservers.transfer import Record, RefusedTransfer, Transferred
+from clusterspec.probes.nameservers.zone import Difference
+from clusterspec.probes.network import tcp
+from clusterspec.probes.network.tcp import Connected
+from clusterspec.probes.outcomes import Refused, TimedOut, Unreachable
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.waiting import Patience
+from clusterspec.steps.vocabulary.names import (
     Axfr,
     Names,
     PublishedIngress,
@@ -29,8 +30,8 @@ from steps.vocabulary.names import (
     await_in_step,
     request_axfr,
 )
-from steps.vocabulary.seen import Seen
-from steps.wiring import ScratchZone, Wait
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.wiring import ScratchZone, Wait
 
 scenarios("dns/zone_replication.feature")
 

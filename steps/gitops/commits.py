@@ -7,10 +7,10 @@ from collections.abc import Mapping
 import yaml
 from pytest_bdd import given, scenarios, then, when
 
-from inventory import Planned
-from probes.applied import Applied
-from steps.vocabulary.flux import INTERVAL, Flux, OwnFlux, pod_manifest, within
-from steps.wiring import GitBranch, SayUnsupported, Wait
+from clusterspec.inventory import Planned
+from clusterspec.probes.gitops.applied import Applied
+from clusterspec.steps.vocabulary.flux import INTERVAL, Flux, OwnFlux, pod_manifest, within
+from clusterspec.steps.wiring import GitBranch, SayUnsupported, Wait
 
 scenarios("gitops/commits.feature")
 

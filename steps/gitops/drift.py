@@ -7,10 +7,10 @@ from datetime import timedelta
 
 from pytest_bdd import given, scenarios, then, when
 
-from probes import ownership
-from steps.vocabulary.flux import Flux, within
-from steps.vocabulary.seen import Seen, existing
-from steps.wiring import EditOwner, Wait
+from clusterspec.probes.gitops import ownership
+from clusterspec.steps.vocabulary.flux import Flux, within
+from clusterspec.steps.vocabulary.seen import Seen, existing
+from clusterspec.steps.wiring import EditOwner, Wait
 
 scenarios("gitops/drift.feature")
 

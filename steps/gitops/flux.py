@@ -6,14 +6,15 @@ from datetime import UTC, datetime, timedelta
 
 from pytest_bdd import given, parsers, scenarios, then
 
-from probes import flux as probe
-from probes import flux_history, git, kubernetes
-from probes.flux import Kustomization, Source
-from probes.git import Remote
-from probes.vantage import Vantage
-from steps.vocabulary.flux import KINDS, Flux, called, within
-from steps.vocabulary.seen import Seen, existing
-from steps.wiring import SayUnsupported, Wait
+from clusterspec.probes import kubernetes
+from clusterspec.probes.gitops import flux as probe
+from clusterspec.probes.gitops import flux_history, git
+from clusterspec.probes.gitops.flux import Kustomization, Source
+from clusterspec.probes.gitops.git import Remote
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.vocabulary.flux import KINDS, Flux, called, within
+from clusterspec.steps.vocabulary.seen import Seen, existing
+from clusterspec.steps.wiring import SayUnsupported, Wait
 
 scenarios("gitops/flux.feature")
 

@@ -7,9 +7,9 @@ from datetime import timedelta
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from probes import applied, flux
-from steps.vocabulary.flux import INTERVAL, UNKNOWN_LOGIN, OwnFlux, pod_manifest, within
-from steps.wiring import GitBranch, Scratch, Wait
+from clusterspec.probes.gitops import applied, flux
+from clusterspec.steps.vocabulary.flux import INTERVAL, UNKNOWN_LOGIN, OwnFlux, pod_manifest, within
+from clusterspec.steps.wiring import GitBranch, Scratch, Wait
 
 scenarios("gitops/mistakes.feature")
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from pytest_bdd import scenarios, then
 
-from probes import ownership
-from steps.vocabulary.flux import Flux
-from steps.vocabulary.seen import Seen
+from clusterspec.probes.gitops import ownership
+from clusterspec.steps.vocabulary.flux import Flux
+from clusterspec.steps.vocabulary.seen import Seen
 
 scenarios("gitops/ownership.feature")
 

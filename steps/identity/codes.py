@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from pytest_bdd import parsers, scenarios, then, when
 
-from probes.oidc import tokens
-from probes.oidc.tokens import RefusedExchange, Tokens
-from steps.vocabulary.people import Person
-from steps.vocabulary.provider import AsClient, Exchanged, GetClient, Given
-from steps.vocabulary.relying_parties import Expire
-from steps.vocabulary.seen import Seen
+from clusterspec.probes.oidc import tokens
+from clusterspec.probes.oidc.tokens import RefusedExchange, Tokens
+from clusterspec.steps.vocabulary.people import Person
+from clusterspec.steps.vocabulary.provider import AsClient, Exchanged, GetClient, Given
+from clusterspec.steps.vocabulary.relying_parties import Expire
+from clusterspec.steps.vocabulary.seen import Seen
 
 scenarios("identity/codes.feature")
 

@@ -7,17 +7,17 @@ from urllib.parse import urlsplit
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from inventory import Identity, Planned
-from probes.oidc import codes
-from probes.oidc.relying_party import AUDIENCE, CODE, STATE, Refusal, SignedIn, Start
-from probes.oidc.signin import REDIRECT_URI, Callback, Denied, LoginPage
-from probes.oidc.tokens import RefusedExchange
-from probes.outcomes import NetworkFailure
-from steps.vocabulary.people import Person
-from steps.vocabulary.provider import GetClient
-from steps.vocabulary.relying_parties import Attempt, Expire, GetParty, Party, SignIn
-from steps.vocabulary.seen import Seen
-from steps.wiring import SayUnsupported
+from clusterspec.inventory import Identity, Planned
+from clusterspec.probes.oidc import codes
+from clusterspec.probes.oidc.relying_party import AUDIENCE, CODE, STATE, Refusal, SignedIn, Start
+from clusterspec.probes.oidc.signin import REDIRECT_URI, Callback, Denied, LoginPage
+from clusterspec.probes.oidc.tokens import RefusedExchange
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.steps.vocabulary.people import Person
+from clusterspec.steps.vocabulary.provider import GetClient
+from clusterspec.steps.vocabulary.relying_parties import Attempt, Expire, GetParty, Party, SignIn
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.wiring import SayUnsupported
 
 scenarios("identity/forgeries.feature")
 

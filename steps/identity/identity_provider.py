@@ -9,19 +9,19 @@ from urllib.parse import urlsplit
 
 from pytest_bdd import parsers, scenarios, then, when
 
-from inventory import Acme, Planned
-from probes import tls
-from probes.http import Response
-from probes.oidc import keys, tokens
-from probes.oidc.discovery import Discovery
-from probes.oidc.keys import Keys, Signed
-from probes.oidc.tokens import Tokens
-from probes.outcomes import NetworkFailure
-from probes.vantage import Vantage
-from steps.vocabulary.certificates import PORT, verified
-from steps.vocabulary.people import Person
-from steps.vocabulary.provider import AsClient, GetClient, Given
-from steps.vocabulary.seen import Seen
+from clusterspec.inventory import Acme, Planned
+from clusterspec.probes.oidc import keys, tokens
+from clusterspec.probes.oidc.discovery import Discovery
+from clusterspec.probes.oidc.keys import Keys, Signed
+from clusterspec.probes.oidc.tokens import Tokens
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.pki import tls
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.web.http import Response
+from clusterspec.steps.vocabulary.certificates import PORT, verified
+from clusterspec.steps.vocabulary.people import Person
+from clusterspec.steps.vocabulary.provider import AsClient, GetClient, Given
+from clusterspec.steps.vocabulary.seen import Seen
 
 scenarios("identity/identity_provider.feature")
 

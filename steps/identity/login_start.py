@@ -6,14 +6,14 @@ from dataclasses import dataclass
 
 from pytest_bdd import parsers, scenarios, then, when
 
-from inventory import Planned
-from probes.oidc import codes
-from probes.oidc.relying_party import Start
-from probes.oidc.signin import LoginPage
-from probes.oidc.walk import Page, Walker, host_of
-from probes.outcomes import NetworkFailure
-from steps.vocabulary.relying_parties import GetParty, Party
-from steps.vocabulary.seen import Seen
+from clusterspec.inventory import Planned
+from clusterspec.probes.oidc import codes
+from clusterspec.probes.oidc.relying_party import Start
+from clusterspec.probes.oidc.signin import LoginPage
+from clusterspec.probes.oidc.walk import Page, Walker, host_of
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.steps.vocabulary.relying_parties import GetParty, Party
+from clusterspec.steps.vocabulary.seen import Seen
 
 scenarios("identity/login_start.feature")
 

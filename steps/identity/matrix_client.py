@@ -6,13 +6,13 @@ from dataclasses import dataclass
 
 from pytest_bdd import scenarios, then, when
 
-from applications.matrix import api
-from probes.oidc.relying_party import CODE, Refusal, SignedIn
-from probes.oidc.walk import Page
-from probes.outcomes import NetworkFailure
-from steps.vocabulary.people import Person
-from steps.vocabulary.relying_parties import GetParty, Party, SignIn
-from steps.vocabulary.seen import Seen
+from clusterspec.applications.matrix import api
+from clusterspec.probes.oidc.relying_party import CODE, Refusal, SignedIn
+from clusterspec.probes.oidc.walk import Page
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.steps.vocabulary.people import Person
+from clusterspec.steps.vocabulary.relying_parties import GetParty, Party, SignIn
+from clusterspec.steps.vocabulary.seen import Seen
 
 scenarios("identity/matrix_client.feature")
 

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from pytest_bdd import parsers, scenarios, then, when
 
-from inventory import Planned
-from probes.oidc import codes
-from probes.oidc.signin import CREDENTIALS, DISABLED, FORBIDDEN, Denied
-from steps.vocabulary.people import People, Person
-from steps.vocabulary.relying_parties import Attempt, GetParty, SignIn
+from clusterspec.inventory import Planned
+from clusterspec.probes.oidc import codes
+from clusterspec.probes.oidc.signin import CREDENTIALS, DISABLED, FORBIDDEN, Denied
+from clusterspec.steps.vocabulary.people import People, Person
+from clusterspec.steps.vocabulary.relying_parties import Attempt, GetParty, SignIn
 
 scenarios("identity/refusals.feature")
 

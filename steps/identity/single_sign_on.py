@@ -7,22 +7,22 @@ from dataclasses import dataclass
 import pytest
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from applications.application import EMAIL, ROLE, SOURCE
-from applications.support import lacking
-from inventory import Identity, Planned
-from probes.browser import login
-from probes.browser.login import Outcome, SignedOut
-from probes.browser.outcomes import Landed, Stuck
-from probes.browser.providers import PROVIDERS
-from probes.browser.session import Visitor
-from probes.browser.site import Site
-from probes.oidc.relying_party import Account
-from probes.outcomes import NetworkFailure
-from probes.vantage import Vantage
-from steps.vocabulary.people import People, Person, Windows
-from steps.vocabulary.relying_parties import GetParty, Party
-from steps.vocabulary.seen import Seen
-from steps.wiring import SayUnsupported
+from clusterspec.applications.application import EMAIL, ROLE, SOURCE
+from clusterspec.applications.support import lacking
+from clusterspec.inventory import Identity, Planned
+from clusterspec.probes.browser import login
+from clusterspec.probes.browser.login import Outcome, SignedOut
+from clusterspec.probes.browser.outcomes import Landed, Stuck
+from clusterspec.probes.browser.providers import PROVIDERS
+from clusterspec.probes.browser.session import Visitor
+from clusterspec.probes.browser.site import Site
+from clusterspec.probes.oidc.relying_party import Account
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.vocabulary.people import People, Person, Windows
+from clusterspec.steps.vocabulary.relying_parties import GetParty, Party
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.wiring import SayUnsupported
 
 scenarios("identity/single_sign_on.feature")
 

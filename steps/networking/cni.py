@@ -7,18 +7,20 @@ from dataclasses import dataclass
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from inventory import Acme, Planned
-from probes import dns, greeting, kubernetes
-from probes.dns import Answer
-from probes.greeting import Greeting
-from probes.kubernetes import Api, Pod, Service
-from probes.outcomes import NetworkFailure
-from probes.vantage import Vantage
-from steps.vocabulary import places
-from steps.vocabulary.load_balancers import CALLS, REPEATED, Balanced, balanced
-from steps.vocabulary.pods import Greeters, StartGreeters
-from steps.vocabulary.seen import Seen
-from steps.wiring import At, InPod, Wait
+from clusterspec.inventory import Acme, Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.kubernetes import Api, Pod, Service
+from clusterspec.probes.nameservers import dns
+from clusterspec.probes.nameservers.dns import Answer
+from clusterspec.probes.network import greeting
+from clusterspec.probes.network.greeting import Greeting
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.vocabulary import places
+from clusterspec.steps.vocabulary.load_balancers import CALLS, REPEATED, Balanced, balanced
+from clusterspec.steps.vocabulary.pods import Greeters, StartGreeters
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.wiring import At, InPod, Wait
 
 scenarios("networking/cni.feature")
 

@@ -7,20 +7,23 @@ from urllib.parse import urlsplit
 
 from pytest_bdd import parsers, scenarios, then, when
 
-from inventory import Planned
-from probes import ingresses, kubernetes, tcp, tls
-from probes.http import Response
-from probes.kubeapi import NOT_OURS
-from probes.kubernetes import Api
-from probes.outcomes import NetworkFailure, Reset, TlsFailed, Truncated
-from probes.tcp import Connected
-from probes.tls import Handshake
-from probes.vantage import Vantage
-from steps.vocabulary.certificates import PORT, shown_at
-from steps.vocabulary.ingress import controller_pods, spread_as_planned
-from steps.vocabulary.seen import Seen, existing
-from steps.vocabulary.websites import Websites, request_at
-from steps.wiring import Target, Wait
+from clusterspec.inventory import Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.network import tcp
+from clusterspec.probes.network.tcp import Connected
+from clusterspec.probes.outcomes import NetworkFailure, Reset, TlsFailed, Truncated
+from clusterspec.probes.pki import tls
+from clusterspec.probes.pki.tls import Handshake
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.web import ingresses
+from clusterspec.probes.web.http import Response
+from clusterspec.steps.vocabulary.certificates import PORT, shown_at
+from clusterspec.steps.vocabulary.ingress import controller_pods, spread_as_planned
+from clusterspec.steps.vocabulary.seen import Seen, existing
+from clusterspec.steps.vocabulary.websites import Websites, request_at
+from clusterspec.steps.wiring import Target, Wait
 
 scenarios("networking/ingress.feature")
 

@@ -6,16 +6,16 @@ from dataclasses import dataclass
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from inventory import Node, Planned
-from probes import kubernetes
-from probes.kubernetes import AddressPool, Api
-from probes.vantage import Vantage
-from probes.waiting import Patience
-from steps.vocabulary.load_balancers import AUTO_ASSIGNED, INGRESS, LoadBalancers
-from steps.vocabulary.pods import Greeters, StartGreeters
-from steps.vocabulary.power import switch
-from steps.vocabulary.seen import Seen
-from steps.wiring import Power, Scratch, Wait
+from clusterspec.inventory import Node, Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.kubernetes import AddressPool, Api
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.waiting import Patience
+from clusterspec.steps.vocabulary.load_balancers import AUTO_ASSIGNED, INGRESS, LoadBalancers
+from clusterspec.steps.vocabulary.pods import Greeters, StartGreeters
+from clusterspec.steps.vocabulary.power import switch
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.wiring import Power, Scratch, Wait
 
 scenarios("networking/metallb.feature")
 

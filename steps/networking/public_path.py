@@ -7,24 +7,26 @@ from dataclasses import dataclass, field
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from inventory import Acme, Planned
-from probes import anonymous, cert_manager, dns, ingresses, sessions
-from probes.dns import Answer
-from probes.http import Response
-from probes.ingresses import Ingress
-from probes.kubeapi import OURS
-from probes.kubernetes import Api
-from probes.outcomes import NetworkFailure
-from probes.pinned import Pinned
-from probes.sessions import Announced
-from probes.together import at_once
-from probes.transfer import Record
-from probes.vantage import Vantage
-from probes.waiting import SYSTEM, Patience
-from steps.vocabulary.logins import Visits, answers_of, is_answer, unprotected, visits_of
-from steps.vocabulary.names import ZoneRecords
-from steps.vocabulary.seen import Seen
-from steps.vocabulary.websites import (
+from clusterspec.inventory import Acme, Planned
+from clusterspec.probes.cluster.kubeapi import OURS
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.nameservers import dns
+from clusterspec.probes.nameservers.dns import Answer
+from clusterspec.probes.nameservers.transfer import Record
+from clusterspec.probes.network.pinned import Pinned
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.pki import cert_manager
+from clusterspec.probes.together import at_once
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.waiting import SYSTEM, Patience
+from clusterspec.probes.web import anonymous, ingresses, sessions
+from clusterspec.probes.web.http import Response
+from clusterspec.probes.web.ingresses import Ingress
+from clusterspec.probes.web.sessions import Announced
+from clusterspec.steps.vocabulary.logins import Visits, answers_of, is_answer, unprotected, visits_of
+from clusterspec.steps.vocabulary.names import ZoneRecords
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.websites import (
     MakeWebsites,
     OwnAnswers,
     Website,
@@ -35,7 +37,7 @@ from steps.vocabulary.websites import (
     resolve,
     resolves_to,
 )
-from steps.wiring import Scratch, Wait
+from clusterspec.steps.wiring import Scratch, Wait
 
 scenarios("networking/public_path.feature")
 

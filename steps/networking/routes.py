@@ -6,15 +6,16 @@ from collections.abc import Mapping, Sequence
 
 from pytest_bdd import parsers, scenarios, then
 
-from inventory import Planned
-from probes import kubernetes, routes, tcp
-from probes.kubernetes import Api
-from probes.outcomes import Refused, TimedOut, Unreachable
-from probes.routes import NetworkPath
-from probes.tcp import Connected
-from probes.vantage import Vantage
-from steps.vocabulary.places import AddressOf
-from steps.vocabulary.seen import Seen
+from clusterspec.inventory import Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.network import routes, tcp
+from clusterspec.probes.network.routes import NetworkPath
+from clusterspec.probes.network.tcp import Connected
+from clusterspec.probes.outcomes import Refused, TimedOut, Unreachable
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.vocabulary.places import AddressOf
+from clusterspec.steps.vocabulary.seen import Seen
 
 scenarios("networking/routes.feature")
 

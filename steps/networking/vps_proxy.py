@@ -8,17 +8,18 @@ from datetime import UTC, datetime, timedelta
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from inventory import Acme, Planned
-from probes import sessions, tls
-from probes.http import Response
-from probes.outcomes import NetworkFailure, Reset, TlsFailed, Truncated
-from probes.sessions import Session
-from probes.tls import Handshake
-from probes.vantage import Vantage
-from probes.waiting import Patience
-from steps.vocabulary.certificates import PORT, Shown, shown_at
-from steps.vocabulary.seen import Seen, existing
-from steps.vocabulary.websites import (
+from clusterspec.inventory import Acme, Planned
+from clusterspec.probes.outcomes import NetworkFailure, Reset, TlsFailed, Truncated
+from clusterspec.probes.pki import tls
+from clusterspec.probes.pki.tls import Handshake
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.waiting import Patience
+from clusterspec.probes.web import sessions
+from clusterspec.probes.web.http import Response
+from clusterspec.probes.web.sessions import Session
+from clusterspec.steps.vocabulary.certificates import PORT, Shown, shown_at
+from clusterspec.steps.vocabulary.seen import Seen, existing
+from clusterspec.steps.vocabulary.websites import (
     MakeWebsites,
     Website,
     Websites,
@@ -26,7 +27,7 @@ from steps.vocabulary.websites import (
     greeted,
     request_at,
 )
-from steps.wiring import Wait
+from clusterspec.steps.wiring import Wait
 
 scenarios("networking/vps_proxy.feature")
 

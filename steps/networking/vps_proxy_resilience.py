@@ -4,17 +4,17 @@ from __future__ import annotations
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from inventory import Acme, Node, Planned
-from probes.kubernetes import Api
-from probes.vantage import Vantage
-from probes.waiting import Patience
-from steps.vocabulary.change import Breaking
-from steps.vocabulary.ingress import controller_pods, ingress_service, spread_as_planned
-from steps.vocabulary.load_balancers import announcer
-from steps.vocabulary.power import switch
-from steps.vocabulary.seen import Seen
-from steps.vocabulary.websites import UP, Monitor, OwnAnswers, Websites, all_up
-from steps.wiring import KillPod, Power, Wait
+from clusterspec.inventory import Acme, Node, Planned
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.waiting import Patience
+from clusterspec.steps.vocabulary.change import Breaking
+from clusterspec.steps.vocabulary.ingress import controller_pods, ingress_service, spread_as_planned
+from clusterspec.steps.vocabulary.load_balancers import announcer
+from clusterspec.steps.vocabulary.power import switch
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.websites import UP, Monitor, OwnAnswers, Websites, all_up
+from clusterspec.steps.wiring import KillPod, Power, Wait
 
 scenarios("networking/vps_proxy_resilience.feature")
 

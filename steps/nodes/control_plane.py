@@ -8,17 +8,20 @@ from pathlib import Path
 
 from pytest_bdd import parsers, scenarios, then, when
 
-from inventory import Planned
-from probes import access, anonymous, kubernetes, leadership, tcp
-from probes.access import Allowed, Denied, Identity
-from probes.http import Response
-from probes.kubernetes import Api
-from probes.outcomes import NetworkFailure, Refused
-from probes.together import at_once
-from probes.vantage import Vantage
-from steps.vocabulary import etcd
-from steps.vocabulary.seen import Seen
-from steps.wiring import Scratch, Target, Wait
+from clusterspec.inventory import Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.cluster import access, leadership
+from clusterspec.probes.cluster.access import Allowed, Denied, Identity
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.network import tcp
+from clusterspec.probes.outcomes import NetworkFailure, Refused
+from clusterspec.probes.together import at_once
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.web import anonymous
+from clusterspec.probes.web.http import Response
+from clusterspec.steps.vocabulary import etcd
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.wiring import Scratch, Target, Wait
 
 scenarios("nodes/control_plane.feature")
 

@@ -6,14 +6,14 @@ from collections.abc import Mapping
 
 from pytest_bdd import scenarios, then
 
-from inventory import Planned
-from probes import anonymous
-from probes.etcd import Member, Status, endpoint
-from probes.http import Response
-from probes.outcomes import NetworkFailure
-from probes.vantage import Vantage
-from steps.vocabulary import etcd
-from steps.vocabulary.seen import Seen
+from clusterspec.inventory import Planned
+from clusterspec.probes.cluster.etcd import Member, Status, endpoint
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.web import anonymous
+from clusterspec.probes.web.http import Response
+from clusterspec.steps.vocabulary import etcd
+from clusterspec.steps.vocabulary.seen import Seen
 
 scenarios("nodes/etcd.feature")
 

@@ -7,17 +7,17 @@ from dataclasses import dataclass
 
 from pytest_bdd import given, parsers, scenarios, then
 
-from inventory import Node, Planned
-from probes import kubernetes
-from probes.etcd import Status
-from probes.kubernetes import Api, WriteRefused, Written
-from probes.outcomes import NetworkFailure
-from probes.together import at_once
-from probes.vantage import Vantage
-from probes.waiting import Patience
-from steps.vocabulary import etcd, platform
-from steps.vocabulary.power import Outages
-from steps.wiring import Scratch, Target, Wait
+from clusterspec.inventory import Node, Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.cluster.etcd import Status
+from clusterspec.probes.kubernetes import Api, WriteRefused, Written
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.together import at_once
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.waiting import Patience
+from clusterspec.steps.vocabulary import etcd, platform
+from clusterspec.steps.vocabulary.power import Outages
+from clusterspec.steps.wiring import Scratch, Target, Wait
 
 scenarios("nodes/high_availability.feature")
 

@@ -6,14 +6,15 @@ from collections.abc import Mapping
 
 from pytest_bdd import parsers, scenarios, then, when
 
-from inventory import Planned
-from probes import kubernetes, node
-from probes.kubernetes import Api, Pod
-from probes.node import ClockOffset, Interface
-from probes.outcomes import CannotObserve
-from probes.supervised import NodeService, ServiceState
-from steps.vocabulary.seen import Seen
-from steps.wiring import InPod, OnNode, Scratch, ServicesOn, Wait
+from clusterspec.inventory import Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.kubernetes import Api, Pod
+from clusterspec.probes.nodes import node
+from clusterspec.probes.nodes.node import ClockOffset, Interface
+from clusterspec.probes.nodes.supervised import NodeService, ServiceState
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.wiring import InPod, OnNode, Scratch, ServicesOn, Wait
 
 scenarios("nodes/kernel.feature")
 

@@ -9,12 +9,14 @@ from itertools import combinations
 import pytest
 from pytest_bdd import scenarios, then
 
-from inventory import Acme, Planned
-from probes import kubernetes, node, resolvers
-from probes.kubernetes import Api, Condition
-from steps.vocabulary.pods import Greeters
-from steps.vocabulary.seen import Seen, existing
-from steps.wiring import At, InPod, OnNode, Wait
+from clusterspec.inventory import Acme, Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.kubernetes import Api, Condition
+from clusterspec.probes.nameservers import resolvers
+from clusterspec.probes.nodes import node
+from clusterspec.steps.vocabulary.pods import Greeters
+from clusterspec.steps.vocabulary.seen import Seen, existing
+from clusterspec.steps.wiring import At, InPod, OnNode, Wait
 
 scenarios("nodes/nodes.feature")
 

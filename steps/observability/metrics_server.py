@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from pytest_bdd import scenarios, then
 
-from inventory import Planned
-from probes import kubernetes, usage
-from probes.kubernetes import Api
-from probes.vantage import Vantage
-from steps.vocabulary.pods import Greeters
-from steps.wiring import Target, Wait
+from clusterspec.inventory import Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.cluster import usage
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.vocabulary.pods import Greeters
+from clusterspec.steps.wiring import Target, Wait
 
 scenarios("observability/metrics_server.feature")
 

@@ -4,15 +4,16 @@ from __future__ import annotations
 
 from pytest_bdd import scenarios, then
 
-from inventory import Planned
-from probes import dns, tcp
-from probes.outcomes import CannotObserve
-from probes.powerdns import API_PORT
-from probes.tcp import Connected
-from probes.vantage import Vantage
-from steps.vocabulary.names import Names, given_only
-from steps.vocabulary.seen import Seen
-from steps.wiring import At
+from clusterspec.inventory import Planned
+from clusterspec.probes.nameservers import dns
+from clusterspec.probes.nameservers.powerdns import API_PORT
+from clusterspec.probes.network import tcp
+from clusterspec.probes.network.tcp import Connected
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.vocabulary.names import Names, given_only
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.wiring import At
 
 scenarios("planned/dns_propagation.feature")
 

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from pytest_bdd import parsers, scenarios, then
 
-from inventory import Acme, Planned
-from probes import http
-from probes.http import Response
-from probes.outcomes import NetworkFailure
-from probes.vantage import Vantage
-from steps.vocabulary.seen import Seen
+from clusterspec.inventory import Acme, Planned
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.web import http
+from clusterspec.probes.web.http import Response
+from clusterspec.steps.vocabulary.seen import Seen
 
 scenarios("planned/pull_through_cache.feature")
 

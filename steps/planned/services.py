@@ -6,11 +6,11 @@ import re
 
 from pytest_bdd import parsers, scenarios, then
 
-from inventory import Acme, Planned
-from probes import planned
-from probes.planned import Answered
-from probes.vantage import Vantage
-from steps.vocabulary.seen import Seen
+from clusterspec.inventory import Acme, Planned
+from clusterspec.probes import planned
+from clusterspec.probes.planned import Answered
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.vocabulary.seen import Seen
 
 scenarios("planned/services.feature")
 

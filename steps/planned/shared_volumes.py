@@ -6,12 +6,13 @@ from collections.abc import Mapping
 
 from pytest_bdd import given, scenarios, then, when
 
-from inventory import Planned
-from probes import kubernetes, storage
-from probes.kubernetes import Api, Pod
-from probes.storage import StorageClass
-from steps.vocabulary.seen import Seen
-from steps.wiring import InPod, Scratch, Wait
+from clusterspec.inventory import Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.cluster import storage
+from clusterspec.probes.cluster.storage import StorageClass
+from clusterspec.probes.kubernetes import Api, Pod
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.wiring import InPod, Scratch, Wait
 
 scenarios("planned/shared_volumes.feature")
 

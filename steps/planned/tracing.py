@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from pytest_bdd import given, scenarios, then, when
 
-from inventory import Planned
-from probes import kubernetes, planned
-from probes.http import Response
-from probes.kubernetes import Api, Service
-from probes.outcomes import NetworkFailure
-from steps.vocabulary.pods import StartGreeters
-from steps.vocabulary.seen import Seen
-from steps.wiring import InPod
+from clusterspec.inventory import Planned
+from clusterspec.probes import kubernetes, planned
+from clusterspec.probes.kubernetes import Api, Service
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.web.http import Response
+from clusterspec.steps.vocabulary.pods import StartGreeters
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.wiring import InPod
 
 scenarios("planned/tracing.feature")
 

@@ -7,12 +7,12 @@ from typing import NamedTuple
 
 from pytest_bdd import given, parsers, scenarios, then
 
-from inventory import Planned
-from probes import backups
-from probes.backups import CronJob
-from probes.kubernetes import Api
-from steps.vocabulary.seen import Seen
-from steps.wiring import At
+from clusterspec.inventory import Planned
+from clusterspec.probes.cluster import backups
+from clusterspec.probes.cluster.backups import CronJob
+from clusterspec.probes.kubernetes import Api
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.wiring import At
 
 scenarios("platform/backups.feature")
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from pytest_bdd import scenarios, then, when
 
-from probes.outcomes import NetworkFailure
-from steps.vocabulary.change import Breaking
-from steps.vocabulary.images import Cache, Image
-from steps.wiring import Wait
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.steps.vocabulary.change import Breaking
+from clusterspec.steps.vocabulary.images import Cache, Image
+from clusterspec.steps.wiring import Wait
 
 scenarios("platform/cache_down.feature")
 

@@ -8,21 +8,24 @@ from datetime import UTC, datetime
 
 from pytest_bdd import parsers, scenarios, then, when
 
-from inventory import Acme, Planned
-from probes import flux, kubernetes, resolvers, stale_status
-from probes.kubeapi import OURS
-from probes.kubernetes import Api
-from probes.oidc import codes
-from probes.oidc.relying_party import SignedIn, Start
-from probes.oidc.signin import Callback
-from probes.waiting import Patience
-from steps.vocabulary.flux import INTERVAL, OwnFlux, called, within
-from steps.vocabulary.people import Person
-from steps.vocabulary.power import Outages, switch
-from steps.vocabulary.relying_parties import GetParty, Party
-from steps.vocabulary.seen import Seen
-from steps.vocabulary.services import NamespacesOf
-from steps.wiring import At, Router, Wait
+from clusterspec.inventory import Acme, Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.cluster import stale_status
+from clusterspec.probes.cluster.kubeapi import OURS
+from clusterspec.probes.gitops import flux
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.nameservers import resolvers
+from clusterspec.probes.oidc import codes
+from clusterspec.probes.oidc.relying_party import SignedIn, Start
+from clusterspec.probes.oidc.signin import Callback
+from clusterspec.probes.waiting import Patience
+from clusterspec.steps.vocabulary.flux import INTERVAL, OwnFlux, called, within
+from clusterspec.steps.vocabulary.people import Person
+from clusterspec.steps.vocabulary.power import Outages, switch
+from clusterspec.steps.vocabulary.relying_parties import GetParty, Party
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.services import NamespacesOf
+from clusterspec.steps.wiring import At, Router, Wait
 
 scenarios("platform/cold_start.feature")
 

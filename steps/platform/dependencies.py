@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from pytest_bdd import given, scenarios, then
 
-from inventory import Planned
-from probes import dependencies
-from probes.dependencies import Needs
-from probes.kubernetes import Api
-from steps.vocabulary.seen import Seen, existing
-from steps.vocabulary.services import NamespacesOf
+from clusterspec.inventory import Planned
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.workloads import dependencies
+from clusterspec.probes.workloads.dependencies import Needs
+from clusterspec.steps.vocabulary.seen import Seen, existing
+from clusterspec.steps.vocabulary.services import NamespacesOf
 
 scenarios("platform/dependencies.feature")
 

@@ -6,13 +6,13 @@ from collections.abc import Mapping
 
 from pytest_bdd import scenarios, then
 
-from inventory import Planned
-from probes import mirrors
-from probes.mirrors import Mirror
-from probes.outcomes import NetworkFailure
-from steps.vocabulary.images import Cache, Image
-from steps.vocabulary.seen import Seen, existing
-from steps.wiring import At, Wait
+from clusterspec.inventory import Planned
+from clusterspec.probes.nodes import mirrors
+from clusterspec.probes.nodes.mirrors import Mirror
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.steps.vocabulary.images import Cache, Image
+from clusterspec.steps.vocabulary.seen import Seen, existing
+from clusterspec.steps.wiring import At, Wait
 
 scenarios("platform/pull_through_cache.feature")
 

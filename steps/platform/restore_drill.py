@@ -6,16 +6,17 @@ from dataclasses import dataclass
 
 from pytest_bdd import given, scenarios, then, when
 
-from probes import backups, vault
-from probes.backups import Job, Snapshot
-from probes.digests import digest
-from probes.kubernetes import Api
-from probes.vantage import Vantage
-from probes.vault import KvSecret, Member
-from steps.vocabulary.drills import EtcdDrill, VaultDrill
-from steps.vocabulary.seen import Seen
-from steps.vocabulary.vault import ScratchKv
-from steps.wiring import Scratch, Wait
+from clusterspec.probes.cluster import backups
+from clusterspec.probes.cluster.backups import Job, Snapshot
+from clusterspec.probes.digests import digest
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.secret_stores import vault
+from clusterspec.probes.secret_stores.vault import KvSecret, Member
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.vocabulary.drills import EtcdDrill, VaultDrill
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.vault import ScratchKv
+from clusterspec.steps.wiring import Scratch, Wait
 
 scenarios("platform/restore_drill.feature")
 

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from pytest_bdd import scenarios, then
 
-from inventory import Planned
-from probes import restarts, rollouts
-from probes.kubeapi import NOT_OURS
-from probes.kubernetes import Api
-from steps.vocabulary.seen import Seen, existing
-from steps.wiring import Wait
+from clusterspec.inventory import Planned
+from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.workloads import restarts, rollouts
+from clusterspec.steps.vocabulary.seen import Seen, existing
+from clusterspec.steps.wiring import Wait
 
 scenarios("platform/workloads.feature")
 

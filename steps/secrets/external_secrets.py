@@ -8,18 +8,19 @@ from datetime import UTC, datetime, timedelta
 
 from pytest_bdd import given, parsers, scenarios, then
 
-from inventory import Planned
-from probes import external_secrets, kubernetes, secrets, vault
-from probes.external_secrets import ExternalSecret, Source
-from probes.kubeapi import NOT_OURS
-from probes.kubernetes import Api
-from probes.outcomes import NetworkFailure
-from probes.secrets import SecretDigests, SecretUse
-from probes.vault import KvSecret, VaultClient
-from steps.vocabulary.seen import Seen, existing
-from steps.vocabulary.stores import FromVault
-from steps.vocabulary.vault import VaultServers
-from steps.wiring import Scratch, Wait
+from clusterspec.inventory import Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.secret_stores import external_secrets, secrets, vault
+from clusterspec.probes.secret_stores.external_secrets import ExternalSecret, Source
+from clusterspec.probes.secret_stores.secrets import SecretDigests, SecretUse
+from clusterspec.probes.secret_stores.vault import KvSecret, VaultClient
+from clusterspec.steps.vocabulary.seen import Seen, existing
+from clusterspec.steps.vocabulary.stores import FromVault
+from clusterspec.steps.vocabulary.vault import VaultServers
+from clusterspec.steps.wiring import Scratch, Wait
 
 scenarios("secrets/external_secrets.feature")
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from pytest_bdd import scenarios, then
 
-from probes import literals
-from probes.kubernetes import Api
-from steps.vocabulary.seen import Seen
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.secret_stores import literals
+from clusterspec.steps.vocabulary.seen import Seen
 
 scenarios("secrets/no_literals.feature")
 

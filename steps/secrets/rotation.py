@@ -8,16 +8,17 @@ from dataclasses import dataclass
 import pytest
 from pytest_bdd import given, scenarios, then, when
 
-from probes import external_secrets, kubernetes, secrets
-from probes.digests import digest
-from probes.kubeapi import NOT_OURS
-from probes.kubernetes import Api, Pod
-from probes.outcomes import NetworkFailure
-from probes.secrets import Consumer
-from steps.vocabulary.seen import Seen
-from steps.vocabulary.stores import FromVault
-from steps.vocabulary.vault import ScratchKv
-from steps.wiring import InPod, Scratch, Wait
+from clusterspec.probes import kubernetes
+from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.digests import digest
+from clusterspec.probes.kubernetes import Api, Pod
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.secret_stores import external_secrets, secrets
+from clusterspec.probes.secret_stores.secrets import Consumer
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.stores import FromVault
+from clusterspec.steps.vocabulary.vault import ScratchKv
+from clusterspec.steps.wiring import InPod, Scratch, Wait
 
 scenarios("secrets/rotation.feature")
 

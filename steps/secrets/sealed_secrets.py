@@ -7,17 +7,17 @@ from collections.abc import Callable, Mapping
 import pytest
 from pytest_bdd import parsers, scenarios, then, when
 
-from inventory import Planned
-from probes import sealed_secrets, secrets
-from probes.certificates import Pair
-from probes.digests import digest
-from probes.kubeapi import NOT_OURS
-from probes.kubernetes import Api
-from probes.sealed_secrets import SealedSecret
-from probes.secrets import SecretDigests
-from steps.vocabulary import sealed
-from steps.vocabulary.seen import Seen, existing
-from steps.wiring import CredentialFile, Scratch, Wait
+from clusterspec.inventory import Planned
+from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.digests import digest
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.pki.certificates import Pair
+from clusterspec.probes.secret_stores import sealed_secrets, secrets
+from clusterspec.probes.secret_stores.sealed_secrets import SealedSecret
+from clusterspec.probes.secret_stores.secrets import SecretDigests
+from clusterspec.steps.vocabulary import sealed
+from clusterspec.steps.vocabulary.seen import Seen, existing
+from clusterspec.steps.wiring import CredentialFile, Scratch, Wait
 
 scenarios("secrets/sealed_secrets.feature")
 

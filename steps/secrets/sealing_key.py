@@ -6,8 +6,8 @@ from datetime import UTC, datetime, timedelta
 
 from pytest_bdd import parsers, scenarios, then
 
-from probes.certificates import Pair
-from steps.vocabulary.seen import Seen
+from clusterspec.probes.pki.certificates import Pair
+from clusterspec.steps.vocabulary.seen import Seen
 
 scenarios("secrets/sealing_key.feature")
 

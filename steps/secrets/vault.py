@@ -6,19 +6,21 @@ from collections.abc import Mapping
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from inventory import Acme, Planned
-from probes import external_secrets, http, storage, vault
-from probes.digests import digest
-from probes.http import Response
-from probes.kubernetes import Api
-from probes.outcomes import NetworkFailure
-from probes.storage import Claim
-from probes.vantage import Vantage
-from probes.vault import KvSecret, VaultRefused
-from steps.vocabulary.certificates import roots_of
-from steps.vocabulary.seen import Seen
-from steps.vocabulary.vault import ScratchKv, VaultServers, cluster
-from steps.wiring import SayUnsupported, Wait
+from clusterspec.inventory import Acme, Planned
+from clusterspec.probes.cluster import storage
+from clusterspec.probes.cluster.storage import Claim
+from clusterspec.probes.digests import digest
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.secret_stores import external_secrets, vault
+from clusterspec.probes.secret_stores.vault import KvSecret, VaultRefused
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.web import http
+from clusterspec.probes.web.http import Response
+from clusterspec.steps.vocabulary.certificates import roots_of
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.vault import ScratchKv, VaultServers, cluster
+from clusterspec.steps.wiring import SayUnsupported, Wait
 
 scenarios("secrets/vault.feature")
 

@@ -7,15 +7,16 @@ from dataclasses import dataclass, field
 import pytest
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from inventory import Planned
-from probes import kubernetes, vault
-from probes.digests import digest
-from probes.kubernetes import Api, Pod
-from probes.outcomes import CannotObserve
-from probes.vault import KvSecret, Member, State, VaultClient
-from probes.waiting import Patience
-from steps.vocabulary.seen import Seen
-from steps.vocabulary.vault import (
+from clusterspec.inventory import Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.digests import digest
+from clusterspec.probes.kubernetes import Api, Pod
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.secret_stores import vault
+from clusterspec.probes.secret_stores.vault import KvSecret, Member, State, VaultClient
+from clusterspec.probes.waiting import Patience
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.vault import (
     Members,
     ScratchKv,
     SealVault,
@@ -24,7 +25,7 @@ from steps.vocabulary.vault import (
     members,
     not_unsealed,
 )
-from steps.wiring import KillPod, Wait
+from clusterspec.steps.wiring import KillPod, Wait
 
 scenarios("secrets/vault_resilience.feature")
 

@@ -8,13 +8,14 @@ from dataclasses import dataclass
 import pytest
 from pytest_bdd import given, scenarios, then, when
 
-from inventory import Planned
-from probes import kubernetes, storage
-from probes.kubeapi import NOT_OURS
-from probes.kubernetes import Api
-from probes.storage import Claim, Deployment, Volume
-from steps.vocabulary.seen import Seen, existing
-from steps.wiring import InPod, Scratch, Wait
+from clusterspec.inventory import Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.cluster import storage
+from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.cluster.storage import Claim, Deployment, Volume
+from clusterspec.probes.kubernetes import Api
+from clusterspec.steps.vocabulary.seen import Seen, existing
+from clusterspec.steps.wiring import InPod, Scratch, Wait
 
 scenarios("storage/volumes.feature")
 

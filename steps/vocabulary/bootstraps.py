@@ -6,8 +6,8 @@ from collections.abc import Sequence
 
 from pytest_bdd import given
 
-from probes.outcomes import CannotObserve
-from steps.wiring import Bootstrap, Target
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.steps.wiring import Bootstrap, Target
 
 
 @given("the platform was bootstrapped from scratch", target_fixture="bootstrap")

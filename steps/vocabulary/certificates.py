@@ -7,12 +7,12 @@ from pathlib import Path
 
 import pytest
 
-from inventory import Acme, AcmeEnvironment, Planned
-from probes import tls
-from probes.outcomes import NetworkFailure
-from probes.tls import Handshake
-from probes.vantage import Vantage
-from steps.wiring import SayUnsupported
+from clusterspec.inventory import Acme, AcmeEnvironment, Planned
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.pki import tls
+from clusterspec.probes.pki.tls import Handshake
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.wiring import SayUnsupported
 
 PORT = 443
 Shown = Mapping[str, "Handshake | NetworkFailure"]

@@ -7,7 +7,7 @@ from contextlib import ExitStack
 
 import pytest
 
-from steps.wiring import Inject
+from clusterspec.steps.wiring import Inject
 
 
 class Breaking:

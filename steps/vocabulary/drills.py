@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Protocol
 
-from probes.backups import Snapshot
-from probes.vantage import Vantage
-from probes.vault import VaultClient
+from clusterspec.probes.cluster.backups import Snapshot
+from clusterspec.probes.secret_stores.vault import VaultClient
+from clusterspec.probes.vantage import Vantage
 
 
 class Drill(Protocol):

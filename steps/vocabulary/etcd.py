@@ -7,13 +7,14 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from inventory import Planned
-from probes import etcd, talos
-from probes.etcd import Certificates, Member, Status
-from probes.outcomes import NetworkFailure
-from probes.together import at_once
-from probes.vantage import Vantage
-from steps.wiring import CredentialFile
+from clusterspec.inventory import Planned
+from clusterspec.probes.cluster import etcd
+from clusterspec.probes.cluster.etcd import Certificates, Member, Status
+from clusterspec.probes.nodes import talos
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.together import at_once
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.wiring import CredentialFile
 
 States = dict[str, "Status | NetworkFailure"]
 """The status of each member, by the name of its control-plane node."""

@@ -10,17 +10,17 @@ from typing import TypeVar
 import pytest
 import yaml
 
-from inventory import Gitops, Planned
-from probes import applied, flux, git, ownership
-from probes.applied import Applied
-from probes.flux import Kustomization, Reconciled, Source
-from probes.git import Remote
-from probes.kubeapi import OURS
-from probes.kubernetes import Api
-from probes.ownership import Holdings
-from probes.waiting import Patience
-from steps.vocabulary.seen import existing
-from steps.wiring import Scratch
+from clusterspec.inventory import Gitops, Planned
+from clusterspec.probes.cluster.kubeapi import OURS
+from clusterspec.probes.gitops import applied, flux, git, ownership
+from clusterspec.probes.gitops.applied import Applied
+from clusterspec.probes.gitops.flux import Kustomization, Reconciled, Source
+from clusterspec.probes.gitops.git import Remote
+from clusterspec.probes.gitops.ownership import Holdings
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.waiting import Patience
+from clusterspec.steps.vocabulary.seen import existing
+from clusterspec.steps.wiring import Scratch
 
 R = TypeVar("R", bound=Reconciled)
 KINDS: Mapping[str, Callable[[Api], tuple[Reconciled, ...]]] = {
@@ -103,7 +103,7 @@ class OwnFlux:
         return applied.applied(self.platform.api, self.scratch.namespace)
 
     def troubles(self, kind: str, name: str) -> tuple[str, ...]:
-        """Return why the scenario's object is not Ready (`probes.flux_troubles`); nothing while it is."""
+        """Return why the scenario's object is not Ready (`probes.gitops.flux_troubles`); nothing while it is."""
         listed = flux.kustomizations if kind == "Kustomization" else flux.sources
         found = called(listed(self.platform.api, OURS), self.scratch.namespace, name)
         return tuple(one.trouble for one in found if not one.ready)

@@ -8,14 +8,16 @@ from pathlib import Path
 import pytest
 from pytest_bdd import given, parsers, then, when
 
-from inventory import Acme, Planned
-from probes import kubernetes, mirrors, registry, workload_images
-from probes.kubernetes import Api, Event, Pod
-from probes.mirrors import Mirror
-from probes.outcomes import CannotObserve, NetworkFailure
-from probes.vantage import Vantage
-from steps.vocabulary import places
-from steps.wiring import At, Scratch, Wait
+from clusterspec.inventory import Acme, Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.kubernetes import Api, Event, Pod
+from clusterspec.probes.nodes import mirrors
+from clusterspec.probes.nodes.mirrors import Mirror
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.workloads import registry, workload_images
+from clusterspec.steps.vocabulary import places
+from clusterspec.steps.wiring import At, Scratch, Wait
 
 PULLER = "puller"
 PULLED, ALREADY_PRESENT = "Pulled", "already present on machine"

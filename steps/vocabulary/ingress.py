@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from inventory import Planned
-from probes import kubernetes
-from probes.kubernetes import Api, Pod, Service
+from clusterspec.inventory import Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.kubernetes import Api, Pod, Service
 
 
 def controller_pods(api: Api, inventory: Planned) -> tuple[Pod, ...]:

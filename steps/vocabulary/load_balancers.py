@@ -9,16 +9,17 @@ from ipaddress import IPv4Address
 
 import pytest
 
-from inventory import Node, Planned, Pool
-from probes import address_requests, greeting, kubernetes
-from probes.address_requests import Holder
-from probes.greeting import Greeting
-from probes.kubernetes import Api, Service
-from probes.outcomes import NetworkFailure, TimedOut, Unreachable
-from probes.vantage import Completed, Vantage
-from probes.waiting import Patience
-from steps.vocabulary.pods import Greeters
-from steps.wiring import Scratch, Wait
+from clusterspec.inventory import Node, Planned, Pool
+from clusterspec.probes import kubernetes
+from clusterspec.probes.kubernetes import Api, Service
+from clusterspec.probes.network import address_requests, greeting
+from clusterspec.probes.network.address_requests import Holder
+from clusterspec.probes.network.greeting import Greeting
+from clusterspec.probes.outcomes import NetworkFailure, TimedOut, Unreachable
+from clusterspec.probes.vantage import Completed, Vantage
+from clusterspec.probes.waiting import Patience
+from clusterspec.steps.vocabulary.pods import Greeters
+from clusterspec.steps.wiring import Scratch, Wait
 
 AUTO_ASSIGNED, INGRESS = "the auto-assigned pool", "the ingress pool"
 """The roles by which pools are found in the inventory, whatever their names are."""

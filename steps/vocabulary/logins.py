@@ -5,13 +5,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Mapping
 
-from inventory.parts import Paths
-from probes import exposure
-from probes.exposure import Visit
-from probes.ingresses import Ingress
-from probes.outcomes import NetworkFailure
-from probes.together import at_once
-from probes.vantage import Vantage
+from clusterspec.inventory.parts import Paths
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.together import at_once
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.web import exposure
+from clusterspec.probes.web.exposure import Visit
+from clusterspec.probes.web.ingresses import Ingress
 
 Visits = Mapping[str, Mapping[str, Visit | NetworkFailure]]
 """The answers to anonymous requests, by host and path."""

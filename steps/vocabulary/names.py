@@ -8,20 +8,20 @@ from dataclasses import dataclass, replace
 import pytest
 from pytest_bdd import when
 
-from inventory import Planned
-from probes import dns, powerdns, published, serials, transfer
-from probes.dns import Answer
-from probes.kubernetes import Api
-from probes.outcomes import NetworkFailure
-from probes.powerdns import Pod
-from probes.published import Host, OwnershipRecord
-from probes.serials import Soa, Standing
-from probes.transfer import Record, Transfer
-from probes.vantage import Vantage
-from probes.waiting import SYSTEM, Patience
-from steps.vocabulary import places
-from steps.vocabulary.places import AddressOf
-from steps.wiring import At, InPod, SayUnsupported, Scratch, Wait
+from clusterspec.inventory import Planned
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.nameservers import dns, powerdns, published, serials, transfer
+from clusterspec.probes.nameservers.dns import Answer
+from clusterspec.probes.nameservers.powerdns import Pod
+from clusterspec.probes.nameservers.published import Host, OwnershipRecord
+from clusterspec.probes.nameservers.serials import Soa, Standing
+from clusterspec.probes.nameservers.transfer import Record, Transfer
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.waiting import SYSTEM, Patience
+from clusterspec.steps.vocabulary import places
+from clusterspec.steps.vocabulary.places import AddressOf
+from clusterspec.steps.wiring import At, InPod, SayUnsupported, Scratch, Wait
 
 NXDOMAIN = "NXDOMAIN"
 

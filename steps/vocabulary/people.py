@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Protocol
 
-from probes.browser.session import Visitor
-from probes.oidc.tokens import Revealed
-from probes.vantage import Vantage
+from clusterspec.probes.browser.session import Visitor
+from clusterspec.probes.oidc.tokens import Revealed
+from clusterspec.probes.vantage import Vantage
 
 
 class Person(Protocol):

@@ -5,10 +5,10 @@ from __future__ import annotations
 import pytest
 from pytest_bdd import then
 
-from probes import certificates
-from probes.certificates import Pair
-from steps.vocabulary.seen import Seen
-from steps.wiring import CredentialFile
+from clusterspec.probes.pki import certificates
+from clusterspec.probes.pki.certificates import Pair
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.wiring import CredentialFile
 
 
 def sealing_pair(credential: CredentialFile) -> Pair:

@@ -6,9 +6,9 @@ from collections.abc import Callable
 
 import pytest
 
-from inventory import Node, Planned, VantageName
-from probes.vantage import Vantage
-from steps.wiring import SayUnsupported
+from clusterspec.inventory import Node, Planned, VantageName
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.wiring import SayUnsupported
 
 AddressOf = Callable[[VantageName], str]
 Having = Callable[[Vantage, str], Vantage]

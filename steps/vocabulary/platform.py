@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from pytest_bdd import given, then
 
-from inventory import Planned
-from probes import kubernetes
-from probes.kubernetes import Api
-from steps.vocabulary.power import Outages
-from steps.wiring import Wait
+from clusterspec.inventory import Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.kubernetes import Api
+from clusterspec.steps.vocabulary.power import Outages
+from clusterspec.steps.wiring import Wait
 
 
 @given("every node of the inventory is Ready")

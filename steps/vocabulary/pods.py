@@ -8,12 +8,12 @@ from dataclasses import dataclass
 import pytest
 from pytest_bdd import given, when
 
-from inventory import Planned
-from probes import kubernetes
-from probes.greeting import Greeting
-from probes.kubernetes import Api, Pod
-from probes.workload_images import image_of
-from steps.wiring import Scratch, Wait
+from clusterspec.inventory import Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.kubernetes import Api, Pod
+from clusterspec.probes.network.greeting import Greeting
+from clusterspec.probes.workloads.workload_images import image_of
+from clusterspec.steps.wiring import Scratch, Wait
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,9 +6,9 @@ from typing import Protocol
 
 from pytest_bdd import parsers, when
 
-from inventory import Node, Planned
-from steps.vocabulary import places
-from steps.wiring import Power
+from clusterspec.inventory import Node, Planned
+from clusterspec.steps.vocabulary import places
+from clusterspec.steps.wiring import Power
 
 
 class Outages(Power, Protocol):

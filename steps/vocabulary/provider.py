@@ -7,22 +7,22 @@ from pathlib import Path
 
 import pytest
 
-from applications.support import lacking
-from inventory import Acme, Planned, RelyingParty
-from probes.http import Response
-from probes.oidc import codes, discovery, tokens
-from probes.oidc.codes import Request
-from probes.oidc.discovery import Discovery
-from probes.oidc.signin import Callback
-from probes.oidc.tokens import Client, RefusedExchange, Revealed, Tokens, Verifier
-from probes.oidc.walk import Walker
-from probes.outcomes import NetworkFailure
-from probes.vantage import Vantage
-from probes.waiting import SYSTEM
-from steps.vocabulary.people import Person
-from steps.vocabulary.relying_parties import Kept, Wrong
-from steps.vocabulary.seen import Seen
-from steps.wiring import CredentialFile, SayUnsupported
+from clusterspec.applications.support import lacking
+from clusterspec.inventory import Acme, Planned, RelyingParty
+from clusterspec.probes.oidc import codes, discovery, tokens
+from clusterspec.probes.oidc.codes import Request
+from clusterspec.probes.oidc.discovery import Discovery
+from clusterspec.probes.oidc.signin import Callback
+from clusterspec.probes.oidc.tokens import Client, RefusedExchange, Revealed, Tokens, Verifier
+from clusterspec.probes.oidc.walk import Walker
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.waiting import SYSTEM
+from clusterspec.probes.web.http import Response
+from clusterspec.steps.vocabulary.people import Person
+from clusterspec.steps.vocabulary.relying_parties import Kept, Wrong
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.wiring import CredentialFile, SayUnsupported
 
 Exchanged = Tokens | RefusedExchange | NetworkFailure
 

@@ -10,20 +10,20 @@ from pathlib import Path
 import pytest
 from pytest_bdd import given, parsers, then
 
-from applications.application import Application
-from applications.catalogue import APPLICATIONS
-from applications.support import lacking
-from inventory import Acme, Identity, Planned, RelyingParty
-from probes.oidc import codes
-from probes.oidc.relying_party import Access, Account, Refusal, SignedIn, Start
-from probes.oidc.signin import Callback, Denied
-from probes.oidc.walk import Page, Walker, host_of
-from probes.outcomes import NetworkFailure
-from probes.vantage import Vantage
-from probes.waiting import SYSTEM, Patience
-from steps.vocabulary.people import People, Person
-from steps.vocabulary.seen import Seen
-from steps.wiring import CredentialFile, SayUnsupported, Wait
+from clusterspec.applications.application import Application
+from clusterspec.applications.catalogue import APPLICATIONS
+from clusterspec.applications.support import lacking
+from clusterspec.inventory import Acme, Identity, Planned, RelyingParty
+from clusterspec.probes.oidc import codes
+from clusterspec.probes.oidc.relying_party import Access, Account, Refusal, SignedIn, Start
+from clusterspec.probes.oidc.signin import Callback, Denied
+from clusterspec.probes.oidc.walk import Page, Walker, host_of
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.waiting import SYSTEM, Patience
+from clusterspec.steps.vocabulary.people import People, Person
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.wiring import CredentialFile, SayUnsupported, Wait
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from probes import sealed_secrets, secrets
-from probes.kubeapi import NOT_OURS
-from probes.kubernetes import Api
-from probes.sealed_secrets import SealedSecret
-from probes.secrets import SecretDigests
+from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.secret_stores import sealed_secrets, secrets
+from clusterspec.probes.secret_stores.sealed_secrets import SealedSecret
+from clusterspec.probes.secret_stores.secrets import SecretDigests
 
 
 def of_the_platform(api: Api) -> tuple[SealedSecret, ...]:

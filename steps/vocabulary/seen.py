@@ -6,8 +6,8 @@ from typing import Protocol, TypeVar
 
 import pytest
 
-from probes.vantage import Vantage
-from steps.wiring import Observed
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.wiring import Observed
 
 T = TypeVar("T")
 WORKSTATION = "the operator's workstation"

@@ -7,8 +7,8 @@ from typing import Protocol
 
 import pytest
 
-from inventory import Planned
-from steps.wiring import SayUnsupported
+from clusterspec.inventory import Planned
+from clusterspec.steps.wiring import SayUnsupported
 
 
 class NamespacesOf(Protocol):

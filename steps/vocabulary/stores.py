@@ -6,11 +6,11 @@ from dataclasses import dataclass
 
 import pytest
 
-from probes import external_secrets
-from probes.external_secrets import Store
-from probes.kubernetes import Api
-from steps.vocabulary.vault import ScratchKv
-from steps.wiring import Scratch
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.secret_stores import external_secrets
+from clusterspec.probes.secret_stores.external_secrets import Store
+from clusterspec.steps.vocabulary.vault import ScratchKv
+from clusterspec.steps.wiring import Scratch
 
 REFRESH = "2s"
 """The refresh interval of the ExternalSecrets."""

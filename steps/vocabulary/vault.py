@@ -8,12 +8,12 @@ from typing import Protocol
 
 from pytest_bdd import given, then
 
-from inventory import Planned
-from probes import vault
-from probes.outcomes import NetworkFailure
-from probes.together import at_once
-from probes.vault import Member, Peer, State, VaultClient
-from steps.wiring import Wait
+from clusterspec.inventory import Planned
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.secret_stores import vault
+from clusterspec.probes.secret_stores.vault import Member, Peer, State, VaultClient
+from clusterspec.probes.together import at_once
+from clusterspec.steps.wiring import Wait
 
 Members = Mapping[str, "Member | NetworkFailure"]
 """The state that each server reports, by its name."""

@@ -10,23 +10,24 @@ from pathlib import Path
 import pytest
 from pytest_bdd import given
 
-from inventory import Acme, Planned
-from probes import dns, http, ingresses
-from probes.dns import Answer
-from probes.greeting import Greeting
-from probes.greeting import parse as parse_greeting
-from probes.http import Response
-from probes.ingresses import Ingress
-from probes.kubeapi import NOT_OURS
-from probes.kubernetes import Api
-from probes.outcomes import NetworkFailure
-from probes.pinned import Pinned
-from probes.together import at_once
-from probes.vantage import Vantage
-from probes.waiting import SYSTEM
-from steps.vocabulary.pods import Greeters, StartGreeters
-from steps.vocabulary.seen import Seen
-from steps.wiring import Scratch
+from clusterspec.inventory import Acme, Planned
+from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.nameservers import dns
+from clusterspec.probes.nameservers.dns import Answer
+from clusterspec.probes.network.greeting import Greeting
+from clusterspec.probes.network.greeting import parse as parse_greeting
+from clusterspec.probes.network.pinned import Pinned
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.together import at_once
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.waiting import SYSTEM
+from clusterspec.probes.web import http, ingresses
+from clusterspec.probes.web.http import Response
+from clusterspec.probes.web.ingresses import Ingress
+from clusterspec.steps.vocabulary.pods import Greeters, StartGreeters
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.wiring import Scratch
 
 CLIENT_ERRORS, UNAUTHORIZED, SERVER_ERRORS = 400, 401, 500
 UP = "up"

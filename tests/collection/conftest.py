@@ -13,7 +13,6 @@ from typing import Any
 import pytest
 
 ROOT = Path(__file__).parents[2]
-PLUGINS = sorted(f"fixtures.{file.stem}" for file in (ROOT / "fixtures").glob("[!_]*.py"))
 INVENTORY = (Path(__file__).parent / "inventory.toml").read_text()
 
 FEATURE = """\
@@ -123,10 +122,11 @@ class Suite:
 def checkout(folder: Path, *plugins: str) -> None:
     """Write what a checkout has besides its specification and its inventory."""
     shutil.copy(ROOT / "pyproject.toml", folder)
-    every = [*PLUGINS, "tests.collection.fake_target", *plugins]
+    every = ["tests.collection.fake_target", *plugins]
     (folder / "conftest.py").write_text(
-        "import pytest\npytest.register_assert_rewrite('fixtures')\n"
+        "from clusterspec import plugin\n"
         "def pytest_addhooks(pluginmanager):\n"
+        "    plugin.register(pluginmanager, plugin.MACHINERY)\n"
         f"    for name in {every!r}:\n"
         "        pluginmanager.import_plugin(name)\n"
     )

@@ -6,9 +6,9 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, cast
 
-import faults.fault
-from faults.fault import Fault
-from provisioning.target import Target
+import clusterspec.faults.fault
+from clusterspec.faults.fault import Fault
+from clusterspec.provisioning.target import Target
 
 COLD = Path("cold")
 """This file in the checkout is the fault; the specification looks at it."""
@@ -44,4 +44,4 @@ FAULT = Fault(
     turns_red=("water/kettle",),
     harmless=True,
 )
-faults.fault._catalogue = lambda: iter((FAULT,))
+clusterspec.faults.fault._catalogue = lambda: iter((FAULT,))

@@ -10,12 +10,12 @@ from types import SimpleNamespace
 
 import pytest
 
-from inventory import Inventory
-from inventory.problem import Problem
-from probes.vantage import LocalVantage
-from provisioning.events import Outcome, PhaseEvent
-from provisioning.provider import Options
-from provisioning.target import Target
+from clusterspec.inventory import Inventory
+from clusterspec.inventory.problem import Problem
+from clusterspec.probes.vantage import LocalVantage
+from clusterspec.provisioning.events import Outcome, PhaseEvent
+from clusterspec.provisioning.provider import Options
+from clusterspec.provisioning.target import Target
 
 UNITS = (("00-persistent-auth", "keys"), ("01-infrastructure", "etcd"), ("02-services", "metallb"))
 

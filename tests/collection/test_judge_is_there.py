@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from reports.__main__ import main
+from clusterspec.reports.__main__ import main
 from tests.collection.conftest import FEATURE, STEPS, Suite
 from tests.collection.test_runs import EXISTING
 
@@ -27,7 +27,7 @@ def test_a_path_with_dots_is_judged_as_any_other(pots: Suite, monkeypatch: pytes
 
 
 def test_scenarios_that_nothing_would_judge_do_not_run(pots: Suite, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("fixtures.options.asks_for_the_specification", lambda _config: False)
+    monkeypatch.setattr("clusterspec.runner.options.asks_for_the_specification", lambda _config: False)
     result = pots.run()
     assert result.ret == pytest.ExitCode.USAGE_ERROR
     assert "these scenarios would not be judged" in result.stderr.str()

@@ -18,8 +18,8 @@ from urllib.parse import unquote_to_bytes
 
 import pytest
 
-from reports import store
-from reports.redaction import Redactor
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import store
 from tests.collection.conftest import FEATURE, Suite
 from tests.unit.provisioning.kubeconfigs import TOKEN, echoing, written
 from tests.unit.reports.made import picture
@@ -55,9 +55,9 @@ from urllib.parse import quote, quote_plus
 import pytest
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from provisioning.secret import Secret
-from probes.http import Response
-from probes.outcomes import CannotObserve, Malformed
+from clusterspec.provisioning.secret import Secret
+from clusterspec.probes.web.http import Response
+from clusterspec.probes.outcomes import CannotObserve, Malformed
 
 scenarios("water/kettle.feature")
 KNOWN = json.loads({known!r})
@@ -413,8 +413,8 @@ def test_a_file_that_still_holds_a_secret_is_not_written_and_the_run_is_red(suit
         "steps/water/conftest.py",
         f"""\
         import pytest
-        from provisioning.secret import Secret
-        from reports import html, publish
+        from clusterspec.provisioning.secret import Secret
+        from clusterspec.reports import html, publish
 
         KEPT = Secret("canary", {KNOWN["token"]!r})
 

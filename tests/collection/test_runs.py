@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Patience, eventually
 from tests.collection.conftest import FEATURE, INVENTORY, STEPS, Suite
 
 HOT = 'assert kettle["degrees"] > 90'
@@ -216,7 +216,7 @@ def test_workers_take_turns_and_leave_the_same_record(suite: Suite) -> None:
 
 def test_the_record_has_the_rights_that_each_scenario_needed(suite: Suite) -> None:
     """Also with workers, and without those of what happened between two scenarios."""
-    need = "from probes.rights import Right, need\n" + STEPS
+    need = "from clusterspec.probes.cluster.rights import Right, need\n" + STEPS
     for name in ("pods", "nodes"):
         steps = need.replace("return {", f'need(Right("list", "{name}"))\n    return {{')
         suite.add(f"water/{name}", profile("conformance", name), steps)

@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from fixtures.durations import BUILD
+from clusterspec.runner.durations import BUILD
 from tests.collection.conftest import FEATURE as KETTLE
 from tests.collection.conftest import Suite
 
@@ -53,7 +53,7 @@ import os
 import pytest
 from pytest_bdd import parsers, scenarios, then, when
 
-from probes.waiting import Patience
+from clusterspec.probes.waiting import Patience
 
 scenarios("water/kettle.feature")
 

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from diagnosis.look import places
+from clusterspec.diagnosis.look import places
 from tests.collection.conftest import FEATURE, STEPS, Suite
 
 HOT = 'assert kettle["degrees"] > 90'
@@ -211,7 +211,7 @@ def test_what_explains_a_red_scenario_is_on_record(suite: Suite) -> None:
 def test_scenarios_that_fail_together_share_their_evidence(
     suite: Suite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("reports.attachments.INLINE", 0)
+    monkeypatch.setattr("clusterspec.reports.attachments.INLINE", 0)
     for name in ("is_otherwise", "is_not_seen"):
         suite.add(f"ends/{name}", feature(name, "@conformance"), IMPORTS + ENDS[name].steps)
     suite.run()

@@ -7,15 +7,15 @@ import re
 from collections.abc import Iterable
 from itertools import pairwise
 
-from tests.house.code import IMPORTS, ROOT, Module
+from tests.house.code import LAYERS, PACKAGE, ROOT, Module
 
 PAGE = ROOT / "docs/architecture.md"
 OBSERVATION = (
-    "probes/storage.py",
+    "probes/cluster/storage.py",
     "steps/storage/volumes.py",
     "steps/vocabulary/seen.py",
     "fixtures/evidence.py",
-    "fixtures/log.py",
+    "runner/log.py",
     "fixtures/events.py",
     "fixtures/recording.py",
     "reports/recorder.py",
@@ -34,8 +34,9 @@ def generated() -> str:
 
 
 def rooms() -> str:
-    """A diagram of the rooms, with an arrow to each room that one may import."""
-    return _diagram(f"{room} --> {other}" for room in IMPORTS for other in sorted(IMPORTS[room]))
+    """A diagram of the layers, each of which may import those below it."""
+    names = [f'{number}["{", ".join(layer)}"]' for number, layer in enumerate(LAYERS)]
+    return _diagram(f"{one} --> {other}" for one, other in pairwise(names))
 
 
 def observation() -> str:
@@ -45,7 +46,7 @@ def observation() -> str:
         ValueError: two neighbours share no name, so nothing passes from one to the other.
 
     """
-    modules = [Module(ROOT / name) for name in OBSERVATION]
+    modules = [Module(PACKAGE / name) for name in OBSERVATION]
     for one, other in pairwise(modules):
         if not (_defined(one) & _used(other) or _defined(other) & _used(one)):
             raise ValueError(f"{one.name} and {other.name} share no name: correct OBSERVATION")

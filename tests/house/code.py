@@ -4,35 +4,20 @@ from __future__ import annotations
 
 import ast
 import subprocess
-from collections.abc import Iterator, Mapping
+import tomllib
+from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
 
 ROOT = Path(__file__).parents[2]
-IMPORTS: Mapping[str, frozenset[str]] = {
-    "applications": frozenset({"probes"}),
-    "diagnosis": frozenset({"inventory"}),
-    "discovery": frozenset({"provisioning", "repository"}),
-    "faults": frozenset({"diagnosis", "provisioning"}),
-    "fixtures": frozenset({"faults", "reports", "repository", "workbench"}),
-    "inventory": frozenset({"applications"}),
-    "nightly": frozenset({"preflight"}),
-    "preflight": frozenset({"fixtures"}),
-    "probes": frozenset(),
-    "provisioning": frozenset({"inventory"}),
-    "reports": frozenset(),
-    "repository": frozenset({"probes"}),
-    "steps": frozenset({"inventory"}),
-    "workbench": frozenset({"provisioning"}),
-}
-"""The rooms, each with those that it may import; it may also import what these import."""
-ROOMS = tuple(IMPORTS)
-
-
-def importable(room: str) -> frozenset[str]:
-    """The room itself and every room that it may import."""
-    return frozenset({room}).union(*map(importable, IMPORTS[room]))
+PACKAGE = ROOT / "clusterspec"
+(_CONTRACT,) = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["tool"]["importlinter"][
+    "contracts"
+]
+LAYERS = tuple(tuple(name.strip() for name in layer.split("|")) for layer in _CONTRACT["layers"])
+"""From the top: each may import those below it."""
+ROOMS = tuple(sorted(name for layer in LAYERS for name in layer if (PACKAGE / name).is_dir()))
 
 
 @dataclass(frozen=True)
@@ -43,11 +28,11 @@ class Module:
 
     @property
     def name(self) -> str:
-        return self.path.relative_to(ROOT).as_posix()
+        return self.path.relative_to(ROOT).as_posix().removeprefix("clusterspec/")
 
     @property
     def room(self) -> str:
-        return self.path.relative_to(ROOT).parts[0]
+        return self.name.partition("/")[0]
 
     @cached_property
     def text(self) -> str:
@@ -69,7 +54,7 @@ class Module:
             if isinstance(node, ast.Import):
                 yield from ((alias.name, node) for alias in node.names)
             elif isinstance(node, ast.ImportFrom) and node.module and not node.level:
-                yield node.module, node
+                yield node.module.removeprefix("clusterspec."), node
 
 
 def modules(*rooms: str) -> list[Module]:
@@ -77,7 +62,7 @@ def modules(*rooms: str) -> list[Module]:
     found = [
         Module(path)
         for room in rooms or ROOMS
-        for path in sorted((ROOT / room).rglob("*.py"))
+        for path in sorted((PACKAGE / room).resolve().rglob("*.py"))
         if "/modules/" not in path.as_posix()  # Go modules of the lab's artifacts
     ]
     assert found, rooms

@@ -16,7 +16,7 @@ from tests.house.code import ROOT, tracked
 NUMBERS = {"Seven": 7, "Eight": 8, "Nine": 9}
 LAB = "provisioning/lab"
 NEW = (
-    *(f"applications/gitea/{name}.py" for name in ("__init__", "api", "pages")),
+    *(f"clusterspec/applications/gitea/{name}.py" for name in ("__init__", "api", "pages")),
     *(f"platform/k8s/{name}.yaml" for name in ("applications/gitea", "gitea/gitea", "gitea-secrets/secrets")),
     f"{LAB}/images/gitea.toml",
 )
@@ -47,12 +47,12 @@ import json
 from pathlib import Path
 from tempfile import mkdtemp
 
-from fixtures.rows import expand
-from inventory import load
-from provisioning.graph import plan
-from provisioning.lab.artifacts import pins
-from provisioning.lab.images import definitions
-from provisioning.lab.units.discovery import discover
+from clusterspec.runner.rows import expand
+from clusterspec.inventory import load
+from clusterspec.provisioning.graph import plan
+from clusterspec.provisioning.lab.artifacts import pins
+from clusterspec.provisioning.lab.images import definitions
+from clusterspec.provisioning.lab.units.discovery import discover
 from tests.unit.discovery import paper
 
 lab = load(Path("inventories/lab.toml"))
@@ -77,6 +77,8 @@ def test_an_application_takes_as_many_files_as_the_text_says(tmp_path: Path) -> 
             copy = tmp_path / path.relative_to(ROOT)
             copy.parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(path, copy)
+    for link in filter(Path.is_symlink, (ROOT / "clusterspec").iterdir()):
+        (tmp_path / "clusterspec" / link.name).symlink_to(link.readlink())
     for name in NEW:
         made = tmp_path / name.replace("gitea", "wiki")
         made.parent.mkdir(exist_ok=True)

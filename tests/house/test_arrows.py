@@ -1,44 +1,22 @@
-"""Each room imports only the rooms that the table in `code.py` allows."""
+"""Rules of imports that the layers in `pyproject.toml` cannot express."""
 
 from __future__ import annotations
 
-import importlib
-import tomllib
-
-import pytest
-
-from tests.house.code import ROOMS, ROOT, importable, modules
-
-COMMANDS = {
-    "inventory/__main__.py": {"discovery", "fixtures", "preflight", "provisioning", "reports"},
-    "reports/__main__.py": {"diagnosis", "faults"},
-}
-"""Modules that join rooms for a command, with the rooms that they may import in addition."""
+from tests.house.code import PACKAGE, ROOMS, modules
 
 
-@pytest.mark.parametrize("room", ROOMS)
-def test_a_room_imports_only_what_the_table_allows(room: str) -> None:
-    rooms = (*ROOMS, "tests", "bench")
-    wrong = [
-        f"{module.place(node)} imports {name}"
-        for module in modules(room)
-        for name, node in module.imports()
-        if (top := name.partition(".")[0]) in rooms
-        and top not in importable(room) | COMMANDS.get(module.name, set())
-    ]
-    assert wrong == []
+def test_every_package_is_in_a_layer() -> None:
+    assert sorted(file.parent.name for file in PACKAGE.glob("*/__init__.py")) == list(ROOMS)
 
 
-def test_no_contract_of_import_linter_contradicts_the_table() -> None:
-    settings = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["tool"]["importlinter"]
-    assert set(settings["root_packages"]) == set(ROOMS)
-    wrong = [
-        f"{contract['name']}: {room} may import {', '.join(sorted(both))}"
-        for contract in settings["contracts"]
-        for room in contract.get("source_modules", ())
-        if (both := importable(room) & set(contract["forbidden_modules"]))
-    ]
-    assert wrong == []
+def test_the_package_imports_neither_tests_nor_benchmarks() -> None:
+    imported = {name.partition(".")[0] for module in modules() for name, _ in module.imports()}
+    assert imported.isdisjoint({"tests", "bench"})
+
+
+def test_steps_reach_the_rest_only_through_fixtures() -> None:
+    imported = {name.partition(".")[0] for module in modules("steps") for name, _ in module.imports()}
+    assert imported.isdisjoint({"diagnosis", "provisioning", "reports"})
 
 
 def test_steps_of_one_feature_do_not_use_those_of_another() -> None:
@@ -60,10 +38,3 @@ def test_only_the_recorder_of_the_reports_imports_pytest() -> None:
         if name.partition(".")[0] in {"pytest", "_pytest"} and module.path.name != "recorder.py"
     ]
     assert wrong == []
-
-
-@pytest.mark.parametrize("room", ROOMS)
-def test_a_room_is_imported_from_this_checkout(room: str) -> None:
-    # Published packages have the same names, and a dependency could install one.
-    found = importlib.import_module(room)
-    assert [str(path) for path in found.__path__] == [str(ROOT / room)]

@@ -24,7 +24,9 @@ def test_the_diagrams_are_current() -> None:
 
 def test_the_table_of_rooms_has_every_room() -> None:
     text = architecture.PAGE.read_text(encoding="utf-8")
-    assert sorted(re.findall(r"^\| `(\w+)/` \|", text, re.MULTILINE)) == sorted([*ROOMS, "features"])
+    assert sorted(re.findall(r"^\| `(?:clusterspec/)?(\w+)/` \|", text, re.MULTILINE)) == sorted(
+        [*ROOMS, "features"]
+    )
 
 
 def test_there_is_a_row_for_each_addition() -> None:
@@ -41,7 +43,12 @@ def test_an_addition_takes_as_many_files_as_the_table_says(count: str, patterns:
 
 def test_no_room_but_those_of_faults_and_causes_names_a_scenario() -> None:
     """So an existing probe, a feature and its steps are enough for every scenario, not only for the example."""
-    others = tuple(f"{room}/" for room in ROOMS if room not in {"diagnosis", "faults", "fixtures"})
+    others = tuple(
+        f"{above}{room}/"
+        for room in ROOMS
+        if room not in {"diagnosis", "faults", "fixtures", "runner"}
+        for above in ("", "clusterspec/")
+    )
     ids = {
         found
         for path in features()

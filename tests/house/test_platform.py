@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 
-from provisioning.lab.units import kustomization
+from clusterspec.provisioning.lab.units import kustomization
 
 PLATFORM = {
     "authentik": "vault external-secrets-config sso-secrets cert-manager ingress-nginx",

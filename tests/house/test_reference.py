@@ -7,7 +7,7 @@ from pathlib import Path
 import jsonschema
 import pytest
 
-from inventory import reference
+from clusterspec.inventory import reference
 
 SCHEMA = reference.FOLDER / "schema.json"
 

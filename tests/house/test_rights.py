@@ -9,9 +9,9 @@ import pytest
 import yaml
 from pytest_bdd.parser import FeatureParser
 
-from inventory import load
-from inventory.write import flattened
-from reports import rights
+from clusterspec import rbac as rights
+from clusterspec.inventory import load
+from clusterspec.inventory.write import flattened
 from tests.house.code import ROOT, features
 
 SECRETS = rights.secrets(flattened(load(ROOT / "inventories/lab.toml")))

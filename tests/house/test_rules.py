@@ -47,8 +47,10 @@ def test_only_steps_assert() -> None:
         "preflight",
         "probes",
         "provisioning",
+        "redaction",
         "reports",
         "repository",
+        "runner",
         "workbench",
     )
     assert [module.place(node) for module in modules(*rooms) for node in module.nodes(ast.Assert)] == []
@@ -186,8 +188,10 @@ def test_the_conftest_is_a_list_of_plugins() -> None:
         "preflight",
         "probes",
         "provisioning",
+        "redaction",
         "reports",
         "repository",
+        "runner",
         "workbench",
     ],
 )

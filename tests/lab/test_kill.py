@@ -20,11 +20,11 @@ from pathlib import Path
 
 import pytest
 
-from probes import kubernetes
-from probes.leftovers import leftovers
-from probes.vantage import NamespaceVantage
-from probes.waiting import SYSTEM, Patience, eventually
-from provisioning.lab.lab import HOME
+from clusterspec.probes import kubernetes
+from clusterspec.probes.leftovers import leftovers
+from clusterspec.probes.vantage import NamespaceVantage
+from clusterspec.probes.waiting import SYSTEM, Patience, eventually
+from clusterspec.provisioning.lab.lab import HOME
 from tests import kept as labs
 from tests.kept import Kept
 

@@ -12,13 +12,13 @@ import pytest
 import tomli_w
 import yaml
 
-from fixtures import pins
-from inventory import load
-from probes.vantage import Completed
-from provisioning.lab.lab import HOME
-from provisioning.lab.units.layer_01_infrastructure.apiserver import AUDIT_LOG
-from provisioning.target import Target
-from reports.rights import ACCOUNT
+from clusterspec.fixtures import pins
+from clusterspec.inventory import load
+from clusterspec.probes.vantage import Completed
+from clusterspec.provisioning.lab.lab import HOME
+from clusterspec.provisioning.lab.units.layer_01_infrastructure.apiserver import AUDIT_LOG
+from clusterspec.provisioning.target import Target
+from clusterspec.rbac import ACCOUNT
 from tests.kept import INVENTORY, ROOT, Kept
 
 MANIFEST = ROOT / "deploy/rbac/readonly.yaml"

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import pytest
 
-from inventory import load
-from inventory.problem import Problem
-from provisioning import events
-from provisioning.lab.provider import LabProvider
-from provisioning.provider import Options
-from provisioning.rebuild.journal import COMPLETE, Journal
+from clusterspec.inventory import load
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning import events
+from clusterspec.provisioning.lab.provider import LabProvider
+from clusterspec.provisioning.provider import Options
+from clusterspec.provisioning.rebuild.journal import COMPLETE, Journal
 from tests import kept as labs
 from tests.kept import Kept
 

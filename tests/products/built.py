@@ -8,12 +8,12 @@ import tempfile
 from functools import cache
 from pathlib import Path
 
-from provisioning.lab.artifacts import build, pins, source, toolchain
-from provisioning.lab.artifacts.cache import default_root
-from provisioning.lab.artifacts.pins import GoModule
-from provisioning.lab.artifacts.places import Place
-from provisioning.lab.artifacts.progress import Task, silent
-from provisioning.lab.artifacts.toolchain import Go
+from clusterspec.provisioning.lab.artifacts import build, pins, source, toolchain
+from clusterspec.provisioning.lab.artifacts.cache import default_root
+from clusterspec.provisioning.lab.artifacts.pins import GoModule
+from clusterspec.provisioning.lab.artifacts.places import Place
+from clusterspec.provisioning.lab.artifacts.progress import Task, silent
+from clusterspec.provisioning.lab.artifacts.toolchain import Go
 
 HERE = Path(__file__).parent
 

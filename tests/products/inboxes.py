@@ -9,11 +9,11 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
 
-from applications import gitea
-from applications.matrix import api as matrix
-from probes import http
-from provisioning import credentials
-from provisioning.lab.lab import Lab
+from clusterspec.applications import gitea
+from clusterspec.applications.matrix import api as matrix
+from clusterspec.probes.web import http
+from clusterspec.provisioning import credentials
+from clusterspec.provisioning.lab.lab import Lab
 
 
 @dataclass(frozen=True)

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from probes.waiting import Patience
+from clusterspec.probes.waiting import Patience
 from tests import kept as labs
 from tests.kept import Kept
 from tests.proof import choosing

@@ -8,12 +8,12 @@ from collections.abc import Iterator
 
 import pytest
 
-from applications.catalogue import APPLICATIONS
-from probes.browser.session import Browser, Visitor
-from probes.browser.site import Site
-from probes.oidc.relying_party import Access, Account
-from probes.waiting import Patience, eventually
-from provisioning.secret import Secret
+from clusterspec.applications.catalogue import APPLICATIONS
+from clusterspec.probes.browser.session import Browser, Visitor
+from clusterspec.probes.browser.site import Site
+from clusterspec.probes.oidc.relying_party import Access, Account
+from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.provisioning.secret import Secret
 from tests.products import built
 from tests.products.conftest import certificate, free_port, running
 from tests.unit.probes.browser.places import World

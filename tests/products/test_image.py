@@ -15,11 +15,11 @@ from typing import Any
 import pytest
 import requests
 
-from preflight.wanted import PROGRAMS
-from probes.waiting import Patience, eventually
-from provisioning.image import build
-from provisioning.image.build import TAG, Built
-from provisioning.image.layers import RESULTS, USER
+from clusterspec.preflight.wanted import PROGRAMS
+from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.provisioning.image import build
+from clusterspec.provisioning.image.build import TAG, Built
+from clusterspec.provisioning.image.layers import RESULTS, USER
 from tests.house.code import ROOT
 from tests.products.conftest import certificate, free_port, running
 from tests.products.test_nightly_timer import KUBECONFIG, inventory
@@ -29,8 +29,8 @@ ANY_USER = 1_000_660_000
 """A user without an account, as OpenShift chooses one."""
 PAGE = """
 import functools, http.server, pathlib, tempfile, threading
-from probes.browser.session import Browser
-from probes.vantage import LocalVantage
+from clusterspec.probes.browser.session import Browser
+from clusterspec.probes.vantage import LocalVantage
 
 class Page(http.server.BaseHTTPRequestHandler):
     def do_GET(self):

@@ -15,8 +15,8 @@ from pathlib import Path
 
 import pytest
 
-from probes.vantage import LocalVantage
-from probes.waiting import eventually
+from clusterspec.probes.vantage import LocalVantage
+from clusterspec.probes.waiting import eventually
 from tests import nights
 from tests.products import built
 from tests.products.conftest import free_port, running
@@ -115,7 +115,7 @@ def _hang(site: Site) -> None:
 
 
 def _token_expired(site: Site) -> None:
-    known = "from probes.outcomes import CannotObserve"
+    known = "from clusterspec.probes.outcomes import CannotObserve"
     refused = 'raise CannotObserve("the nodes", "here", "401 Unauthorized")'
     site.write(steps=nights.KETTLE.replace(BREAKS, f"{known}\n    {refused}\n    {BREAKS}"))
     site.night()

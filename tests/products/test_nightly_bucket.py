@@ -12,11 +12,11 @@ from urllib.parse import urlsplit
 import pytest
 from minio import Minio
 
-from inventory import Bucket, Credential, Nightly, load
-from nightly import bucket, reporting
-from nightly.order import Order
-from probes.waiting import Patience, eventually
-from reports import publish
+from clusterspec.inventory import Bucket, Credential, Nightly, load
+from clusterspec.nightly import bucket, reporting
+from clusterspec.nightly.order import Order
+from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.reports import publish
 from tests.products import built
 from tests.products.conftest import free_port, running
 from tests.unit.nightly.test_judgement import published

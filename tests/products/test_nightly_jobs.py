@@ -16,7 +16,7 @@ from typing import Any
 
 import pytest
 
-from probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Patience, eventually
 from tests.house.code import ROOT
 from tests.products import built
 from tests.products.conftest import free_port, running

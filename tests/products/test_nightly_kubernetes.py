@@ -21,19 +21,19 @@ import pytest
 import tomli_w
 import yaml
 
-from fixtures import pins
-from inventory import load, write
-from inventory.write import LAB_KUBECONFIG
-from probes.waiting import Patience, eventually
-from provisioning.image import build
-from provisioning.image.layers import RESULTS
-from provisioning.lab.images import published
-from provisioning.lab.lab import Lab
-from provisioning.lab.machine import MARK
-from provisioning.lab.network import NETNS, namespace
-from provisioning.lab.provider import LabProvider
-from provisioning.lab.units.layer_01_infrastructure import upstream_registry
-from provisioning.provider import Options
+from clusterspec.fixtures import pins
+from clusterspec.inventory import load, write
+from clusterspec.inventory.write import LAB_KUBECONFIG
+from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.provisioning.image import build
+from clusterspec.provisioning.image.layers import RESULTS
+from clusterspec.provisioning.lab.images import published
+from clusterspec.provisioning.lab.lab import Lab
+from clusterspec.provisioning.lab.machine import MARK
+from clusterspec.provisioning.lab.network import NETNS, namespace
+from clusterspec.provisioning.lab.provider import LabProvider
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import upstream_registry
+from clusterspec.provisioning.provider import Options
 from tests import kept as labs
 from tests.house.code import ROOT
 from tests.kept import Kept

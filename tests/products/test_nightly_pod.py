@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 import yaml
 
-from provisioning.image.layers import RESULTS, USER
+from clusterspec.provisioning.image.layers import RESULTS, USER
 from tests.house.code import ROOT
 from tests.products.test_image import Pods, image, pods
 from tests.products.test_nightly_timer import inventory

@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 import tomli_w
 
-from probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Patience, eventually
 from tests.house.code import ROOT
 
 BOOT = Path(__file__).with_name("boot.sh")

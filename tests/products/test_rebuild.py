@@ -10,9 +10,9 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from provisioning.lab.layers import rehearsal
-from provisioning.lab.layers.rehearsal import Rehearsal
-from provisioning.rebuild.journal import COMPLETE
+from clusterspec.provisioning.lab.layers import rehearsal
+from clusterspec.provisioning.lab.layers.rehearsal import Rehearsal
+from clusterspec.provisioning.rebuild.journal import COMPLETE
 from tests import kept as labs
 from tests.kept import Kept
 from tests.lab.test_kill import SEED

@@ -13,13 +13,14 @@ from pathlib import Path
 
 import pytest
 
-from probes import talos, tcp
-from probes.etcd import EtcdRefused, Status
-from probes.supervised import ServiceState
-from probes.talos import Alarm
-from probes.tcp import Connected
-from probes.vantage import LocalVantage
-from probes.waiting import Patience, eventually
+from clusterspec.probes.cluster.etcd import EtcdRefused, Status
+from clusterspec.probes.network import tcp
+from clusterspec.probes.network.tcp import Connected
+from clusterspec.probes.nodes import talos
+from clusterspec.probes.nodes.supervised import ServiceState
+from clusterspec.probes.nodes.talos import Alarm
+from clusterspec.probes.vantage import LocalVantage
+from clusterspec.probes.waiting import Patience, eventually
 from tests.products import built
 from tests.products.conftest import certificate, running
 from tests.recorded import answers

@@ -12,19 +12,19 @@ from typing import Any
 
 import pytest
 
-from applications.catalogue import APPLICATIONS
-from probes import vault
-from probes.digests import digest
-from probes.oidc.relying_party import Access, Account
-from probes.vantage import LocalVantage
-from probes.vault import KvSecret, Member, State, VaultClient
-from probes.waiting import Patience, eventually
-from provisioning.secret import Secret
+from clusterspec.applications.catalogue import APPLICATIONS
+from clusterspec.probes.digests import digest
+from clusterspec.probes.oidc.relying_party import Access, Account
+from clusterspec.probes.secret_stores import vault
+from clusterspec.probes.secret_stores.vault import KvSecret, Member, State, VaultClient
+from clusterspec.probes.vantage import LocalVantage
+from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.provisioning.secret import Secret
+from clusterspec.workbench import drills
 from tests.products import built
 from tests.products.conftest import certificate, free_port, running
 from tests.unit.probes.browser.places import World
 from tests.unit.probes.servers import Authority
-from workbench import drills
 
 HERE = LocalVantage("here")
 HOST = "vault.example"

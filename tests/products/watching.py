@@ -12,9 +12,9 @@ from typing import Any
 
 import yaml
 
-from probes import http
-from probes.vantage import Vantage
-from probes.waiting import Patience, eventually
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.web import http
 from tests.house.code import ROOT
 from tests.products import built
 from tests.products.conftest import free_port, running

@@ -11,9 +11,9 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
-from diagnosis.scenario import Name
-from faults.fault import Fault, discover
-from faults.symptoms import API_SILENT
+from clusterspec.diagnosis.scenario import Name
+from clusterspec.faults.fault import Fault, discover
+from clusterspec.faults.symptoms import API_SILENT
 
 FILE = Path(__file__).with_suffix(".txt")
 Batch = tuple[Fault, ...]

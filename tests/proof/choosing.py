@@ -36,7 +36,8 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         return
     patterns: list[str] = json.loads(Path(file).read_text())
     # Not above: this plugin is loaded before pytest rewrites the assertions of the fixtures.
-    from fixtures import options, patience, scenarios  # noqa: PLC0415
+    from clusterspec.fixtures import patience  # noqa: PLC0415
+    from clusterspec.runner import options, scenarios  # noqa: PLC0415
 
     if options.settings(config).faults:
         config.stash[patience.LONGEST] = float(os.environ.get(VARIABLE, LONGEST))

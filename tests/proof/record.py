@@ -18,11 +18,11 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any
 
-from diagnosis import chapters, facts, look
-from diagnosis.causes import evidence_of, looks_of, name_of, tables
-from faults.fault import Fault, discover
-from reports import attachments, store
-from reports.model import Attachment, Run, Scenario
+from clusterspec.diagnosis import chapters, facts, look
+from clusterspec.diagnosis.causes import evidence_of, looks_of, name_of, tables
+from clusterspec.faults.fault import Fault, discover
+from clusterspec.reports import attachments, store
+from clusterspec.reports.model import Attachment, Run, Scenario
 
 PLACE = Path(__file__).parents[1] / "unit/diagnosis/recordings"
 _SCENARIOS = 3

@@ -11,9 +11,9 @@ from typing import Any
 import pytest
 import yaml
 
-from faults import reach
-from probes.outcomes import NetworkFailure
-from provisioning.target import Target
+from clusterspec.faults import reach
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.provisioning.target import Target
 from tests.kept import Kept
 
 NAMESPACE = "clusterspec-blind"

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from faults.injection import journal_of
-from probes.waiting import Patience, eventually
+from clusterspec.faults.injection import journal_of
+from clusterspec.probes.waiting import Patience, eventually
 from tests.kept import Kept
 
 FAULT = "node_role_missing"

@@ -12,12 +12,12 @@ from collections.abc import Iterable, Iterator
 
 import pytest
 
-from diagnosis.scenario import Name
-from faults.fault import Fault, discover
-from faults.symptoms import API_SILENT
-from fixtures import pins
-from probes.outcomes import CannotObserve
-from reports.pins import UNSUPPORTED
+from clusterspec.diagnosis.scenario import Name
+from clusterspec.faults.fault import Fault, discover
+from clusterspec.faults.symptoms import API_SILENT
+from clusterspec.fixtures import pins
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.reports.pins import UNSUPPORTED
 from tests import kept as labs
 from tests.kept import INVENTORY, Kept, Outcome
 from tests.proof.batches import Batch, batches, observers

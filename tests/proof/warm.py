@@ -11,15 +11,15 @@ import json
 
 import pytest
 
-from diagnosis import facts
-from diagnosis.causes import tables
-from faults.fault import discover
-from inventory import load
-from probes.certificates import private_key
-from probes.tls import trusting
-from provisioning.lab.lab import HOME
-from provisioning.lab.provider import lab_name
-from reports import pages
+from clusterspec.diagnosis import facts
+from clusterspec.diagnosis.causes import tables
+from clusterspec.faults.fault import discover
+from clusterspec.inventory import load
+from clusterspec.probes.pki.certificates import private_key
+from clusterspec.probes.pki.tls import trusting
+from clusterspec.provisioning.lab.lab import HOME
+from clusterspec.provisioning.lab.provider import lab_name
+from clusterspec.reports import pages
 from tests.kept import PLUGINS
 from tests.proof.record import PLACE
 

@@ -11,14 +11,14 @@ from pathlib import Path
 
 import pytest
 
-from inventory import Inventory, load
-from inventory.problem import Problem
-from provisioning.consent import Consent
-from provisioning.events import PhaseEvent, Silence
-from provisioning.lab.artifacts import build
-from provisioning.rebuild import start, tool
-from provisioning.rebuild.agreement import Agreement
-from provisioning.rebuild.run import Run
+from clusterspec.inventory import Inventory, load
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.consent import Consent
+from clusterspec.provisioning.events import PhaseEvent, Silence
+from clusterspec.provisioning.lab.artifacts import build
+from clusterspec.provisioning.rebuild import start, tool
+from clusterspec.provisioning.rebuild.agreement import Agreement
+from clusterspec.provisioning.rebuild.run import Run
 from tests.rebuild.doubles import api
 from tests.unit.provisioning.test_existing import kubeconfig
 

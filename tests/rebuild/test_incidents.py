@@ -8,8 +8,8 @@ import subprocess
 
 import pytest
 
-from inventory.problem import Problem
-from provisioning.rebuild import __main__ as command
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.rebuild import __main__ as command
 from tests.rebuild.conftest import NAME, Owner
 
 MACHINES = ["machine-1500", "machine-2000"]

@@ -10,19 +10,19 @@ from tempfile import TemporaryDirectory
 
 import pytest
 
-from inventory import load
-from inventory.problem import Problem
-from provisioning import events
-from provisioning.converge import ProvisioningFailed
-from provisioning.graph import Layer
-from provisioning.lab import machine, topology
-from provisioning.lab.artifacts import build
-from provisioning.lab.lab import REPOSITORY, Lab
-from provisioning.lab.layers import workspace
-from provisioning.lab.layers.api import Operations
-from provisioning.lab.layers.resources import KINDS
-from provisioning.lab.units import discovery
-from provisioning.rebuild import states
+from clusterspec.inventory import load
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning import events
+from clusterspec.provisioning.converge import ProvisioningFailed
+from clusterspec.provisioning.graph import Layer
+from clusterspec.provisioning.lab import machine, topology
+from clusterspec.provisioning.lab.artifacts import build
+from clusterspec.provisioning.lab.lab import REPOSITORY, Lab
+from clusterspec.provisioning.lab.layers import workspace
+from clusterspec.provisioning.lab.layers.api import Operations
+from clusterspec.provisioning.lab.layers.resources import KINDS
+from clusterspec.provisioning.lab.units import discovery
+from clusterspec.provisioning.rebuild import states
 from tests.kept import INVENTORY
 
 FIRST, SECOND = Layer.PERSISTENT_AUTH, Layer.INFRASTRUCTURE
@@ -39,7 +39,7 @@ def operations(monkeypatch: pytest.MonkeyPatch) -> Iterator[Operations]:
     # Not tmp_path, which is too long for a socket.
     with TemporaryDirectory(prefix="layers-") as folder:
         home, inventory = Path(folder), load(INVENTORY)
-        monkeypatch.setattr("provisioning.lab.lab.HOME", home)
+        monkeypatch.setattr("clusterspec.provisioning.lab.lab.HOME", home)
         provider = "terraform-provider-lab"
         for artifact, program in {
             "opentofu": "tofu",
@@ -145,7 +145,7 @@ def test_an_interrupt_ends_the_script_and_all_that_it_started(
         running.extend(machine.processes(operations.lab.name))
         raise KeyboardInterrupt
 
-    monkeypatch.setattr("provisioning.lab.layers.api.converge", interrupt)
+    monkeypatch.setattr("clusterspec.provisioning.lab.layers.api.converge", interrupt)
     with pytest.raises(KeyboardInterrupt):
         workspace.run(operations, ("./bootstrap.sh",))
     assert running

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from inventory.problem import Problem
-from provisioning.consent import Consent
-from provisioning.provider import Options, provider_for
-from provisioning.rebuild.provider import RebuildProvider
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.consent import Consent
+from clusterspec.provisioning.provider import Options, provider_for
+from clusterspec.provisioning.rebuild.provider import RebuildProvider
 from tests.rebuild.conftest import NAME, Owner
 
 

@@ -9,8 +9,8 @@ import time
 
 import pytest
 
-from inventory.problem import Problem
-from provisioning.rebuild.journal import COMPLETE, Journal, unfinished
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.rebuild.journal import COMPLETE, Journal, unfinished
 from tests.rebuild.conftest import NAME, Owner
 
 

@@ -12,9 +12,9 @@ from pathlib import Path
 
 import pytest
 
-from inventory.problem import Problem
-from provisioning.rebuild import tool
-from provisioning.rebuild.journal import Journal, alone
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.rebuild import tool
+from clusterspec.provisioning.rebuild.journal import Journal, alone
 from tests.rebuild.conftest import NAME, Owner
 
 

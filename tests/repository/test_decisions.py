@@ -17,16 +17,16 @@ import pytest
 import yaml
 from pytest_bdd.parser import FeatureParser
 
-from diagnosis import causes
-from diagnosis.scenario import Name
-from faults.fault import relation
-from fixtures.repository import FEATURES, decisions
-from provisioning.lab.lab import REPOSITORY
-from repository.audit import Audit, Verdict, audit
-from repository.read import read
-from repository.reading.kustomize import Rendered, Renderer
-from repository.rule import discover
-from repository.waivers import Waivers
+from clusterspec.diagnosis import causes
+from clusterspec.diagnosis.scenario import Name
+from clusterspec.faults.fault import relation
+from clusterspec.fixtures.repository import FEATURES, decisions
+from clusterspec.provisioning.lab.lab import REPOSITORY
+from clusterspec.repository.audit import Audit, Verdict, audit
+from clusterspec.repository.read import read
+from clusterspec.repository.reading.kustomize import Rendered, Renderer
+from clusterspec.repository.rule import discover
+from clusterspec.repository.waivers import Waivers
 
 HERE = Path(__file__).parent
 OBEYS, BREAKS = HERE / "obeys", HERE / "breaks"

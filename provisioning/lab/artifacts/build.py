@@ -8,13 +8,22 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from provisioning.lab.artifacts import cache, debian, gobuild, manifests, source, toolchain, trees, wheels
-from provisioning.lab.artifacts import pins as pinned
-from provisioning.lab.artifacts.pins import GoModule, Pins, Wheel
-from provisioning.lab.artifacts.places import Place, obtain
-from provisioning.lab.artifacts.progress import Progress, Task, silent
-from provisioning.lab.images import definitions, layout, seed
-from provisioning.lab.images.staging import Made
+from clusterspec.provisioning.lab.artifacts import (
+    cache,
+    debian,
+    gobuild,
+    manifests,
+    source,
+    toolchain,
+    trees,
+    wheels,
+)
+from clusterspec.provisioning.lab.artifacts import pins as pinned
+from clusterspec.provisioning.lab.artifacts.pins import GoModule, Pins, Wheel
+from clusterspec.provisioning.lab.artifacts.places import Place, obtain
+from clusterspec.provisioning.lab.artifacts.progress import Progress, Task, silent
+from clusterspec.provisioning.lab.images import definitions, layout, seed
+from clusterspec.provisioning.lab.images.staging import Made
 
 Versions = Mapping[str, str]
 RECORD = "artifacts.json"

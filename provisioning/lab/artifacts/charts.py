@@ -11,7 +11,7 @@ from pathlib import Path
 
 import yaml
 
-from provisioning.lab.artifacts.pins import Chart
+from clusterspec.provisioning.lab.artifacts.pins import Chart
 
 Files = Mapping[str, bytes]
 """The files of a chart, by their paths in it."""

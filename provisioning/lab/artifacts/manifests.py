@@ -7,10 +7,10 @@ import shutil
 from dataclasses import asdict
 from pathlib import Path
 
-from provisioning.lab.artifacts import cache, charts
-from provisioning.lab.artifacts.pins import GoModule, Pins
-from provisioning.lab.artifacts.source import original
-from provisioning.lab.artifacts.toolchain import Go
+from clusterspec.provisioning.lab.artifacts import cache, charts
+from clusterspec.provisioning.lab.artifacts.pins import GoModule, Pins
+from clusterspec.provisioning.lab.artifacts.source import original
+from clusterspec.provisioning.lab.artifacts.toolchain import Go
 
 CHARTS = "charts"
 """The folder with the files of a Helm repository."""

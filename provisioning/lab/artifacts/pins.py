@@ -11,7 +11,7 @@ from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Any
 
-from inventory.problem import Problem
+from clusterspec.inventory.problem import Problem
 
 HERE = Path(__file__).parent
 PINS = HERE / "pins.toml"

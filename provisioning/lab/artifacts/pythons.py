@@ -11,9 +11,9 @@ import shutil
 import sys
 from pathlib import Path
 
-from provisioning.lab.artifacts import cache, processes
-from provisioning.lab.artifacts.pins import PythonTree
-from provisioning.lab.artifacts.progress import State, Task
+from clusterspec.provisioning.lab.artifacts import cache, processes
+from clusterspec.provisioning.lab.artifacts.pins import PythonTree
+from clusterspec.provisioning.lab.artifacts.progress import State, Task
 
 INTERPRETER = "python3.11-minimal"  # the Debian package whose version is an input
 _PROGRAM = "/usr/bin/python3.11"

@@ -7,10 +7,10 @@ import shutil
 from collections.abc import Mapping
 from pathlib import Path
 
-from inventory.problem import Problem
-from provisioning.lab.artifacts import cache, processes, toolchain
-from provisioning.lab.artifacts.pins import PRODUCT, GoModule
-from provisioning.lab.artifacts.toolchain import Go
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.lab.artifacts import cache, processes, toolchain
+from clusterspec.provisioning.lab.artifacts.pins import PRODUCT, GoModule
+from clusterspec.provisioning.lab.artifacts.toolchain import Go
 
 
 def original(module: GoModule, go: Go, build_cache: Path) -> Path:

@@ -8,9 +8,9 @@ import sys
 from dataclasses import dataclass
 from pathlib import Path
 
-from inventory.problem import Problem
-from provisioning.lab.artifacts import processes
-from provisioning.lab.artifacts.pins import BuildSettings, Toolchain
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.lab.artifacts import processes
+from clusterspec.provisioning.lab.artifacts.pins import BuildSettings, Toolchain
 
 # The variables for downloads and caches, which the machine may set; any other GO* could change the result.
 _MACHINE = ("GOPROXY", "GOMODCACHE", "GOPATH", "GONOPROXY")

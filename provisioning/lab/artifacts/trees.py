@@ -6,11 +6,11 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from provisioning.lab.artifacts import maven, places, pythons, source
-from provisioning.lab.artifacts.pins import GoModule, MavenTree, Pins, PythonTree
-from provisioning.lab.artifacts.places import Place
-from provisioning.lab.artifacts.progress import Task
-from provisioning.lab.artifacts.toolchain import Go
+from clusterspec.provisioning.lab.artifacts import maven, places, pythons, source
+from clusterspec.provisioning.lab.artifacts.pins import GoModule, MavenTree, Pins, PythonTree
+from clusterspec.provisioning.lab.artifacts.places import Place
+from clusterspec.provisioning.lab.artifacts.progress import Task
+from clusterspec.provisioning.lab.artifacts.toolchain import Go
 
 _Make = Callable[[Place, Path, Task], None]
 

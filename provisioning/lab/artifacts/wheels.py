@@ -9,9 +9,9 @@ import sys
 import sysconfig
 from pathlib import Path
 
-from inventory.problem import Problem
-from provisioning.lab.artifacts import cache, gobuild
-from provisioning.lab.artifacts.pins import Wheel
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.lab.artifacts import cache, gobuild
+from clusterspec.provisioning.lab.artifacts.pins import Wheel
 
 
 def key(wheel: Wheel) -> str:

@@ -17,7 +17,7 @@ from graphlib import CycleError, TopologicalSorter
 from pathlib import Path, PurePosixPath
 from typing import Any
 
-from inventory.problem import Problem
+from clusterspec.inventory.problem import Problem
 
 _HERE = Path(__file__).parent
 REGISTRY = "clusterspec.lab"

@@ -9,11 +9,11 @@ import tarfile
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from provisioning.lab.artifacts import cache, processes
-from provisioning.lab.artifacts.progress import State, Task
-from provisioning.lab.images import staging
-from provisioning.lab.images.definitions import Image
-from provisioning.lab.images.staging import Made
+from clusterspec.provisioning.lab.artifacts import cache, processes
+from clusterspec.provisioning.lab.artifacts.progress import State, Task
+from clusterspec.provisioning.lab.images import staging
+from clusterspec.provisioning.lab.images.definitions import Image
+from clusterspec.provisioning.lab.images.staging import Made
 
 _RECIPE = b"1"  # increase it when this module's output changes for the same inputs
 EPOCH = "1970-01-01T00:00:00Z"

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from pathlib import Path
 
-from provisioning.lab.artifacts import cache, processes
-from provisioning.lab.artifacts.progress import State, Task
+from clusterspec.provisioning.lab.artifacts import cache, processes
+from clusterspec.provisioning.lab.artifacts.progress import State, Task
 
 SCRIPT = Path(__file__).with_name("seed.sh")
 

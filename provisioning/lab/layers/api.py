@@ -14,19 +14,19 @@ from http.server import BaseHTTPRequestHandler
 from typing import TYPE_CHECKING, Any
 from urllib.parse import unquote
 
-from inventory.problem import Problem
-from probes.outcomes import CannotObserve
-from probes.waiting import eventually
-from provisioning.converge import STARTS, ProvisioningFailed, converge
-from provisioning.graph import Layer, Unit
-from provisioning.lab.layers.resources import KINDS
+from clusterspec.inventory.problem import Problem
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.waiting import eventually
+from clusterspec.provisioning.converge import STARTS, ProvisioningFailed, converge
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.layers.resources import KINDS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
     from pathlib import Path
 
-    from provisioning.events import Listener
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.events import Listener
+    from clusterspec.provisioning.lab.lab import Lab
 
 
 @dataclass(slots=True)

@@ -11,17 +11,17 @@ import sys
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
-from provisioning import events
-from provisioning.consent import OPTION, PLAN_OPTION
-from provisioning.lab.lab import REPOSITORY
-from provisioning.rebuild.journal import Journal
+from clusterspec import paths
+from clusterspec.provisioning import events
+from clusterspec.provisioning.consent import OPTION, PLAN_OPTION
+from clusterspec.provisioning.rebuild.journal import Journal
 
 if TYPE_CHECKING:
     from collections.abc import Callable
     from pathlib import Path
 
-    from provisioning.lab.lab import Lab
-    from provisioning.lab.layers.workspace import Shell
+    from clusterspec.provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.layers.workspace import Shell
 
 NAME = "rebuild"
 """The name of its log, and the label of the events after the destroy."""
@@ -75,7 +75,13 @@ class Rehearsal:
 
     def command(self, *options: str, kill: Callable[[], bool] = bool) -> tuple[int, str]:
         """Run the command once; return its status and its output. kill: as in `Shell.run`."""
-        program = ("env", f"PYTHONPATH={REPOSITORY.parent}", sys.executable, "-m", "provisioning.rebuild")
+        program = (
+            "env",
+            f"PYTHONPATH={paths.PACKAGE.parent}",
+            sys.executable,
+            "-m",
+            "clusterspec.provisioning.rebuild",
+        )
         named = (f"--inventory={_inventory(self._lab)}", f"{OPTION}={self._lab.inventory.cluster.name}")
         return self.shell.script(NAME, (*program, *named, *options), kill=kill)
 

@@ -9,15 +9,15 @@ import shutil
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from probes.jsonobjects import part
-from provisioning.lab import machine, network
-from provisioning.lab.units.layer_02_services import identity_provider, repository, vault_api
+from clusterspec.probes.jsonobjects import part
+from clusterspec.provisioning.lab import machine, network
+from clusterspec.provisioning.lab.units.layer_02_services import identity_provider, repository, vault_api
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
     from pathlib import Path
 
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,13 +10,13 @@ import subprocess
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from inventory.problem import Problem
-from provisioning.identity.administration import realm_of
-from provisioning.lab import machine
-from provisioning.lab.lab import needed
-from provisioning.lab.layers import api
-from provisioning.lab.units.layer_01_infrastructure import git_server
-from provisioning.lab.units.layer_02_services import repository
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.identity.administration import realm_of
+from clusterspec.provisioning.lab import machine
+from clusterspec.provisioning.lab.lab import needed
+from clusterspec.provisioning.lab.layers import api
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
+from clusterspec.provisioning.lab.units.layer_02_services import repository
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Mapping, Sequence
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from socketserver import BaseServer
     from typing import IO
 
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 _PROVIDER = "terraform-provider-lab"
 _ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}

@@ -11,15 +11,15 @@ import secrets
 from http import HTTPStatus
 from typing import TYPE_CHECKING
 
-from probes.jsonobjects import part
-from probes.kubeapi import refusal
-from probes.outcomes import NetworkFailure
-from provisioning.secret import Secret
+from clusterspec.probes.cluster.kubeapi import refusal
+from clusterspec.probes.jsonobjects import part
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.provisioning.secret import Secret
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 _CREATED, _CONFLICT = 201, 409
 

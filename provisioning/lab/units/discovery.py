@@ -6,13 +6,13 @@ import importlib
 import pkgutil
 from typing import TYPE_CHECKING, Any
 
-from provisioning.lab import units
+from clusterspec.provisioning.lab import units
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from provisioning.graph import Unit
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.graph import Unit
+    from clusterspec.provisioning.lab.lab import Lab
 
 
 def discover() -> tuple[Unit[Lab], ...]:

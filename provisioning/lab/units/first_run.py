@@ -5,11 +5,11 @@ from __future__ import annotations
 import secrets
 from typing import TYPE_CHECKING
 
-from probes.jsonobjects import JsonObject, part, parts
-from provisioning.gates import Gate
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.provisioning.gates import Gate
 
 if TYPE_CHECKING:
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 
 def succeeded(namespace: str, name: str) -> Gate[Lab]:

@@ -14,18 +14,18 @@ from typing import TYPE_CHECKING
 
 import yaml
 
-from probes import flux
-from probes.jsonobjects import JsonObject, part, parts
-from provisioning.gates import Gate
-from provisioning.graph import Layer, Unit
-from provisioning.lab.lab import REPOSITORY
-from provisioning.lab.units import login_start, outputs, readiness, rollout
-from provisioning.lab.units.layer_01_infrastructure import git_server
+from clusterspec.probes.gitops import flux
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.lab import REPOSITORY
+from clusterspec.provisioning.lab.units import login_start, outputs, readiness, rollout
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
 
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 NAMESPACE = "flux-system"
 INVALID = "BuildFailed: "

@@ -5,15 +5,15 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
-from applications.catalogue import APPLICATIONS
-from probes.oidc.relying_party import Start
-from probes.oidc.walk import Walker
-from provisioning.lab.lab import needed
-from provisioning.lab.units import publishing
-from provisioning.lab.units.layer_01_infrastructure import acme
+from clusterspec.applications.catalogue import APPLICATIONS
+from clusterspec.probes.oidc.relying_party import Start
+from clusterspec.probes.oidc.walk import Walker
+from clusterspec.provisioning.lab.lab import needed
+from clusterspec.provisioning.lab.units import publishing
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import acme
 
 if TYPE_CHECKING:
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 _SECONDS = 5.0
 

@@ -6,15 +6,15 @@ from dataclasses import replace
 from http import HTTPStatus
 from typing import TYPE_CHECKING
 
-from probes import http
-from probes.http import Response
-from provisioning.lab.units import readiness
-from provisioning.lab.units.layer_01_infrastructure import acme
+from clusterspec.probes.web import http
+from clusterspec.probes.web.http import Response
+from clusterspec.provisioning.lab.units import readiness
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import acme
 
 if TYPE_CHECKING:
-    from probes.outcomes import NetworkFailure
-    from probes.vantage import NamespaceVantage
-    from provisioning.lab.lab import Lab
+    from clusterspec.probes.outcomes import NetworkFailure
+    from clusterspec.probes.vantage import NamespaceVantage
+    from clusterspec.provisioning.lab.lab import Lab
 
 
 def visitor(lab: Lab) -> NamespaceVantage:

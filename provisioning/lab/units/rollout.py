@@ -5,14 +5,14 @@ from __future__ import annotations
 from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING
 
-from probes.kubernetes import Workload, pods, workloads
-from provisioning.gates import Gate
+from clusterspec.probes.kubernetes import Workload, pods, workloads
+from clusterspec.provisioning.gates import Gate
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from probes.kubeobjects import Pod
-    from provisioning.lab.lab import Lab
+    from clusterspec.probes.cluster.kubeobjects import Pod
+    from clusterspec.provisioning.lab.lab import Lab
 
 CRASH_LOOP, WITHIN = 5, timedelta(minutes=10)
 """A pod whose containers restarted this often, this soon after its start, counts as crash-looping.

@@ -9,20 +9,24 @@ from typing import TYPE_CHECKING
 
 import yaml
 
-from provisioning.identity.administration import origin
-from provisioning.lab.images.definitions import REGISTRY
-from provisioning.lab.lab import REPOSITORY
-from provisioning.lab.units.layer_00_persistent_auth import sealed_files
-from provisioning.lab.units.layer_01_infrastructure import acme, registry_mirrors, upstream_registry
-from provisioning.lab.units.layer_02_services import identity_provider
-from provisioning.lab.units.layer_02_services.platform_secrets import encoded
-from provisioning.lab.units.layer_02_services.powerdns_api import EXPIRE, MINIMUM
-from provisioning.lab.units.layer_03_configuration import relying_parties
+from clusterspec.provisioning.identity.administration import origin
+from clusterspec.provisioning.lab.images.definitions import REGISTRY
+from clusterspec.provisioning.lab.lab import REPOSITORY
+from clusterspec.provisioning.lab.units.layer_00_persistent_auth import sealed_files
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import (
+    acme,
+    registry_mirrors,
+    upstream_registry,
+)
+from clusterspec.provisioning.lab.units.layer_02_services import identity_provider
+from clusterspec.provisioning.lab.units.layer_02_services.platform_secrets import encoded
+from clusterspec.provisioning.lab.units.layer_02_services.powerdns_api import EXPIRE, MINIMUM
+from clusterspec.provisioning.lab.units.layer_03_configuration import relying_parties
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 _CHARTS = ("cert-manager", "external-dns", "external-secrets", "metallb", "sealed-secrets")
 """Their values take the name and the tag of an image separately."""

@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from provisioning.lab.artifacts import build, cache, gobuild, pins, places, source, toolchain
-from provisioning.lab.artifacts.__main__ import main
-from provisioning.lab.artifacts.progress import State, Task, Tick
+from clusterspec.provisioning.lab.artifacts import build, cache, gobuild, pins, places, source, toolchain
+from clusterspec.provisioning.lab.artifacts.__main__ import main
+from clusterspec.provisioning.lab.artifacts.progress import State, Task, Tick
 
 KEY = cache.key({"input": b"1"})
 

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from provisioning.lab.artifacts import cache
+from clusterspec.provisioning.lab.artifacts import cache
 
 KEY = cache.key({"input": b"1"})
 
@@ -139,7 +139,7 @@ def builder(root: Path, made: str) -> subprocess.Popen[str]:
     script = f"""
         import sys, time
         from pathlib import Path
-        from provisioning.lab.artifacts import cache
+        from clusterspec.provisioning.lab.artifacts import cache
         def make(folder):
             (folder / "half").touch()
             print("begun", flush=True)

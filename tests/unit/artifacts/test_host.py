@@ -10,9 +10,9 @@ from pathlib import Path
 
 import pytest
 
-from inventory.problem import Problem
-from provisioning.lab.artifacts import debian, toolchain, wheels
-from provisioning.lab.artifacts.pins import BuildSettings, Check, DebianPackage, Toolchain, Wheel
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.lab.artifacts import debian, toolchain, wheels
+from clusterspec.provisioning.lab.artifacts.pins import BuildSettings, Check, DebianPackage, Toolchain, Wheel
 
 
 def script(path: Path, body: str) -> Path:

@@ -11,9 +11,9 @@ from pathlib import Path
 import pytest
 import yaml
 
-from provisioning.lab.artifacts import manifests, pins
-from provisioning.lab.artifacts.pins import Chart, GoModule
-from provisioning.lab.artifacts.toolchain import Go
+from clusterspec.provisioning.lab.artifacts import manifests, pins
+from clusterspec.provisioning.lab.artifacts.pins import Chart, GoModule
+from clusterspec.provisioning.lab.artifacts.toolchain import Go
 
 CHART = Chart("chart", {"deploy/*.yaml": "crds"})
 

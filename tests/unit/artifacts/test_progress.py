@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 
-from inventory.problem import Problem
-from provisioning.lab.artifacts import processes
-from provisioning.lab.artifacts.progress import Console, State, Task, Tick
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.lab.artifacts import processes
+from clusterspec.provisioning.lab.artifacts.progress import Console, State, Task, Tick
 
 
 class Terminal(io.StringIO):

@@ -5,10 +5,10 @@ from __future__ import annotations
 import subprocess
 from pathlib import Path
 
-from provisioning.lab.artifacts import debian, pins
-from provisioning.lab.artifacts.progress import Task, silent
-from provisioning.lab.images import definitions, layout, plant, seed
-from provisioning.lab.images.staging import Made
+from clusterspec.provisioning.lab.artifacts import debian, pins
+from clusterspec.provisioning.lab.artifacts.progress import Task, silent
+from clusterspec.provisioning.lab.images import definitions, layout, plant, seed
+from clusterspec.provisioning.lab.images.staging import Made
 
 # A second containerd, as private as the first. It runs a container on the network of its own namespace.
 USE = """

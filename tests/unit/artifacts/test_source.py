@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pytest
 
-from inventory.problem import Problem
-from provisioning.lab.artifacts import gobuild, pins, source
-from provisioning.lab.artifacts.pins import Edit, GoModule
-from provisioning.lab.artifacts.toolchain import Go
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.lab.artifacts import gobuild, pins, source
+from clusterspec.provisioning.lab.artifacts.pins import Edit, GoModule
+from clusterspec.provisioning.lab.artifacts.toolchain import Go
 
 
 @pytest.fixture

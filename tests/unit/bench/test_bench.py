@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bench import logins
 from bench.outage import outage
-from provisioning.events import Outcome, PhaseEvent
+from clusterspec.provisioning.events import Outcome, PhaseEvent
 
 
 def phase(unit: str, started: float, seconds: float, build: str = "b") -> PhaseEvent:

@@ -14,31 +14,31 @@ from typing import NamedTuple
 import pytest
 import requests
 
-from probes import access
-from probes.apiserver import ApiHealth, WriteRefused
-from probes.dns import Answer
-from probes.expiry import Validity
-from probes.exposure import Visit
-from probes.flux import Download
-from probes.http import Response
-from probes.leftovers import Leftovers
-from probes.notify import Capture, Traffic
-from probes.oidc import signin
-from probes.oidc.discovery import Discovery
-from probes.oidc.relying_party import Refusal
-from probes.oidc.tokens import RefusedExchange
-from probes.oidc.walk import Page
-from probes.outcomes import CannotObserve, NetworkFailure
-from probes.planned import Answered
-from probes.sessions import Announced
-from probes.tcp import Connected
-from probes.tls import Handshake
-from probes.transfer import CutAfterOpening, RefusedTransfer, Stalled
+from clusterspec.probes.cluster import access
+from clusterspec.probes.cluster.apiserver import ApiHealth, WriteRefused
+from clusterspec.probes.gitops.flux import Download
+from clusterspec.probes.leftovers import Leftovers
+from clusterspec.probes.nameservers.dns import Answer
+from clusterspec.probes.nameservers.notify import Capture, Traffic
+from clusterspec.probes.nameservers.transfer import CutAfterOpening, RefusedTransfer, Stalled
+from clusterspec.probes.network.tcp import Connected
+from clusterspec.probes.oidc import signin
+from clusterspec.probes.oidc.discovery import Discovery
+from clusterspec.probes.oidc.relying_party import Refusal
+from clusterspec.probes.oidc.tokens import RefusedExchange
+from clusterspec.probes.oidc.walk import Page
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.pki.expiry import Validity
+from clusterspec.probes.pki.tls import Handshake
+from clusterspec.probes.planned import Answered
+from clusterspec.probes.web.exposure import Visit
+from clusterspec.probes.web.http import Response
+from clusterspec.probes.web.sessions import Announced
+from clusterspec.workbench.accounts import UNEXPECTED
 from tests.house.code import ROOT
 from tests.unit.blinding.outcomes import BAD, Outcome, blind
 from tests.unit.blinding.walk import HOST, Place, call, functions
 from tests.unit.probes.servers import Authority
-from workbench.accounts import UNEXPECTED
 
 BOUND = 120.0
 """Seconds that a call may take on a busy machine; many end after 0.5 s, none waits for ever."""

@@ -14,11 +14,11 @@ import pytest
 import pytest_bdd
 import urllib3
 
-import steps
-from inventory import Planned, load
-from probes.kubeapi import Api
-from probes.outcomes import CannotObserve
-from probes.vantage import LocalVantage
+from clusterspec import steps
+from clusterspec.inventory import Planned, load
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import LocalVantage
 from tests.house.code import ROOT
 from tests.unit.blinding.outcomes import Blind, Outcome
 
@@ -26,10 +26,10 @@ Step = Callable[..., object]
 ASKED = 25
 """At least so many can be asked in this way; the others need an object that exists."""
 TRUE_OF_NOTHING: Mapping[str, str] = {
-    "steps.bootstrap.order.nothing_was_missing": "its scenario also requires that no event was deleted yet",
-    "steps.nodes.control_plane.tokens_expire": "a cluster on Talos has no bootstrap token",
-    "steps.platform.workloads.rollouts_are_finished": "its scenario also requires a workload",
-    "steps.certificates.issuance.only_dns01_challenges": "an hour may pass without a challenge",
+    "clusterspec.steps.bootstrap.order.nothing_was_missing": "its scenario also requires that no event was deleted yet",
+    "clusterspec.steps.nodes.control_plane.tokens_expire": "a cluster on Talos has no bootstrap token",
+    "clusterspec.steps.platform.workloads.rollouts_are_finished": "its scenario also requires a workload",
+    "clusterspec.steps.certificates.issuance.only_dns01_challenges": "an hour may pass without a challenge",
 }
 """Steps that are rightly true of nothing, with the reason."""
 NOTHING = Blind(Outcome("nothing", ConnectionRefusedError("refused"), program=(0, "")), 0)
@@ -116,11 +116,11 @@ def found(monkeypatch: pytest.MonkeyPatch) -> Iterator[Steps]:
     monkeypatch.setattr(pytest_bdd, "scenarios", lambda *_names: None)
     for kind in ("given", "when", "then"):
         monkeypatch.setattr(pytest_bdd, kind, decorator(kind))
-    for one in pkgutil.walk_packages(steps.__path__, "steps."):
+    for one in pkgutil.walk_packages(steps.__path__, "clusterspec.steps."):
         importlib.import_module(one.name)
     yield every
     for name in set(sys.modules) - before:
-        if name.startswith("steps."):
+        if name.startswith("clusterspec.steps."):
             del sys.modules[name]
 
 

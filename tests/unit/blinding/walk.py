@@ -13,25 +13,24 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any
 
-import applications
-import probes
-from inventory import RelyingParty
-from probes.access import Identity
-from probes.backups import Snapshot
-from probes.etcd import Certificates
-from probes.flux import Source
-from probes.git import Remote
-from probes.ingresses import Ingress
-from probes.kubeapi import Api
-from probes.kubeobjects import Service
-from probes.node import shell_host
-from probes.oidc.relying_party import Access
-from probes.oidc.tokens import Client
-from probes.oidc.walk import Page, Walker
-from probes.vault import VaultClient
-from provisioning.secret import Secret
+from clusterspec import aliases, applications, probes
+from clusterspec.inventory import RelyingParty
+from clusterspec.probes.cluster.access import Identity
+from clusterspec.probes.cluster.backups import Snapshot
+from clusterspec.probes.cluster.etcd import Certificates
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.cluster.kubeobjects import Service
+from clusterspec.probes.gitops.flux import Source
+from clusterspec.probes.gitops.git import Remote
+from clusterspec.probes.nodes.node import shell_host
+from clusterspec.probes.oidc.relying_party import Access
+from clusterspec.probes.oidc.tokens import Client
+from clusterspec.probes.oidc.walk import Page, Walker
+from clusterspec.probes.secret_stores.vault import VaultClient
+from clusterspec.probes.web.ingresses import Ingress
+from clusterspec.provisioning.secret import Secret
+from clusterspec.workbench.accounts import _Administration as Administered
 from tests.unit.blinding.outcomes import Blind
-from workbench.accounts import _Administration as Administered
 
 HOST = "app.example.org"
 URL = f"https://{HOST}/path?code=c&state=s&client_id=x"
@@ -125,7 +124,7 @@ def modules() -> Iterator[ModuleType]:
 def functions() -> Mapping[str, Callable[..., object]]:
     """All public functions that observe, by "MODULE.NAME"."""
     return {
-        f"{module.__name__}.{name}": function
+        f"{aliases.stored(module.__name__)}.{name}": function
         for module in modules()
         for name, function in vars(module).items()
         if inspect.isfunction(function)
@@ -137,7 +136,7 @@ def functions() -> Mapping[str, Callable[..., object]]:
 
 def _observes(function: Callable[..., object]) -> bool:
     kinds = set(map(_kind, inspect.signature(function).parameters.values()))
-    in_browser = function.__module__.startswith("probes.browser.") and "Page" in kinds
+    in_browser = function.__module__.startswith("clusterspec.probes.browser.") and "Page" in kinds
     return in_browser or bool(kinds & {*FROM, "Site"})
 
 

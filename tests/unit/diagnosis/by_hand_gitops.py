@@ -6,13 +6,13 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
-from diagnosis.chapters import gitops
-from diagnosis.look import Unseen
-from inventory import Gitops
-from probes import flux_troubles as troubles
-from probes.flux import Alert, Download, HelmRelease, Kustomization, Source, Upgrade
-from probes.kubeobjects import Workload
-from probes.ownership import Held, Holdings, Shared
+from clusterspec.diagnosis.chapters import gitops
+from clusterspec.diagnosis.look import Unseen
+from clusterspec.inventory import Gitops
+from clusterspec.probes.cluster.kubeobjects import Workload
+from clusterspec.probes.gitops import flux_troubles as troubles
+from clusterspec.probes.gitops.flux import Alert, Download, HelmRelease, Kustomization, Source, Upgrade
+from clusterspec.probes.gitops.ownership import Held, Holdings, Shared
 
 NOW = datetime(2026, 12, 22, 16, 0, tzinfo=UTC)
 SPACE, MINUTE = "flux-system", timedelta(minutes=1)

@@ -7,7 +7,7 @@ from dataclasses import replace
 from datetime import UTC, datetime
 from typing import Any
 
-from diagnosis.chapters.identity import (
+from clusterspec.diagnosis.chapters.identity import (
     DISABLED,
     ID_TOKEN,
     USERINFO,
@@ -19,16 +19,16 @@ from diagnosis.chapters.identity import (
     Registered,
     Step,
 )
-from diagnosis.look import Unseen
-from probes.http import Response
-from probes.oidc.relying_party import Start
-from probes.oidc.signin import CREDENTIALS, FORBIDDEN, REDIRECT_URI, Denied, LoginPage
-from probes.oidc.tokens import RefusedExchange
-from probes.oidc.walk import Page
-from probes.outcomes import Untrusted
-from probes.restarts import Missing, WaitedFor, Waiting
-from probes.tls import Handshake
-from probes.vault import Logins
+from clusterspec.diagnosis.look import Unseen
+from clusterspec.probes.oidc.relying_party import Start
+from clusterspec.probes.oidc.signin import CREDENTIALS, FORBIDDEN, REDIRECT_URI, Denied, LoginPage
+from clusterspec.probes.oidc.tokens import RefusedExchange
+from clusterspec.probes.oidc.walk import Page
+from clusterspec.probes.outcomes import Untrusted
+from clusterspec.probes.pki.tls import Handshake
+from clusterspec.probes.secret_stores.vault import Logins
+from clusterspec.probes.web.http import Response
+from clusterspec.probes.workloads.restarts import Missing, WaitedFor, Waiting
 
 HOST = "auth.example.org"
 ISSUER = f"https://{HOST}/realms/platform"

@@ -7,23 +7,23 @@ from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from diagnosis.chapters import certificates, dns, ingress, public_path
-from diagnosis.chapters.certificates import Website
-from diagnosis.look import Unseen
-from probes.apiserver import ApiHealth, HttpStatus
-from probes.cert_manager import CertificateResource, Issuer, Solver
-from probes.dns import Answer
-from probes.exposure import Visit
-from probes.http import Response
-from probes.ingresses import Ingress, IngressClass
-from probes.kubeobjects import Workload
-from probes.outcomes import Refused, Reset, TimedOut
-from probes.powerdns import Pod, Service
-from probes.routes import NetworkPath, NoRoute
-from probes.sessions import Announced, Idle
-from probes.tcp import Connected
-from probes.tls import Handshake
-from probes.transfer import CutAfterOpening, Record, RefusedTransfer, Transferred
+from clusterspec.diagnosis.chapters import certificates, dns, ingress, public_path
+from clusterspec.diagnosis.chapters.certificates import Website
+from clusterspec.diagnosis.look import Unseen
+from clusterspec.probes.cluster.apiserver import ApiHealth, HttpStatus
+from clusterspec.probes.cluster.kubeobjects import Workload
+from clusterspec.probes.nameservers.dns import Answer
+from clusterspec.probes.nameservers.powerdns import Pod, Service
+from clusterspec.probes.nameservers.transfer import CutAfterOpening, Record, RefusedTransfer, Transferred
+from clusterspec.probes.network.routes import NetworkPath, NoRoute
+from clusterspec.probes.network.tcp import Connected
+from clusterspec.probes.outcomes import Refused, Reset, TimedOut
+from clusterspec.probes.pki.cert_manager import CertificateResource, Issuer, Solver
+from clusterspec.probes.pki.tls import Handshake
+from clusterspec.probes.web.exposure import Visit
+from clusterspec.probes.web.http import Response
+from clusterspec.probes.web.ingresses import Ingress, IngressClass
+from clusterspec.probes.web.sessions import Announced, Idle
 
 ZONE, SITE, PUBLIC = "example.org", "test.example.org", "203.0.113.5"
 FIRST, SECOND = "ns1.example.org", "ns2.example.org"

@@ -8,25 +8,25 @@ from datetime import UTC, datetime
 from ipaddress import IPv4Address, IPv4Network
 from typing import Any
 
-from diagnosis.chapters import control_plane, networking, nodes
-from diagnosis.look import Unseen
-from inventory import Node as Planned
-from probes.access import Allowed, BootstrapToken, Identity
-from probes.apiserver import ApiHealth, HttpStatus
-from probes.dns import Answer
-from probes.etcd import Member, Status
-from probes.expiry import Validity
-from probes.http import Response
-from probes.kubeobjects import Condition, Node, Pod, Workload
-from probes.leadership import Leadership
-from probes.metallb import AddressPool, Advertisement
-from probes.node import ClockOffset, Interface
-from probes.objects import Object
-from probes.outcomes import Refused, TimedOut, Unreachable
-from probes.resolvers import Resolver
-from probes.routes import Hop, NoRoute
-from probes.supervised import NodeService, ServiceState
-from probes.tcp import Connected
+from clusterspec.diagnosis.chapters import control_plane, networking, nodes
+from clusterspec.diagnosis.look import Unseen
+from clusterspec.inventory import Node as Planned
+from clusterspec.probes.cluster.access import Allowed, BootstrapToken, Identity
+from clusterspec.probes.cluster.apiserver import ApiHealth, HttpStatus
+from clusterspec.probes.cluster.etcd import Member, Status
+from clusterspec.probes.cluster.kubeobjects import Condition, Node, Pod, Workload
+from clusterspec.probes.cluster.leadership import Leadership
+from clusterspec.probes.cluster.objects import Object
+from clusterspec.probes.nameservers.dns import Answer
+from clusterspec.probes.nameservers.resolvers import Resolver
+from clusterspec.probes.network.metallb import AddressPool, Advertisement
+from clusterspec.probes.network.routes import Hop, NoRoute
+from clusterspec.probes.network.tcp import Connected
+from clusterspec.probes.nodes.node import ClockOffset, Interface
+from clusterspec.probes.nodes.supervised import NodeService, ServiceState
+from clusterspec.probes.outcomes import Refused, TimedOut, Unreachable
+from clusterspec.probes.pki.expiry import Validity
+from clusterspec.probes.web.http import Response
 from tests.unit.diagnosis.by_hand_names import NAMES
 
 CONTROL = {"controlplane0": "10.0.1.1", "controlplane1": "10.0.1.2", "controlplane2": "10.0.1.3"}

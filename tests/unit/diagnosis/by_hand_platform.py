@@ -7,21 +7,21 @@ from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from diagnosis.chapters import bootstrap, platform, secrets
-from diagnosis.look import Unseen
-from probes.backups import CronJob, Revision, Snapshot
-from probes.certificates import Certificate, Pair
-from probes.dependencies import Needs
-from probes.expiry import Validity
-from probes.external_secrets import ExternalSecret, Source, Store
-from probes.kubeobjects import Pod, Workload
-from probes.literals import Literal, Search
-from probes.mirrors import Mirror
-from probes.rollouts import ApiService, Budget, NextPod, Rollout
-from probes.seal import SealStatus
-from probes.sealed_secrets import Key, SealedSecret
-from probes.secrets import Consumer, SecretDigests
-from probes.storage import Claim
+from clusterspec.diagnosis.chapters import bootstrap, platform, secrets
+from clusterspec.diagnosis.look import Unseen
+from clusterspec.probes.cluster.backups import CronJob, Revision, Snapshot
+from clusterspec.probes.cluster.kubeobjects import Pod, Workload
+from clusterspec.probes.cluster.storage import Claim
+from clusterspec.probes.nodes.mirrors import Mirror
+from clusterspec.probes.pki.certificates import Certificate, Pair
+from clusterspec.probes.pki.expiry import Validity
+from clusterspec.probes.secret_stores.external_secrets import ExternalSecret, Source, Store
+from clusterspec.probes.secret_stores.literals import Literal, Search
+from clusterspec.probes.secret_stores.seal import SealStatus
+from clusterspec.probes.secret_stores.sealed_secrets import Key, SealedSecret
+from clusterspec.probes.secret_stores.secrets import Consumer, SecretDigests
+from clusterspec.probes.workloads.dependencies import Needs
+from clusterspec.probes.workloads.rollouts import ApiService, Budget, NextPod, Rollout
 
 NOW = datetime(2026, 11, 30, 22, 44, tzinfo=UTC)
 

@@ -16,15 +16,15 @@ from typing import Any
 
 import pytest
 
-import probes
-from diagnosis import facts
-from probes.apiserver import ApiHealth
-from probes.backups import NotRestored
-from probes.http import Response
-from probes.oidc.tokens import Tokens
-from probes.outcomes import CannotObserve, NetworkFailure, Refused, TimedOut
-from probes.storage import StorageClass
-from probes.transfer import Record, Transferred
+from clusterspec import aliases, probes
+from clusterspec.diagnosis import facts
+from clusterspec.probes.cluster.apiserver import ApiHealth
+from clusterspec.probes.cluster.backups import NotRestored
+from clusterspec.probes.cluster.storage import StorageClass
+from clusterspec.probes.nameservers.transfer import Record, Transferred
+from clusterspec.probes.oidc.tokens import Tokens
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, Refused, TimedOut
+from clusterspec.probes.web.http import Response
 
 LEFT_OUT = {
     "probes.browser.site.Held": "holds cookies",
@@ -42,14 +42,14 @@ LEFT_OUT = {
 
 
 def kinds() -> Iterator[type]:
-    for module in pkgutil.walk_packages(probes.__path__, "probes."):
+    for module in pkgutil.walk_packages(probes.__path__, "clusterspec.probes."):
         for kind in vars(importlib.import_module(module.name)).values():
             if isinstance(kind, type) and dataclasses.is_dataclass(kind) and kind.__module__ == module.name:
                 yield kind
 
 
 def name(kind: type) -> str:
-    return f"{kind.__module__}.{kind.__qualname__}"
+    return f"{aliases.stored(kind.__module__)}.{kind.__qualname__}"
 
 
 KINDS = [kind for kind in kinds() if name(kind) not in LEFT_OUT]

@@ -11,17 +11,17 @@ from typing import Any
 
 import pytest
 
-from diagnosis import facts
-from diagnosis.causes import discover
-from diagnosis.chapters import identity
-from diagnosis.incident import Evidence
-from diagnosis.look import Subject, Unseen
-from diagnosis.scenario import Name
-from faults import subject
-from probes.http import Response
-from probes.oidc.discovery import Discovery
-from probes.oidc.tokens import Client, RefusedExchange
-from probes.outcomes import Refused
+from clusterspec.diagnosis import facts
+from clusterspec.diagnosis.causes import discover
+from clusterspec.diagnosis.chapters import identity
+from clusterspec.diagnosis.incident import Evidence
+from clusterspec.diagnosis.look import Subject, Unseen
+from clusterspec.diagnosis.scenario import Name
+from clusterspec.faults import subject
+from clusterspec.probes.oidc.discovery import Discovery
+from clusterspec.probes.oidc.tokens import Client, RefusedExchange
+from clusterspec.probes.outcomes import Refused
+from clusterspec.probes.web.http import Response
 from tests.unit.diagnosis import by_hand_identity
 from tests.unit.faults.made import target
 

@@ -12,16 +12,16 @@ from typing import Any
 
 import pytest
 
-from diagnosis import causes, facts, look
-from diagnosis.causes import FACTS, Naming
-from diagnosis.chapters import storage
-from diagnosis.incident import Incident
-from diagnosis.look import Sight, Subject, Unseen, seen
-from faults import subject
-from faults.fault import discover, relation
-from probes.kubeapi import Api
-from probes.storage import StorageClass
-from reports.model import Attachment, Observation, Scenario, Step, Verdict
+from clusterspec.diagnosis import causes, facts, look
+from clusterspec.diagnosis.causes import FACTS, Naming
+from clusterspec.diagnosis.chapters import storage
+from clusterspec.diagnosis.incident import Incident
+from clusterspec.diagnosis.look import Sight, Subject, Unseen, seen
+from clusterspec.faults import subject
+from clusterspec.faults.fault import discover, relation
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.cluster.storage import StorageClass
+from clusterspec.reports.model import Attachment, Observation, Scenario, Step, Verdict
 from tests.proof.record import recording
 from tests.unit.faults.made import target
 from tests.unit.reports.made import run

@@ -7,15 +7,16 @@ from dataclasses import replace
 
 import pytest
 
-from diagnosis.chapters import nodes
-from diagnosis.look import Subject
-from faults import subject
-from probes import anonymous, tcp
-from probes.http import Response
-from probes.outcomes import CannotObserve, NetworkFailure, TimedOut
-from probes.supervised import NodeService, ServiceState
-from probes.tcp import Connected
-from probes.vantage import LocalVantage, Vantage
+from clusterspec.diagnosis.chapters import nodes
+from clusterspec.diagnosis.look import Subject
+from clusterspec.faults import subject
+from clusterspec.probes.network import tcp
+from clusterspec.probes.network.tcp import Connected
+from clusterspec.probes.nodes.supervised import NodeService, ServiceState
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut
+from clusterspec.probes.vantage import LocalVantage, Vantage
+from clusterspec.probes.web import anonymous
+from clusterspec.probes.web.http import Response
 from tests.unit.faults.made import target
 
 SILENT = TimedOut(3.0)

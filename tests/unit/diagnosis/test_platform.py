@@ -11,15 +11,15 @@ from typing import Any, cast
 
 import pytest
 
-from diagnosis.causes import discover
-from diagnosis.chapters import bootstrap, platform, secrets
-from diagnosis.look import Subject, Unseen
-from faults import subject
-from inventory.services import Credential
-from probes.backups import CronJob, NotRestored, Revision
-from probes.outcomes import CannotObserve, TimedOut
-from probes.seal import SealStatus
-from probes.vantage import Completed
+from clusterspec.diagnosis.causes import discover
+from clusterspec.diagnosis.chapters import bootstrap, platform, secrets
+from clusterspec.diagnosis.look import Subject, Unseen
+from clusterspec.faults import subject
+from clusterspec.inventory.services import Credential
+from clusterspec.probes.cluster.backups import CronJob, NotRestored, Revision
+from clusterspec.probes.outcomes import CannotObserve, TimedOut
+from clusterspec.probes.secret_stores.seal import SealStatus
+from clusterspec.probes.vantage import Completed
 from tests.unit.diagnosis.by_hand_platform import MISSED, NOW, PLATFORM, REFUSED, SECRETS, job
 from tests.unit.diagnosis.test_recordings import made
 from tests.unit.faults.made import target

@@ -10,12 +10,12 @@ from typing import Any
 
 import pytest
 
-from diagnosis import facts
-from diagnosis.causes import discover, tables
-from diagnosis.incident import Evidence, Incident, contradicted, never
-from diagnosis.scenario import Name
-from faults import fault
-from reports.model import Finding
+from clusterspec.diagnosis import facts
+from clusterspec.diagnosis.causes import discover, tables
+from clusterspec.diagnosis.incident import Evidence, Incident, contradicted, never
+from clusterspec.diagnosis.scenario import Name
+from clusterspec.faults import fault
+from clusterspec.reports.model import Finding
 from tests.unit.diagnosis import (
     by_hand_gitops,
     by_hand_identity,

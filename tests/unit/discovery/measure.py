@@ -14,9 +14,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, get_args
 
-from inventory import Inventory, load
-from inventory.grammar import REQUIRED, Key, adapter, bare, is_list, is_named, is_table, keys
-from inventory.load import checked
+from clusterspec.inventory import Inventory, load
+from clusterspec.inventory.grammar import REQUIRED, Key, adapter, bare, is_list, is_named, is_table, keys
+from clusterspec.inventory.load import checked
 from tests.house.code import ROOT
 
 LAB = ROOT / "inventories/lab.toml"

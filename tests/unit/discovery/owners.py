@@ -8,7 +8,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-from inventory import Inventory
+from clusterspec.inventory import Inventory
 from tests.unit.discovery.paper import Objects
 
 LABELS = {"name": "app.kubernetes.io/name", "part": "app.kubernetes.io/component"}

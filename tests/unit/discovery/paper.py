@@ -19,20 +19,25 @@ from urllib.parse import urlsplit
 
 import yaml
 
-from inventory import Inventory
-from probes.kubeapi import Api
-from probes.vantage import LocalVantage
-from provisioning.lab import certificates
-from provisioning.lab.artifacts.build import Artifacts
-from provisioning.lab.images import definitions
-from provisioning.lab.lab import REPOSITORY, Lab
-from provisioning.lab.topology import from_inventory
-from provisioning.lab.units import kustomization, settings
-from provisioning.lab.units.layer_00_persistent_auth import sealed_files
-from provisioning.lab.units.layer_01_infrastructure import acme, coredns, upstream_registry
-from provisioning.lab.units.layer_02_services import platform_secrets, trust, vault_configuration, zone
-from provisioning.lab.units.layer_03_configuration import relying_parties
-from repository.reading.substitution import Variables
+from clusterspec.inventory import Inventory
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.vantage import LocalVantage
+from clusterspec.provisioning.lab import certificates
+from clusterspec.provisioning.lab.artifacts.build import Artifacts
+from clusterspec.provisioning.lab.images import definitions
+from clusterspec.provisioning.lab.lab import REPOSITORY, Lab
+from clusterspec.provisioning.lab.topology import from_inventory
+from clusterspec.provisioning.lab.units import kustomization, settings
+from clusterspec.provisioning.lab.units.layer_00_persistent_auth import sealed_files
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import acme, coredns, upstream_registry
+from clusterspec.provisioning.lab.units.layer_02_services import (
+    platform_secrets,
+    trust,
+    vault_configuration,
+    zone,
+)
+from clusterspec.provisioning.lab.units.layer_03_configuration import relying_parties
+from clusterspec.repository.reading.substitution import Variables
 from tests.unit.probes.servers import serving
 from tests.unit.provisioning.kubeconfigs import written
 

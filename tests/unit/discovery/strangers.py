@@ -13,9 +13,9 @@ from typing import Any
 
 import tomli_w
 
-from discovery.draft import Sources
-from inventory import Inventory, load
-from inventory.load import checked
+from clusterspec.discovery.draft import Sources
+from clusterspec.inventory import Inventory, load
+from clusterspec.inventory.load import checked
 from tests.unit.discovery import paper, town
 from tests.unit.discovery.measure import LAB, truth
 from tests.unit.probes.sites import sites

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from inventory import load
-from inventory.__main__ import main
+from clusterspec.inventory import load
+from clusterspec.inventory.__main__ import main
 from tests.unit.discovery import paper
 from tests.unit.discovery.measure import LAB
 

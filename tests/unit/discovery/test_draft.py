@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 
-from discovery.draft import draft, written
-from discovery.fact import Fact
-from inventory.load import checked
+from clusterspec.discovery.draft import draft, written
+from clusterspec.discovery.fact import Fact
+from clusterspec.inventory.load import checked
 from tests.unit.discovery import paper
 from tests.unit.discovery.measure import measure
 from tests.unit.discovery.strangers import Stranger, stranger

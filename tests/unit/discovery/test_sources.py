@@ -11,12 +11,12 @@ from typing import Any
 
 import pytest
 
-from discovery import checkout, front, machines
-from discovery.draft import Sources, draft
-from discovery.fact import Fact
-from inventory import load
-from inventory.load import checked
-from probes.vantage import Completed
+from clusterspec.discovery import checkout, front, machines
+from clusterspec.discovery.draft import Sources, draft
+from clusterspec.discovery.fact import Fact
+from clusterspec.inventory import load
+from clusterspec.inventory.load import checked
+from clusterspec.probes.vantage import Completed
 from tests.house.code import ROOT
 from tests.unit.discovery import owners, paper
 from tests.unit.discovery.measure import measure

@@ -15,10 +15,10 @@ from urllib.parse import urlencode, urlsplit
 import dns.message
 import dns.rrset
 
-from inventory import Inventory
-from probes.vantage import Completed, LocalVantage
-from provisioning.lab.lab import MANIFESTS
-from provisioning.lab.units.layer_02_services.zone import wanted
+from clusterspec.inventory import Inventory
+from clusterspec.probes.vantage import Completed, LocalVantage
+from clusterspec.provisioning.lab.lab import MANIFESTS
+from clusterspec.provisioning.lab.units.layer_02_services.zone import wanted
 from tests.unit.probes.servers import Threaded, serving
 from tests.unit.probes.sites import Answer, Asked, Said
 

@@ -8,10 +8,10 @@ from functools import cache
 from pathlib import Path
 from typing import Any, cast
 
-from faults.fault import Fault
-from inventory import Gitops, load
-from provisioning.gates import Gate
-from provisioning.target import Target
+from clusterspec.faults.fault import Fault
+from clusterspec.inventory import Gitops, load
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.target import Target
 
 GOOD = Path(__file__).parents[3] / "inventories/lab.toml"
 

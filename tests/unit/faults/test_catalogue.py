@@ -12,22 +12,22 @@ from typing import Any
 import pytest
 from pytest_bdd.gherkin_parser import Scenario, get_gherkin_document
 
-from applications.catalogue import APPLICATIONS
-from diagnosis import causes
-from diagnosis.incident import never
-from diagnosis.scenario import Name
-from faults import reach, symptoms
-from faults.fault import Fault, discover, relation
-from faults.kinds import kubernetes
-from faults.kinds.kubernetes import ObjectChanged
-from faults.kinds.together import Together
-from faults.words import filled
-from fixtures import rows
-from inventory import load
-from probes.kubernetes import Workload
-from probes.outcomes import Refused
-from provisioning.target import Target
-from repository import rule as rules
+from clusterspec.applications.catalogue import APPLICATIONS
+from clusterspec.diagnosis import causes
+from clusterspec.diagnosis.incident import never
+from clusterspec.diagnosis.scenario import Name
+from clusterspec.faults import reach, symptoms
+from clusterspec.faults.fault import Fault, discover, relation
+from clusterspec.faults.kinds import kubernetes
+from clusterspec.faults.kinds.kubernetes import ObjectChanged
+from clusterspec.faults.kinds.together import Together
+from clusterspec.faults.words import filled
+from clusterspec.inventory import load
+from clusterspec.probes.kubernetes import Workload
+from clusterspec.probes.outcomes import Refused
+from clusterspec.provisioning.target import Target
+from clusterspec.repository import rule as rules
+from clusterspec.runner import rows
 from tests.unit.faults.made import target
 
 ROOT = Path(__file__).parents[3]
@@ -143,7 +143,7 @@ def test_the_cause_of_a_fault_is_a_known_one_that_can_be_recognised(fault: Fault
 
 @pytest.mark.parametrize("slug", FAULTS)
 def test_a_constant_is_called_as_its_fault(slug: str) -> None:
-    source = "\n".join(file.read_text() for file in (ROOT / "faults/catalogue").glob("*.py"))
+    source = "\n".join(file.read_text() for file in (ROOT / "clusterspec/faults/catalogue").glob("*.py"))
     assert f'{slug.upper()} = Fault(\n    slug="{slug}"' in source
 
 

@@ -15,9 +15,9 @@ from typing import Any
 
 import pytest
 
-from faults import reach
-from faults.fault import Kind
-from faults.kinds import (
+from clusterspec.faults import reach
+from clusterspec.faults.fault import Kind
+from clusterspec.faults.kinds import (
     certificates,
     files,
     identity,
@@ -28,11 +28,11 @@ from faults.kinds import (
     secrets,
     zones,
 )
-from faults.kinds.base import Change, Harm
-from faults.kinds.patches import EACH, TextReplaced, merged
-from faults.kinds.together import Together
-from inventory import Planned
-from provisioning.secret import Secret
+from clusterspec.faults.kinds.base import Change, Harm
+from clusterspec.faults.kinds.patches import EACH, TextReplaced, merged
+from clusterspec.faults.kinds.together import Together
+from clusterspec.inventory import Planned
+from clusterspec.provisioning.secret import Secret
 from tests.unit.faults.made import target
 
 APPS, CORE = "/apis/apps/v1/namespaces/space/deployments", "/api/v1/namespaces/space"

@@ -11,11 +11,11 @@ from pathlib import Path
 
 import pytest
 
-from faults import injection, journal
-from faults.injection import CannotInject, injected, mend_leftovers
-from probes.outcomes import CannotObserve
-from probes.waiting import Patience
-from provisioning.target import Target
+from clusterspec.faults import injection, journal
+from clusterspec.faults.injection import CannotInject, injected, mend_leftovers
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.waiting import Patience
+from clusterspec.provisioning.target import Target
 from tests.unit.faults.made import Recording, fault, shows, target
 
 ROOT = Path(__file__).parents[3]

@@ -9,9 +9,9 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as some
 
-from faults import hosts
-from faults.kinds import files, kubernetes, patches
-from faults.kinds.together import Together
+from clusterspec.faults import hosts
+from clusterspec.faults.kinds import files, kubernetes, patches
+from clusterspec.faults.kinds.together import Together
 from tests.unit.faults.made import Recording, target
 
 VALUES = some.recursive(

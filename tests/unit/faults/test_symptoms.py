@@ -6,13 +6,13 @@ from typing import Any
 
 import pytest
 
-from diagnosis.chapters.identity import Described
-from faults import reach, symptoms
-from faults.symptoms import pods
-from probes.http import Response
-from probes.kubernetes import Pod, Workload
-from probes.outcomes import Refused
-from probes.restarts import Waiting
+from clusterspec.diagnosis.chapters.identity import Described
+from clusterspec.faults import reach, symptoms
+from clusterspec.faults.symptoms import pods
+from clusterspec.probes.kubernetes import Pod, Workload
+from clusterspec.probes.outcomes import Refused
+from clusterspec.probes.web.http import Response
+from clusterspec.probes.workloads.restarts import Waiting
 from tests.unit.faults import made
 
 TARGET: Any = object()

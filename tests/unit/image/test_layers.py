@@ -12,13 +12,13 @@ from pathlib import Path
 
 import pytest
 
-from inventory.problem import Problem
-from provisioning.image import build, layers
-from provisioning.image.build import Built
-from provisioning.image.layers import Layer
-from provisioning.lab.artifacts.places import Place
-from provisioning.lab.artifacts.progress import Task, silent
-from provisioning.lab.images import definitions
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.image import build, layers
+from clusterspec.provisioning.image.build import Built
+from clusterspec.provisioning.image.layers import Layer
+from clusterspec.provisioning.lab.artifacts.places import Place
+from clusterspec.provisioning.lab.artifacts.progress import Task, silent
+from clusterspec.provisioning.lab.images import definitions
 from tests.house.code import ROOMS, ROOT, modules
 
 LOCK = """\
@@ -61,7 +61,11 @@ def test_every_package_that_a_run_imports_is_in_the_image() -> None:
     inside = set(names(layers.packages(lock).inputs["lock"].decode()))
     known = packages_distributions()
     imported = {name.partition(".")[0]: module.name for module in modules() for name, _ in module.imports()}
-    foreign = imported.keys() - sys.stdlib_module_names - {*ROOMS}
+    foreign = (
+        imported.keys()
+        - sys.stdlib_module_names
+        - {*ROOMS, "clusterspec", *(file.stem for file in (ROOT / "clusterspec").glob("*.py"))}
+    )
     assert {"pytest", "playwright", "yaml"} <= foreign
     wanted = {name: {each.lower().replace("_", "-") for each in known[name]} for name in foreign}
     assert {name: imported[name] for name, any_of in wanted.items() if not any_of & inside} == {}

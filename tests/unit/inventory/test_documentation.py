@@ -4,7 +4,7 @@ import re
 import tomllib
 from pathlib import Path
 
-from inventory import checks_access, grammar, reference
+from clusterspec.inventory import checks_access, grammar, reference
 
 INVENTORIES = Path(__file__).parents[3] / "inventories"
 LAB_ONLY = {"VantageSpec": {"namespace", "nameservers", "whole"}, "Capabilities": {"rebuild", "processes"}}

@@ -7,8 +7,8 @@ from typing import Any
 import pytest
 from pydantic import ValidationError
 
-from inventory import kinds
-from inventory.grammar import adapter
+from clusterspec.inventory import kinds
+from clusterspec.inventory.grammar import adapter
 
 
 def parse(kind: Any, raw: object) -> object:

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from inventory import InventoryErrors, load
+from clusterspec.inventory import InventoryErrors, load
 
 HERE = Path(__file__).parent
 ROOT = HERE.parents[2]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from inventory.ordinals import index, ordinal
+from clusterspec.inventory.ordinals import index, ordinal
 
 
 def test_every_place_has_a_word_of_its_own_that_leads_back_to_it() -> None:

@@ -7,9 +7,9 @@ from typing import get_args, get_type_hints
 
 import pytest
 
-from fixtures import verdicts
-from inventory import Inventory, LeftOut, Planned, load
-from reports.model import Verdict
+from clusterspec.inventory import Inventory, LeftOut, Planned, load
+from clusterspec.reports.model import Verdict
+from clusterspec.runner import verdicts
 
 GOOD = Path(__file__).parent / "good"
 

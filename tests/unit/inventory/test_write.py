@@ -10,8 +10,8 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-import applications
-from inventory import (
+from clusterspec import applications
+from clusterspec.inventory import (
     Acme,
     AcmeEnvironment,
     AddressRange,
@@ -44,8 +44,8 @@ from inventory import (
     load,
     write,
 )
-from inventory.checks_access import PATIENCE
-from inventory.write import flattened
+from clusterspec.inventory.checks_access import PATIENCE
+from clusterspec.inventory.write import flattened
 
 HERE = Path(__file__).parent
 INVENTORIES = HERE.parents[2] / "inventories"

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from nightly import sending
+from clusterspec.nightly import sending
 from tests.unit.nightly.services import Services, services
 
 

@@ -6,11 +6,11 @@ from dataclasses import replace
 
 import pytest
 
-from inventory import Heartbeat, Issues
-from nightly import heartbeat, issues, notifications
-from nightly.outcome import Night, Outcome
-from nightly.sending import NotDelivered
-from provisioning.secret import Secret
+from clusterspec.inventory import Heartbeat, Issues
+from clusterspec.nightly import heartbeat, issues, notifications
+from clusterspec.nightly.outcome import Night, Outcome
+from clusterspec.nightly.sending import NotDelivered
+from clusterspec.provisioning.secret import Secret
 from tests.unit.nightly.services import CHECK, TOKEN, Services
 
 GREEN = Night(

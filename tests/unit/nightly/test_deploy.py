@@ -13,10 +13,10 @@ from pathlib import Path
 import pytest
 import yaml
 
-from inventory.nightly import Budgets
-from nightly import __main__, memory, metrics, session
-from nightly.order import TIERS
-from nightly.outcome import Outcome
+from clusterspec.inventory.nightly import Budgets
+from clusterspec.nightly import __main__, memory, metrics, session
+from clusterspec.nightly.order import TIERS
+from clusterspec.nightly.outcome import Outcome
 from tests.house.code import ROOT
 from tests.unit.nightly import example
 from tests.unit.nightly.test_channels import RED

@@ -9,17 +9,17 @@ from typing import Any, cast
 
 import pytest
 
-from faults.fault import Fault, discover
-from nightly import gate, planting, session
-from nightly.judgement import Shelf, judged
-from nightly.outcome import Outcome
-from nightly.publication import publication
-from nightly.session import Ended
-from provisioning.target import Target
-from reports import publish
-from reports.judge import judge
-from reports.model import Run, Verdict
-from reports.redaction import Redactor
+from clusterspec.faults.fault import Fault, discover
+from clusterspec.nightly import gate, planting, session
+from clusterspec.nightly.judgement import Shelf, judged
+from clusterspec.nightly.outcome import Outcome
+from clusterspec.nightly.publication import publication
+from clusterspec.nightly.session import Ended
+from clusterspec.provisioning.target import Target
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import publish
+from clusterspec.reports.judge import judge
+from clusterspec.reports.model import Run, Verdict
 from tests.unit.faults.made import Recording
 from tests.unit.reports.made import earlier, pins, run, save, scenario
 

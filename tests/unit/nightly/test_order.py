@@ -10,11 +10,11 @@ from typing import Any
 import pytest
 import tomli_w
 
-from inventory import load
-from nightly import order as orders
-from nightly.order import Order, Refused
-from preflight.specification import Specification
-from provisioning.existing import ExistingProvider
+from clusterspec.inventory import load
+from clusterspec.nightly import order as orders
+from clusterspec.nightly.order import Order, Refused
+from clusterspec.preflight.specification import Specification
+from clusterspec.provisioning.existing import ExistingProvider
 from tests.unit.discovery import paper
 from tests.unit.discovery.measure import LAB
 from tests.unit.preflight.test_preflight import SCENARIOS

@@ -9,11 +9,11 @@ from typing import Any, cast
 import pytest
 from prometheus_client.parser import text_string_to_metric_families
 
-from inventory import Credential, Heartbeat, Issues, Nightly, load
-from inventory.nightly import Budgets
-from nightly import memory, reporting
-from nightly.order import Order
-from nightly.outcome import Outcome
+from clusterspec.inventory import Credential, Heartbeat, Issues, Nightly, load
+from clusterspec.inventory.nightly import Budgets
+from clusterspec.nightly import memory, reporting
+from clusterspec.nightly.order import Order
+from clusterspec.nightly.outcome import Outcome
 from tests.unit.nightly.services import CHECK, TOKEN, Services
 from tests.unit.nightly.test_channels import GREEN, RED
 

@@ -12,12 +12,12 @@ from typing import Any
 import pytest
 import tomli_w
 
-from inventory import load
-from inventory.__main__ import main
-from preflight import checks, table
-from preflight.specification import Collecting, Needs, Specification
-from preflight.wanted import PROGRAMS
-from reports import rights
+from clusterspec import rbac as rights
+from clusterspec.inventory import load
+from clusterspec.inventory.__main__ import main
+from clusterspec.preflight import checks, table
+from clusterspec.preflight.specification import Collecting, Needs, Specification
+from clusterspec.preflight.wanted import PROGRAMS
 from tests.unit.discovery import paper
 from tests.unit.discovery.measure import LAB
 
@@ -145,7 +145,7 @@ def test_the_command_knows_all_scenarios_and_what_they_use(
             found.append(super().result())
             return found[0]
 
-    monkeypatch.setattr("inventory.__main__.Collecting", Kept)
+    monkeypatch.setattr("clusterspec.inventory.__main__.Collecting", Kept)
     assert main(["check", str(cluster[0])]) == 0
     said = capsys.readouterr().out
     assert "left out  the inventory has no" in said

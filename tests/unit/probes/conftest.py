@@ -13,8 +13,8 @@ from typing import Any
 
 import pytest
 
-from probes.kubeapi import Api
-from probes.vantage import LocalVantage, NamespaceVantage
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.vantage import LocalVantage, NamespaceVantage
 from tests.unit.probes.servers import Network, Talk, Threaded, WebServer, serving
 
 RECORDINGS = Path(__file__).parent / "recordings"

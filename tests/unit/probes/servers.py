@@ -19,7 +19,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
 
-from probes.vantage import NamespaceVantage
+from clusterspec.probes.vantage import NamespaceVantage
 
 Talk = Callable[[socket.socket], object]
 

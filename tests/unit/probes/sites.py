@@ -10,7 +10,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
 
-from probes.vantage import Completed, LocalVantage
+from clusterspec.probes.vantage import Completed, LocalVantage
 from tests.unit.probes.servers import Authority, serving
 
 

@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
-from probes.access import may
-from probes.kubeapi import Api
-from probes.outcomes import CannotObserve
-from probes.vantage import LocalVantage
+from clusterspec.probes.cluster.access import may
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import LocalVantage
 from tests.unit.probes.servers import WebServer
 from tests.unit.provisioning.kubeconfigs import written
 

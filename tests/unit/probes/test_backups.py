@@ -9,10 +9,10 @@ from typing import Any
 
 import pytest
 
-from probes import backups
-from probes.backups import Folder, Job, Revision, Snapshot
-from probes.outcomes import CannotObserve
-from probes.vantage import Completed
+from clusterspec.probes.cluster import backups
+from clusterspec.probes.cluster.backups import Folder, Job, Revision, Snapshot
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Completed
 
 JOB: dict[str, Any] = {
     "containers": [{"name": "snapshot", "volumeMounts": [{"name": "kept", "mountPath": "/snapshots"}]}],

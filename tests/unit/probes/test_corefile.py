@@ -5,9 +5,10 @@ from typing import Any
 
 import pytest
 
-from probes import corefile, http
-from probes.http import Response
-from probes.outcomes import CannotObserve, Refused
+from clusterspec.probes.nameservers import corefile
+from clusterspec.probes.outcomes import CannotObserve, Refused
+from clusterspec.probes.web import http
+from clusterspec.probes.web.http import Response
 
 COREFILE = """.:53 {
     forward . /etc/resolv.conf

@@ -5,9 +5,9 @@ from __future__ import annotations
 from itertools import pairwise
 from typing import Any
 
-from probes import dependencies
-from probes.dependencies import Needs
-from probes.jsonobjects import JsonObject
+from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.probes.workloads import dependencies
+from clusterspec.probes.workloads.dependencies import Needs
 
 Listed = dict[str, list[JsonObject]]
 NAMESPACES = {"vault": "vault", "external-secrets": "eso", "cert-manager": "cert-manager", "gitea": "gitea"}

@@ -13,9 +13,9 @@ import dns.rdatatype
 import dns.rrset
 import pytest
 
-from probes import dns as probe
-from probes.outcomes import Malformed, Refused, TimedOut, Truncated
-from probes.vantage import Completed, ExecVantage, LocalVantage
+from clusterspec.probes.nameservers import dns as probe
+from clusterspec.probes.outcomes import Malformed, Refused, TimedOut, Truncated
+from clusterspec.probes.vantage import Completed, ExecVantage, LocalVantage
 from tests.unit.probes.servers import Talk, serving
 
 ZONE = {

@@ -4,9 +4,9 @@ from pathlib import Path
 
 import pytest
 
-from probes import etcd
-from probes.outcomes import Malformed, Refused, TimedOut
-from probes.vantage import LocalVantage
+from clusterspec.probes.cluster import etcd
+from clusterspec.probes.outcomes import Malformed, Refused, TimedOut
+from clusterspec.probes.vantage import LocalVantage
 from tests.unit.probes.servers import WebServer
 
 # As etcd's HTTP gateway prints it: 64-bit numbers are texts, and what is false or empty is left out.

@@ -9,12 +9,13 @@ from typing import Any
 
 import pytest
 
-from probes import access, expiry
-from probes.access import BootstrapToken
-from probes.expiry import Validity
-from probes.kubeapi import Api
-from probes.outcomes import Refused
-from probes.vantage import LocalVantage
+from clusterspec.probes.cluster import access
+from clusterspec.probes.cluster.access import BootstrapToken
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.outcomes import Refused
+from clusterspec.probes.pki import expiry
+from clusterspec.probes.pki.expiry import Validity
+from clusterspec.probes.vantage import LocalVantage
 from tests.unit.probes.servers import Authority, WebServer
 
 ADMISSION = "/apis/admissionregistration.k8s.io/v1"

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from probes.exposure import Visit, visit
-from probes.outcomes import Malformed, Refused
+from clusterspec.probes.outcomes import Malformed, Refused
+from clusterspec.probes.web.exposure import Visit, visit
 from tests.unit.probes.name_servers import free_port
 from tests.unit.probes.sites import Answer, Said, Sites, openings
 

@@ -9,12 +9,12 @@ from urllib.parse import urlencode
 
 import pytest
 
-from probes import applied, flux, ownership
-from probes import flux_troubles as troubles
-from probes.flux import Alert, Download, Kustomization
-from probes.kubeapi import NOT_OURS, Api
-from probes.outcomes import CannotObserve
-from probes.ownership import Held, Shared
+from clusterspec.probes.cluster.kubeapi import NOT_OURS, Api
+from clusterspec.probes.gitops import applied, flux, ownership
+from clusterspec.probes.gitops import flux_troubles as troubles
+from clusterspec.probes.gitops.flux import Alert, Download, Kustomization
+from clusterspec.probes.gitops.ownership import Held, Shared
+from clusterspec.probes.outcomes import CannotObserve
 from tests.recorded import answers
 from tests.unit.probes.servers import WebServer
 

@@ -9,9 +9,9 @@ from pathlib import Path
 import pytest
 import requests
 
-from probes import http
-from probes.outcomes import Malformed, Refused, TimedOut, TlsFailed, Truncated, Untrusted
-from probes.vantage import LocalVantage
+from clusterspec.probes.outcomes import Malformed, Refused, TimedOut, TlsFailed, Truncated, Untrusted
+from clusterspec.probes.vantage import LocalVantage
+from clusterspec.probes.web import http
 from tests.unit.probes.servers import Authority, Talk, WebServer
 
 

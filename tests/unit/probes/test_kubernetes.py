@@ -14,11 +14,11 @@ from typing import Any
 
 import pytest
 
-from probes import kubernetes as probe
-from probes import metallb
-from probes.metallb import Advertisement
-from probes.outcomes import CannotObserve, Refused, TimedOut, Truncated
-from probes.vantage import LocalVantage, NamespaceVantage
+from clusterspec.probes import kubernetes as probe
+from clusterspec.probes.network import metallb
+from clusterspec.probes.network.metallb import Advertisement
+from clusterspec.probes.outcomes import CannotObserve, Refused, TimedOut, Truncated
+from clusterspec.probes.vantage import LocalVantage, NamespaceVantage
 from tests.unit.probes.servers import Talk, WebServer
 
 NODE: dict[str, Any] = {
@@ -556,7 +556,7 @@ def test_every_request_has_a_connection_of_its_own(api: probe.Api, web: WebServe
             dialled.append(port)
             return LocalVantage.dial(self, host, port, timeout=timeout)
 
-    from probes.pools import dial_from  # noqa: PLC0415
+    from clusterspec.probes.network.pools import dial_from  # noqa: PLC0415
 
     dial_from(api.client.rest_client.pool_manager, Counting("the workstation"), reuse=False)
     web.replies["/api/v1/nodes?limit=500"] = collection()

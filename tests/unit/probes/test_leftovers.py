@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from probes.leftovers import Leftovers, leftovers
+from clusterspec.probes.leftovers import Leftovers, leftovers
 
 LAB = f"cs-probes-left-{os.getpid()}"
 CGROUPS = Path("/sys/fs/cgroup")

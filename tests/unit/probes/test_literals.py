@@ -7,8 +7,9 @@ from typing import Any
 
 import pytest
 
-from probes import literals, objects
-from probes.outcomes import CannotObserve
+from clusterspec.probes.cluster import objects
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.secret_stores import literals
 
 PASSWORD = "correct-horse-battery"
 KEY = "-----BEGIN PRIVATE KEY-----\nMIGHAgEAMBMGByqGSM49AgEGCCqGSM49AwEHBG0wawIBAQQg\nabc\n-----END PRIVATE KEY-----\n"

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from probes import mirrors, registry
-from probes.mirrors import Mirror
-from probes.outcomes import Malformed, Refused
-from probes.vantage import LocalVantage
+from clusterspec.probes.nodes import mirrors
+from clusterspec.probes.nodes.mirrors import Mirror
+from clusterspec.probes.outcomes import Malformed, Refused
+from clusterspec.probes.vantage import LocalVantage
+from clusterspec.probes.workloads import registry
 from tests.recorded import answers
 from tests.unit.probes.servers import WebServer
 

@@ -12,11 +12,11 @@ from typing import Any, cast
 
 import pytest
 
-from probes import node, s6, talos
-from probes.kubeapi import Api
-from probes.outcomes import CannotObserve
-from probes.supervised import NodeService, ServiceState
-from probes.vantage import Completed, LocalVantage
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.nodes import node, s6, talos
+from clusterspec.probes.nodes.supervised import NodeService, ServiceState
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Completed, LocalVantage
 from tests.recorded import answers
 from tests.unit.probes.servers import Network, WebServer
 

@@ -8,11 +8,11 @@ import dns.message
 import dns.opcode
 import pytest
 
-from probes import notify
-from probes.notify import Notification, Traffic
-from probes.outcomes import CannotObserve
-from probes.vantage import Completed
-from probes.waiting import Patience, eventually
+from clusterspec.probes.nameservers import notify
+from clusterspec.probes.nameservers.notify import Notification, Traffic
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Completed
+from clusterspec.probes.waiting import Patience, eventually
 from tests.unit.probes.servers import Network
 
 SEEN = """\

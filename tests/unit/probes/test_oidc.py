@@ -12,17 +12,25 @@ import pytest
 from joserfc import jwt
 from joserfc.jwk import OctKey, RSAKey
 
-from probes.http import Response
-from probes.oidc import codes, discovery, keys, tokens
-from probes.oidc.discovery import Discovery
-from probes.oidc.keys import Keys
-from probes.oidc.pages import elements, form, written
-from probes.oidc.signin import CREDENTIALS, DISABLED, FORBIDDEN, REDIRECT_URI, Callback, Denied, LoginPage
-from probes.oidc.tokens import Client, RefusedExchange, Tokens, Verifier
-from probes.oidc.walk import Page, Walker
-from probes.outcomes import Malformed, Refused
-from probes.vantage import LocalVantage
-from provisioning.secret import Secret
+from clusterspec.probes.oidc import codes, discovery, keys, tokens
+from clusterspec.probes.oidc.discovery import Discovery
+from clusterspec.probes.oidc.keys import Keys
+from clusterspec.probes.oidc.pages import elements, form, written
+from clusterspec.probes.oidc.signin import (
+    CREDENTIALS,
+    DISABLED,
+    FORBIDDEN,
+    REDIRECT_URI,
+    Callback,
+    Denied,
+    LoginPage,
+)
+from clusterspec.probes.oidc.tokens import Client, RefusedExchange, Tokens, Verifier
+from clusterspec.probes.oidc.walk import Page, Walker
+from clusterspec.probes.outcomes import Malformed, Refused
+from clusterspec.probes.vantage import LocalVantage
+from clusterspec.probes.web.http import Response
+from clusterspec.provisioning.secret import Secret
 from tests.unit.probes.servers import WebServer
 from tests.unit.probes.sites import Answer, Asked, Said, Sites, sites
 

@@ -10,7 +10,7 @@ import pytest
 import requests
 import urllib3
 
-from probes.outcomes import (
+from clusterspec.probes.outcomes import (
     CannotObserve,
     CannotResolve,
     Malformed,

@@ -8,14 +8,14 @@ from typing import Any
 
 import pytest
 
-from probes import dns as dns_probe
-from probes import powerdns as probe
-from probes.dns import Answer
-from probes.kubeapi import Api
-from probes.outcomes import CannotObserve
-from probes.powerdns import Service
-from probes.transfer import Record
-from probes.vantage import Completed, LocalVantage
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.nameservers import dns as dns_probe
+from clusterspec.probes.nameservers import powerdns as probe
+from clusterspec.probes.nameservers.dns import Answer
+from clusterspec.probes.nameservers.powerdns import Service
+from clusterspec.probes.nameservers.transfer import Record
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Completed, LocalVantage
 from tests.unit.probes.name_servers import ZONE, PowerDns, powerdns
 from tests.unit.probes.servers import WebServer
 

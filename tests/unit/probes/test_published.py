@@ -1,8 +1,8 @@
 from __future__ import annotations
 
-from probes import published
-from probes.published import Host, OwnershipRecord
-from probes.transfer import Record
+from clusterspec.probes.nameservers import published
+from clusterspec.probes.nameservers.published import Host, OwnershipRecord
+from clusterspec.probes.nameservers.transfer import Record
 
 TEXT = '"heritage=external-dns,external-dns/owner=us,external-dns/resource=ingress/shop/web"'
 

@@ -15,16 +15,25 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from applications.catalogue import APPLICATIONS
-from applications.gitea import api as gitea
-from applications.grafana import api as grafana
-from applications.harbor import api as harbor
-from applications.matrix import api as matrix
-from applications.vault import api as vault
-from probes.oidc.relying_party import CODE, STATE, Access, Account, Refusal, SignedIn, Start, start_of
-from probes.oidc.walk import Walker
-from probes.outcomes import CannotObserve
-from provisioning.secret import Secret
+from clusterspec.applications.catalogue import APPLICATIONS
+from clusterspec.applications.gitea import api as gitea
+from clusterspec.applications.grafana import api as grafana
+from clusterspec.applications.harbor import api as harbor
+from clusterspec.applications.matrix import api as matrix
+from clusterspec.applications.vault import api as vault
+from clusterspec.probes.oidc.relying_party import (
+    CODE,
+    STATE,
+    Access,
+    Account,
+    Refusal,
+    SignedIn,
+    Start,
+    start_of,
+)
+from clusterspec.probes.oidc.walk import Walker
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.provisioning.secret import Secret
 from tests.recorded import answers
 from tests.unit.probes.sites import Answer, Asked, Said, Sites, openings
 

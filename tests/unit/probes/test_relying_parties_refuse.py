@@ -13,10 +13,10 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from applications.catalogue import APPLICATIONS
-from probes.oidc.relying_party import AUDIENCE, CODE, STATE, Refusal, SignedIn
-from probes.oidc.walk import Walker
-from probes.outcomes import CannotObserve
+from clusterspec.applications.catalogue import APPLICATIONS
+from clusterspec.probes.oidc.relying_party import AUDIENCE, CODE, STATE, Refusal, SignedIn
+from clusterspec.probes.oidc.walk import Walker
+from clusterspec.probes.outcomes import CannotObserve
 from tests.unit.probes.sites import Answer, Asked, Said, Sites, openings
 
 HOST = "app.example.org"

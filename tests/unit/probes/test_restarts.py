@@ -8,9 +8,9 @@ from typing import Any
 
 import pytest
 
-from probes import restarts
-from probes.outcomes import CannotObserve
-from probes.restarts import Container, Missing, Waiting
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.workloads import restarts
+from clusterspec.probes.workloads.restarts import Container, Missing, Waiting
 
 
 class Cluster:

@@ -7,11 +7,11 @@ from pathlib import Path
 
 import pytest
 
-from probes import rights
-from probes.kubeapi import Api
-from probes.node import pod_host
-from probes.rights import APPLY, Right
-from probes.vantage import LocalVantage
+from clusterspec.probes.cluster import rights
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.cluster.rights import APPLY, Right
+from clusterspec.probes.nodes.node import pod_host
+from clusterspec.probes.vantage import LocalVantage
 from tests.unit.probes.servers import WebServer
 from tests.unit.provisioning.kubeconfigs import written
 

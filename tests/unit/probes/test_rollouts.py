@@ -7,10 +7,10 @@ from typing import Any
 
 import pytest
 
-from probes import rollouts
-from probes.kubeapi import Api
-from probes.outcomes import CannotObserve
-from probes.rollouts import ApiService, Budget, NextPod, Rollout
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.workloads import rollouts
+from clusterspec.probes.workloads.rollouts import ApiService, Budget, NextPod, Rollout
 from tests.unit.probes.servers import WebServer
 
 APPS = "/apis/apps/v1"

@@ -1,6 +1,6 @@
 """Options are read from scripts as a shell reads them."""
 
-from probes.scripts import options
+from clusterspec.probes.scripts import options
 
 SCRIPT = """\
 # --name comment

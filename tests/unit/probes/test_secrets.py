@@ -14,14 +14,15 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, padding, rsa
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
-from probes import certificates, external_secrets, internal_ca, seal, sealed_secrets, secrets
-from probes.digests import digest
-from probes.external_secrets import ExternalSecret, Source, Store
-from probes.kubeapi import Api
-from probes.outcomes import CannotObserve
-from probes.seal import SealStatus
-from probes.secrets import SecretUse
-from probes.vault import VaultRefused
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.digests import digest
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.pki import certificates, internal_ca
+from clusterspec.probes.secret_stores import external_secrets, seal, sealed_secrets, secrets
+from clusterspec.probes.secret_stores.external_secrets import ExternalSecret, Source, Store
+from clusterspec.probes.secret_stores.seal import SealStatus
+from clusterspec.probes.secret_stores.secrets import SecretUse
+from clusterspec.probes.secret_stores.vault import VaultRefused
 from tests.unit.probes.servers import WebServer
 
 NOW = datetime(2026, 11, 24, 21, 0, tzinfo=UTC)

@@ -6,9 +6,10 @@ from base64 import b64encode
 
 import pytest
 
-from probes import http, sent
-from probes.outcomes import Refused
-from probes.vantage import LocalVantage
+from clusterspec.probes import sent
+from clusterspec.probes.outcomes import Refused
+from clusterspec.probes.vantage import LocalVantage
+from clusterspec.probes.web import http
 
 SECRET = "canary-0123456789-abcdefghij"
 

@@ -2,10 +2,10 @@ from __future__ import annotations
 
 import pytest
 
-from probes import serials
-from probes.dns import Answer
-from probes.outcomes import Refused
-from probes.serials import Ahead, Broken, InStep, Lag, Late, Soa, Standing
+from clusterspec.probes.nameservers import serials
+from clusterspec.probes.nameservers.dns import Answer
+from clusterspec.probes.nameservers.serials import Ahead, Broken, InStep, Lag, Late, Soa, Standing
+from clusterspec.probes.outcomes import Refused
 
 TOP = 2**32 - 1
 

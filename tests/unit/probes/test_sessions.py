@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from probes import sessions
-from probes.outcomes import Malformed, NetworkFailure, TimedOut, Truncated, Untrusted
-from probes.sessions import Announced, Idle, Session
+from clusterspec.probes.outcomes import Malformed, NetworkFailure, TimedOut, Truncated, Untrusted
+from clusterspec.probes.web import sessions
+from clusterspec.probes.web.sessions import Announced, Idle, Session
 from tests.unit.probes.servers import Authority, Talk
 from tests.unit.probes.sites import Sites
 

@@ -13,27 +13,18 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
-from probes import (
-    access,
-    address_requests,
-    certificates,
-    edits,
-    greeting,
-    leadership,
-    objects,
-    planned,
-    routes,
-    stale_status,
-    usage,
-    workload_images,
-)
-from probes.access import Allowed, Denied, Identity
-from probes.greeting import Greeting
-from probes.kubeapi import Api
-from probes.objects import Changes
-from probes.outcomes import CannotObserve, Malformed, Refused
-from probes.routes import Hop, NetworkPath, NoRoute
-from probes.vantage import Completed, LocalVantage
+from clusterspec.probes import planned
+from clusterspec.probes.cluster import access, edits, leadership, objects, stale_status, usage
+from clusterspec.probes.cluster.access import Allowed, Denied, Identity
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.cluster.objects import Changes
+from clusterspec.probes.network import address_requests, greeting, routes
+from clusterspec.probes.network.greeting import Greeting
+from clusterspec.probes.network.routes import Hop, NetworkPath, NoRoute
+from clusterspec.probes.outcomes import CannotObserve, Malformed, Refused
+from clusterspec.probes.pki import certificates
+from clusterspec.probes.vantage import Completed, LocalVantage
+from clusterspec.probes.workloads import workload_images
 from tests.unit.probes.servers import WebServer
 
 

@@ -7,11 +7,11 @@ from pathlib import Path
 
 import pytest
 
-from probes import talos
-from probes.etcd import EtcdRefused, Status
-from probes.outcomes import CannotObserve, Malformed, Refused
-from probes.talos import Alarm, Member
-from probes.vantage import LocalVantage
+from clusterspec.probes.cluster.etcd import EtcdRefused, Status
+from clusterspec.probes.nodes import talos
+from clusterspec.probes.nodes.talos import Alarm, Member
+from clusterspec.probes.outcomes import CannotObserve, Malformed, Refused
+from clusterspec.probes.vantage import LocalVantage
 from tests.recorded import answers
 from tests.unit.probes.servers import Talk
 

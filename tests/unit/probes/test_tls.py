@@ -9,9 +9,9 @@ from pathlib import Path
 import pytest
 from cryptography.hazmat.primitives import serialization
 
-from probes import tls
-from probes.outcomes import Refused, TimedOut, TlsFailed, Truncated
-from probes.vantage import LocalVantage
+from clusterspec.probes.outcomes import Refused, TimedOut, TlsFailed, Truncated
+from clusterspec.probes.pki import tls
+from clusterspec.probes.vantage import LocalVantage
 from tests.unit.probes.servers import Authority, Talk
 
 

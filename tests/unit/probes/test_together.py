@@ -6,8 +6,8 @@ from threading import Barrier
 
 import pytest
 
-from probes.outcomes import CannotObserve
-from probes.together import at_once
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.together import at_once
 
 
 def test_all_are_looked_at_at_the_same_time() -> None:

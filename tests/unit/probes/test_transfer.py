@@ -10,10 +10,16 @@ import dns.rcode
 import dns.rrset
 import pytest
 
-from probes import transfer, zone
-from probes.outcomes import Malformed, Refused, TimedOut, Truncated
-from probes.transfer import CutAfterOpening, Record, RefusedTransfer, Stalled, Transferred
-from probes.vantage import LocalVantage
+from clusterspec.probes.nameservers import transfer, zone
+from clusterspec.probes.nameservers.transfer import (
+    CutAfterOpening,
+    Record,
+    RefusedTransfer,
+    Stalled,
+    Transferred,
+)
+from clusterspec.probes.outcomes import Malformed, Refused, TimedOut, Truncated
+from clusterspec.probes.vantage import LocalVantage
 from tests.unit.probes.name_servers import SOA, ZONE, PowerDns, powerdns, transferring
 from tests.unit.probes.servers import Talk
 

@@ -19,9 +19,9 @@ import dns.message
 import dns.rrset
 import pytest
 
-from probes import http, tcp
-from probes.namespaces import inside
-from probes.outcomes import (
+from clusterspec.probes.network import tcp
+from clusterspec.probes.network.namespaces import inside
+from clusterspec.probes.outcomes import (
     CannotObserve,
     NetworkFailure,
     Refused,
@@ -31,8 +31,16 @@ from probes.outcomes import (
     Unreachable,
     Unresolvable,
 )
-from probes.vantage import DatagramVantage, ExecVantage, Limited, LocalVantage, NamespaceVantage, Vantage
-from probes.waiting import Patience, eventually
+from clusterspec.probes.vantage import (
+    DatagramVantage,
+    ExecVantage,
+    Limited,
+    LocalVantage,
+    NamespaceVantage,
+    Vantage,
+)
+from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.web import http
 from tests.unit.probes.servers import Network, Talk
 
 PORT = 8080

@@ -11,11 +11,11 @@ from pathlib import Path
 
 import pytest
 
-from probes import vault
-from probes.digests import digest
-from probes.outcomes import Malformed, NetworkFailure, Refused, TimedOut, Truncated, Untrusted
-from probes.vantage import LocalVantage
-from probes.vault import KvSecret, Member, Peer, State, VaultClient, VaultRefused
+from clusterspec.probes.digests import digest
+from clusterspec.probes.outcomes import Malformed, NetworkFailure, Refused, TimedOut, Truncated, Untrusted
+from clusterspec.probes.secret_stores import vault
+from clusterspec.probes.secret_stores.vault import KvSecret, Member, Peer, State, VaultClient, VaultRefused
+from clusterspec.probes.vantage import LocalVantage
 from tests.unit.probes.servers import Authority, Talk, WebServer
 
 HEALTH = {"initialized": True, "sealed": False, "standby": False, "version": "2.7.2", "cluster_name": "c"}

@@ -8,8 +8,8 @@ from typing import Any, cast
 
 import pytest
 
-from probes.outcomes import CannotObserve
-from probes.waiting import (
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.waiting import (
     SYSTEM,
     NeverHappened,
     NeverObserved,

@@ -14,15 +14,17 @@ from typing import Any
 import pytest
 from cryptography.hazmat.primitives import serialization
 
-from probes import cert_manager, certificates, http, ingresses, storage, testssl, tls
-from probes.cert_manager import CertificateResource, IssuanceStep, Issuer, Solver
-from probes.ingresses import Ingress, IngressClass
-from probes.kubeapi import Api
-from probes.outcomes import CannotObserve
-from probes.pinned import Pinned
-from probes.storage import Claim, Deployment, StorageClass, Volume
-from probes.testssl import Finding
-from probes.vantage import Completed, LocalVantage
+from clusterspec.probes.cluster import storage
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.cluster.storage import Claim, Deployment, StorageClass, Volume
+from clusterspec.probes.network.pinned import Pinned
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.pki import cert_manager, certificates, testssl, tls
+from clusterspec.probes.pki.cert_manager import CertificateResource, IssuanceStep, Issuer, Solver
+from clusterspec.probes.pki.testssl import Finding
+from clusterspec.probes.vantage import Completed, LocalVantage
+from clusterspec.probes.web import http, ingresses
+from clusterspec.probes.web.ingresses import Ingress, IngressClass
 from tests.unit.probes.servers import Authority, Talk, WebServer
 
 MANAGER, ACME = "/apis/cert-manager.io/v1", "/apis/acme.cert-manager.io/v1"

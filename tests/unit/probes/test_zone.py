@@ -2,9 +2,9 @@ from __future__ import annotations
 
 import pytest
 
-from probes import zone
-from probes.transfer import Record
-from probes.zone import Difference
+from clusterspec.probes.nameservers import zone
+from clusterspec.probes.nameservers.transfer import Record
+from clusterspec.probes.nameservers.zone import Difference
 
 ZONE = """\
 $ORIGIN .

@@ -7,10 +7,10 @@ from dataclasses import dataclass, field
 
 import pytest
 
-from probes import zonemaster
-from probes.outcomes import CannotObserve
-from probes.vantage import Completed
-from probes.zonemaster import Finding, Report
+from clusterspec.probes.nameservers import zonemaster
+from clusterspec.probes.nameservers.zonemaster import Finding, Report
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Completed
 
 ENTRIES = [
     {"level": "INFO", "module": "Basic", "tag": "B01_CHILD_FOUND", "args": {"domain": "home.example"}},

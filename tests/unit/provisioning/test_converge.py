@@ -13,15 +13,15 @@ from typing import Any
 
 import pytest
 
-from inventory import Inventory, load
-from probes.outcomes import CannotObserve
-from probes.waiting import NeverHappened, NeverObserved, Patience
-from provisioning import converge as module
-from provisioning import events
-from provisioning.converge import ProvisioningFailed, converge
-from provisioning.events import Console, Everyone, Outcome, PhaseEvent, PhaseLog, Silence, Wait
-from provisioning.gates import Gate
-from provisioning.graph import Layer, PlanError, Unit
+from clusterspec.inventory import Inventory, load
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.waiting import NeverHappened, NeverObserved, Patience
+from clusterspec.provisioning import converge as module
+from clusterspec.provisioning import events
+from clusterspec.provisioning.converge import ProvisioningFailed, converge
+from clusterspec.provisioning.events import Console, Everyone, Outcome, PhaseEvent, PhaseLog, Silence, Wait
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, PlanError, Unit
 
 TABLE = {
     "short": Patience(within=0.2, every=0.01),

@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
-from inventory import Credential, Inventory, SecretRef, load
-from inventory.problem import Problem
-from provisioning import credentials
-from provisioning.secret import Secret, redacted
+from clusterspec.inventory import Credential, Inventory, SecretRef, load
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning import credentials
+from clusterspec.provisioning.secret import Secret, redacted
 
 MINIMAL = Path(__file__).parents[1] / "inventory" / "good" / "minimal.toml"
 VALUE = "canary-5f1d"

@@ -12,15 +12,15 @@ from typing import Any, cast
 
 import pytest
 
-from inventory import Capabilities, Inventory, PowerCommands, load
-from inventory.problem import Problem
-from probes import rights as needed
-from provisioning import consent
-from provisioning.existing import ExistingProvider
-from provisioning.provider import Options, provider_for
-from provisioning.target import Target
-from reports import rights
-from reports.model import Run
+from clusterspec import rbac as rights
+from clusterspec.inventory import Capabilities, Inventory, PowerCommands, load
+from clusterspec.inventory.problem import Problem
+from clusterspec.probes.cluster import rights as needed
+from clusterspec.provisioning import consent
+from clusterspec.provisioning.existing import ExistingProvider
+from clusterspec.provisioning.provider import Options, provider_for
+from clusterspec.provisioning.target import Target
+from clusterspec.reports.model import Run
 
 MINIMAL = Path(__file__).parents[1] / "inventory" / "good" / "minimal.toml"
 IDENTITY = "0c5a2f5e-6a2f-4a8e-9a4e-3c2f6d1b7e90"
@@ -253,9 +253,9 @@ def test_a_lab_is_chosen_by_the_same_key(monkeypatch: pytest.MonkeyPatch) -> Non
         def __init__(self, *given: object) -> None:
             self.given = given
 
-    module = cast("Any", ModuleType("provisioning.lab.provider"))
+    module = cast("Any", ModuleType("clusterspec.provisioning.lab.provider"))
     module.LabProvider = Lab
-    monkeypatch.setitem(sys.modules, "provisioning.lab.provider", module)
+    monkeypatch.setitem(sys.modules, "clusterspec.provisioning.lab.provider", module)
     lab = load(MINIMAL.parents[4] / "inventories" / "lab.toml")
     options = Options(keep=True)
     chosen: Any = provider_for(lab, options)

@@ -11,16 +11,16 @@ from typing import Any, cast
 
 import pytest
 
-from inventory import load
-from inventory.problem import Problem
-from provisioning.lab import certificates, fixed, topology
-from provisioning.lab.artifacts.build import Artifacts
-from provisioning.lab.images import definitions
-from provisioning.lab.lab import REPOSITORY, Lab
-from provisioning.lab.units import kustomization, settings
-from provisioning.lab.units.layer_01_infrastructure import git_server
-from provisioning.lab.units.layer_02_services import kustomizations
-from repository.reading.substitution import VARIABLE
+from clusterspec.inventory import load
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.lab import certificates, fixed, topology
+from clusterspec.provisioning.lab.artifacts.build import Artifacts
+from clusterspec.provisioning.lab.images import definitions
+from clusterspec.provisioning.lab.lab import REPOSITORY, Lab
+from clusterspec.provisioning.lab.units import kustomization, settings
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
+from clusterspec.provisioning.lab.units.layer_02_services import kustomizations
+from clusterspec.repository.reading.substitution import VARIABLE
 from tests.house.code import ROOT
 from tests.unit.discovery import paper
 
@@ -37,7 +37,7 @@ READY = {
 def lab(tmp_path: Any, monkeypatch: pytest.MonkeyPatch) -> Lab:
     inventory = load(ROOT / "inventories" / "lab.toml")
     images = {image.name: f"clusterspec.lab/{image.name}:1" for image in definitions.load()}
-    monkeypatch.setattr("provisioning.lab.lab.HOME", tmp_path)
+    monkeypatch.setattr("clusterspec.provisioning.lab.lab.HOME", tmp_path)
     versions = {image.version_of: "1" for image in definitions.load()}
     artifacts = Artifacts(tmp_path, tmp_path, images, versions, tmp_path)
     made = Lab("paper", inventory, topology.from_inventory(inventory), artifacts)
@@ -119,7 +119,7 @@ def test_the_workloads_that_it_applied_must_be_complete_too(
     )
     asked: list[tuple[str, ...]] = []
     monkeypatch.setattr(
-        "provisioning.lab.units.rollout.lacking",
+        "clusterspec.provisioning.lab.units.rollout.lacking",
         lambda _lab, *names: asked.append(names) or ("one pod of two",),
     )
     assert kustomization.lacking(lab, "storage") == ("one pod of two",)

@@ -11,16 +11,16 @@ from socket import socket
 
 import pytest
 
-from inventory import Credential, Gitops, LeftOut, load
-from probes import flux_history, git
-from probes.git import Remote
-from probes.outcomes import CannotObserve
-from probes.vantage import LocalVantage
-from probes.waiting import Patience, eventually
-from provisioning import git_repository
+from clusterspec.inventory import Credential, Gitops, LeftOut, load
+from clusterspec.probes.gitops import flux_history, git
+from clusterspec.probes.gitops.git import Remote
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import LocalVantage
+from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.provisioning import git_repository
+from clusterspec.workbench.branches import Branches
+from clusterspec.workbench.run import Run
 from tests.unit.faults.made import GOOD
-from workbench.branches import Branches
-from workbench.run import Run
 
 HERE = LocalVantage("here")
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from provisioning.gates import Gate
-from provisioning.graph import Layer, PlanError, Unit, picture, plan
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, PlanError, Unit, picture, plan
 
 INFRA, SERVICES = Layer.INFRASTRUCTURE, Layer.SERVICES
 

@@ -14,16 +14,16 @@ from urllib.parse import parse_qs, urlsplit
 import pytest
 import yaml
 
-from inventory import Identity, load
-from probes.vantage import LocalVantage
-from provisioning.identity.administration import Person, administration, origin, realm_of
-from provisioning.identity.authentik import Authentik
-from provisioning.identity.keycloak import Keycloak
-from provisioning.identity.keycloak_flows import Step, allowed_only
-from provisioning.lab.lab import REPOSITORY, Lab
-from provisioning.lab.units.layer_03_configuration import relying_parties
-from provisioning.secret import Secret
-from repository.reading.substitution import Variables
+from clusterspec.inventory import Identity, load
+from clusterspec.probes.vantage import LocalVantage
+from clusterspec.provisioning.identity.administration import Person, administration, origin, realm_of
+from clusterspec.provisioning.identity.authentik import Authentik
+from clusterspec.provisioning.identity.keycloak import Keycloak
+from clusterspec.provisioning.identity.keycloak_flows import Step, allowed_only
+from clusterspec.provisioning.lab.lab import REPOSITORY, Lab
+from clusterspec.provisioning.lab.units.layer_03_configuration import relying_parties
+from clusterspec.provisioning.secret import Secret
+from clusterspec.repository.reading.substitution import Variables
 
 INVENTORIES = Path(__file__).parents[3] / "inventories"
 LAB, LIVE = (load(INVENTORIES / name) for name in ("lab.toml", "example-live.toml"))

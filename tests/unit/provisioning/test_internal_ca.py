@@ -10,11 +10,11 @@ from typing import TYPE_CHECKING, Any, cast
 
 import pytest
 
-from inventory import load
-from provisioning.lab.units.layer_02_services.trust import internal_roots
+from clusterspec.inventory import load
+from clusterspec.provisioning.lab.units.layer_02_services.trust import internal_roots
 
 if TYPE_CHECKING:
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 LAB = load(Path(__file__).parents[3] / "inventories" / "lab.toml")
 SECRET = {"data": {"tls.crt": base64.b64encode(b"internal\n").decode()}}

@@ -12,13 +12,13 @@ from typing import Any
 
 import pytest
 
-from inventory.problem import Problem
-from probes.kubernetes import Api
-from probes.outcomes import CannotObserve
-from probes.vantage import LocalVantage
-from provisioning import kubeconfig
-from provisioning.secret import heard_by
-from reports.redaction import Redactor
+from clusterspec.inventory.problem import Problem
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import LocalVantage
+from clusterspec.provisioning import kubeconfig
+from clusterspec.provisioning.secret import heard_by
+from clusterspec.redaction.redactor import Redactor
 from tests.unit.provisioning.kubeconfigs import TOKEN, echoing, written
 
 KEY = "-----BEGIN PRIVATE KEY-----\nMIIEvQIBADANBgkqhkiG9w0BAQEFAASC\n-----END PRIVATE KEY-----\n"

@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from provisioning.lab.lab import MANIFESTS, REPOSITORY
-from repository.rules.secrets_not_literal import LINE
+from clusterspec.provisioning.lab.lab import MANIFESTS, REPOSITORY
+from clusterspec.repository.rules.secrets_not_literal import LINE
 
 FILES = sorted(path for root in (MANIFESTS, REPOSITORY) for path in root.rglob("*.*") if path.is_file())
 VALUES = re.compile(r"^(?:data|stringData):[ \t]*(\S.*)?\n((?:[ \t]+.*\n?)*)", re.MULTILINE)

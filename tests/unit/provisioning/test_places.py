@@ -8,12 +8,12 @@ from pathlib import Path
 
 import pytest
 
-from inventory import Inventory, PowerCommands, Service, VantageSpec, load
-from inventory.problem import Problem
-from probes.vantage import ExecVantage, LocalVantage, NamespaceVantage, Vantage
-from provisioning import vantages
-from provisioning.power import CommandPower
-from provisioning.target import Target
+from clusterspec.inventory import Inventory, PowerCommands, Service, VantageSpec, load
+from clusterspec.inventory.problem import Problem
+from clusterspec.probes.vantage import ExecVantage, LocalVantage, NamespaceVantage, Vantage
+from clusterspec.provisioning import vantages
+from clusterspec.provisioning.power import CommandPower
+from clusterspec.provisioning.target import Target
 
 GOOD = Path(__file__).parents[1] / "inventory" / "good"
 EVERYTHING = load(GOOD / "with_everything.toml")

@@ -5,12 +5,12 @@ from pathlib import Path
 import pytest
 from cryptography import x509
 
-from inventory import load
-from provisioning.lab import certificates, network, topology
-from provisioning.lab.artifacts.build import Artifacts
-from provisioning.lab.lab import Lab
-from provisioning.lab.topology import Route
-from provisioning.lab.units.layer_01_infrastructure import acme, parent_zone, registry_mirrors
+from clusterspec.inventory import load
+from clusterspec.provisioning.lab import certificates, network, topology
+from clusterspec.provisioning.lab.artifacts.build import Artifacts
+from clusterspec.provisioning.lab.lab import Lab
+from clusterspec.provisioning.lab.topology import Route
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import acme, parent_zone, registry_mirrors
 
 ROOT = Path(__file__).parents[3]
 

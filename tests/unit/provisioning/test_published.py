@@ -5,7 +5,7 @@ import hashlib
 import json
 from pathlib import Path
 
-from provisioning.lab.images import published
+from clusterspec.provisioning.lab.images import published
 
 
 def data(folder: Path, digest: str) -> bytes:

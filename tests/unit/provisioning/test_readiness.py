@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from provisioning.lab.units import readiness
+from clusterspec.provisioning.lab.units import readiness
 
 
 def _condition(status: str, generation: int) -> dict[str, Any]:

@@ -13,11 +13,11 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from inventory.problem import Problem
-from inventory.rebuild import Machines, RebuildLayer
-from provisioning.rebuild.gate import Refused, Rules, judge, matches, missing_machines, uncovered
-from provisioning.rebuild.states import Layer, Thing
-from provisioning.rebuild.tool import Tool
+from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.rebuild import Machines, RebuildLayer
+from clusterspec.provisioning.rebuild.gate import Refused, Rules, judge, matches, missing_machines, uncovered
+from clusterspec.provisioning.rebuild.states import Layer, Thing
+from clusterspec.provisioning.rebuild.tool import Tool
 
 RECORDED = json.loads((Path(__file__).parent / "destroy_plan.json").read_text())
 CHANGES = RECORDED["resource_changes"]

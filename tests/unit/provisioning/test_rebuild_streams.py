@@ -6,9 +6,9 @@ import json
 import os
 from pathlib import Path
 
-from provisioning.rebuild import streams, watch
-from provisioning.rebuild.streams import Streams
-from provisioning.rebuild.watch import Limits
+from clusterspec.provisioning.rebuild import streams, watch
+from clusterspec.provisioning.rebuild.streams import Streams
+from clusterspec.provisioning.rebuild.watch import Limits
 
 WHEN = "2026-01-02T03:04:05.000000Z"
 

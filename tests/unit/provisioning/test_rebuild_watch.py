@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 
-from probes.waiting import Patience, eventually
-from provisioning.rebuild import watch
-from provisioning.rebuild.watch import Limits, StillRunning
+from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.provisioning.rebuild import watch
+from clusterspec.provisioning.rebuild.watch import Limits, StillRunning
 
 ONCE = "trap 'echo interrupted; exit 7' INT; echo begun; for i in 1 2 3 4 5 6 7 8; do sleep 1; done"
 DEAF = "trap '' INT; echo begun; sleep 3"

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from provisioning.lab.lab import REPOSITORY
+from clusterspec.provisioning.lab.lab import REPOSITORY
 
 PROGRAM = runpy.run_path(str(REPOSITORY / "k8s/core/restarter.py"))
 KINDS, Watcher, concerned, digest, used = (

@@ -8,21 +8,21 @@ from typing import TYPE_CHECKING, Any, cast
 
 import pytest
 
-from inventory import load
-from provisioning.lab.units import credentials
-from provisioning.lab.units.layer_02_services import (
+from clusterspec.inventory import load
+from clusterspec.provisioning.lab.units import credentials
+from clusterspec.provisioning.lab.units.layer_02_services import (
     vault_api,
     vault_configuration,
 )
-from provisioning.lab.units.layer_02_services import (
+from clusterspec.provisioning.lab.units.layer_02_services import (
     vault_initialization as vault,
 )
-from provisioning.lab.units.layer_02_services.vault_api import Refused
-from provisioning.lab.units.layer_02_services.vault_initialization import Replica
-from provisioning.secret import Secret
+from clusterspec.provisioning.lab.units.layer_02_services.vault_api import Refused
+from clusterspec.provisioning.lab.units.layer_02_services.vault_initialization import Replica
+from clusterspec.provisioning.secret import Secret
 
 if TYPE_CHECKING:
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 LAB = cast("Lab", SimpleNamespace(inventory=load(Path(__file__).parents[3] / "inventories" / "lab.toml")))
 TOKEN = "the-root-token"

@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from inventory import load
-from provisioning.lab.units.layer_02_services.zone import differing, wanted
+from clusterspec.inventory import load
+from clusterspec.provisioning.lab.units.layer_02_services.zone import differing, wanted
 
 LAB = load(Path(__file__).parents[3] / "inventories" / "lab.toml")
 ZONE = f"{LAB.cluster.domain}."

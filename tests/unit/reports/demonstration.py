@@ -6,9 +6,9 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from reports.attachments import Evidence
-from reports.model import Incident, Observation, Run, Scenario, StandIn, Verdict
-from reports.redaction import Redactor
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports.attachments import Evidence
+from clusterspec.reports.model import Incident, Observation, Run, Scenario, StandIn, Verdict
 from tests.unit.reports.made import VPS, WORKSTATION, at, phases, picture, pins, run, scenario, step
 
 

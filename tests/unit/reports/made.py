@@ -8,9 +8,10 @@ import zlib
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
-from reports import codec, past, results, store, text
-from reports.judge import judge, profiles
-from reports.model import (
+from clusterspec import text
+from clusterspec.reports import codec, past, results, store
+from clusterspec.reports.judge import judge, profiles
+from clusterspec.reports.model import (
     Phase,
     Pin,
     Run,

@@ -17,16 +17,16 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from diagnosis import facts, look
-from diagnosis.causes import FACTS
-from diagnosis.chapters import dns
-from fixtures.asserted import compared
-from probes.dns import Answer
-from probes.outcomes import CannotObserve, TimedOut
-from probes.tls import Handshake
-from probes.transfer import Record
-from reports.model import Attachment, Observation, Run, Scenario, Step, Verdict
-from reports.store import RUN_FILE, load
+from clusterspec.diagnosis import facts, look
+from clusterspec.diagnosis.causes import FACTS
+from clusterspec.diagnosis.chapters import dns
+from clusterspec.probes.nameservers.dns import Answer
+from clusterspec.probes.nameservers.transfer import Record
+from clusterspec.probes.outcomes import CannotObserve, TimedOut
+from clusterspec.probes.pki.tls import Handshake
+from clusterspec.reports.model import Attachment, Observation, Run, Scenario, Step, Verdict
+from clusterspec.reports.store import RUN_FILE, load
+from clusterspec.runner.asserted import compared
 from tests.unit.diagnosis import by_hand_identity as identity
 from tests.unit.diagnosis import by_hand_names as names
 from tests.unit.diagnosis import by_hand_nodes as nodes

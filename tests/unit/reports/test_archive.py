@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from reports import archive, store
-from reports.__main__ import main
-from reports.model import Run, Verdict
+from clusterspec.reports import archive, store
+from clusterspec.reports.__main__ import main
+from clusterspec.reports.model import Run, Verdict
 from tests.unit.reports.made import earlier, run, save, scenario
 from tests.unit.reports.test_history import indexed
 

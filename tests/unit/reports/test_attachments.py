@@ -9,10 +9,10 @@ from pathlib import Path
 
 import pytest
 
-from reports import attachments
-from reports.attachments import BINARY_LIMIT, TEXT_LIMIT, Evidence, content
-from reports.model import Attachment
-from reports.redaction import Redactor
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import attachments
+from clusterspec.reports.attachments import BINARY_LIMIT, TEXT_LIMIT, Evidence, content
+from clusterspec.reports.model import Attachment
 from tests.unit.reports.made import picture
 
 SECRET = "correct-horse-battery"

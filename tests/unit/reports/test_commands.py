@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from reports.__main__ import main
-from reports.model import Incident, Run, Verdict
+from clusterspec.reports.__main__ import main
+from clusterspec.reports.model import Incident, Run, Verdict
 from tests.unit.reports.made import at, run, save, scenario
 
 PASS, FAIL = Verdict.PASS, Verdict.FAIL

@@ -12,10 +12,10 @@ import jsonschema
 import junitparser
 import pytest
 
-from reports import junit, results
-from reports.judge import judge
-from reports.model import Phase, Run, Scenario, Step, Verdict
-from reports.redaction import Redactor
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import junit, results
+from clusterspec.reports.judge import judge
+from clusterspec.reports.model import Phase, Run, Scenario, Step, Verdict
 from tests.unit.reports.demonstration import demonstration
 from tests.unit.reports.made import (
     POD,

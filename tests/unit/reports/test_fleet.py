@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from reports.__main__ import main
-from reports.model import Run, Verdict
+from clusterspec.reports.__main__ import main
+from clusterspec.reports.model import Run, Verdict
 from tests.unit.reports.made import at, run, save, scenario
 from tests.unit.reports.test_page import Page
 

@@ -10,12 +10,12 @@ from pathlib import Path
 
 import pytest
 
-from reports import history, store
-from reports.history import History, consult
-from reports.model import Observation, Phase, Run, Verdict
-from reports.past import Past
-from reports.publish import publish
-from reports.redaction import Redactor
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import history, store
+from clusterspec.reports.history import History, consult
+from clusterspec.reports.model import Observation, Phase, Run, Verdict
+from clusterspec.reports.past import Past
+from clusterspec.reports.publish import publish
 from tests.unit.reports.made import at, earlier, phases, run, save, scenario, step
 
 

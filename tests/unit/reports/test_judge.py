@@ -6,9 +6,9 @@ from dataclasses import replace
 
 import pytest
 
-from reports.judge import judge, judge_scenario, profiles
-from reports.model import Incident, Phase, Pin, Run, Scenario, Step, Verdict
-from reports.pins import pinned
+from clusterspec.reports.judge import judge, judge_scenario, profiles
+from clusterspec.reports.model import Incident, Phase, Pin, Run, Scenario, Step, Verdict
+from clusterspec.reports.pins import pinned
 from tests.unit.reports.made import POD, at, earlier, every_verdict, run, scenario, step
 
 PASS, FAIL, UNKNOWN = Verdict.PASS, Verdict.FAIL, Verdict.UNKNOWN

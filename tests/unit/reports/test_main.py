@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from reports import archive, publish, store
-from reports.__main__ import main
-from reports.model import Observation, Verdict
+from clusterspec.reports import archive, publish, store
+from clusterspec.reports.__main__ import main
+from clusterspec.reports.model import Observation, Verdict
 from tests.unit.reports.made import pins, run, save, scenario, step
 
 NEWER = run(scenario("a"), scenario("b", Verdict.FAIL), id="20251210T210411Z-0002")

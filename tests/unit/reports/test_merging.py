@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
-from reports import attachments, history, merging, store
-from reports.judge import judge
-from reports.model import Run, Verdict
-from reports.redaction import Redactor
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import attachments, history, merging, store
+from clusterspec.reports.judge import judge
+from clusterspec.reports.model import Run, Verdict
 from tests.unit.reports.made import at, pins, run, save, scenario
 
 HOLDS, OTHER = scenario("a"), scenario("b")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from hypothesis import given
 from hypothesis import strategies as st
 
-from reports.needles import Needles
+from clusterspec.redaction.needles import Needles
 
 
 def test_a_needle_of_any_length_is_found_at_any_offset() -> None:

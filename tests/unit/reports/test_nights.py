@@ -8,13 +8,13 @@ from pathlib import Path
 
 import pytest
 
-from reports import html
-from reports.__main__ import with_causes
-from reports.charts import chart, strip
-from reports.judge import judge
-from reports.model import Run, Verdict
-from reports.past import Past
-from reports.redaction import Redactor
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import html
+from clusterspec.reports.__main__ import with_causes
+from clusterspec.reports.charts import chart, strip
+from clusterspec.reports.judge import judge
+from clusterspec.reports.model import Run, Verdict
+from clusterspec.reports.past import Past
 from tests.unit.reports import nights, pictures, seven_faults
 from tests.unit.reports.made import earlier, run, scenario
 from tests.unit.reports.test_page import Page

@@ -12,12 +12,12 @@ from pathlib import Path
 
 import pytest
 
-from reports import html
-from reports.attachments import Evidence
-from reports.chapters import TITLES as CHAPTERS
-from reports.judge import judge
-from reports.model import Attachment, Run, Verdict
-from reports.redaction import Redactor
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import html
+from clusterspec.reports.attachments import Evidence
+from clusterspec.reports.chapters import TITLES as CHAPTERS
+from clusterspec.reports.judge import judge
+from clusterspec.reports.model import Attachment, Run, Verdict
 from tests.unit.reports.demonstration import demonstration
 from tests.unit.reports.made import at, earlier, every_verdict, phases, picture, pins, run, scenario, step
 from tests.unit.reports.test_documents import HOSTILE, hostile
@@ -231,7 +231,7 @@ def test_the_page_shows_evidence(tmp_path: Path) -> None:
 def test_evidence_beyond_the_budget_of_the_page_stays_in_the_folder(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("reports.view._PAGE_BUDGET", 6000)
+    monkeypatch.setattr("clusterspec.reports.view._PAGE_BUDGET", 6000)
     evidence = Evidence(tmp_path, Redactor())
     kept = tuple(evidence.attach("s", f"{i}.log", f"line {i}\n" * 1000) for i in range(2))
     said = Page(rendered(run(scenario("a", attachments=kept)), tmp_path)).text

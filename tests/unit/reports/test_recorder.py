@@ -17,13 +17,14 @@ from pathlib import Path
 
 import pytest
 
-from reports import packed, store
-from reports import recorder as module
-from reports.attachments import Evidence
-from reports.judge import judge
-from reports.model import Attachment, Observation, Phase, Run, Scenario, Verdict
-from reports.recorder import NOT_REACHED, UNFINISHED, Recorder
-from reports.redaction import WITHHELD, Redactor
+from clusterspec.redaction import packed
+from clusterspec.redaction.redactor import WITHHELD, Redactor
+from clusterspec.reports import recorder as module
+from clusterspec.reports import store
+from clusterspec.reports.attachments import Evidence
+from clusterspec.reports.judge import judge
+from clusterspec.reports.model import Attachment, Observation, Phase, Run, Scenario, Verdict
+from clusterspec.reports.recorder import NOT_REACHED, UNFINISHED, Recorder
 from tests.unit.reports.made import at, run, save, scenario, step
 
 ROOT = Path(__file__).parents[3]
@@ -117,7 +118,7 @@ def test_an_older_run_that_ends_later_does_not_take_the_page(tmp_path: Path) -> 
 KILLED = """
 import sys
 from pathlib import Path
-from reports.recorder import Recorder
+from clusterspec.reports.recorder import Recorder
 from tests.unit.reports.made import run, scenario
 recorder = Recorder(Path(sys.argv[1]))
 recorder.run_started(run(id="20251210T210411Z-00bb", finished=""))

@@ -15,8 +15,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from reports import redaction
-from reports.redaction import WITHHELD, Redactor
+from clusterspec.redaction import redactor as redaction
+from clusterspec.redaction.redactor import WITHHELD, Redactor
 
 NASTY = 'p@ss "wörd"\\<&>\'/+?=%20'
 KEY = """\

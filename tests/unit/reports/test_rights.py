@@ -9,10 +9,10 @@ from typing import Any
 import pytest
 import yaml
 
-from reports import rights
-from reports.__main__ import main
-from reports.judge import judge
-from reports.model import Run, Verdict
+from clusterspec import rbac as rights
+from clusterspec.reports.__main__ import main
+from clusterspec.reports.judge import judge
+from clusterspec.reports.model import Run, Verdict
 from tests.unit.reports.made import run, save, scenario
 
 LOOKS = scenario(

@@ -6,12 +6,12 @@ from pathlib import Path
 
 import pytest
 
-from reports import html
-from reports.__main__ import with_causes
-from reports.judge import Judged, judge
-from reports.model import Incident, Observation, Run, Verdict
-from reports.redaction import Redactor
-from reports.roots import Root, own_reasons, roots
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import html
+from clusterspec.reports.__main__ import with_causes
+from clusterspec.reports.judge import Judged, judge
+from clusterspec.reports.model import Incident, Observation, Run, Verdict
+from clusterspec.reports.roots import Root, own_reasons, roots
 from tests.unit.reports import seven_faults
 from tests.unit.reports.made import run, scenario, step
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from reports import graphs, sarif
-from reports.model import Decision, Finding, Graph, GraphNode
+from clusterspec.reports import graphs, sarif
+from clusterspec.reports.model import Decision, Finding, Graph, GraphNode
 from tests.unit.reports.made import run, scenario
 
 FOUND = Finding("no-rwx", "a b/c.yaml", 7, "PVC x/y", "it is shared, by 2", "RWO", "violation")

@@ -8,11 +8,11 @@ from xml.etree import ElementTree as ET
 
 import pytest
 
-from reports import pages, status
-from reports.chapters import TITLES
-from reports.judge import judge
-from reports.model import Run, Verdict
-from reports.redaction import Redactor
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import pages, status
+from clusterspec.reports.chapters import TITLES
+from clusterspec.reports.judge import judge
+from clusterspec.reports.model import Run, Verdict
 from tests.unit.reports.demonstration import demonstration
 from tests.unit.reports.made import earlier, run, scenario
 from tests.unit.reports.test_page import Page

@@ -12,10 +12,11 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from reports import codec, text
-from reports.codec import Malformed
-from reports.model import Observation, Run, Scenario, Step, Verdict
-from reports.redaction import Redactor
+from clusterspec import text
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import codec
+from clusterspec.reports.codec import Malformed
+from clusterspec.reports.model import Observation, Run, Scenario, Step, Verdict
 from tests.unit.reports.demonstration import demonstration
 from tests.unit.reports.made import run, scenario, step
 

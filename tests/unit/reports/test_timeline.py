@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from reports.model import Phase
-from reports.timeline import builds
+from clusterspec.reports.model import Phase
+from clusterspec.reports.timeline import builds
 from tests.unit.reports.made import UNITS, at, phases
 
 

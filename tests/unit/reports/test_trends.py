@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from reports.model import Verdict
-from reports.trends import FLAPPING, REGRESSED, fisher, tendency, tendency_of
+from clusterspec.reports.model import Verdict
+from clusterspec.reports.trends import FLAPPING, REGRESSED, fisher, tendency, tendency_of
 from tests.unit.reports.made import earlier, run, scenario
 
 R, G = True, False

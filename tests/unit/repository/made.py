@@ -6,8 +6,8 @@ import textwrap
 from collections.abc import Mapping
 from pathlib import Path
 
-from repository.read import read
-from repository.repository import Repository
+from clusterspec.repository.read import read
+from clusterspec.repository.repository import Repository
 
 
 def write(root: Path, files: Mapping[str, str]) -> Path:

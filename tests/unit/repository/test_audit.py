@@ -8,12 +8,12 @@ from pathlib import Path
 
 import pytest
 
-from repository import waivers
-from repository.audit import Judgement, Verdict, audit
-from repository.repository import Repository
-from repository.rule import Finding, Rule, Unsure, discover
-from repository.values import KINDS, Place
-from repository.waivers import BadWaivers, Waivers
+from clusterspec.repository import waivers
+from clusterspec.repository.audit import Judgement, Verdict, audit
+from clusterspec.repository.repository import Repository
+from clusterspec.repository.rule import Finding, Rule, Unsure, discover
+from clusterspec.repository.values import KINDS, Place
+from clusterspec.repository.waivers import BadWaivers, Waivers
 from tests.unit.repository.made import config_map, repository
 
 TODAY = date(2026, 1, 15)

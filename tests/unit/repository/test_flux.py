@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from repository.repository import Repository
+from clusterspec.repository.repository import Repository
 from tests.unit.repository.made import SYNC, config_map, flux, repository, resources
 
 APPS = flux(

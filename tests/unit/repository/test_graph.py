@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from pathlib import Path
 
-from repository import graph
-from repository.graph import Graph
+from clusterspec.repository import graph
+from clusterspec.repository.graph import Graph
 from tests.unit.repository.made import flux, repository
 
 

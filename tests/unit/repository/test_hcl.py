@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from repository.reading.hcl import all_blocks
-from repository.values import Expression
+from clusterspec.repository.reading.hcl import all_blocks
+from clusterspec.repository.values import Expression
 from tests.unit.repository.made import repository
 
 MAIN = """

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from repository.reading import yamls
-from repository.values import get, line, walk
+from clusterspec.repository.reading import yamls
+from clusterspec.repository.values import get, line, walk
 from tests.unit.repository.made import repository
 
 TEXT = """\

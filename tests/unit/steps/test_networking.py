@@ -8,27 +8,27 @@ from pathlib import Path
 
 import pytest
 
-from inventory import load
-from inventory.errors import LeftOut
-from inventory.parts import Paths
-from inventory.planned import Planned
-from inventory.services import Service
-from probes import talos
-from probes.exposure import Visit
-from probes.greeting import Greeting
-from probes.http import Response
-from probes.ingresses import Ingress
-from probes.metallb import AddressPool
-from probes.node import ClockOffset, Interface
-from probes.outcomes import NetworkFailure, Refused, Reset, TimedOut, TlsFailed, Unreachable
-from probes.supervised import ServiceState
-from probes.vantage import Completed
-from steps.decisions.cni_is_infrastructure import CNI
-from steps.networking.ingress import named, redirected
-from steps.nodes.kernel import _without, addresses_of, undecided
-from steps.vocabulary.load_balancers import Balanced, balanced
-from steps.vocabulary.logins import is_answer, requested, unprotected
-from steps.vocabulary.websites import OwnAnswers, Websites
+from clusterspec.inventory import load
+from clusterspec.inventory.errors import LeftOut
+from clusterspec.inventory.parts import Paths
+from clusterspec.inventory.planned import Planned
+from clusterspec.inventory.services import Service
+from clusterspec.probes.network.greeting import Greeting
+from clusterspec.probes.network.metallb import AddressPool
+from clusterspec.probes.nodes import talos
+from clusterspec.probes.nodes.node import ClockOffset, Interface
+from clusterspec.probes.nodes.supervised import ServiceState
+from clusterspec.probes.outcomes import NetworkFailure, Refused, Reset, TimedOut, TlsFailed, Unreachable
+from clusterspec.probes.vantage import Completed
+from clusterspec.probes.web.exposure import Visit
+from clusterspec.probes.web.http import Response
+from clusterspec.probes.web.ingresses import Ingress
+from clusterspec.steps.decisions.cni_is_infrastructure import CNI
+from clusterspec.steps.networking.ingress import named, redirected
+from clusterspec.steps.nodes.kernel import _without, addresses_of, undecided
+from clusterspec.steps.vocabulary.load_balancers import Balanced, balanced
+from clusterspec.steps.vocabulary.logins import is_answer, requested, unprotected
+from clusterspec.steps.vocabulary.websites import OwnAnswers, Websites
 from tests.recorded import answers
 
 LAB = Planned.of(load(Path(__file__).parents[3] / "inventories/lab.toml"))

@@ -7,9 +7,9 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from probes.outcomes import NetworkFailure, TimedOut
-from probes.vault import Member, State
-from steps.secrets.vault_resilience import sealed_alone
+from clusterspec.probes.outcomes import NetworkFailure, TimedOut
+from clusterspec.probes.secret_stores.vault import Member, State
+from clusterspec.steps.secrets.vault_resilience import sealed_alone
 
 SINCE = datetime(2026, 1, 1, tzinfo=UTC)
 LEADER = Member("vault-0", State.ACTIVE, "1.17.2", SINCE)

@@ -7,8 +7,8 @@ from dataclasses import dataclass, field
 from types import SimpleNamespace
 from typing import Any
 
-from probes.outcomes import NetworkFailure
-from workbench.run import Run
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.workbench.run import Run
 
 RUN = Run("20251210T210411Z-abc123", "gw1", {"dead01": True, "alive1": False}.get)
 NOW = int(time.time())

@@ -11,13 +11,13 @@ from typing import Any
 
 import pytest
 
-from inventory import Backups
-from probes.outcomes import CannotObserve
-from probes.waiting import Patience
+from clusterspec.inventory import Backups
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.waiting import Patience
+from clusterspec.workbench import drills, making
+from clusterspec.workbench.drills import EtcdDrill
 from tests.recorded import answers
 from tests.unit.workbench.notes import ALIVE, DEAD, RUN, Notes
-from workbench import drills, making
-from workbench.drills import EtcdDrill
 
 JOB: dict[str, Any] = {
     "hostNetwork": True,

@@ -8,16 +8,17 @@ from typing import Any
 
 import pytest
 
-from probes import http, vault
-from probes.http import Response
-from probes.outcomes import CannotObserve, TimedOut
-from probes.vault import VaultRefused
-from probes.waiting import Patience
-from provisioning.secret import Secret
+from clusterspec.probes.outcomes import CannotObserve, TimedOut
+from clusterspec.probes.secret_stores import vault
+from clusterspec.probes.secret_stores.vault import VaultRefused
+from clusterspec.probes.waiting import Patience
+from clusterspec.probes.web import http
+from clusterspec.probes.web.http import Response
+from clusterspec.provisioning.secret import Secret
+from clusterspec.workbench import making
+from clusterspec.workbench.kv import KvFolders
+from clusterspec.workbench.zones import Zones
 from tests.unit.workbench.notes import ALIVE, DEAD, EVERYBODY_S, OLD, RUN
-from workbench import making
-from workbench.kv import KvFolders
-from workbench.zones import Zones
 
 
 @pytest.fixture(autouse=True)

@@ -7,11 +7,11 @@ from typing import Any
 
 import pytest
 
-from probes.outcomes import Refused
-from probes.waiting import Patience, eventually
+from clusterspec.probes.outcomes import Refused
+from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.workbench import leases, objects
+from clusterspec.workbench.leases import RunLease
 from tests.unit.workbench.notes import RUN, Notes
-from workbench import leases, objects
-from workbench.leases import RunLease
 
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/default/leases"
 OWN = f"{LEASES}/clusterspec-abc123-gw1"

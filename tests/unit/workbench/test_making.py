@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import pytest
 
-from probes.outcomes import CannotObserve
-from probes.waiting import Patience
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.waiting import Patience
+from clusterspec.workbench import making
+from clusterspec.workbench.making import Named
+from clusterspec.workbench.objects import Denied
 from tests.unit.workbench.notes import DEAD, EVERYBODY_S, OLD, RUN
-from workbench import making
-from workbench.making import Named
-from workbench.objects import Denied
 
 
 class Things(Named[str]):

@@ -8,11 +8,11 @@ from typing import Any
 import jinja2
 import pytest
 
-from probes.outcomes import CannotObserve, Refused
-from probes.waiting import Patience
+from clusterspec.probes.outcomes import CannotObserve, Refused
+from clusterspec.probes.waiting import Patience
+from clusterspec.workbench import making, namespaces
+from clusterspec.workbench.namespaces import Namespaces
 from tests.unit.workbench.notes import DEAD, EVERYBODY_S, OLD, RUN, Notes
-from workbench import making, namespaces
-from workbench.namespaces import Namespaces
 
 KINDS = {
     "/api/v1": [

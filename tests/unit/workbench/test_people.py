@@ -8,17 +8,17 @@ from typing import Any
 
 import pytest
 
-from probes import http
-from probes.http import Response
-from probes.outcomes import CannotObserve, NetworkFailure, Refused, Reset, TimedOut, Truncated
-from probes.vantage import LocalVantage
-from probes.waiting import Patience
-from provisioning import secret
-from provisioning.identity.administration import Person, unanswered
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, Refused, Reset, TimedOut, Truncated
+from clusterspec.probes.vantage import LocalVantage
+from clusterspec.probes.waiting import Patience
+from clusterspec.probes.web import http
+from clusterspec.probes.web.http import Response
+from clusterspec.provisioning import secret
+from clusterspec.provisioning.identity.administration import Person, unanswered
+from clusterspec.workbench import accounts, people
+from clusterspec.workbench.accounts import Accounts
+from clusterspec.workbench.people import People
 from tests.unit.workbench.notes import DEAD, EVERYBODY_S, OLD, RUN
-from workbench import accounts, people
-from workbench.accounts import Accounts
-from workbench.people import People
 
 HERE = LocalVantage("the public internet")
 

@@ -12,20 +12,21 @@ from typing import Any, Self
 import pytest
 from cryptography import x509
 
-from inventory.problem import Problem
-from probes import stale_status, vault
-from probes.outcomes import CannotObserve, Refused
-from probes.vault import Member, State
-from probes.waiting import Patience
-from provisioning import credential_files
-from provisioning import credentials as provisioned
-from provisioning.secret import Secret
+from clusterspec.inventory.problem import Problem
+from clusterspec.probes.cluster import stale_status
+from clusterspec.probes.outcomes import CannotObserve, Refused
+from clusterspec.probes.secret_stores import vault
+from clusterspec.probes.secret_stores.vault import Member, State
+from clusterspec.probes.waiting import Patience
+from clusterspec.provisioning import credential_files
+from clusterspec.provisioning import credentials as provisioned
+from clusterspec.provisioning.secret import Secret
+from clusterspec.workbench import browsers, certificates, living, making, pods
+from clusterspec.workbench.browsers import Browsers
+from clusterspec.workbench.pods import IdlePods
+from clusterspec.workbench.power import RestoringPower
+from clusterspec.workbench.vault import Seals
 from tests.unit.workbench.notes import RUN, Notes
-from workbench import browsers, certificates, living, making, pods
-from workbench.browsers import Browsers
-from workbench.pods import IdlePods
-from workbench.power import RestoringPower
-from workbench.vault import Seals
 
 
 @pytest.fixture(autouse=True)

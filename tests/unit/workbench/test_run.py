@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import re
 
+from clusterspec.workbench.run import Run
 from tests.unit.workbench.notes import ALIVE, DEAD, EVERYBODY_S, OLD, OWN, RUN, YOUNG
-from workbench.run import Run
 
 
 def test_a_name_is_a_label_of_dns_that_nothing_else_has() -> None:

@@ -10,13 +10,13 @@ import json
 import secrets
 from typing import TYPE_CHECKING
 
-from provisioning.gates import Gate
-from provisioning.graph import Layer, Unit
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 NAME, NAMESPACE, KEY = "attic-jwt-token", "nix-cache", "jwt-token"
 """The lab's only one: the key that signs the tokens of the binary cache."""

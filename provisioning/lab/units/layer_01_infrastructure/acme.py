@@ -10,19 +10,19 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
-from probes import http
-from probes.http import Response
-from provisioning.gates import Gate
-from provisioning.graph import Layer, Unit
-from provisioning.lab import certificates
+from clusterspec.probes.web import http
+from clusterspec.probes.web.http import Response
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab import certificates
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
     from pathlib import Path
 
-    from inventory import AcmeEnvironment
-    from probes.vantage import Vantage
-    from provisioning.lab.lab import Lab
+    from clusterspec.inventory import AcmeEnvironment
+    from clusterspec.probes.vantage import Vantage
+    from clusterspec.provisioning.lab.lab import Lab
 
 HOST = "internet"
 _DNS_PORT = 53

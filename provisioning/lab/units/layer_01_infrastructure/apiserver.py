@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from probes.etcd import endpoint
-from probes.kubernetes import ApiHealth, api_health
-from provisioning.gates import Gate
-from provisioning.graph import Layer, Unit
+from clusterspec.probes.cluster.etcd import endpoint
+from clusterspec.probes.kubernetes import ApiHealth, api_health
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
 
 if TYPE_CHECKING:
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 PKI = "/etc/kubernetes/pki"
 AUDIT_POLICY, AUDIT_LOG = "/etc/kubernetes/audit.yaml", "/var/log/kubernetes/audit.log"

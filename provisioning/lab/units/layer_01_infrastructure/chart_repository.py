@@ -6,13 +6,13 @@ import shutil
 from http import HTTPStatus
 from typing import TYPE_CHECKING
 
-from probes import http
-from provisioning.gates import Gate
-from provisioning.graph import Layer, Unit
-from provisioning.lab.artifacts import charts, manifests
+from clusterspec.probes.web import http
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.artifacts import charts, manifests
 
 if TYPE_CHECKING:
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 HOST, NAME = "parent", "charts.example"
 _FOLDER = "/srv/charts"

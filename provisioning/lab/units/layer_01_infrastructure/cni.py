@@ -8,13 +8,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from provisioning.gates import Gate
-from provisioning.graph import Layer, Unit
-from provisioning.lab import network
-from provisioning.lab.units.layer_01_infrastructure import pod_networks
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab import network
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import pod_networks
 
 if TYPE_CHECKING:
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 IDENTITY = "system:cni:flannel"
 

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from probes.kubernetes import lease_holder
-from provisioning.gates import Gate
-from provisioning.graph import Layer, Unit
+from clusterspec.probes.kubernetes import lease_holder
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
 
 if TYPE_CHECKING:
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 PKI = "/etc/kubernetes/pki"
 CONFIG = "/etc/kubernetes/controller-manager.conf"

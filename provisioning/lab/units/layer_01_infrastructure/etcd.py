@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from probes.etcd import Certificates, endpoint, status
-from probes.outcomes import NetworkFailure
-from provisioning.gates import Gate
-from provisioning.graph import Layer, Unit
+from clusterspec.probes.cluster.etcd import Certificates, endpoint, status
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
 
 if TYPE_CHECKING:
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 PKI = "/etc/kubernetes/pki/etcd"
 

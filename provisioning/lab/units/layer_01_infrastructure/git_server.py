@@ -11,13 +11,13 @@ from urllib.parse import urlsplit
 
 import yaml
 
-from probes.outcomes import CannotObserve
-from provisioning.gates import Gate
-from provisioning.graph import Layer, Unit
-from provisioning.lab.lab import REPOSITORY
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.lab import REPOSITORY
 
 if TYPE_CHECKING:
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 HOST, BRANCH = "parent", "main"
 SYNC = REPOSITORY / "k8s/flux-system/gotk-sync.yaml"

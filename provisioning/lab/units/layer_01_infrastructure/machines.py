@@ -7,13 +7,13 @@ import queue
 import threading
 from typing import TYPE_CHECKING
 
-from provisioning.gates import Gate
-from provisioning.graph import Layer, Unit
-from provisioning.lab import machine
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab import machine
 
 if TYPE_CHECKING:
-    from provisioning.lab.lab import Lab
-    from provisioning.lab.topology import Host
+    from clusterspec.provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.topology import Host
 
 _AT_ONCE = 4
 

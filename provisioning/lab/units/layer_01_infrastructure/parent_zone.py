@@ -5,14 +5,14 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
-from probes import dns
-from probes.dns import Answer
-from provisioning.gates import Gate
-from provisioning.graph import Layer, Unit
-from provisioning.lab.units.layer_01_infrastructure import chart_repository, git_server
+from clusterspec.probes.nameservers import dns
+from clusterspec.probes.nameservers.dns import Answer
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import chart_repository, git_server
 
 if TYPE_CHECKING:
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 SERVER = "ns.parent.example."
 """The DNS server of all these zones."""

@@ -8,15 +8,15 @@ from __future__ import annotations
 import shutil
 from typing import TYPE_CHECKING
 
-from provisioning.gates import Gate
-from provisioning.graph import Layer, Unit
-from provisioning.lab import certificates
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab import certificates
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from provisioning.lab.lab import Lab
-    from provisioning.lab.topology import Host
+    from clusterspec.provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.topology import Host
 
 _SHARED = ("ca", "front-proxy-ca", "etcd/ca", "sa")
 VIP_CHECK = "api-vip-check"

@@ -7,11 +7,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from provisioning.graph import Layer, Unit
-from provisioning.lab.units.layer_01_infrastructure import acme, upstream_registry
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import acme, upstream_registry
 
 if TYPE_CHECKING:
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 PREFIX = "/docker-hub-proxy"
 """The path in the platform's registry below which it caches the public one."""

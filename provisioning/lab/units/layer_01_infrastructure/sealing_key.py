@@ -5,10 +5,10 @@ from __future__ import annotations
 import base64
 from typing import TYPE_CHECKING
 
-from provisioning.graph import Layer, Unit
+from clusterspec.provisioning.graph import Layer, Unit
 
 if TYPE_CHECKING:
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 
 def start(lab: Lab) -> None:

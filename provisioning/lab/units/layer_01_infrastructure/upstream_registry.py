@@ -7,16 +7,16 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
-from probes import http
-from probes.http import Response
-from provisioning.gates import Gate
-from provisioning.graph import Layer, Unit
-from provisioning.lab import certificates
-from provisioning.lab.images import published
-from provisioning.lab.lab import needed
+from clusterspec.probes.web import http
+from clusterspec.probes.web.http import Response
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab import certificates
+from clusterspec.provisioning.lab.images import published
+from clusterspec.provisioning.lab.lab import needed
 
 if TYPE_CHECKING:
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 HOST = "internet"
 FOLDER = "/var/lib/registry"

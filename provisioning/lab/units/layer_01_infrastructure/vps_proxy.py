@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from probes import tls
-from probes.tls import Handshake
-from provisioning.gates import Gate
-from provisioning.graph import Layer, Unit
-from provisioning.lab import certificates
+from clusterspec.probes.pki import tls
+from clusterspec.probes.pki.tls import Handshake
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab import certificates
 
 if TYPE_CHECKING:
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 HOST = "vps"
 _UNKNOWN = "unknown.invalid"

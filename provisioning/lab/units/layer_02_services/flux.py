@@ -5,17 +5,17 @@ from __future__ import annotations
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING
 
-from probes.jsonobjects import part
-from provisioning.gates import Gate
-from provisioning.graph import Layer, Unit
-from provisioning.lab.units import kustomization, rollout, settings
-from provisioning.lab.units.layer_01_infrastructure import git_server
-from provisioning.lab.units.layer_02_services import repository
-from provisioning.lab.units.layer_02_services.flux_definitions import CONTROLLERS, STAND_IN
-from provisioning.lab.units.layer_02_services.platform_secrets import encoded
+from clusterspec.probes.jsonobjects import part
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.units import kustomization, rollout, settings
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
+from clusterspec.provisioning.lab.units.layer_02_services import repository
+from clusterspec.provisioning.lab.units.layer_02_services.flux_definitions import CONTROLLERS, STAND_IN
+from clusterspec.provisioning.lab.units.layer_02_services.platform_secrets import encoded
 
 if TYPE_CHECKING:
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 ROOT = "flux-system"
 """The name of the namespace, the GitRepository, the root Kustomization and the Secret with the deploy key."""

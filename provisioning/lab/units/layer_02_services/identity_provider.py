@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from provisioning.identity.administration import realm_of
-from provisioning.identity.keycloak import Keycloak
-from provisioning.lab.lab import needed
-from provisioning.lab.units import credentials, publishing
+from clusterspec.provisioning.identity.administration import realm_of
+from clusterspec.provisioning.identity.keycloak import Keycloak
+from clusterspec.provisioning.lab.lab import needed
+from clusterspec.provisioning.lab.units import credentials, publishing
 
 if TYPE_CHECKING:
-    from inventory import Identity
-    from provisioning.lab.lab import Lab
+    from clusterspec.inventory import Identity
+    from clusterspec.provisioning.lab.lab import Lab
 
 SERVICE, ADMINISTRATOR = "identity", "identity-admin"
 """The name of the Service and the Ingress, and of the Secret with the administrator's password."""

@@ -7,15 +7,15 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from probes import http
-from probes.kubernetes import node_metrics
-from provisioning.lab.units import first_run, kustomization, publishing
-from provisioning.lab.units.layer_01_infrastructure import registry_mirrors
+from clusterspec.probes.kubernetes import node_metrics
+from clusterspec.probes.web import http
+from clusterspec.provisioning.lab.units import first_run, kustomization, publishing
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import registry_mirrors
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 
 def unmeasured(lab: Lab) -> tuple[str, ...]:

@@ -8,15 +8,15 @@ from __future__ import annotations
 import base64
 from typing import TYPE_CHECKING
 
-from provisioning.graph import Layer, Unit
-from provisioning.lab.units import credentials
-from provisioning.lab.units.layer_01_infrastructure import pki
-from provisioning.lab.units.layer_02_services import powerdns_api, vault_api, webhook_certificate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.units import credentials
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import pki
+from clusterspec.provisioning.lab.units.layer_02_services import powerdns_api, vault_api, webhook_certificate
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 
 def start(lab: Lab) -> None:

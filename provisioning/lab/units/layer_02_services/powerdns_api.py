@@ -6,15 +6,15 @@ import json
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from probes import http
-from probes.kubernetes import service
-from probes.outcomes import CannotObserve, NetworkFailure
-from provisioning.lab.units import credentials
+from clusterspec.probes.kubernetes import service
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.web import http
+from clusterspec.provisioning.lab.units import credentials
 
 if TYPE_CHECKING:
-    from probes.vantage import Vantage
-    from provisioning.lab.lab import Lab
-    from provisioning.secret import Secret
+    from clusterspec.probes.vantage import Vantage
+    from clusterspec.provisioning.lab.lab import Lab
+    from clusterspec.provisioning.secret import Secret
 
 NAMESPACE = "dns-system"
 EXPIRE = 7 * 24 * 3600

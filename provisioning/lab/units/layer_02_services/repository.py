@@ -8,15 +8,15 @@ from __future__ import annotations
 from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING
 
-from provisioning.gates import Gate
-from provisioning.graph import Layer, Unit
-from provisioning.lab.lab import REPOSITORY
-from provisioning.lab.units.layer_01_infrastructure import git_server
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.lab import REPOSITORY
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 _FLUX = "k8s/flux-system"
 _BRANCH = f"refs/heads/{git_server.BRANCH}"

@@ -10,16 +10,16 @@ import hashlib
 import json
 from typing import TYPE_CHECKING
 
-from probes.jsonobjects import part
-from probes.outcomes import CannotObserve
-from provisioning.graph import Layer, Unit
-from provisioning.lab.units import outputs
-from provisioning.lab.units.layer_01_infrastructure import acme
+from clusterspec.probes.jsonobjects import part
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.units import outputs
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import acme
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 SECRET = "cluster-root-ca-secret"  # noqa: S105 - the name of one
 

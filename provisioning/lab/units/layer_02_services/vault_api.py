@@ -6,17 +6,17 @@ import json
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
-from probes import http
-from probes.outcomes import CannotObserve, NetworkFailure
-from provisioning.lab.units import credentials
-from provisioning.lab.units.layer_02_services import trust
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.web import http
+from clusterspec.provisioning.lab.units import credentials
+from clusterspec.provisioning.lab.units.layer_02_services import trust
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from probes.vantage import Vantage
-    from provisioning.lab.lab import Lab
-    from provisioning.secret import Secret
+    from clusterspec.probes.vantage import Vantage
+    from clusterspec.provisioning.lab.lab import Lab
+    from clusterspec.provisioning.secret import Secret
 
 SERVICE = "instance"
 REPLICAS = tuple(f"{SERVICE}-{number}" for number in range(3))

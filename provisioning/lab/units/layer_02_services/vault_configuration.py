@@ -9,17 +9,17 @@ from __future__ import annotations
 import secrets
 from typing import TYPE_CHECKING, Any
 
-from provisioning.gates import Gate
-from provisioning.graph import Layer, Unit
-from provisioning.lab.units import outputs
-from provisioning.lab.units.layer_02_services import vault_api
-from provisioning.lab.units.layer_02_services.vault_api import Refused
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.units import outputs
+from clusterspec.provisioning.lab.units.layer_02_services import vault_api
+from clusterspec.provisioning.lab.units.layer_02_services.vault_api import Refused
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from provisioning.lab.lab import Lab
-    from provisioning.lab.units.layer_02_services.vault_api import Vault
+    from clusterspec.provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.units.layer_02_services.vault_api import Vault
 
 KV, KUBERNETES = "kv", "kubernetes"
 """The mounts of the secrets engine and of the Kubernetes auth method."""

@@ -10,16 +10,16 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from probes.kubernetes import workloads
-from provisioning.gates import Gate
-from provisioning.graph import Layer, Unit
-from provisioning.lab.units import credentials
-from provisioning.lab.units.layer_02_services import vault_api
-from provisioning.lab.units.layer_02_services.vault_api import KEYS, REPLICAS, ROOT_TOKEN, Refused
-from provisioning.secret import Secret
+from clusterspec.probes.kubernetes import workloads
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.units import credentials
+from clusterspec.provisioning.lab.units.layer_02_services import vault_api
+from clusterspec.provisioning.lab.units.layer_02_services.vault_api import KEYS, REPLICAS, ROOT_TOKEN, Refused
+from clusterspec.provisioning.secret import Secret
 
 if TYPE_CHECKING:
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 STABLE = "1s"
 """How long a server must be stable before it becomes a voter. The default is 10 s."""

@@ -14,12 +14,12 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import rsa
 
-from provisioning.lab import certificates
+from clusterspec.provisioning.lab import certificates
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 AUTHORITY, ORGANISATION = "cert", "metallb"
 """The name of MetalLB's authority; it rejects another name."""

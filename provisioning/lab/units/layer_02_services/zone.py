@@ -9,19 +9,19 @@ from __future__ import annotations
 import datetime as dt
 from typing import TYPE_CHECKING, Any
 
-from probes import dns
-from provisioning.gates import Gate
-from provisioning.graph import Layer, Unit
-from provisioning.lab.units import credentials, outputs
-from provisioning.lab.units.layer_02_services import powerdns_api
-from provisioning.lab.units.layer_02_services.powerdns_api import EXPIRE, MINIMUM, NAMESPACE
+from clusterspec.probes.nameservers import dns
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.units import credentials, outputs
+from clusterspec.provisioning.lab.units.layer_02_services import powerdns_api
+from clusterspec.provisioning.lab.units.layer_02_services.powerdns_api import EXPIRE, MINIMUM, NAMESPACE
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
-    from inventory import Inventory
-    from provisioning.lab.lab import Lab
-    from provisioning.lab.units.layer_02_services.powerdns_api import PowerDns
+    from clusterspec.inventory import Inventory
+    from clusterspec.provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.units.layer_02_services.powerdns_api import PowerDns
 
 TTL = 3600
 """The TTL in seconds of the records that this unit writes; the platform's."""

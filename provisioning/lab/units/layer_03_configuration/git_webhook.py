@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from probes.jsonobjects import part
-from provisioning.gates import Gate
-from provisioning.graph import Layer, Unit
-from provisioning.lab.units import publishing
-from provisioning.lab.units.layer_01_infrastructure import acme, git_server
+from clusterspec.probes.jsonobjects import part
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.units import publishing
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import acme, git_server
 
 if TYPE_CHECKING:
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 _SERVICE = "flux-receiver"
 _RECEIVER = "/apis/notification.toolkit.fluxcd.io/v1/namespaces/flux-system/receivers/git-server"

@@ -5,16 +5,16 @@ from __future__ import annotations
 from http import HTTPStatus
 from typing import TYPE_CHECKING
 
-from probes.http import Response
-from probes.jsonobjects import parsed
-from provisioning.gates import Gate
-from provisioning.graph import Layer, Unit
-from provisioning.lab.units import publishing
-from provisioning.lab.units.layer_02_services import identity_provider
+from clusterspec.probes.jsonobjects import parsed
+from clusterspec.probes.web.http import Response
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.units import publishing
+from clusterspec.provisioning.lab.units.layer_02_services import identity_provider
 
 if TYPE_CHECKING:
-    from probes.vantage import NamespaceVantage
-    from provisioning.lab.lab import Lab
+    from clusterspec.probes.vantage import NamespaceVantage
+    from clusterspec.provisioning.lab.lab import Lab
 
 
 def lacking(lab: Lab) -> tuple[str, ...]:

@@ -7,14 +7,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from provisioning.graph import Layer, Unit
-from provisioning.identity.keycloak_flows import ALLOWED_ONLY, allowed_only, put_browser_flow
-from provisioning.lab.units.layer_02_services import identity_provider
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.identity.keycloak_flows import ALLOWED_ONLY, allowed_only, put_browser_flow
+from clusterspec.provisioning.lab.units.layer_02_services import identity_provider
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.lab import Lab
 
 GROUPS: Mapping[str, Any] = {
     "name": "groups",

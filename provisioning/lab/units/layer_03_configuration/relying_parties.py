@@ -5,14 +5,14 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 from urllib.parse import urlsplit
 
-from provisioning.graph import Layer, Unit
-from provisioning.lab.units import credentials, outputs
-from provisioning.lab.units.layer_02_services import identity_provider
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.units import credentials, outputs
+from clusterspec.provisioning.lab.units.layer_02_services import identity_provider
 
 if TYPE_CHECKING:
-    from inventory import RelyingParty
-    from provisioning.lab.lab import Lab
-    from provisioning.secret import Secret
+    from clusterspec.inventory import RelyingParty
+    from clusterspec.provisioning.lab.lab import Lab
+    from clusterspec.provisioning.secret import Secret
 
 CLIENTS = "identity-clients"
 """The Secret with the client secret of each relying party, copied from Vault."""

@@ -4,15 +4,20 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from probes.jsonobjects import part
-from provisioning.gates import Gate
-from provisioning.graph import Layer, Unit
-from provisioning.lab.units import credentials, login_start
-from provisioning.lab.units.layer_02_services import identity_provider, trust, vault_api, vault_configuration
+from clusterspec.probes.jsonobjects import part
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.units import credentials, login_start
+from clusterspec.provisioning.lab.units.layer_02_services import (
+    identity_provider,
+    trust,
+    vault_api,
+    vault_configuration,
+)
 
 if TYPE_CHECKING:
-    from provisioning.lab.lab import Lab
-    from provisioning.lab.units.layer_02_services.vault_api import Vault
+    from clusterspec.provisioning.lab.lab import Lab
+    from clusterspec.provisioning.lab.units.layer_02_services.vault_api import Vault
 
 PARTY, MOUNT, SECRET = "vault", "oidc", "vault-oauth-client-secret"
 _LIFETIMES = {"default_lease_ttl": "1h", "max_lease_ttl": "24h"}

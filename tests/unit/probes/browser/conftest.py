@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from probes.browser.session import Browser
+from clusterspec.probes.browser.session import Browser
 from tests.unit.probes.servers import Authority
 
 

@@ -10,8 +10,8 @@ from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
-from probes.outcomes import CannotResolve
-from probes.vantage import Completed
+from clusterspec.probes.outcomes import CannotResolve
+from clusterspec.probes.vantage import Completed
 from tests.unit.probes.servers import serving
 
 Reply = tuple[int, Mapping[str, str], str]

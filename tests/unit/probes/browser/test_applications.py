@@ -9,11 +9,11 @@ from contextlib import contextmanager
 
 import pytest
 
-from applications.catalogue import APPLICATIONS
-from applications.vault import pages as vault_pages
-from probes.browser.outcomes import Refused, Stuck
-from probes.browser.session import SECONDS, Browser, Visitor
-from probes.browser.site import Held, Site
+from clusterspec.applications.catalogue import APPLICATIONS
+from clusterspec.applications.vault import pages as vault_pages
+from clusterspec.probes.browser.outcomes import Refused, Stuck
+from clusterspec.probes.browser.session import SECONDS, Browser, Visitor
+from clusterspec.probes.browser.site import Held, Site
 from tests.recorded import answers
 from tests.unit.probes.browser.places import Reply, World, listening_site
 

@@ -7,9 +7,9 @@ from contextlib import contextmanager
 
 import pytest
 
-from probes.browser.outcomes import Refused, SignedIn, Stuck
-from probes.browser.providers import authentik
-from probes.browser.session import Browser, BrowserTimedOut, Visitor
+from clusterspec.probes.browser.outcomes import Refused, SignedIn, Stuck
+from clusterspec.probes.browser.providers import authentik
+from clusterspec.probes.browser.session import Browser, BrowserTimedOut, Visitor
 from tests.recorded import answers
 from tests.unit.probes.browser.places import Reply, World, site
 

@@ -10,12 +10,12 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page
 
-from probes.browser import login
-from probes.browser.login import SignedOut
-from probes.browser.outcomes import Greeted, Landed, SignedIn, Stuck
-from probes.browser.session import Browser, Visitor
-from probes.browser.site import Held, Site
-from probes.outcomes import Untrusted
+from clusterspec.probes.browser import login
+from clusterspec.probes.browser.login import SignedOut
+from clusterspec.probes.browser.outcomes import Greeted, Landed, SignedIn, Stuck
+from clusterspec.probes.browser.session import Browser, Visitor
+from clusterspec.probes.browser.site import Held, Site
+from clusterspec.probes.outcomes import Untrusted
 from tests.unit.probes.browser.places import World, site
 from tests.unit.probes.servers import Authority
 

@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 
-from probes.browser import priority
-from probes.browser.session import Browser
+from clusterspec.probes.browser import priority
+from clusterspec.probes.browser.session import Browser
 
 OWN_GROUP = Path("/proc/self/autogroup")
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="only root may raise a priority")

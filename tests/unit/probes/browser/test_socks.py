@@ -8,9 +8,9 @@ from collections.abc import Callable
 
 import pytest
 
-from probes.browser.socks import Relay
-from probes.outcomes import CannotObserve, Refused, Unresolvable
-from probes.vantage import LocalVantage
+from clusterspec.probes.browser.socks import Relay
+from clusterspec.probes.outcomes import CannotObserve, Refused, Unresolvable
+from clusterspec.probes.vantage import LocalVantage
 from tests.unit.probes.browser.places import World
 from tests.unit.probes.servers import Talk
 

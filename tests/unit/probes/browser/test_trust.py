@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from probes.browser.session import Browser, Visit
-from probes.outcomes import Unresolvable, Untrusted
+from clusterspec.probes.browser.session import Browser, Visit
+from clusterspec.probes.outcomes import Unresolvable, Untrusted
 from tests.unit.probes.browser.places import World, site
 from tests.unit.probes.servers import Authority
 

@@ -1,0 +1,24 @@
+"""Gitea, the Git server."""
+
+from clusterspec.applications.application import Application, SignIn
+from clusterspec.applications.gitea import api, pages
+
+APPLICATION = Application(
+    name="Gitea",
+    api=api,
+    pages=pages,
+    sign_in=SignIn(
+        start="/user/oauth2/{source}",
+        back="/user/oauth2/{source}/callback",
+        settings={
+            "source": (r"--name|oauth\.\d+\.name",),
+            "scopes": (r"--scopes|oauth\.\d+\.scopes",),
+            "username_claim": (r"oauth2_client(?:\.|__)username",),
+            "admin_group": (r"--admin-group|oauth\.\d+\.adminGroup",),
+        },
+    ),
+    credential="gitea-admin",
+    administrator="gitea-admin",
+    checks_audience=True,
+    cookies=("i_like_gitea", "gitea_incredible", "_csrf"),
+)

@@ -1,0 +1,114 @@
+"""Gitea's login, session and accounts: its pages, and its API (v1) for administrators.
+
+The API does not accept a browser's session, so the signed-in user is read from the page of the user's settings.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+from urllib.parse import quote, urlsplit
+
+from clusterspec.probes.jsonobjects import part
+from clusterspec.probes.oidc.pages import elements, written
+from clusterspec.probes.oidc.relying_party import (
+    AUDIENCE,
+    CODE,
+    NOT_FOUND,
+    OK,
+    STATE,
+    Access,
+    Account,
+    Party,
+    Refusal,
+    SignedIn,
+    Start,
+    basic,
+    reason,
+    started,
+    unseen,
+)
+from clusterspec.probes.oidc.walk import Page, Walker, host_of
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.scripts import options
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+    from pathlib import Path
+
+    from clusterspec.applications.application import Administration
+    from clusterspec.probes.cluster.kubeapi import Api
+    from clusterspec.probes.vantage import Vantage
+
+_SETTINGS, _LOGIN = "/user/settings", "/user/login"
+ERRORS: Mapping[str, str] = {
+    "state token mismatch": STATE,
+    "invalid_grant": CODE,
+    "audience in token does not match": AUDIENCE,
+}
+
+
+def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
+    """See `Api.begin`."""
+    return started(walker.get(party.login_start))
+
+
+def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
+    """See `Api.finish`. The error is on the next page, the login page."""
+    answer = walker.get(url)
+    page = walker.follow(answer, lambda location: host_of(location) != host_of(url))
+    if isinstance(page, NetworkFailure):
+        return page
+    user = session(walker, host_of(url))
+    if isinstance(user, NetworkFailure):
+        return user
+    said = written(page.text, "flash-error", "status-page-error", "title")
+    if user and "flash-error" not in page.text:
+        return SignedIn(user)
+    return Refusal(page.status, said, user, reason(said, ERRORS))
+
+
+def session(walker: Walker, host: str) -> str | NetworkFailure:
+    """See `Api.session`. Without a session Gitea redirects to its login page."""
+    page = walker.get(f"https://{host}{_SETTINGS}")
+    if isinstance(page, NetworkFailure):
+        return page
+    if urlsplit(page.location).path == _LOGIN:
+        return ""
+    names = [each.attributes for each in elements(page.text) if each.attributes.get("id") == "username"]
+    if page.status != OK or not names:
+        raise unseen("the signed-in user", walker.vantage, page)
+    return names[0].get("value", "")
+
+
+def account(
+    vantage: Vantage, host: str, username: str, access: Access | None, roots: Path | None
+) -> Account | None:
+    """See `Api.account`. The source is the login source's id."""
+    what = f"the account {username} of Gitea"
+    if access is None:
+        raise unseen(what, vantage, "only an administrator may read it")
+    page = Walker(vantage, roots).get(
+        f"https://{host}/api/v1/users/{quote(username, safe='')}", basic(access)
+    )
+    # A 404 of Gitea is JSON; any other page comes from a proxy.
+    if isinstance(page, Page) and page.status == NOT_FOUND and page.json is not None:
+        return None
+    found = page.json if isinstance(page, Page) and page.status == OK else None
+    if found is None or "is_admin" not in found:
+        raise unseen(what, vantage, page)
+    source = f"source {found.get('source_id')}" if found.get("source_id") else ""
+    return Account(str(found["login"]), str(found.get("email", "")), bool(found["is_admin"]), source)
+
+
+def remove(administration: Administration, username: str) -> None:
+    """See `Api.remove`. Everything that the account owns is removed too."""
+    path = f"/api/v1/admin/users/{quote(username)}?purge=true"
+    administration.call("DELETE", path, headers=basic(administration.access), expected=(204, NOT_FOUND))
+
+
+def admin_groups(api: Api, namespace: str) -> tuple[str, ...]:
+    """Return the admin groups that the ConfigMap "gitea" configures: `gitea admin auth … --admin-group GROUP`."""
+    path = f"/api/v1/namespaces/{namespace}/configmaps/gitea"
+    found = api.get(f"the ConfigMap {namespace}/gitea", path, optional=True) or {}
+    texts = map(str, part(found, "data").values())
+    return tuple(value for text in texts for name, value in options(text) if name == "--admin-group")

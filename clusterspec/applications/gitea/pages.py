@@ -1,0 +1,113 @@
+"""Gitea's pages, as the server renders them: nothing here needs scripts or styles.
+
+Source: templates/user/auth/external_auth_methods.tmpl, user/settings/profile.tmpl, base/alert.tmpl.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+from urllib.parse import urlsplit
+
+from clusterspec.probes.browser.outcomes import Greeted, Refused, Stuck
+from clusterspec.probes.browser.session import place
+from clusterspec.probes.browser.site import (
+    FORBIDDEN,
+    OK,
+    Held,
+    Site,
+    allowed,
+    ask,
+    cookies_for,
+    follow,
+    halted,
+    holding,
+)
+
+if TYPE_CHECKING:
+    from playwright.sync_api import Page, Response
+
+_COMPLAINTS = ".flash-error, .flash-message.flash-error, .ui.negative.message"
+_NAME = "input#username"
+_ADMINISTRATION = "/-/admin"
+_LOGIN = "/user/login"
+_SETTINGS = "/user/settings"
+_LOGOUT = "/user/logout"
+_SENT_ON = frozenset({302, 303, 307})
+_CSRF = "() => window.config?.csrfToken ?? ''"
+
+
+def begin(page: Page, site: Site) -> Page | Stuck:
+    """See `Pages.begin`: "Sign In" on the front page, which may be the login page itself.
+
+    With a single login source Gitea redirects to the identity provider by itself.
+    """
+    stuck = site.front(page)
+    if not stuck and site.shows(page) and urlsplit(page.url).path != _LOGIN:
+        stuck = follow(page, f"a[href*='{_LOGIN}']", "to the sign-in")
+    if not stuck and site.shows(page):
+        stuck = follow(page, f"a[href*='{site.login_path}']", "to the identity provider")
+    return stuck or page
+
+
+def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
+    """See `Pages.landed`."""
+    said = [text.strip() for text in page.locator(_COMPLAINTS).all_inner_texts() if text.strip()]
+    came = Stuck(place(page.url), page.title(), "Gitea has no session for the user")
+    if not site.shows(page):
+        return came
+    page.goto(f"{site.url}/user/settings", wait_until="domcontentloaded")
+    if page.locator(_NAME).count():
+        return Greeted(page.locator(_NAME).first.input_value())
+    return Refused("Gitea", " ".join(said)) if said else came
+
+
+def is_administrator(page: Page, site: Site) -> bool | Stuck:
+    """See `Pages.is_administrator`: the first page of the site administration (services/context: AdminRequired)."""
+    answer = page.goto(f"{site.url}{_ADMINISTRATION}", wait_until="domcontentloaded")
+    status, location = _first(answer)
+    if location:
+        return halted(page, f"the site administration redirects to {place(location)}")
+    return allowed(page, "the site administration", status, FORBIDDEN)
+
+
+def sign_out(page: Page, site: Site) -> None:
+    """See `Pages.sign_out`. Before 1.26 a POST with the CSRF token ends the session.
+
+    Since then it is a page, which may redirect to the identity provider.
+    """
+    page.goto(site.url + _SETTINGS, wait_until="domcontentloaded")
+    status, _ = ask(page, _LOGOUT, method="POST", headers={"X-Csrf-Token": str(page.evaluate(_CSRF))})
+    if status != OK:
+        page.goto(site.url + _LOGOUT, wait_until="domcontentloaded")
+
+
+def held(page: Page, site: Site) -> Held:
+    """See `Pages.held`."""
+    return cookies_for(page, site)
+
+
+def signed_in(page: Page, site: Site) -> bool | Stuck:
+    """See `Pages.signed_in`. Without a session the user's settings redirect to the login page."""
+    status, location = _first(page.goto(f"{site.url}{_SETTINGS}", wait_until="domcontentloaded"))
+    if status in _SENT_ON and urlsplit(location).path == _LOGIN:
+        return False
+    if status == OK and page.locator(_NAME).count():
+        return True
+    return halted(
+        page, f"the user's settings: HTTP {status}, neither the settings nor a redirect to the login page"
+    )
+
+
+def accepts(page: Page, site: Site, held: Held) -> bool | Stuck:
+    """See `Pages.accepts`."""
+    with holding(page, held):
+        return signed_in(page, site)
+
+
+def _first(answer: Response | None) -> tuple[int, str]:
+    """Return status and location of the first answer, before any redirect."""
+    request = answer.request if answer else None
+    while request and request.redirected_from:
+        request = request.redirected_from
+    first = request.response() if request else None
+    return (first.status, first.headers.get("location", "")) if first else (0, "")

@@ -1,0 +1,107 @@
+"""Grafana's generic OAuth login and its HTTP API. Written from its source: the lab has no Grafana.
+
+It refuses a callback with a redirect to its login page, whose script settings have the error.
+"""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, cast
+from urllib.parse import quote, urlencode
+
+from clusterspec.probes.oidc.pages import written
+from clusterspec.probes.oidc.relying_party import (
+    CODE,
+    NOT_FOUND,
+    OK,
+    STATE,
+    Access,
+    Account,
+    Party,
+    Refusal,
+    SignedIn,
+    Start,
+    basic,
+    errors,
+    known,
+    objects_of,
+    reason,
+    started,
+    texts,
+    unseen,
+)
+from clusterspec.probes.oidc.walk import Page, Walker, host_of
+from clusterspec.probes.outcomes import NetworkFailure
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+    from pathlib import Path
+
+    from clusterspec.applications.application import Administration
+    from clusterspec.probes.vantage import Vantage
+
+ADMINISTRATOR = "Admin"
+ERRORS: Mapping[str, str] = {
+    "provided state does not match stored state": STATE,
+    "failed to get token from provider": CODE,
+}
+"""Every failed exchange of a code has this error, whatever the reason."""
+_WHY = re.compile(r'"loginError":\s*"([^"]+)"')
+
+
+def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
+    """See `Api.begin`."""
+    return started(walker.get(party.login_start))
+
+
+def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
+    """See `Api.finish`."""
+    page = walker.follow(walker.get(url), lambda location: host_of(location) != host_of(url))
+    user = session(walker, host_of(url))
+    if isinstance(page, NetworkFailure) or isinstance(user, NetworkFailure):
+        return page if isinstance(page, NetworkFailure) else cast("NetworkFailure", user)
+    why = _WHY.search(page.text)
+    said = why.group(1) if why else errors(page.json) or written(page.text, "title")
+    return Refusal(page.status, said, user, reason(said, ERRORS)) if why or not user else SignedIn(user)
+
+
+def session(walker: Walker, host: str) -> str | NetworkFailure:
+    """See `Api.session`."""
+    return known(walker.get(f"https://{host}/api/user"), "login", walker.vantage)
+
+
+def account(
+    vantage: Vantage, host: str, username: str, access: Access | None, roots: Path | None
+) -> Account | None:
+    """See `Api.account`. Administrators are those of the server and of an organisation."""
+    what = f"the account {username} of Grafana"
+    if access is None:
+        raise unseen(what, vantage, "only an administrator may read it")
+    walker, headers = Walker(vantage, roots), basic(access)
+    query = urlencode({"loginOrEmail": username})
+    page = walker.get(f"https://{host}/api/users/lookup?{query}", headers)
+    if isinstance(page, Page) and page.status == NOT_FOUND and page.json is not None:
+        return None
+    number = page.json.get("id") if isinstance(page, Page) and page.status == OK and page.json else None
+    # The lookup leaves out `authLabels`.
+    whole = page if number is None else walker.get(f"https://{host}/api/users/{number}", headers)
+    found = whole.json if isinstance(whole, Page) and whole.status == OK else None
+    if found is None or "login" not in found:
+        raise unseen(what, vantage, whole)
+    orgs = walker.get(f"https://{host}/api/users/{found['id']}/orgs", headers)
+    roles = {str(each.get("role")) for each in objects_of(orgs, what, vantage)}
+    return Account(
+        str(found["login"]),
+        str(found.get("email", "")),
+        bool(found.get("isGrafanaAdmin")) or ADMINISTRATOR in roles,
+        ", ".join(texts(found, "authLabels")),
+    )
+
+
+def remove(administration: Administration, username: str) -> None:
+    """See `Api.remove`. The credential is that of a server administrator."""
+    headers = basic(administration.access)
+    lookup = f"/api/users/lookup?loginOrEmail={quote(username)}"
+    status, found = administration.call("GET", lookup, headers=headers, expected=(OK, NOT_FOUND))
+    if status == OK:
+        administration.call("DELETE", f"/api/admin/users/{found['id']}", headers=headers)

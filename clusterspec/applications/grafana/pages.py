@@ -1,0 +1,87 @@
+"""Grafana's pages with generic OAuth. Source: its documentation (Generic OAuth, HTTP API: User, Organization).
+
+Written from there: the lab has no Grafana.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.browser.outcomes import Greeted, Refused, Stuck
+from clusterspec.probes.browser.session import place
+from clusterspec.probes.browser.site import (
+    OK,
+    UNAUTHORIZED,
+    Held,
+    Site,
+    allowed,
+    ask,
+    cookies_for,
+    halted,
+    holding,
+)
+
+if TYPE_CHECKING:
+    from playwright.sync_api import Page
+
+_COMPLAINTS = "[data-testid='data-testid Alert error'], [role=alert]"
+_ADMINISTRATOR, _VIEWER = "Admin", "Viewer"
+
+
+def begin(page: Page, site: Site) -> Page | Stuck:
+    """See `Pages.begin`. Without a session Grafana shows its login page; with `auto_login` it redirects."""
+    stuck = site.front(page)
+    if stuck:
+        return stuck
+    if site.shows(page):
+        link = page.locator(f"a[href*='{site.login_path.lstrip('/')}']")
+        link.first.wait_for()
+        with page.expect_navigation(wait_until="domcontentloaded"):
+            link.first.click(no_wait_after=True)
+    return page
+
+
+def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
+    """See `Pages.landed`."""
+    if not site.shows(page):
+        return Stuck(place(page.url), page.title(), "Grafana was not reached")
+    status, me = ask(page, "/api/user")
+    if status == OK and isinstance(me, dict):
+        return Greeted(str(me.get("login", "")), str(me.get("email", "")))
+    said = " ".join(" ".join(page.locator(_COMPLAINTS).all_inner_texts()).split())
+    stuck = Stuck(place(page.url), page.title(), f"Grafana has no session for the user (HTTP {status})")
+    return Refused("Grafana", said) if said else stuck
+
+
+def is_administrator(page: Page, site: Site) -> bool | Stuck:
+    """See `Pages.is_administrator`: the role Admin in the user's organization; all other users are viewers."""
+    del site
+    status, organizations = ask(page, "/api/user/orgs")
+    listed = organizations if status == OK and isinstance(organizations, list) else []
+    roles = {str(one.get("role")) for one in listed}
+    if roles and roles <= {_ADMINISTRATOR, _VIEWER}:
+        return _ADMINISTRATOR in roles
+    return halted(page, f"the user's organizations: HTTP {status}, roles {sorted(roles)}")
+
+
+def sign_out(page: Page, site: Site) -> None:
+    """See `Pages.sign_out`. With `signout_redirect_url` Grafana redirects to the identity provider."""
+    page.goto(f"{site.url}/logout", wait_until="domcontentloaded")
+
+
+def held(page: Page, site: Site) -> Held:
+    """See `Pages.held`."""
+    return cookies_for(page, site)
+
+
+def signed_in(page: Page, site: Site) -> bool | Stuck:
+    """See `Pages.signed_in`."""
+    # A page that never redirects.
+    page.goto(f"{site.url}/api/health", wait_until="domcontentloaded")
+    return allowed(page, "Grafana's current user", ask(page, "/api/user")[0], UNAUTHORIZED)
+
+
+def accepts(page: Page, site: Site, held: Held) -> bool | Stuck:
+    """See `Pages.accepts`."""
+    with holding(page, held):
+        return signed_in(page, site)

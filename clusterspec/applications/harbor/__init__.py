@@ -1,0 +1,25 @@
+"""Harbor, the image registry. It answers an ID token for another audience with an internal error without a reason."""
+
+from clusterspec.applications.application import EMAIL, SOURCE, Application, SignIn
+from clusterspec.applications.harbor import api, pages
+
+APPLICATION = Application(
+    name="Harbor",
+    api=api,
+    pages=pages,
+    sign_in=SignIn(
+        start="/c/oidc/login",
+        back="/c/oidc/callback",
+        settings={
+            "client_id": (r"oidc_client_id",),
+            "scopes": (r"oidc_scope",),
+            "username_claim": (r"oidc_user_claim",),
+            "admin_group": (r"oidc_admin_group",),
+        },
+    ),
+    credential="harbor-admin",
+    administrator="admin",
+    # Rights by a group are in the session, not in the account record.
+    records=frozenset({EMAIL, SOURCE}),
+    cookies=("sid",),
+)

@@ -1,0 +1,92 @@
+"""Harbor's OIDC endpoints (`/c/oidc/`) and its API v2.0. Written from its source: the lab has no Harbor.
+
+A refused callback is answered with JSON: {"errors": [{"code": ..., "message": ...}]}.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+from urllib.parse import quote, urlencode
+
+from clusterspec.probes.oidc.relying_party import (
+    CODE,
+    STATE,
+    Access,
+    Account,
+    Party,
+    Refusal,
+    SignedIn,
+    Start,
+    basic,
+    errors,
+    known,
+    objects_of,
+    reason,
+    started,
+    unseen,
+)
+from clusterspec.probes.oidc.walk import Page, Walker, host_of
+from clusterspec.probes.outcomes import NetworkFailure
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+    from pathlib import Path
+
+    from clusterspec.applications.application import Administration
+    from clusterspec.probes.vantage import Vantage
+
+_API = "/api/v2.0"
+ERRORS: Mapping[str, str] = {"state mismatch": STATE, "invalid_grant": CODE}
+
+
+def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
+    """See `Api.begin`."""
+    return started(walker.get(party.login_start))
+
+
+def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
+    """See `Api.finish`."""
+    answer = walker.get(url)
+    if isinstance(answer, NetworkFailure):
+        return answer
+    user = session(walker, host_of(url))
+    if isinstance(user, NetworkFailure):
+        return user
+    if answer.location and user:
+        return SignedIn(user)
+    said = errors(answer.json)
+    return Refusal(answer.status, said, user, reason(said, ERRORS))
+
+
+def session(walker: Walker, host: str) -> str | NetworkFailure:
+    """See `Api.session`."""
+    return known(walker.get(f"https://{host}{_API}/users/current"), "username", walker.vantage)
+
+
+def account(
+    vantage: Vantage, host: str, username: str, access: Access | None, roots: Path | None
+) -> Account | None:
+    """See `Api.account`. Rights by a group of the identity provider are not in the record, only in the session."""
+    what = f"the account {username} of Harbor"
+    if access is None:
+        raise unseen(what, vantage, "only an administrator may read it")
+    query = urlencode({"q": f"username={username}"})
+    page = Walker(vantage, roots).get(f"https://{host}{_API}/users?{query}", basic(access))
+    for each in objects_of(page, what, vantage):
+        if each.get("username") == username:
+            return Account(
+                str(each["username"]),
+                str(each.get("email", "")),
+                bool(each.get("sysadmin_flag")),
+                str(each.get("comment") or ""),
+            )
+    return None
+
+
+def remove(administration: Administration, username: str) -> None:
+    """See `Api.remove`."""
+    headers = basic(administration.access)
+    _, found = administration.call("GET", f"{_API}/users/search?username={quote(username)}", headers=headers)
+    for each in found:
+        if each["username"] == username:
+            administration.call("DELETE", f"{_API}/users/{each['user_id']}", headers=headers)

@@ -1,0 +1,95 @@
+"""Harbor's portal in OIDC mode. Source: src/portal (sign-in.component.html), API v2.0 (swagger.yaml, users/current).
+
+Written from there: the lab has no Harbor.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+from urllib.parse import urljoin
+
+from clusterspec.probes.browser.outcomes import Greeted, Refused, Stuck
+from clusterspec.probes.browser.session import place
+from clusterspec.probes.browser.site import (
+    FORBIDDEN,
+    OK,
+    UNAUTHORIZED,
+    Held,
+    Site,
+    allowed,
+    ask,
+    cookies_for,
+    halted,
+    holding,
+)
+
+if TYPE_CHECKING:
+    from playwright.sync_api import Page
+
+_BUTTON = "#log_oidc"
+_API = "/api/v2.0"
+_ME = f"{_API}/users/current"
+
+
+def begin(page: Page, site: Site) -> Page | Stuck:
+    """See `Pages.begin`. Without a session the portal shows its login page; with `primary_auth_mode` it redirects."""
+    stuck = site.front(page)
+    if stuck:
+        return stuck
+    if site.shows(page):
+        page.locator(_BUTTON).wait_for()
+        with page.expect_navigation(wait_until="domcontentloaded"):
+            page.locator(_BUTTON).click(no_wait_after=True)
+    return page
+
+
+def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
+    """See `Pages.landed`. A refused callback is answered with JSON."""
+    if not site.shows(page):
+        return Stuck(place(page.url), page.title(), "Harbor was not reached")
+    status, me = ask(page, _ME)
+    if status == OK and isinstance(me, dict):
+        return Greeted(str(me.get("username", "")), str(me.get("email", "")))
+    if "/c/oidc/callback" in page.url:
+        return Refused("Harbor", page.locator("body").inner_text())
+    return Stuck(place(page.url), page.title(), f"Harbor has no session for the user (HTTP {status})")
+
+
+def is_administrator(page: Page, site: Site) -> bool | Stuck:
+    """See `Pages.is_administrator`: the system's configuration.
+
+    The flags of the session must agree. Harbor's list of users does not show rights by a group.
+    """
+    del site
+    status, me = ask(page, _ME)
+    flags = me if status == OK and isinstance(me, dict) else {}
+    called = bool(flags.get("sysadmin_flag") or flags.get("admin_role_in_auth"))
+    may = allowed(page, "the system's configuration", ask(page, f"{_API}/configurations")[0], FORBIDDEN)
+    if isinstance(may, Stuck) or may == called:
+        return may
+    return halted(page, f"allowed to configure the system: {may}; flagged as an administrator: {called}")
+
+
+def sign_out(page: Page, site: Site) -> None:
+    """See `Pages.sign_out`. Since 2.13 the session of an OIDC user ends at a second URL, which a 403 names."""
+    answer = page.goto(f"{site.url}/c/log_out", wait_until="domcontentloaded")
+    if answer and answer.status == FORBIDDEN:
+        page.goto(urljoin(page.url, answer.json()["redirect_location"]), wait_until="domcontentloaded")
+
+
+def held(page: Page, site: Site) -> Held:
+    """See `Pages.held`."""
+    return cookies_for(page, site)
+
+
+def signed_in(page: Page, site: Site) -> bool | Stuck:
+    """See `Pages.signed_in`."""
+    # A page that never redirects.
+    page.goto(f"{site.url}{_API}/systeminfo", wait_until="domcontentloaded")
+    return allowed(page, "Harbor's current user", ask(page, _ME)[0], UNAUTHORIZED)
+
+
+def accepts(page: Page, site: Site, held: Held) -> bool | Stuck:
+    """See `Pages.accepts`."""
+    with holding(page, held):
+        return signed_in(page, site)

@@ -1,0 +1,174 @@
+"""Matrix Synapse: single sign-on by the client-server API (m.login.sso, m.login.token), and its admin API."""
+
+from __future__ import annotations
+
+import hashlib
+import hmac
+import secrets
+from typing import TYPE_CHECKING
+from urllib.parse import parse_qs, quote, urlencode, urlsplit
+
+from clusterspec.probes.jsonobjects import parts
+from clusterspec.probes.oidc.pages import elements, written
+from clusterspec.probes.oidc.relying_party import (
+    AUDIENCE,
+    CODE,
+    NOT_FOUND,
+    OK,
+    STATE,
+    Access,
+    Account,
+    Party,
+    Refusal,
+    SignedIn,
+    Start,
+    errors,
+    known,
+    reason,
+    started,
+    unseen,
+)
+from clusterspec.probes.oidc.walk import Page, Walker, host_of
+from clusterspec.probes.outcomes import NetworkFailure
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+    from pathlib import Path
+
+    from clusterspec.applications.application import Administration
+    from clusterspec.probes.vantage import Vantage
+
+_CLIENT = "/_matrix/client/v3"
+_NOBODY = frozenset({"M_NOT_FOUND", "M_UNKNOWN"})
+"""Synapse's errors for an unknown user; for an unknown path it is M_UNRECOGNIZED."""
+ERRORS: Mapping[str, str] = {
+    "mismatching_session": STATE,
+    "invalid_grant": CODE,
+    "claim: 'azp'": AUDIENCE,
+}
+"""Synapse checks the audience by the claim azp (OpenID Connect Core 3.1.3.7, 4 and 5)."""
+_INVALID: Mapping[str, str] = {"m_forbidden": CODE}
+"""Synapse's error for a login token that was exchanged, or has expired; a rate limit has another one."""
+CLIENT_PAGE = "/clusterspec-client"
+"""The redirect URL of our client, on the homeserver's host; the page need not exist."""
+
+
+def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
+    """See `Api.begin`. The client names the URL that receives its login token."""
+    back = f"https://{host_of(party.login_start)}{CLIENT_PAGE}"
+    page = walker.get(f"{party.login_start}?{urlencode({'redirectUrl': back})}")
+    # Under another host name, Synapse first redirects to its own, for the cookies.
+    return started(walker.follow(page, lambda location: "client_id" in parse_qs(urlsplit(location).query)))
+
+
+def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
+    """See `Api.finish`. The login token is exchanged for a session."""
+    token = login_token(walker, url)
+    if isinstance(token, NetworkFailure | Refusal):
+        return token
+    return exchange(walker, host_of(url), token)
+
+
+def exchange(walker: Walker, host: str, token: str) -> SignedIn | Refusal | NetworkFailure:
+    """Exchange a login token for a session, and return its user; a login token is valid once, for minutes."""
+    login = walker.post_json(f"https://{host}{_CLIENT}/login", {"type": "m.login.token", "token": token})
+    if isinstance(login, NetworkFailure):
+        return login
+    opened = (login.json or {}).get("access_token")
+    if not opened:
+        said = errors(login.json)
+        return Refusal(login.status, said, why=reason(said, _INVALID))
+    user = _user_of(walker, host, {"Authorization": f"Bearer {opened}"})
+    return SignedIn(user) if isinstance(user, str) else user
+
+
+def login_token(walker: Walker, url: str) -> str | Refusal | NetworkFailure:
+    """Return from the identity provider; return the login token, which is in a redirect or in a link."""
+    page = walker.get(url)
+    if isinstance(page, NetworkFailure):
+        return page
+    links = [page.location, *(each.attributes.get("href", "") for each in elements(page.text))]
+    for link in links:
+        found = parse_qs(urlsplit(link).query).get("loginToken")
+        if found:
+            return found[0]
+    said = written(page.text, "errormsg", "header", "h1", "title")
+    code = written(page.text, "error_code").removeprefix("Error code").strip()
+    message = f"{code}: {said}" if code else said
+    return Refusal(page.status, message, why=reason(message, ERRORS))
+
+
+def session(walker: Walker, host: str) -> str | NetworkFailure:
+    """See `Api.session`. A session is an access token, not a cookie."""
+    return _user_of(walker, host, {})
+
+
+def _user_of(walker: Walker, host: str, headers: Mapping[str, str]) -> str | NetworkFailure:
+    return known(walker.get(f"https://{host}{_CLIENT}/account/whoami", headers), "user_id", walker.vantage)
+
+
+def offers(walker: Walker, host: str) -> tuple[str, ...] | Page | NetworkFailure:
+    """Return the ids of the identity providers that clients are offered; empty without single sign-on."""
+    page = walker.get(f"https://{host}{_CLIENT}/login")
+    if isinstance(page, NetworkFailure) or page.status != OK or "flows" not in (page.json or {}):
+        return page
+    flows = [each for each in parts(page.json or {}, "flows") if each.get("type") == "m.login.sso"]
+    return tuple(str(each["id"]) for flow in flows for each in parts(flow, "identity_providers"))
+
+
+def account(
+    vantage: Vantage, host: str, username: str, access: Access | None, roots: Path | None
+) -> Account | None:
+    """See `Api.account`. username: "anna", of the server `host` without its first label; or the whole id.
+
+    An administrator's token reads the whole account; without one only the profile is read.
+    """
+    what = f"the account {username} of Matrix"
+    whole = username if username.startswith("@") else f"@{username}:{host.partition('.')[2]}"
+    walker = Walker(vantage, roots)
+    if access is None:
+        page = walker.get(f"https://{host}{_CLIENT}/profile/{quote(whole, safe='')}")
+    else:
+        page = walker.get(
+            f"https://{host}/_synapse/admin/v2/users/{quote(whole, safe='')}",
+            {"Authorization": f"Bearer {access.secret.reveal()}"},
+        )
+    found = page.json if isinstance(page, Page) else None
+    if isinstance(page, Page) and found is not None and page.status == NOT_FOUND:
+        if found.get("errcode") in _NOBODY:
+            return None
+        raise unseen(what, vantage, page)
+    # An administrator reads at least the name; a profile may be empty.
+    if not isinstance(page, Page) or page.status != OK or found is None or (access and "name" not in found):
+        raise unseen(what, vantage, page)
+    mail = [str(each["address"]) for each in parts(found, "threepids") if each.get("medium") == "email"]
+    sources = [str(each.get("auth_provider")) for each in parts(found, "external_ids")]
+    return Account(whole, "".join(mail[:1]), bool(found.get("admin")), ", ".join(sources))
+
+
+def registration(secret: str, nonce: str, username: str, password: str) -> dict[str, object]:
+    """Return the request that registers an administrator, signed with Synapse's registration secret."""
+    signed = f"{nonce}\x00{username}\x00{password}\x00admin".encode()
+    mac = hmac.new(secret.encode(), signed, hashlib.sha1).hexdigest()
+    return {"nonce": nonce, "username": username, "password": password, "admin": True, "mac": mac}
+
+
+def remove(administration: Administration, username: str) -> None:
+    """See `Api.remove`. Synapse only deactivates an account, and never gives its name to another user.
+
+    The registration secret creates a temporary administrator, which deactivates itself in the end.
+    """
+    user = f"@{username}:{administration.host.partition('.')[2]}"
+    profile = f"{_CLIENT}/profile/{quote(user)}"
+    if administration.call("GET", profile, expected=range(1000))[0] == NOT_FOUND:
+        return
+    register = "/_synapse/admin/v1/register"
+    _, found = administration.call("GET", register)
+    helper = f"clusterspec-helper-{secrets.token_hex(4)}"
+    password = administration.secret(f"the password of {helper}", secrets.token_urlsafe(24)).reveal()
+    body = registration(administration.access.secret.reveal(), found["nonce"], helper, password)
+    _, created = administration.call("POST", register, body)
+    token = administration.secret(f"the token of {helper}", str(created["access_token"]))
+    headers = {"Authorization": f"Bearer {token.reveal()}"}
+    for each in (user, created["user_id"]):
+        administration.call("POST", f"/_synapse/admin/v1/deactivate/{quote(each)}", {"erase": True}, headers)

@@ -1,0 +1,91 @@
+"""Matrix' single sign-on for a client without pages, on Synapse's pages.
+
+The client opens the server's `login/sso/redirect`. After the identity provider, Synapse asks the user to confirm the
+client (templates/sso_redirect_confirm.html, omitted for listed clients) and redirects to it with a login token, which
+the client exchanges for an access token (Client-Server API, "SSO client login"). Our client is the server's own page of
+versions, so that everything is in one origin; the access token stays in its storage.
+"""
+
+from __future__ import annotations
+
+import json
+from typing import TYPE_CHECKING
+from urllib.parse import parse_qs, urlencode, urlsplit
+
+from clusterspec.probes.browser.outcomes import Greeted, Refused, Stuck
+from clusterspec.probes.browser.session import place
+from clusterspec.probes.browser.site import FORBIDDEN, OK, UNAUTHORIZED, Held, Site, allowed, ask, halted
+
+if TYPE_CHECKING:
+    from playwright.sync_api import Page
+
+_CLIENT = "/_matrix/client/versions"
+_API = "/_matrix/client/v3"
+_GO_ON = "a[href*='loginToken=']"
+_COMPLAINTS = "#errormsg, .error_page header"
+_REFUSED = "M_FORBIDDEN"
+_KEPT = "clusterspec"
+_KEEP = f"token => localStorage.setItem('{_KEPT}', token)"
+_TOKEN = f"() => localStorage.getItem('{_KEPT}') ?? ''"
+
+
+def begin(page: Page, site: Site) -> Page:
+    """See `Pages.begin`. There is no front page: the client starts the login."""
+    back = urlencode({"redirectUrl": site.url + _CLIENT})
+    page.goto(f"{site.login_start}?{back}", wait_until="domcontentloaded")
+    return page
+
+
+def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
+    """See `Pages.landed`."""
+    if page.locator(_GO_ON).count():
+        with page.expect_navigation(wait_until="domcontentloaded"):
+            page.locator(_GO_ON).first.click(no_wait_after=True)
+    token = parse_qs(urlsplit(page.url).query).get("loginToken", [""])[0]
+    if not token or not site.shows(page):
+        said = " ".join(" ".join(page.locator(_COMPLAINTS).all_inner_texts()).split())
+        stuck = Stuck(place(page.url), page.title(), "Synapse sent no login token to the client")
+        return Refused("Synapse", said) if said else stuck
+    body = json.dumps({"type": "m.login.token", "token": token})
+    status, found = ask(page, f"{_API}/login", method="POST", body=body)
+    if status != OK or not isinstance(found, dict):
+        return Refused("Synapse", f"HTTP {status}: {found}")
+    page.evaluate(_KEEP, found["access_token"])
+    return Greeted(str(found["user_id"]).removeprefix("@").partition(":")[0])
+
+
+def is_administrator(page: Page, site: Site) -> bool | Stuck:
+    """See `Pages.is_administrator`: the list of registration tokens. Only a refusal of Synapse's own counts."""
+    status, said = _present(page, held(page, site), "/_synapse/admin/v1/registration_tokens")
+    if status == FORBIDDEN and _REFUSED not in str(said):
+        return halted(page, "a proxy in front of Synapse refuses the list of registration tokens")
+    return allowed(page, "the list of registration tokens", status, FORBIDDEN)
+
+
+def sign_out(page: Page, site: Site) -> None:
+    """See `Pages.sign_out`."""
+    _present(page, held(page, site), f"{_API}/logout", method="POST")
+
+
+def held(page: Page, site: Site) -> Held:
+    """See `Pages.held`."""
+    if not site.shows(page):
+        page.goto(site.url + _CLIENT, wait_until="domcontentloaded")
+    return Held(token=str(page.evaluate(_TOKEN)))
+
+
+def signed_in(page: Page, site: Site) -> bool | Stuck:
+    """See `Pages.signed_in`: whether the access token is valid; our client never deletes it."""
+    return accepts(page, site, held(page, site))
+
+
+def accepts(page: Page, site: Site, held: Held) -> bool | Stuck:
+    """See `Pages.accepts`."""
+    if not site.shows(page):
+        page.goto(site.url + _CLIENT, wait_until="domcontentloaded")
+    status, _ = _present(page, held, f"{_API}/account/whoami")
+    return allowed(page, "Synapse's current user", status, UNAUTHORIZED)
+
+
+def _present(page: Page, held: Held, path: str, *, method: str = "GET") -> tuple[int, object]:
+    return ask(page, path, method=method, headers={"Authorization": f"Bearer {held.token}"})

@@ -1,0 +1,40 @@
+"""Why a scenario about an application is unsupported on a cluster."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Protocol
+
+from clusterspec.applications.catalogue import APPLICATIONS
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+
+class _Party(Protocol):
+    @property
+    def admin_group(self) -> str | None: ...
+
+
+class _Inventory(Protocol):
+    @property
+    def relying_parties(self) -> Mapping[str, _Party]: ...
+    @property
+    def credentials(self) -> Mapping[str, object]: ...
+
+
+def lacking(name: str, inventory: _Inventory, *, client: bool = False, admin_group: bool = False) -> str:
+    """Return what the application ("Gitea") or the inventory lacks for a scenario; "" if nothing.
+
+    client: the scenario needs the application's client secret; admin_group: it needs a group of administrators.
+    """
+    slug = name.lower()
+    party = inventory.relying_parties.get(slug)
+    if admin_group and APPLICATIONS[slug].no_admin_group:
+        return APPLICATIONS[slug].no_admin_group
+    if party is None:
+        return f"the inventory has no [relying_parties.{slug}]"
+    if client and f"{slug}-client" not in inventory.credentials:
+        return f"the inventory has no [credentials.{slug}-client]"
+    if admin_group and party.admin_group is None:
+        return f"[relying_parties.{slug}] has no admin_group"
+    return ""

@@ -1,0 +1,18 @@
+"""Vault (or OpenBao), the secret store."""
+
+from clusterspec.applications.application import ROLE, SOURCE, Application, SignIn
+from clusterspec.applications.vault import api, pages
+
+APPLICATION = Application(
+    name="Vault",
+    api=api,
+    pages=pages,
+    sign_in=SignIn(
+        start="/v1/auth/oidc/oidc/auth_url", back="/ui/vault/auth/oidc/oidc/callback", username_claim="email"
+    ),
+    credential="vault-root",
+    records=frozenset({ROLE, SOURCE}),
+    checks_audience=True,
+    # "Log out" only removes the token from the browser's storage; the token stays valid until its TTL ends.
+    ends_session_by="revoking the token",
+)

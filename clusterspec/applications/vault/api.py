@@ -1,0 +1,148 @@
+"""Vault's (and OpenBao's) OIDC auth method at the mount `oidc/`, and its identity entities, by the HTTP API.
+
+An account is an identity entity; its username is the entity's alias at the mount: the claim that the role names.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+from urllib.parse import urlsplit
+
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.oidc.relying_party import (
+    AUDIENCE,
+    CODE,
+    NOT_FOUND,
+    OK,
+    STATE,
+    Access,
+    Account,
+    Party,
+    Refusal,
+    SignedIn,
+    Start,
+    errors,
+    known,
+    reason,
+    start_of,
+    texts,
+    unseen,
+)
+from clusterspec.probes.oidc.walk import Page, Walker, host_of
+from clusterspec.probes.outcomes import NetworkFailure
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+    from pathlib import Path
+
+    from clusterspec.applications.application import Administration
+    from clusterspec.probes.vantage import Vantage
+
+MOUNT = "oidc/"
+ADMINISTRATORS = "admin"
+"""The policy of administrators."""
+_NO_CONTENT = 204
+ERRORS: Mapping[str, str] = {
+    "expired or missing oauth state": STATE,
+    "invalid_grant": CODE,
+    "invalid id_token audiences": AUDIENCE,
+}
+"""Every later failure is reported as an error in exchanging the code, followed by the reason."""
+
+
+def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
+    """See `Api.begin`. Vault's user interface sends the same request."""
+    page = walker.post_json(party.login_start, {"role": party.role or "", "redirect_uri": party.redirect_uri})
+    if isinstance(page, NetworkFailure):
+        return page
+    location = str(part(page.json or {}, "data").get("auth_url") or "")
+    return start_of(location) if location else page
+
+
+def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
+    """See `Api.finish`. The page at the redirect URI sends the query to the API, as here."""
+    page = walker.get(f"https://{host_of(url)}/v1/auth/{MOUNT}oidc/callback?{urlsplit(url).query}")
+    if isinstance(page, NetworkFailure):
+        return page
+    login = part(page.json or {}, "auth")
+    if not login.get("client_token"):
+        said = errors(page.json)
+        return Refusal(page.status, said, why=reason(said, ERRORS))
+    user = _user_of(walker, host_of(url), {"X-Vault-Token": str(login["client_token"])})
+    return SignedIn(user) if isinstance(user, str) else user
+
+
+def session(walker: Walker, host: str) -> str | NetworkFailure:
+    """See `Api.session`. A session is a token in the answer to the callback, not a cookie."""
+    return _user_of(walker, host, {})
+
+
+def _user_of(walker: Walker, host: str, headers: Mapping[str, str]) -> str | NetworkFailure:
+    page = walker.get(f"https://{host}/v1/auth/token/lookup-self", headers)
+    user = known(page, "display_name", walker.vantage, "data")
+    return user.removeprefix(f"{MOUNT[:-1]}-") if isinstance(user, str) else user
+
+
+def account(
+    vantage: Vantage, host: str, username: str, access: Access | None, roots: Path | None
+) -> Account | None:
+    """See `Api.account`. An administrator has the policy `admin`, directly or by a group, as of the last login."""
+    what = f"the entity {username} of Vault"
+    if access is None:
+        raise unseen(what, vantage, "only an administrator may read it")
+    ask = _Asker(Walker(vantage, roots), host, access, what)
+    accessor = part(ask.get("sys/auth"), MOUNT).get("accessor")
+    if not accessor:
+        raise unseen(what, vantage, f"there is no auth mount {MOUNT}")
+    entity = ask.post("identity/lookup/entity", {"alias_name": username, "alias_mount_accessor": accessor})
+    if entity is None:
+        return None
+    groups = {*texts(entity, "group_ids"), *texts(entity, "inherited_group_ids")}
+    policies = set(texts(entity, "policies"))
+    for group in sorted(groups):
+        policies |= set(texts(ask.get(f"identity/group/id/{group}"), "policies"))
+    alias = _alias(entity, str(accessor))
+    email = str(part(alias, "metadata").get("email") or "")
+    source = str(alias.get("mount_path", "")).removeprefix("auth/")
+    return Account(str(alias.get("name", "")), email, ADMINISTRATORS in policies, source)
+
+
+def _alias(entity: JsonObject, accessor: str) -> JsonObject:
+    """Return the entity's alias at the mount, with the claims that the role stores there."""
+    here = [each for each in parts(entity, "aliases") if each.get("mount_accessor") == accessor]
+    return here[0] if here else {}
+
+
+def remove(administration: Administration, username: str) -> None:
+    """See `Api.remove`."""
+    headers = {"X-Vault-Token": administration.access.secret.reveal()}
+    _, mounts = administration.call("GET", "/v1/sys/auth", headers=headers)
+    alias = {"alias_name": username, "alias_mount_accessor": mounts["data"][MOUNT]["accessor"]}
+    lookup = "/v1/identity/lookup/entity"
+    status, found = administration.call("POST", lookup, alias, headers, expected=(OK, _NO_CONTENT))
+    if status == OK:
+        path = f"/v1/identity/entity/id/{found['data']['id']}"
+        administration.call("DELETE", path, headers=headers, expected=(_NO_CONTENT, NOT_FOUND))
+
+
+class _Asker:
+    def __init__(self, walker: Walker, host: str, access: Access, what: str) -> None:
+        self._walker, self._what = walker, what
+        self._base = f"https://{host}/v1"
+        self._headers = {"X-Vault-Token": access.secret.reveal()}
+
+    def get(self, path: str) -> JsonObject:
+        page = self._walker.get(f"{self._base}/{path}", self._headers)
+        return self._data(page)
+
+    def post(self, path: str, document: dict[str, Any]) -> JsonObject | None:
+        page = self._walker.post_json(f"{self._base}/{path}", document, self._headers)
+        if isinstance(page, Page) and page.status == _NO_CONTENT:
+            return None
+        return self._data(page)
+
+    def _data(self, page: Page | NetworkFailure) -> JsonObject:
+        found = part(page.json or {}, "data") if isinstance(page, Page) and page.status == OK else {}
+        if not found:
+            raise unseen(self._what, self._walker.vantage, page)
+        return found

@@ -1,0 +1,247 @@
+"""All known causes, and those that the record of a run identifies for its red scenarios.
+
+Only the record is read, so that today's incidents can explain an old run.
+"""
+
+from __future__ import annotations
+
+import importlib
+import json
+import pkgutil
+import re
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import fields, replace
+from functools import cache, lru_cache
+from typing import Any, Protocol, cast
+
+from clusterspec.diagnosis import chapters, facts
+from clusterspec.diagnosis.chapters import identity
+from clusterspec.diagnosis.incident import CHAPTER, NONE, Evidence, Finding, Incident, nothing
+from clusterspec.diagnosis.look import Unseen, seen
+from clusterspec.diagnosis.scenario import Name
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+
+FACTS = ": facts"
+"""The end of the name of an attachment with a chapter's look as JSON."""
+_SIGNS_IN = "identity/*"
+"""The features whose scenarios need the identity provider at its public name."""
+
+
+class Verdict(Protocol):
+    """A verdict (`reports.model.Verdict`)."""
+
+    @property
+    def red(self) -> bool:
+        """It makes a run red."""
+        ...
+
+
+class Scenario(Protocol):
+    """A scenario of the record (`reports.model.Scenario`)."""
+
+    @property
+    def id(self) -> str:
+        """Unique in the run."""
+        ...
+
+    @property
+    def feature_file(self) -> str:
+        """Its path below the root."""
+        ...
+
+    @property
+    def verdict(self) -> Verdict:
+        """Its result."""
+        ...
+
+    @property
+    def steps(self) -> Sequence[Any]:
+        """Each with its fact, observations and attachments."""
+        ...
+
+    @property
+    def observations(self) -> Sequence[Any]:
+        """Those outside of its steps."""
+        ...
+
+    @property
+    def attachments(self) -> Sequence[Any]:
+        """Those outside of its steps."""
+        ...
+
+    @property
+    def findings(self) -> Sequence[Finding]:
+        """The violations of its decision in the repository."""
+        ...
+
+
+Read = Callable[[Any], str]
+"""Returns the text of an attachment of the record."""
+
+
+def text_of(attachment: Any) -> str:
+    """Return the text of an attachment that is part of the record."""
+    return str(attachment.text)
+
+
+@cache
+def tables() -> Mapping[str, tuple[Incident, ...]]:
+    """Return the incidents of every chapter, by the module that holds them."""
+    found = {
+        each.name: importlib.import_module(f"{chapters.__name__}.{each.name}")
+        for each in pkgutil.iter_modules(chapters.__path__)
+    }
+    return {name: module.INCIDENTS for name, module in found.items() if hasattr(module, "INCIDENTS")}
+
+
+@cache
+def discover() -> Mapping[str, Incident]:
+    """Return all incidents by their slugs; those that can explain any scenario last.
+
+    Raises:
+        ValueError: two incidents have the same slug.
+
+    """
+    found = [each for table in tables().values() for each in table]
+    known = {each.slug: each for each in sorted(found, key=lambda one: ("*" in one.about, one.slug))}
+    if len(known) < len(found):
+        raise ValueError("two incidents have the same slug")
+    return known
+
+
+def known(relation: Mapping[str, Iterable[str]]) -> Mapping[str, Incident]:
+    """Return all incidents, each with the scenarios that its faults turn red (`faults.fault.relation`)."""
+    return {
+        slug: replace(each, about=tuple(dict.fromkeys((*each.about, *relation.get(slug, ())))))
+        for slug, each in discover().items()
+    }
+
+
+def candidates(scenario: Name, proven: Iterable[str]) -> tuple[str, ...]:
+    """Return the possible causes where none was identified: those of its faults, and those that name its id."""
+    named = (slug for slug, each in discover().items() if each.names(scenario))
+    return tuple(dict.fromkeys((*proven, *named)))
+
+
+def identified(evidence: Evidence, relation: Mapping[str, Iterable[str]]) -> bool:
+    """Tell whether a cause of this scenario, or of its feature, matches."""
+    close = (each for each in known(relation).values() if each.breadth(evidence.scenario) < CHAPTER)
+    return any(each.matches(evidence) for each in close)
+
+
+class Naming:
+    """Identifies the causes of a run's red scenarios, in the order in which they ended.
+
+    For a scenario without a look of its own, the last look before it counts.
+    """
+
+    def __init__(self, relation: Mapping[str, Iterable[str]], read: Read = text_of) -> None:
+        self._known = known(relation)
+        self._read = read
+        self._last: Mapping[type, object] = {}
+        self._latest: tuple[Scenario, Evidence] | None = None
+
+    def causes(self, scenario: Scenario) -> tuple[str, ...]:
+        """Return the slugs of the causes that match a red scenario; an underlying one first, then the most specific.
+
+        Several that can explain its whole chapter at most only resemble the cause: then none is returned.
+        """
+        if not scenario.verdict.red:
+            return ()
+        evidence = self._evidence(scenario)
+        breadths = {slug: each.breadth(evidence.scenario) for slug, each in self._known.items()}
+        found = [
+            slug for slug, each in self._known.items() if breadths[slug] < NONE and each.matches(evidence)
+        ]
+        breadths |= {slug: -1 for slug in found if self._known[slug].underlies}
+        closest = min((breadths[slug] for slug in found), default=NONE)
+        vague = closest >= CHAPTER and sum(breadths[slug] == closest for slug in found) > 1
+        return () if vague else tuple(sorted(found, key=breadths.__getitem__))
+
+    def root(self, scenario: Scenario) -> str:
+        """Return the cause of which a failure without a cause of its own is a consequence; "" if there is not one.
+
+        It is a consequence if a cause closes a host that the scenario could not reach.
+        """
+        failed = [each for each in scenario.steps if each.error]
+        evidence = self._evidence(scenario)
+        if failed and not _out_of_reach(replace(evidence, observed=_observed(failed))):
+            return ""
+        texts = json.dumps([evidence.observed, [each.error for each in failed]], ensure_ascii=False)
+        needed = _provider(evidence) if evidence.scenario.matches(_SIGNS_IN) else ""
+        found = [
+            each.slug
+            for each in self._known.values()
+            if each.closes is not nothing
+            and any(host == needed or _names(texts, host) for host in each.closes(evidence))
+        ]
+        return found[0] if len(found) == 1 else ""
+
+    def _evidence(self, scenario: Scenario) -> Evidence:
+        if self._latest is None or self._latest[0] is not scenario:
+            self._last = _completed(looks_of(scenario, self._read), self._last)
+            self._latest = scenario, evidence_of(scenario, self._last)
+        return self._latest[1]
+
+
+def _completed(looks: Mapping[type, object], earlier: Mapping[type, object]) -> Mapping[type, object]:
+    """Return the looks, with each field that one of them could not observe as an earlier one observed it."""
+    found: dict[type, object] = {**earlier, **looks}
+    for kind in looks.keys() & earlier.keys():
+        new, old = cast("Any", looks[kind]), earlier[kind]
+        unseen = (each.name for each in fields(new) if isinstance(getattr(new, each.name), Unseen))
+        found[kind] = replace(new, **{name: getattr(old, name) for name in unseen})
+    return found
+
+
+def _out_of_reach(evidence: Evidence) -> bool:
+    return bool(evidence.facts(NetworkFailure) or evidence.facts(CannotObserve))
+
+
+def _provider(evidence: Evidence) -> str:
+    look = evidence.look(identity.Look)
+    plan = seen(look.plan, None) if look else None
+    return plan.host if plan else ""
+
+
+def _names(text: str, host: str) -> bool:
+    return re.search(rf"(?<![\w.-]){re.escape(host)}(?![\w-])", text) is not None
+
+
+def name_of(scenario: Scenario) -> Name:
+    """Return the name of a scenario of the record."""
+    feature = scenario.feature_file.removeprefix("features/").removesuffix(".feature")
+    known, _, row = scenario.id.partition("[")
+    return Name(feature, known, row.removesuffix("]"))
+
+
+def evidence_of(scenario: Scenario, looks: Mapping[type, object]) -> Evidence:
+    """Return the recorded facts of a scenario, with these looks."""
+    outside = (each.fact for each in scenario.observations if each.fact is not None)
+    return Evidence(
+        scenario=name_of(scenario),
+        observed=(*_observed(scenario.steps), *outside),
+        looks=looks,
+        findings=tuple(scenario.findings),
+    )
+
+
+def _observed(steps: Iterable[Any]) -> tuple[facts.JSON, ...]:
+    found = (fact for step in steps for fact in (*(each.fact for each in step.observations), step.fact))
+    return tuple(each for each in found if each is not None)
+
+
+def looks_of(scenario: Scenario, read: Read) -> Mapping[type, object]:
+    """Return the looks in a scenario's attachments, by type; those that cannot be decoded are left out."""
+    kept = [*(each for step in scenario.steps for each in step.attachments), *scenario.attachments]
+    found = (_look(read(each)) for each in kept if each.name.endswith(FACTS))
+    return {type(each): each for each in found if each is not None}
+
+
+@lru_cache(maxsize=64)
+def _look(text: str) -> object | None:
+    """Decode a look once: scenarios that fail together have the same."""
+    try:
+        return facts.decode(json.loads(text))
+    except ValueError:
+        return None

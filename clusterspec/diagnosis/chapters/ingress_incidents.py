@@ -1,0 +1,124 @@
+"""Known causes of Ingresses that do not work."""
+
+from __future__ import annotations
+
+from clusterspec.diagnosis.chapters import certificates
+from clusterspec.diagnosis.chapters.ingress import Look
+from clusterspec.diagnosis.incident import Evidence, Incident
+from clusterspec.diagnosis.look import seen
+from clusterspec.probes.web.ingresses import Ingress, IngressClass
+from clusterspec.probes.web.sessions import Announced
+
+
+def _no_default(evidence: Evidence) -> bool:
+    look = evidence.look(Look)
+    classes = evidence.facts(IngressClass) or (seen(look.classes, ()) if look else ())
+    return bool(classes) and not any(each.default for each in classes)
+
+
+def _no_controller(evidence: Evidence) -> bool:
+    look = evidence.look(Look)
+    return look is not None and any(
+        each.kind == "Deployment" and each.ready == 0 for each in seen(look.controllers, ())
+    )
+
+
+def _without_secret(evidence: Evidence) -> frozenset[str]:
+    """Return the hosts whose TLS Secret does not exist, and is of no Certificate."""
+    look, issued = evidence.look(Look), evidence.look(certificates.Look)
+    made = (
+        {f"{each.namespace}/{each.secret}" for each in seen(issued.certificates, ())}
+        if issued
+        else set[str]()
+    )
+    missing = seen(look.without_secret, dict[str, str]()) if look else dict[str, str]()
+    return frozenset(host for host, secret in missing.items() if secret not in made)
+
+
+def _without_tls(evidence: Evidence) -> bool:
+    """The scenario observed an Ingress with a host, but without TLS for it."""
+    return any(not each.covers(host) for each in evidence.facts(Ingress) for host in each.hosts)
+
+
+def _without_root(evidence: Evidence) -> bool:
+    """The scenario observed a host for which no Ingress has the path "/"."""
+    found = evidence.facts(Ingress)
+    rooted = {host for each in found for host in each.hosts if host not in each.rootless}
+    return any(host not in rooted for each in found for host in each.rootless)
+
+
+def _twice(evidence: Evidence) -> bool:
+    """Two Ingresses have the same host and path."""
+    found = {(each.namespace, each.name): each.paths for each in evidence.facts(Ingress)}
+    paths = [path for each in found.values() for path in each]
+    return len(paths) > len(set(paths))
+
+
+INCIDENTS = (
+    Incident(
+        slug="ingress-down",
+        symptom="Every website is down; the ingress VIP refuses connections.",
+        cause="The ingress controller has no ready pod.",
+        cure="Scale it up, and read its log.",
+        matches=_no_controller,
+        about=("networking/vps_proxy_resilience", "ingress-pod-killed"),
+        reproduce="pytest -m conformance --fault ingress_absent",
+    ),
+    Incident(
+        slug="tls-secret-missing",
+        symptom="Browsers reject one website: it has the ingress controller's default certificate.",
+        cause="The Ingress names a TLS Secret that does not exist, and no Certificate creates it.",
+        cure="Correct secretName in spec.tls of the Ingress, or create a Certificate for that Secret.",
+        matches=lambda evidence: bool(_without_secret(evidence)),
+        closes=_without_secret,
+        reproduce="pytest -m conformance --fault tls_secret_missing",
+    ),
+    Incident(
+        slug="ingress-class-not-default",
+        symptom="A new Ingress without a class never gets an address.",
+        cause="No IngressClass is annotated as the default.",
+        cure='Annotate the class with ingressclass.kubernetes.io/is-default-class: "true".',
+        matches=_no_default,
+        reproduce="pytest -m conformance --fault ingress_class_not_default",
+    ),
+    Incident(
+        slug="ingress-without-tls",
+        symptom="A website presents the ingress controller's default certificate.",
+        cause="Its Ingress has no `tls`, or not for this host.",
+        cure="Name the host and the Secret of its certificate in spec.tls.",
+        matches=_without_tls,
+        reproduce="pytest -m conformance --fault website_without_tls",
+    ),
+    Incident(
+        slug="ingress-without-root",
+        symptom="A website presents its certificate, but answers 404 as an unknown host does.",
+        cause='None of its Ingresses has the path "/".',
+        cure='Add the path "/" to the rule of its host.',
+        matches=_without_root,
+        reproduce="pytest -m conformance --fault website_without_root",
+    ),
+    Incident(
+        slug="ingress-path-twice",
+        symptom="A website sometimes answers as another application, or ignores changes of its Ingress.",
+        cause="Two Ingresses have the same host and path, and only one of them is used.",
+        cure="Delete one of them.",
+        matches=_twice,
+        reproduce="pytest -m conformance --fault same_path_twice",
+    ),
+    Incident(
+        slug="client-addresses-hidden",
+        symptom="A list of allowed clients admits every visitor, or none.",
+        cause="The VPS forwards connections, so that every client has the address of the VPS or of a node.",
+        cure="Remove the list, and protect the website by a login.",
+        matches=lambda evidence: any(each.filtered for each in evidence.facts(Ingress)),
+        reproduce="pytest -m conformance --fault clients_filtered",
+    ),
+    Incident(
+        slug="upload-limit",
+        symptom="`git push` and image uploads fail with 413 above a certain size.",
+        cause="The ingress controller limits the size of requests.",
+        cure="Raise nginx.ingress.kubernetes.io/proxy-body-size on the Ingress.",
+        matches=lambda evidence: any(each.too_large for each in evidence.facts(Announced)),
+        reproduce="pytest -m conformance --fault uploads_limited",
+    ),
+)

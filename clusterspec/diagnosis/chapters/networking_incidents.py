@@ -1,0 +1,266 @@
+"""Known causes of unreachable pods and Services, and of cluster DNS failures."""
+
+from __future__ import annotations
+
+from clusterspec.diagnosis.chapters import dns, nodes
+from clusterspec.diagnosis.chapters.networking import CNI, DNS, SPEAKERS, Look
+from clusterspec.diagnosis.incident import Evidence, Incident, contradicted, contradicted_in, either, on
+from clusterspec.diagnosis.look import seen
+from clusterspec.probes.cluster.objects import Object
+from clusterspec.probes.network.routes import Hop, NoRoute
+from clusterspec.probes.nodes.supervised import NodeService, ServiceState
+from clusterspec.probes.outcomes import TimedOut
+
+PROXY = "kube-proxy"
+_loops = on(dns.Look, lambda look: seen(look.loops, otherwise=False))
+
+
+def _hops(look: Look) -> list[Hop | NoRoute]:
+    return [hop for found in seen(look.hops, {}).values() for hop in found.values()]
+
+
+def _no_hop(look: Look) -> bool:
+    """A node has no route to the pods of another one."""
+    return any(isinstance(each, NoRoute) for each in _hops(look))
+
+
+def _unreachable_for_apiserver(look: Look) -> bool:
+    """No control-plane node has a route to the pods of some worker."""
+    plan = seen(look.plan, None)
+    if plan is None:
+        return False
+    asked = [found for name, found in seen(look.hops, {}).items() if name in plan.controlplanes]
+    return bool(asked) and any(
+        all(isinstance(found.get(worker), NoRoute) for found in asked) for worker in plan.workers
+    )
+
+
+def _programs(evidence: Evidence) -> list[NodeService]:
+    """The services of the nodes that are on, from the look and from the scenario's observations."""
+    machines = evidence.look(nodes.Look)
+    if machines is None:
+        return [*evidence.facts(NodeService)]
+    found = (own for name, own in seen(machines.programs, {}).items() if name not in machines.off)
+    observed = () if machines.off else evidence.facts(NodeService)
+    return [*observed, *(each for one in found for each in one)]
+
+
+def _agent_down(evidence: Evidence) -> bool:
+    """An agent of the CNI is down on some node that is on."""
+    look, machines = evidence.look(Look), evidence.look(nodes.Look)
+    off = len(machines.off) if machines else 0
+    workloads = (each for each in (seen(look.workloads, ()) if look else ()) if each.name in CNI)
+    programs = (each for each in _programs(evidence) if each.name in CNI)
+    return any(each.ready + off < each.desired for each in workloads) or any(
+        not each.well for each in programs
+    )
+
+
+def _no_proxy(evidence: Evidence) -> bool:
+    """kube-proxy is down on some node."""
+    return any(each.name == PROXY and each.state is not ServiceState.RUNNING for each in _programs(evidence))
+
+
+def _no_dns(look: Look) -> bool:
+    """The Deployment of cluster DNS has no ready pod."""
+    return any(each.name in DNS and each.ready == 0 for each in seen(look.workloads, ()))
+
+
+def _no_speaker(look: Look) -> bool:
+    """No speaker of MetalLB is ready."""
+    return any(each.name in SPEAKERS and each.ready == 0 for each in seen(look.workloads, ()))
+
+
+def _wrong_interface(look: Look) -> bool:
+    """An L2Advertisement names interfaces, but not that of the nodes."""
+    plan = seen(look.plan, None)
+    return plan is not None and any(
+        each.interfaces and plan.interface not in each.interfaces for each in seen(look.advertisements, ())
+    )
+
+
+def _filtered(evidence: Evidence) -> bool:
+    """A request timed out although all pod routes exist, and all that Services need is running."""
+    look = evidence.look(Look)
+    if look is None or not evidence.facts(TimedOut):
+        return False
+    hops = _hops(look)
+    routed = bool(hops) and all(isinstance(each, Hop) for each in hops)
+    by_a_service = _no_proxy(evidence) or _no_dns(look) or _no_speaker(look) or _wrong_interface(look)
+    return routed and not by_a_service and not _loops(evidence)
+
+
+def _outside_route(look: Look) -> bool:
+    """A pool has an address outside the advertised route."""
+    plan = seen(look.plan, None)
+    ranges = (ends for each in seen(look.pools, ()) for ends in each.ranges)
+    return plan is not None and any(end not in plan.route for ends in ranges for end in ends)
+
+
+def _drifted(look: Look) -> bool:
+    """The pools or their ranges are not as planned, but inside the advertised route."""
+    plan, pools = seen(look.plan, None), seen(look.pools, ())
+    if plan is None or not pools or _outside_route(look):
+        return False
+    return {each.name: each.ranges for each in pools} != {each.name: each.ranges for each in plan.pools}
+
+
+def _wrong_assignment(look: Look) -> bool:
+    """The auto-assignment of a pool is not as planned."""
+    plan = seen(look.plan, None)
+    planned = {each.name: each.auto_assign for each in plan.pools} if plan else {}
+    return any(
+        each.auto_assign is not planned.get(each.name, each.auto_assign) for each in seen(look.pools, ())
+    )
+
+
+def _pod_cidr_outside(look: nodes.Look) -> bool:
+    """The pod CIDR of a node is outside the pod network."""
+    plan, ranges = seen(look.plan, None), map(nodes.pod_range, seen(look.nodes, ()))
+    return plan is not None and any(one and not one.subnet_of(plan.pod_network) for one in ranges)
+
+
+def _gitops(evidence: Evidence) -> bool:
+    """An object of the CNI has a label of a GitOps tool."""
+    return any(each.gitops for each in evidence.facts(Object))
+
+
+INCIDENTS = (
+    Incident(
+        slug="pod-route-missing",
+        symptom="Applications time out between some nodes only.",
+        cause="A pod route is missing: the CNI's agent is down, or something else deleted the route.",
+        cure="Restart the CNI's agent on the node that has no route.",
+        matches=on(Look, _no_hop),
+        about=("networking/cni",),
+        reproduce="pytest -m conformance --fault pod_route_missing",
+    ),
+    Incident(
+        slug="apiserver-to-pod-blocked",
+        symptom="Webhooks time out and aggregated APIs are unavailable, although pods reach each other.",
+        cause="The control-plane nodes have no route into the pod network.",
+        cure="Route host traffic to pods; in Cilium by hostLegacyRouting, endpointRoutes and socketLB.",
+        matches=on(Look, _unreachable_for_apiserver),
+        about=(
+            "pod-to-pod[a pod on the first control-plane node, second control-plane node]",
+            "pod-to-pod",
+        ),
+        reproduce="pytest -m conformance --fault pods_closed_to_the_api",
+    ),
+    Incident(
+        slug="pods-filtered",
+        symptom="Connections between some pods time out.",
+        cause="A packet filter on a node drops traffic between pods: a network policy, or a stale rule.",
+        cure="Read the packet counters of the node's rules (iptables, nft, the CNI's policies).",
+        matches=_filtered,
+        about=(
+            "pod-to-pod[a pod on the first worker, second worker]",
+            "pod-to-pod[a pod on the first worker, first control-plane node]",
+            "pod-to-pod[a pod on the first control-plane node, second worker]",
+            "pod-to-pod[a pod on the first control-plane node, second control-plane node]",
+        ),
+        reproduce="pytest -m conformance --fault pods_of_a_node_isolated",
+    ),
+    Incident(
+        slug="pod-range-outside",
+        symptom="The pods of one node reach nothing, and nothing reaches them.",
+        cause="The node was registered with a pod CIDR outside the pod network, by an old configuration or by hand.",
+        cure="Delete the Node object, and let the node register again.",
+        matches=on(nodes.Look, _pod_cidr_outside),
+        about=("networking/cni",),
+        reproduce="pytest -m conformance --fault pod_range_outside",
+    ),
+    Incident(
+        slug="cilium-bad-value-crash",
+        symptom="On some nodes pods have no network, and the CNI's agent is in CrashLoopBackOff.",
+        cause="The agent rejects a configuration value, such as a NodePort range or native routing without a CIDR.",
+        cure="Correct the value, and test it with the same version before the rollout.",
+        matches=_agent_down,
+        about=("networking/cni", "pod-to-pod"),
+        unproven="The lab's CNI is flannel, which has none of these values, and no fault stops its agent.",
+    ),
+    Incident(
+        slug="kubeproxy-replacement-off",
+        symptom="Cluster IPs and NodePorts do not work on a node, although pod IPs do.",
+        cause="Neither kube-proxy nor the CNI's replacement for it runs on the node.",
+        cure="Run kube-proxy, or the CNI's replacement, on every node.",
+        matches=_no_proxy,
+        reproduce="pytest -m conformance --fault kube_proxy_stopped",
+    ),
+    Incident(
+        slug="flux-manages-cni",
+        symptom="After a reconciliation workers stay NotReady, and image pulls fail.",
+        cause="A GitOps tool manages the CNI's objects, and replaced or pruned them.",
+        cure="Remove them from Git: layer 01 installs the CNI.",
+        matches=either(contradicted, _gitops),
+        about=("decision-cni-by-terraform",),
+        reproduce="pytest -m conformance --fault cni_owned_by_gitops",
+    ),
+    Incident(
+        slug="cni-worker-readiness-deadlock",
+        symptom="The health check before the CNI waits for workers, which wait for the CNI.",
+        cause="The gate requires all nodes to be Ready.",
+        cure="Check only the control-plane nodes before the CNI is installed.",
+        about=("bootstrap/*", "layers-complete-in-order"),
+        unproven="The lab's gates before the CNI check the control-plane nodes only.",
+    ),
+    Incident(
+        slug="coredns-down",
+        symptom="Pods resolve no names, but reach addresses.",
+        cause="No pod of cluster DNS is ready: it is scaled to zero, crashes, or cannot be scheduled.",
+        cure="Scale the Deployment up, and read the events and logs of its pods.",
+        matches=on(Look, _no_dns),
+        reproduce="pytest -m conformance --fault coredns_absent",
+    ),
+    Incident(
+        slug="announcement-stopped",
+        symptom="A Service has an EXTERNAL-IP that does not answer ARP.",
+        cause="MetalLB's speakers are not running.",
+        cure="Check the speakers' DaemonSet: its node selector, and the admission of its pods.",
+        matches=on(Look, _no_speaker),
+        reproduce="pytest -m conformance --fault speaker_absent",
+    ),
+    Incident(
+        slug="metallb-announces-lxc",
+        symptom="A Service has an EXTERNAL-IP that answers inside the cluster only.",
+        cause="MetalLB announces it on the interfaces of pods (lxc*) instead of the nodes' interface.",
+        cure="Name the nodes' interface in the L2Advertisement.",
+        matches=on(Look, _wrong_interface),
+        reproduce="pytest -m conformance --fault announced_on_no_card",
+    ),
+    Incident(
+        slug="address-pool-drift",
+        symptom="Services wait for an address although some are free, or get an unplanned one.",
+        cause="An address pool of MetalLB was changed by hand.",
+        cure="Run the bootstrap again: it applies the planned pools.",
+        matches=either(contradicted_in("ranges"), on(Look, _drifted)),
+        about=("decision-pools-exact",),
+        reproduce="pytest -m conformance --fault pool_changed",
+    ),
+    Incident(
+        slug="pool-outside-route",
+        symptom="A Service answers at home, but not from the VPS.",
+        cause="An address pool was enlarged beyond the advertised route.",
+        cure="Advertise a network that covers all pools, or shrink the pool.",
+        matches=either(contradicted, on(Look, _outside_route)),
+        about=("decision-routes-cover-pools",),
+        reproduce="pytest -m conformance --fault pool_outgrown",
+    ),
+    Incident(
+        slug="reserved-pool-open",
+        symptom="Another Service has taken the address of the ingress controller, and every website is down.",
+        cause="A reserved pool assigns its addresses automatically, or the shared one does not.",
+        cure="Set autoAssign as planned: false for the reserved pools, true for the shared one.",
+        matches=either(contradicted_in("auto-assign"), on(Look, _wrong_assignment)),
+        about=("decision-pools-exact",),
+        reproduce="pytest -m conformance --fault reserved_pools_given_away",
+    ),
+    Incident(
+        slug="dns-forward-loop",
+        symptom="Pods resolve Services, but no public name.",
+        cause="Cluster DNS forwards public names to itself, as by a loopback address in the node's resolv.conf.",
+        cure="Forward to a resolver outside the cluster.",
+        matches=_loops,
+        reproduce="pytest -m conformance --fault cluster_dns_asks_itself",
+    ),
+)

@@ -1,0 +1,164 @@
+"""The nodes: their objects in the API, their kubelets, services, interfaces and clocks."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, replace
+from functools import partial
+from ipaddress import IPv4Network
+from typing import TypeVar
+
+from clusterspec.diagnosis.look import ON_NODE, QUICK, Sight, Subject, Unseen, seen
+from clusterspec.inventory import Node as Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.cluster.kubeobjects import Node
+from clusterspec.probes.network import tcp
+from clusterspec.probes.network.tcp import Connected
+from clusterspec.probes.nodes import node
+from clusterspec.probes.nodes.node import ClockOffset, Interface
+from clusterspec.probes.nodes.supervised import NodeService
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut, Unreachable
+from clusterspec.probes.together import at_once
+from clusterspec.probes.web import anonymous
+from clusterspec.probes.web.http import Response
+
+READY, UNKNOWN = "True", "Unknown"
+_KUBELET = 10250
+T = TypeVar("T")
+Kubelet = Response | Connected | NetworkFailure
+
+
+@dataclass(frozen=True, slots=True)
+class Plan:
+    """The planned nodes. version: of Kubernetes; vip: the API's; sysctls: the unsafe ones that are allowed.
+
+    own: the networks in which only the running cluster answers.
+    """
+
+    nodes: tuple[Planned, ...]
+    version: str
+    vip: str
+    pod_network: IPv4Network
+    sysctls: frozenset[str]
+    own: tuple[IPv4Network, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class Look:
+    """The nodes at one moment. Tables are by the node's name, without the nodes that did not answer.
+
+    kubelets: the answer to an anonymous request for the pods, without its body; `Connected` where the kubelet accepts a
+    connection and does not answer. programs: the services that the node's init supervises.
+    """
+
+    plan: Plan | Unseen
+    nodes: tuple[Node, ...] | Unseen
+    kubelets: Mapping[str, Response | Connected | NetworkFailure] | Unseen
+    programs: Mapping[str, tuple[NodeService, ...]] | Unseen
+    interfaces: Mapping[str, tuple[Interface, ...]] | Unseen
+    clocks: Mapping[str, ClockOffset] | Unseen
+
+    @property
+    def pairs(self) -> tuple[tuple[Planned, Node], ...]:
+        """The planned nodes that exist in the API, each with its object there."""
+        plan = seen(self.plan, None)
+        known = {each.name: each for each in seen(self.nodes, ())}
+        return tuple((each, known[each.name]) for each in plan.nodes if each.name in known) if plan else ()
+
+    @property
+    def complete(self) -> bool:
+        """The nodes in the API are exactly the planned ones."""
+        plan, names = seen(self.plan, None), {each.name for each in seen(self.nodes, ())}
+        return plan is not None and names == {each.name for each in plan.nodes}
+
+    @property
+    def off(self) -> frozenset[str]:
+        """The nodes that are NotReady and have an unreachable address."""
+        kubelets = seen(self.kubelets, {})
+        lost = (each.name for each in seen(self.nodes, ()) if ready(each) != READY)
+        return frozenset(name for name in lost if isinstance(kubelets.get(name), TimedOut | Unreachable))
+
+    def program(self, host: str, name: str) -> NodeService | None:
+        """Return a service of a node by its name; None if it was not seen."""
+        return next((each for each in seen(self.programs, {}).get(host, ()) if each.name == name), None)
+
+
+def ready(one: Node) -> str:
+    """Return the status of a node's condition Ready; `UNKNOWN` without one."""
+    return next((each.status for each in one.conditions if each.type == "Ready"), UNKNOWN)
+
+
+def pod_range(one: Node) -> IPv4Network | None:
+    """Return the IPv4 pod CIDR of a node; None without one."""
+    with contextlib.suppress(ValueError):
+        return IPv4Network(one.pod_cidr)
+    return None
+
+
+def on_each_node(subject: Subject, ask: Callable[[str], T]) -> Mapping[str, T]:
+    """Ask all planned nodes at the same time; those that do not answer are left out."""
+
+    def tried(name: str) -> tuple[T, ...]:
+        with contextlib.suppress(CannotObserve, LookupError, OSError):
+            return (ask(name),)
+        return ()
+
+    answers = at_once(tried, [each.name for each in subject.inventory.nodes])
+    return {name: answer for name, found in answers.items() for answer in found}
+
+
+def _plan(subject: Subject) -> Plan:
+    inventory = subject.inventory
+    return Plan(
+        nodes=tuple(inventory.nodes),
+        version=inventory.cluster.kubernetes_version,
+        vip=str(inventory.vips.api),
+        pod_network=inventory.cluster.pod_network,
+        sysctls=frozenset(inventory.node.unsafe_sysctls),
+        own=inventory.own_networks,
+    )
+
+
+def _kubelets(subject: Subject) -> Mapping[str, Kubelet]:
+    workstation = subject.vantages["workstation"]
+    addresses = {each.name: str(each.address) for each in subject.inventory.nodes}
+
+    def ask(name: str) -> Kubelet:
+        place = addresses[name]
+        reply = anonymous.get(workstation, f"https://{place}:{_KUBELET}/pods", timeout=QUICK)
+        if isinstance(reply, Response):
+            return replace(reply, body=b"", headers={})
+        # For a process that hangs, the kernel still accepts connections; a machine that is off does not.
+        return tcp.connect(workstation, place, _KUBELET, QUICK)
+
+    return at_once(ask, addresses)
+
+
+def _programs(subject: Subject) -> Mapping[str, tuple[NodeService, ...]]:
+    planned = {each.name: str(each.address) for each in subject.inventory.nodes}
+    if subject.programs is not None:
+        return {name: found for name, found in subject.programs().items() if name in planned}
+    configuration = subject.inventory.credentials.get("talosconfig")
+    if configuration is None or configuration.file is None:
+        raise LookupError("the inventory has no file of the credential talosconfig")
+    host = node.shell_host(subject.vantages["workstation"], timeout=ON_NODE)
+
+    def ask(name: str) -> tuple[NodeService, ...]:
+        with contextlib.suppress(CannotObserve):
+            return node.services(host, "talos", node=planned[name], talosconfig=configuration.file)
+        return ()
+
+    return {name: found for name, found in at_once(ask, planned).items() if found}
+
+
+SIGHTS: Mapping[str, Sight] = {
+    "plan": _plan,
+    "nodes": lambda subject: subject.ask(kubernetes.nodes),
+    "kubelets": _kubelets,
+    "programs": _programs,
+    "interfaces": lambda subject: on_each_node(
+        subject, lambda name: node.interfaces(node.shell_host(subject.on_node(name), timeout=ON_NODE))
+    ),
+    "clocks": lambda subject: on_each_node(subject, partial(node.rough_clock, subject.api())),
+}

@@ -1,0 +1,219 @@
+"""Looks at the platform after a failure: one frozen dataclass of probe values per chapter.
+
+A chapter is a module of `diagnosis.chapters` with a dataclass ``Look`` and a table ``SIGHTS``, which has for each field
+the function of a `Subject` that observes it. Each field is of type ``T | Unseen``: an exception becomes ``Unseen``. A
+look changes nothing and contains no secret.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import importlib
+import pkgutil
+import queue
+import threading
+from collections.abc import Callable, Hashable, Iterator, Mapping
+from concurrent.futures import Future
+from dataclasses import dataclass, field
+from functools import cache, partial
+from pathlib import Path
+from typing import Any, TypeVar, cast
+
+from clusterspec.diagnosis import chapters
+from clusterspec.inventory import Inventory
+from clusterspec.probes import kubernetes
+from clusterspec.probes.cluster.kubeobjects import Workload
+from clusterspec.probes.describe import describe
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.nodes.supervised import NodeService
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.waiting import SYSTEM
+
+T = TypeVar("T")
+SECONDS = 30.0
+"""The time limit of all looks together."""
+QUICK = 3.0
+"""Time limit of one request, in seconds."""
+API_SECONDS = 10.0
+"""Time limit of one request to the API, in seconds; on a busy machine long lists need more than ``QUICK``."""
+ON_NODE = 12.0
+"""Time limit of one command on a node or in a pod, in seconds; it includes `kubectl exec` on a busy machine."""
+_AT_ONCE = 24
+
+
+@dataclass(frozen=True, slots=True)
+class Unseen:
+    """A value that could not be observed."""
+
+    because: str
+
+    def __str__(self) -> str:
+        return f"unseen: {self.because}"
+
+
+UNRECORDED = Unseen("it was not recorded")
+"""The value of a field that an older record does not have."""
+
+
+def seen(value: T | Unseen | None, otherwise: T) -> T:
+    """Return the value of a look's field, or `otherwise` if it was not observed."""
+    return otherwise if value is None or isinstance(value, Unseen) else value
+
+
+class Once:
+    """Caches the answers of one look, by the function that asks."""
+
+    def __init__(self) -> None:
+        self._lock = threading.Lock()
+        self._answers: dict[Hashable, Future[Any]] = {}
+
+    def __call__(self, key: Hashable, ask: Callable[[], T]) -> T:
+        """Return the answer, or raise the exception, of the first call with this key."""
+        with self._lock:
+            answer = self._answers.get(key)
+            first = answer is None
+            if answer is None:
+                answer = self._answers[key] = Future()
+        if first:
+            try:
+                answer.set_result(ask())
+            except Exception as error:  # noqa: BLE001 - raised again for every caller
+                answer.set_exception(error)
+        return cast("T", answer.result())
+
+
+class _AskedOnce(Api):
+    """The API of one look: a GET that several chapters send reaches the server once."""
+
+    def __init__(self, *given: Any, **named: Any) -> None:
+        super().__init__(*given, **named)
+        self._once = Once()
+
+    def request(self, method: str, path: str, *, what: str, **more: Any) -> Any:
+        send = partial(super().request, method, path, what=what, **more)
+        return self._once((path, str(more)), send) if method == "GET" else send()
+
+
+@dataclass(frozen=True, slots=True)
+class Subject:
+    """The observed platform.
+
+    vantages: by their names in the inventory; another one may have the place of the public internet.
+    in_pod: the vantage point inside a pod, by namespace and pod. on_node: the one on a node, by the node's name.
+    programs: the supervised services of each machine, by host; None where the provider does not supervise them.
+    administration: sends a GET to the identity provider's administration API, with a path below the realm, or an
+        absolute one (`/admin/...`); None where the inventory has no provider.
+    """
+
+    inventory: Inventory
+    kubeconfig: Path
+    vantages: Mapping[str, Vantage]
+    in_pod: Callable[[str, str], Vantage]
+    on_node: Callable[[str], Vantage]
+    programs: Callable[[], Mapping[str, tuple[NodeService, ...]]] | None = None
+    administration: Callable[[str], Any] | None = None
+    once: Once = field(default_factory=Once, repr=False, compare=False)
+
+    def ask(self, question: Callable[[Api], T]) -> T:
+        """Return the result of a function for the API; it is called once per look."""
+        return self.once(question, lambda: question(self.api()))
+
+    def workloads(self, *services: str) -> tuple[Workload, ...]:
+        """Return the workloads in the namespaces of these services. Raises KeyError if the inventory lacks one."""
+        spaces = {self.inventory.services[each].namespace for each in services}
+        return tuple(each for each in self.ask(kubernetes.workloads) if each.namespace in spaces)
+
+    def workloads_called(self, *names: str) -> tuple[Workload, ...]:
+        """Return the workloads with one of these names, in all namespaces."""
+        return tuple(each for each in self.ask(kubernetes.workloads) if each.name in names)
+
+    def stranger(self) -> Vantage:
+        """Return the public internet itself. Raises LeftOut if another vantage point has its place."""
+        _ = self.inventory.vantages["internet"]
+        return self.vantages["internet"]
+
+    def api(self) -> Api:
+        """Return the API at its VIP, or else on the first control-plane node that answers."""
+        return self.once(Subject.api, self._api)
+
+    def _api(self) -> Api:
+        workstation = self.vantages["workstation"]
+        for place in (None, *(str(each.address) for each in self.inventory.controlplanes)):
+            if kubernetes.api_health(workstation, self.kubeconfig, place, timeout=QUICK).answering:
+                return _AskedOnce(self.kubeconfig, workstation, address=place, timeout=API_SECONDS)
+        return _AskedOnce(self.kubeconfig, workstation, timeout=QUICK)
+
+
+Sight = Callable[[Subject], object]
+
+
+@cache
+def places() -> Mapping[str, Any]:
+    """Return the modules of the chapters with a look, by the chapter's name."""
+    found = (
+        (each.name, importlib.import_module(f"{chapters.__name__}.{each.name}"))
+        for each in pkgutil.iter_modules(chapters.__path__)
+    )
+    return {name: module for name, module in found if hasattr(module, "SIGHTS")}
+
+
+def looks(subject: Subject) -> Mapping[str, Any]:
+    """Return the looks by the chapters' names, after ``SECONDS`` at most. Never raises."""
+    return _looks(subject, {name: (each.Look, each.SIGHTS) for name, each in places().items()})
+
+
+def _looks(
+    subject: Subject, wanted: Mapping[str, tuple[type[Any], Mapping[str, Sight]]], within: float = SECONDS
+) -> Mapping[str, Any]:
+    late = Unseen(f"it took more than {within:g} s")
+    values = {(chapter, name): late for chapter, (_, sights) in wanted.items() for name in sights}
+    found: dict[tuple[str, str], object] = {**values}
+    asked: queue.SimpleQueue[tuple[tuple[str, str], Sight]] = queue.SimpleQueue()
+    for chapter, name in values:
+        asked.put(((chapter, name), wanted[chapter][1][name]))
+
+    def work() -> None:
+        with contextlib.suppress(queue.Empty):
+            while True:
+                place, sight = asked.get_nowait()
+                found[place] = tried(partial(sight, subject))
+
+    # Daemon threads, because one that hangs must not keep the process alive.
+    workers = [threading.Thread(target=work, name="look", daemon=True) for _ in range(_AT_ONCE)]
+    for worker in workers:
+        worker.start()
+    deadline = SYSTEM.now() + within
+    for worker in workers:
+        worker.join(max(deadline - SYSTEM.now(), 0.0))
+    now = dict(found)
+    return {
+        chapter: kind(**{name: now[chapter, name] for name in sights})
+        for chapter, (kind, sights) in wanted.items()
+    }
+
+
+def tried(ask: Callable[[], T]) -> T | Unseen:
+    """Return the observation; an exception becomes `Unseen`."""
+    try:
+        return ask()
+    except Exception as error:  # noqa: BLE001 - recorded as unseen
+        return Unseen(f"{type(error).__name__}: {error}")
+
+
+def described(look: Any) -> str:
+    """Return a look as text, with one value per line below each field."""
+    return "\n".join(
+        line for each in dataclasses.fields(look) for line in _lines(each.name, getattr(look, each.name))
+    )
+
+
+def _lines(name: str, value: object) -> Iterator[str]:
+    yield f"== {name.replace('_', ' ')}"
+    if isinstance(value, Mapping):
+        pairs = cast("Mapping[object, object]", value).items()
+        yield from (f"{key}: {describe(one)}" for key, one in pairs)
+    elif isinstance(value, tuple | frozenset):
+        yield from map(str, cast("frozenset[object]", value))
+    else:
+        yield str(value)

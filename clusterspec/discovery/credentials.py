@@ -1,0 +1,127 @@
+"""Where the credentials of scenarios are: names and keys of Secrets, never their values."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from clusterspec.applications.catalogue import APPLICATIONS
+from clusterspec.discovery.fact import Fact
+from clusterspec.discovery.known import Known
+from clusterspec.discovery.reading import place
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+
+Reference = tuple[str, str, str]
+"""Namespace, name and key."""
+
+
+@dataclass(frozen=True, slots=True)
+class Sought:
+    """A credential and its usual places.
+
+    product: of the namespace. variable: of the environment of its pods that comes from a Secret.
+    secret: "NAME/KEY". Both are regular expressions, the best match first.
+    """
+
+    product: str
+    variable: tuple[str, ...] = ()
+    secret: tuple[str, ...] = ()
+
+
+SOUGHT = {
+    **{
+        one.credential: Sought(name, (f"({name}_)?admin_password",), (f"{name}.*admin.*/password",))
+        for name, one in APPLICATIONS.items()
+        if one.administrator
+    },
+    "powerdns-api": Sought("powerdns", ("(pdns|powerdns).*api_?key",), ("(pdns|powerdns).*api.*/.*key",)),
+    "keycloak": Sought(
+        "keycloak",
+        ("KC_BOOTSTRAP_ADMIN_PASSWORD", "KEYCLOAK_ADMIN_PASSWORD"),
+        ("(keycloak|identity).*/(admin-)?password",),
+    ),
+    "authentik": Sought("authentik", ("AUTHENTIK_BOOTSTRAP_TOKEN",), (".*/AUTHENTIK_BOOTSTRAP_TOKEN",)),
+    "harbor-admin": Sought("harbor", ("harbor_admin_password",), (".*/harbor_admin_password",)),
+    "grafana-admin": Sought("grafana", ("gf_security_admin_password",), ("grafana.*/admin-password",)),
+    "vault-root": Sought("vault", (), (".*/vault-root", ".*/root[-_]?token")),
+    "matrix-registration": Sought("matrix", (), (".*registration.*/.*",)),
+}
+"""By the name in the inventory; those of the identity provider's administration by the product."""
+CLIENT_SECRET = (
+    (r".*(oauth|oidc|client).*secret(_\d+)?",),
+    (".*(oauth|oidc|client|sso).*/.*client_?secret", ".*(oauth|oidc|client|sso).*/secret"),
+)
+"""Where an application has its client secret."""
+_NAMES = frozenset({"username", "admin-user"})
+
+
+def of_credentials(known: Known) -> Iterator[Fact]:
+    """The credentials that scenarios use."""
+    found = {name: reference for name, sought in SOUGHT.items() if (reference := _found(known, sought))}
+    for name, reference in found.items():
+        yield _fact("identity-admin" if name == known.provider else name, reference)
+    for name, application in APPLICATIONS.items():
+        if reference := client_secret(known, name):
+            yield _fact(f"{name}-client", reference)
+        if application.administrator and application.credential in found:
+            yield from _administrator(known, name, application.administrator, found[application.credential])
+
+
+def _administrator(known: Known, name: str, usual: str, reference: Reference) -> Iterator[Fact]:
+    """The administrator's name beside a generated password, where External Secrets has it as plain text."""
+    for item in known.reading.of("externalsecrets", reference[0]):
+        for key, text in _template(item).items():
+            if place(item)[1] == reference[1] and key in _NAMES and "{{" not in text and text != usual:
+                source = f"the ExternalSecret {'/'.join(reference[:2])}"
+                yield Fact(f"relying_parties.{name}.administrator", str(text), source)
+
+
+def client_secret(known: Known, name: str) -> Reference | None:
+    """Return where the client secret of an application is."""
+    return _found(known, Sought(name, *CLIENT_SECRET))
+
+
+def _fact(name: str, reference: Reference) -> Fact:
+    table = dict(zip(("namespace", "name", "key"), reference, strict=True))
+    return Fact(f"credentials.{name}.kubernetes_secret", table)
+
+
+def _found(known: Known, sought: Sought) -> Reference | None:
+    workload = known.products.get(sought.product)
+    if workload is None:
+        return None
+    used = {
+        str(each["name"]): (workload.namespace, str(source.get("name")), str(source.get("key")))
+        for container in workload.containers
+        for each in parts(container, "env")
+        if (source := _source(each))
+    }
+    for pattern in sought.variable:
+        for name, reference in used.items():
+            if re.fullmatch(pattern, name, re.IGNORECASE):
+                return reference
+    for pattern in sought.secret:
+        for reference in sorted(_references(known, workload.namespace)):
+            if re.fullmatch(pattern, "/".join(reference[1:]), re.IGNORECASE):
+                return reference
+    return None
+
+
+def _references(known: Known, namespace: str) -> Iterator[Reference]:
+    """Yield every key of the Secrets of a namespace: those that exist, and those that External Secrets writes."""
+    for (space, name), keys in known.reading.secrets.items():
+        if space == namespace:
+            yield from ((namespace, name, key) for key in keys)
+    for item in known.reading.of("externalsecrets", namespace):
+        name = part(item, "spec", "target").get("name") or place(item)[1]
+        keys = (str(each["secretKey"]) for each in parts(item, "spec", "data"))
+        yield from ((namespace, name, key) for key in (*keys, *_template(item)))
+
+
+def _template(item: JsonObject) -> JsonObject:
+    return part(item, "spec", "target", "template", "data")
+
+
+def _source(variable: JsonObject) -> JsonObject:
+    return part(variable, "valueFrom", "secretKeyRef")

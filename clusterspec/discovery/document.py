@@ -1,0 +1,138 @@
+"""Writes a draft as TOML, in the order of the schema. What was not found is a comment that says where to look."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Mapping
+from typing import Any, cast, get_args
+
+from clusterspec.discovery.fact import Fact
+from clusterspec.inventory import Inventory
+from clusterspec.inventory.grammar import REQUIRED, adapter, bare, hint_at, is_list, is_named, is_table, keys
+from clusterspec.inventory.reference import explained
+
+PLACES: Mapping[str, str] = {
+    "cluster.gateway": "the default route of a node; --talosconfig finds it",
+    "node.resolvers": "the nodes' DNS resolvers; --talosconfig or --repository finds them",
+    "vantages.vps.kind": "--ssh=USER@HOST finds it",
+    "vantages.vps": "the VPS in front of the cluster; --ssh=USER@HOST finds it",
+    "vantages.internet": "any machine with ssh outside your network, but not the VPS",
+    "vps": "--ssh=USER@HOST finds it",
+    "acme.production.roots": "needed if this authority is not a public one",
+    "acme.staging.roots": "needed to verify certificates of the staging environment",
+    "dns.parent_server": "one of the name servers of the parent zone",
+    "registry.mirrored": "the registry mirrors of the nodes; --talosconfig or --repository finds them",
+    "registry.unseen": "small images with BusyBox that the registry has not cached yet",
+    "identity.foreign_audience": "an optional scope of the identity provider",
+    "probe": "install its DaemonSet: the manifest is in inventories/README.md",
+    "repository": "--repository=DIR",
+    "vips.api": "the address in the kubeconfig is not a VIP",
+}
+"""Where to look for what the cluster does not say; without an entry, the explanation of the key."""
+_LONGEST = 118
+_HEAD = """\
+# Drafted from the running cluster by `python -m inventory discover`. Nothing proves the values with "check this".
+# inventories/README.md explains every key."""
+
+
+class Document:
+    """The text of a draft. refused: why the loader refused a value, by key; it becomes a comment."""
+
+    def __init__(self, facts: Mapping[str, Fact], refused: Mapping[str, str]) -> None:
+        self._facts, self._refused = facts, refused
+
+    def text(self) -> str:
+        """Return the whole document, without the part that no cluster knows."""
+        lines = [_HEAD, "schema = 1", ""]
+        for name, key in keys(Inventory).items():
+            if name in {"schema", "patience", "capabilities", "power"}:
+                continue
+            if is_table(key.hint):
+                lines += self._table(name, key.hint, required=key.default is REQUIRED)
+            elif is_list(key.hint):
+                lines += self._tables(name)
+            elif is_named(key.hint):
+                lines += self._named(name, key.hint)
+        return "\n".join(lines)
+
+    def _tables(self, name: str) -> Iterator[str]:
+        """Yield a list of tables: the nodes, the pools."""
+        if name not in self._facts:
+            yield from (f"# [[{name}]]: not found", "")
+            return
+        fact = self._facts[name]
+        yield f"# From {fact.source}."
+        for table in cast("list[dict[str, Any]]", fact.value):
+            yield f"[[{name}]]"
+            yield from (f"{key} = {inline(value)}" for key, value in table.items())
+            yield ""
+
+    def _named(self, section: str, hint: Any) -> Iterator[str]:
+        """Yield the tables of a section with free names, such as [services.vault]."""
+        table = get_args(bare(hint))[1]
+        names = [key.split(".")[1] for key in self._facts if key.startswith(f"{section}.")]
+        for name in dict.fromkeys(names):
+            yield from self._table(f"{section}.{name}", table, required=False)
+        for key, where in PLACES.items():
+            if key.startswith(f"{section}.") and key.count(".") == 1 and key.split(".")[1] not in names:
+                yield from (f"# [{key}]: not found. Where to look: {where}.", "")
+
+    def _table(self, place: str, hint: Any, *, required: bool) -> list[str]:
+        """Return one table; an optional one that is not complete is a comment as a whole."""
+        table, known = bare(hint), any(key.startswith(f"{place}.") for key in self._facts)
+        if not known and not required:
+            where = PLACES.get(place)
+            return [f"# [{place}]: not found. Where to look: {where}.", ""] if where else []
+        lines, inner, lacking = [f"[{place}]"], list[str](), list[str]()
+        for name, key in keys(table).items():
+            path = f"{place}.{name}"
+            if is_table(key.hint) and path not in self._facts:
+                inner += self._table(path, key.hint, required=False)
+            elif path in self._facts:
+                lines += _line(name, self._facts[path])
+            elif key.default is REQUIRED:
+                lacking.append(path)
+                lines.append(f"# {name} = …  # not found; {self._where(path, table)}")
+            elif path in PLACES or path in self._refused:
+                lines.append(f"# {name} = …  # not found; {self._where(path, table)}")
+        lines += ["", *inner]
+        if lacking and not required:
+            head = f"# Not complete: add {', '.join(lacking)}."
+            return [head, *(f"# {line}".rstrip() if line and line[0] != "#" else line for line in lines)]
+        return lines
+
+    def _where(self, path: str, table: type[Any]) -> str:
+        name = path.rpartition(".")[2]
+        if path in self._refused:
+            return self._refused[path]
+        return PLACES.get(path) or explained(table)[name]
+
+
+def is_default(key: str, value: object) -> bool:
+    """Return whether a key has this value without being in the file."""
+    *place, name = key.split(".")
+    table = bare(hint_at(tuple(place)))
+    known = keys(table)[name] if place else keys(Inventory)[name]
+    if known.default is REQUIRED or known.default is None:
+        return False
+    return adapter(known.hint).dump_python(known.default, mode="json") == value
+
+
+def _line(name: str, fact: Fact) -> list[str]:
+    """Return a key with its value and its source; a long line gets the source above it."""
+    source = f"{'check this: ' if fact.guess else ''}{fact.source}"
+    line = f"{name} = {inline(fact.value)}"
+    if not source:
+        return [line]
+    whole = f"{line}  # {source}"
+    return [whole] if len(whole) <= _LONGEST else [f"# {source}", line]
+
+
+def inline(value: object) -> str:
+    """Return a value as TOML in one line."""
+    if isinstance(value, dict):
+        items = cast("dict[str, object]", value).items()
+        return f"{{ {', '.join(f'{key} = {inline(each)}' for key, each in items)} }}"
+    if isinstance(value, list):
+        return f"[{', '.join(map(inline, cast('list[object]', value)))}]"
+    return json.dumps(value, ensure_ascii=False)

@@ -1,0 +1,200 @@
+"""Drafts an inventory: collects facts from all sources, and writes those that the loader accepts."""
+
+from __future__ import annotations
+
+import tomllib
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import dataclass, field
+from functools import partial
+from ipaddress import IPv4Address
+from pathlib import Path
+from typing import cast
+
+from clusterspec import paths
+from clusterspec.discovery import (
+    checkout,
+    credentials,
+    front,
+    gitops,
+    logins,
+    machines,
+    names,
+    networks,
+    platform,
+)
+from clusterspec.discovery.document import Document, is_default
+from clusterspec.discovery.fact import Fact
+from clusterspec.discovery.known import Known
+from clusterspec.discovery.reading import read
+from clusterspec.inventory import InventoryErrors
+from clusterspec.inventory.load import checked
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.together import at_once
+from clusterspec.probes.vantage import Vantage
+from clusterspec.provisioning import kubeconfig
+
+EXAMPLE = paths.INVENTORIES / "example-live.toml"
+_KUBECONFIG = "kubeconfig"
+_FIXED = (
+    networks.nodes,
+    networks.pools,
+    networks.vips,
+    networks.ranges,
+    names.of_resolvers,
+    names.of_certificates,
+    platform.of_ingress,
+    platform.of_storage,
+    platform.of_vault,
+    platform.of_backups,
+    platform.of_registry,
+    platform.of_probe,
+    platform.of_services,
+    credentials.of_credentials,
+    gitops.of_flux,
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Sources:
+    """Where facts come from. Only the kubeconfig is needed.
+
+    workstation: where requests start. path: where the inventory will be.
+    ssh: "user@host" of the VPS, and vps: the vantage point there.
+    """
+
+    kubeconfig: Path
+    workstation: Vantage
+    path: Path
+    repository: Path | None = None
+    talosconfig: Path | None = None
+    ssh: str = ""
+    vps: Vantage | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Draft:
+    """A draft. missing: required keys that were not found; with any, the loader refuses the file.
+
+    found, guessed: how many keys it has, and how many of them to check. notes: sources that did not answer.
+    """
+
+    text: str
+    missing: tuple[str, ...] = ()
+    found: int = 0
+    guessed: int = 0
+    notes: tuple[str, ...] = field(default=())
+
+
+def draft(sources: Sources) -> Draft:
+    """Draft an inventory, in about ten seconds; with a repository, a minute.
+
+    Raises:
+        Problem: the kubeconfig is none.
+        CannotObserve: the API does not answer.
+
+    """
+    kubeconfig.learn(sources.kubeconfig)
+    reading = read(Api(sources.kubeconfig, sources.workstation))
+    known = Known.of(reading)
+    notes = [f"not readable: {kind} ({why})" for kind, why in reading.unread.items()]
+    facts = [*_given(sources, known)]
+    others = at_once(_collected, _looks(sources, known))
+    for found, note in others.values():
+        facts += found
+        notes += note
+    facts += [fact for finder in _FIXED for fact in finder(known)]
+    return written(facts, sources.path, notes)
+
+
+def _given(sources: Sources, known: Known) -> Iterator[Fact]:
+    """What the options and the kubeconfig say."""
+    yield Fact("cluster.name", kubeconfig.cluster_name(sources.kubeconfig), "the kubeconfig")
+    yield Fact("cluster.provider", "existing")
+    yield Fact("cluster.kubernetes_version", known.reading.version, "the API server")
+    yield Fact("cluster.identity", known.reading.identity, "the UID of the namespace kube-system")
+    yield Fact("cluster.kubeconfig", _KUBECONFIG)
+    yield Fact(f"credentials.{_KUBECONFIG}.file", str(sources.kubeconfig.absolute()))
+    yield Fact("vantages.workstation.kind", "local")
+    user, _, host = sources.ssh.rpartition("@")
+    if host:
+        yield Fact("vantages.vps.kind", "ssh")
+        yield Fact("vantages.vps.host", host)
+    if user:
+        yield Fact("vantages.vps.user", user)
+
+
+Look = Callable[[], Iterable[Fact]]
+
+
+def _looks(sources: Sources, known: Known) -> Iterator[Look]:
+    """What takes time, and is done in parallel."""
+    yield partial(names.of_zone, known, sources.workstation)
+    yield partial(logins.of_logins, known, sources.workstation)
+    addresses = networks.addresses(known)
+    if not addresses:
+        return
+    yield partial(machines.of_workstation, sources.workstation, addresses[0])
+    if sources.talosconfig:
+        yield partial(machines.of_machines, sources.workstation, sources.talosconfig, addresses[0])
+    if sources.vps:
+        yield partial(front.of_vps, sources.vps, names.zone(known))
+    if sources.repository:
+        balanced = [IPv4Address(address) for _, address in known.balancers("ingress")]
+        within = networks.around(balanced or [IPv4Address(addresses[0])])
+        yield partial(checkout.of_repository, sources.repository, within)
+
+
+def _collected(look: Look) -> tuple[list[Fact], list[str]]:
+    """Return the facts of a source, and why it ended early."""
+    found = list[Fact]()
+    try:
+        found.extend(look())
+    except (CannotObserve, OSError) as error:
+        return found, [str(error)]
+    return found, []
+
+
+def written(facts: Iterable[Fact], path: Path, notes: Iterable[str] = ()) -> Draft:
+    """Write the first fact of each key, guesses last. A value that the loader refuses becomes a comment."""
+    chosen = dict[str, Fact]()
+    for fact in sorted(facts, key=lambda one: one.guess):
+        chosen.setdefault(fact.key, fact)
+    chosen = {key: fact for key, fact in chosen.items() if not is_default(key, fact.value)}
+    chosen |= {fact.key: fact for fact in _unseen(chosen)}
+    refused = dict[str, str]()
+    while True:
+        text = f"{Document(chosen, refused).text()}\n{_patience()}"
+        wrong = _errors(text, path)
+        known = {key: error for key, error in wrong.items() if key in chosen}
+        if not known:
+            missing = tuple(f"{key}: {why}" for key, why in wrong.items())
+            guessed = sum(fact.guess for fact in chosen.values())
+            return Draft(text, missing, len(chosen), guessed, tuple(notes))
+        refused |= known
+        for key in known:
+            del chosen[key]
+
+
+def _errors(text: str, path: Path) -> dict[str, str]:
+    """Return what the loader refuses, by key."""
+    try:
+        checked(tomllib.loads(text), path)
+    except InventoryErrors as errors:
+        return {error.key: f"found {error.found}; allowed: {error.allowed}" for error in errors.errors}
+    return {}
+
+
+def _unseen(chosen: Mapping[str, Fact]) -> Iterator[Fact]:
+    """The example's images, as far as the registry caches theirs."""
+    if "registry.mirrored" in chosen:
+        images: list[str] = tomllib.loads(EXAMPLE.read_text(encoding="utf-8"))["registry"]["unseen"]
+        mirrored = cast("list[str]", chosen["registry.mirrored"].value)
+        if found := [one for one in images if one.partition("/")[0] in mirrored]:
+            yield Fact("registry.unseen", found, "the example's; not in the registry yet?", guess=True)
+
+
+def _patience() -> str:
+    """The part of the example that no cluster knows: how long to wait, and what the suite may do."""
+    text = EXAMPLE.read_text(encoding="utf-8")
+    return text[text.index("# How long to wait for each condition.") :]

@@ -1,0 +1,71 @@
+"""The VPS in front of the cluster, by one command over ssh that only reads."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from ipaddress import IPv4Address, IPv4Network
+
+from clusterspec.discovery.fact import Fact
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Vantage
+
+_MARK = "--clusterspec-"
+SCRIPT = f"""
+PATH=$PATH:/usr/sbin:/sbin
+echo {_MARK}init; cat /proc/1/comm
+echo {_MARK}addresses; ip -4 -o address
+echo {_MARK}listeners; ss -Hlntp
+echo {_MARK}units
+for pid in $(ss -Hlntp | sed -n 's/.*pid=\\([0-9]*\\),.*/\\1/p' | sort -u); do
+  echo "$pid" $(cat "/proc/$pid/cgroup")
+done
+echo {_MARK}sites; nginx -T 2>/dev/null | sed -n 's/^ *server_name *//p'
+echo {_MARK}metrics
+sed -n 's/^ *webserver-port *= *//p' /etc/powerdns/pdns.conf /etc/pdns/pdns.conf 2>/dev/null
+true
+"""
+_TAILNET = IPv4Network("100.64.0.0/10")
+_SITE = re.compile(r"^[a-z0-9-]+(\.[a-z0-9-]+)+$")
+_PORTS = {"name_server": 53, "proxy": 443}
+_SECONDS = 20.0
+
+
+def of_vps(vps: Vantage, domain: str) -> Iterator[Fact]:
+    """The addresses and the services of the VPS. domain: the cluster's zone. Raises CannotObserve without ssh."""
+    done = vps.run(["/bin/sh", "-c", SCRIPT], timeout=_SECONDS)
+    if done.returncode:
+        raise CannotObserve("the VPS", vps.name, str(done))
+    yield from read(done.stdout, domain)
+
+
+def read(text: str, domain: str) -> Iterator[Fact]:
+    """Read the output of the script."""
+    said = _sections(text)
+    yield Fact("vps.services", "systemd" if said["init"] == ["systemd"] else "s6", "its process 1")
+    found = [IPv4Address(each) for line in said["addresses"] for each in re.findall(r"inet ([\d.]+)", line)]
+    for address in found:
+        if address in _TAILNET:
+            yield Fact("vantages.vps.tailnet_address", str(address), "its interfaces")
+        elif address.is_global:
+            yield Fact("vantages.vps.address", str(address), "its interfaces")
+    units = dict(line.split(" ", 1) for line in said["units"] if " " in line)
+    for key, port in _PORTS.items():
+        for line in said["listeners"]:
+            owner = re.search(rf":{port}\s.*pid=(\d+)", line)
+            unit = re.search(r"/([^/\s]+)\.service", units.get(owner[1], "")) if owner else None
+            if unit:
+                yield Fact(f"vps.{key}", unit[1], f"the service that listens on port {port}")
+    names = {name for line in said["sites"] for name in line.rstrip(";").split() if _SITE.match(name)}
+    if own := sorted(name for name in names if not f".{name}".endswith(f".{domain}")):
+        yield Fact("vps.own_sites", own, "nginx' server names")
+    for port in said["metrics"][:1]:
+        yield Fact("vps.metrics_port", int(port), "its pdns.conf")
+
+
+def _sections(text: str) -> Mapping[str, list[str]]:
+    found = dict[str, list[str]]()
+    for each in text.split(_MARK)[1:]:
+        name, *lines = each.splitlines()
+        found[name] = [line.strip() for line in lines if line.strip()]
+    return found

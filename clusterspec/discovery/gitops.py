@@ -1,0 +1,49 @@
+"""Flux: the platform's GitRepository, the root Kustomization, and the login at the Git server."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterspec.discovery.fact import Fact
+from clusterspec.discovery.known import Known
+from clusterspec.discovery.reading import place
+from clusterspec.probes.gitops.flux import OWNER
+from clusterspec.probes.jsonobjects import JsonObject, part
+
+_LOGIN = {"identity": "git-key", "known_hosts": "git-known-hosts", "password": "git-token"}
+"""The credentials of an inventory by the key in Flux' Secret."""
+
+
+def of_flux(known: Known) -> Iterator[Fact]:
+    """The table [gitops], and the credentials for the repository."""
+    repositories = {place(one): one for one in known.reading.of("gitrepositories")}
+    for root in filter(_is_root, known.reading.of("kustomizations")):
+        namespace, name = place(root)
+        reference = part(root, "spec", "sourceRef")
+        source = (str(reference.get("namespace") or namespace), str(reference.get("name")))
+        if source in repositories and source[0] == namespace:
+            yield Fact(
+                "gitops.kustomization", name, f"the Kustomization {namespace}/{name}, which no other creates"
+            )
+            yield from _of_source(known, repositories[source])
+            return
+
+
+def _is_root(kustomization: JsonObject) -> bool:
+    """Tell whether no other Kustomization creates it."""
+    owner = part(kustomization, "metadata", "labels").get(OWNER)
+    return owner in {None, place(kustomization)[1]}
+
+
+def _of_source(known: Known, repository: JsonObject) -> Iterator[Fact]:
+    (namespace, name), spec = place(repository), part(repository, "spec")
+    where = f"the GitRepository {namespace}/{name}"
+    yield Fact("gitops.namespace", namespace, where)
+    yield Fact("gitops.source", name, where)
+    yield Fact("gitops.branch", str(part(spec, "ref").get("branch", "master")), where)
+    yield Fact("gitops.helm", bool(known.reading.of("helmreleases")), "the HelmReleases of the cluster")
+    yield Fact("gitops.webhook", bool(known.reading.of("receivers")), "the Receivers of the cluster")
+    secret = str(part(spec, "secretRef").get("name", ""))
+    for key in sorted(known.reading.secrets.get((namespace, secret), frozenset()) & _LOGIN.keys()):
+        reference = {"namespace": namespace, "name": secret, "key": key}
+        yield Fact(f"credentials.{_LOGIN[key]}.kubernetes_secret", reference, where)

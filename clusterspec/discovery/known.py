@@ -1,0 +1,65 @@
+"""What the finders of facts share: the cluster as it was read, and its products."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from ipaddress import IPv4Address
+
+from clusterspec.discovery.products import PROVIDERS, recognised
+from clusterspec.discovery.reading import Reading
+from clusterspec.discovery.settings import Setting, settings, values
+from clusterspec.discovery.workloads import Workload, addresses_of, hosts_of, services_of, workloads
+from clusterspec.probes.jsonobjects import JsonObject
+
+
+@dataclass(frozen=True, slots=True)
+class Known:
+    """A cluster that was read. products: the workload of each product by name (see `products.PRODUCTS`)."""
+
+    reading: Reading
+    products: dict[str, Workload]
+    workloads: tuple[Workload, ...]
+
+    @classmethod
+    def of(cls, reading: Reading) -> Known:
+        """Recognise the products of a cluster."""
+        found = workloads(reading)
+        return cls(reading, recognised(found), found)
+
+    @property
+    def provider(self) -> str:
+        """The identity provider: "keycloak", "authentik", or ""."""
+        return next((name for name in PROVIDERS if name in self.products), "")
+
+    def settings(self, product: str, pattern: str) -> tuple[Setting, ...]:
+        """Return the settings of a product whose name, or its end, matches a regular expression."""
+        workload = self.products.get(product)
+        return values(settings(self.reading, workload), pattern) if workload else ()
+
+    def host(self, product: str) -> str:
+        """Return the host name of a product: the first that is below its zone, not the zone itself; "" without one."""
+        workload = self.products.get(product)
+        found = hosts_of(self.reading, workload) if workload else ()
+        # Matrix also has an Ingress for the zone's own name, for its federation.
+        return max(found, key=lambda host: host.count("."), default="")
+
+    def balancers(self, product: str) -> tuple[tuple[JsonObject, str], ...]:
+        """Return the load balancer's IPv4 addresses of a product, each with its Service."""
+        workload = self.products.get(product)
+        if workload is None:
+            return ()
+        return tuple(
+            (service, address)
+            for service in services_of(self.reading, workload)
+            for address in addresses_of(service)
+            if is_ipv4(address)
+        )
+
+
+def is_ipv4(text: str) -> bool:
+    """Return whether a text is an IPv4 address."""
+    try:
+        IPv4Address(text)
+    except ValueError:
+        return False
+    return True

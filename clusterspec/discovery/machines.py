@@ -1,0 +1,113 @@
+"""What only machines know: their network and its router; by talosctl also their resolvers and mirrors.
+
+The output of talosctl is that of Talos 1.9: `pkg/machinery/resources/network`, `cmd/talosctl/cmd/talos/output`.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from ipaddress import IPv4Address, IPv4Network
+from pathlib import Path
+from typing import Any
+
+from clusterspec.discovery.fact import Fact
+from clusterspec.discovery.known import is_ipv4
+from clusterspec.probes.jsonobjects import JsonObject, listed, part
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Vantage
+
+_MIRRORS = "/etc/cri/conf.d/hosts"
+_TIMEOUT = 10.0
+_REGISTRY = re.compile(r"^[a-z0-9-]+(\.[a-z0-9-]+)+$")
+
+
+def of_workstation(workstation: Vantage, node: str) -> Iterator[Fact]:
+    """The node network and its router, if this machine is on that network. node: the address of one."""
+    try:
+        done = workstation.run(["ip", "-4", "-json", "route"], timeout=_TIMEOUT)
+    except CannotObserve:  # not every workstation has iproute2
+        return
+    routes = [
+        Route("" if one.get("dst") == "default" else str(one.get("dst")), str(one.get("gateway") or ""))
+        for one in parsed_list(done.stdout)
+    ]
+    yield from of_routes(routes, node, "the routes of this machine")
+
+
+def of_machines(workstation: Vantage, talosconfig: Path, node: str) -> Iterator[Fact]:
+    """The settings of one node, which stands for all. node: its address. Raises CannotObserve without an answer."""
+    source = f"talosctl, at {node}"
+    yield Fact("credentials.talosconfig.file", str(talosconfig.absolute()))
+    for one in parsed(_asked(workstation, talosconfig, node, "get", "resolvers", "-o", "json")):
+        found = [str(each) for each in part(one, "spec").get("dnsServers") or () if is_ipv4(str(each))]
+        if found:
+            yield Fact("node.resolvers", found, source)
+    specs = [
+        part(one, "spec")
+        for one in parsed(_asked(workstation, talosconfig, node, "get", "routes", "-o", "json"))
+    ]
+    routes = [
+        Route(str(one.get("dst") or ""), str(one.get("gateway") or ""), str(one.get("outLinkName") or ""))
+        for one in specs
+    ]
+    yield from of_routes(routes, node, source)
+    listing = _asked(workstation, talosconfig, node, "list", _MIRRORS)
+    names = (line.split()[-1] for line in listing.splitlines() if line.split())
+    if registries := sorted(name for name in names if _REGISTRY.match(name)):
+        yield Fact("registry.mirrored", registries, f"{_MIRRORS}, {source}")
+
+
+@dataclass(frozen=True, slots=True)
+class Route:
+    """A route. target: a network or an address, "" for the default route. gateway: "" on the interface's network."""
+
+    target: str
+    gateway: str = ""
+    interface: str = ""
+
+
+def of_routes(routes: Iterable[Route], node: str, source: str) -> Iterator[Fact]:
+    """The network of a node, its router and its interface."""
+    every = tuple(route for route in routes if ":" not in route.target)
+    for route in every:
+        network = IPv4Network(route.target or "0.0.0.0/0", strict=False)
+        if route.gateway or network.prefixlen in {0, 32} or IPv4Address(node) not in network:
+            continue
+        yield Fact("cluster.node_network", str(network), source)
+        if route.interface:
+            yield Fact("node.interface", route.interface, source)
+        for other in every:
+            if not other.target and is_ipv4(other.gateway) and IPv4Address(other.gateway) in network:
+                yield Fact("cluster.gateway", other.gateway, source)
+
+
+def parsed_list(text: str) -> list[JsonObject]:
+    """Return the JSON objects of a list; empty for any other text."""
+    try:
+        return listed(json.loads(text))
+    except ValueError:
+        return []
+
+
+def parsed(text: str) -> list[JsonObject]:
+    """Return the JSON objects that follow each other in a text."""
+    decoder, found, at = json.JSONDecoder(), list[Any](), 0
+    while at < len(text.rstrip()):
+        at += len(text[at:]) - len(text[at:].lstrip())
+        try:
+            item, at = decoder.raw_decode(text, at)
+        except ValueError:
+            break
+        found.append(item)
+    return [one for one in found if isinstance(one, dict)]
+
+
+def _asked(workstation: Vantage, talosconfig: Path, node: str, *words: str) -> str:
+    command = ("talosctl", f"--talosconfig={talosconfig}", f"--nodes={node}", *words)
+    done = workstation.run(command, timeout=_TIMEOUT)
+    if done.returncode:
+        raise CannotObserve(f"the settings of {node}", workstation.name, str(done))
+    return done.stdout

@@ -1,0 +1,208 @@
+"""The cluster's zone, its name servers and timers by DNS, and the certificates of its host names."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterator
+from dataclasses import dataclass
+from itertools import chain, takewhile
+from urllib.parse import urlsplit
+
+from clusterspec.discovery.fact import Fact
+from clusterspec.discovery.known import Known, is_ipv4
+from clusterspec.discovery.reading import place
+from clusterspec.discovery.workloads import services_of
+from clusterspec.probes.jsonobjects import part, parts
+from clusterspec.probes.nameservers import dns
+from clusterspec.probes.nameservers.dns import Answer
+from clusterspec.probes.together import at_once
+from clusterspec.probes.vantage import Vantage
+
+_TIMEOUT = 2.0
+_API_PORT = 8081
+"""The port of PowerDNS' API."""
+_REFRESH, _RETRY = 3, 4
+"""Indices of the timers in a SOA record."""
+_STAGING = re.compile(r"staging|test", re.IGNORECASE)
+
+
+def zone(known: Known) -> str:
+    """Return the zone of the cluster's host names; "" if nothing names it."""
+    filters = known.settings("external-dns", "--domain-filter")
+    solved = (
+        str(name)
+        for issuer in known.reading.of("clusterissuers")
+        for solver in parts(issuer, "spec", "acme", "solvers")
+        for name in part(solver, "selector").get("dnsZones") or ()
+    )
+    return next(chain((one.value for one in filters), solved, (_common(known),)))
+
+
+def _common(known: Known) -> str:
+    """Return the longest name above all hosts of Ingresses; "" without any."""
+    hosts = [
+        str(rule["host"]).split(".")[::-1]
+        for ingress in known.reading.of("ingresses")
+        for rule in parts(ingress, "spec", "rules")
+        if rule.get("host")
+    ]
+    if not hosts:
+        return ""
+    # All that the first and the last in alphabetical order share, the others between them share too.
+    shared = [
+        one
+        for one, _ in takewhile(lambda pair: pair[0] == pair[1], zip(min(hosts), max(hosts), strict=False))
+    ]
+    return ".".join((shared[:-1] if len(hosts) == 1 else shared)[::-1])
+
+
+def of_zone(known: Known, workstation: Vantage) -> Iterator[Fact]:
+    """The zone, its delegation, and the settings of its primary and of external-dns."""
+    name = zone(known)
+    if not name:
+        return
+    yield Fact("cluster.domain", name, "external-dns, cert-manager's solvers or the Ingresses")
+    servers = at_once(lambda one: dns.query(workstation, one, name, "SOA", timeout=_TIMEOUT), _servers(known))
+    asked = Asked(workstation, tuple(one for one, answer in servers.items() if isinstance(answer, Answer)))
+    yield from asked.timers(name)
+    yield from asked.parent(name)
+    for one in known.settings("powerdns", "allow-axfr-ips|allow_axfr_ips")[:1]:
+        networks = [_network(each) for each in re.split(r"[,\s]+", one.value) if ":" not in each]
+        yield Fact("dns.transfer_clients", networks, one.source)
+    for one in known.settings("external-dns", "--txt-owner-id")[:1]:
+        yield Fact("dns.owner_id", one.value, one.source)
+    for one in known.settings("external-dns", "--default-targets")[:1]:
+        if is_ipv4(one.value):
+            yield Fact("vantages.vps.address", one.value, one.source)
+    if workload := known.products.get("powerdns"):
+        for service in services_of(known.reading, workload):
+            if any(port.get("port") == _API_PORT for port in parts(service, "spec", "ports")):
+                yield Fact("dns.api_service", place(service)[1], f"the Service {'/'.join(place(service))}")
+
+
+def _network(address: str) -> str:
+    return address if "/" in address else f"{address}/32"
+
+
+def resolvers(known: Known) -> tuple[str, ...]:
+    """Return the public DNS resolvers that cert-manager uses for its self-check."""
+    found = known.settings("cert-manager", "--dns01-recursive-nameservers")
+    listed = (each.rpartition(":")[0] or each for one in found[:1] for each in one.value.split(","))
+    return tuple(each for each in listed if is_ipv4(each))
+
+
+def of_resolvers(known: Known) -> Iterator[Fact]:
+    """The resolvers of the nodes, as far as a Pod shows them."""
+    if found := resolvers(known):
+        yield Fact("node.resolvers", list(found), "cert-manager's --dns01-recursive-nameservers", guess=True)
+
+
+def _servers(known: Known) -> tuple[str, ...]:
+    """Return the servers to ask: this machine's resolver, the cluster's, and the zone's primary."""
+    primary = (address for _, address in known.balancers("powerdns"))
+    return tuple(dict.fromkeys((*_own_resolvers(), *resolvers(known), *primary)))
+
+
+def _own_resolvers() -> Iterator[str]:
+    try:
+        with open("/etc/resolv.conf", encoding="utf-8") as file:  # noqa: PTH123
+            words = [line.split() for line in file]
+    except OSError:
+        return
+    yield from (line[1] for line in words if line[:1] == ["nameserver"] and is_ipv4(line[1]))
+
+
+@dataclass(frozen=True, slots=True)
+class Asked:
+    """Queries to several name servers; the first that has such records answers."""
+
+    vantage: Vantage
+    servers: tuple[str, ...]
+
+    def records(self, name: str, kind: str) -> tuple[tuple[str, ...], str]:
+        """Return the data of the records of a name, without the last dot, and their source; nothing without any."""
+        for server in self.servers:
+            found = dns.query(self.vantage, server, name, kind, timeout=_TIMEOUT)
+            if isinstance(found, Answer) and (data := found.data(kind)):
+                return tuple(one.rstrip(".") for one in data), f"the {kind} record of {name}, by {server}"
+        return (), ""
+
+    def timers(self, zone: str) -> Iterator[Fact]:
+        """The name servers of a zone, and the timers of its SOA record."""
+        found, source = self.records(zone, "SOA")
+        for each in found:
+            fields = each.split()
+            yield Fact("dns.refresh", _duration(int(fields[_REFRESH])), source)
+            yield Fact("dns.retry", _duration(int(fields[_RETRY])), source)
+        found, source = self.records(zone, "NS")
+        if found:
+            yield Fact("dns.nameservers", [one.lower() for one in found], source)
+
+    def parent(self, zone: str) -> Iterator[Fact]:
+        """The zone above this one, and the address of one of its name servers."""
+        above = zone.partition(".")[2]
+        while "." in above:
+            servers, source = self.records(above, "NS")
+            if servers:
+                yield Fact("dns.parent", above, source)
+                addresses, source = self.records(servers[0], "A")
+                yield from (Fact("dns.parent_server", one, source) for one in addresses[:1])
+                return
+            above = above.partition(".")[2]
+        yield Fact("dns.parent", zone.partition(".")[2], "the name above the zone", guess=True)
+
+
+def _duration(seconds: int) -> str:
+    length, unit = next(each for each in ((3600, "h"), (60, "m"), (1, "s")) if seconds % each[0] == 0)
+    return f"{seconds // length}{unit}"
+
+
+def of_certificates(known: Known) -> Iterator[Fact]:
+    """The ClusterIssuer of the Ingresses, its ACME environment, and the internal authority."""
+    issuers = {place(one)[1]: part(one, "spec") for one in known.reading.of("clusterissuers")}
+    named = [
+        str(part(one, "metadata", "annotations").get("cert-manager.io/cluster-issuer", ""))
+        for one in known.reading.of("ingresses")
+    ]
+    public = [name for name, spec in issuers.items() if part(spec, "acme").get("server")]
+    if public:
+        name = max(public, key=named.count)
+        yield from _authority(name, str(part(issuers[name], "acme")["server"]))
+    for name, spec in issuers.items():
+        if "ca" in spec:
+            yield Fact("internal_ca.issuer", name, "the ClusterIssuer with a CA")
+    yield from _bundle(known)
+
+
+def _authority(issuer: str, directory: str) -> Iterator[Fact]:
+    environment = "staging" if _STAGING.search(urlsplit(directory).hostname or "") else "production"
+    source = f"the ClusterIssuer {issuer}"
+    yield Fact("acme.issuer", issuer, source)
+    yield Fact("acme.environment", environment, directory)
+    yield Fact(f"acme.{environment}.directory", directory, source)
+
+
+def _bundle(known: Known) -> Iterator[Fact]:
+    """The ConfigMap with the roots that programs trust: trust-manager's, or one that several namespaces have."""
+    for bundle in known.reading.of("bundles"):
+        if key := part(bundle, "spec", "target", "configMap").get("key"):
+            yield Fact("internal_ca.bundle", place(bundle)[1], "the Bundle of trust-manager")
+            yield Fact("internal_ca.bundle_key", str(key), "the Bundle of trust-manager")
+    copies = Counter((name, key) for name, key, _ in trusted(known))
+    shared = [one for one, number in copies.items() if number > 1]
+    for name, key in sorted(shared, key=lambda one: ("internal" not in one[0], one))[:1]:
+        yield Fact(
+            "internal_ca.bundle", name, "a ConfigMap with certificates in several namespaces", guess=True
+        )
+        yield Fact("internal_ca.bundle_key", key, "the same ConfigMap", guess=True)
+
+
+def trusted(known: Known) -> Iterator[tuple[str, str, str]]:
+    """Yield the ConfigMaps with root certificates: name, key and content, without Kubernetes' own."""
+    for item in known.reading.of("configmaps"):
+        name, data = place(item)[1], part(item, "data")
+        for key, text in data.items():
+            is_root = key.endswith((".crt", ".pem")) and name != "kube-root-ca.crt"
+            if is_root and "-----BEGIN CERTIFICATE-----" in str(text):
+                yield name, key, str(text)

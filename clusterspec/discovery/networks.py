@@ -1,0 +1,197 @@
+"""The nodes, the networks, the virtual IP addresses and the address pools."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+from ipaddress import IPv4Address, IPv4Network
+from urllib.parse import urlsplit
+
+from clusterspec.discovery.fact import Fact
+from clusterspec.discovery.known import Known, is_ipv4
+from clusterspec.discovery.reading import place
+from clusterspec.inventory import CONTROLPLANE, WORKER
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+
+_CONTROL = ("node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master")
+_SAFE = frozenset(
+    {
+        "kernel.shm_rmid_forced",
+        "net.ipv4.ip_local_port_range",
+        "net.ipv4.ip_local_reserved_ports",
+        "net.ipv4.ip_unprivileged_port_start",
+        "net.ipv4.ping_group_range",
+        "net.ipv4.tcp_fin_timeout",
+        "net.ipv4.tcp_keepalive_intvl",
+        "net.ipv4.tcp_keepalive_probes",
+        "net.ipv4.tcp_keepalive_time",
+        "net.ipv4.tcp_rmem",
+        "net.ipv4.tcp_syncookies",
+        "net.ipv4.tcp_wmem",
+    }
+)
+"""The sysctls that every kubelet allows."""
+_USUAL = (24, 16, 12, 8)
+"""Usual lengths of a network's prefix."""
+_OPTIONS = {"--cluster-cidr": "pod_network", "--service-cluster-ip-range": "service_network"}
+"""Options of the control plane's static pods."""
+_PATTERNS = {
+    "pod_network": re.compile(
+        r"(?:podSubnet|clusterCIDR|native-routing-cidr|pool-ipv4-cidr)\"?: \"?([\d./]+)"
+    ),
+    "service_network": re.compile(r"serviceSubnet: \"?([\d./]+)"),
+}
+"""Settings of kubeadm, kube-proxy and Cilium."""
+
+
+def addresses(known: Known) -> tuple[str, ...]:
+    """Return the address of each node, those of the control plane first."""
+    return tuple(filter(None, map(_address, _sorted(known))))
+
+
+def _sorted(known: Known) -> list[JsonObject]:
+    return sorted(known.reading.of("nodes"), key=lambda one: (not _controls(one), place(one)[1]))
+
+
+def nodes(known: Known) -> Iterator[Fact]:
+    """The nodes, their roles and addresses, and what supervises their services."""
+    found = _sorted(known)
+    tables = [
+        {"name": place(one)[1], "role": CONTROLPLANE if _controls(one) else WORKER, "address": _address(one)}
+        for one in found
+    ]
+    yield Fact("nodes", tables, "the Node objects")
+    system = str(part(found[0], "status", "nodeInfo").get("osImage", "")) if found else ""
+    if system.startswith("Talos"):
+        yield Fact("node.services", "talos", system)
+    else:
+        yield Fact("node.services", "s6", f"{system}; only Talos and the lab's s6 are supported", guess=True)
+    pods = known.reading.of("pods")
+    asked = (str(each["name"]) for pod in pods for each in parts(pod, "spec", "securityContext", "sysctls"))
+    if unsafe := sorted(set(asked) - _SAFE):
+        yield Fact("node.unsafe_sysctls", unsafe, "the pods that set them")
+    interfaces = {
+        str(name)
+        for one in known.reading.of("l2advertisements")
+        for name in part(one, "spec").get("interfaces") or ()
+    }
+    for name in interfaces if len(interfaces) == 1 else ():
+        yield Fact("node.interface", name, "MetalLB's L2Advertisement")
+
+
+def pools(known: Known) -> Iterator[Fact]:
+    """MetalLB's address pools."""
+    found = sorted(known.reading.of("ipaddresspools"), key=place)
+    tables = [
+        {
+            "name": place(one)[1],
+            "addresses": list(part(one, "spec").get("addresses") or ()),
+            "auto_assign": part(one, "spec").get("autoAssign", True),
+        }
+        for one in found
+    ]
+    if tables:
+        yield Fact("pools", tables, "the IPAddressPools")
+
+
+def vips(known: Known) -> Iterator[Fact]:
+    """The virtual IP addresses, and the route that leads to them."""
+    nodes_ = {_address(one) for one in known.reading.of("nodes")}
+    api = urlsplit(known.reading.server).hostname or ""
+    joined = known.reading.configmap("kube-system", "kubeadm-config").get("ClusterConfiguration", "")
+    endpoint = re.search(r"controlPlaneEndpoint:\s*\"?([\d.]+)", joined)
+    ends = [*_ends(known)]
+    for address, source in (
+        (api, "the kubeconfig's server"),
+        (endpoint[1] if endpoint else "", "kubeadm-config"),
+    ):
+        if is_ipv4(address) and address not in nodes_ and not IPv4Address(address).is_loopback:
+            yield Fact("vips.api", address, source)
+            ends.append(IPv4Address(address))
+            break
+    for key, product in (("ingress", "ingress"), ("dns", "powerdns")):
+        for service, address in known.balancers(product):
+            yield Fact(f"vips.{key}", address, f"the Service {'/'.join(place(service))}")
+    if ends:
+        yield Fact(
+            "routes.advertised", str(around(ends)), "the smallest network with these addresses", guess=True
+        )
+
+
+def ranges(known: Known) -> Iterator[Fact]:
+    """The networks of the machines, the pods and the Services."""
+    reading = known.reading
+    machines = [IPv4Address(_address(one)) for one in reading.of("nodes") if _address(one)]
+    if machines:
+        lan = usual(around([*machines, *_ends(known)]))
+        yield Fact("cluster.node_network", str(lan), "a usual network with all nodes and pools", guess=True)
+    yield from _configured(known)
+    for item in reading.of("servicecidrs"):
+        for each in part(item, "spec").get("cidrs") or ():
+            yield from _network("service_network", each, f"the ServiceCIDR {place(item)[1]}")
+    of_nodes = [IPv4Network(cidr) for one in reading.of("nodes") if (cidr := _pod_cidr(one))]
+    if of_nodes:
+        ends = [end for one in of_nodes for end in (one[0], one[-1])]
+        yield Fact("cluster.pod_network", str(usual(around(ends))), "the nodes' podCIDRs", guess=True)
+
+
+def _configured(known: Known) -> Iterator[Fact]:
+    """Yield the networks in the configuration of the control plane, of kube-proxy and of the CNI."""
+    for pod in known.reading.of("pods", "kube-system"):
+        words = (str(word) for one in parts(pod, "spec", "containers") for word in one.get("command") or ())
+        for option, _, value in (word.partition("=") for word in words):
+            if option in _OPTIONS:
+                for each in value.split(","):
+                    yield from _network(_OPTIONS[option], each, f"{option} of {place(pod)[1]}")
+    for item in known.reading.of("configmaps", "kube-system"):
+        text = "\n".join(f"{key}: {value}" for key, value in part(item, "data").items())
+        for key, pattern in _PATTERNS.items():
+            for each in pattern.findall(text):
+                yield from _network(key, each, f"the ConfigMap {'/'.join(place(item))}")
+
+
+def _network(key: str, network: str, source: str) -> Iterator[Fact]:
+    if ":" not in network:
+        yield Fact(f"cluster.{key}", network, source)
+
+
+def around(addresses: Iterable[IPv4Address]) -> IPv4Network:
+    """Return the smallest network with all these addresses."""
+    found = sorted(addresses)
+    network = IPv4Network(found[0])
+    while found[-1] not in network:
+        network = network.supernet()
+    return network
+
+
+def usual(network: IPv4Network) -> IPv4Network:
+    """Return the smallest network of a usual length that contains this one."""
+    length = next((each for each in _USUAL if each <= network.prefixlen), network.prefixlen)
+    return network.supernet(new_prefix=length)
+
+
+def _ends(known: Known) -> Iterator[IPv4Address]:
+    """Yield the first and the last address of each part of MetalLB's pools."""
+    for pool in known.reading.of("ipaddresspools"):
+        for each in part(pool, "spec").get("addresses") or ():
+            first, _, last = str(each).partition("-")
+            if ":" in first:
+                continue
+            if last:
+                yield from (IPv4Address(first.strip()), IPv4Address(last.strip()))
+            else:
+                yield from (IPv4Network(first)[0], IPv4Network(first)[-1])
+
+
+def _controls(node: JsonObject) -> bool:
+    return not part(node, "metadata", "labels").keys().isdisjoint(_CONTROL)
+
+
+def _address(node: JsonObject) -> str:
+    found = (one["address"] for one in parts(node, "status", "addresses") if one.get("type") == "InternalIP")
+    return next((str(one) for one in found if is_ipv4(str(one))), "")
+
+
+def _pod_cidr(node: JsonObject) -> str:
+    found = part(node, "spec").get("podCIDRs") or [part(node, "spec").get("podCIDR") or ""]
+    return next((str(one) for one in found if one and ":" not in one), "")

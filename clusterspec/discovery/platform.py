@@ -1,0 +1,124 @@
+"""The services of the platform: namespaces, host names, and the settings that scenarios need."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+
+from clusterspec.discovery.fact import Fact
+from clusterspec.discovery.known import Known
+from clusterspec.discovery.products import PROVIDERS
+from clusterspec.discovery.reading import place
+from clusterspec.discovery.workloads import Workload, hosts_of
+from clusterspec.probes.cluster import storage
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.web import ingresses
+
+_DEFAULT_PODS = "app.kubernetes.io/name=ingress-nginx,app.kubernetes.io/component!=admission-webhook"
+_SNAPSHOTS: Mapping[str, str] = {"etcd": "etcdctl.*snapshot save", "vault": "raft snapshot save"}
+"""The command of the CronJob that takes the snapshots of each store."""
+
+
+def of_services(known: Known) -> Iterator[Fact]:
+    """The namespaces, host names and workloads of the services that were recognised."""
+    found = {
+        "identity" if name in PROVIDERS else name: (name, workload)
+        for name, workload in known.products.items()
+        if name not in PROVIDERS or name == known.provider
+    }
+    for service, (product, workload) in found.items():
+        yield Fact(f"services.{service}.namespace", workload.namespace, str(workload))
+        # Clients reach the registry of Harbor through its core.
+        if host := known.host(product) or (known.host("harbor") if product == "registry" else ""):
+            yield Fact(f"services.{service}.host", host)
+        if workload.name != service and workload.kind != "StatefulSet":
+            yield Fact(f"services.{service}.workload", workload.name)
+    if site := _test_website(known):
+        workload, host = site
+        yield Fact("services.test-app.namespace", workload.namespace, str(workload))
+        yield Fact("services.test-app.host", host)
+        yield Fact("services.test-app.workload", workload.name)
+
+
+def _test_website(known: Known) -> tuple[Workload, str] | None:
+    """Return a website that is no known product, and is called a test, with its host."""
+    products = {(one.namespace, one.name) for one in known.products.values()}
+    for workload in known.workloads:
+        hosts = hosts_of(known.reading, workload)
+        if (
+            hosts
+            and (workload.namespace, workload.name) not in products
+            and any("test" in word for word in (workload.name, workload.namespace, *hosts))
+        ):
+            return workload, hosts[0]
+    return None
+
+
+def of_ingress(known: Known) -> Iterator[Fact]:
+    """The ingress controller's class, replicas and pods."""
+    classes = [ingresses.ingress_class(one) for one in known.reading.of("ingressclasses")]
+    for one in sorted(classes, key=lambda each: not each.default)[:1]:
+        yield Fact("ingress.class_name", one.name, f"the IngressClass {one.name}")
+    if workload := known.products.get("ingress"):
+        yield Fact("ingress.replicas", _replicas(workload), str(workload))
+        if workload.labels.get("app.kubernetes.io/name") == "ingress-nginx":
+            yield Fact("ingress.pods", _DEFAULT_PODS, str(workload))
+        else:
+            selector = part(workload.body, "spec", "selector", "matchLabels")
+            pods = ",".join(f"{key}={value}" for key, value in selector.items())
+            yield Fact("ingress.pods", pods, str(workload))
+
+
+def of_storage(known: Known) -> Iterator[Fact]:
+    """The default StorageClass."""
+    for one in map(storage.storage_class, known.reading.of("storageclasses")):
+        if one.default:
+            yield Fact("storage.class_name", one.name, "the default StorageClass")
+
+
+def of_vault(known: Known) -> Iterator[Fact]:
+    """Vault's servers, and the mount of its secrets."""
+    if workload := known.products.get("vault"):
+        yield Fact("vault.workload", workload.name, str(workload))
+        yield Fact("vault.servers", _replicas(workload), str(workload))
+    for one in known.reading.of("clustersecretstores"):
+        if mount := part(one, "spec", "provider", "vault").get("path"):
+            yield Fact("vault.engine", str(mount), f"the ClusterSecretStore {place(one)[1]}")
+
+
+def of_backups(known: Known) -> Iterator[Fact]:
+    """The CronJobs that take snapshots."""
+    for item in known.reading.of("cronjobs"):
+        pod = part(item, "spec", "jobTemplate", "spec", "template", "spec")
+        for store, command in _SNAPSHOTS.items():
+            if re.search(command, _commands(pod), re.DOTALL):
+                yield Fact(f"backups.{store}", "/".join(place(item)), f"the CronJob {'/'.join(place(item))}")
+
+
+def of_registry(known: Known) -> Iterator[Fact]:
+    """The registries that the platform's registry caches, where its configuration names one."""
+    for one in known.settings("registry", r"proxy\.remoteurl|REGISTRY_PROXY_REMOTEURL")[:1]:
+        host = one.value.partition("://")[2].partition("/")[0]
+        yield Fact("registry.mirrored", ["docker.io" if host.endswith("docker.io") else host], one.source)
+
+
+def of_probe(known: Known) -> Iterator[Fact]:
+    """The DaemonSet that runs a shell on each node."""
+    for workload in known.workloads:
+        idle = re.search(r"\bsleep\b", _commands(workload.pod))
+        shares = workload.pod.get("hostPID") and workload.pod.get("hostNetwork")
+        if workload.kind == "DaemonSet" and idle and shares:
+            yield Fact("probe.namespace", workload.namespace, str(workload))
+            yield Fact("probe.daemonset", workload.name, str(workload))
+            yield Fact("probe.image", str(workload.containers[0].get("image")), str(workload))
+
+
+def _commands(pod: JsonObject) -> str:
+    containers = [*parts(pod, "containers"), *parts(pod, "initContainers")]
+    return "\n".join(
+        str(word) for one in containers for word in (*(one.get("command") or ()), *(one.get("args") or ()))
+    )
+
+
+def _replicas(workload: Workload) -> int:
+    return int(part(workload.body, "spec").get("replicas", 1))

@@ -1,0 +1,103 @@
+"""The settings of a workload as names and values, whatever their format.
+
+They are in its environment, its arguments, the files of its ConfigMaps and the values of its HelmRelease. Secrets are
+not read.
+"""
+
+from __future__ import annotations
+
+import re
+import shlex
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import Any
+
+import yaml
+
+from clusterspec.discovery.reading import Reading, place
+from clusterspec.discovery.workloads import Workload
+from clusterspec.probes.jsonobjects import part, parts
+from clusterspec.probes.scripts import options
+from clusterspec.repository.values import walk
+
+_RELEASE = "helm.toolkit.fluxcd.io/name"
+_SECTION = re.compile(r"^\s*\[([^\]]+)\]\s*$")
+_LINE = re.compile(r"^\s*([\w.-]+)\s*=\s*(.*?)\s*$")
+
+
+@dataclass(frozen=True, slots=True)
+class Setting:
+    """One setting. name: "GITEA__oauth2_client__USERNAME", "--name", "oidc_providers.0.idp_id", "server.DOMAIN"."""
+
+    name: str
+    value: str
+    source: str
+
+
+def settings(reading: Reading, workload: Workload) -> tuple[Setting, ...]:
+    """Return the settings of a workload, the most specific source first."""
+    return tuple(_settings(reading, workload))
+
+
+def values(found: tuple[Setting, ...], pattern: str) -> tuple[Setting, ...]:
+    """Return the settings whose whole name, or its end after a separator, matches a pattern."""
+    wanted = re.compile(rf"(^|.*[._-])(?:{pattern})", re.IGNORECASE)
+    return tuple(one for one in found if one.value and wanted.fullmatch(one.name))
+
+
+def _settings(reading: Reading, workload: Workload) -> Iterator[Setting]:
+    for container in workload.containers:
+        for each in parts(container, "env"):
+            if each.get("value"):
+                yield Setting(str(each["name"]), str(each["value"]), f"the environment of {workload}")
+        words = [*(container.get("command") or ()), *(container.get("args") or ())]
+        for name, value in options(shlex.join(map(str, words))):
+            yield Setting(name, value, f"{name} of {workload}")
+    for name in _configmaps(workload):
+        for key, text in reading.configmap(workload.namespace, name).items():
+            source = f"the ConfigMap {workload.namespace}/{name}"
+            yield from (Setting(found, value, source) for found, value in _of_text(key, text))
+    release = part(workload.body, "metadata", "labels").get(_RELEASE)
+    for item in reading.of("helmreleases") if release else ():
+        if place(item)[1] == release:
+            source = f"the HelmRelease {'/'.join(place(item))}"
+            yield from (Setting(name, value, source) for name, value in _flat(part(item, "spec", "values")))
+
+
+def _configmaps(workload: Workload) -> Iterator[str]:
+    """Yield the names of the ConfigMaps that the pods use."""
+    for volume in parts(workload.pod, "volumes"):
+        projected = (part(one, "configMap") for one in parts(volume, "projected", "sources"))
+        yield from (str(one["name"]) for one in (part(volume, "configMap"), *projected) if one.get("name"))
+    for container in workload.containers:
+        for source in parts(container, "envFrom"):
+            if name := part(source, "configMapRef").get("name"):
+                yield str(name)
+
+
+def _of_text(file: str, text: str) -> Iterator[tuple[str, str]]:
+    if file.endswith((".json", ".yaml", ".yml")):
+        yield from _flat(_parsed(text))
+        return
+    yield file, text.strip()  # a ConfigMap for an environment has one value for each key
+    yield from options(text)
+    section = ""
+    for line in text.splitlines():
+        if match := _SECTION.match(line):
+            section = f"{match[1]}."
+        elif match := _LINE.match(line):
+            yield f"{section}{match[1]}", match[2].strip("\"'")
+
+
+def _parsed(text: str) -> Any:
+    try:
+        return yaml.safe_load(text)
+    except yaml.YAMLError:
+        return None
+
+
+def _flat(document: Any) -> Iterator[tuple[str, str]]:
+    """Yield each value of a document by its path: "oidc_providers.0.idp_id"."""
+    for path, value in walk(document):
+        if value is not None and not isinstance(value, dict | list):
+            yield ".".join(map(str, path)), str(value)

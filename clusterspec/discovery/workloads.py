@@ -1,0 +1,105 @@
+"""The workloads of a cluster, and the Services and host names that lead to them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+
+from clusterspec.discovery.reading import Reading, place
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+
+_KINDS = {"deployments": "Deployment", "statefulsets": "StatefulSet", "daemonsets": "DaemonSet"}
+_LABELS = ("app.kubernetes.io/name", "app.kubernetes.io/component", "app", "component", "k8s-app", "name")
+"""Labels whose values say what a workload is."""
+
+
+@dataclass(frozen=True, slots=True)
+class Workload:
+    """A Deployment, StatefulSet or DaemonSet.
+
+    words: the values of its labels that say what it is. images: without registry and tag: "metallb/speaker".
+    labels: of its pods. body: the whole object.
+    """
+
+    kind: str
+    namespace: str
+    name: str
+    words: frozenset[str] = frozenset()
+    images: tuple[str, ...] = ()
+    labels: Mapping[str, str] = field(default_factory=dict[str, str], repr=False, compare=False)
+    body: JsonObject = field(default_factory=dict[str, object], repr=False, compare=False)
+
+    @property
+    def pod(self) -> JsonObject:
+        """The specification of its pods."""
+        return part(self.body, "spec", "template", "spec")
+
+    @property
+    def containers(self) -> list[JsonObject]:
+        """The containers of its pods; those that run only at the start come last."""
+        return [*parts(self.pod, "containers"), *parts(self.pod, "initContainers")]
+
+    def __str__(self) -> str:
+        return f"{self.kind} {self.namespace}/{self.name}"
+
+
+def workloads(reading: Reading) -> tuple[Workload, ...]:
+    """Return all workloads."""
+    return tuple(_workload(kind, item) for plural, kind in _KINDS.items() for item in reading.of(plural))
+
+
+def services_of(reading: Reading, workload: Workload) -> Iterator[JsonObject]:
+    """Yield the Services whose selector matches the workload's pods."""
+    for service in reading.of("services", workload.namespace):
+        selector = part(service, "spec", "selector")
+        # The label of a single pod of a StatefulSet is not in the template.
+        if selector and all(workload.labels.get(key) == value for key, value in selector.items()):
+            yield service
+
+
+def hosts_of(reading: Reading, workload: Workload) -> tuple[str, ...]:
+    """Return the host names that Ingresses route to the workload, in their order."""
+    names = {place(one)[1] for one in services_of(reading, workload)}
+    found = (
+        str(rule["host"])
+        for ingress in reading.of("ingresses", workload.namespace)
+        for rule in parts(ingress, "spec", "rules")
+        if rule.get("host") and names & set(_backends(rule))
+    )
+    return tuple(dict.fromkeys(found))
+
+
+def addresses_of(service: JsonObject) -> tuple[str, ...]:
+    """Return the addresses of a Service's load balancer."""
+    assigned = parts(service, "status", "loadBalancer", "ingress")
+    return tuple(str(one["ip"]) for one in assigned if one.get("ip"))
+
+
+def _backends(rule: JsonObject) -> Iterator[str]:
+    return (str(part(one, "backend", "service").get("name", "")) for one in parts(rule, "http", "paths"))
+
+
+def _workload(kind: str, item: JsonObject) -> Workload:
+    namespace, name = place(item)
+    template = part(item, "spec", "template")
+    labels = part(template, "metadata", "labels")
+    every = {**part(item, "metadata", "labels"), **labels}
+    containers = parts(template, "spec", "containers")
+    return Workload(
+        kind=kind,
+        namespace=namespace,
+        name=name,
+        words=frozenset(str(every[key]) for key in _LABELS if every.get(key)),
+        images=tuple(_bare(str(one.get("image", ""))) for one in containers),
+        labels=labels,
+        body=item,
+    )
+
+
+def _bare(image: str) -> str:
+    """Return an image's name without registry, tag and digest: "quay.io/metallb/speaker:v1" is "metallb/speaker"."""
+    first, slash, rest = image.partition("@")[0].partition("/")
+    path = (
+        rest if slash and ("." in first or ":" in first or first == "localhost") else f"{first}{slash}{rest}"
+    )
+    return path.rpartition(":")[0] or path

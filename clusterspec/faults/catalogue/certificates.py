@@ -1,0 +1,121 @@
+"""Faults of certificates: of the wrong ACME environment, expired, or never issued."""
+
+from __future__ import annotations
+
+from clusterspec.faults import symptoms
+from clusterspec.faults.catalogue.names import NEW_WEBSITE, OTHERWISE
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds import certificates, kubernetes, zones
+from clusterspec.faults.kinds.together import Together
+
+_MANAGER = "/apis/cert-manager.io/v1"
+_SITES = kubernetes.beside("test-app", "cert-manager.io/v1 certificates")
+_CHAIN = "website-chain-of-environment"
+_ISSUED = "certificates-issued"
+_VISITED = "websites-answer-visitor"
+_TESTSSL = "testssl-clean"
+
+STAGING_IN_PRODUCTION = Fault(
+    slug="staging_in_production",
+    kind=certificates.OtherAuthority("test-app"),
+    says="the issuer uses staging, and a website has a certificate from it",
+    cause="profile-mixed",
+    turns_red=(
+        _CHAIN,
+        "staging-never-as-production",
+        "staging-root-trusted-inside-only",
+        "issuer-asks-environment",
+        NEW_WEBSITE,
+        _VISITED,
+    ),
+    may_turn=OTHERWISE,
+    shows=symptoms.chain("test-app", by="staging"),
+)
+CERTIFICATE_EXPIRED = Fault(
+    slug="certificate_expired",
+    kind=Together(
+        (
+            kubernetes.scaled_down("cert-manager"),
+            certificates.UntrustedCertificate("test-app", expired=True),
+        )
+    ),
+    says="cert-manager has no pod, and a website's certificate expired yesterday",
+    cause="expired-certificate",
+    turns_red=(
+        "certificate-names-website",
+        "renewal-before-expiry",
+        _TESTSSL,
+        _VISITED,
+    ),
+    may_turn=(*OTHERWISE, "workloads-have-pods"),
+    shows=symptoms.chain("test-app", by=""),
+)
+TLS_SECRET_MISSING = Fault(
+    slug="tls_secret_missing",
+    kind=kubernetes.ObjectChanged(
+        kubernetes.beside("test-app", "networking.k8s.io/v1 ingresses/*"),
+        {
+            # With the annotation, cert-manager would create the Secret.
+            "metadata": {"annotations": {"cert-manager.io/cluster-issuer": None}},
+            "spec": {"tls": {kubernetes.EACH: {"secretName": "does-not-exist"}}},
+        },
+    ),
+    says="the Ingress of a website names a TLS Secret that does not exist",
+    cause="tls-secret-missing",
+    turns_red=(_CHAIN, "certificate-names-website", _VISITED),
+    may_turn=OTHERWISE,
+)
+ISSUER_UNKNOWN = Fault(
+    slug="issuer_unknown",
+    kind=kubernetes.ObjectAdded(
+        _SITES,
+        {
+            "apiVersion": "cert-manager.io/v1",
+            "kind": "Certificate",
+            "metadata": {"name": "no-issuer"},
+            "spec": {
+                "secretName": "no-issuer",
+                "dnsNames": ["no-issuer.cluster.local"],
+                "issuerRef": {"name": "clusterspec-absent", "kind": "ClusterIssuer"},
+            },
+        },
+    ),
+    says="a Certificate names an issuer that does not exist",
+    cause="issuer-missing",
+    turns_red=(_ISSUED,),
+    may_turn=("renewal-before-expiry",),
+    harmless=True,
+)
+PROVEN_BY_HTTP = Fault(
+    slug="proven_by_http",
+    kind=kubernetes.ObjectAdded(
+        f"{_MANAGER}/clusterissuers",
+        {
+            "apiVersion": "cert-manager.io/v1",
+            "kind": "ClusterIssuer",
+            "metadata": {"name": "letsencrypt-http"},
+            "spec": {
+                "acme": {
+                    "server": "https://acme.invalid/dir",
+                    "privateKeySecretRef": {"name": "letsencrypt-http-key"},
+                    "solvers": [{"http01": {"ingress": {"class": "{ingress.class_name}"}}}],
+                }
+            },
+        },
+    ),
+    says="an issuer has an HTTP-01 solver, whose port the VPS does not forward",
+    cause="http01-unreachable",
+    turns_red=("dns01-only", _ISSUED),
+)
+DNS01_RECORD_LATE = Fault(
+    slug="dns01_record_late",
+    kind=zones.ZoneChanged(zones.KIND, ("native",), server=zones.VPS),
+    says="the TXT records of DNS-01 challenges do not reach the VPS",
+    cause="dns01-record-late",
+    turns_red=(
+        "wildcard-certificate-issued",
+        "due-certificate-renewed",
+        NEW_WEBSITE,
+    ),
+    may_turn=OTHERWISE,
+)

@@ -1,0 +1,72 @@
+"""Faults that a running platform does not feel, and that keep it from starting after a power cut."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from clusterspec.faults.catalogue.platform import without_fallback
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds import files, kubernetes, secrets
+from clusterspec.faults.kinds.together import Together
+
+_COLD, _WITHOUT_INTERNET = "cold-start", "cold-start-without-internet"
+_RESTARTED = {"spec": {"template": {"metadata": {"annotations": {"clusterspec/resolvers": "before"}}}}}
+_PULLS: dict[str, Any] = {
+    "name": "pulls",
+    "image": "{unseen image}",
+    "imagePullPolicy": "Always",
+    "command": ["/bin/busybox", "true"],
+}
+
+CACHE_NEEDS_ITSELF = Fault(
+    slug="cache_needs_itself",
+    kind=Together(
+        (
+            kubernetes.ObjectChanged(
+                kubernetes.workload("registry"),
+                {"spec": {"template": {"spec": {"initContainers": [_PULLS]}}}},
+                settles=True,
+            ),
+            without_fallback("every node"),
+        )
+    ),
+    says="the registry cache pulls an image at each start, and the mirror of every node has no fallback",
+    cause="mirror-without-fallback",
+    turns_red=("mirrors-have-fallback", "pulls-without-cache", _COLD),
+    may_turn=(_WITHOUT_INTERNET, "bootstrap/second_run"),
+)
+RESOLVER_IN_CLUSTER = Fault(
+    slug="resolver_in_cluster",
+    kind=Together(
+        (
+            # A pod keeps the resolvers that its node had at its start, so the mending has to restart these.
+            kubernetes.ObjectChanged(kubernetes.workload("coredns"), _RESTARTED, settles=True),
+            files.FileChanged(
+                on="every node",
+                paths=("/etc/resolv.conf",),
+                changes=((r"nameserver \S+", "nameserver {cluster dns}"),),
+            ),
+        )
+    ),
+    says="every node resolves names by the cluster DNS only",
+    cause="resolver-in-cluster",
+    turns_red=("node-resolvers-outside", _COLD),
+    may_turn=(
+        "nodes-resolve-public-names",
+        "pods-resolve-by-primary",
+        _WITHOUT_INTERNET,
+        "bootstrap/second_run",
+    ),
+)
+UNSEAL_KEY_ONLY_IN_VAULT = Fault(
+    slug="unseal_key_only_in_vault",
+    kind=secrets.SecretOverwritten(
+        kubernetes.beside("vault", "v1 secrets/{credentials.vault-root.kubernetes_secret.name}"),
+        "unseal-key",
+        by=None,
+    ),
+    says="Vault's unseal key is no longer in its Secret: only the running servers have it",
+    cause="unseal-key-missing",
+    turns_red=(_COLD, _WITHOUT_INTERNET),
+    may_turn=("secrets/vault_resilience", "vault-restore", "nodes/high_availability", "bootstrap/*"),
+)

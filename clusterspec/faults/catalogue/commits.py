@@ -1,0 +1,102 @@
+"""Faults in Git. Each has a branch of its own."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from clusterspec.faults import reach, symptoms
+from clusterspec.faults.catalogue.gitops import followed
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds.git import BranchPushed
+from clusterspec.faults.kinds.together import Together
+from clusterspec.probes.gitops import flux, flux_troubles
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.target import Target
+
+_MAP = """
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: clusterspec-%s, namespace: "{gitops.namespace}"}
+"""
+_CLAIM = """
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: clusterspec-pruned, namespace: "{gitops.namespace}"}
+spec:
+  storageClassName: clusterspec-none
+  volumeName: clusterspec-pruned
+  accessModes: [ReadWriteOnce]
+  resources: {requests: {storage: 1Mi}}
+"""
+_USER = """
+apiVersion: v1
+kind: PersistentVolume
+metadata: {name: clusterspec-pruned}
+spec:
+  storageClassName: clusterspec-none
+  accessModes: [ReadWriteOnce]
+  capacity: {storage: 1Mi}
+  hostPath: {path: /tmp}
+---
+apiVersion: v1
+kind: Pod
+metadata: {name: clusterspec-pruned, namespace: "{gitops.namespace}"}
+spec:
+  terminationGracePeriodSeconds: 0
+  containers: [{name: user, image: "{image}", imagePullPolicy: IfNotPresent, command: [sleep, infinity]}]
+  volumes: [{name: data, persistentVolumeClaim: {claimName: clusterspec-pruned}}]
+"""
+
+
+def _applied(name: str, objects: int) -> Gate[Target]:
+    return Gate(
+        lambda target: [
+            len(one.objects)
+            for one in flux.kustomizations(reach.api(target))
+            if one.name == name and one.ready
+        ],
+        f"the Kustomization {name} has applied {objects} objects",
+        lambda found: found == [objects],
+    )
+
+
+def _replaced(name: str, kept: Mapping[str, str], lost: Mapping[str, str], objects: int) -> Together:
+    """Flux applies a branch with so many objects, and then a force push removes a file."""
+    again = BranchPushed(name, kept, after=_applied(name, objects))
+    return Together((BranchPushed(name, {**kept, **lost}), *followed(name), again))
+
+
+HISTORY_REWRITTEN = Fault(
+    slug="history_rewritten",
+    kind=_replaced("clusterspec-rewritten", {"kept.yaml": _MAP % "kept"}, {"lost.yaml": _MAP % "lost"}, 2),
+    says="a force push has removed a commit that Flux had applied",
+    cause="git-history-rewritten",
+    turns_red=("history-kept",),
+    may_turn=("bootstrap/second_run",),
+    shows=_applied("clusterspec-rewritten", 1),
+)
+CLAIM_PRUNED = Fault(
+    slug="claim_pruned",
+    kind=_replaced("clusterspec-pruned", {"user.yaml": _USER}, {"claim.yaml": _CLAIM}, 3),
+    says="Flux has pruned a PersistentVolumeClaim that a pod uses",
+    cause="pruned-in-use",
+    turns_red=("no-object-beside-git",),
+    may_turn=("claims-not-deleted", "history-kept", "bootstrap/second_run"),
+    shows=_applied("clusterspec-pruned", 2),
+)
+VARIABLE_UNSET = Fault(
+    slug="variable_unset",
+    kind=Together(
+        (
+            BranchPushed(
+                "clusterspec-unset", {"script.yaml": _MAP % "script" + "data: {run: 'echo ${HOME}'}"}
+            ),
+            *followed("clusterspec-unset", postBuild={"substitute": {"another": "one"}}),
+        )
+    ),
+    says="a script in a ConfigMap has a variable, which Flux takes for one of its own",
+    cause="manifests-not-built",
+    turns_red=("flux-ready[Kustomization]",),
+    may_turn=("bootstrap/second_run",),
+    shows=symptoms.troubled("Kustomization", "clusterspec-unset", flux_troubles.BUILD),
+)

@@ -1,0 +1,267 @@
+"""Faults of the control plane: etcd, the API servers, their VIP, the leaders, authentication and authorization."""
+
+from __future__ import annotations
+
+from clusterspec.faults import symptoms
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds import certificates, etcd, files, kubernetes, process
+from clusterspec.faults.kinds.patches import TextReplaced
+from clusterspec.faults.kinds.together import Together
+from clusterspec.probes.cluster.etcd import ETCD_PORT
+
+_RBAC = "/apis/rbac.authorization.k8s.io/v1"
+_ENDING = certificates.made(["front-proxy-ca"], by="front-proxy-ca", days=3)[0].decode()
+_SERVICES = "node-services-run"
+_NEEDS_THE_API = (
+    "decisions/*",
+    "networking/cni",
+    "networking/metallb",
+    "route-covers-vips",
+    "nodes/control_plane",
+    "nodes/kernel",
+    "nodes/nodes",
+    "observability/*",
+    "storage-class-default",
+)
+_NEEDS_NEW_PODS = (
+    "networking/cni",
+    "reserved-address-on-request",
+    "services-pool-auto-assigned",
+    "node-sysctls",
+    "ready-node-starts-pods",
+    "pod-metrics",
+)
+
+ETCD_MEMBER_STOPPED = Fault(
+    slug="etcd_member_stopped",
+    kind=process.ProgramInterrupted("etcd", on="third control-plane node"),
+    says="the etcd member of the third control-plane node is down",
+    cause="etcd-member-down",
+    turns_red=(
+        "etcd-members-healthy",
+        "etcd-client-certificate",
+        "cluster-certificates-valid[etcd]",
+        _SERVICES,
+        # With one more node off, etcd loses its quorum; the third node's member is down already.
+        "control-plane-node-lost[first]",
+        "control-plane-node-lost[second]",
+    ),
+)
+QUORUM_LOST = Fault(
+    slug="quorum_lost",
+    kind=Together(
+        (
+            process.ProgramInterrupted("etcd", on="third control-plane node"),
+            process.ProgramInterrupted("etcd", on="second control-plane node"),
+        )
+    ),
+    says="two of three members of etcd are down",
+    cause="etcd-quorum-lost",
+    # The last member still lists all three, as planned.
+    turns_red=(*_NEEDS_THE_API, "etcd-client-certificate", "nodes/high_availability"),
+    may_turn=("vps-route-over-tailnet",),
+    shows=symptoms.API_SILENT,
+    alone=True,
+)
+API_SERVER_STOPPED = Fault(
+    slug="api_server_stopped",
+    kind=process.ProgramInterrupted("kube-apiserver", on="third control-plane node", by="kill"),
+    says="the API server of the third control-plane node is down",
+    cause="apiserver-down",
+    turns_red=(
+        "api-answers[every control-plane node]",
+        "anonymous-request-refused[the API at every control-plane node, the cluster's secrets]",
+        "anonymous-request-refused[the API at every control-plane node, its own health]",
+        "cluster-certificates-valid[the API servers]",
+        _SERVICES,
+    ),
+    # A leader on that node loses its API server, and another node takes over.
+    may_turn=("component-has-leader",),
+    shows=symptoms.silent("third control-plane node"),
+    alone=True,
+)
+API_VIP_UNHELD = Fault(
+    slug="api_vip_unheld",
+    kind=process.ProgramInterrupted("keepalived", on="every control-plane node"),
+    says="no control-plane node holds the API VIP",
+    cause="api-vip-unheld",
+    turns_red=(
+        *_NEEDS_THE_API,
+        "vps-route-over-tailnet",
+        "nodes/high_availability",
+    ),
+    # These scenarios do not need the VIP.
+    may_turn=(
+        "etcd-members-healthy",
+        "api-answers[every control-plane node]",
+        "anonymous-request-refused[the API at every control-plane node, the cluster's secrets]",
+        "anonymous-request-refused[the API at every control-plane node, its own health]",
+    ),
+    shows=symptoms.API_SILENT,
+    alone=True,
+)
+SCHEDULERS_STOPPED = Fault(
+    slug="schedulers_stopped",
+    kind=process.ProgramInterrupted("kube-scheduler", on="every control-plane node"),
+    says="no scheduler runs",
+    cause="leaderless-scheduler",
+    turns_red=("component-has-leader[kube-scheduler]", _SERVICES, *_NEEDS_NEW_PODS),
+    alone=True,
+)
+CONTROLLER_MANAGERS_STOPPED = Fault(
+    slug="controller_managers_stopped",
+    kind=process.ProgramInterrupted("kube-controller-manager", on="every control-plane node"),
+    says="no controller manager runs",
+    cause="leaderless-controller-manager",
+    # A new namespace gets no default service account, without which no pod is created.
+    turns_red=("component-has-leader[kube-controller-manager]", _SERVICES, *_NEEDS_NEW_PODS),
+    may_turn=("no-rights-no-secrets",),
+    alone=True,
+)
+ANONYMOUS_ACCESS_ALLOWED = Fault(
+    slug="anonymous_access_allowed",
+    kind=files.command_line(
+        "every control-plane node",
+        "kube-apiserver",
+        ("--anonymous-auth=false", "--anonymous-auth=true"),
+        api=True,
+    ),
+    says="the API servers accept anonymous requests",
+    cause="anonymous-api",
+    turns_red=(
+        "anonymous-request-refused[the API at its VIP, the cluster's secrets]",
+        "anonymous-request-refused[the API at every control-plane node, the cluster's secrets]",
+        "anonymous-request-refused[the API at every control-plane node, its own health]",
+    ),
+)
+KUBELET_OPEN = Fault(
+    slug="kubelet_open",
+    kind=files.FileChanged(
+        on="first worker",
+        paths=("/etc/kubernetes/kubelet.yaml",),
+        changes=(("enabled: false", "enabled: true"), ("mode: Webhook", "mode: AlwaysAllow")),
+        restarts="kubelet",
+    ),
+    says="the kubelet of the first worker accepts anonymous requests",
+    cause="anonymous-kubelet",
+    turns_red=("anonymous-request-refused[the kubelet of every node, its pods]",),
+)
+NODE_RESTRICTION_OFF = Fault(
+    slug="node_restriction_off",
+    kind=files.command_line(
+        "every control-plane node",
+        "kube-apiserver",
+        ("--enable-admission-plugins=NodeRestriction", "--disable-admission-plugins=NodeRestriction"),
+        api=True,
+    ),
+    says="a kubelet can change every node",
+    cause="node-restriction-off",
+    turns_red=("node-may-change-itself-only",),
+)
+SECRETS_READABLE_BY_ALL = Fault(
+    slug="secrets_readable_by_all",
+    kind=kubernetes.ObjectAdded(
+        f"{_RBAC}/clusterrolebindings",
+        {
+            "apiVersion": "rbac.authorization.k8s.io/v1",
+            "kind": "ClusterRoleBinding",
+            "metadata": {"name": "clusterspec-fault-all-edit"},
+            "roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": "edit"},
+            "subjects": [
+                {"apiGroup": "rbac.authorization.k8s.io", "kind": "Group", "name": "system:authenticated"}
+            ],
+        },
+    ),
+    says="every service account can read every Secret",
+    cause="secrets-readable-by-all",
+    turns_red=("no-rights-no-secrets",),
+)
+CNI_OWNED_BY_GITOPS = Fault(
+    slug="cni_owned_by_gitops",
+    kind=kubernetes.ObjectChanged(
+        f"{_RBAC}/clusterroles/system:cni:flannel",
+        {"metadata": {"labels": {"kustomize.toolkit.fluxcd.io/name": "flux-system"}}},
+    ),
+    says="Flux owns an object of the CNI",
+    cause="flux-manages-cni",
+    turns_red=("cni-not-owned-by-gitops",),
+    may_turn=("no-object-beside-git",),
+)
+ETCD_OPEN = Fault(
+    slug="etcd_open",
+    kind=files.command_line(
+        "third control-plane node",
+        "etcd",
+        # With an authority for its clients, etcd requires their certificates even without this option.
+        ("--client-cert-auth", "--max-txn-ops=128"),
+        (r"--trusted-ca-file=\S+", "--max-request-bytes=1572864"),
+    ),
+    says="the etcd member of the third control-plane node answers clients without a certificate",
+    cause="etcd-open",
+    turns_red=("etcd-client-certificate",),
+    shows=symptoms.admits_strangers("third control-plane node", ETCD_PORT),
+)
+ETCD_MEMBER_MISSING = Fault(
+    slug="etcd_member_missing",
+    kind=etcd.MemberAdded(),
+    says="etcd has a fourth member, which never started",
+    cause="etcd-member-missing",
+    turns_red=("etcd-members-planned",),
+    may_turn=("nodes/high_availability",),
+)
+ETCD_SPACE_EXCEEDED = Fault(
+    slug="etcd_space_exceeded",
+    kind=Together(
+        (
+            etcd.AlarmsDisarmed(),
+            files.command_line(
+                "third control-plane node",
+                "etcd",
+                ("--log-level=warn", "--log-level=warn --quota-backend-bytes=1"),
+            ),
+        )
+    ),
+    says="etcd has the alarm NOSPACE and accepts no writes",
+    cause="etcd-no-space",
+    turns_red=("etcd-members-healthy",),
+    # No lease is renewed, and no object can be created.
+    may_turn=("*",),
+    shows=symptoms.alarmed("third control-plane node"),
+    alone=True,
+)
+BOOTSTRAP_TOKEN_PERMANENT = Fault(
+    slug="bootstrap_token_permanent",
+    kind=kubernetes.ObjectAdded(
+        kubernetes.beside("coredns", "v1 secrets"),
+        {
+            "apiVersion": "v1",
+            "kind": "Secret",
+            "type": "bootstrap.kubernetes.io/token",
+            "metadata": {"name": "bootstrap-token-fault0"},
+            # Without a usage it opens nothing.
+            "stringData": {"token-id": "fault0", "token-secret": "0123456789abcdef"},
+        },
+    ),
+    says="a bootstrap token never expires",
+    cause="bootstrap-token-permanent",
+    turns_red=("bootstrap-tokens-expire",),
+    may_turn=("bootstrap/second_run",),
+)
+OPERATOR_CERTIFICATE_ENDING = Fault(
+    slug="operator_certificate_ending",
+    kind=files.FileMade(files.OPERATOR, "admin.kubeconfig", certificates.ending_in_kubeconfig),
+    says="the client certificate in the operator's kubeconfig expires in three days",
+    cause="cluster-certificate-ending",
+    turns_red=("cluster-certificates-valid[the operator's kubeconfig]",),
+)
+FRONT_PROXY_AUTHORITY_ENDING = Fault(
+    slug="front_proxy_authority_ending",
+    # The API servers keep what they find there beside their own authorities.
+    kind=kubernetes.ObjectChanged(
+        kubernetes.beside("coredns", "v1 configmaps/extension-apiserver-authentication"),
+        {"data": {"requestheader-client-ca-file": TextReplaced(((r"\Z", _ENDING),))}},
+    ),
+    says="a front-proxy authority that the API servers publish expires in three days",
+    cause="cluster-certificate-ending",
+    turns_red=("cluster-certificates-valid[the client and front-proxy authorities]",),
+)

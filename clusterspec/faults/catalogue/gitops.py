@@ -1,0 +1,365 @@
+"""Faults of Flux: its objects and its Deployments, and what is in the cluster beside Git."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from clusterspec.faults import symptoms
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds.git import BranchPushed
+from clusterspec.faults.kinds.kubernetes import ObjectAdded, ObjectChanged
+from clusterspec.faults.kinds.secrets import SecretOverwritten
+from clusterspec.faults.kinds.together import Together
+from clusterspec.probes.gitops import flux_troubles as troubles
+from clusterspec.probes.gitops import git
+
+_SPACE = "namespaces/{gitops.namespace}"
+_SOURCES = f"/apis/source.toolkit.fluxcd.io/v1/{_SPACE}/gitrepositories"
+_KUSTOMIZATIONS = f"/apis/kustomize.toolkit.fluxcd.io/v1/{_SPACE}/kustomizations"
+_LOGIN = f"/api/v1/{_SPACE}/secrets/{{gitops.source}}"
+_READY = "flux-ready[{}]".format
+_SOURCES_READY, _APPLIED, _LATEST = _READY("source"), _READY("Kustomization"), "latest-commit-applied"
+_OWN = ("gitops/commits", "gitops/mistakes")
+"""Features whose scenarios let Flux apply something of their own."""
+_ORDER = "bootstrap/second_run"
+
+
+def _source(name: str, **spec: Any) -> ObjectAdded:
+    about = {"apiVersion": "source.toolkit.fluxcd.io/v1", "kind": "GitRepository"}
+    return ObjectAdded(_SOURCES, {**about, "metadata": {"name": name}, "spec": {"interval": "1h", **spec}})
+
+
+def _of_branch(branch: str, **spec: Any) -> ObjectAdded:
+    """Add a source, of the branch's name, for a branch of the platform's repository."""
+    where = {"url": "{git url}", "ref": {"branch": branch}, "secretRef": {"name": "{gitops.source}"}}
+    return _source(branch, **where, **spec)
+
+
+def _kustomization(name: str, source: str = "{gitops.source}", **spec: Any) -> ObjectAdded:
+    """Add a Kustomization; by default of a path that does not exist, so that it applies nothing."""
+    given = {"path": f"./clusterspec/{name}", "prune": False, "interval": "1h", "retryInterval": "10s"}
+    return ObjectAdded(
+        _KUSTOMIZATIONS,
+        {
+            "apiVersion": "kustomize.toolkit.fluxcd.io/v1",
+            "kind": "Kustomization",
+            "metadata": {"name": name},
+            "spec": {**given, "sourceRef": {"kind": "GitRepository", "name": source}, **spec},
+        },
+    )
+
+
+def _release(name: str, then: dict[str, Any]) -> ObjectAdded:
+    """Add a HelmRelease that installs only a ServiceAccount, and patch it: no history can be restored."""
+    chart = {"chart": "sealed-secrets", "sourceRef": {"kind": "HelmRepository", "name": "sealed-secrets"}}
+    return ObjectAdded(
+        f"/apis/helm.toolkit.fluxcd.io/v2/{_SPACE}/helmreleases",
+        {
+            "apiVersion": "helm.toolkit.fluxcd.io/v2",
+            "kind": "HelmRelease",
+            "metadata": {"name": name},
+            "spec": {
+                "interval": "1h",
+                "timeout": "1h",
+                "chart": {"spec": chart},
+                "install": {"crds": "Skip"},
+                "values": {"createController": False, "rbac": {"create": False}},
+            },
+        },
+        then=then,
+    )
+
+
+def followed(branch: str, **spec: Any) -> tuple[ObjectAdded, ObjectAdded]:
+    """Add a source and a Kustomization, of the branch's name, that apply each of its commits soon."""
+    how = {"prune": True, "wait": True, "deletionPolicy": "WaitForTermination", **spec}
+    return _of_branch(branch, interval="5s"), _kustomization(branch, branch, path="./", **how)
+
+
+def _without_pod(name: str) -> ObjectChanged:
+    return ObjectChanged(f"/apis/apps/v1/{_SPACE}/deployments/{name}", {"spec": {"replicas": 0}})
+
+
+GIT_SERVER_UNKNOWN = Fault(
+    slug="git_server_unknown",
+    kind=_source("of-nowhere", url="https://git.invalid/nothing"),
+    says="a GitRepository names a server that does not exist",
+    cause="git-server-unreachable",
+    turns_red=(_SOURCES_READY,),
+    shows=symptoms.troubled("GitRepository", "of-nowhere", troubles.UNREACHABLE),
+    harmless=True,
+)
+DEPLOY_KEY_REVOKED = Fault(
+    slug="deploy_key_revoked",
+    kind=SecretOverwritten(_LOGIN, "identity", git.unknown_key),
+    says="the Git server does not know the deploy key of Flux",
+    cause="git-login-refused",
+    turns_red=(_SOURCES_READY,),
+    # The suite may have the same key.
+    may_turn=(_LATEST, _APPLIED, *_OWN, _ORDER),
+    shows=symptoms.troubled("GitRepository", "{gitops.source}", troubles.REFUSED),
+)
+GIT_HOST_KEY_CHANGED = Fault(
+    slug="git_host_key_changed",
+    kind=SecretOverwritten(_LOGIN, "known_hosts", git.other_host),
+    says="Flux does not know the host key of the Git server",
+    cause="git-host-key-changed",
+    turns_red=(_SOURCES_READY,),
+    may_turn=(_LATEST, _APPLIED, *_OWN, _ORDER),
+    shows=symptoms.troubled("GitRepository", "{gitops.source}", troubles.HOST_KEY),
+)
+BRANCH_WRONG = Fault(
+    slug="branch_wrong",
+    kind=ObjectChanged(f"{_SOURCES}/{{gitops.source}}", {"spec": {"ref": {"branch": "clusterspec-unknown"}}}),
+    says="the platform's source names a branch that does not exist",
+    cause="git-branch-wrong",
+    turns_red=(_SOURCES_READY, _LATEST),
+    may_turn=("history-kept", _ORDER),
+    shows=symptoms.troubled("GitRepository", "{gitops.source}", troubles.NO_BRANCH),
+)
+KUSTOMIZATION_PATH_MISSING = Fault(
+    slug="kustomization_path_missing",
+    kind=_kustomization("of-nothing"),
+    says="a Kustomization names a path that the repository does not have",
+    cause="kustomization-path-missing",
+    turns_red=(_APPLIED, _LATEST),
+    shows=symptoms.troubled("Kustomization", "of-nothing", troubles.NO_PATH),
+    harmless=True,
+)
+DEPENDENCY_MISSPELT = Fault(
+    slug="dependency_misspelt",
+    kind=_kustomization("misspelt", dependsOn=[{"name": "clusterspec-unknown"}]),
+    says="a Kustomization depends on one that does not exist",
+    cause="dep-name-typo",
+    turns_red=(_APPLIED, _LATEST),
+    shows=symptoms.troubled("Kustomization", "misspelt", troubles.NO_DEPENDENCY),
+    harmless=True,
+)
+DEPENDENCY_ENDLESS = Fault(
+    slug="dependency_endless",
+    kind=Together(
+        (
+            _kustomization("first-of-two", dependsOn=[{"name": "second-of-two"}]),
+            _kustomization("second-of-two", dependsOn=[{"name": "first-of-two"}]),
+        )
+    ),
+    says="two Kustomizations depend on each other",
+    cause="dependson-cycle",
+    turns_red=(_APPLIED, _LATEST),
+    may_turn=("dependencies-acyclic",),
+    shows=symptoms.troubled("Kustomization", "second-of-two", troubles.DEPENDENCY),
+)
+KUSTOMIZATION_SUSPENDED = Fault(
+    slug="kustomization_suspended",
+    kind=Together(
+        (
+            _kustomization("forgotten", suspend=True),
+            _kustomization("after-forgotten", dependsOn=[{"name": "forgotten"}]),
+        )
+    ),
+    says="a Kustomization is suspended, and another one depends on it",
+    cause="kustomization-suspended",
+    turns_red=(_APPLIED, _LATEST),
+    shows=symptoms.troubled("Kustomization", "after-forgotten", troubles.DEPENDENCY),
+)
+_HASTY = "clusterspec-hasty"
+TIMEOUT_TOO_SHORT = Fault(
+    slug="timeout_too_short",
+    kind=Together(
+        (
+            BranchPushed(
+                _HASTY,
+                {
+                    "deployment.yaml": """
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: clusterspec-hasty, namespace: "{gitops.namespace}"}
+spec:
+  selector: {matchLabels: {app: clusterspec-hasty}}
+  template:
+    metadata: {labels: {app: clusterspec-hasty}}
+    spec:
+      terminationGracePeriodSeconds: 0
+      containers:
+        - name: slow
+          image: "{image}"
+          imagePullPolicy: IfNotPresent
+          command: [sleep, infinity]
+          readinessProbe: {exec: {command: ["true"]}, initialDelaySeconds: 33, periodSeconds: 1}
+"""
+                },
+            ),
+            _of_branch(_HASTY),
+            # kustomize-controller takes no timeout below 30 s.
+            _kustomization(
+                _HASTY, _HASTY, path="./", prune=True, wait=True, timeout="30s", retryInterval="1h"
+            ),
+        )
+    ),
+    says="the timeout of a Kustomization is shorter than the start of its pod",
+    cause="timeout-race",
+    turns_red=(_APPLIED,),
+    may_turn=("workloads-have-pods", _ORDER),
+    shows=symptoms.both(
+        symptoms.troubled("Kustomization", _HASTY, troubles.UNHEALTHY),
+        symptoms.pods("Deployment", "{gitops.namespace}", _HASTY, 1),
+    ),
+)
+_SHARED = "clusterspec-shared"
+OWNERS_FIGHTING = Fault(
+    slug="owners_fighting",
+    kind=Together(
+        (
+            BranchPushed(
+                _SHARED,
+                {
+                    "map.yaml": """
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: clusterspec-shared, namespace: "{gitops.namespace}"}
+"""
+                },
+            ),
+            _of_branch(_SHARED),
+            _kustomization("owner-one", _SHARED, path="./", prune=True),
+            _kustomization("owner-two", _SHARED, path="./", prune=True),
+        )
+    ),
+    says="two Kustomizations apply the same ConfigMap",
+    cause="duplicate-owner-war",
+    turns_red=("single-owner",),
+    may_turn=(_ORDER,),
+    shows=symptoms.shared(f"ConfigMap {{gitops.namespace}}/{_SHARED}"),
+)
+_ENDLESS_JOB = """
+apiVersion: batch/v1
+kind: Job
+metadata: {name: clusterspec-pending}
+spec:
+  parallelism: 0
+  template:
+    spec: {restartPolicy: Never, containers: [{name: never, image: never.invalid/never}]}
+"""
+RELEASE_PENDING = Fault(
+    slug="release_pending",
+    kind=_release("clusterspec-pending", {"spec": {"values": {"extraDeploy": [_ENDLESS_JOB]}}}),
+    says="a HelmRelease is stuck in pending-upgrade: it waits for a Job that never gets a pod",
+    cause="helm-release-pending",
+    turns_red=(_READY("HelmRelease"),),
+    shows=symptoms.upgraded("clusterspec-pending", "pending-upgrade"),
+)
+RELEASE_FORCED = Fault(
+    slug="release_forced",
+    kind=_release(
+        "clusterspec-forced",
+        {
+            "metadata": {
+                "annotations": {f"reconcile.fluxcd.io/{key}": "once" for key in ("requestedAt", "forceAt")}
+            }
+        },
+    ),
+    says="a HelmRelease gains a revision without a commit, as by `flux reconcile helmrelease --force`",
+    cause="helm-release-forced",
+    turns_red=("upgrades-need-commits",),
+    shows=symptoms.upgraded("clusterspec-forced", "deployed"),
+)
+KUSTOMIZE_CONTROLLER_ABSENT = Fault(
+    slug="kustomize_controller_absent",
+    kind=_without_pod("kustomize-controller"),
+    says="kustomize-controller is scaled to zero",
+    cause="flux-down",
+    turns_red=(
+        "flux-running",
+        "gitops/commits",
+        "gitops/drift",
+        "mistake-reported[Kustomization, *]",
+        "mistake-alerts",
+    ),
+    may_turn=("push-reported", _ORDER, "workloads-have-pods"),
+)
+SOURCE_CONTROLLER_ABSENT = Fault(
+    slug="source_controller_absent",
+    kind=_without_pod("source-controller"),
+    says="source-controller is scaled to zero",
+    cause="flux-down",
+    turns_red=("flux-running", "fetched-manifests-available", "gitops/commits", "mistake-reported"),
+    may_turn=("mistake-alerts", _APPLIED, _LATEST, _ORDER, "workloads-have-pods"),
+)
+NOTIFICATION_CONTROLLER_ABSENT = Fault(
+    slug="notification_controller_absent",
+    kind=_without_pod("notification-controller"),
+    says="notification-controller is scaled to zero",
+    cause="flux-down",
+    turns_red=("flux-running", "push-reported", "mistake-alerts"),
+    # The Receiver is a website.
+    may_turn=(_ORDER, "workloads-have-pods", "networking/public_path", "networking/vps_proxy_resilience"),
+)
+ARTIFACTS_UNAVAILABLE = Fault(
+    slug="artifacts_unavailable",
+    kind=ObjectChanged(
+        f"/api/v1/{_SPACE}/services/source-controller", {"spec": {"selector": {"app": "clusterspec-unknown"}}}
+    ),
+    says="the Service of source-controller selects no pod",
+    cause="artifact-gone-still-ready",
+    turns_red=("fetched-manifests-available",),
+    may_turn=(_APPLIED, _LATEST, *_OWN, "gitops/drift", _ORDER),
+)
+ALERT_UNDELIVERED = Fault(
+    slug="alert_undelivered",
+    kind=Together(
+        (
+            ObjectAdded(
+                f"/apis/notification.toolkit.fluxcd.io/v1beta3/{_SPACE}/providers",
+                {
+                    "apiVersion": "notification.toolkit.fluxcd.io/v1beta3",
+                    "kind": "Provider",
+                    "metadata": {"name": "of-nowhere"},
+                    "spec": {"type": "generic", "address": "http://alerts.invalid/"},
+                },
+            ),
+            ObjectAdded(
+                f"/apis/notification.toolkit.fluxcd.io/v1beta3/{_SPACE}/alerts",
+                {
+                    "apiVersion": "notification.toolkit.fluxcd.io/v1beta3",
+                    "kind": "Alert",
+                    "metadata": {"name": "unheard"},
+                    "spec": {
+                        "providerRef": {"name": "of-nowhere"},
+                        "eventSources": [{"kind": "Kustomization", "name": "*"}],
+                    },
+                },
+            ),
+            _kustomization("unheard"),
+        )
+    ),
+    says="an Alert names a server that does not exist",
+    cause="alert-undelivered",
+    turns_red=("alerts-delivered",),
+    may_turn=(_APPLIED, _LATEST),
+    shows=symptoms.undelivered("unheard"),
+)
+OBJECT_BESIDE_GIT = Fault(
+    slug="object_beside_git",
+    kind=ObjectAdded(
+        f"/api/v1/{_SPACE}/configmaps",
+        # With data: the API records no field manager for an object that has nothing but a name.
+        {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "by-hand"}, "data": {"by": "hand"}},
+        by="kubectl-create",
+    ),
+    says="a ConfigMap exists that was created with kubectl",
+    cause="object-not-in-git",
+    turns_red=("no-object-beside-git",),
+    harmless=True,
+)
+OBJECT_EDITED = Fault(
+    slug="object_edited",
+    kind=ObjectChanged(
+        # Flux reverts what kubectl writes, and keeps other fields that Git does not have.
+        f"{_KUSTOMIZATIONS}/metrics-server?fieldManager=k9s",
+        {"metadata": {"annotations": {"clusterspec/edited": "by hand"}}},
+    ),
+    says="a Kustomization was edited with k9s",
+    cause="object-edited",
+    turns_red=("no-edit-beside-git",),
+    may_turn=(_ORDER,),
+)

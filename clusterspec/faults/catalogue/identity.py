@@ -1,0 +1,287 @@
+"""Faults of logins: of the identity provider, of its relying parties, and of the settings that both share."""
+
+from __future__ import annotations
+
+from clusterspec.faults import symptoms
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds import certificates, identity, kubernetes
+from clusterspec.faults.kinds.patches import EACH, TextReplaced
+from clusterspec.faults.kinds.together import Together
+
+_KEYCLOAK = kubernetes.workload("identity")
+_GITEA = kubernetes.workload("gitea")
+_INTERNAL = "identity.{services.identity.namespace}.svc.cluster.local"
+_GIVEN = "{credentials.gitea-client.kubernetes_secret.name}"
+_PROVIDER = ("identity/identity_provider", "identity/codes")
+_OUTSIDERS = "outsider-refused"
+_EVERYWHERE = (
+    *_PROVIDER,
+    "login-leads-to-provider",
+    "identity/refusals",
+    "identity/forgeries",
+)
+_SIGNED_IN = ("identity/single_sign_on", "matrix-login-token")
+_BY_GROUP = ("sso-admin", "sso-promoted", "sso-demoted")
+"""Scenarios in which a group makes administrators."""
+_VISITED = "websites-answer-visitor"
+_CODE_OF_ANOTHER = "forgery-refused[*, a code of another client, *]"
+_NEEDS_VAULT = "dependencies-acyclic"
+
+
+def _at(party: str) -> tuple[str, ...]:
+    """Return the scenarios of logins to this application, successful or refused."""
+    return (
+        f"wrong-password-refused[{party}]",
+        f"outsider-refused[{party}]",
+        f"disabled-account-refused[{party}]",
+        f"code-needs-client-secret[{party}]",
+        f"forgery-refused[{party}, *]",
+        f"foreign-audience-refused[{party}]",
+        f"identity/single_sign_on[{party}]",
+    )
+
+
+def _as_client(party: str) -> tuple[str, ...]:
+    """Return the scenarios that use the identity provider with this application's client."""
+    return (
+        f"id-token-signed-asymmetrically[{party}]",
+        f"login-state-unchanged[{party}]",
+        f"provider-clock[{party}]",
+        f"code-needs-verifier[{party}]",
+        f"code-single-use[{party}]",
+        f"code-short-lived[{party}]",
+    )
+
+
+IDENTITY_PROVIDER_503 = Fault(
+    slug="identity_provider_503",
+    kind=kubernetes.scaled_down("identity"),
+    says="the identity provider has no pod, and its address answers 503",
+    cause="authentik-503",
+    turns_red=(*_EVERYWHERE, *_SIGNED_IN),
+    may_turn=("login-requests-unique", _VISITED, "networking/vps_proxy_resilience", "workloads-have-pods"),
+    shows=symptoms.provider_fails(503),
+)
+CLIENT_SECRET_DIFFERS = Fault(
+    slug="client_secret_differs",
+    kind=identity.ProviderChanged("secret gitea", {"is_kept": False}),
+    says="the identity provider has another client secret for Gitea than Vault",
+    cause="sso-two-sources",
+    turns_red=(
+        "identity/single_sign_on[Gitea]",
+        "code-needs-client-secret[Gitea]",
+        # The login fails before the code or the token is checked.
+        "forgery-refused[Gitea, an expired code, the code]",
+        "forgery-refused[Gitea, a code of another client, the code]",
+        "foreign-audience-refused[Gitea]",
+        *_as_client("Gitea"),
+    ),
+)
+REDIRECT_URI_MISSING = Fault(
+    slug="redirect_uri_missing",
+    kind=identity.ProviderChanged("client gitea", {"redirectUris": ["https://nowhere.invalid/callback"]}),
+    says="the identity provider has another redirect URI for Gitea",
+    cause="redirect-uri-missing",
+    turns_red=(
+        "login-leads-to-provider[Gitea]",
+        *_at("Gitea"),
+        *_as_client("Gitea"),
+    ),
+    may_turn=(_CODE_OF_ANOTHER,),
+)
+REDIRECT_URI_OPEN = Fault(
+    slug="redirect_uri_open",
+    kind=identity.ProviderChanged("client gitea", {"redirectUris": ["*"]}),
+    says="the identity provider accepts any redirect URI for Gitea",
+    cause="redirect-uri-open",
+    turns_red=("redirect-uri-exact[Gitea]",),
+)
+CLIENT_PUBLIC = Fault(
+    slug="client_public",
+    # A public client has no secret, and gets a new one when it becomes confidential again: the first part restores
+    # that of Vault.
+    kind=Together(
+        (
+            identity.ProviderChanged("secret gitea", {"is_kept": False}),
+            identity.ProviderChanged("client gitea", {"publicClient": True}),
+        )
+    ),
+    says="Gitea's client at the identity provider is public, so that it needs no secret",
+    cause="client-public",
+    turns_red=("code-needs-client-secret[Gitea]",),
+)
+GROUPS_CLAIM_ABSENT = Fault(
+    slug="groups_claim_absent",
+    kind=identity.ProviderChanged(
+        "mapper groups groups", {"config": {"id.token.claim": "false", "userinfo.token.claim": "false"}}
+    ),
+    says="the identity provider issues no groups claim",
+    cause="groups-claim-absent",
+    turns_red=_BY_GROUP,
+    # Vault may refuse logins without this claim.
+    may_turn=(
+        "identity/single_sign_on[Vault]",
+        "code-needs-client-secret[Vault]",
+        "redirect-uri-exact[Vault]",
+        "forgery-refused[Vault, *]",
+        "foreign-audience-refused[Vault]",
+        _CODE_OF_ANOTHER,
+    ),
+)
+ISSUER_INTERNAL = Fault(
+    slug="issuer_internal",
+    kind=kubernetes.environment(_KEYCLOAK, {"KC_HOSTNAME": f"http://{_INTERNAL}"}),
+    says="the identity provider names an issuer that only the cluster resolves",
+    cause="oidc-internal-authorize-url",
+    turns_red=_PROVIDER,
+    # Clients that cached the discovery document still have the public URLs; the login pages have the internal ones.
+    may_turn=(
+        "identity/login_start",
+        "identity/refusals",
+        "identity/forgeries",
+        *_SIGNED_IN,
+        _VISITED,
+    ),
+    shows=symptoms.provider_calls_itself(_INTERNAL),
+)
+GITEA_BEFORE_ITS_SECRET = Fault(
+    slug="gitea_before_its_secret",
+    kind=kubernetes.ObjectRemoved(
+        f"{kubernetes.beside('gitea', 'external-secrets.io/v1beta1 externalsecrets')}/{_GIVEN}",
+        made=f"{kubernetes.beside('gitea', 'v1 secrets')}/{_GIVEN}",
+        rolls=_GITEA,
+    ),
+    says="Gitea starts before its client secret exists",
+    cause="gitea-crashloop-10h",
+    turns_red=(
+        "login-leads-to-provider[Gitea]",
+        "login-requests-unique[Gitea]",
+        *_at("Gitea"),
+        *_as_client("Gitea"),
+        "nothing-starts-before-its-secrets",
+    ),
+    may_turn=(
+        _VISITED,
+        _NEEDS_VAULT,
+        _CODE_OF_ANOTHER,
+        "code-needs-client-secret[Gitea]",
+        "redirect-uri-exact[Gitea]",
+        "forgery-refused[Gitea, *]",
+        "foreign-audience-refused[Gitea]",
+        "bootstrap/second_run",
+    ),
+    shows=symptoms.waits("{services.gitea.namespace}", "CreateContainerConfigError"),
+)
+SYNAPSE_ROUTE_404 = Fault(
+    slug="synapse_route_404",
+    kind=kubernetes.ObjectChanged(
+        kubernetes.beside("matrix", "networking.k8s.io/v1 ingresses/*"),
+        {"spec": {"rules": {EACH: {"http": {"paths": {EACH: {"path": "/somewhere-else"}}}}}}},
+    ),
+    says="the Ingress has no path to Synapse's API",
+    cause="synapse-route-404",
+    turns_red=(
+        "login-leads-to-provider[Matrix]",
+        "login-requests-unique[Matrix]",
+        *_at("Matrix"),
+        "identity/matrix_client",
+    ),
+    may_turn=(
+        _VISITED,
+        _CODE_OF_ANOTHER,
+        "code-needs-client-secret[Matrix]",
+        "redirect-uri-exact[Matrix]",
+        "forgery-refused[Matrix, *]",
+        "foreign-audience-refused[Matrix]",
+    ),
+)
+PROVIDER_CLOCK_OFF = Fault(
+    slug="provider_clock_off",
+    kind=kubernetes.environment(
+        _KEYCLOAK,
+        {
+            "LD_PRELOAD": "/usr/lib/x86_64-linux-gnu/faketime/libfaketime.so.1",
+            "FAKETIME": "+10m",
+            # The monotonic clock stays real: otherwise Java's timeouts never end, or end at once.
+            "FAKETIME_DONT_FAKE_MONOTONIC": "1",
+            "FAKETIME_FORCE_MONOTONIC_FIX": "0",
+        },
+    ),
+    says="the identity provider's clock is ten minutes ahead, by libfaketime in its pod",
+    cause="provider-clock-off",
+    turns_red=("provider-clock",),
+    # Each application decides whether it accepts a token from the future.
+    may_turn=(*_SIGNED_IN, "identity/forgeries"),
+    shows=symptoms.runs(_KEYCLOAK, "FAKETIME"),
+)
+PROVIDER_CERTIFICATE_UNTRUSTED = Fault(
+    slug="provider_certificate_untrusted",
+    kind=Together(
+        (
+            kubernetes.scaled_down("cert-manager"),
+            certificates.UntrustedCertificate("identity"),
+        )
+    ),
+    says="the identity provider has a certificate of an unknown authority",
+    cause="provider-certificate-untrusted",
+    turns_red=(
+        *_EVERYWHERE,
+        *_SIGNED_IN,
+        "website-chain-of-environment",
+    ),
+    may_turn=(
+        "certificates/*",
+        "networking/*",
+        "identity/login_start",
+        "dns/external_dns",
+        "bootstrap/second_run",
+        "workloads-have-pods",
+    ),
+    shows=symptoms.chain("identity", by=""),
+    alone=True,
+)
+CODE_LIFETIME_LONG = Fault(
+    slug="code_lifetime_long",
+    kind=identity.ProviderChanged("realm", {"accessCodeLifespan": 3600}),
+    says="an authorization code is valid for an hour",
+    cause="code-lifetime-long",
+    turns_red=(
+        "code-short-lived",
+        "forgery-refused[*, an expired code, *]",
+    ),
+)
+SIGNED_WITH_A_SECRET = Fault(
+    slug="signed_with_a_secret",
+    kind=identity.ProviderChanged("client vault", {"attributes": {"id.token.signed.response.alg": "HS256"}}),
+    says="ID tokens for Vault are signed with HS256, by the client secret",
+    cause="hs256-no-signing-key",
+    turns_red=(
+        "id-token-signed-asymmetrically[Vault]",
+        "identity/single_sign_on[Vault]",
+        "code-needs-client-secret[Vault]",
+        "foreign-audience-refused[Vault]",
+    ),
+)
+OUTSIDERS_LET_IN = Fault(
+    slug="outsiders_let_in",
+    kind=identity.ProviderChanged("step outsiders", {"requirement": "DISABLED"}),
+    says="users outside the allowed group may sign in",
+    cause="nonexistent-group",
+    turns_red=(_OUTSIDERS,),
+)
+ADMIN_GROUP_FORGOTTEN = Fault(
+    slug="admin_group_forgotten",
+    kind=kubernetes.ObjectChanged(
+        kubernetes.beside("gitea", "v1 configmaps/*"),
+        {
+            "data": {
+                "configure.sh": TextReplaced((('--admin-group "[^"]*"', '--admin-group "an-empty-group"'),))
+            }
+        },
+        rolls=_GITEA,
+    ),
+    says="Gitea has an empty group as its admin group",
+    cause="admin-group-forgotten",
+    turns_red=tuple(f"{each}[Gitea]" for each in _BY_GROUP),
+    shows=symptoms.runs(_GITEA, "clusterspec/restarted-for"),
+)

@@ -1,0 +1,378 @@
+"""Faults of the primary and its zone, the zone transfer, the secondary on the VPS, and the delegation."""
+
+from __future__ import annotations
+
+from clusterspec.faults import symptoms
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds import files, interception, kubernetes, network, process, zones
+from clusterspec.faults.kinds.patches import EACH, TextReplaced
+from clusterspec.faults.kinds.together import Together
+
+_POWERDNS = kubernetes.workload("powerdns")
+_PROXY = 5353
+AXFR = "axfr-complete"
+GROWN = "axfr-grown-zone"
+LARGE = "axfr-large-zone"
+BEHIND = "secondary-within-refresh"
+NEW_NAME = "new-name-public"
+SERVED = "secondary-serves-every-record"
+NEW_INGRESS = "new-ingress-name-at-primary"
+NO_NOTIFY = "no-notify-reaches-vps"
+ZONEMASTER = "zonemaster-clean"
+NEW_WEBSITE = "new-website-public"
+BY_PRIMARY = "pods-resolve-by-primary"
+_ORPHAN = '"heritage=external-dns,external-dns/owner=%s,external-dns/resource=ingress/nowhere/gone"'
+OTHERWISE = (
+    "dns/*",
+    "certificates/*",
+    "networking/ingress",
+    "networking/public_path",
+    "networking/vps_proxy",
+    "bootstrap/*",
+)
+"""Features with scenarios that need DNS, for instance for a website."""
+VAULT_UI = "vault-page-public"
+PUBLIC = (*OTHERWISE, "identity/*", "new-image-through-cache", VAULT_UI)
+"""Those, and the features that use an application at its public name."""
+
+
+def _configured(pattern: str, becomes: str) -> kubernetes.ObjectChanged:
+    return kubernetes.ObjectChanged(
+        kubernetes.beside("powerdns", "v1 configmaps/*"),
+        {"data": {"pdns.conf": TextReplaced(((pattern, becomes),))}},
+        rolls=_POWERDNS,
+    )
+
+
+PRIMARY_ABSENT = Fault(
+    slug="primary_absent",
+    kind=kubernetes.scaled_down("powerdns"),
+    says="PowerDNS has no pod",
+    cause="primary-down",
+    turns_red=(
+        "powerdns-answers-at-vip",
+        "unknown-name-nxdomain",
+        "pods-resolve-owner-names",
+        BY_PRIMARY,
+        "unsigned-update-refused",
+        AXFR,
+        SERVED,
+        NEW_NAME,
+    ),
+    may_turn=(*PUBLIC, "workloads-have-pods"),
+    shows=symptoms.gone("powerdns"),
+    alone=True,
+)
+DNS_VIP_KEPT_LOCAL = Fault(
+    slug="dns_vip_kept_local",
+    kind=kubernetes.ObjectChanged(
+        kubernetes.beside("powerdns", "v1 services/{dns service}"),
+        {"spec": {"externalTrafficPolicy": "Local"}},
+    ),
+    says="the DNS Service has externalTrafficPolicy Local",
+    cause="dns-vip-etp-local",
+    turns_red=("dns-vip-on-every-node",),
+    may_turn=OTHERWISE,
+)
+DNS_VIP_UNANNOUNCED = Fault(
+    slug="dns_vip_unannounced",
+    kind=kubernetes.ObjectChanged(
+        kubernetes.beside("metallb", "metallb.io/v1beta1 l2advertisements/*"),
+        {"spec": {"ipAddressPools": ["{pool of ingress}", "{pool of services}"]}},
+    ),
+    says="no L2Advertisement covers the pool of the DNS VIP",
+    cause="vip-unannounced",
+    turns_red=(
+        "powerdns-answers-at-vip[the operator's workstation, UDP]",
+        "powerdns-answers-at-vip[the operator's workstation, TCP]",
+        "powerdns-answers-at-vip[the VPS, UDP]",
+        "powerdns-answers-at-vip[the VPS, TCP]",
+        "axfr-complete[the VPS]",
+        NEW_NAME,
+    ),
+    may_turn=(*PUBLIC, "networking/metallb"),
+    shows=symptoms.dns_vip_unreachable(),
+    alone=True,
+)
+PACKETS_BLACKHOLED = Fault(
+    slug="packets_blackholed",
+    kind=Together(
+        (
+            network.NetworkChanged(
+                "gateway", "iptables filter OUTPUT -p icmp --icmp-type fragmentation-needed -j DROP"
+            ),
+            # A new pod: the old one has the path MTU in its cache.
+            kubernetes.ObjectChanged(_POWERDNS, {"spec": {"template": {"spec": {"securityContext": None}}}}),
+        )
+    ),
+    says="ICMP fragmentation-needed is dropped, and PowerDNS' pod has TCP MTU probing off",
+    cause="axfr-pmtud-blackhole",
+    turns_red=("powerdns-mtu-probing", GROWN, LARGE),
+    may_turn=OTHERWISE,
+    shows=symptoms.unprobed(),
+)
+TRANSFERS_INTERCEPTED = Fault(
+    slug="transfers_intercepted",
+    kind=Together(
+        (
+            kubernetes.ObjectChanged(
+                _POWERDNS,
+                {"spec": {"template": {"metadata": {"annotations": {"io.cilium.proxy.denylist": None}}}}},
+            ),
+            interception.ProxyStarted(_PROXY, linger=10.0),
+            network.NetworkChanged(
+                "gateway",
+                "iptables nat PREROUTING -i tailnet0 -p tcp -d {vips.dns} --dport 53"
+                f" -j DNAT --to-destination {{tailnet gateway}}:{_PROXY}",
+            ),
+        )
+    ),
+    says="a proxy intercepts zone transfers to the tailnet, and cuts them 10 s after the opening SOA",
+    cause="axfr-cilium-dns-proxy",
+    turns_red=(
+        "powerdns-not-intercepted",
+        "axfr-complete[the VPS]",
+        GROWN,
+        LARGE,
+        NEW_NAME,
+    ),
+    may_turn=OTHERWISE,
+    shows=symptoms.open_to_proxies(),
+)
+TRANSFERS_REFUSED = Fault(
+    slug="transfers_refused",
+    kind=_configured(r"^allow-axfr-ips=.*$", "allow-axfr-ips=127.0.0.0/8"),
+    says="PowerDNS allows no zone transfer",
+    cause="pdns-chart-config-ignored",
+    turns_red=(
+        "axfr-allowed-networks",
+        AXFR,
+        GROWN,
+        NEW_NAME,
+    ),
+    may_turn=OTHERWISE,
+    shows=symptoms.setting("allow-axfr-ips", "127.0.0.0/8"),
+)
+FORWARD_TO_RETIRED_VIP = Fault(
+    slug="forward_to_retired_vip",
+    kind=kubernetes.ObjectChanged(
+        kubernetes.beside("coredns", "v1 configmaps/*"),
+        {"data": {"Corefile": TextReplaced(((r"forward \. {vips.dns}\b", "forward . 10.2.3.3"),))}},
+        rolls=kubernetes.workload("coredns"),
+    ),
+    says="the cluster DNS forwards the domain to the DNS VIP of before a renumbering",
+    cause="forward-wrong-vip-after-renumber",
+    turns_red=("pods-resolve-owner-names", BY_PRIMARY),
+    may_turn=PUBLIC,
+)
+FORWARD_MISSING = Fault(
+    slug="forward_missing",
+    kind=kubernetes.ObjectChanged(
+        kubernetes.beside("coredns", "v1 configmaps/*"),
+        {"data": {"Corefile": TextReplaced(((r"(?ms)^{cluster.domain}:53 .*?^\S$\n?", ""),))}},
+        rolls=kubernetes.workload("coredns"),
+    ),
+    says="the cluster DNS does not forward the domain: pods resolve it by a public resolver",
+    cause="forward-missing",
+    turns_red=(BY_PRIMARY,),
+    may_turn=OTHERWISE,
+)
+NOTIFY_SENT = Fault(
+    slug="notify_sent",
+    kind=Together(
+        (
+            _configured(r"\Alaunch=", "primary=yes\nlaunch="),
+            zones.ZoneChanged(zones.KIND, ("primary",), restarts="{vps.name_server}"),
+        )
+    ),
+    says="PowerDNS sends NOTIFY to the VPS, from the address of its node",
+    cause="notify-source-rejected",
+    turns_red=(
+        "notify-off-in-powerdns",
+        NO_NOTIFY,
+        "vps-counts-no-notify",
+    ),
+    may_turn=OTHERWISE,
+    shows=symptoms.setting("primary", "yes"),
+)
+ZONE_OPEN_TO_UPDATES = Fault(
+    slug="zone_open_to_updates",
+    kind=zones.ZoneChanged("TSIG-ALLOW-DNSUPDATE"),
+    says="PowerDNS accepts dynamic updates without a TSIG key",
+    cause="zone-open-to-updates",
+    turns_red=("unsigned-update-refused",),
+)
+POWERDNS_API_EXPOSED = Fault(
+    slug="powerdns_api_exposed",
+    kind=kubernetes.ObjectChanged(
+        kubernetes.beside("powerdns", "v1 services/{dns.api_service}"), {"spec": {"type": "LoadBalancer"}}
+    ),
+    says="the Service of PowerDNS' API has the type LoadBalancer",
+    cause="powerdns-api-exposed",
+    turns_red=("powerdns-api-cluster-only",),
+    may_turn=("networking/metallb",),
+)
+SECONDARY_STOPPED = Fault(
+    slug="secondary_stopped",
+    kind=process.ProgramInterrupted("{vps.name_server}", on="vps"),
+    says="the name server on the VPS is stopped",
+    cause="secondary-down",
+    turns_red=(
+        BEHIND,
+        SERVED,
+        NEW_NAME,
+        "name-servers-authoritative",
+        "answer-fits-size",
+        "test-website-resolves-from-root",
+        "vps-counts-no-notify",
+    ),
+    may_turn=PUBLIC,
+)
+SECONDARY_FROZEN = Fault(
+    slug="secondary_frozen",
+    kind=zones.ZoneChanged(zones.KIND, ("native",), server=zones.VPS),
+    says="the name server on the VPS serves its zone and no longer retrieves it",
+    cause="axfr-vps-bridge-network",
+    turns_red=(NEW_NAME, GROWN),
+    may_turn=OTHERWISE,
+)
+SECONDARY_OPEN = Fault(
+    slug="secondary_open",
+    kind=files.FileChanged(
+        on="vps",
+        paths=("/etc/powerdns/pdns.conf",),
+        changes=((r"allow-axfr-ips=.*", "allow-axfr-ips=0.0.0.0/0"),),
+        restarts="{vps.name_server}",
+    ),
+    says="the VPS allows zone transfers to every client",
+    cause="zone-transfer-public",
+    turns_red=("axfr-from-vps-refused",),
+)
+REFRESH_OF_THREE_HOURS = Fault(
+    slug="refresh_of_three_hours",
+    kind=zones.ZoneChanged("@ SOA", changes=((r"^(\S+ \S+ \d+) \d+", r"\g<1> 10800"),)),
+    says="the SOA has a refresh interval of three hours",
+    cause="soa-refresh-3h",
+    turns_red=("soa-timers",),
+    may_turn=("bootstrap/second_run",),
+)
+GLUE_MISSING = Fault(
+    slug="glue_missing",
+    kind=files.FileChanged(
+        on="parent",
+        paths=("/etc/powerdns/{dns.parent}.zone",),
+        changes=((r"(?m)^\S+\.{cluster.domain}\. IN A .*\n", ""),),
+        restarts="pdns",
+    ),
+    says="the parent delegates the zone without glue",
+    cause="glue-missing",
+    turns_red=(
+        "parent-delegates",
+        "test-website-resolves-from-root",
+        ZONEMASTER,
+    ),
+    may_turn=PUBLIC,
+)
+DS_LEFT_AT_PARENT = Fault(
+    slug="ds_left_at_parent",
+    kind=files.FileChanged(
+        on="parent",
+        paths=("/etc/powerdns/{dns.parent}.zone",),
+        changes=((r"(?s)\A(.*)\Z", f"\\1\n{{cluster.domain}}. IN DS 12345 13 2 {'5e' * 32}\n"),),
+        restarts="pdns",
+    ),
+    says="the parent has a DS record for the zone, which is not signed",
+    cause="ds-left-at-parent",
+    turns_red=(ZONEMASTER,),
+    may_turn=OTHERWISE,
+)
+NAME_SERVER_WITHOUT_ADDRESS = Fault(
+    slug="name_server_without_address",
+    kind=zones.ZoneChanged("{name server} A"),
+    says="a name server of the zone has no A record",
+    cause="glue-missing",
+    turns_red=("name-servers-have-addresses",),
+    may_turn=OTHERWISE,
+)
+NAME_SERVERS_ELSEWHERE = Fault(
+    slug="name_servers_elsewhere",
+    kind=zones.ZoneChanged("@ NS", ("ns9.{cluster.domain}.",)),
+    says="the NS records of the zone and of the parent differ",
+    cause="ns-points-elsewhere",
+    turns_red=("ns-records-agree",),
+    may_turn=OTHERWISE,
+)
+SOA_MNAME_UNKNOWN = Fault(
+    slug="soa_mname_unknown",
+    kind=zones.ZoneChanged("@ SOA", changes=((r"^\S+", "a.misconfigured.dns.server.invalid."),)),
+    says="the SOA names a name server that does not exist",
+    cause="soa-mname-unknown",
+    turns_red=("soa-mname-exists",),
+    may_turn=("dns/*",),
+)
+PRIVATE_ADDRESS_PUBLISHED = Fault(
+    slug="private_address_published",
+    kind=zones.ZoneChanged("inside A", ("{vips.ingress}",)),
+    says="a public name has a private address",
+    cause="external-dns-private-target",
+    turns_red=("public-names-reachable",),
+    may_turn=("dns/*",),
+)
+EXTERNAL_DNS_ABSENT = Fault(
+    slug="external_dns_absent",
+    kind=Together(
+        (
+            kubernetes.scaled_down("external-dns"),
+            zones.ZoneChanged("a-gone TXT", (_ORPHAN % "{dns.owner_id}",)),
+            zones.ZoneChanged("{website} A", returns=True),
+        )
+    ),
+    says="external-dns has no pod; an ownership TXT record is orphaned, and one Ingress host has no A record",
+    cause="external-dns-down",
+    turns_red=(
+        NEW_INGRESS,
+        "removed-ingress-name-gone",
+        "ingress-hosts-have-records",
+        "ingress-hosts-public",
+        "no-orphan-records",
+        "foreign-name-untouched",
+        NEW_WEBSITE,
+        "removed-website-gone",
+    ),
+    may_turn=(*OTHERWISE, "workloads-have-pods"),
+    shows=symptoms.gone("external-dns"),
+)
+OWNER_ID_CHANGED = Fault(
+    slug="owner_id_changed",
+    kind=zones.ZoneChanged("a-gone TXT", (_ORPHAN % "an-earlier-id",)),
+    says="an ownership TXT record has an earlier owner id of external-dns, which never deletes it",
+    cause="external-dns-owner-changed",
+    turns_red=("no-orphan-records",),
+)
+SOA_EXPIRES_SOON = Fault(
+    slug="soa_expires_soon",
+    kind=zones.ZoneChanged("@ SOA", changes=((r"\d+( \d+)$", r"600\1"),)),
+    says="the SOA's expire is 10 minutes",
+    cause="soa-expire-short",
+    turns_red=("soa-timers",),
+    may_turn=("bootstrap/second_run",),
+)
+SERIAL_BACKWARDS = Fault(
+    slug="serial_backwards",
+    kind=zones.SerialReset(),
+    says="the primary's serial is lower than that of the VPS",
+    cause="serial-backwards",
+    turns_red=(BEHIND, NEW_NAME, GROWN, NEW_WEBSITE),
+    may_turn=OTHERWISE,
+)
+TSIG_KEY_RENAMED = Fault(
+    slug="tsig_key_renamed",
+    kind=kubernetes.ObjectChanged(
+        "/apis/cert-manager.io/v1/clusterissuers/{acme.issuer}",
+        {"spec": {"acme": {"solvers": {EACH: {"dns01": {"rfc2136": {"tsigKeyName": "an-earlier-key"}}}}}}},
+    ),
+    says="cert-manager signs its updates with a TSIG key that PowerDNS does not have",
+    cause="tsig-key-differs",
+    turns_red=("wildcard-certificate-issued", "due-certificate-renewed", NEW_WEBSITE),
+    may_turn=OTHERWISE,
+)

@@ -1,0 +1,176 @@
+"""Faults of the networks: pod routes, cluster DNS, and the tailnet."""
+
+from __future__ import annotations
+
+from clusterspec.faults import symptoms
+from clusterspec.faults.catalogue.names import BY_PRIMARY, OTHERWISE, PUBLIC
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds import kubernetes, network
+from clusterspec.faults.kinds.patches import TextReplaced
+from clusterspec.faults.kinds.together import Together
+
+_CALLED_EVERYWHERE = "pod-to-service"
+_LOAD_BALANCED = (
+    "cluster-dns",
+    "services-pool-auto-assigned",
+)
+"""Their requests go to a random pod, which may be an unreachable one."""
+
+_ADVERTISED = "route {routes.advertised}"
+
+
+def _unreachable(on: str, to: str) -> network.NetworkChanged:
+    return network.NetworkChanged(on, f"unreachable {{pods of {to}}}")
+
+
+POD_ROUTE_MISSING = Fault(
+    slug="pod_route_missing",
+    kind=_unreachable("first worker", "second worker"),
+    says="the first worker has no route to the pods of the second worker",
+    cause="pod-route-missing",
+    turns_red=(
+        "pod-to-pod[a pod on the first worker, second worker]",
+        "pod-to-pod[the first worker, second worker]",
+        _CALLED_EVERYWHERE,
+    ),
+    may_turn=_LOAD_BALANCED,
+)
+CONTROLLER_WITHOUT_POD_ROUTES = Fault(
+    slug="controller_without_pod_routes",
+    kind=Together(
+        (
+            _unreachable("first control-plane node", "first worker"),
+            _unreachable("first control-plane node", "second worker"),
+            _unreachable("first control-plane node", "second control-plane node"),
+        )
+    ),
+    says="the first control-plane node has no route to the pods of any other node",
+    cause="pod-route-missing",
+    turns_red=(
+        "pod-to-pod[a pod on the first worker, first control-plane node]",
+        "pod-to-pod[a pod on the first control-plane node, second worker]",
+        "pod-to-pod[a pod on the first control-plane node, second control-plane node]",
+        "pod-to-pod[the first control-plane node, first worker]",
+        _CALLED_EVERYWHERE,
+    ),
+    # The API VIP may be on the first control-plane node, whose API server then reaches no pods.
+    may_turn=(
+        *_LOAD_BALANCED,
+        "pod-to-pod[the API server, second worker]",
+        "networking/metallb",
+        "observability/metrics_server",
+    ),
+)
+PODS_OF_A_NODE_ISOLATED = Fault(
+    slug="pods_of_a_node_isolated",
+    kind=network.NetworkChanged(
+        "first worker",
+        "iptables filter FORWARD -s {pods of first worker} -d {pods of first worker} -j DROP",
+    ),
+    says="pods of the first worker do not reach each other",
+    cause="pods-filtered",
+    turns_red=("pod-to-pod[a pod on the first worker, first worker]", _CALLED_EVERYWHERE),
+    may_turn=_LOAD_BALANCED,
+)
+PODS_CLOSED_TO_THE_API = Fault(
+    slug="pods_closed_to_the_api",
+    kind=Together(
+        (
+            _unreachable("first control-plane node", "second worker"),
+            _unreachable("second control-plane node", "second worker"),
+            _unreachable("third control-plane node", "second worker"),
+        )
+    ),
+    says="no control-plane node has a route to the pods of the second worker",
+    cause="apiserver-to-pod-blocked",
+    turns_red=(
+        "pod-to-pod[the API server, second worker]",
+        "pod-to-pod[a pod on the first control-plane node, second worker]",
+        _CALLED_EVERYWHERE,
+    ),
+    may_turn=(*_LOAD_BALANCED, "networking/metallb", "observability/metrics_server"),
+)
+COREDNS_ABSENT = Fault(
+    slug="coredns_absent",
+    kind=kubernetes.scaled_down("coredns"),
+    says="cluster DNS has no pod",
+    cause="coredns-down",
+    turns_red=(
+        "pod-to-service[DNS name]",
+        "cluster-dns",
+        "pods-resolve-public-names",
+        "pods-resolve-owner-names",
+        BY_PRIMARY,
+        "bootstrap/second_run",  # it repairs this
+    ),
+    # Pods find PowerDNS, Vault, the identity provider and the Git server by their names.
+    may_turn=(*PUBLIC, "gitops/*", "secrets/*", "workloads-have-pods"),
+    shows=symptoms.gone("coredns"),
+)
+METRICS_SERVER_ABSENT = Fault(
+    slug="metrics_server_absent",
+    kind=kubernetes.scaled_down("metrics-server"),
+    says="metrics-server has no pod",
+    cause="metrics-api-down",
+    turns_red=("observability/metrics_server",),
+    may_turn=("workloads-have-pods",),
+    shows=symptoms.gone("metrics-server"),
+)
+ADVERTISED_ROUTE_MISSING = Fault(
+    slug="advertised_route_missing",
+    kind=network.NetworkChanged("vps", _ADVERTISED, value=None),
+    says="the VPS has lost the route that the control-plane nodes advertise",
+    cause="tailscale-bad-cidr",
+    turns_red=(
+        "vps-route-over-tailnet",
+        "route-covers-vips",
+        "tailnet-mtu",
+        "services-pool-auto-assigned",
+        "powerdns-answers-at-vip[the VPS, UDP]",
+        "powerdns-answers-at-vip[the VPS, TCP]",
+        "axfr-complete[the VPS]",
+        "websites-answer-visitor",
+        "vps-same-certificate",
+        "ingress-answers-at-vip[the VPS]",
+    ),
+    # No client on the internet reaches the cluster: single sign-on fails, too.
+    may_turn=PUBLIC,
+    alone=True,
+)
+TAILNET_WITH_LARGE_PACKETS = Fault(
+    slug="tailnet_with_large_packets",
+    kind=network.NetworkChanged("vps", "mtu tailnet0", value=1500),
+    says="the VPS' tailnet interface has an MTU of 1500 bytes",
+    cause="axfr-pmtud-blackhole",
+    turns_red=("tailnet-mtu",),
+)
+OPEN_TO_THE_WORLD = Fault(
+    slug="open_to_the_world",
+    kind=Together(
+        (
+            network.NetworkChanged("internet", _ADVERTISED, value="via {vantages.vps.address}"),
+            network.NetworkChanged("vps", "sysctl net.ipv4.ip_forward", value="1"),
+            network.NetworkChanged("vps", "iptables nat POSTROUTING -o tailnet0 -j MASQUERADE"),
+        )
+    ),
+    says="the VPS forwards packets from the public internet to the cluster",
+    cause="open-to-the-world",
+    turns_red=(
+        "api-vip-unreachable-from-internet",
+        "primary-unreachable-from-internet",
+    ),
+)
+CLUSTER_DNS_ASKS_ITSELF = Fault(
+    slug="cluster_dns_asks_itself",
+    kind=kubernetes.ObjectChanged(
+        kubernetes.beside("coredns", "v1 configmaps/*"),
+        {"data": {"Corefile": TextReplaced(((r"forward \. /etc/resolv.conf", "forward . 127.0.0.1"),))}},
+        rolls=kubernetes.workload("coredns"),
+    ),
+    says="cluster DNS forwards public names to itself",
+    cause="dns-forward-loop",
+    turns_red=("pods-resolve-public-names",),
+    # No pod finds the ACME authority.
+    may_turn=(*OTHERWISE, "identity/*", "platform/*"),
+    alone=True,
+)

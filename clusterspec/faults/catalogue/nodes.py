@@ -1,0 +1,287 @@
+"""Faults of nodes: power, kubelet, addresses, and their objects in the API."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from clusterspec.faults import reach, symptoms
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds import certificates, files, kubernetes, network, process
+from clusterspec.faults.kinds.together import Together
+from clusterspec.provisioning.target import Target
+
+_NODE = "/api/v1/nodes/{node}"
+_CONDITIONS = "nodes-without-pressure"
+_CONFIGURED = "/etc/kubernetes/kubelet.yaml"
+_SOFT = """evictionSoft: {nodefs.available: 99%}
+evictionSoftGracePeriod: {nodefs.available: 10h}
+evictionHard:"""
+_LOST_NODE = (
+    "cluster-certificates-valid[the kubelets]",
+    "kubelet-read-only-port",
+    "nodes-resolve-public-names",
+    "pods-resolve-public-names",
+    "anonymous-request-refused[the kubelet of every node, its pods]",
+    "nodes/kernel",
+    "ready-node-starts-pods",
+    "node-card-single-ipv4",
+    "pod-to-pod[a pod on the first worker, second worker]",
+    "pod-to-pod[a pod on the first control-plane node, second worker]",
+    "pod-to-pod[the first worker, second worker]",
+    "pod-to-pod[the API server, second worker]",
+    "pod-to-service",
+    "cluster-dns",
+    "reserved-address-on-request",
+    "services-pool-auto-assigned",
+    "observability/metrics_server",
+)
+"""Scenarios that need the kubelet of the second worker."""
+
+# Renews the node's lease, and does nothing else that a kubelet does.
+_HEARTBEAT = """
+while :; do
+  kubectl --kubeconfig=/etc/kubernetes/kubelet.conf patch lease "$(hostname)" --namespace=kube-node-lease \
+    --type=merge --patch="{\\"spec\\":{\\"renewTime\\":\\"$(date -u +%Y-%m-%dT%H:%M:%S.%6NZ)\\"}}"
+  sleep 4
+done
+"""
+
+
+def _second_address(on: str) -> network.NetworkChanged:
+    return network.NetworkChanged(on, "address {spare}/{prefix} dev {node.interface}")
+
+
+def _make_older(target: Target, file: Path) -> None:
+    """Write a copy of the kubelet that reports the version before."""
+    version = target.inventory.cluster.kubernetes_version
+    before = f"{version[:-1]}{(int(version[-1]) - 1) % 10}"  # of the same length, in the binary
+    content = (reach.lab(target).artifacts.bin / file.name).read_bytes()
+    file.write_bytes(content.replace(version.encode(), before.encode()))
+    file.chmod(0o755)
+
+
+WORKER_POWERED_OFF = Fault(
+    slug="worker_powered_off",
+    kind=process.PoweredOff(on="second worker"),
+    says="the second worker is powered off",
+    cause="node-powered-off",
+    turns_red=(
+        "nodes-ready",
+        _CONDITIONS,
+        "nodes-have-roles",  # a NotReady node is tainted
+        "units-converge-without-help",
+        *_LOST_NODE,
+    ),
+    shows=symptoms.not_ready("second worker"),
+    alone=True,
+)
+KUBELET_PAUSED = Fault(
+    slug="kubelet_paused",
+    kind=process.ProgramInterrupted("kubelet", on="second worker", by="pause"),
+    says="the kubelet of the second worker hangs",
+    cause="kubelet-hangs",
+    turns_red=(
+        "nodes-ready",
+        _CONDITIONS,
+        "nodes-have-roles",
+        *_LOST_NODE,
+    ),
+    shows=symptoms.not_ready("second worker"),
+    alone=True,
+)
+KUBELET_UNDEAD = Fault(
+    slug="kubelet_undead",
+    kind=Together(
+        (
+            process.ProgramAdded("heartbeat", on="second worker", script=_HEARTBEAT),
+            process.ProgramInterrupted("kubelet", on="second worker"),
+        )
+    ),
+    says="the kubelet of the second worker is down, but its lease is renewed: the node stays Ready",
+    cause="zombie-kubelet",
+    turns_red=_LOST_NODE,
+    shows=symptoms.unmeasured("second worker"),
+    alone=True,
+)
+EXTRA_ADDRESS_ON_INTERFACE = Fault(
+    slug="extra_address_on_interface",
+    kind=_second_address("first worker"),
+    says="the network card of the first worker has a second address",
+    cause="worker-dual-ip",
+    turns_red=(
+        "node-single-ipv4",
+        "node-card-single-ipv4",
+    ),
+)
+NODE_ADDRESS_CHANGED = Fault(
+    slug="node_address_changed",
+    kind=Together(
+        (
+            _second_address("second worker"),
+            files.command_line("second worker", "kubelet", ("--node-ip={address}", "--node-ip={spare}")),
+        )
+    ),
+    says="the second worker registers another address than the planned one",
+    cause="static-ip-lost",
+    # The API server then connects to the kubelet by an address that is not in its certificate.
+    turns_red=(
+        "nodes-have-addresses",
+        "node-card-single-ipv4",
+        "node-single-ipv4",
+    ),
+    may_turn=("nodes/*", "networking/*", "observability/*"),
+    alone=True,
+)
+NODE_CORDONED = Fault(
+    slug="node_cordoned",
+    kind=kubernetes.ObjectChanged(_NODE, {"spec": {"unschedulable": True}}, on="second worker"),
+    says="the second worker is cordoned",
+    cause="node-cordoned",
+    turns_red=("nodes-have-roles",),
+    # Scenarios that start a pod there through the scheduler.
+    may_turn=("nodes/kernel", "networking/cni", "networking/metallb", "storage/volumes"),
+)
+NODE_ROLE_MISSING = Fault(
+    slug="node_role_missing",
+    kind=kubernetes.ObjectChanged(
+        _NODE,
+        {"metadata": {"labels": {"node-role.kubernetes.io/control-plane": None}}},
+        on="third control-plane node",
+    ),
+    says="the third control-plane node lacks the label of its role",
+    cause="node-role-missing",
+    turns_red=("nodes-have-roles",),
+)
+KUBELET_OF_ANOTHER_VERSION = Fault(
+    slug="kubelet_of_another_version",
+    kind=Together(
+        (
+            files.FileMade("first worker", "root/kubelet", _make_older),
+            files.command_line("first worker", "kubelet", ("exec kubelet ", "exec /root/kubelet ")),
+        )
+    ),
+    says="the kubelet of the first worker is of an older version",
+    cause="kubelet-version-skew",
+    turns_red=("nodes-have-version",),
+)
+POD_RANGE_OUTSIDE = Fault(
+    slug="pod_range_outside",
+    kind=kubernetes.ObjectChanged(
+        _NODE,
+        {"spec": {"podCIDR": "192.168.254.0/24", "podCIDRs": ["192.168.254.0/24"]}},
+        on="third control-plane node",
+        anew=True,
+    ),
+    says="the third control-plane node is registered with a pod CIDR outside the pod network",
+    cause="pod-range-outside",
+    turns_red=("nodes-have-pod-network",),
+    # Its pods keep their addresses, to which the other nodes now have no route.
+    may_turn=(
+        "pod-to-service",
+        "observability/metrics_server",
+    ),
+)
+UNSAFE_SYSCTL_NOT_ALLOWED = Fault(
+    slug="unsafe_sysctl_not_allowed",
+    kind=files.FileChanged(
+        on="second worker",
+        paths=("/etc/kubernetes/kubelet.yaml",),
+        changes=((r"allowedUnsafeSysctls: .*", "allowedUnsafeSysctls: []"),),
+        restarts="kubelet",
+    ),
+    says="the kubelet of the second worker refuses the sysctl net.ipv4.tcp_mtu_probing",
+    cause="unsafe-sysctl-not-allowed",
+    turns_red=("node-sysctls",),
+)
+EVERY_SYSCTL_ALLOWED = Fault(
+    slug="every_sysctl_allowed",
+    kind=files.FileChanged(
+        on="second worker",
+        paths=("/etc/kubernetes/kubelet.yaml",),
+        changes=((r"allowedUnsafeSysctls: .*", 'allowedUnsafeSysctls: ["net.*"]'),),
+        restarts="kubelet",
+    ),
+    says="the kubelet of the second worker allows every net.* sysctl",
+    cause="every-sysctl-allowed",
+    turns_red=("node-sysctls",),
+)
+KUBE_PROXY_STOPPED = Fault(
+    slug="kube_proxy_stopped",
+    kind=process.ProgramInterrupted("kube-proxy", on="second worker"),
+    says="kube-proxy is down on the second worker",
+    cause="kubeproxy-replacement-off",
+    turns_red=(
+        "node-services-run",
+        "pod-to-service",
+    ),
+    # Only if the second worker announces the address.
+    may_turn=("services-pool-auto-assigned",),
+)
+PROGRAM_CRASHED = Fault(
+    slug="program_crashed",
+    kind=process.ProgramInterrupted("kube-proxy", on="first worker", by="crash"),
+    says="kube-proxy on the first worker has crashed and was started again",
+    cause="program-crashed",
+    turns_red=("bootstrap-without-crash",),
+)
+NODE_EXCLUDED = Fault(
+    slug="node_excluded",
+    kind=kubernetes.ObjectChanged(
+        _NODE,
+        {"metadata": {"labels": {"node.kubernetes.io/exclude-from-external-load-balancers": ""}}},
+        on="first worker",
+    ),
+    says="a label excludes the first worker from load balancing",
+    cause="node-excluded",
+    turns_red=("workers-announce-addresses",),
+    # Another node announces the addresses now.
+    may_turn=("networking/*",),
+)
+NODE_UNDER_PRESSURE = Fault(
+    slug="node_under_pressure",
+    kind=files.FileChanged(
+        on="second worker",
+        paths=(_CONFIGURED,),
+        changes=(("evictionHard:", _SOFT),),
+        restarts="kubelet",
+    ),
+    says="the second worker reports DiskPressure",
+    cause="node-under-pressure",
+    turns_red=(_CONDITIONS, "nodes-have-roles", "ready-node-starts-pods"),
+    may_turn=("nodes/*", "networking/*", "storage/volumes", "observability/*", "platform/*"),
+    shows=symptoms.reports("second worker", "DiskPressure"),
+    alone=True,
+)
+KUBELET_PORT_OPEN = Fault(
+    slug="kubelet_port_open",
+    kind=files.FileChanged(
+        on="first worker",
+        paths=(_CONFIGURED,),
+        changes=((r"\Z", "readOnlyPort: 10255\n"),),
+        restarts="kubelet",
+    ),
+    says="the kubelet of the first worker answers anonymous clients on its read-only port",
+    cause="kubelet-read-only-port",
+    turns_red=("kubelet-read-only-port",),
+)
+NODE_WITHOUT_RESOLVER = Fault(
+    slug="node_without_resolver",
+    kind=files.FileChanged(
+        on="first worker",
+        paths=("/etc/resolv.conf",),
+        changes=((r"nameserver \S+", "nameserver {spare}"),),
+    ),
+    says="the first worker has a resolver that does not exist",
+    cause="node-without-resolver",
+    turns_red=("nodes-resolve-public-names",),
+    may_turn=("platform/*",),
+)
+KUBELET_CERTIFICATE_ENDING = Fault(
+    slug="kubelet_certificate_ending",
+    kind=files.FileMade(
+        "first worker", "etc/kubernetes/pki/kubelet.crt", certificates.ending("shared/ca"), restarts="kubelet"
+    ),
+    says="the certificate of the first worker's kubelet expires in three days",
+    cause="cluster-certificate-ending",
+    turns_red=("cluster-certificates-valid[the kubelets]",),
+)

@@ -1,0 +1,123 @@
+"""Faults of the registry cache, the backups and the start order."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from clusterspec.faults import symptoms
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds import files, kubernetes
+from clusterspec.faults.kinds.patches import EACH, TextReplaced
+from clusterspec.faults.kinds.together import Together
+
+_HOSTS = "/etc/containerd/certs.d/{mirrored registry}/hosts.toml"
+_THROUGH = "new-image-through-cache"
+_FALLBACK = "mirrors-have-fallback"
+_SUSPENDED: dict[str, Any] = {"spec": {"suspend": True}}
+_SNAPSHOTS = tuple(f"/apis/batch/v1/namespaces/{{{store} snapshots}}" for store in ("etcd", "vault"))
+_NOTHING = TextReplaced(((r'mv "\$name\.new" "\$name"', 'rm "$name.new"; : >"$name"'),))
+_EMPTY = {"containers": {EACH: {"command": _NOTHING, "args": _NOTHING}}}
+
+
+def without_fallback(on: str) -> files.FileChanged:
+    """The mirror of these nodes falls back to the cache itself."""
+    change = (r'(?ms)^server = "[^"]*"$(.*?\[host\."([^"]+)"\])', r'server = "\2"\1')
+    return files.FileChanged(on=on, paths=(_HOSTS,), changes=(change,))
+
+
+REGISTRY_DOWN = Fault(
+    slug="registry_down",
+    kind=kubernetes.scaled_down("registry"),
+    says="the registry cache has no pod",
+    cause="registry-down",
+    turns_red=(_THROUGH,),
+    may_turn=(
+        "websites-answer-visitor",
+        "networking/vps_proxy_resilience",
+        "bootstrap/second_run",
+        # It injects this fault itself.
+        "platform/cache_down",
+        "workloads-have-pods",
+    ),
+    shows=symptoms.gone("registry"),
+)
+REGISTRY_MIRROR_SKIPPED = Fault(
+    slug="registry_mirror_skipped",
+    kind=files.FileChanged(on="first worker", paths=(_HOSTS,), changes=((r"(?s)\[host\..*", ""),)),
+    says="the first worker pulls from the upstream registry, not from the cache",
+    cause="mirror-skipped",
+    turns_red=(_THROUGH, _FALLBACK),
+)
+MIRROR_WITHOUT_UPSTREAM = Fault(
+    slug="mirror_without_upstream",
+    kind=without_fallback("second worker"),
+    says="the second worker's mirror falls back to the cache itself",
+    cause="mirror-without-fallback",
+    turns_red=(_FALLBACK, "pulls-without-cache"),
+)
+BACKUPS_OVERDUE = Fault(
+    slug="backups_overdue",
+    # Not the time of their last success, which the CronJob controller would restore at once.
+    kind=Together(tuple(kubernetes.ObjectChanged(job, _SUSPENDED) for job in _SNAPSHOTS)),
+    says="the CronJobs that take snapshots are suspended",
+    cause="backup-overdue",
+    turns_red=("platform/backups",),
+    may_turn=("bootstrap/second_run",),
+)
+SNAPSHOTS_EMPTY = Fault(
+    slug="snapshots_empty",
+    kind=Together(
+        tuple(
+            kubernetes.ObjectChanged(job, {"spec": {"jobTemplate": {"spec": {"template": {"spec": _EMPTY}}}}})
+            for job in _SNAPSHOTS
+        )
+    ),
+    says="the snapshots are empty files",
+    cause="backup-useless",
+    turns_red=("platform/restore_drill",),
+    may_turn=("bootstrap/second_run",),
+)
+NEEDS_ITSELF = Fault(
+    slug="needs_itself",
+    kind=Together(
+        (
+            kubernetes.ObjectAdded(
+                kubernetes.beside("external-secrets", "external-secrets.io/v1beta1 externalsecrets"),
+                {
+                    "apiVersion": "external-secrets.io/v1beta1",
+                    "kind": "ExternalSecret",
+                    "metadata": {"name": "in-a-circle"},
+                    "spec": {
+                        "refreshInterval": "1h",
+                        "secretStoreRef": {"kind": "ClusterSecretStore", "name": "{secret store}"},
+                        "target": {"name": "in-a-circle"},
+                        "data": [
+                            {"secretKey": "key", "remoteRef": {"key": "sso/gitea", "property": "client_id"}}
+                        ],
+                    },
+                },
+            ),
+            kubernetes.ObjectAdded(
+                kubernetes.beside("external-secrets", "apps/v1 deployments"),
+                kubernetes.unstarted(
+                    "external-secrets-beside",
+                    {"name": "beside", "envFrom": [{"secretRef": {"name": "in-a-circle"}}]},
+                ),
+            ),
+        )
+    ),
+    says="the External Secrets operator needs a Secret that it creates itself",
+    cause="dependson-cycle",
+    turns_red=("dependencies-acyclic",),
+    may_turn=("decisions/*", "workloads-have-pods"),
+)
+BACKUPS_RARE = Fault(
+    slug="backups_rare",
+    kind=Together(
+        tuple(kubernetes.ObjectChanged(job, {"spec": {"schedule": "0 0 1 1 *"}}) for job in _SNAPSHOTS)
+    ),
+    says="the CronJobs take a snapshot once a year",
+    cause="backup-schedule-rare",
+    turns_red=("platform/backups",),
+    may_turn=("bootstrap/second_run",),
+)

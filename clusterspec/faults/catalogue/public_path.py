@@ -1,0 +1,229 @@
+"""Faults of the public path: the VPS' proxy, and the ingress controller behind it."""
+
+from __future__ import annotations
+
+from clusterspec.faults import symptoms
+from clusterspec.faults.catalogue.names import NEW_WEBSITE, OTHERWISE, PUBLIC, VAULT_UI
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds import certificates, files, kubernetes, process
+from clusterspec.faults.kinds.patches import EACH, TextReplaced
+
+_VISITED = "websites-answer-visitor"
+_SAME = "vps-same-certificate"
+_OWN_SITES = "vps-own-sites"
+_LOGIN = "login-where-planned"
+_INGRESSES = kubernetes.beside("test-app", "networking.k8s.io/v1 ingresses/*")
+
+
+_NGINX = "nginx.ingress.kubernetes.io"
+
+
+def _ingress(name: str, host: str, path: str = "/", **annotations: str) -> kubernetes.ObjectAdded:
+    """Return a further Ingress with TLS for the Service of the test website."""
+    service = {"name": "{website service}", "port": {"number": 80}}
+    rule = {"path": path, "pathType": "Prefix", "backend": {"service": service}}
+    return kubernetes.ObjectAdded(
+        kubernetes.beside("test-app", "networking.k8s.io/v1 ingresses"),
+        {
+            "apiVersion": "networking.k8s.io/v1",
+            "kind": "Ingress",
+            "metadata": {"name": name, "annotations": annotations},
+            "spec": {
+                "ingressClassName": "{ingress.class_name}",
+                "tls": [{"hosts": [host], "secretName": f"{name}-tls"}],
+                "rules": [{"host": host, "http": {"paths": [rule]}}],
+            },
+        },
+    )
+
+
+def _proxy(*changes: tuple[str, str]) -> files.FileChanged:
+    return files.FileChanged(
+        on="vps", paths=("/etc/nginx/nginx.conf",), changes=changes, restarts="{vps.proxy}"
+    )
+
+
+SNI_TERMINATED_AT_VPS = Fault(
+    slug="sni_terminated_at_vps",
+    kind=_proxy((r"\.{cluster.domain} cluster;", ".{cluster.domain} own_sites;")),
+    says="the VPS terminates the TLS of the cluster's websites",
+    cause="sni-terminated-at-vps",
+    turns_red=(_SAME, _VISITED, NEW_WEBSITE, VAULT_UI),
+    may_turn=PUBLIC,
+)
+UNKNOWN_NAMES_PASSED_ON = Fault(
+    slug="unknown_names_passed_on",
+    kind=_proxy((r"default own_sites;", "default cluster;")),
+    says="the VPS forwards unknown names to the cluster",
+    cause="unknown-sni-leaks",
+    turns_red=("vps-answers-itself", _OWN_SITES),
+    shows=symptoms.passed_on(),
+)
+VPS_PROXY_STOPPED = Fault(
+    slug="vps_proxy_stopped",
+    kind=process.ProgramInterrupted("{vps.proxy}", on="vps"),
+    says="the proxy on the VPS is stopped",
+    cause="vps-proxy-down",
+    turns_red=(
+        _VISITED,
+        _SAME,
+        _OWN_SITES,
+        "vps-http-not-forwarded",
+        NEW_WEBSITE,
+        "networking/vps_proxy_resilience",
+    ),
+    may_turn=PUBLIC,
+)
+HTTP_PASSED_ON = Fault(
+    slug="http_passed_on",
+    kind=_proxy(
+        (
+            r'return 404 "no site of this machine is served without TLS\\n";',
+            "location / { proxy_set_header Host $host; proxy_pass http://{vips.ingress}; }",
+        )
+    ),
+    says="the VPS forwards plain HTTP to the cluster",
+    cause="http-passed-on",
+    turns_red=("vps-http-not-forwarded",),
+)
+INGRESS_ABSENT = Fault(
+    slug="ingress_absent",
+    kind=kubernetes.scaled_down("ingress"),
+    says="the ingress controller has no pod",
+    cause="ingress-down",
+    turns_red=(
+        "ingress-replicas-spread",
+        "ingress-answers-at-vip",
+        "ingress-unknown-host",
+        "ingress-http-redirect",
+        _VISITED,
+        _SAME,
+        NEW_WEBSITE,
+    ),
+    may_turn=(*PUBLIC, "workloads-have-pods"),
+    shows=symptoms.gone("ingress"),
+)
+INGRESS_CLASS_NOT_DEFAULT = Fault(
+    slug="ingress_class_not_default",
+    kind=kubernetes.ObjectChanged(
+        "/apis/networking.k8s.io/v1/ingressclasses/{ingress.class_name}",
+        {"metadata": {"annotations": {"ingressclass.kubernetes.io/is-default-class": "false"}}},
+    ),
+    says="no IngressClass is the default",
+    cause="ingress-class-not-default",
+    turns_red=("ingress-class-default",),
+)
+WEBSITE_WITHOUT_TLS = Fault(
+    slug="website_without_tls",
+    kind=kubernetes.ObjectChanged(_INGRESSES, {"spec": {"tls": None}}),
+    says="the Ingress of the test website has no TLS",
+    cause="ingress-without-tls",
+    turns_red=("ingress-for-every-website", "ingress-unknown-host", _VISITED),
+    # cert-manager deletes the website's Certificate.
+    may_turn=(*OTHERWISE, "networking/vps_proxy_resilience"),
+    shows=symptoms.chain("test-app", by=""),
+)
+WEBSITE_WITHOUT_ROOT = Fault(
+    slug="website_without_root",
+    kind=kubernetes.ObjectChanged(
+        _INGRESSES,
+        {
+            "spec": {
+                "rules": {
+                    EACH: {"http": {"paths": {EACH: {"path": TextReplaced(((r"^/$", "/elsewhere"),))}}}}
+                }
+            }
+        },
+    ),
+    says='the Ingress of the test website does not have the path "/"',
+    cause="ingress-without-root",
+    turns_red=(_VISITED,),
+    may_turn=("bootstrap/*", "networking/vps_proxy_resilience"),
+)
+CLIENTS_FILTERED = Fault(
+    slug="clients_filtered",
+    kind=kubernetes.ObjectChanged(
+        _INGRESSES,
+        {"metadata": {"annotations": {f"{_NGINX}/whitelist-source-range": "{cluster.node_network}"}}},
+    ),
+    says="an Ingress accepts addresses of the node network only, which every client of the VPS has",
+    cause="client-addresses-hidden",
+    turns_red=("ingress-without-address-filter",),
+    may_turn=("bootstrap/second_run",),
+)
+UPLOADS_LIMITED = Fault(
+    slug="uploads_limited",
+    kind=kubernetes.ObjectChanged(
+        kubernetes.beside("gitea", "networking.k8s.io/v1 ingresses/*"),
+        # Traefik, the lab's ingress controller, has a limit only where it buffers requests, as nginx does by default.
+        {
+            "metadata": {
+                "annotations": {f"{_NGINX}/proxy-body-size": "1m", f"{_NGINX}/proxy-request-buffering": "on"}
+            }
+        },
+    ),
+    says="Gitea's Ingress accepts requests of up to 1 MB",
+    cause="upload-limit",
+    turns_red=("large-uploads-accepted",),
+    may_turn=("bootstrap/second_run",),
+)
+SAME_PATH_TWICE = Fault(
+    slug="same_path_twice",
+    kind=_ingress("the-same-again", "{services.test-app.host}"),
+    says="two Ingresses have the same host and path",
+    cause="ingress-path-twice",
+    turns_red=("ingress-paths-unique",),
+    may_turn=("bootstrap/second_run",),
+)
+UNPLANNED_HOST_PUBLIC = Fault(
+    slug="unplanned_host_public",
+    kind=_ingress("inside", "inside.{cluster.domain}", **{"cert-manager.io/cluster-issuer": "{acme.issuer}"}),
+    says="an Ingress makes a host public that the inventory does not plan",
+    cause="host-unplanned",
+    turns_red=("only-planned-hosts-public",),
+    may_turn=("bootstrap/second_run",),
+    shows=symptoms.public("inside.{cluster.domain}"),
+)
+LOGIN_MISSING = Fault(
+    slug="login_missing",
+    kind=kubernetes.ObjectChanged(_INGRESSES, {"metadata": {"annotations": {f"{_NGINX}/auth-url": None}}}),
+    says="an Ingress has lost its forward authentication",
+    cause="login-missing",
+    turns_red=(_LOGIN,),
+    may_turn=("bootstrap/second_run",),
+    shows=symptoms.served("{services.test-app.host}", "{login path}"),
+)
+PUBLIC_PATH_TOO_WIDE = Fault(
+    slug="public_path_too_wide",
+    kind=_ingress("reports", "{services.test-app.host}", "{login path}/reports"),
+    says="an Ingress without forward authentication has a path below one that needs a login",
+    cause="public-path-too-wide",
+    turns_red=(_LOGIN,),
+    may_turn=("bootstrap/second_run",),
+    shows=symptoms.served("{services.test-app.host}", "{login path}/reports"),
+)
+IDLE_CONNECTIONS_CUT = Fault(
+    slug="idle_connections_cut",
+    kind=_proxy((r"proxy_timeout 10m;", "proxy_timeout 5s;")),
+    says="the VPS closes connections that are idle for 5 seconds",
+    cause="idle-connections-cut",
+    turns_red=("idle-connection-kept",),
+    may_turn=("identity/*",),
+)
+PROXY_HEADER_SENT = Fault(
+    slug="proxy_header_sent",
+    kind=_proxy((r"ssl_preread on;", "ssl_preread on; proxy_protocol on;")),
+    says="the VPS sends a PROXY header, which the ingress controller does not expect",
+    cause="proxy-header-unexpected",
+    turns_red=(_VISITED, _SAME, _OWN_SITES, NEW_WEBSITE),
+    may_turn=(*PUBLIC, "networking/vps_proxy_resilience"),
+)
+VPS_CERTIFICATE_ENDING = Fault(
+    slug="vps_certificate_ending",
+    kind=files.FileMade(
+        "vps", "etc/nginx/own_sites.crt", certificates.ending("own-sites-ca"), restarts="{vps.proxy}"
+    ),
+    says="the certificate of the VPS' own websites expires in three days",
+    cause="vps-certificate-ending",
+    turns_red=("vps-own-certificates-valid",),
+)

@@ -1,0 +1,324 @@
+"""Faults of Vault, External Secrets, Reloader and sealed-secrets."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from clusterspec.faults import symptoms
+from clusterspec.faults.catalogue.names import VAULT_UI
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds import kubernetes, secrets
+from clusterspec.faults.kinds.together import Together
+
+_CONTROLLER = kubernetes.workload("sealed-secrets")
+_EXTERNAL_SECRETS = kubernetes.beside("gitea", "external-secrets.io/v1beta1 externalsecrets")
+_DEPLOYMENTS = kubernetes.beside("gitea", "apps/v1 deployments")
+_VAULT_CHANGE = "vault-change-reaches-pods"
+_STORES = "secret-stores-ready"
+_SYNCED = "external-secrets-synced"
+_ORDER = "bootstrap/second_run"
+
+
+def _external_secret(name: str, **spec: Any) -> kubernetes.ObjectAdded:
+    return kubernetes.ObjectAdded(
+        _EXTERNAL_SECRETS,
+        {
+            "apiVersion": "external-secrets.io/v1beta1",
+            "kind": "ExternalSecret",
+            "metadata": {"name": name},
+            "spec": {"target": {"name": name}, **spec},
+        },
+    )
+
+
+VAULT_SERVER_SEALED = Fault(
+    slug="vault_server_sealed",
+    kind=secrets.VaultSealed(1),
+    says="one of Vault's servers is sealed",
+    cause="vault-sealed",
+    turns_red=("vault-unsealed", "secrets/vault_resilience"),
+    may_turn=("secrets/vault", _STORES, _SYNCED, _VAULT_CHANGE, "identity/*", _ORDER),
+)
+VAULT_SEALED = Fault(
+    slug="vault_sealed",
+    kind=secrets.VaultSealed(2),
+    says="two of Vault's three servers are sealed, and the third has no quorum",
+    cause="vault-sealed",
+    turns_red=(
+        "secrets/vault",
+        "secrets/vault_resilience",
+        _STORES,
+        _SYNCED,
+        "cluster-has-vault-value",
+        "missing-vault-secret-not-invented",
+        _VAULT_CHANGE,
+        "identity/single_sign_on[Vault]",
+        "login-leads-to-provider[Vault]",
+        "login-requests-unique[Vault]",
+        "vault-restore",
+    ),
+    # The third server stays Ready as a standby, and serves the static pages of the UI.
+    may_turn=(VAULT_UI, "identity/*", "networking/public_path", "certificates/*", _ORDER),
+    shows=symptoms.unsynced("{secret store}", ready=False),
+)
+STORE_UNAUTHENTICATED = Fault(
+    slug="store_unauthenticated",
+    kind=kubernetes.ObjectChanged(
+        "/apis/external-secrets.io/v1beta1/clustersecretstores/{secret store}",
+        {"spec": {"provider": {"vault": {"auth": {"kubernetes": {"role": "unknown-role"}}}}}},
+    ),
+    says="the secret store uses a role that Vault does not have",
+    cause="store-unauthenticated",
+    turns_red=(
+        _STORES,
+        _SYNCED,
+        "missing-vault-secret-not-invented",
+        "vault-auth-method[kubernetes]",
+        _VAULT_CHANGE,
+    ),
+    may_turn=(_ORDER,),
+    shows=symptoms.unsynced("{secret store}", ready=False),
+)
+STORE_OF_KV_VERSION_1 = Fault(
+    slug="store_of_kv_version_1",
+    kind=kubernetes.ObjectChanged(
+        "/apis/external-secrets.io/v1beta1/clustersecretstores/{secret store}",
+        {"spec": {"provider": {"vault": {"version": "v1"}}}},
+    ),
+    says="the secret store reads Vault's secrets engine as KV version 1",
+    cause="store-kv-version",
+    turns_red=(_SYNCED, _VAULT_CHANGE),
+    may_turn=("secrets/external_secrets", _ORDER),
+    shows=symptoms.unsynced("{secret store}", ready=True, version="v1"),
+)
+SECRET_NOT_IN_VAULT = Fault(
+    slug="secret_not_in_vault",
+    kind=_external_secret(
+        "of-nothing",
+        refreshInterval="10s",
+        secretStoreRef={"kind": "ClusterSecretStore", "name": "{secret store}"},
+        data=[{"secretKey": "key", "remoteRef": {"key": "apps/missing", "property": "key"}}],
+    ),
+    says="an ExternalSecret refers to a path that Vault does not have",
+    cause="secret-not-synced",
+    turns_red=(_SYNCED,),
+    harmless=True,
+)
+EXTERNAL_SECRETS_ABSENT = Fault(
+    slug="external_secrets_absent",
+    kind=Together(
+        (
+            kubernetes.scaled_down("external-secrets"),
+            secrets.SecretOverwritten(kubernetes.beside("identity", "v1 secrets/identity-clients"), "gitea"),
+        )
+    ),
+    says="the External Secrets operator is scaled to zero, and a Secret from Vault was changed by hand",
+    cause="external-secrets-down",
+    turns_red=(
+        "cluster-has-vault-value",
+        "missing-vault-secret-not-invented",
+        _VAULT_CHANGE,
+    ),
+    # A refresh is overdue after two minutes.
+    may_turn=(_SYNCED, _ORDER, "workloads-have-pods"),
+    shows=symptoms.gone("external-secrets"),
+)
+GENERATOR_ROTATES = Fault(
+    slug="generator_rotates",
+    kind=Together(
+        (
+            _external_secret(
+                "regenerated",
+                refreshInterval="5s",
+                dataFrom=[
+                    {
+                        "sourceRef": {
+                            "generatorRef": {
+                                "apiVersion": "generators.external-secrets.io/v1alpha1",
+                                "kind": "Password",
+                                "name": "{credentials.gitea-admin.kubernetes_secret.name}",
+                            }
+                        }
+                    }
+                ],
+            ),
+            kubernetes.ObjectAdded(
+                _DEPLOYMENTS,
+                {
+                    "apiVersion": "apps/v1",
+                    "kind": "Deployment",
+                    "metadata": {"name": "regenerated"},
+                    "spec": {
+                        "replicas": 1,
+                        "selector": {"matchLabels": {"app": "regenerated"}},
+                        "template": {
+                            "metadata": {"labels": {"app": "regenerated"}},
+                            "spec": {
+                                "terminationGracePeriodSeconds": 0,
+                                "containers": [
+                                    {
+                                        "name": "user",
+                                        "image": "{image}",
+                                        "imagePullPolicy": "IfNotPresent",
+                                        "command": ["sleep", "infinity"],
+                                        "env": [
+                                            {
+                                                "name": "PASSWORD",
+                                                "valueFrom": {
+                                                    "secretKeyRef": {"name": "regenerated", "key": "password"}
+                                                },
+                                            }
+                                        ],
+                                    }
+                                ],
+                            },
+                        },
+                    },
+                },
+            ),
+        )
+    ),
+    says="a generator replaces a password every few seconds, and its pod keeps the first one",
+    cause="eso-generator-rotates",
+    turns_red=(
+        "generated-secrets-stable",
+        "no-outdated-generated-secret",
+    ),
+    may_turn=("platform/dependencies", "decisions/*", _ORDER),
+    shows=symptoms.drawn("{services.gitea.namespace}", "regenerated", seconds=15),
+)
+RESTARTER_ABSENT = Fault(
+    slug="restarter_absent",
+    kind=kubernetes.scaled_down("reloader"),
+    says="Reloader is scaled to zero",
+    cause="rotation-restarter-down",
+    turns_red=(
+        "pods-replaced-on-secret-change",
+        _VAULT_CHANGE,
+        "unchanged-pods-left-alone",
+    ),
+    may_turn=(_ORDER, "workloads-have-pods"),
+    shows=symptoms.gone("reloader"),
+)
+RESTART_NOT_ASKED = Fault(
+    slug="restart_not_asked",
+    kind=kubernetes.ObjectChanged(
+        kubernetes.workload("gitea"),
+        {"metadata": {"annotations": {"reloader.stakater.com/auto": None}}},
+    ),
+    says="an application with a Secret from Vault is not annotated for Reloader",
+    cause="secret-change-unheard",
+    turns_red=("vault-users-ask-for-restart",),
+    may_turn=(_ORDER,),
+)
+SEALING_KEY_RENEWED = Fault(
+    slug="sealing_key_renewed",
+    kind=secrets.SealingKeyAdded(instead=False),
+    says="the sealed-secrets controller has a newer key pair besides that of layer 00",
+    cause="sealing-key-renewed",
+    turns_red=("controller-serves-layer-00-certificate",),
+    may_turn=(_ORDER,),
+)
+CLUSTER_SEALING_KEY_REPLACED = Fault(
+    slug="cluster_sealing_key_replaced",
+    kind=secrets.SealingKeyAdded(instead=True),
+    says="the cluster has another sealing key pair than layer 00",
+    cause="sealedsecret-wrong-keypair",
+    turns_red=(
+        "controller-has-layer-00-key",
+        "controller-serves-layer-00-certificate",
+        "sealed-with-layer-00-opens",
+    ),
+    may_turn=("secrets/sealed_secrets", _ORDER),
+    # The controller reads its key pairs only when it starts.
+    shows=symptoms.runs(_CONTROLLER, secrets.YOUNGER),
+)
+SEALED_FOR_ANOTHER = Fault(
+    slug="sealed_for_another",
+    kind=kubernetes.ObjectAdded(
+        kubernetes.beside("sealed-secrets", "bitnami.com/v1alpha1 sealedsecrets"),
+        {
+            "apiVersion": "bitnami.com/v1alpha1",
+            "kind": "SealedSecret",
+            "metadata": {"name": "of-another-cluster"},
+            "spec": {"encryptedData": {"key": "AgBmb3JhbiBvdGhlciBjbHVzdGVy" * 24}},
+        },
+    ),
+    says="a SealedSecret was sealed for another cluster",
+    cause="sealedsecret-wrong-keypair",
+    turns_red=("sealed-secrets-open",),
+    may_turn=("sealed-values-kept",),  # it reports the same object, where the suite has the key of layer 00
+    harmless=True,
+)
+SEALED_SECRETS_ABSENT = Fault(
+    slug="sealed_secrets_absent",
+    kind=kubernetes.scaled_down("sealed-secrets"),
+    says="the sealed-secrets controller is scaled to zero",
+    cause="sealed-secrets-down",
+    turns_red=(
+        "controller-serves-layer-00-certificate",
+        "sealed-with-layer-00-opens",
+        "sealed-for-other-key-refused",
+        "sealed-for-other-name-refused",
+    ),
+    may_turn=(_ORDER, "workloads-have-pods"),
+    shows=symptoms.gone("sealed-secrets"),
+)
+SECRET_IN_THE_CLEAR = Fault(
+    slug="secret_in_the_clear",
+    kind=Together(
+        (
+            kubernetes.ObjectAdded(
+                kubernetes.beside("gitea", "v1 secrets"),
+                {
+                    "apiVersion": "v1",
+                    "kind": "Secret",
+                    "metadata": {"name": "plain-text"},
+                    # No service accepts it.
+                    "stringData": {"password": "a-password-that-opens-nothing"},
+                },
+            ),
+            kubernetes.ObjectAdded(
+                kubernetes.beside("gitea", "v1 configmaps"),
+                {
+                    "apiVersion": "v1",
+                    "kind": "ConfigMap",
+                    "metadata": {"name": "plain-text"},
+                    "data": {"settings": "password = a-password-that-opens-nothing"},
+                },
+            ),
+            kubernetes.ObjectAdded(
+                _DEPLOYMENTS,
+                kubernetes.unstarted(
+                    "plain-text",
+                    {"name": "user", "env": [{"name": "DB_PASSWORD", "value": "opens-nothing-either"}]},
+                ),
+            ),
+        )
+    ),
+    says="a ConfigMap and an environment variable contain passwords in plain text",
+    cause="secret-in-git",
+    turns_red=("secrets/no_literals",),
+    may_turn=("decisions/*", "workloads-have-pods"),
+)
+SECRET_NEVER_REFRESHED = Fault(
+    slug="secret_never_refreshed",
+    kind=_external_secret(
+        "copied-once",
+        refreshInterval="0",
+        secretStoreRef={"kind": "ClusterSecretStore", "name": "{secret store}"},
+        data=[{"secretKey": "key", "remoteRef": {"key": "sso/gitea", "property": "client_id"}}],
+    ),
+    says="an ExternalSecret has the refresh interval 0: it copies the value once",
+    cause="secret-never-refreshed",
+    turns_red=("external-secrets-refreshed",),
+    may_turn=(_ORDER,),
+)
+SEALED_VALUE_CHANGED = Fault(
+    slug="sealed_value_changed",
+    kind=secrets.SecretOverwritten("{sealed secret}"),
+    says="a Secret was changed by hand and differs from its SealedSecret",
+    cause="sealed-value-changed",
+    turns_red=("sealed-values-kept", "sealed-secrets-open"),
+    may_turn=(_ORDER,),
+)

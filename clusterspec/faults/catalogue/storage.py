@@ -1,0 +1,142 @@
+"""Faults of StorageClasses, PersistentVolumeClaims and the Deployments that mount them."""
+
+from __future__ import annotations
+
+from clusterspec.faults import symptoms
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds import kubernetes
+from clusterspec.faults.kinds.together import Together
+
+_CLAIMS = kubernetes.beside("storage", "v1 persistentvolumeclaims")
+
+
+def _claim(name: str, **spec: object) -> kubernetes.ObjectAdded:
+    spec = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Mi"}}, **spec}
+    return kubernetes.ObjectAdded(
+        _CLAIMS,
+        {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": name}, "spec": spec},
+    )
+
+
+def _mounting(name: str, strategy: str, **then: object) -> kubernetes.ObjectAdded:
+    """Return a single-replica Deployment that mounts the claim of its name. then: a change after its rollout."""
+    labels = {"app": name}
+    container = {
+        "name": "holder",
+        "image": "{image}",
+        "imagePullPolicy": "IfNotPresent",
+        "command": ["sleep", "infinity"],
+        "volumeMounts": [{"name": "data", "mountPath": "/data"}],
+    }
+    pod = {
+        "terminationGracePeriodSeconds": 0,
+        "containers": [container],
+        "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": name}}],
+    }
+    deployment = {
+        "replicas": 1,
+        "strategy": {"type": strategy},
+        "selector": {"matchLabels": labels},
+        "template": {"metadata": {"labels": labels}, "spec": pod},
+    }
+    return kubernetes.ObjectAdded(
+        kubernetes.beside("storage", "apps/v1 deployments"),
+        {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": name}, "spec": deployment},
+        then=then,
+    )
+
+
+def _held(name: str) -> tuple[kubernetes.ObjectAdded, ...]:
+    """Return a Deployment whose rollout hangs: its new pod waits for the volume of the old one."""
+    # The lab does not attach volumes: there only ReadWriteOncePod keeps two pods of one node from sharing one.
+    modes = ["ReadWriteOncePod"]
+    volume = {
+        "accessModes": modes,
+        "capacity": {"storage": "1Mi"},
+        "storageClassName": "",
+        "persistentVolumeReclaimPolicy": "Retain",
+        "hostPath": {"path": f"/var/lib/{name}", "type": "DirectoryOrCreate"},
+        "claimRef": {"namespace": "{services.storage.namespace}", "name": name},
+    }
+    return (
+        kubernetes.ObjectAdded(
+            "/api/v1/persistentvolumes",
+            {"apiVersion": "v1", "kind": "PersistentVolume", "metadata": {"name": name}, "spec": volume},
+        ),
+        _claim(name, accessModes=modes, storageClassName="", volumeName=name),
+        # With one replica and RollingUpdate, the old pod stays until the new one is Ready.
+        _mounting(
+            name,
+            "RollingUpdate",
+            spec={"template": {"metadata": {"annotations": {"clusterspec/rolled": "again"}}}},
+        ),
+    )
+
+
+SECOND_DEFAULT_CLASS = Fault(
+    slug="second_default_class",
+    kind=kubernetes.ObjectAdded(
+        "/apis/storage.k8s.io/v1/storageclasses",
+        {
+            "apiVersion": "storage.k8s.io/v1",
+            "kind": "StorageClass",
+            "metadata": {
+                "name": "fast",
+                "annotations": {"storageclass.kubernetes.io/is-default-class": "true"},
+            },
+            "provisioner": "clusterspec/absent",
+            "reclaimPolicy": "Delete",
+            "volumeBindingMode": "WaitForFirstConsumer",
+        },
+    ),
+    says="a second StorageClass is the default, with the reclaim policy Delete",
+    cause="second-default-class",
+    turns_red=("storage-class-default",),
+    # A claim gets the newer one of two defaults.
+    may_turn=(
+        "volume-keeps-data",
+        "volume-outlives-claim",
+    ),
+)
+PROVISIONER_ABSENT = Fault(
+    slug="provisioner_absent",
+    kind=Together(
+        (
+            kubernetes.scaled_down("storage"),
+            _claim("waiting"),
+            _mounting("waiting", "Recreate"),
+        )
+    ),
+    says="the storage provisioner has no pod, and a pod waits for its PersistentVolumeClaim",
+    cause="provisioner-down",
+    turns_red=(
+        "claims-bound-and-rwo",
+        "volume-keeps-data",
+        "volume-outlives-claim",
+    ),
+    may_turn=("bootstrap/second_run", "workloads-have-pods"),
+    shows=symptoms.gone("storage"),
+)
+RWO_ROLLED = Fault(
+    slug="rwo_rolled",
+    kind=Together(_held("held")),
+    says="a single-replica Deployment with a ReadWriteOncePod volume has the strategy RollingUpdate",
+    cause="rwo-rolling-deadlock",
+    turns_red=("rwo-recreate", "rollouts-finished"),
+    may_turn=("bootstrap/second_run",),
+    shows=symptoms.unscheduled("{services.storage.namespace}", "held"),
+)
+CLAIM_DELETED_IN_USE = Fault(
+    slug="claim_deleted_in_use",
+    kind=Together(
+        (
+            _claim("doomed"),
+            _mounting("doomed", "Recreate", metadata={"annotations": {"clusterspec/mounted": "true"}}),
+            kubernetes.DeletionRequested(f"{_CLAIMS}/doomed"),
+        )
+    ),
+    says="a PersistentVolumeClaim is deleted as soon as its pod ends",
+    cause="claim-deleted-in-use",
+    turns_red=("claims-not-deleted",),
+    may_turn=("bootstrap/second_run",),
+)

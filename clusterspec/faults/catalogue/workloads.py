@@ -1,0 +1,200 @@
+"""Faults that only the next pod, rollout or drain meets: quotas, webhooks, budgets, paused and idle workloads."""
+
+from __future__ import annotations
+
+from base64 import b64encode
+from typing import Any
+
+from clusterspec.faults import symptoms
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds import kubernetes
+from clusterspec.faults.kinds.certificates import made
+
+_ENDING = b64encode(made(["absent.clusterspec.invalid"], by="an authority", days=3)[0]).decode()
+_ORDER = "bootstrap/second_run"
+_ADMITTED = "next-pods-admitted"
+_WAITS: dict[str, Any] = {
+    "name": "waiting",
+    "imagePullPolicy": "IfNotPresent",
+    "command": ["sleep", "infinity"],
+}
+
+
+def _webhook(name: str, **webhook: Any) -> kubernetes.ObjectAdded:
+    """Return a configuration of one webhook, whose Service does not exist."""
+    service = {"namespace": "{services.gitea.namespace}", "name": "absent"}
+    complete = {
+        "name": f"{name}.clusterspec.invalid",
+        "admissionReviewVersions": ["v1"],
+        "sideEffects": "None",
+        "timeoutSeconds": 2,
+        **webhook,
+        "clientConfig": {"service": service, **webhook.get("clientConfig", {})},
+    }
+    return kubernetes.ObjectAdded(
+        "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations",
+        {
+            "apiVersion": "admissionregistration.k8s.io/v1",
+            "kind": "ValidatingWebhookConfiguration",
+            "metadata": {"name": f"clusterspec-fault-{name}"},
+            "webhooks": [complete],
+        },
+    )
+
+
+ROLLOUT_STUCK = Fault(
+    slug="rollout_stuck",
+    kind=kubernetes.ObjectAdded(
+        kubernetes.beside("test-app", "apps/v1 deployments"),
+        kubernetes.unstarted("never-updated", _WAITS, replicas=1),
+        then={"spec": {"template": {"spec": {"nodeSelector": {"clusterspec/fault": "nowhere"}}}}},
+    ),
+    says="the new pod of a Deployment never runs, and the old one serves on",
+    cause="rollout-stuck",
+    turns_red=("rollouts-finished",),
+    may_turn=(_ORDER,),
+)
+ROLLOUT_PAUSED = Fault(
+    slug="rollout_paused",
+    kind=kubernetes.ObjectChanged(kubernetes.workload("reloader"), {"spec": {"paused": True}}),
+    says="a Deployment is paused",
+    cause="rollout-paused",
+    turns_red=("rollouts-finished",),
+    may_turn=(_ORDER,),
+)
+WORKLOAD_IDLE = Fault(
+    slug="workload_idle",
+    kind=kubernetes.ObjectAdded(
+        kubernetes.beside("gitea", "apps/v1 deployments"), kubernetes.unstarted("forgotten", _WAITS)
+    ),
+    says="a Deployment is scaled to 0",
+    cause="workload-scaled-to-zero",
+    turns_red=("workloads-have-pods",),
+    may_turn=(_ORDER,),
+    harmless=True,
+)
+QUOTA_EXHAUSTED = Fault(
+    slug="quota_exhausted",
+    kind=kubernetes.ObjectAdded(
+        kubernetes.beside("gitea", "v1 resourcequotas"),
+        {
+            "apiVersion": "v1",
+            "kind": "ResourceQuota",
+            "metadata": {"name": "outgrown"},
+            "spec": {"hard": {"pods": "1"}},
+        },
+    ),
+    says="a ResourceQuota allows no further pod in a namespace",
+    cause="quota-exhausted",
+    turns_red=(_ADMITTED,),
+    may_turn=(_ORDER,),
+)
+ADMISSION_WEBHOOK_DEAD = Fault(
+    slug="admission_webhook_dead",
+    kind=_webhook(
+        "pods",
+        failurePolicy="Fail",
+        rules=[{"apiGroups": [""], "apiVersions": ["v1"], "resources": ["pods"], "operations": ["CREATE"]}],
+        namespaceSelector={"matchLabels": {"kubernetes.io/metadata.name": "{services.gitea.namespace}"}},
+    ),
+    says="an admission webhook for pods does not answer",
+    cause="admission-webhook-dead",
+    turns_red=(_ADMITTED,),
+    may_turn=(_ORDER,),
+)
+BUDGET_TOO_STRICT = Fault(
+    slug="budget_too_strict",
+    kind=kubernetes.ObjectAdded(
+        kubernetes.beside("test-app", "policy/v1 poddisruptionbudgets"),
+        {
+            "apiVersion": "policy/v1",
+            "kind": "PodDisruptionBudget",
+            "metadata": {"name": "never-any"},
+            "spec": {"minAvailable": "100%", "selector": {}},
+        },
+    ),
+    says="a PodDisruptionBudget allows no eviction",
+    cause="budget-blocks-drain",
+    turns_red=("budgets-allow-eviction",),
+    may_turn=(_ORDER,),
+)
+AGGREGATED_API_DEAD = Fault(
+    slug="aggregated_api_dead",
+    kind=kubernetes.ObjectAdded(
+        "/apis/apiregistration.k8s.io/v1/apiservices",
+        {
+            "apiVersion": "apiregistration.k8s.io/v1",
+            "kind": "APIService",
+            "metadata": {"name": "v1.absent.clusterspec.invalid"},
+            "spec": {
+                "group": "absent.clusterspec.invalid",
+                "version": "v1",
+                "groupPriorityMinimum": 100,
+                "versionPriority": 100,
+                "insecureSkipTLSVerify": True,
+                "service": {"namespace": "{services.gitea.namespace}", "name": "absent"},
+            },
+        },
+    ),
+    says="an aggregated API has no server",
+    cause="aggregated-api-dead",
+    turns_red=("aggregated-apis-available",),
+    # The namespace controller cannot list what is in a deleted namespace, and keeps it.
+    may_turn=("*",),
+    alone=True,
+)
+WEBHOOK_AUTHORITY_ENDING = Fault(
+    slug="webhook_authority_ending",
+    kind=_webhook(
+        "nothing",
+        failurePolicy="Ignore",
+        rules=[
+            {
+                "apiGroups": ["clusterspec.invalid"],
+                "apiVersions": ["*"],
+                "resources": ["*"],
+                "operations": ["CREATE"],
+            }
+        ],
+        clientConfig={"caBundle": _ENDING},
+    ),
+    says="the authority of a webhook expires in three days",
+    cause="cluster-certificate-ending",
+    turns_red=("cluster-certificates-valid[the webhooks' authorities]",),
+    may_turn=(_ORDER,),
+    harmless=True,
+)
+MEMORY_LIMIT_REACHED = Fault(
+    slug="memory_limit_reached",
+    kind=kubernetes.ObjectAdded(
+        kubernetes.beside("gitea", "v1 pods"),
+        {
+            "apiVersion": "v1",
+            "kind": "Pod",
+            "metadata": {"name": "hungry"},
+            "spec": {
+                "terminationGracePeriodSeconds": 0,
+                "volumes": [{"name": "once", "emptyDir": {}}],
+                "containers": [
+                    {
+                        **_WAITS,
+                        "image": "{image}",
+                        # Only at its first start: tail keeps the endless line in memory.
+                        "command": [
+                            "sh",
+                            "-c",
+                            "mkdir /once/done && exec tail /dev/zero; exec sleep infinity",
+                        ],
+                        "volumeMounts": [{"name": "once", "mountPath": "/once"}],
+                        "resources": {"limits": {"memory": "32Mi"}},
+                    }
+                ],
+            },
+        },
+    ),
+    says="a container has reached its memory limit, and runs again",
+    cause="out-of-memory",
+    turns_red=("none-out-of-memory",),
+    may_turn=("bootstrap/*",),
+    shows=symptoms.out_of_memory("hungry"),
+)

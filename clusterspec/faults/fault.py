@@ -1,0 +1,143 @@
+"""The definition of a fault: its effect, the scenarios that must fail, and how it is injected and mended.
+
+A fault has one of the kinds in `faults.kinds` and is a value in `faults.catalogue`, where `discover` finds it.
+`faults.injection` injects and mends faults, and records each one before it is injected.
+"""
+
+from __future__ import annotations
+
+import importlib
+import pkgutil
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from typing import Any, Protocol
+
+from clusterspec.diagnosis.scenario import Name
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.target import Target
+
+Memo = Mapping[str, Any]
+"""What ``mend`` needs, as JSON: another process can mend the fault with it alone. Never contains a secret."""
+
+
+class Kind(Protocol):
+    """One way to break a target. All methods but ``before`` are idempotent."""
+
+    @property
+    def places(self) -> frozenset[str]:
+        """What the fault changes: two faults with a common place cannot be in one target at the same time."""
+        ...
+
+    @property
+    def outlives_rebuild(self) -> bool:
+        """Whether the fault survives a rebuild of the target."""
+        ...
+
+    def available(self, target: Target) -> str | None:
+        """Return why the fault cannot be injected into this target, or None. Changes nothing."""
+        ...
+
+    def before(self, target: Target) -> Memo:
+        """Return what ``mend`` will need. Changes nothing.
+
+        Raises:
+            LookupError: the object of the fault does not have the expected state, or would not change.
+
+        """
+        ...
+
+    def break_(self, target: Target, memo: Memo) -> None:
+        """Inject the fault."""
+        ...
+
+    def mend(self, target: Target, memo: Memo) -> None:
+        """Mend the fault, even if it was injected only partly.
+
+        Raises:
+            OSError: it failed; a retry may succeed.
+            CannotObserve: likewise.
+
+        """
+        ...
+
+    def mended(self, target: Target, memo: Memo) -> bool:
+        """Return whether the original state is restored. Raises as ``mend``."""
+        ...
+
+
+@dataclass(frozen=True, slots=True)
+class Fault:
+    """One fault.
+
+    slug: its name, a past participle ("kubelet_paused").
+    kind: how it is injected.
+    says: its effect in one sentence, without a capital and a full stop.
+    cause: the slug of the incident that the report must name (`diagnosis.chapters`).
+    turns_red: the scenarios that must fail, as patterns of `diagnosis.scenario.Name.matches`. No other conformance
+        scenario may fail.
+    may_turn: scenarios that may also fail, depending on chance or on the current leader. One named here by its id need
+        not fail, even if ``turns_red`` has its whole feature.
+    shows: the symptom to wait for before scenarios run; None if the effect is immediate.
+    alone: its effect is so wide that no other fault can be recognised at the same time.
+    harmless: it only adds one object that nothing uses, so that `nightly/` may plant it in an owner's cluster.
+    """
+
+    slug: str
+    kind: Kind
+    says: str
+    cause: str
+    turns_red: tuple[str, ...]
+    may_turn: tuple[str, ...] = ()
+    shows: Gate[Target] | None = None
+    alone: bool = False
+    harmless: bool = False
+
+    def turns(self, scenario: Name) -> bool:
+        """Return whether this scenario must fail."""
+        found = [pattern for pattern in self.turns_red if scenario.matches(pattern)]
+        named = any(scenario.matches(pattern) for pattern in self.may_turn if _is_id(pattern))
+        return any(map(_is_id, found)) or (bool(found) and not named)
+
+    def spares(self, scenario: Name) -> bool:
+        """Return whether this scenario must pass."""
+        return not any(map(scenario.matches, (*self.turns_red, *self.may_turn)))
+
+
+def _is_id(pattern: str) -> bool:
+    return not {"/", "*"} & set(pattern.partition("[")[0])
+
+
+def discover() -> Mapping[str, Fault]:
+    """Return all faults of the catalogue by their slugs, sorted.
+
+    Raises:
+        ValueError: two faults have the same slug.
+
+    """
+    found: dict[str, Fault] = {}
+    for fault in _catalogue():
+        if fault.slug in found:
+            raise ValueError(f"two faults are called {fault.slug!r}")
+        found[fault.slug] = fault
+    return dict(sorted(found.items()))
+
+
+def relation() -> Mapping[str, tuple[str, ...]]:
+    """Return the patterns of scenarios that may fail, by the slug of the cause."""
+    found: dict[str, tuple[str, ...]] = {}
+    for fault in discover().values():
+        found[fault.cause] = (*found.get(fault.cause, ()), *fault.turns_red, *fault.may_turn)
+    return found
+
+
+def causes(scenario: Name) -> tuple[str, ...]:
+    """Return the causes of the faults with which a scenario must fail."""
+    return tuple(dict.fromkeys(each.cause for each in discover().values() if each.turns(scenario)))
+
+
+def _catalogue() -> Iterator[Fault]:
+    from clusterspec.faults import catalogue  # noqa: PLC0415 - its modules import this one
+
+    for module in sorted(pkgutil.iter_modules(catalogue.__path__), key=lambda each: each.name):
+        held = vars(importlib.import_module(f"{catalogue.__name__}.{module.name}"))
+        yield from (value for value in held.values() if isinstance(value, Fault))

@@ -1,0 +1,62 @@
+"""The hosts of a fault: "first worker", "every control-plane node", "vps"."""
+
+from __future__ import annotations
+
+from clusterspec.faults import reach
+from clusterspec.provisioning.target import Target
+
+_ORDINALS = ("first", "second", "third")
+OUTSIDE = ("gateway", "vps", "internet", "parent", "workstation")
+"""The hosts of a lab outside the cluster."""
+
+
+def select(target: Target, which: str) -> tuple[str, ...]:
+    """Return the names of these hosts.
+
+    Raises:
+        LookupError: the target has no such host.
+
+    """
+    control_plane = tuple(node.name for node in target.inventory.controlplanes)
+    workers = tuple(node.name for node in target.inventory.workers)
+    if which in OUTSIDE:
+        return (which,)
+    groups = {"control-plane node": control_plane, "worker": workers, "node": (*control_plane, *workers)}
+    ordinal, _, role = which.partition(" ")
+    group = groups.get(role, ())
+    if ordinal == "every" and group:
+        return group
+    if ordinal == "last" and group:
+        return (group[-1],)
+    if ordinal in _ORDINALS and _ORDINALS.index(ordinal) < len(group):
+        return (group[_ORDINALS.index(ordinal)],)
+    raise LookupError(f"{target.name} has no host {which!r}")
+
+
+def one(target: Target, which: str) -> str:
+    """Return the name of one host. Raises LookupError if there are several."""
+    names = select(target, which)
+    if len(names) != 1:
+        raise LookupError(f"{which!r} means {len(names)} hosts, not one")
+    return names[0]
+
+
+def address(target: Target, name: str) -> str:
+    """Return the planned address of a node. Raises LookupError for other hosts."""
+    for node in target.inventory.nodes:
+        if node.name == name:
+            return str(node.address)
+    raise LookupError(f"{target.name} has no node {name!r}")
+
+
+def vip_holder(target: Target) -> str:
+    """Return the control-plane node that holds the API VIP. Raises LookupError if it is not exactly one."""
+    vip = f" {target.inventory.vips.api}/"
+    holders = [
+        node.name
+        for node in target.inventory.controlplanes
+        if vip in reach.within(target, node.name, "ip", "-4", "-oneline", "address")
+    ]
+    if len(holders) != 1:
+        raise LookupError(f"the API VIP is held by {', '.join(holders) or 'no node'}")
+    return holders[0]

@@ -1,0 +1,226 @@
+"""Inject a fault and mend it. The journal records it first, so that a later run can mend it."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+from collections.abc import Callable, Generator, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TypeVar
+
+from clusterspec.faults import journal as journals
+from clusterspec.faults import reach
+from clusterspec.faults.fault import Fault, Memo, discover
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.waiting import SILENT, NeverHappened, Patience, Progress, eventually
+from clusterspec.provisioning.target import Target
+
+SHOWS = Patience(within=90.0)
+"""How long the symptom of a fault may take to appear."""
+MENDS = Patience(within=180.0, hold=1.0)
+"""How long the restoration may take."""
+_BESIDE, _ONCE = Patience(within=30.0, every=1.0), Patience(within=0.0)
+"""Beside other faults: one of them may restart the kubelet or the proxy through which this one is injected."""
+T = TypeVar("T")
+
+
+class CannotInject(Exception):
+    """The fault was not injected, so the run would prove nothing; the text says why."""
+
+
+@dataclass(frozen=True, slots=True)
+class Injected:
+    """A fault that is in the target now."""
+
+    fault: Fault
+    memo: Memo
+
+
+def journal_of(target: Target) -> Path:
+    """Return the folder of this target's journal, independent of the folder of the run.
+
+    For a lab it is in layer 00, so that it survives a rebuild: faults of layer 00 then still exist, and all others do
+    not.
+    """
+    lab = reach.lab_of(target)
+    if lab is not None:
+        return lab.persistent / "faults"
+    state = os.environ.get("XDG_STATE_HOME") or str(Path.home() / ".local/state")
+    return Path(state) / "clusterspec/faults" / target.identity
+
+
+@contextlib.contextmanager
+def injected(
+    fault: Fault, target: Target, journal: Path, *, progress: Progress = SILENT, again: Patience = _ONCE
+) -> Generator[Injected]:
+    """Inject a fault for the time of the block. The caller checks the target's health before and after.
+
+    again: how long a step of the injection is repeated while the target does not answer.
+
+    Raises:
+        CannotInject: the fault cannot be injected here, or had no effect; the target is unchanged.
+        NeverHappened: it could not be mended. It remains in the journal, and ``mend_leftovers`` tries again.
+        NeverObserved: likewise, because the target could not be observed.
+
+    """
+    memo = _step(lambda: _before(fault, target), f"{fault.slug} cannot be injected", again)
+    with contextlib.ExitStack() as stack:
+        try:
+            entry = stack.enter_context(journals.entry(journal, fault.slug, memo, target.identity))
+        except FileExistsError as error:
+            raise CannotInject(f"{fault.slug} is in the target already: see {error.filename2}") from error
+        try:
+            _step(
+                lambda: fault.kind.break_(target, memo), f"{fault.slug} could only be injected in part", again
+            )
+            _felt(fault, target, progress)
+            yield Injected(fault, memo)
+        finally:
+            mend(fault, target, memo, progress=progress)
+            entry.forget()
+
+
+@contextlib.contextmanager
+def all_injected(
+    faults: Sequence[Fault], target: Target, journal: Path, *, progress: Callable[[str], Progress]
+) -> Generator[None]:
+    """Inject faults without a common place for the time of the block, side by side: most of it is waiting.
+
+    progress: for the slug of a fault. Raises as ``injected``; the other faults are mended then.
+    """
+    again = _BESIDE if len(faults) > 1 else _ONCE
+    blocks = [
+        injected(fault, target, journal, progress=progress(fault.slug), again=again) for fault in faults
+    ]
+    with ThreadPoolExecutor(max_workers=max(len(blocks), 1)) as pool:
+        begun = [pool.submit(block.__enter__) for block in blocks]
+        try:
+            for each in begun:
+                each.result()
+            yield
+        finally:
+            there = [block for block, each in zip(blocks, begun, strict=True) if each.exception() is None]
+            for end in [pool.submit(block.__exit__, None, None, None) for block in there]:
+                end.result()
+
+
+def mend(fault: Fault, target: Target, memo: Memo, *, progress: Progress = SILENT) -> None:
+    """Mend a fault; return when the original state is restored and the symptom has gone.
+
+    Raises:
+        NeverHappened: every attempt failed.
+        NeverObserved: likewise, because the target could not be observed.
+
+    """
+    undone = False
+
+    def attempt() -> bool:
+        nonlocal undone
+        try:
+            if not undone:
+                fault.kind.mend(target, memo)
+                undone = True
+            return fault.kind.mended(target, memo)
+        except OSError as error:
+            raise CannotObserve(f"the end of {fault.slug}", "this machine", str(error)) from error
+
+    eventually(
+        attempt, bool, expected=f"{fault.slug} is mended ({fault.says})", patience=MENDS, progress=progress
+    )
+    if fault.shows is not None:
+        eventually(
+            lambda: _shows(fault, target),
+            lambda shows: not shows,
+            expected=f"the symptom has gone: {fault.shows.expected}",
+            patience=MENDS,
+            progress=progress,
+        )
+    reach.forget_deaths(target)
+
+
+def mend_leftovers(target: Target, journal: Path, *, progress: Progress = SILENT) -> tuple[str, ...]:
+    """Mend the faults that killed runs left, the latest first; return their slugs. Faults of running runs remain.
+
+    After a rebuild of the lab, its faults are only removed from the journal: mending them would write values of the old
+    cluster into the new one.
+
+    Raises:
+        CannotInject: the journal names an unknown fault, or one could not be mended; its entry remains.
+
+    """
+    known = discover()
+    done: list[str] = []
+    with journals.abandoned(journal) as entries:
+        for entry in entries:
+            if entry.fault not in known:
+                raise CannotInject(f"{entry.file} names a fault that is not in the catalogue")
+            fault = known[entry.fault]
+            if entry.identity in {"", target.identity} or fault.kind.outlives_rebuild:
+                _mend_leftover(fault, target, entry, progress)
+                done.append(entry.fault)
+            entry.forget()
+    return tuple(done)
+
+
+def _mend_leftover(fault: Fault, target: Target, entry: journals.Entry, progress: Progress) -> None:
+    try:
+        mend(fault, target, entry.memo, progress=progress)
+    except (AssertionError, CannotObserve, LookupError, ValueError) as error:
+        why = str(error).partition("\n")[0]
+        raise CannotInject(
+            f"{fault.slug}, which an earlier run left in the target, could not be mended: {why}\n"
+            f"to do: see {entry.file}; for a lab, `make lab-down` removes it together with its faults"
+        ) from error
+
+
+def _before(fault: Fault, target: Target) -> Memo:
+    if why := fault.kind.available(target):
+        raise LookupError(why)
+    if fault.shows is not None and _shows(fault, target):
+        raise CannotInject(
+            f"{fault.slug} would change nothing: its symptom exists already: {fault.shows.expected}"
+        )
+    return fault.kind.before(target)
+
+
+def _step(do: Callable[[], T], failure: str, again: Patience) -> T:
+    """Return the result of a step that may be repeated. Raises CannotInject, which begins with ``failure``."""
+    errors: list[Exception] = []
+
+    def attempt() -> tuple[T, ...]:
+        try:
+            return (do(),)
+        except (CannotObserve, OSError) as error:
+            errors.append(error)
+            return ()
+        except (LookupError, NeverHappened) as error:
+            raise CannotInject(f"{failure}: {error}") from error
+
+    try:
+        return eventually(attempt, bool, expected="the target answers", patience=again)[0]
+    except NeverHappened:
+        raise CannotInject(f"{failure}: {errors[-1]}") from errors[-1]
+
+
+def _felt(fault: Fault, target: Target, progress: Progress) -> None:
+    if fault.shows is None:
+        return
+    try:
+        eventually(
+            lambda: _shows(fault, target),
+            bool,
+            expected=fault.shows.expected,
+            patience=SHOWS,
+            progress=progress,
+        )
+    except (NeverHappened, CannotObserve) as never:
+        raise CannotInject(f"{fault.slug} was injected, but had no effect: {never}") from never
+
+
+def _shows(fault: Fault, target: Target) -> bool:
+    try:
+        return fault.shows is not None and fault.shows.holds(target)
+    except OSError as error:  # a program failed, as etcdctl does during an election
+        raise CannotObserve(f"the symptom of {fault.slug}", "this machine", str(error)) from error

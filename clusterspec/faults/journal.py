@@ -1,0 +1,93 @@
+"""The journal of injected faults: one small file per fault, written before the injection.
+
+The process that injects a fault holds a lock on its file. A file without a lock was left by an ended process, so that
+faults of other running processes are never touched.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import json
+import os
+import re
+from collections.abc import Generator
+from dataclasses import dataclass
+from datetime import UTC, datetime
+from pathlib import Path
+from typing import Any
+
+from clusterspec.faults.fault import Memo
+
+_SLUG = re.compile(r"[a-z0-9_]+")
+
+
+@dataclass(frozen=True, slots=True)
+class Entry:
+    """One fault that is in the target, or was about to be.
+
+    started: ISO 8601, UTC. identity: of the cluster; "" if unknown.
+    """
+
+    file: Path
+    fault: str
+    memo: Memo
+    started: str
+    identity: str = ""
+
+    def forget(self) -> None:
+        """Remove the entry of a mended fault."""
+        self.file.unlink(missing_ok=True)
+        with contextlib.suppress(OSError):
+            self.file.parent.rmdir()  # fails while it contains other entries
+
+
+@contextlib.contextmanager
+def entry(folder: Path, fault: str, memo: Memo, identity: str = "") -> Generator[Entry]:
+    """Write one entry and hold its lock; the file remains until ``forget``.
+
+    Raises:
+        FileExistsError: the same fault is in the target already.
+
+    """
+    if not _SLUG.fullmatch(fault):
+        raise ValueError(f"{fault!r} is not a valid name of a fault")
+    folder.mkdir(parents=True, exist_ok=True, mode=0o700)
+    now = datetime.now(UTC).isoformat(timespec="seconds")
+    made = Entry(folder / f"{fault}.json", fault, memo, now, identity)
+    said = {"fault": made.fault, "started": made.started, "identity": identity, "memo": memo}
+    text = json.dumps(said, indent=1)
+    # Written and locked under a temporary name: no process sees a partial entry, or one without a lock.
+    fresh = folder / f".{fault}.{os.getpid()}"
+    with fresh.open("w", encoding="utf-8") as file:
+        fcntl.flock(file, fcntl.LOCK_EX)
+        file.write(text)
+        file.flush()
+        os.fsync(file.fileno())
+        try:
+            os.link(fresh, made.file)
+        finally:
+            fresh.unlink()
+        yield made
+
+
+@contextlib.contextmanager
+def abandoned(folder: Path) -> Generator[tuple[Entry, ...]]:
+    """Lock the entries without an owner, the latest first, until the end of the block."""
+    with contextlib.ExitStack() as held:
+        taken = [found for file in sorted(folder.glob("*.json")) if (found := _take(held, file))]
+        yield tuple(sorted(taken, key=lambda each: each.started, reverse=True))
+
+
+def _take(held: contextlib.ExitStack, file: Path) -> Entry | None:
+    with contextlib.ExitStack() as mine:
+        try:
+            handle = mine.enter_context(file.open(encoding="utf-8"))
+            fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except (FileNotFoundError, BlockingIOError):
+            return None  # just removed, or locked by another process
+        if not file.exists():
+            return None
+        data: dict[str, Any] = json.load(handle)
+        held.push(mine.pop_all())
+        return Entry(file, data["fault"], data["memo"], data["started"], data.get("identity", ""))

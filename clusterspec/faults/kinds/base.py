@@ -1,0 +1,137 @@
+"""The common part of the kinds: the memo, the order of steps, and the suspension of controllers that would reconcile.
+
+The protected methods of a kind each concern one place: the path of an object, the name of a host, or "" if there is
+only one. They return JSON for the memo.
+"""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from collections.abc import Iterable
+from typing import Any
+
+from clusterspec.faults import reach
+from clusterspec.faults.fault import Memo
+from clusterspec.provisioning.target import Target
+
+
+class Harm(ABC):
+    """A change of one or more places. By default it needs a lab."""
+
+    __slots__ = ()
+
+    @property
+    def outlives_rebuild(self) -> bool:
+        """Whether the fault survives a rebuild of the target; most do not."""
+        return False
+
+    @property
+    def places(self) -> frozenset[str]:
+        """The places of `Kind.places`; by default none that another fault could change too."""
+        return frozenset()
+
+    def available(self, target: Target) -> str | None:
+        """Return why the fault cannot be injected into this target, or None. Changes nothing."""
+        try:
+            return self._why_not(target)
+        except LookupError as missing:
+            return str(missing)
+
+    def _why_not(self, target: Target, /) -> str | None:
+        """Likewise. Raises LookupError if the target lacks the object of the fault."""
+        return None if reach.lab_of(target) else reach.NO_MACHINES
+
+    def before(self, target: Target) -> Memo:
+        """Return the memo: the state of each place, and the reconcilers to suspend."""
+        was = {at: self._look(target, at) for at in self._where(target)}
+        if not was:
+            raise LookupError(f"{target.name} has nothing that {self} could change")
+        reconcilers = [found for at in was for found in self._reconcilers(target, at)]
+        return {"was": was, "held": reconcilers}
+
+    def break_(self, target: Target, memo: Memo) -> None:
+        """Suspend the reconcilers, then change each place."""
+        for reconciler in memo["held"]:
+            self._hold_off(target, reconciler)
+        for at, was in memo["was"].items():
+            self._harm(target, at, was)
+
+    def mend(self, target: Target, memo: Memo) -> None:
+        """Restore each place, then resume the reconcilers."""
+        for at, was in memo["was"].items():
+            self._undo(target, at, was)
+        for reconciler in memo["held"]:
+            self._release(target, reconciler)
+
+    def mended(self, target: Target, memo: Memo) -> bool:
+        """Return whether every place has its original state."""
+        return all(self._undone(target, at, was) for at, was in memo["was"].items())
+
+    def _where(self, _target: Target, /) -> Iterable[str]:
+        return ("",)
+
+    def _look(self, _target: Target, _at: str, /) -> Any:
+        """Return what is needed to restore a place. Raises LookupError if it does not have the expected state."""
+        return None
+
+    @abstractmethod
+    def _harm(self, target: Target, at: str, was: Any, /) -> None:
+        """Change one place; idempotent."""
+
+    @abstractmethod
+    def _undo(self, target: Target, at: str, was: Any, /) -> None:
+        """Restore one place, even after a partial change."""
+
+    @abstractmethod
+    def _undone(self, target: Target, at: str, was: Any, /) -> bool:
+        """Return whether a place has its original state."""
+
+    def _reconcilers(self, _target: Target, _at: str, /) -> Iterable[Any]:
+        """Return, as JSON, the controllers that would reconcile a place."""
+        return ()
+
+    def _hold_off(self, _target: Target, _reconciler: Any, /) -> None:  # noqa: B027 - most have none
+        """Suspend the reconciler; idempotent."""
+
+    def _release(self, _target: Target, _reconciler: Any, /) -> None:  # noqa: B027 - most have none
+        """Resume the reconciler; idempotent."""
+
+
+class Change(Harm):
+    """A value that is replaced, and written back afterwards."""
+
+    __slots__ = ()
+
+    @abstractmethod
+    def _read(self, target: Target, at: str, /) -> Any:
+        """Return the value of a place, as JSON."""
+
+    @abstractmethod
+    def _alter(self, target: Target, at: str, was: Any, /) -> Any:
+        """Return the changed value."""
+
+    @abstractmethod
+    def _write(self, target: Target, at: str, value: Any, /) -> None:
+        """Write a value; idempotent."""
+
+    def _settled(self, _target: Target, _at: str, /) -> bool:
+        """Return whether the written value is in effect."""
+        return True
+
+    def _same(self, one: Any, other: Any, /) -> bool:
+        return bool(one == other)
+
+    def _look(self, target: Target, at: str, /) -> Any:
+        was = self._read(target, at)
+        if self._same(self._alter(target, at, was), was):
+            raise LookupError(f"{at or self} has nothing that would change")
+        return was
+
+    def _harm(self, target: Target, at: str, was: Any, /) -> None:
+        self._write(target, at, self._alter(target, at, was))
+
+    def _undo(self, target: Target, at: str, was: Any, /) -> None:
+        self._write(target, at, was)
+
+    def _undone(self, target: Target, at: str, was: Any, /) -> bool:
+        return self._same(self._read(target, at), was) and self._settled(target, at)

@@ -1,0 +1,66 @@
+"""Members and alarms of etcd, by etcdctl."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import dataclass
+
+from clusterspec.faults import reach
+from clusterspec.faults.kinds.base import Harm
+from clusterspec.faults.words import filled
+from clusterspec.probes.cluster.etcd import endpoint
+from clusterspec.provisioning.target import Target
+
+
+@dataclass(frozen=True, slots=True)
+class MemberAdded(Harm):
+    """etcd has one more member, which never starts: a quorum needs one member more."""
+
+    def _harm(self, target: Target, _at: str, _was: None) -> None:
+        if not _never_started(target):
+            _etcdctl(target, "member", "add", "absent", filled(target, "--peer-urls=https://{spare}:2380"))
+
+    def _undo(self, target: Target, _at: str, _was: None) -> None:
+        for member in _never_started(target):
+            _etcdctl(target, "member", "remove", member)
+
+    def _undone(self, target: Target, _at: str, _was: None) -> bool:
+        return not _never_started(target)
+
+
+@dataclass(frozen=True, slots=True)
+class AlarmsDisarmed(Harm):
+    """Changes nothing; its mending ends the alarms that another part of the fault has raised."""
+
+    def _harm(self, target: Target, _at: str, _was: None) -> None:
+        pass
+
+    def _undo(self, target: Target, _at: str, _was: None) -> None:
+        _etcdctl(target, "alarm", "disarm")
+
+    def _undone(self, target: Target, _at: str, _was: None) -> bool:
+        return not alarms(target)
+
+
+def alarms(target: Target) -> str:
+    """Return the alarms of all members, one per line. Raises OSError if the first member does not answer."""
+    return _etcdctl(target, "alarm", "list").strip()
+
+
+def _never_started(target: Target) -> list[str]:
+    """Return the ids of the members without a name."""
+    found = json.loads(_etcdctl(target, "member", "list", "--write-out=json"))["members"]
+    return [f"{each['ID']:x}" for each in found if not each.get("name")]
+
+
+def _etcdctl(target: Target, *argv: str) -> str:
+    """Run etcdctl against the member of the first control-plane node. Raises OSError with its output."""
+    lab = reach.lab(target)
+    first = lab.controlplanes[0]
+    pki = lab.root(first.name) / "etc/kubernetes/pki/etcd"
+    files = (f"--{option}={pki / name}" for option, name in _FILES.items())
+    program = str(lab.artifacts.bin / "etcdctl")
+    return reach.within(target, first.name, program, f"--endpoints={endpoint(first.address)}", *files, *argv)
+
+
+_FILES = {"cacert": "ca.crt", "cert": "healthcheck-client.crt", "key": "healthcheck-client.key"}

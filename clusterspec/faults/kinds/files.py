@@ -1,0 +1,228 @@
+"""Changed files of a lab's machines, or of its layer 00.
+
+The original is kept beside the file until everything is restored. So the memo contains no content, and mending can be
+interrupted at any point.
+"""
+
+from __future__ import annotations
+
+import re
+import shutil
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+from clusterspec.faults import hosts, reach
+from clusterspec.faults.kinds.base import Harm
+from clusterspec.faults.words import filled
+from clusterspec.probes.kubernetes import api_health
+from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.provisioning.lab import supervisor
+from clusterspec.provisioning.target import Target
+
+LAYER_00, OPERATOR = "layer 00", "the operator's files"
+_KEPT = ".before-fault"
+_API_BACK = Patience(within=60.0, every=0.25)
+Pairs = tuple[tuple[str, str], ...]
+
+
+@dataclass(frozen=True, slots=True)
+class FileChanged(Harm):
+    """Files of a machine are edited, and the program that reads them is restarted if necessary.
+
+    on: which hosts, in the words of `faults.hosts`. paths: absolute, as on the machine; except the first, those in
+    missing folders are ignored. changes: pairs (regular expression, replacement). Names in braces are replaced in all
+    of them (`faults.words`).
+    restarts: the program to restart; "" for none.
+    api: it is an API server, which is killed instead of terminated; the next one follows when it answers again. If all
+    were down together, the kubelets would back off and start no pod for up to a minute.
+    """
+
+    on: str
+    paths: tuple[str, ...]
+    changes: Pairs
+    restarts: str = ""
+    api: bool = False
+
+    @property
+    def places(self) -> frozenset[str]:
+        """The files."""
+        return frozenset(f"{self.on}: {path}" for path in self.paths)
+
+    def _where(self, target: Target) -> Iterable[str]:
+        return hosts.select(target, self.on)
+
+    def _look(self, target: Target, at: str) -> str:
+        file = self._files(target, at)[0]
+        text = file.read_text()
+        for pattern, _ in self._pairs(target, at):
+            if not re.search(pattern, text):
+                raise LookupError(f"{file} of {at} contains no match of {pattern!r}")
+        return filled(target, self.restarts)
+
+    def _harm(self, target: Target, at: str, was: str) -> None:
+        for file in self._files(target, at):
+            change(file, partial(_replaced, self._pairs(target, at)))
+        _restart(target, at, was, api=self.api)
+
+    def _undo(self, target: Target, at: str, was: str) -> None:
+        put_back(target, at, was, self._files(target, at), api=self.api)
+
+    def _undone(self, target: Target, at: str, was: str) -> bool:
+        back = not any(map(is_kept, self._files(target, at)))
+        return back and (not was or reach.runs(target, at, was))
+
+    def _files(self, target: Target, at: str) -> list[Path]:
+        root = reach.lab(target).root(at)
+        first, *more = (root / filled(target, path).lstrip("/") for path in self.paths)
+        return [first, *(file for file in more if file.parent.exists())]
+
+    def _pairs(self, target: Target, at: str) -> Pairs:
+        return tuple(
+            (filled(target, old, on=at, escaped=True), filled(target, new, on=at))
+            for old, new in self.changes
+        )
+
+
+def command_line(on: str, program: str, *changes: tuple[str, str], api: bool = False) -> FileChanged:
+    """A program runs with other command line arguments: both its definition, used at boot, and the live copy change."""
+    paths = tuple(f"/{place}/{program}/run" for place in ("etc/s6", "run/service"))
+    return FileChanged(on, paths, changes, restarts=program, api=api)
+
+
+@dataclass(frozen=True, slots=True)
+class FileMade(Harm):
+    """A file is replaced, or exists although it should not.
+
+    on: a host, in the words of `faults.hosts`, `LAYER_00` or `OPERATOR`. path: from its root. make: writes the given
+    file; its content may differ each time. restarts: the program of the host to restart; "" for none.
+    """
+
+    on: str
+    path: str
+    make: Callable[[Target, Path], None]
+    restarts: str = ""
+
+    @property
+    def outlives_rebuild(self) -> bool:
+        """Whether the file is in layer 00, which a rebuild keeps."""
+        return self.on == LAYER_00
+
+    def _why_not(self, target: Target) -> str | None:
+        if (lab := reach.lab_of(target)) is None:
+            return reach.NO_MACHINES
+        lacks = self.on == LAYER_00 and not (lab.persistent / self.path).exists()
+        return f"{LAYER_00} has no {self.path}" if lacks else None
+
+    def _where(self, target: Target) -> Iterable[str]:
+        lab = reach.lab(target)
+        own = {LAYER_00: lab.persistent, OPERATOR: lab.state}
+        root = own.get(self.on) or lab.root(hosts.one(target, self.on))
+        return (str(root / self.path),)
+
+    def _look(self, _target: Target, at: str) -> bool:
+        return Path(at).exists()
+
+    def _harm(self, target: Target, at: str, was: Any) -> None:
+        if was:
+            keep(Path(at))
+        self.make(target, Path(at))
+        self._restart(target)
+
+    def _undo(self, target: Target, at: str, was: Any) -> None:
+        if was:
+            restore(Path(at))
+            self._restart(target)
+            forget(Path(at))
+        else:
+            Path(at).unlink(missing_ok=True)
+
+    def _restart(self, target: Target) -> None:
+        if self.restarts:
+            _restart(target, hosts.one(target, self.on), filled(target, self.restarts))
+
+    def _undone(self, _target: Target, at: str, was: Any) -> bool:
+        return not is_kept(Path(at)) if was else not Path(at).exists()
+
+
+def put_back(target: Target, host: str, program: str, files: Iterable[Path], *, api: bool = False) -> None:
+    """Restore the changed files of a host, and restart the program that reads them."""
+    changed = [file for file in files if is_kept(file)]
+    for file in changed:
+        restore(file)
+    if changed:
+        _restart(target, host, program, api=api)
+    # After the restart: an interrupted mending is repeated as long as an original exists.
+    for file in changed:
+        forget(file)
+
+
+def keep(file: Path) -> None:
+    """Keep the original, unless it is kept already."""
+    if not is_kept(file):
+        # Renamed only when complete: a partial copy must not count as the original.
+        half = _kept(file).with_suffix(".part")
+        shutil.copy2(file, half)
+        half.replace(_kept(file))
+
+
+def change(file: Path, how: Callable[[str], str]) -> None:
+    """Keep the original and write the changed text; idempotent."""
+    keep(file)
+    half = file.with_name(f"{file.name}.changed")
+    shutil.copy2(_kept(file), half)
+    half.write_text(how(_kept(file).read_text()))
+    half.replace(file)
+
+
+def restore(file: Path) -> None:
+    """Restore the original, and keep its copy."""
+    if is_kept(file):
+        half = file.with_name(f"{file.name}.restored")
+        shutil.copy2(_kept(file), half)
+        half.replace(file)
+
+
+def forget(file: Path) -> None:
+    """Remove the copy of the original."""
+    _kept(file).unlink(missing_ok=True)
+
+
+def is_kept(file: Path) -> bool:
+    """Return whether the copy of an original exists, so that something must still be restored."""
+    return _kept(file).exists()
+
+
+def _kept(file: Path) -> Path:
+    return file.with_name(file.name + _KEPT)
+
+
+def _restart(target: Target, host: str, program: str, *, api: bool = False) -> None:
+    """Restart a program; an API server is killed, since its termination takes a minute, and must answer again."""
+    root = reach.lab(target).root(host)
+    # A machine that is off reads the files at its next boot.
+    if program and (root / "run/service" / program).exists() and reach.is_on(target, host):
+        supervisor.order(root, program, "-k" if api else "-r")
+        reach.await_restart(target, host, program)
+        if api:
+            _await_api(target, host)
+            # If the VIP has left this node meanwhile, its kubelet would use a dead connection from the VIP for 45 s.
+            _restart(target, host, "kubelet")
+
+
+def _await_api(target: Target, host: str) -> None:
+    workstation, address = target.vantages["workstation"], hosts.address(target, host)
+    eventually(
+        lambda: api_health(workstation, target.kubeconfig, address, timeout=2.0),
+        lambda health: health.answering,
+        expected=f"the API server of {host} answers again",
+        patience=_API_BACK,
+    )
+
+
+def _replaced(pairs: Pairs, text: str) -> str:
+    for pattern, becomes in pairs:
+        text = re.sub(pattern, becomes, text)
+    return text

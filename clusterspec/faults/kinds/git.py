@@ -1,0 +1,66 @@
+"""An additional branch in the platform's Git repository, with manifests that Flux shall apply."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from contextlib import ExitStack
+from dataclasses import dataclass
+
+from clusterspec.faults import reach
+from clusterspec.faults.kinds.base import Harm
+from clusterspec.faults.words import filled
+from clusterspec.inventory import LeftOut
+from clusterspec.probes.gitops import git
+from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.provisioning import git_repository
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.target import Target
+
+_APPLIED = Patience(within=90.0, every=1.0)
+
+
+@dataclass(frozen=True, slots=True)
+class BranchPushed(Harm):
+    """The repository has another branch. files: path and text, with names in braces (`faults.words`).
+
+    after: what the push waits for, if it replaces the commit of an earlier part of the fault.
+    """
+
+    branch: str
+    files: Mapping[str, str]
+    after: Gate[Target] | None = None
+
+    @property
+    def places(self) -> frozenset[str]:
+        """The branch."""
+        return frozenset({f"branch {self.branch}"})
+
+    def _why_not(self, target: Target) -> str | None:
+        gitops = target.inventory.gitops
+        if gitops is None or not gitops.writable:
+            return "the inventory allows no push (gitops.writable)"
+        try:
+            return f"the branch {self.branch} exists already" if self._exists(target) else None
+        except LeftOut as missing:
+            return str(missing)
+
+    def _harm(self, target: Target, _at: str, _was: None) -> None:
+        if gate := self.after:
+            eventually(lambda: gate.observe(target), gate.until, expected=gate.expected, patience=_APPLIED)
+        files = {path: filled(target, text) for path, text in self.files.items()}
+        with ExitStack() as stack:
+            remote = git_repository.remote(target.inventory, reach.api(target), stack, pushes=True)
+            git_repository.push(target.vantages["workstation"], remote, self.branch, files)
+
+    def _undo(self, target: Target, _at: str, _was: None) -> None:
+        with ExitStack() as stack:
+            remote = git_repository.remote(target.inventory, reach.api(target), stack, pushes=True)
+            git_repository.remove(target.vantages["workstation"], remote, self.branch)
+
+    def _undone(self, target: Target, _at: str, _was: None) -> bool:
+        return not self._exists(target)
+
+    def _exists(self, target: Target) -> bool:
+        with ExitStack() as stack:
+            remote = git_repository.remote(target.inventory, reach.api(target), stack, pushes=True)
+            return bool(git.branches(target.vantages["workstation"], remote, self.branch))

@@ -1,0 +1,70 @@
+"""A proxy in the path to the primary DNS server, which cuts zone transfers off."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import signal
+import subprocess
+import sys
+from dataclasses import dataclass
+from pathlib import Path
+
+from clusterspec.faults import reach
+from clusterspec.faults.doubles import intercepting_proxy
+from clusterspec.faults.kinds.base import Harm
+from clusterspec.provisioning.lab import machine, network
+from clusterspec.provisioning.lab.topology import GATEWAY_TAILNET
+from clusterspec.provisioning.target import Target
+
+_HOST = "gateway"
+
+
+@dataclass(frozen=True, slots=True)
+class ProxyStarted(Harm):
+    """A proxy on the gateway intercepts connections to the DNS VIP and forwards only one message of an answer.
+
+    port: its port, at the gateway's address on the tailnet. linger: seconds until it closes a connection that it has
+    cut off.
+    """
+
+    port: int
+    linger: float
+
+    def _look(self, target: Target, _at: str) -> str:
+        return str(target.inventory.vips.dns)
+
+    def _harm(self, target: Target, _at: str, was: str) -> None:
+        lab = reach.lab(target)
+        if proxies(lab.name):
+            return
+        space = network.NETNS / network.namespace(lab.name, _HOST)
+        words = (GATEWAY_TAILNET, str(self.port), was, str(self.linger))
+        subprocess.Popen(
+            ["nsenter", f"--net={space}", sys.executable, intercepting_proxy.__file__, *words],
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.DEVNULL,
+            start_new_session=True,
+            # The marker by which a sweep of the lab finds the process.
+            env={**os.environ, machine.MARK: lab.name},
+        )
+
+    def _undo(self, target: Target, _at: str, _was: str) -> None:
+        for pid in proxies(reach.lab(target).name):
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGKILL)
+
+    def _undone(self, target: Target, _at: str, _was: str) -> bool:
+        return not proxies(reach.lab(target).name)
+
+
+def proxies(lab: str) -> list[int]:
+    """Return the running proxies of this lab."""
+    program = str(intercepting_proxy.__file__).encode()
+    running: list[int] = []
+    for pid in machine.processes(lab):
+        with contextlib.suppress(OSError):
+            if program in Path(f"/proc/{pid}/cmdline").read_bytes().split(b"\0"):
+                running.append(pid)
+    return running

@@ -1,0 +1,349 @@
+"""Changed, additional or missing objects of the cluster.
+
+A change is a JSON merge patch; the memo contains it and the patch that reverses it.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any
+from urllib.parse import quote
+
+from clusterspec.faults import hosts, reach
+from clusterspec.faults.kinds.base import Harm
+from clusterspec.faults.kinds.patches import EACH, Also, Json, holds, inverse, merged, resolved
+from clusterspec.faults.words import filled, filled_in
+from clusterspec.probes.cluster.kubeapi import refusal
+from clusterspec.probes.gitops import flux
+from clusterspec.probes.jsonobjects import part
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.provisioning.target import Target
+
+_MERGE = "application/merge-patch+json"
+_OWN = ("name", "namespace", "labels", "annotations")
+_OK = range(200, 300)
+NOT_FOUND, CONFLICT = 404, 409
+_RESTARTED = "clusterspec/restarted-for"
+_RUNS = Patience(within=90.0, every=0.5)
+_EVERY = "/*"
+_HELD = f"kustomize.{flux.GROUP}/reconcile"
+"""The annotation by which Flux leaves an object alone."""
+
+
+class OfCluster(Harm):
+    """A change of objects, whose places are their paths in the API. Flux, which would revert it, leaves them alone."""
+
+    __slots__ = ()
+
+    def _objects(self, _target: Target, at: str, /) -> Iterable[str]:
+        """Return the paths of the objects that change with a place."""
+        return (at,)
+
+    def _reconcilers(self, target: Target, at: str) -> Iterable[str]:
+        """Return the paths of those that Flux applies."""
+        found = {path: get(target, path) or {} for path in self._objects(target, at)}
+        return [path for path, one in found.items() if flux.OWNER in part(one, "metadata", "labels")]
+
+    def _hold_off(self, target: Target, reconciler: str) -> None:
+        send(target, "PATCH", reconciler, _held("disabled"))
+
+    def _release(self, target: Target, reconciler: str) -> None:
+        send(target, "PATCH", reconciler, _held(None), fine=(NOT_FOUND,))
+
+
+@dataclass(frozen=True, slots=True)
+class ObjectChanged(OfCluster):
+    """An object differs from its declaration.
+
+    path: of the object in the API, or of a collection with "/*" behind it, for every object in it that would change.
+    patch: a JSON merge patch (None removes a key) with the elements of `faults.kinds.patches`.
+    on: the host that "{node}" stands for, in the words of `faults.hosts`. Names in braces are replaced in all of these
+    (`faults.words`).
+    rolls: path of a Deployment that is restarted after the change; "" for none.
+    anew: the object is immutable: it is deleted and created again.
+    settles: the injection waits until the changed workload has rolled out.
+    """
+
+    path: str
+    patch: Mapping[str, Any]
+    on: str = ""
+    rolls: str = ""
+    anew: bool = False
+    settles: bool = False
+
+    @property
+    def places(self) -> frozenset[str]:
+        """The paths of the object and of the restarted Deployment."""
+        return frozenset(f"{self.on}: {path}" for path in (self.path, self.rolls) if path)
+
+    def _why_not(self, target: Target) -> str | None:
+        where = self._where(target)
+        if not where:
+            return f"{self.path} would not change"
+        return next((f"{at} does not exist" for at in where if get(target, at) is None), None)
+
+    def _where(self, target: Target) -> Sequence[str]:
+        path = filled(target, self.path, on=hosts.one(target, self.on) if self.on else "")
+        if not path.endswith(_EVERY):
+            return (path,)
+        collection = path.removesuffix(_EVERY)
+        found = reach.api(target).list(collection, collection)
+        changed = [each for each in found if not holds(each, resolved(target, each, self.patch))]
+        return [f"{collection}/{each['metadata']['name']}" for each in changed]
+
+    def _look(self, target: Target, at: str) -> Json:
+        found = get(target, at)
+        if found is None:
+            raise LookupError(f"{at} does not exist")
+        patch = resolved(target, found, self.patch)
+        if holds(found, patch):
+            raise LookupError(f"{at} would not change")
+        was = {"patch": patch, "restore": inverse(found, patch)}
+        return {**was, "original": original(found)} if self.anew else was
+
+    def _harm(self, target: Target, at: str, was: Json) -> None:
+        if self.anew:
+            _replace(target, at, merged(was["original"], was["patch"]))
+        else:
+            send(target, "PATCH", at, was["patch"])
+        self._roll(target, at.rpartition("/")[2])
+        if self.settles:
+            _await_rollout(target, at)
+
+    def _undo(self, target: Target, at: str, was: Json) -> None:
+        if not self.anew:
+            send(target, "PATCH", at, was["restore"])
+        elif not self._undone(target, at, was):
+            _replace(target, at, was["original"])
+        self._roll(target, None)
+
+    def _undone(self, target: Target, at: str, was: Json) -> bool:
+        found = get(target, at)
+        same = found is not None and holds(found, was["restore"]) and settled(found)
+        return same and (not self.rolls or is_settled(target, filled(target, self.rolls)))
+
+    def _roll(self, target: Target, why: str | None) -> None:
+        if self.rolls:
+            restart(target, filled(target, self.rolls), why)
+
+
+@dataclass(frozen=True, slots=True)
+class ObjectAdded(Harm):
+    """An object exists that was not declared.
+
+    collection: its path in the API, without the object's name. then: a merge patch, sent when the workload runs. Names
+    in braces are replaced in all of these (`faults.words`). by: the field manager, "" for that of the suite.
+    """
+
+    collection: str
+    manifest: Mapping[str, Any]
+    then: Mapping[str, Any] = field(default_factory=dict[str, Any])
+    by: str = ""
+
+    def _why_not(self, target: Target) -> str | None:
+        (path,) = self._where(target)
+        return f"{path} exists already" if get(target, path) is not None else None
+
+    def _where(self, target: Target) -> Iterable[str]:
+        return (f"{filled(target, self.collection)}/{quote(self.manifest['metadata']['name'])}",)
+
+    def _look(self, target: Target, _at: str) -> None:
+        filled_in(target, self.manifest)  # raises LookupError if the target lacks a name
+
+    def _harm(self, target: Target, at: str, _was: None) -> None:
+        collection = at.rpartition("/")[0] + (f"?fieldManager={self.by}" if self.by else "")
+        send(target, "POST", collection, filled_in(target, self.manifest), fine=(CONFLICT,))
+        if self.then and not holds(get(target, at) or {}, self.then):
+            _await_rollout(target, at)
+            send(target, "PATCH", at, dict(self.then))
+
+    def _undo(self, target: Target, at: str, _was: None) -> None:
+        send(target, "DELETE", at, None, fine=(NOT_FOUND,))
+
+    def _undone(self, target: Target, at: str, _was: None) -> bool:
+        return get(target, at) is None and not self._pods(target, at)
+
+    def _pods(self, target: Target, at: str) -> Iterable[Json]:
+        """Return the pods of a deleted workload that still exist."""
+        labels = self.manifest.get("spec", {}).get("selector", {}).get("matchLabels")
+        if not labels:
+            return ()
+        namespace = at.partition("/namespaces/")[2].partition("/")[0]
+        chosen = ",".join(f"{key}={value}" for key, value in labels.items())
+        return reach.api(target).list("pods", f"/api/v1/namespaces/{namespace}/pods", labelSelector=chosen)
+
+
+@dataclass(frozen=True, slots=True)
+class ExistingObject(OfCluster):
+    """The common part of changes of one existing object. path: in the API, with names in braces (`faults.words`)."""
+
+    path: str
+
+    def _why_not(self, target: Target) -> str | None:
+        (path,) = self._where(target)
+        return None if get(target, path) is not None else f"{path} does not exist"
+
+    def _where(self, target: Target) -> Iterable[str]:
+        return (filled(target, self.path),)
+
+
+@dataclass(frozen=True, slots=True)
+class ObjectRemoved(ExistingObject):
+    """An object and the one that its controller created from it are deleted, and a Deployment is restarted.
+
+    path: of the object in the API, which contains no secret. made: path of the object that its controller creates.
+    rolls: path of the Deployment. Names in braces are replaced in all of them (`faults.words`).
+    """
+
+    made: str
+    rolls: str
+
+    def _look(self, target: Target, at: str) -> Json:
+        return {**original(get(target, at) or {}), "status": {}}
+
+    def _harm(self, target: Target, at: str, _was: Json) -> None:
+        for path in (at, filled(target, self.made)):
+            send(target, "DELETE", path, None, fine=(NOT_FOUND,))
+        restart(target, filled(target, self.rolls), at.rpartition("/")[2])
+
+    def _undo(self, target: Target, at: str, was: Json) -> None:
+        send(target, "POST", at.rpartition("/")[0], was, fine=(CONFLICT,))
+        restart(target, filled(target, self.rolls), None)
+
+    def _undone(self, target: Target, at: str, _was: Json) -> bool:
+        there = all(get(target, path) is not None for path in (at, filled(target, self.made)))
+        return there and is_settled(target, filled(target, self.rolls))
+
+
+def scaled_down(service: str) -> ObjectChanged:
+    """The Deployment of an inventory's service has no pod."""
+    return ObjectChanged(workload(service), {"spec": {"replicas": 0}})
+
+
+def environment(path: str, variables: Mapping[str, str]) -> ObjectChanged:
+    """A Deployment's containers run with other environment variables. References to Secrets remain."""
+    wanted = Also(tuple({"name": name, "value": value} for name, value in variables.items()))
+    return ObjectChanged(path, {"spec": {"template": {"spec": {"containers": {EACH: {"env": wanted}}}}}})
+
+
+@dataclass(frozen=True, slots=True)
+class DeletionRequested(Harm):
+    """An object that is in use is deleted: it remains, with a deletion timestamp, until its user ends.
+
+    path: in the API, with names in braces (`faults.words`). Another part of the fault has created it.
+    """
+
+    path: str
+
+    def _harm(self, target: Target, _at: str, _was: None) -> None:
+        send(target, "DELETE", filled(target, self.path), None, fine=(NOT_FOUND,))
+
+    def _undo(self, target: Target, _at: str, _was: None) -> None:
+        pass
+
+    def _undone(self, target: Target, _at: str, _was: None) -> bool:
+        return get(target, filled(target, self.path)) is None
+
+
+def unstarted(name: str, container: Json, replicas: int = 0) -> Json:
+    """Return the manifest of a Deployment with one container; by default without replicas."""
+    labels = {"app": name}
+    pod = {"metadata": {"labels": labels}, "spec": {"containers": [{"image": "{image}", **container}]}}
+    return {
+        "apiVersion": "apps/v1",
+        "kind": "Deployment",
+        "metadata": {"name": name},
+        "spec": {"replicas": replicas, "selector": {"matchLabels": labels}, "template": pod},
+    }
+
+
+def settled(found: Mapping[str, Any]) -> bool:
+    """Return whether an object is not a workload, or a workload with every pod ready, or a HelmRelease that is done."""
+    status, spec = found.get("status", {}), found.get("spec", {})
+    if status.get("observedGeneration", 0) < found["metadata"].get("generation", 0) and "template" in spec:
+        return False
+    if found.get("kind") == "HelmRelease":
+        return bool(status.get("observedGeneration") == found["metadata"]["generation"])
+    if "desiredNumberScheduled" in status:
+        wanted, have = status["desiredNumberScheduled"], status.get("numberReady", 0)
+        return bool(status.get("updatedNumberScheduled", 0) == wanted == have)
+    if "template" in spec and "replicas" in spec:
+        return all(
+            status.get(key, 0) == spec["replicas"] for key in ("readyReplicas", "replicas", "updatedReplicas")
+        )
+    return True
+
+
+def is_settled(target: Target, path: str) -> bool:
+    """Return whether an object exists and is ``settled``."""
+    found = get(target, path)
+    return found is not None and settled(found)
+
+
+def get(target: Target, path: str) -> Json | None:
+    """Return an object of the cluster by its path in the API; None if it does not exist."""
+    return reach.api(target).get(path, path, optional=True)
+
+
+def send(target: Target, method: str, path: str, body: Json | None, *, fine: tuple[int, ...] = ()) -> None:
+    """Send a change. Raises CannotObserve without an answer, OSError for a refusal."""
+    kind = _MERGE if method == "PATCH" else "application/json"
+    reply = reach.api(target).request(
+        method, path, what=path, body=body, kind=kind if body is not None else ""
+    )
+    if isinstance(reply, NetworkFailure):
+        raise CannotObserve(path, "the operator's workstation", str(reply))
+    if reply.status not in _OK and reply.status not in fine:
+        # The error must not contain the values of a Secret.
+        sent = "a body that is not shown" if "/secrets" in path else json.dumps(body)
+        raise OSError(f"{method} {path} with {sent}: {refusal(reply)}")
+
+
+def original(found: Json) -> Json:
+    """Return an object without the metadata that the API generates, so that it can be created again."""
+    metadata = {key: value for key, value in found["metadata"].items() if key in _OWN}
+    return {**found, "metadata": metadata}
+
+
+def restart(target: Target, path: str, why: str | None) -> None:
+    """Restart a Deployment by an annotation of its pod template; None removes the annotation."""
+    marked = {"spec": {"template": {"metadata": {"annotations": {_RESTARTED: why}}}}}
+    send(target, "PATCH", path, marked)
+
+
+def secret_path(namespace: str, name: str) -> str:
+    """Return the path of a Secret in the API."""
+    return f"/api/v1/namespaces/{namespace}/secrets/{name}"
+
+
+def beside(service: str, collection: str) -> str:
+    """Return the path of a collection in the namespace of an inventory's service, with names in braces.
+
+    collection: with its API group: "apps/v1 deployments", "v1 secrets".
+    """
+    group, _, name = collection.partition(" ")
+    root = f"/apis/{group}" if "/" in group else f"/api/{group}"
+    return f"{root}/namespaces/{{services.{service}.namespace}}/{name}"
+
+
+def workload(service: str, kind: str = "deployments") -> str:
+    """Return the path of the workload of an inventory's service, with names in braces."""
+    return f"{beside(service, f'apps/v1 {kind}')}/{{services.{service}.workload}}"
+
+
+def _await_rollout(target: Target, path: str) -> None:
+    eventually(lambda: is_settled(target, path), bool, expected=f"{path} has rolled out", patience=_RUNS)
+
+
+def _held(value: str | None) -> Json:
+    return {"metadata": {"annotations": {_HELD: value}}}
+
+
+def _replace(target: Target, path: str, by: Json) -> None:
+    if holds(get(target, path) or {}, _held("disabled")):
+        by = merged(by, _held("disabled"))
+    send(target, "DELETE", path, None, fine=(NOT_FOUND,))
+    send(target, "POST", path.rpartition("/")[0], by)

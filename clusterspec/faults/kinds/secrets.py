@@ -1,0 +1,241 @@
+"""Faults of secrets: a sealed Vault, a changed value of a Secret, another sealing key.
+
+The memo contains paths, never values.
+"""
+
+from __future__ import annotations
+
+import base64
+import secrets
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass
+from datetime import UTC, datetime, timedelta
+from typing import Any
+
+from cryptography.hazmat.primitives.asymmetric.rsa import generate_private_key
+
+from clusterspec.faults import reach
+from clusterspec.faults.kinds.base import Harm
+from clusterspec.faults.kinds.certificates import signed
+from clusterspec.faults.kinds.kubernetes import (
+    CONFLICT,
+    NOT_FOUND,
+    ExistingObject,
+    get,
+    is_settled,
+    restart,
+    send,
+    workload,
+)
+from clusterspec.faults.words import filled
+from clusterspec.probes.secret_stores import external_secrets
+from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.provisioning.lab.units.layer_02_services import vault_api
+from clusterspec.provisioning.target import Target
+
+_ELECTS = Patience(within=40.0, every=0.5)
+_UNSEALS = Patience(within=90.0, every=0.5)
+_SYNCS = Patience(within=90.0, every=3.0)
+_PROMPTED = "clusterspec/prompted"
+Json = dict[str, Any]
+_ACTIVE = "sealedsecrets.bitnami.com/sealed-secrets-key"
+_ASIDE = "-set-aside"
+_BEFORE = ".before-fault"
+YOUNGER = "sealed-secrets-key-younger"
+"""The Secret with the additional key pair, and the annotation for the restart of the controller."""
+
+
+@dataclass(frozen=True, slots=True)
+class VaultSealed(Harm):
+    """So many of Vault's servers are sealed, each while it is active. A restarted server unseals itself.
+
+    With two of three sealed, the third has no quorum, and there is no active server. External Secrets retries after
+    growing pauses of up to minutes, so it is prompted when Vault answers again.
+    """
+
+    number: int
+
+    def _look(self, target: Target, _at: str) -> Json:
+        # Any of them may be active after the restart.
+        pods = filled(target, "/api/v1/namespaces/{services.vault.namespace}/pods")
+        vault = target.inventory.vault
+        names = [f"{vault.workload}-{number}" for number in range(vault.servers)]
+        return {name: f"{pods}/{name}" for name in names}
+
+    def _harm(self, target: Target, _at: str, was: Json) -> None:
+        lab = reach.lab(target)
+        token = vault_api.root_token(lab)
+        servers = [vault_api.connect(lab, name, token=token) for name in was]
+        while sum(map(_is_sealed, servers)) < self.number:
+            leader = eventually(
+                lambda: next((each for each in servers if _leads(each)), None),
+                lambda found: found is not None,
+                expected="one of Vault's servers is active",
+                patience=_ELECTS,
+            )
+            if leader is not None:
+                leader.send("PUT", "sys/seal")
+
+    def _undo(self, target: Target, _at: str, was: Json) -> None:
+        for path in was.values():
+            if not _is_ready(get(target, path)):
+                send(target, "DELETE", path, None, fine=(NOT_FOUND,))
+        eventually(
+            lambda: all(_is_ready(get(target, path)) for path in was.values()),
+            bool,
+            expected="all of Vault's servers are ready",
+            patience=_UNSEALS,
+        )
+        # An ExternalSecret that is prompted before its store is Ready fails again, and pauses for longer.
+        eventually(
+            lambda: _prompt(target), lambda left: not left, expected="all secrets are synced", patience=_SYNCS
+        )
+
+    def _undone(self, target: Target, _at: str, was: Json) -> bool:
+        return all(_is_ready(get(target, path)) for path in was.values()) and not _unsynced(target)
+
+
+@dataclass(frozen=True, slots=True)
+class SecretOverwritten(ExistingObject):
+    """A value of a Secret is replaced. The original is kept in the same Secret, under another key.
+
+    A controller that would restore the value must be suspended. path: of the Secret in the API; names in braces are
+    replaced (`faults.words`). key: of the value; "" for the first. by: returns the new value; None removes the key.
+    """
+
+    key: str = ""
+    by: Callable[[], str] | None = secrets.token_urlsafe
+
+    def _harm(self, target: Target, at: str, _was: None) -> None:
+        data = _data(target, at)
+        if not _kept(data):
+            key = self.key or min(data)
+            other = self.by and base64.b64encode(self.by().encode()).decode()
+            send(target, "PATCH", at, {"data": {key + _BEFORE: data[key], key: other}})
+
+    def _undo(self, target: Target, at: str, _was: None) -> None:
+        data = _data(target, at)
+        for key in _kept(data):
+            send(target, "PATCH", at, {"data": {key.removesuffix(_BEFORE): data[key], key: None}})
+
+    def _undone(self, target: Target, at: str, _was: None) -> bool:
+        return not _kept(_data(target, at))
+
+
+@dataclass(frozen=True, slots=True)
+class SealingKeyAdded(Harm):
+    """The sealed-secrets controller has a generated key pair, in addition to its own ones or instead of them.
+
+    instead: its own ones are renamed, in the same namespace, so that the controller does not read them.
+    """
+
+    instead: bool
+
+    def _where(self, target: Target) -> Iterable[str]:
+        return (filled(target, workload("sealed-secrets")),)
+
+    def _why_not(self, target: Target) -> str | None:
+        self.before(target)
+        return None
+
+    def _look(self, target: Target, at: str) -> list[str]:
+        """Return the paths of the Secrets with the sealing key pairs."""
+        collection = _secrets_beside(at)
+        found = reach.api(target).list(collection, collection, labelSelector=f"{_ACTIVE}=active")
+        if not found:
+            raise LookupError("the cluster has no sealing key")
+        return [f"{collection}/{each['metadata']['name']}" for each in found]
+
+    def _harm(self, target: Target, at: str, was: list[str]) -> None:
+        for path in was if self.instead else ():
+            _move(target, path, path + _ASIDE, active=False)
+        _make(target, _younger(at), pair(), active=True)
+        restart(target, at, YOUNGER)
+
+    def _undo(self, target: Target, at: str, was: list[str]) -> None:
+        for path in was:
+            _move(target, path + _ASIDE, path, active=True)
+        send(target, "DELETE", _younger(at), None, fine=(NOT_FOUND,))
+        restart(target, at, None)
+
+    def _undone(self, target: Target, at: str, was: list[str]) -> bool:
+        aside = any(get(target, path + _ASIDE) for path in was)
+        return not aside and get(target, _younger(at)) is None and is_settled(target, at)
+
+
+def _kept(data: Mapping[str, str]) -> list[str]:
+    """Return the keys of original values."""
+    return [key for key in data if key.endswith(_BEFORE)]
+
+
+def _secrets_beside(deployment: str) -> str:
+    return f"/api/v1/namespaces/{deployment.split('/')[5]}/secrets"
+
+
+def _younger(deployment: str) -> str:
+    return f"{_secrets_beside(deployment)}/{YOUNGER}"
+
+
+def _move(target: Target, here: str, there: str, *, active: bool) -> None:
+    found = get(target, here)
+    if found is not None:
+        _make(target, there, found["data"], active=active)
+        send(target, "DELETE", here, None, fine=(NOT_FOUND,))
+
+
+def _make(target: Target, path: str, data: Mapping[str, str], *, active: bool) -> None:
+    collection, _, name = path.rpartition("/")
+    metadata = {"name": name, "labels": {_ACTIVE: "active"} if active else {}}
+    made = {"apiVersion": "v1", "kind": "Secret", "type": "kubernetes.io/tls", "metadata": metadata}
+    send(target, "POST", collection, {**made, "data": data}, fine=(CONFLICT,))
+
+
+def _prompt(target: Target) -> list[str]:
+    """Make External Secrets reconcile what is not synced; return those paths."""
+    paths, now = _unsynced(target), datetime.now(tz=UTC).isoformat()
+    for path in paths:
+        send(target, "PATCH", path, {"metadata": {"annotations": {_PROMPTED: now}}}, fine=(NOT_FOUND,))
+    return paths
+
+
+def _unsynced(target: Target) -> list[str]:
+    """Return the paths of the stores that are not Ready, then of the ExternalSecrets that could not read them.
+
+    Those with generators only are left out: each refresh would generate another value.
+    """
+    api = reach.api(target)
+    base = f"/apis/{external_secrets.version(api)}"
+    stores = [
+        f"{base}/clustersecretstores/{each.name}" for each in external_secrets.stores(api) if not each.ready
+    ]
+    return stores + [
+        f"{base}/namespaces/{each.namespace}/externalsecrets/{each.name}"
+        for each in external_secrets.external_secrets(api)
+        if each.store and not each.ready
+    ]
+
+
+def _is_ready(pod: Json | None) -> bool:
+    conditions = (pod or {}).get("status", {}).get("conditions", ())
+    return any(each["type"] == "Ready" and each["status"] == "True" for each in conditions)
+
+
+def _data(target: Target, path: str) -> Mapping[str, str]:
+    return (get(target, path) or {}).get("data") or {}
+
+
+def _is_sealed(server: vault_api.Vault) -> bool:
+    return bool((server.get("sys/seal-status") or {}).get("sealed"))
+
+
+def _leads(server: vault_api.Vault) -> bool:
+    return not _is_sealed(server) and bool((server.get("sys/leader") or {}).get("is_self"))
+
+
+def pair() -> dict[str, str]:
+    """Return a sealing key pair as the data of a Secret; a short one, which is generated quickly."""
+    key, now = generate_private_key(public_exponent=65537, key_size=2048), datetime.now(tz=UTC)
+    name = "clusterspec sealing key"
+    certificate, private = signed(key, name, by=name, begins=now, ends=now + timedelta(days=365))
+    files = {"tls.crt": certificate, "tls.key": private}
+    return {name: base64.b64encode(content).decode() for name, content in files.items()}

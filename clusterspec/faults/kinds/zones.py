@@ -1,0 +1,202 @@
+"""Changed records, metadata and kinds of the cluster's zone, by PowerDNS' own programs."""
+
+from __future__ import annotations
+
+import re
+import shlex
+import threading
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import Any
+
+from clusterspec.faults import reach
+from clusterspec.faults.kinds.base import Change
+from clusterspec.faults.words import filled
+from clusterspec.probes.nameservers import powerdns, serials
+from clusterspec.probes.nameservers.dns import Answer, query
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Vantage
+from clusterspec.provisioning import vantages
+from clusterspec.provisioning.target import Target
+
+CLUSTER = "the cluster"
+VPS = "the VPS"
+KIND = "kind"
+Json = dict[str, Any]
+NOWHERE = "the inventory has no [dns]"
+_OF_TYPE = re.compile(r"^(\S+)\t(\d+)\tIN\t(\S+)\t(.*)$", re.MULTILINE)
+_SOA = threading.Lock()
+"""Faults are injected side by side. To raise the serial, pdnsutil reads and writes the whole SOA."""
+
+
+@dataclass(frozen=True, slots=True)
+class ZoneChanged(Change):
+    """A property of the cluster's zone on a DNS server differs. Every change raises the serial.
+
+    what: "NAME TYPE", a set of records on the primary, NAME relative to the zone, "@" for its apex; `KIND`, the kind of
+    the zone on the server ("native", "primary", "secondary": a native one is never transferred); or a key of the zone's
+    metadata on the primary, which grants a permission.
+    values: the new values; none: it is deleted. changes: instead of ``values``, pairs (regular expression, replacement)
+    for each existing value. Names in braces are replaced in all of them (`faults.words`).
+    server: `CLUSTER` or `VPS`, for a kind.
+    restarts: the VPS' program that is restarted after the mending, to reset its counters.
+    returns: another program restores the original after the mending, and must do so itself.
+    """
+
+    what: str
+    values: tuple[str, ...] = ()
+    changes: tuple[tuple[str, str], ...] = ()
+    server: str = CLUSTER
+    restarts: str = ""
+    returns: bool = False
+
+    def _why_not(self, target: Target) -> str | None:
+        return None if target.inventory.dns else NOWHERE
+
+    def _where(self, target: Target) -> Iterable[str]:
+        return (filled(target, self.what),)
+
+    def _read(self, target: Target, at: str) -> Json:
+        zone = target.inventory.cluster.domain
+        if rrset := _rrset(at):
+            return _records(target, zone, *rrset)
+        if at == KIND:
+            found = powerdns.zone_kind(place(target, self.server), zone).lower()
+            return {"values": [{"master": "primary", "slave": "secondary"}.get(found, found)]}
+        mark = f"{at} = "
+        printed = run(target, CLUSTER, "pdnsutil", "get-meta", zone, at).splitlines()
+        lines = [line.removeprefix(mark) for line in printed if line.startswith(mark)]
+        return {"values": [each.strip() for line in lines for each in line.split(",") if each.strip()]}
+
+    def _alter(self, target: Target, _at: str, was: Json) -> Json:
+        values = was["values"] if self.changes else [filled(target, value) for value in self.values]
+        for pattern, becomes in self.changes:
+            wanted, instead = filled(target, pattern, escaped=True), filled(target, becomes)
+            values = [re.sub(wanted, instead, value) for value in values]
+        return {**was, "values": values}
+
+    def _write(self, target: Target, at: str, value: Json) -> None:
+        zone, values, rrset = target.inventory.cluster.domain, value["values"], _rrset(at)
+        if not rrset:
+            words = ("set-kind", zone) if at == KIND else ("set-meta", zone, at)
+            run(target, self.server, "pdnsutil", *words, *values)
+        elif not values:
+            run(target, CLUSTER, "pdnsutil", "delete-rrset", zone, *rrset)
+        else:
+            with _SOA:
+                later = [_later(target, each) for each in values] if _is_soa(at) else values
+                run(target, CLUSTER, "pdnsutil", "replace-rrset", zone, *rrset, value["ttl"], *later)
+        if rrset and not _is_soa(at):
+            with _SOA:
+                run(target, CLUSTER, "pdnsutil", "increase-serial", zone)
+
+    def _undo(self, target: Target, at: str, was: Json) -> None:
+        if self.returns:
+            return
+        self._write(target, at, was)
+        if self.server == VPS or (_is_soa(at) and target.inventory.vps is not None):
+            # After a fault in the SOA refresh, the secondary would otherwise wait for hours.
+            run(target, VPS, "pdns_control", "retrieve", target.inventory.cluster.domain)
+        hold = reach.processes(target)
+        if self.restarts and hold is not None:
+            program = filled(target, self.restarts)
+            hold.stop("vps", program)
+            hold.start("vps", program)
+
+    def _settled(self, target: Target, _at: str) -> bool:
+        return self.server == CLUSTER or in_step(target)  # a secondary must also have the current serial
+
+    def _same(self, one: Json, other: Json) -> bool:
+        values = (one["values"], other["values"])
+        left, right = (map(_without_serial, each) for each in values) if _is_soa(self.what) else values
+        return list(left) == list(right)
+
+
+@dataclass(frozen=True, slots=True)
+class SerialReset(ZoneChanged):
+    """The primary's serial is 1, as after the restore of an old database: the secondary ignores its changes."""
+
+    what: str = "@ SOA"
+    changes: tuple[tuple[str, str], ...] = ((r"^(\S+ \S+) \d+", r"\1 1"),)
+
+    def _look(self, target: Target, at: str) -> Json:
+        return self._read(target, at)
+
+    def _harm(self, target: Target, at: str, was: Json) -> None:
+        changed = self._alter(target, at, was)
+        zone, (soa,) = target.inventory.cluster.domain, changed["values"]
+        with _SOA:
+            run(target, CLUSTER, "pdnsutil", "replace-rrset", zone, *at.split(), changed["ttl"], soa)
+
+    def _undone(self, target: Target, at: str, was: Json) -> bool:
+        now, before = (int(each["values"][0].split()[2]) for each in (self._read(target, at), was))
+        return not serials.newer(before, now) and self._settled(target, at)
+
+
+def _rrset(what: str) -> tuple[str, ...]:
+    """Return the name and the type of a set of records; empty for another property."""
+    return tuple(what.split()) if " " in what else ()
+
+
+def _is_soa(what: str) -> bool:
+    return what.endswith(" SOA")
+
+
+def _records(target: Target, zone: str, relative: str, rdtype: str) -> Json:
+    name = zone if relative == "@" else f"{relative}.{zone}"
+    listed = _OF_TYPE.findall(run(target, CLUSTER, "pdnsutil", "list-zone", zone))
+    found = sorted(
+        (ttl, value) for owner, ttl, each, value in listed if owner.rstrip(".") == name and each == rdtype
+    )
+    return {"ttl": found[0][0] if found else "60", "values": [value for _, value in found]}
+
+
+def _without_serial(soa: str) -> list[str]:
+    words = soa.split()
+    return words[:2] + words[3:]
+
+
+def place(target: Target, at: str) -> Vantage:
+    """Return the vantage point of a DNS server's programs: the primary's pod, or the VPS. Raises CannotObserve."""
+    if at == VPS:
+        return target.vantages["vps"]
+    inventory, api = target.inventory, reach.api(target)
+    pod = powerdns.pod(api, inventory.services["powerdns"].namespace, str(inventory.vips.dns))
+    return vantages.in_pod(target, pod.namespace, pod.name)
+
+
+def run(target: Target, at: str, *argv: str) -> str:
+    """Run one of PowerDNS' programs and return its output. Raises OSError with its errors, CannotObserve."""
+    where = place(target, at)
+    done = where.run(argv)
+    if done.returncode != 0:
+        raise OSError(f"`{shlex.join(argv)}` on {where.name}: {done.stderr.strip() or done.stdout.strip()}")
+    return done.stdout
+
+
+def in_step(target: Target) -> bool:
+    """Return whether the VPS has the primary's serial. Raises CannotObserve."""
+    ours, theirs = serial(target, "primary"), serial(target, "VPS")
+    return not serials.newer(ours, theirs)
+
+
+def serial(target: Target, which: str) -> int:
+    """Return the serial of "primary" or "VPS"."""
+    inventory = target.inventory
+    looking, server = (
+        ("workstation", inventory.vips.dns)
+        if which == "primary"
+        else ("internet", inventory.vantages["vps"].address)
+    )
+    answer = query(target.vantages[looking], str(server), inventory.cluster.domain, "SOA")
+    soa = serials.soa(answer) if isinstance(answer, Answer) else None
+    if soa is None:
+        raise CannotObserve(f"the serial of the {which}", target.vantages[looking].name, str(answer))
+    return soa.serial
+
+
+def _later(target: Target, value: str) -> str:
+    """Return the value of an SOA with a serial after those of the primary and of the VPS."""
+    words = value.split()
+    words[2] = str(max(serial(target, which) for which in ("primary", "VPS")) + 1)
+    return " ".join(words)

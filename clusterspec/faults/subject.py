@@ -1,0 +1,67 @@
+"""Create the subject of `diagnosis` from a target."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from functools import cache, partial
+from typing import Any
+
+from clusterspec.diagnosis.look import API_SECONDS, Once, Subject
+from clusterspec.faults import reach
+from clusterspec.faults.kinds.identity import keycloak
+from clusterspec.probes.nodes.supervised import NodeService, ServiceState
+from clusterspec.probes.vantage import Vantage
+from clusterspec.provisioning import vantages
+from clusterspec.provisioning.lab import supervisor
+from clusterspec.provisioning.lab.lab import Lab
+from clusterspec.provisioning.target import Target
+
+
+def of(target: Target) -> Subject:
+    """Return the target as subject of `diagnosis`, with all its vantage points."""
+    lab = reach.lab_of(target)
+    return Subject(
+        inventory=target.inventory,
+        kubeconfig=target.kubeconfig,
+        vantages=target.vantages,
+        in_pod=partial(vantages.in_pod, target),
+        on_node=_on_node(target),
+        programs=None if lab is None else partial(_programs, lab),
+        administration=None if target.inventory.identity is None else _administration(target),
+    )
+
+
+def _on_node(target: Target) -> Callable[[str], Vantage]:
+    once = Once()
+
+    def place(node: str) -> Vantage:
+        probe = target.inventory.probe
+        if probe is None:
+            raise LookupError("the inventory has no [probe]")
+        api = reach.api(target, timeout=API_SECONDS)
+        pods = once("the probe's pods", lambda: vantages.probe_pods(api, probe))
+        if node not in pods:
+            raise LookupError(f"no probe pod is ready on {node}")
+        return vantages.on_node(target, node, pods[node])
+
+    return place
+
+
+def _programs(lab: Lab) -> Mapping[str, tuple[NodeService, ...]]:
+    return {host.name: tuple(map(_program, supervisor.states(lab.root(host.name)))) for host in lab.machines}
+
+
+def _program(state: supervisor.State) -> NodeService:
+    down = ServiceState.FAILED if state.wanted else ServiceState.STOPPED
+    return NodeService(
+        state.name,
+        ServiceState.RUNNING if state.up else down,
+        restarts=state.deaths,
+        detail=state.last_exit,
+    )
+
+
+def _administration(target: Target) -> Callable[[str], Any]:
+    # Created once, because it caches its token for a while.
+    known = cache(partial(keycloak, target))
+    return lambda path: known().ask("GET", path) if path.startswith("/admin/") else known().call("GET", path)

@@ -1,0 +1,34 @@
+"""Checks between the sections of an inventory. Every check reports all errors that it finds.
+
+A check runs as soon as the sections that it compares could be read, even where others could not.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping
+from typing import Any
+
+from clusterspec.inventory import (
+    checks_access,
+    checks_identity,
+    checks_network,
+    checks_public,
+    checks_rebuild,
+)
+from clusterspec.inventory.finding import Finding
+
+CHECKS = (
+    *checks_access.CHECKS,
+    *checks_network.CHECKS,
+    *checks_public.CHECKS,
+    *checks_identity.CHECKS,
+    *checks_rebuild.CHECKS,
+)
+
+
+def run(sections: Mapping[str, Any], known: Collection[Finding]) -> Iterator[Finding]:
+    """Run every check on what was read. `known`: the errors of single sections."""
+    whole = sections.keys() - {each.section for each in known}
+    for check in CHECKS:
+        if whole.issuperset(check.whole) and all(name in sections for name in check.sections):
+            yield from check.compare(*(sections[name] for name in check.sections))

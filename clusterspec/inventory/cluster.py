@@ -1,0 +1,202 @@
+"""The nodes, the networks and the access to a cluster. The string below a field is its explanation in the reference."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Annotated, Any, ClassVar, Literal
+
+from pydantic import BeforeValidator, Field
+
+from clusterspec.inventory import kinds
+from clusterspec.probes.waiting import Patience
+
+CONTROLPLANE = "controlplane"
+WORKER = "worker"
+VantageName = Literal["workstation", "vps", "internet"]
+
+
+class Table:
+    """A table of the file; it accepts only its own keys."""
+
+    __slots__ = ()
+    __pydantic_config__: ClassVar[dict[str, Any]] = {"extra": "forbid", "hide_input_in_errors": True}
+
+
+@dataclass(frozen=True, slots=True)
+class Cluster(Table):
+    """The cluster as a whole."""
+
+    name: kinds.Label
+    """the cluster's name, which `--confirm-target` must repeat before anything is disrupted"""
+    provider: Literal["lab", "existing"]
+    """`"lab"` builds the lab, `"existing"` attaches to a running cluster"""
+    domain: kinds.Domain
+    """the zone of the cluster's host names"""
+    kubernetes_version: kinds.Version
+    """the Kubernetes version that the API server reports; the run ends at once if it reports another"""
+    node_network: kinds.Network
+    """the network of the machines; it contains all nodes, VIPs and pools"""
+    pod_network: kinds.Network
+    """the pod network; overlaps no other"""
+    service_network: kinds.Network
+    """the Service network; overlaps no other"""
+    gateway: kinds.Address | None = None
+    """the router of the node network; the lab needs it"""
+    identity: kinds.Uuid | None = None
+    """UID of the namespace `kube-system`; it pins the file to one cluster. Without it disruptive scenarios are
+    refused. Not allowed in the lab, which gets a new UID with each build"""
+    kubeconfig: kinds.Text | None = None
+    """the name under `[credentials]` of the kubeconfig; `existing` needs it, the lab generates its own"""
+    days_left: kinds.Count = 21
+    """the minimum remaining validity, in days, of the certificates of the API, the kubelets, etcd and webhooks"""
+    idle_workloads: tuple[kinds.Namespaced, ...] = ()
+    """the Deployments and StatefulSets that are scaled to 0 on purpose"""
+
+
+@dataclass(frozen=True, slots=True)
+class Node(Table):
+    """One machine of the cluster."""
+
+    name: kinds.Label
+    """the node's name in Kubernetes; unique"""
+    role: Literal["controlplane", "worker"]
+    """`"controlplane"` or `"worker"`; the number of control-plane nodes is odd"""
+    address: kinds.Address
+    """the node's only IPv4 address"""
+
+
+@dataclass(frozen=True, slots=True)
+class NodeKind(Table):
+    """Settings that all nodes share."""
+
+    services: Literal["s6", "talos"]
+    """what supervises a node's services: `"s6"` (lab) or `"talos"`"""
+    interface: kinds.Text = "eth0"
+    """the network interface with the node's address"""
+    resolvers: tuple[kinds.Address, ...] = ()
+    """the DNS resolvers of the nodes themselves; `[vantages.internet]` needs at least one, which scenarios query"""
+    unsafe_sysctls: tuple[kinds.Text, ...] = ()
+    """the unsafe sysctls that the kubelet allows pods to set (`allowedUnsafeSysctls`)"""
+
+
+@dataclass(frozen=True, slots=True)
+class Vips(Table):
+    """The virtual IP addresses."""
+
+    api: kinds.Address
+    """the API VIP, held by one of the control-plane nodes; in no pool"""
+    ingress: kinds.Address
+    """the ingress controller's load balancer address, from one of the pools"""
+    dns: kinds.Address
+    """the DNS server's load balancer address, from one of the pools"""
+
+
+@dataclass(frozen=True, slots=True)
+class Pool(Table):
+    """One address pool of MetalLB."""
+
+    name: kinds.Label
+    """the name of the IPAddressPool; unique"""
+    addresses: tuple[kinds.Range, ...]
+    """networks (`"10.0.3.2/32"`) and ranges (`"10.0.3.4-10.0.3.20"`), all within `routes.advertised`"""
+    auto_assign: kinds.Flag
+    """`false`: MetalLB assigns an address of this pool only to a Service that requests it"""
+
+
+@dataclass(frozen=True, slots=True)
+class Routes(Table):
+    """The route that the cluster advertises on the tailnet."""
+
+    advertised: kinds.Network
+    """the network that the control-plane nodes advertise on the tailnet; by it the VPS reaches the VIPs and pools"""
+
+
+@dataclass(frozen=True, slots=True)
+class VantageSpec(Table):
+    """A vantage point: how it is reached, and its addresses."""
+
+    kind: Literal["local", "namespace", "ssh"]
+    """`"local"`: this machine. `"namespace"`: a network namespace of this machine. `"ssh"`: another machine (not for
+    `workstation`)"""
+    namespace: kinds.Text | None = None
+    """its name under `/run/netns`; `namespace` needs it, except in the lab, which creates its own"""
+    host: kinds.Domain | None = None
+    """for `ssh`, which needs it: the host"""
+    user: kinds.Label | None = None
+    """for `ssh`: the user; default: as in your ssh configuration"""
+    identity_file: kinds.File | None = None
+    """for `ssh`: the private key, without a passphrase; default: as in your ssh configuration"""
+    nameservers: tuple[kinds.Address, ...] = ()
+    """for `namespace`, which has no resolver of its own: the DNS resolvers"""
+    address: kinds.Address | None = None
+    """the public address of `vps` and `internet`; without it, scenarios that need it are unsupported. The lab assigns
+    it to the machine that it builds"""
+    tailnet_address: kinds.Address | None = None
+    """for `vps`: its address on the tailnet; the lab needs it"""
+    whole: kinds.Flag = False
+    """for `namespace`: `true` if a lab machine runs in it (it has a PID 1 of its own): commands then run on that
+    machine, with its files, and not only in its network"""
+
+
+@dataclass(frozen=True, slots=True)
+class Probe(Table):
+    """The privileged DaemonSet by which the suite runs commands on single nodes."""
+
+    namespace: kinds.Label
+    """the DaemonSet's namespace"""
+    image: kinds.Text
+    """an image with BusyBox"""
+    daemonset: kinds.Label
+    """its name"""
+
+
+@dataclass(frozen=True, slots=True)
+class Waiting(Patience, Table):
+    """One entry of `[patience]`."""
+
+    within: kinds.Duration
+    """the condition must hold after this time at the latest"""
+    every: kinds.Duration = 0.5
+    """the interval between two observations"""
+    hold: kinds.DurationOrNone = 0.0
+    """the condition must then hold without interruption for this time"""
+
+
+@dataclass(frozen=True, slots=True)
+class Capabilities(Table):
+    """What the suite may do to this cluster. Everything is forbidden by default."""
+
+    rebuild: kinds.Flag = False
+    """destroy the cluster and build it anew; only the lab"""
+    power: kinds.Flag = False
+    """switch machines off and on; an existing cluster needs `cluster.identity` and `[power]` for it"""
+    blackout: kinds.Flag = False
+    """switch all nodes off at once; needs `power`"""
+    processes: kinds.Flag = False
+    """stop and pause single services of a machine; only the lab"""
+
+    def granted(self) -> frozenset[str]:
+        """The names of the allowed capabilities."""
+        return frozenset(name for name in self.__slots__ if getattr(self, name))
+
+
+@dataclass(frozen=True, slots=True)
+class PowerCommands(Table):
+    """The commands that switch a node of an existing cluster off and on; `{node}` stands for its name."""
+
+    off: tuple[kinds.Text, ...]
+    """switches the node off"""
+    on: tuple[kinds.Text, ...]
+    """switches the node on"""
+    status: tuple[kinds.Text, ...]
+    """prints `on` or `off`"""
+
+
+Patiences = Annotated[
+    Waiting,
+    BeforeValidator(
+        lambda raw: {"within": raw} if isinstance(raw, str) else raw, json_schema_input_type=Waiting | str
+    ),
+    Field(description='a duration such as "30s", or a table with within, every, hold'),
+]
+"""A patience in the file: a table, or only its `within`."""

@@ -1,0 +1,251 @@
+"""The inventory. Its annotations, and those of its tables, define the format of the file."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from ipaddress import IPv4Address, IPv4Network
+from pathlib import Path
+from typing import Annotated, Literal
+
+from pydantic import Field
+
+from clusterspec.inventory.cluster import (
+    CONTROLPLANE,
+    WORKER,
+    Capabilities,
+    Cluster,
+    Node,
+    NodeKind,
+    Patiences,
+    Pool,
+    PowerCommands,
+    Probe,
+    Routes,
+    Table,
+    VantageName,
+    VantageSpec,
+    Vips,
+    Waiting,
+)
+from clusterspec.inventory.errors import LeftOut
+from clusterspec.inventory.nightly import Nightly
+from clusterspec.inventory.parts import ControlPlane, Paths, Tables, Workers
+from clusterspec.inventory.rebuild import Rebuild
+from clusterspec.inventory.services import (
+    Acme,
+    Backups,
+    Credential,
+    Dns,
+    Gitops,
+    Identity,
+    Ingress,
+    InternalCa,
+    Registry,
+    RelyingParty,
+    Repository,
+    Service,
+    Storage,
+    Vault,
+    Vps,
+)
+
+
+@dataclass(frozen=True, slots=True)
+class LabAddresses:
+    """The addresses of the machines beside the nodes, which the lab builds too."""
+
+    gateway: IPv4Address
+    workstation: IPv4Address
+    internet: IPv4Address
+    vps_public: IPv4Address
+    vps_tailnet: IPv4Address
+    resolver: IPv4Address
+    parent: IPv4Address
+
+
+@dataclass(frozen=True, slots=True)
+class Inventory(Table):
+    """The description of one cluster."""
+
+    schema: Annotated[Literal[1], Field(description="1, the only schema so far")]
+    """the version of this format"""
+    cluster: Cluster
+    """the cluster as a whole"""
+    nodes: tuple[Node, ...]
+    """one table for each node"""
+    node: NodeKind
+    """settings that all nodes share"""
+    vips: Vips
+    """the virtual IP addresses"""
+    pools: tuple[Pool, ...]
+    """MetalLB's address pools"""
+    routes: Routes
+    """the route that the cluster advertises on the tailnet"""
+    vantages: Mapping[VantageName, VantageSpec]
+    """the vantage points"""
+    dns: Dns | None = None
+    """the cluster's DNS zone and its delegation"""
+    ingress: Ingress | None = None
+    """the ingress controller"""
+    storage: Storage | None = None
+    """the default StorageClass"""
+    acme: Acme | None = None
+    """the ACME authorities of the public names"""
+    internal_ca: InternalCa = field(default_factory=InternalCa)
+    """the internal certificate authority"""
+    vps: Vps | None = None
+    """the VPS in front of the cluster"""
+    vault: Vault = field(default_factory=Vault)
+    """Vault"""
+    backups: Backups = field(default_factory=Backups)
+    """the CronJobs that take snapshots"""
+    identity: Identity | None = None
+    """the identity provider"""
+    relying_parties: Mapping[str, RelyingParty] = field(default_factory=dict[str, RelyingParty])
+    """the applications that sign users in at the identity provider"""
+    repository: Repository | None = None
+    """the owner's repository of manifests"""
+    gitops: Gitops | None = None
+    """Flux"""
+    registry: Registry | None = None
+    """the platform's container registry"""
+    services: Mapping[str, Service] = field(default_factory=dict[str, Service])
+    """the services on the cluster"""
+    credentials: Mapping[str, Credential] = field(default_factory=dict[str, Credential])
+    """where each secret is stored"""
+    probe: Probe | None = None
+    """the DaemonSet by which the suite runs commands on single nodes"""
+    patience: Mapping[str, Patiences] = field(default_factory=dict[str, Waiting])
+    """how long the suite waits for each condition"""
+    capabilities: Capabilities = field(default_factory=Capabilities)
+    """what the suite may do to this cluster"""
+    power: PowerCommands | None = None
+    """commands that switch the nodes of an existing cluster"""
+    nightly: Nightly = field(default_factory=Nightly)
+    """runs that a timer starts"""
+    rebuild: Rebuild | None = None
+    """how the owner builds the cluster"""
+
+    def __post_init__(self) -> None:
+        for section in ("vantages", "relying_parties", "services", "credentials"):
+            object.__setattr__(self, section, Tables(section, getattr(self, section)))
+
+    @property
+    def controlplanes(self) -> ControlPlane:
+        """The control-plane nodes, in the file's order. A missing one raises LeftOut."""
+        return ControlPlane(node for node in self.nodes if node.role == CONTROLPLANE)
+
+    @property
+    def workers(self) -> Workers:
+        """The workers, in the file's order. A missing one raises LeftOut."""
+        return Workers(node for node in self.nodes if node.role == WORKER)
+
+    @property
+    def auto_assigned(self) -> Pool:
+        """The first pool from which MetalLB assigns addresses without a request. Raises LeftOut."""
+        for pool in self.pools:
+            if pool.auto_assign:
+                return pool
+        raise LeftOut("[[pools]] with auto_assign = true")
+
+    @property
+    def ingress_pool(self) -> Pool:
+        """The pool of the ingress VIP, if MetalLB assigns its addresses on request only. Raises LeftOut."""
+        for pool in self.pools:
+            if not pool.auto_assign and any(self.vips.ingress in each for each in pool.addresses):
+                return pool
+        raise LeftOut("[[pools]] with auto_assign = false for vips.ingress")
+
+    @property
+    def resolver(self) -> str:
+        """The first DNS resolver of the nodes. Raises LeftOut."""
+        return self._given(next(iter(self.node.resolvers), None), "node.resolvers")
+
+    @property
+    def own_networks(self) -> tuple[IPv4Network, ...]:
+        """The addresses at which only a running cluster answers DNS queries: Services, pods and the DNS VIP."""
+        return (self.cluster.service_network, self.cluster.pod_network, IPv4Network(self.vips.dns))
+
+    @property
+    def own_site(self) -> str:
+        """The first website that the VPS serves itself. Raises LeftOut."""
+        return self._given(next(iter(self.vps.own_sites if self.vps else ()), None), "vps.own_sites")
+
+    @property
+    def etcd_credentials(self) -> tuple[str, ...]:
+        """The names of the credentials for etcd; none on Talos, whose own API answers for it. Raises LeftOut."""
+        names = () if self.node.services == "talos" else ("etcd_ca", "etcd_certificate", "etcd_key")
+        return tuple(name for name in names if self.credentials[name])
+
+    def address_of(self, vantage: VantageName, key: Literal["address", "tailnet_address"] = "address") -> str:
+        """The public address of a vantage point, or that on the tailnet. Raises LeftOut."""
+        return self._given(getattr(self.vantages[vantage], key), f"{key} in [vantages.{vantage}]")
+
+    @property
+    def uploads(self) -> Mapping[str, int]:
+        """The planned size of uploads in megabytes, by host. Raises LeftOut without any."""
+        found = {
+            str(one.host): one.upload_megabytes
+            for one in self.services.values()
+            if one.host and one.upload_megabytes
+        }
+        if not found:
+            raise LeftOut("service with host and upload_megabytes in [services]")
+        return found
+
+    @property
+    def logins(self) -> Mapping[str, Paths]:
+        """The planned paths of each website that needs a login, by host. Raises LeftOut without one."""
+        found: dict[str, dict[str, bool]] = {}
+        for name, one in self.services.items():
+            if one.host:
+                planned = found.setdefault(one.host, {})
+                if name in {"identity", "test-app", *self.relying_parties}:
+                    planned.setdefault("/", False)
+                planned |= dict.fromkeys(one.public_paths, False) | dict.fromkeys(one.login_paths, True)
+        paths = {host: Paths({"/": True, **planned}) for host, planned in found.items()}
+        if needing := {host: one for host, one in paths.items() if any(one.planned.values())}:
+            return needing
+        raise LeftOut("website that needs a login in [services]")
+
+    def host_of(self, service: str) -> str:
+        """The host name of a service. Raises LeftOut."""
+        return self._given(self.services[service].host, f"host in [services.{service}]")
+
+    @staticmethod
+    def _given(value: object, what: str) -> str:
+        if value is None:
+            raise LeftOut(what)
+        return str(value)
+
+    @property
+    def public_roots(self) -> Path | None:
+        """PEM file of the ACME environment's root certificates; None: use the roots of the vantage point."""
+        return self.acme.chosen.roots if self.acme else None
+
+    @property
+    def lab(self) -> LabAddresses:
+        """The addresses of the lab's other machines.
+
+        Raises:
+            ValueError: in an inventory of another provider that leaves one of them out.
+
+        """
+        empty = VantageSpec(kind="namespace")
+        vps, internet = self.vantages.get("vps", empty), self.vantages.get("internet", empty)
+        return LabAddresses(
+            gateway=_given("cluster.gateway", self.cluster.gateway),
+            workstation=_given("vantages.workstation.address", self.vantages["workstation"].address),
+            internet=_given("vantages.internet.address", internet.address),
+            vps_public=_given("vantages.vps.address", vps.address),
+            vps_tailnet=_given("vantages.vps.tailnet_address", vps.tailnet_address),
+            resolver=_given("node.resolvers", next(iter(self.node.resolvers), None)),
+            parent=_given("dns.parent_server", self.dns.parent_server if self.dns else None),
+        )
+
+
+def _given(key: str, address: IPv4Address | None) -> IPv4Address:
+    if address is None:
+        raise ValueError(f"this inventory does not describe a lab: {key} is missing")
+    return address

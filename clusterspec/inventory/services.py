@@ -1,0 +1,300 @@
+"""The services on and around a cluster. The string below a field is its explanation in the reference."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Literal
+from urllib.parse import urlsplit
+
+from clusterspec.inventory import kinds
+from clusterspec.inventory.cluster import Table
+
+
+@dataclass(frozen=True, slots=True)
+class Dns(Table):
+    """The cluster's DNS zone and its delegation. Durations are seconds."""
+
+    nameservers: tuple[kinds.Domain, ...]
+    """the NS records at the parent zone; all these names lead to the VPS"""
+    parent: kinds.Domain
+    """the parent zone, which delegates the cluster's zone"""
+    refresh: kinds.Duration
+    """the SOA refresh. NOTIFY is off, so a change reaches the VPS after at most this time"""
+    retry: kinds.Duration
+    """the SOA retry: the wait after a failed zone transfer; at most `refresh`"""
+    transfer_clients: tuple[kinds.Network, ...]
+    """the only networks from which the primary accepts zone transfers (AXFR)"""
+    parent_server: kinds.Address | None = None
+    """the address of a name server of the parent zone; the lab builds this server and needs the address"""
+    expire: kinds.Duration = 604800.0
+    """the minimum SOA expire: for this time the VPS serves the zone while the primary is down"""
+    minimum: kinds.Duration = 3600.0
+    """the maximum SOA minimum: for this time resolvers remember that a name does not exist"""
+    owner_id: kinds.Text = "external-dns"
+    """external-dns' `--txt-owner-id`, which its ownership TXT records contain"""
+    api_service: kinds.Label = "powerdns-api"
+    """the Service of PowerDNS' API, in the namespace of `[services.powerdns]`"""
+
+
+@dataclass(frozen=True, slots=True)
+class Ingress(Table):
+    """The ingress controller."""
+
+    class_name: kinds.Label = "nginx"
+    """the IngressClass"""
+    replicas: kinds.Count = 2
+    """the number of pods of the ingress controller"""
+    pods: kinds.Text = "app.kubernetes.io/name=ingress-nginx,app.kubernetes.io/component!=admission-webhook"
+    """the label selector of these pods, in the namespace of `[services.ingress]`; the default matches the labels of
+    ingress-nginx' chart, without the jobs that prepare its webhook"""
+
+
+@dataclass(frozen=True, slots=True)
+class Storage(Table):
+    """The default StorageClass."""
+
+    class_name: kinds.Label
+    """the name of the default StorageClass"""
+
+
+@dataclass(frozen=True, slots=True)
+class AcmeEnvironment(Table):
+    """One ACME authority."""
+
+    directory: kinds.Url
+    """the URL of its ACME directory"""
+    roots: kinds.File | None = None
+    """a PEM file with its root certificates; default: the roots of the vantage point. Not allowed in the lab, whose
+    authorities get new roots with each build"""
+    organization: kinds.Text = "Let's Encrypt"
+    """without `roots`: the organization (O) that its certificates name as their issuer, as the roots of the vantage
+    point include those of other authorities"""
+
+    @property
+    def host(self) -> str:
+        """The public host of its directory."""
+        return urlsplit(self.directory).hostname or ""
+
+
+@dataclass(frozen=True, slots=True)
+class Acme(Table):
+    """The ACME authorities of the public names."""
+
+    issuer: kinds.Label
+    """the ClusterIssuer that each Ingress names, the same in both environments"""
+    environment: Literal["production", "staging"]
+    """the ACME environment in use"""
+    days_left: kinds.Count = 25
+    """the minimum remaining validity of every certificate, in days. cert-manager renews when 30 of 90 days remain"""
+    production: AcmeEnvironment = AcmeEnvironment("https://acme-v02.api.letsencrypt.org/directory")
+    """the table `[acme.production]`; default: Let's Encrypt"""
+    staging: AcmeEnvironment = AcmeEnvironment("https://acme-staging-v02.api.letsencrypt.org/directory")
+    """the table `[acme.staging]`, with another directory; default: Let's Encrypt's staging environment"""
+
+    @property
+    def chosen(self) -> AcmeEnvironment:
+        """The ACME environment in use."""
+        return self.production if self.environment == "production" else self.staging
+
+    @property
+    def other(self) -> AcmeEnvironment:
+        """The other ACME environment, which must not have signed any certificate."""
+        return self.staging if self.environment == "production" else self.production
+
+
+@dataclass(frozen=True, slots=True)
+class InternalCa(Table):
+    """The internal certificate authority, which signs certificates for connections between pods."""
+
+    issuer: kinds.Label = "cluster-internal-ca"
+    """its ClusterIssuer"""
+    bundle: kinds.Domain = "cluster-internal-ca-bundle"
+    """the ConfigMap with the root certificates that programs in the cluster trust, in every namespace that needs it"""
+    bundle_key: kinds.Text = "ca-certificates.crt"
+    """the key of that ConfigMap"""
+
+
+@dataclass(frozen=True, slots=True)
+class Vps(Table):
+    """The services on the VPS."""
+
+    services: Literal["s6", "systemd"]
+    """what supervises its services: `"s6"` (lab) or `"systemd"`"""
+    name_server: kinds.Text = "pdns"
+    """the service of the secondary DNS server"""
+    proxy: kinds.Text = "nginx"
+    """the service that accepts connections on port 443"""
+    metrics_port: kinds.Port | None = None
+    """the port of its DNS server's metrics over HTTP, on loopback"""
+    own_sites: tuple[kinds.Domain, ...] = ()
+    """host names outside `cluster.domain` that the VPS serves itself"""
+
+
+@dataclass(frozen=True, slots=True)
+class Vault(Table):
+    """Vault."""
+
+    workload: kinds.Label = "instance"
+    """the name of its StatefulSet, of the Service for all its servers, and the prefix of each server's name"""
+    servers: kinds.Count = 3
+    """the number of its servers"""
+    engine: kinds.Text = "kv"
+    """the mount of the KV version 2 engine with the platform's secrets; scenarios write below `clusterspec/` in it"""
+
+
+@dataclass(frozen=True, slots=True)
+class Backups(Table):
+    """The CronJobs that take snapshots."""
+
+    etcd: kinds.Namespaced = "kube-system/etcd-snapshot"
+    """etcd's CronJob"""
+    vault: kinds.Namespaced = "vault/vault-snapshot"
+    """Vault's CronJob, in Vault's namespace"""
+
+    def job(self, store: str) -> tuple[str, str]:
+        """The namespace and the name of the CronJob of "etcd" or "vault"."""
+        namespace, _, name = str(getattr(self, store)).partition("/")
+        return namespace, name
+
+
+@dataclass(frozen=True, slots=True)
+class Identity(Table):
+    """The identity provider, and the users that may sign in."""
+
+    kind: Literal["keycloak", "authentik"]
+    """the product; the lab's is `"keycloak"`"""
+    issuer: kinds.Url
+    """the issuer of its tokens, at `services.identity.host`. `{client}` stands for the client ID, where each client
+    has an issuer of its own (authentik: `https://auth.example.org/application/o/{client}/`)"""
+    allowed_group: kinds.Text
+    """the group whose members may sign in"""
+    code_lifetime: kinds.Duration = 60.0
+    """the lifetime of an authorization code; at most ten minutes (RFC 6749, 4.1.2)"""
+    administrator: kinds.Text = "admin"
+    """Keycloak: the user name for the credential `identity-admin`. authentik does not need it: the credential is an API
+    token there"""
+    foreign_audience: kinds.Text | None = None
+    """an optional scope that adds another audience to the ID token, so that applications must refuse the token
+    (Keycloak: hardcoded claims `aud` and `azp` in an optional scope of each client; authentik: a scope mapping that
+    returns `{"aud": "another-client"}`). Without it, scenarios with such a token are *unsupported*"""
+
+    def issuer_of(self, client_id: str) -> str:
+        """Return the issuer (``iss``) of a client's tokens; its discovery document is below this URL."""
+        return self.issuer.replace("{client}", client_id)
+
+
+@dataclass(frozen=True, slots=True)
+class RelyingParty(Table):
+    """An application that signs users in at the identity provider: an OpenID Connect client."""
+
+    client_id: kinds.Text
+    """the client ID; unique"""
+    login_start: kinds.Url
+    """the URL at which a login starts"""
+    redirect_uri: kinds.Url
+    """the redirect URI, at the same host"""
+    scopes: tuple[kinds.Text, ...]
+    """the requested scopes; `openid` is one of them"""
+    username_claim: kinds.Text
+    """the claim that becomes the account's name"""
+    admin_group: kinds.Text | None = None
+    """the group whose members are administrators of the application; without it this is not checked"""
+    administrator: kinds.Text | None = None
+    """the account behind the credential `<application>-admin`; by default the usual one of the application"""
+    role: kinds.Text | None = None
+    """Vault: the role of the auth method"""
+
+
+@dataclass(frozen=True, slots=True)
+class Repository(Table):
+    """The owner's repository of manifests."""
+
+    path: kinds.Folder
+    """the folder of the checkout"""
+    waivers: kinds.File | None = None
+    """the file of waivers; default: `clusterspec-waivers.toml` in the repository, if it exists"""
+
+
+@dataclass(frozen=True, slots=True)
+class Gitops(Table):
+    """Flux, which applies the platform's Git repository."""
+
+    branch: kinds.Text
+    """the branch with the platform's manifests"""
+    namespace: kinds.Label = "flux-system"
+    """the namespace of Flux' Deployments"""
+    source: kinds.Label = "flux-system"
+    """the GitRepository with the platform's manifests, and the Secret with its login, both in this namespace"""
+    kustomization: kinds.Label = "flux-system"
+    """the root Kustomization, which creates the others, in this namespace"""
+    url: kinds.Text | None = None
+    """the address by which `git` reaches the repository from the workstation; default: that of the GitRepository"""
+    helm: kinds.Flag = True
+    """`false`: the cluster has no helm-controller, and scenarios about HelmReleases are *unsupported*"""
+    webhook: kinds.Flag = False
+    """`true`: the Git server reports every push to a Receiver of Flux"""
+    writable: kinds.Flag = False
+    """`true`: scenarios may push branches of their own, `clusterspec-…`, and delete them afterwards. They never change
+    another branch. This needs the credential `git-push`, unless the other one may push, too"""
+    unowned: tuple[kinds.Text, ...] = ()
+    """objects that may exist, or be changed, outside Git: patterns such as `"ConfigMap kube-system/*"` or
+    `"Namespace default"`, in which `*` stands for any characters"""
+
+
+@dataclass(frozen=True, slots=True)
+class Registry(Table):
+    """The platform's container registry, a pull-through cache of other registries."""
+
+    mirrored: tuple[kinds.Domain, ...]
+    """the cached registries, as image names contain them; every node has a mirror for each"""
+    unseen: tuple[kinds.Text, ...]
+    """small images with BusyBox that are not in the registry yet, by name and tag; only the name counts. Every run
+    pulls one, which then stays in the registry. When none is left the scenario is *unknown*, until you remove them
+    from the registry or name others"""
+
+
+@dataclass(frozen=True, slots=True)
+class Service(Table):
+    """One service on the cluster."""
+
+    namespace: kinds.Label
+    """its namespace"""
+    host: kinds.Domain | None = None
+    """its host name: `cluster.domain` or a name under it. An Ingress with TLS must publish it"""
+    answer: kinds.Text | None = None
+    """a text in the body or the `Location` of its answer at `https://<host>/`, whose status must then be below 500. By
+    default any 2xx, 3xx or 401 will do that is not the ingress controller's answer for an unknown host"""
+    workload: kinds.Label | None = None
+    """its Deployment (MetalLB: the speaker's DaemonSet), if its name differs from the table's; faults need it"""
+    public_paths: tuple[kinds.UrlPath, ...] = ()
+    """the paths of its host, each with all paths below it, that anyone may read without a login. The longest path in
+    both lists decides. Default for `/`: public for the test website, the identity provider and the applications in
+    `[relying_parties]`, which have a login of their own; any other website needs a login"""
+    login_paths: tuple[kinds.UrlPath, ...] = ()
+    """likewise, the paths at which an anonymous client must be rejected or sent to a login"""
+    upload_megabytes: kinds.Count | None = None
+    """the size of a request that its host must accept, such as a `git push` or an image layer"""
+
+
+@dataclass(frozen=True, slots=True)
+class SecretRef(Table):
+    """One key of a Secret in the cluster."""
+
+    namespace: kinds.Label
+    """the Secret's namespace"""
+    name: kinds.Domain
+    """the Secret's name"""
+    key: kinds.Text
+    """the key in it"""
+
+
+@dataclass(frozen=True, slots=True)
+class Credential(Table):
+    """Where a secret is stored; exactly one source. An inventory never contains the value."""
+
+    file: kinds.File | None = None
+    """a file that contains only the secret (for a kubeconfig: the kubeconfig)"""
+    environment: kinds.Text | None = None
+    """an environment variable (for a kubeconfig: it contains the path, as `KUBECONFIG` does)"""
+    kubernetes_secret: SecretRef | None = None
+    """`{ namespace = …, name = …, key = … }`: one `key` of a Secret in the cluster"""

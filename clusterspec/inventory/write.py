@@ -1,0 +1,80 @@
+"""Write inventories as TOML, and create the `existing` inventory of a running lab."""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+from typing import Any, cast
+
+import tomli_w
+
+from clusterspec.inventory.cluster import Capabilities, PowerCommands, VantageName
+from clusterspec.inventory.grammar import adapter
+from clusterspec.inventory.model import Inventory
+from clusterspec.inventory.services import Acme, Credential
+
+LAB_KUBECONFIG = "kubeconfig"
+"""The name of the credential of an attached lab's kubeconfig."""
+
+
+def write(inventory: Inventory) -> str:
+    """The inventory as TOML; loaded again it is equal. Paths are absolute."""
+    return tomli_w.dumps(adapter(Inventory).dump_python(inventory, mode="json", exclude_none=True))
+
+
+def flattened(inventory: Inventory) -> dict[str, str]:
+    """The inventory as one text for each key, such as ``nodes.worker0.address``: to compare two of them."""
+    values = adapter(Inventory).dump_python(inventory, mode="json", exclude_none=True)
+    return dict(_flat(values))
+
+
+def _flat(value: Any, place: str = "") -> Iterator[tuple[str, str]]:
+    """The keys of a table, with those of the tables in it; a table of a list goes by its name."""
+    match value:
+        case dict():
+            for key, each in cast("dict[str, Any]", value).items():
+                yield from _flat(each, f"{place}.{key}".lstrip("."))
+        case [{"name": _}, *_]:
+            for each in cast("list[dict[str, Any]]", value):
+                yield from _flat(each, f"{place}.{each['name']}")
+        case _:
+            yield place, value if isinstance(value, str) else json.dumps(value)
+
+
+def as_existing(
+    lab: Inventory,
+    *,
+    kubeconfig: Path,
+    identity: str,
+    namespaces: Mapping[VantageName, str] | Mapping[str, str],
+    power: PowerCommands | None = None,
+) -> Inventory:
+    """The running lab as an existing cluster: pinned identity, kubeconfig, one network namespace per vantage point.
+
+    An attached lab cannot be rebuilt, nor its processes stopped. Its nodes can be switched off if ``power`` has the
+    commands (and the user confirms, as for any existing cluster).
+    """
+    vantages = {
+        name: dataclasses.replace(vantage, namespace=namespaces[name])
+        for name, vantage in lab.vantages.items()
+    }
+    return dataclasses.replace(
+        lab,
+        cluster=dataclasses.replace(
+            lab.cluster, provider="existing", identity=identity, kubeconfig=LAB_KUBECONFIG
+        ),
+        credentials={**lab.credentials, LAB_KUBECONFIG: Credential(file=kubeconfig.absolute())},
+        vantages=vantages,
+        capabilities=Capabilities(power=power is not None),
+        power=power,
+    )
+
+
+def with_roots(acme: Acme | None, roots: Mapping[str, Path]) -> Acme | None:
+    """The ACME section with the files of root certificates, by the environment's name."""
+    if acme is None:
+        return None
+    filled = {name: dataclasses.replace(getattr(acme, name), roots=file) for name, file in roots.items()}
+    return dataclasses.replace(acme, **filled)

@@ -1,0 +1,130 @@
+"""A night: preflight, run, judgement, planted fault, publication."""
+
+from __future__ import annotations
+
+import contextlib
+import time
+from collections.abc import Generator
+from dataclasses import dataclass, field
+from datetime import date
+
+from clusterspec import text
+from clusterspec.faults.fault import discover
+from clusterspec.inventory.problem import Problem
+from clusterspec.nightly import bucket, planting, session, shards
+from clusterspec.nightly.judgement import Judgement, Shelf, specification
+from clusterspec.nightly.order import Order, Refused
+from clusterspec.nightly.outcome import Night, Outcome
+from clusterspec.nightly.publication import publication
+from clusterspec.reports import archive, store
+
+PLANTED = "planted"
+"""The folder of the runs with a planted fault, below that of the others: they are no part of the history."""
+
+
+@dataclass
+class _Watch:
+    """Measures the phases of a night, and what remains until its deadline."""
+
+    deadline: float
+    started: float = field(default_factory=time.time)
+    begun: float = field(default_factory=time.monotonic)
+    phases: dict[str, float] = field(default_factory=dict[str, float])
+
+    @property
+    def left(self) -> float:
+        return self.deadline - (time.monotonic() - self.begun)
+
+    @contextlib.contextmanager
+    def phase(self, name: str) -> Generator[None]:
+        begun = time.monotonic()
+        try:
+            yield
+        finally:
+            self.phases[name] = time.monotonic() - begun
+
+
+def run(order: Order) -> Night:
+    """Run a night, and return its outcome. Every error of this program makes the night unknown."""
+    watch = _Watch(order.inventory.nightly.deadline)
+    found, fault = Judgement(Outcome.UNKNOWN, ()), ""
+    try:
+        with _lab_removed(order):
+            with watch.phase("preflight"):
+                missing = order.preflight()
+            with watch.phase("run"):
+                found = (
+                    shards.joined(order, order.shard, watch.left)
+                    if order.shard
+                    else specification(order, watch.left)
+                )
+            if found.outcome is Outcome.GREEN and order.plants:
+                with watch.phase("fault"):
+                    fault, blind = _blind(order, found, watch.left)
+                found = _worse(found, blind)
+        if found.outcome is not Outcome.GREEN:
+            found = _worse(found, missing)
+        if found.run is not None:
+            shown = publication(order.out, found.run.id, order.inventory.nightly.pages)
+            found = _worse(found, (*shown, *bucket.copied(order, found.run.id)))
+        archive.thin_out(order.out)
+    except Refused as refused:
+        found = Judgement(Outcome.REFUSED, (str(refused),))
+    except Problem as problem:
+        found = _worse(found, (str(problem),))
+    except KeyboardInterrupt as interrupt:
+        if order.shard:  # what was evicted is started again
+            raise
+        found = _worse(found, (f"The night was interrupted: {interrupt or 'Ctrl-C'}.",))
+    except Exception as error:  # noqa: BLE001 - whatever breaks here must reach the owner
+        found = _worse(found, (f"The night broke: {type(error).__name__}: {error}",))
+    return Night(
+        cluster=order.inventory.cluster.name,
+        tier=order.tier,
+        outcome=found.outcome,
+        started=watch.started,
+        finished=time.time(),
+        reasons=found.reasons,
+        run_id=found.run.id if found.run else "",
+        counts=found.counts,
+        phases=watch.phases,
+        fault=fault,
+    )
+
+
+def _worse(found: Judgement, reasons: tuple[str, ...]) -> Judgement:
+    """The judgement with further reasons, by which a green one becomes unknown."""
+    outcome = Outcome.UNKNOWN if reasons and found.outcome is Outcome.GREEN else found.outcome
+    new = [each for each in reasons if not any(each.rstrip(".") in known for known in found.reasons)]
+    return Judgement(outcome, (*found.reasons, *new), found.run, found.judged)
+
+
+def _blind(order: Order, found: Judgement, within: float) -> tuple[str, tuple[str, ...]]:
+    """Plant the fault of the day; return its name, and why the suite cannot be relied on."""
+    target = order.provider.attach()
+    faults = [each for each in discover().values() if order.is_lab or each.harmless]
+    if found.judged is None or not (
+        plan := planting.planned(faults, date.today(), found.judged, target)  # noqa: DTZ011 - the owner's day
+    ):
+        return "", ("No fault could be planted that a scenario of this night observes.",)
+    shelf = Shelf.now(order.out / PLANTED)
+    # Without workers: one that attaches after the fault might find no cluster.
+    arguments = [*order.arguments(shelf.out), f"--fault={plan.fault.slug}", *plan.tests]
+    ended = session.run(arguments, order.root, within)
+    try:
+        seen = planting.unseen(plan, shelf.added())
+    except store.UnreadableRun as problem:
+        seen = (text.sentence(f"The fault {plan.fault.slug} could not be planted: {problem}"),)
+    return plan.fault.slug, (*([ended.why_unknown] if ended.why_unknown else []), *seen)
+
+
+@contextlib.contextmanager
+def _lab_removed(order: Order) -> Generator[None]:
+    """Remove the lab at the end, unless one was there before."""
+    generation = getattr(order.provider, "generation", None)
+    ours = generation is not None and not generation()
+    try:
+        yield
+    finally:
+        if ours:
+            order.provider.destroy()

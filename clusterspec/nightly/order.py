@@ -1,0 +1,150 @@
+"""What a night is to run, and whether it may."""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+from collections.abc import Generator, Iterator, Mapping
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import NoReturn
+
+from clusterspec.inventory import Inventory
+from clusterspec.inventory.problem import Problem
+from clusterspec.preflight import checks
+from clusterspec.preflight.specification import Collecting
+from clusterspec.provisioning.consent import OPTION, require_consent
+from clusterspec.provisioning.credentials import secret
+from clusterspec.provisioning.existing import WrongCluster
+from clusterspec.provisioning.provider import Provider
+from clusterspec.provisioning.secret import Secret
+
+TIERS: Mapping[str, tuple[str, ...]] = {
+    "smoke": ("-m", "smoke"),
+    "conformance": ("-m", "conformance"),
+    "all": (),
+}
+"""The options that select the scenarios of each tier."""
+
+
+class Refused(Exception):
+    """The night must not run; the text says why."""
+
+
+@dataclass(frozen=True, slots=True)
+class Shard:
+    """One of the processes that share a night: ``number`` 1 to ``of`` run the scenarios, 0 joins them.
+
+    night: the same text in all processes of one night, and in no other.
+    """
+
+    number: int
+    of: int
+    night: str
+
+    def __str__(self) -> str:
+        return f"Shard {self.number} of {self.of}"
+
+    @property
+    def others(self) -> tuple[Shard, ...]:
+        """Those that run scenarios."""
+        return tuple(replace(self, number=each) for each in range(1, self.of + 1))
+
+
+@dataclass(frozen=True, slots=True)
+class Order:
+    """One night: its inventory and the file of it, the tier, the folder of saved runs, and the checkout.
+
+    confirmed: the name of the cluster that may be disrupted. shard: this process, if several share the night.
+    """
+
+    inventory: Inventory
+    file: Path
+    tier: str
+    out: Path
+    root: Path
+    provider: Provider
+    confirmed: str | None = None
+    shard: Shard | None = None
+
+    @property
+    def is_lab(self) -> bool:
+        """Whether the cluster is built for the night."""
+        return self.inventory.cluster.provider == "lab"
+
+    @property
+    def plants(self) -> bool:
+        """Whether a fault may be planted."""
+        return self.is_lab or self.inventory.nightly.plant_faults
+
+    @property
+    def memory(self) -> Path:
+        """The file by which nights of this inventory and tier remember each other."""
+        return self.out / "nights" / f"{self.file.stem}-{self.tier}.json"
+
+    def key(self, name: str) -> Secret:
+        """The secret of one name in ``[credentials]``. Raises ``Problem``."""
+        return secret(self.inventory, name, _not_in_the_cluster)
+
+    def arguments(self, out: Path) -> list[str]:
+        """The options of every run of this night."""
+        return [
+            f"--inventory={self.file}",
+            f"--run-dir={out}",
+            *([f"{OPTION}={self.confirmed}"] if self.confirmed else []),
+            # A fault is planted in the lab that the scenarios have found green.
+            *(["--keep"] if self.is_lab else []),
+        ]
+
+    @contextlib.contextmanager
+    def alone(self) -> Generator[None]:
+        """Hold the lock of this inventory. Raises ``Refused`` if another night holds it."""
+        file = self.out / "nights" / f"{self.file.stem}.lock"
+        file.parent.mkdir(parents=True, exist_ok=True)
+        with file.open("a") as lock:
+            try:
+                fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            except BlockingIOError:
+                raise Refused(f"Another run of {self.file} is in progress: it holds {file}.") from None
+            yield
+
+    def preflight(self) -> tuple[str, ...]:
+        """Try what the run needs; return a sentence for each thing that is missing. Raises as ``admit``."""
+        return self.admit() or (() if self.is_lab else tuple(self._missing()))
+
+    def admit(self) -> tuple[str, ...]:
+        """Check whether the run may begin; return why the cluster does not answer, if it does not.
+
+        Raises:
+            Refused: this is another cluster, or consent is missing.
+            Problem: the lab cannot be built here.
+
+        """
+        if self.is_lab:
+            self.provider.check()
+            return ()
+        try:
+            target = self.provider.attach()
+        except WrongCluster as wrong:
+            raise Refused(wrong.says) from wrong
+        except Problem as problem:
+            # An unreachable cluster is a finding of the run.
+            return (problem.says,)
+        if self.tier == "all" or self.plants:
+            try:
+                require_consent(target, self.confirmed)
+            except Problem as problem:
+                raise Refused(f"{problem.says}: {problem.change}") from problem
+        return ()
+
+    def _missing(self) -> Iterator[str]:
+        collecting = Collecting(self.inventory, self.file, *TIERS[self.tier])
+        tried = checks.run(self.inventory)
+        specification = collecting.result()
+        for one in tried:
+            if one.wrong and one.check.lost(specification):
+                yield f"{one.check.name} is missing: {one.wrong}."
+
+
+def _not_in_the_cluster(_namespace: str, name: str) -> NoReturn:
+    raise Problem(f"the Secret {name} is in the cluster, which may be down", "use a file or a variable")

@@ -1,0 +1,66 @@
+"""The outcome of a night, and what its reader gets."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from enum import IntEnum
+
+from clusterspec import text
+
+
+class Outcome(IntEnum):
+    """The outcome of a night. Its value is the exit status."""
+
+    GREEN = 0
+    """Every scenario that is pinned was observed, and holds."""
+    RED = 1
+    """A scenario fails, or fewer were run than are pinned."""
+    UNKNOWN = 2
+    """The cluster could not be observed completely, or the observations cannot be relied on."""
+    REFUSED = 3
+    """Nothing was run: this is another cluster than planned, consent is missing, or another run is in progress."""
+
+    @property
+    def word(self) -> str:
+        """The name in texts and figures."""
+        return self.name.lower()
+
+
+@dataclass(frozen=True, slots=True)
+class Night:
+    """A night that has ended. Times are seconds since 1970, durations seconds.
+
+    reasons: sentences about what is wrong, the most important first. counts: scenarios by verdict. fault: the planted
+    fault, "" without one.
+    """
+
+    cluster: str
+    tier: str
+    outcome: Outcome
+    started: float
+    finished: float
+    reasons: tuple[str, ...] = ()
+    run_id: str = ""
+    counts: Mapping[str, int] = field(default_factory=dict[str, int])
+    phases: Mapping[str, float] = field(default_factory=dict[str, float])
+    fault: str = ""
+
+    @property
+    def title(self) -> str:
+        """The outcome in one line, with the first reason."""
+        reason = text.first_line(self.reasons[0]) if self.reasons else ""
+        return f"{self.cluster} is {self.outcome.word}{f': {reason}' if reason else ''}"
+
+    @property
+    def text(self) -> str:
+        """The title, the figures and all reasons, one a line."""
+        counts = ", ".join(f"{number} {verdict}" for verdict, number in self.counts.items() if number)
+        lines = [
+            self.title,
+            f"run: {self.run_id or 'none'}; tier: {self.tier}; {text.duration(self.finished - self.started)}",
+            f"scenarios: {counts or 'none'}",
+            *([f"planted fault: {self.fault}"] if self.fault else []),
+            *(f"- {reason}" for reason in self.reasons),
+        ]
+        return "\n".join(lines)

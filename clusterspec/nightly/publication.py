@@ -1,0 +1,52 @@
+"""Checks that the documents of a run are complete, and copies them to where they are read."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from pathlib import Path
+
+from clusterspec.reports import publish, store
+
+_ENDS = {".html": b"</html>", ".json": b"}", ".svg": b"</svg>", ".xml": b"</testsuites>"}
+"""The last characters of a complete document."""
+
+
+def publication(out: Path, run_id: str, pages: Path | None) -> Iterator[str]:
+    """Yield a sentence for each document of the newest run that is missing, truncated, or of another run.
+
+    pages: a folder that receives a copy of each.
+    """
+    folder = store.run_folder(out, run_id)
+    for name in publish.DOCUMENTS:
+        try:
+            content = (folder / name).read_bytes()
+        except OSError as problem:
+            yield f"The report {name} was not written: {problem.strerror}."
+            continue
+        if not content.rstrip().endswith(_ENDS[Path(name).suffix]):
+            yield f"The report {name} is truncated: it has {len(content)} bytes."
+        elif name == store.RESULTS_FILE and (found := _run_of(content)) != run_id:
+            yield f"The report {name} is of the run {found}."
+        else:
+            yield from _shown(name, content, [out, *([pages] if pages else [])])
+
+
+def _run_of(content: bytes) -> str:
+    try:
+        return str(json.loads(content)["run_id"])
+    except (LookupError, TypeError, ValueError):
+        return "unknown"
+
+
+def _shown(name: str, content: bytes, places: list[Path]) -> Iterator[str]:
+    """Write the document where it differs, and read it back: a full disk or share may keep only a part."""
+    for place in places:
+        file = place / name
+        try:
+            if not file.is_file() or file.read_bytes() != content:
+                store.write_unchecked(file, content)
+            if file.read_bytes() != content:
+                yield f"The report {name} in {place} differs from what was written."
+        except OSError as problem:
+            yield f"The report {name} could not be written to {place}: {problem.strerror}."

@@ -1,0 +1,163 @@
+"""Runs one part of a night, or joins the parts that other processes have run into one night.
+
+::
+
+    OUT/shards/NIGHT/durations.json   of the run before; by these, every process divides the scenarios in the same way
+    OUT/shards/NIGHT/2/runs/          the runs of the second shard: more than one if it was broken off from outside
+    OUT/shards/NIGHT/2/left.json      written when the second shard has ended
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import time
+from collections.abc import Mapping
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+from clusterspec import text
+from clusterspec.inventory.problem import Problem
+from clusterspec.nightly.judgement import Judgement, concluded, specification, without_record
+from clusterspec.nightly.order import TIERS, Order, Refused, Shard
+from clusterspec.probes.waiting import NeverHappened, Patience, eventually
+from clusterspec.reports import codec, merging, store
+
+_ALONE = "bootstrap or disruptive"
+"""Scenarios that are never divided: the process that joins the shards runs them when all others have ended."""
+_LOOK = 2.0
+"""Seconds between two looks at what the shards have left."""
+_LEFT = "left.json"
+
+
+@dataclass(frozen=True, slots=True)
+class Left:
+    """What a shard leaves: the id of its run, "" without a record, and why that cannot be relied on."""
+
+    run: str = ""
+    blind: tuple[str, ...] = ()
+
+
+def run(order: Order, shard: Shard) -> Judgement:
+    """Run one shard of the scenarios once.
+
+    If it is broken off from outside, it leaves nothing, and may be run again. Raises ``Refused``.
+    """
+    folder = _folder(order, shard)
+    try:
+        order.admit()
+        # They do not narrow the run by themselves.
+        how = (f"--durations-path={_durations(order, shard)}", "--splitting-algorithm=least_duration")
+        within = order.inventory.nightly.deadline
+        found = specification(replace(order, out=folder), within, _divided(order, shard), how)
+    except Refused as refused:
+        _leave(folder, without_record([text.sentence(str(refused))]))
+        raise
+    except Problem as problem:
+        found = without_record([text.sentence(str(problem))])
+    except Exception as error:  # noqa: BLE001 - whatever breaks here must reach the owner
+        found = without_record([text.sentence(f"It broke: {type(error).__name__}: {error}")])
+    _leave(folder, found)
+    return found
+
+
+def joined(order: Order, end: Shard, within: float) -> Judgement:
+    """Wait for all shards, run what must not be divided, and judge everything as one run.
+
+    within: the seconds for all of that. A shard that is missing then is named, and makes the night unknown.
+    """
+    begun = time.monotonic()
+    missing = _missing(order, end, within)
+    left = {each: _read(_folder(order, each)) for each in end.others if each not in missing}
+    blind = [f"{each} is missing: it had not ended after {text.duration(within)}." for each in missing]
+    blind += [f"{each}: {why}" for each, one in left.items() for why in one.blind]
+    if order.tier == "all" and not missing:
+        rest = within - (time.monotonic() - begun)
+        alone = specification(replace(order, out=_folder(order, end)), rest, ("-m", _ALONE))
+        left[end] = Left(alone.run.id if alone.run else "", alone.blind)
+        blind += alone.blind
+    return _merged(order, end, left, blind)
+
+
+def _missing(order: Order, end: Shard, within: float) -> list[Shard]:
+    """Wait until every shard has left its result; return those that have not."""
+
+    def running() -> list[Shard]:
+        return [each for each in end.others if not (_folder(order, each) / _LEFT).exists()]
+
+    try:
+        return eventually(
+            running,
+            lambda left: not left,
+            expected="all shards have ended",
+            patience=Patience(within=max(within, 0.0), every=_LOOK),
+        )
+    except NeverHappened:
+        return running()
+
+
+def _merged(order: Order, end: Shard, left: Mapping[Shard, Left], blind: list[str]) -> Judgement:
+    parts, broken_off = dict[Path, str](), list[Path]()
+    for shard in (*end.others, end):
+        # Of a shard that is missing, what its last run has recorded.
+        runs = store.folders(_folder(order, shard))
+        last = left[shard].run if shard in left else next((each.name for each in runs), "")
+        selection = " ".join(_divided(order, shard) if shard.number else ("-m", _ALONE))
+        parts |= {each: selection for each in runs if each.name == last}
+        broken_off += [each for each in runs if each.name != last]
+    if not parts:
+        return without_record([*blind, "No shard left a record."])
+    tier = " ".join(TIERS[order.tier])
+    try:
+        merged = merging.merge(order.out, parts, tier, broken_off=broken_off)
+    except store.UnreadableRun as problem:
+        return without_record([*blind, text.sentence(str(problem))])
+    _forget_others(order, end)
+    return concluded(merged, blind, tier)
+
+
+def _divided(order: Order, shard: Shard) -> tuple[str, ...]:
+    """The options of pytest and pytest-split that select the scenarios of a shard."""
+    together = " and ".join([*TIERS[order.tier][1:], f"not ({_ALONE})"])
+    return ("-m", together, "--splits", str(shard.of), "--group", str(shard.number))
+
+
+def _durations(order: Order, shard: Shard) -> Path:
+    """The file with the seconds of each test in the last run. The first shard writes it for all."""
+    night = _folder(order, shard).parent
+    file, own = night / "durations.json", night / f"durations-{shard.number}.json"
+    if not file.exists():
+        seconds: dict[str, float] = {}
+        with suppress(store.UnreadableRun):
+            last = store.load(next(iter(store.folders(order.out)), order.out))
+            seconds = {each.node: each.seconds for each in last.scenarios if each.seconds}
+        store.write_unchecked(own, json.dumps(seconds).encode())
+        with suppress(FileExistsError):
+            os.link(own, file)
+    return file
+
+
+def _folder(order: Order, shard: Shard) -> Path:
+    return order.out / "shards" / shard.night / str(shard.number)
+
+
+def _leave(folder: Path, found: Judgement) -> None:
+    left = Left(found.run.id if found.run else "", found.blind)
+    store.write_unchecked(folder / _LEFT, json.dumps(codec.to_json(left)).encode())
+
+
+def _read(folder: Path) -> Left:
+    try:
+        return codec.from_json(Left, (folder / _LEFT).read_bytes())
+    except (OSError, ValueError) as problem:
+        return Left(blind=(text.sentence(f"What it has left cannot be read: {problem}"),))
+
+
+def _forget_others(order: Order, end: Shard) -> None:
+    """Remove what the shards of earlier nights have left."""
+    night = _folder(order, end).parent
+    for each in night.parent.iterdir():
+        if each != night:
+            shutil.rmtree(each, ignore_errors=True)

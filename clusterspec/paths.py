@@ -1,0 +1,27 @@
+"""Where the project's data is, and where its output goes.
+
+In a checkout the package links to the folders at the top; a wheel contains them. So `ROOT` has the same folders in
+both.
+"""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+PACKAGE = Path(__file__).resolve().parent
+CHECKOUT = PACKAGE.parent if (PACKAGE / "features").is_symlink() else None
+"""None if the package is installed."""
+ROOT = CHECKOUT or PACKAGE
+"""pytest's root folder in a run of the specification. Nothing may be written below that of an installed package."""
+FEATURES = ROOT / "features"
+STEPS = ROOT / "steps"
+PLATFORM = ROOT / "platform"
+INVENTORIES = ROOT / "inventories"
+LAB_INVENTORY = INVENTORIES / "lab.toml"
+DEPLOY = ROOT / "deploy"
+PYTEST_SETTINGS = CHECKOUT / "pyproject.toml" if CHECKOUT else PACKAGE / "pytest.toml"
+
+
+def runs(root: Path = ROOT) -> Path:
+    """Return the default folder of saved runs: below a project's root, or the working folder if that is the package."""
+    return (Path.cwd() if root.resolve() == PACKAGE else root) / "reports/out"

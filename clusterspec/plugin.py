@@ -1,0 +1,40 @@
+"""The pytest plugin: ``pytest_plugins = ["clusterspec.plugin"]`` or ``-p clusterspec.plugin``.
+
+It has no entry point, because it refuses options and changes PATH, which would affect unrelated projects.
+"""
+
+from __future__ import annotations
+
+import importlib
+from collections.abc import Iterable
+
+import pytest
+
+from clusterspec import aliases, paths
+
+
+def modules(*folders: str) -> tuple[str, ...]:
+    """The importable names of the modules in folders of the package, in the order of their file names."""
+    files = [(file.stem, folder) for folder in folders for file in (paths.PACKAGE / folder).glob("[!_]*.py")]
+    return tuple(f"clusterspec.{folder.replace('/', '.')}.{stem}" for stem, folder in sorted(files))
+
+
+MACHINERY = modules("fixtures", "runner")
+"""The plugins without which no verdict holds."""
+SHARED_STEPS = modules("steps/vocabulary")
+
+
+def register(pluginmanager: pytest.PytestPluginManager, names: Iterable[str]) -> None:
+    """Register modules as plugins, except those that ``-p`` has registered or blocked by either of their names."""
+    for name in names:
+        if not pluginmanager.is_blocked(aliases.stored(name)):
+            module = importlib.import_module(name)
+            if not pluginmanager.is_registered(module):
+                pluginmanager.register(module, name)
+
+
+def pytest_addhooks(pluginmanager: pytest.PytestPluginManager) -> None:
+    """Register the plugins. For each name in ``pytest_plugins``, pytest would read all installed entry points."""
+    # Shared steps import each other, so their assertions must be rewritten before the first import.
+    pytest.register_assert_rewrite("clusterspec.steps")
+    register(pluginmanager, (*MACHINERY, *SHARED_STEPS))

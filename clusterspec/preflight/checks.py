@@ -1,0 +1,208 @@
+"""Tries what a run will need: the API, vantage points, programs, credentials, permissions and the probe pods.
+
+Everything is tried at once, so that a place that does not answer delays no other.
+"""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass, replace
+from functools import partial
+
+from clusterspec import rbac as rights
+from clusterspec.inventory import Inventory
+from clusterspec.inventory.problem import Problem
+from clusterspec.preflight.specification import Specification
+from clusterspec.preflight.wanted import PROGRAMS, Program
+from clusterspec.probes.cluster.access import may
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.together import at_once
+from clusterspec.probes.vantage import Vantage
+from clusterspec.provisioning import credentials, vantages
+from clusterspec.provisioning.existing import ExistingProvider
+from clusterspec.provisioning.power import CommandPower
+from clusterspec.rbac import Right
+from clusterspec.text import listed
+
+_SECONDS = 8.0
+_API = "the Kubernetes API"
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class Check:
+    """One thing that a run needs. attempt: raises Problem, CannotObserve or OSError if it does not work.
+
+    uses: the fixtures and functions that need it; rights: those that it is about, as recorded.
+    without: the inventory as if it had not named it. after: the name of another check without which this one says
+    nothing.
+    """
+
+    name: str
+    attempt: Callable[[], object]
+    change: str = ""
+    uses: frozenset[str] = frozenset()
+    rights: frozenset[str] = frozenset()
+    without: Inventory | None = None
+    after: str = ""
+
+    def lost(self, specification: Specification) -> frozenset[str]:
+        """Return the scenarios that cannot be judged without it."""
+        if self.rights:
+            return specification.needing(self.rights)
+        return specification.lost(self.without) if self.without else specification.using(self.uses)
+
+
+class Denied(Exception):
+    """The kubeconfig's user lacks these rights."""
+
+    def __init__(self, rights: frozenset[str]) -> None:
+        names = {each.partition(" in ")[0] for each in rights}
+        super().__init__(f"the API server denies {listed(sorted(names))}")
+        self.rights = rights
+
+
+@dataclass(frozen=True, slots=True)
+class Result:
+    """The result of a check. wrong: why it does not work; "" if it does. change: what to do."""
+
+    check: Check
+    wrong: str = ""
+    change: str = ""
+
+
+def run(inventory: Inventory) -> tuple[Result, ...]:
+    """Try everything. What depends on something missing is left out."""
+    results = at_once(_result, tuple(_checks(inventory)))
+    broken = {check.name for check, result in results.items() if result.wrong}
+    return tuple(result for check, result in results.items() if check.after not in broken)
+
+
+def _result(check: Check) -> Result:
+    try:
+        check.attempt()
+    except Problem as problem:
+        return Result(check, problem.says, problem.change)
+    except Denied as denied:
+        return Result(replace(check, rights=denied.rights), str(denied), check.change)
+    except CannotObserve as error:
+        return Result(check, error.because, check.change)
+    except OSError as error:
+        return Result(check, str(error), check.change)
+    return Result(check)
+
+
+def _checks(inventory: Inventory) -> Iterator[Check]:
+    places = vantages.open_all(inventory)
+    yield Check(_API, ExistingProvider(inventory).check, uses=frozenset({"api", "target"}))
+    yield from _places(inventory, places)
+    for program in PROGRAMS:
+        if program.place in places and program.when(inventory):
+            yield _program(program, places[program.place])
+    try:
+        api = Api(credentials.kubeconfig(inventory), places["workstation"], timeout=_SECONDS / 2)
+    except (Problem, CannotObserve):
+        return  # the first check has found it
+    yield from _credentials(inventory, api)
+    for (manifest, role), wanted in _roles().items():
+        yield Check(
+            f"the rights of {role} for -m {manifest}",
+            partial(_permitted, api, wanted),
+            f"bind this role to the kubeconfig's user: `inventory rights --profile={manifest}` prints it",
+            rights=wanted,
+            after=_API,
+        )
+    if inventory.probe:
+        yield Check(
+            "the probe pods",
+            partial(_probe_pods, inventory, api),
+            "install the DaemonSet of [probe]: its manifest is in inventories/README.md",
+            without=replace(inventory, probe=None),
+            after=_API,
+        )
+    if power := CommandPower.of(inventory):
+        yield Check(
+            "the commands in [power]",
+            partial(power.is_on, inventory.nodes[0].name),
+            uses=frozenset({"power"}),
+        )
+
+
+def _places(inventory: Inventory, places: dict[str, Vantage]) -> Iterator[Check]:
+    for name, place in places.items():
+        spec = inventory.vantages[name]  # pyright: ignore[reportArgumentType] - the same names
+        if spec.kind != "local":
+            others = {key: value for key, value in inventory.vantages.items() if key != name}
+            yield Check(
+                place.name,
+                partial(_reach, place, forwards=spec.kind == "ssh"),
+                f"correct [vantages.{name}], or the ssh server there",
+                without=replace(inventory, vantages=others),
+            )
+
+
+def _reach(place: Vantage, *, forwards: bool) -> None:
+    """Run a program there; by ssh also open a connection, which its server must forward."""
+    place.run(["true"], timeout=_SECONDS)
+    if forwards:
+        place.dial("127.0.0.1", 22, timeout=_SECONDS / 2).close()
+
+
+def _program(program: Program, place: Vantage) -> Check:
+    def find() -> None:
+        done = place.run(["sh", "-c", f"command -v {shlex.quote(program.name)}"], timeout=_SECONDS)
+        if done.returncode:
+            raise Problem(f"it is not installed on {place.name}", f"install {program.package} there")
+
+    return Check(
+        f"{program.name} on {place.name}",
+        find,
+        uses=program.uses,
+        after=place.name,
+    )
+
+
+def _credentials(inventory: Inventory, api: Api) -> Iterator[Check]:
+    for name, credential in inventory.credentials.items():
+        if name != inventory.cluster.kubeconfig:
+            others = {key: value for key, value in inventory.credentials.items() if key != name}
+            yield Check(
+                f"the credential {name}",
+                partial(credentials.secret, inventory, name, partial(credentials.read_secret, api)),
+                f"correct [credentials.{name}], or let the kubeconfig's user read the Secret",
+                without=replace(inventory, credentials=others),
+                after=_API if credential.kubernetes_secret else "",
+            )
+
+
+def _roles() -> Mapping[tuple[str, str], frozenset[str]]:
+    """Return the rights that scenarios needed in a recorded run, by the smallest manifest with them and its role.
+
+    Secrets in the inventory are tried as credentials; every user may request paths that are no resource.
+    """
+    recorded, found = rights.committed(), dict[tuple[str, str], frozenset[str]]()
+    known = frozenset[str]()
+    for manifest in rights.PROFILES:
+        for each in sorted(rights.of_profile(recorded, manifest) - known):
+            right = Right.of(each)
+            if right.role != rights.SECRETS and not right.resource.startswith("/"):
+                place = manifest, right.role
+                found[place] = found.get(place, frozenset()) | {each}
+        known |= rights.of_profile(recorded, manifest)
+    return found
+
+
+def _permitted(api: Api, wanted: frozenset[str]) -> None:
+    def allowed(each: str) -> bool:
+        right = Right.of(each)
+        return may(api, right.verb, right.resource, right.group)
+
+    if denied := {each for each, granted in at_once(allowed, wanted).items() if not granted}:
+        raise Denied(frozenset(denied))
+
+
+def _probe_pods(inventory: Inventory, api: Api) -> None:
+    found = vantages.probe_pods(api, inventory.probe) if inventory.probe else {}
+    if missing := [node.name for node in inventory.nodes if node.name not in found]:
+        raise FileNotFoundError(f"none is ready on {', '.join(missing)}")

@@ -1,0 +1,125 @@
+"""What the scenarios need, and which of them become unsupported without something.
+
+The rules are those of a run: `fixtures/foreseen.py` decides, also about an inventory without one of its parts.
+"""
+
+from __future__ import annotations
+
+import json
+import subprocess
+import sys
+import tempfile
+from collections import Counter
+from collections.abc import Collection, Iterable, Mapping
+from dataclasses import dataclass
+from functools import cached_property
+from pathlib import Path
+
+from clusterspec import paths
+from clusterspec.fixtures import foreseen
+from clusterspec.inventory import Inventory, Planned
+from clusterspec.inventory.problem import Problem
+from clusterspec.rbac import committed
+
+
+@dataclass(frozen=True, slots=True)
+class Needs:
+    """What a scenario needs, as `fixtures/needs.py` writes it."""
+
+    chapter: str
+    needs: tuple[str, ...]
+    requires: tuple[str, ...]
+    uses: frozenset[str]
+
+
+@dataclass(frozen=True)
+class Specification:
+    """All scenarios by name, and the inventory for which they were collected."""
+
+    inventory: Inventory
+    scenarios: Mapping[str, Needs]
+
+    @cached_property
+    def unsupported(self) -> Mapping[str, str]:
+        """The reason for each scenario that the inventory does not support."""
+        return self._unsupported(self.inventory)
+
+    def _unsupported(self, inventory: Inventory) -> Mapping[str, str]:
+        planned, capabilities = Planned.of(inventory), inventory.capabilities.granted()
+        reasons = {
+            name: foreseen.forbidden(capabilities, one.requires) or foreseen.lacks(planned, one.needs)
+            for name, one in self.scenarios.items()
+        }
+        return {name: reason for name, reason in reasons.items() if reason}
+
+    def lost(self, inventory: Inventory) -> frozenset[str]:
+        """Return the scenarios that only this smaller inventory does not support."""
+        return frozenset(self._unsupported(inventory).keys() - self.unsupported.keys())
+
+    def using(self, names: Collection[str]) -> frozenset[str]:
+        """Return the supported scenarios that use one of these fixtures or functions."""
+        supported = self.scenarios.keys() - self.unsupported.keys()
+        return frozenset(name for name in supported if not self.scenarios[name].uses.isdisjoint(names))
+
+    def needing(self, rights: Collection[str]) -> frozenset[str]:
+        """Return the supported scenarios that needed one of these rights in the recorded run."""
+        found = {
+            name
+            for recorded in committed().values()
+            for name, needed in recorded.items()
+            if not set(needed).isdisjoint(rights)
+        }
+        supported = self.scenarios.keys() - self.unsupported.keys()
+        return frozenset(name for name in supported if name.partition("[")[0] in found)
+
+    def chapters(self, names: Iterable[str]) -> str:
+        """Return the chapters of scenarios, with how many of each: "dns (3 of 48), identity (all 112)"."""
+        every = Counter(one.chapter for one in self.scenarios.values())
+        found = Counter(self.scenarios[name].chapter for name in names)
+        return ", ".join(
+            f"{chapter} (all {number})"
+            if number == every[chapter]
+            else f"{chapter} ({number} of {every[chapter]})"
+            for chapter, number in sorted(found.items())
+        )
+
+
+class Collecting:
+    """Collects the scenarios in another process, which starts at once. selection: options of pytest."""
+
+    def __init__(self, inventory: Inventory, file: Path, *selection: str) -> None:
+        self._inventory = inventory
+        self._folder = tempfile.TemporaryDirectory(prefix="clusterspec-needs-")
+        self._file = Path(self._folder.name) / "needs.json"
+        command = (
+            sys.executable,
+            "-m",
+            "pytest",
+            "-q",
+            f"--needs={self._file}",
+            f"--inventory={file.absolute()}",
+        )
+        self._process = subprocess.Popen(
+            [*command, *selection, "-p", "no:cacheprovider"],
+            cwd=paths.ROOT,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+        )
+
+    def result(self) -> Specification:
+        """Wait for the end, and return the specification. Raises Problem if it cannot be collected."""
+        with self._folder:
+            said, _ = self._process.communicate()
+            if self._process.returncode or not self._file.exists():
+                raise Problem("the specification cannot be collected", said.strip()[-1000:])
+            found = json.loads(self._file.read_text(encoding="utf-8"))
+        return Specification(
+            self._inventory,
+            {
+                name: Needs(
+                    one["chapter"], tuple(one["needs"]), tuple(one["requires"]), frozenset(one["uses"])
+                )
+                for name, one in found.items()
+            },
+        )

@@ -1,0 +1,116 @@
+"""A whole login in a browser, from an application to the identity provider and back, and the sign-out."""
+
+from __future__ import annotations
+
+import time
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, cast
+
+from clusterspec.probes.browser.outcomes import Landed, Refused, SignedIn, Stuck
+from clusterspec.probes.browser.session import BrowserError, BrowserTimedOut, Visitor, place
+from clusterspec.probes.browser.site import halted
+from clusterspec.probes.outcomes import NetworkFailure
+
+if TYPE_CHECKING:
+    from clusterspec.probes.browser.providers import Provider
+    from clusterspec.probes.browser.site import Pages, Site
+
+Outcome = Landed | Refused | Stuck | NetworkFailure
+
+
+@dataclass(frozen=True, slots=True)
+class SignedOut:
+    """The state after a sign-out.
+
+    known: the application still has a session for the window; good: it still accepts the old session's cookies or
+    token; asked: the identity provider asks for the password again.
+    """
+
+    known: bool
+    good: bool
+    asked: bool
+
+    def __str__(self) -> str:
+        window = "still has a session" if self.known else "has no session"
+        old = "accepts" if self.good else "rejects"
+        provider = "asks" if self.asked else "does not ask"
+        return f"the application {window} and {old} the old one; the identity provider {provider} for the password"
+
+
+def sign_in(
+    visitor: Visitor, application: Pages, provider: Provider, site: Site, username: str, password: str
+) -> Outcome:
+    """Sign in to an application; about `SECONDS` for each page at most.
+
+    Raises CannotObserve as `Vantage.dial`.
+    """
+    began = time.monotonic()
+    try:
+        signed_in = _authenticate(visitor, application, provider, site, username, password)
+        if not isinstance(signed_in, SignedIn):
+            return signed_in
+        user = application.landed(visitor.page, site)
+        if isinstance(user, Refused | Stuck):
+            return user
+        seconds = time.monotonic() - began
+        administrator = application.is_administrator(visitor.page, site)
+    except BrowserError as error:
+        return _broken(visitor, error)
+    foreign = visitor.look()
+    if isinstance(foreign, NetworkFailure) or isinstance(administrator, Stuck):
+        return foreign if isinstance(foreign, NetworkFailure) else cast("Stuck", administrator)
+    return Landed(user.username, user.email, administrator, signed_in.asked, seconds)
+
+
+def _authenticate(
+    visitor: Visitor, application: Pages, provider: Provider, site: Site, username: str, password: str
+) -> SignedIn | Refused | Stuck | NetworkFailure:
+    """Enter the password at the identity provider, unless its certificate is not trusted."""
+    window = application.begin(visitor.page, site)
+    if isinstance(window, Stuck):
+        return window
+    return visitor.distrusts(window.url) or provider.sign_in(window, username, password)
+
+
+def sign_out(
+    visitor: Visitor, application: Pages, provider: Provider, site: Site, issuer: str, client_id: str
+) -> SignedOut | Stuck | NetworkFailure:
+    """Sign out of an application and of the identity provider, and check that both sessions have ended.
+
+    The old cookies or token are sent again afterwards: a window that deletes them does not end a session.
+    """
+    try:
+        before = application.signed_in(visitor.page, site)
+        held = application.held(visitor.page, site)
+        if isinstance(before, Stuck) or not (before and held):
+            return before if isinstance(before, Stuck) else halted(visitor.page, "there is no session to end")
+        application.sign_out(visitor.page, site)
+        provider.sign_out(visitor.page, issuer, client_id, f"{site.url}/")
+        known = application.signed_in(visitor.page, site)
+        good = application.accepts(visitor.page, site, held)
+        asked = known is not True and _asked(visitor, application, provider, site)
+    except BrowserError as error:
+        return _broken(visitor, error)
+    if isinstance(known, Stuck) or isinstance(good, Stuck) or isinstance(asked, Stuck):
+        return next(each for each in (known, good, asked) if isinstance(each, Stuck))
+    return SignedOut(known, good, asked)
+
+
+def _asked(visitor: Visitor, application: Pages, provider: Provider, site: Site) -> bool | Stuck:
+    """Start another login; return whether the identity provider asks for the password."""
+    window = application.begin(visitor.page, site)
+    if isinstance(window, Stuck):
+        return window
+    asked = provider.asks(window)
+    if window is not visitor.page:
+        window.close()
+    return asked
+
+
+def _broken(visitor: Visitor, error: BrowserError) -> Stuck | NetworkFailure:
+    if isinstance(error, BrowserTimedOut):
+        because = error.message.splitlines()[0]
+        shown = [one for one in visitor.context.pages if not one.is_closed()]
+        last = shown[-1] if shown else visitor.page
+        return Stuck(place(last.url), last.title() if shown else "", because)
+    return visitor.failure(error)

@@ -1,0 +1,119 @@
+"""Authentik's pages: one page that runs a flow of stages, each a web component with a shadow tree.
+
+Playwright's selectors look into open shadow trees, as Lit makes them. Names of the components and of their fields
+are those of authentik's source (web/src/flow/stages/*): ak-stage-identification with `uidField`, and with `password`
+too where its stage is set up so; ak-stage-password with `password`; ak-stage-consent; ak-stage-access-denied;
+ak-stage-user-login, which asks whether to stay signed in. A refused application is a page of the server
+(authentik/policies/templates/policies/denied.html), which newer releases draw with the same component.
+"""
+
+from __future__ import annotations
+
+import time
+from typing import TYPE_CHECKING
+from urllib.parse import urlsplit
+
+from clusterspec.probes.browser.outcomes import Refused, SignedIn, Stuck
+from clusterspec.probes.browser.session import SECONDS, BrowserTimedOut, host_of, place
+
+if TYPE_CHECKING:
+    from playwright.sync_api import Locator, Page
+
+# The input of each stage: the component itself may have no visible size.
+_IDENTIFICATION = "ak-stage-identification input[name=uidField]"
+_PASSWORD = "ak-stage-password input[name=password]"  # noqa: S105 - where it is typed
+_CONSENT = "ak-stage-consent button[type=submit]"
+_STAY = "ak-stage-user-login button[type=submit]"
+_COMPLAINTS = ".pf-m-error, .pf-c-alert.pf-m-danger .pf-c-alert__title, ak-form-element .pf-m-error"
+_DENIED = (
+    "ak-stage-access-denied ak-empty-state span, ak-stage-access-denied p, "
+    ".pf-c-login__main-body p:has(.pf-icon-error-circle-o)"
+)
+_FLOWS = ("/if/flow/", "/application/o/authorize", "/flows/")
+_LOOK = 250.0
+"""Milliseconds between checks for a redirect, which no element of the page shows."""
+
+
+def sign_in(page: Page, username: str, password: str) -> SignedIn | Refused | Stuck:
+    """See `Provider.sign_in`."""
+    provider, asked, done = host_of(page.url), False, set[str]()
+    if not _here(page, provider):
+        return SignedIn(asked=False)
+    deadline = time.monotonic() + SECONDS
+    while time.monotonic() < deadline:
+        found = _next(page, provider, done)
+        if found == "gone":
+            return SignedIn(asked=asked)
+        if found == "refused":
+            return Refused("the identity provider", _words(page))
+        if found == _IDENTIFICATION:
+            asked = _identify(page, username, password) or asked
+        elif found == _PASSWORD:
+            asked = True
+            page.locator(_PASSWORD).first.fill(password)
+            page.locator(_PASSWORD).first.press("Enter")
+        elif found:
+            page.locator(found).first.click()
+        done.add(found)
+    return Stuck(place(page.url), page.title(), f"authentik's flow did not end within {SECONDS:g} s")
+
+
+def _identify(page: Page, username: str, password: str) -> bool:
+    """Fill the first stage; return whether it asked for the password too."""
+    page.locator(_IDENTIFICATION).first.fill(username)
+    together = page.locator("ak-stage-identification input[name=password]")
+    both = together.count() > 0
+    if both:
+        together.first.fill(password)
+    page.locator(_IDENTIFICATION).first.press("Enter")
+    return both
+
+
+def _next(page: Page, provider: str, done: set[str]) -> str:
+    """Return the next stage that is not in `done`; "refused", "gone" after a redirect, or "" for nothing yet."""
+    stages = [one for one in (_PASSWORD, _CONSENT, _STAY, _IDENTIFICATION) if one not in done]
+    if not _here(page, provider):
+        return "gone"
+    try:
+        _shown(page, ", ".join((*stages, _COMPLAINTS, _DENIED))).first.wait_for(timeout=_LOOK)
+    except BrowserTimedOut:
+        return "" if _here(page, provider) else "gone"
+    if _shown(page, f"{_COMPLAINTS}, {_DENIED}").count():
+        return "refused"
+    return next((one for one in stages if _shown(page, one).count()), "")
+
+
+def _shown(page: Page, selector: str) -> Locator:
+    return page.locator(selector).filter(visible=True)
+
+
+def _here(page: Page, provider: str) -> bool:
+    return not page.is_closed() and host_of(page.url) == provider and any(part in page.url for part in _FLOWS)
+
+
+def _words(page: Page) -> str:
+    denied = _shown(page, _DENIED)
+    said = (denied if denied.count() else _shown(page, _COMPLAINTS)).all_inner_texts()
+    return " ".join(" ".join(dict.fromkeys(said)).split())
+
+
+def asks(page: Page) -> bool:
+    """See `Provider.asks`."""
+    if not any(part in page.url for part in _FLOWS):
+        return False
+    _shown(page, f"{_IDENTIFICATION}, {_PASSWORD}").first.wait_for()
+    return True
+
+
+def sign_out(page: Page, issuer: str, client_id: str, back: str) -> None:
+    """See `Provider.sign_out`: by the default invalidation flow, whose stage ends the session without asking.
+
+    The issuer's own address for it (…/end-session/) ends only the application's part of the session, and with a
+    second visit nothing at all.
+    """
+    del client_id, back
+    base = issuer.partition("/application/")[0]
+    answer = page.goto(f"{base}/flows/-/default/invalidation/", wait_until="domcontentloaded")
+    flow = answer.url if answer else page.url
+    # The page is a shell: its script runs the flow, and then opens another page.
+    page.wait_for_url(lambda url: urlsplit(url).path != urlsplit(flow).path, wait_until="commit")

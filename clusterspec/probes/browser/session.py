@@ -1,0 +1,284 @@
+"""Chromium, and one visitor's window in it.
+
+One process of Chromium serves many visitors: each has its own context (cookies, storage) and vantage point. All files
+of the browser are below one folder.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Self
+from urllib.parse import urlsplit
+
+from playwright.sync_api import Browser as Chromium
+from playwright.sync_api import BrowserContext, ConsoleMessage, Page, Playwright, sync_playwright
+from playwright.sync_api import Error as BrowserError
+from playwright.sync_api import TimeoutError as BrowserTimedOut
+
+from clusterspec.probes.browser import priority, trust
+from clusterspec.probes.browser.socks import LOOPBACK, Relay
+from clusterspec.probes.outcomes import (
+    CannotObserve,
+    Malformed,
+    NetworkFailure,
+    TimedOut,
+    TlsFailed,
+    Unreachable,
+    Untrusted,
+)
+
+if TYPE_CHECKING:
+    from collections.abc import Generator, Iterator
+    from pathlib import Path
+
+    from clusterspec.probes.vantage import Vantage
+
+SECONDS = 60.0
+"""How long a page may take to load, and an element to appear. Vault's took over 20 s while a lab started pods."""
+_STARTS = 90.0
+"""How long Chromium itself may take to start: several may do so at once, each for the first time."""
+FLAGS = (
+    "--no-sandbox",  # as root there is no other way
+    "--disable-gpu",
+    "--disable-background-networking",
+    "--disable-component-update",
+    "--disable-sync",
+    "--no-first-run",
+    "--disable-quic",  # UDP does not go through SOCKS as browsers speak it
+    "--disable-features=AutofillServerCommunication,HttpsUpgrades,MediaRouter,OptimizationHints,Translate",
+    # Not even loopback is reached by another way, and no name is resolved here.
+    "--proxy-bypass-list=<-loopback>",
+    f"--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE {LOOPBACK}",
+)
+_NOWHERE = f"socks5://{LOOPBACK}:9"
+"""The proxy of windows without a vantage point: the discard port, where nothing listens."""
+_TEXT = 4000
+_LONG = 24
+_TOKEN = re.compile(r'"token":"([^"]{8,})"|^((?:syt|mat)_\w{20,})')
+"""The tokens that Vault's interface and our Matrix client store."""
+_CONSOLE = 100
+_NET_ERROR = re.compile(r"net::(ERR_[A-Z0-9_]+)")
+_VIEW = {"width": 1200, "height": 900}
+
+
+@dataclass(frozen=True, slots=True)
+class Visit:
+    """The page in a window.
+
+    url: without query and fragment, which may hold codes and tokens. status: of the page's answer; None if unknown.
+    text: cut. console: errors and warnings of scripts. Title, text and console do not count in a comparison.
+    """
+
+    url: str
+    title: str = field(default="", compare=False)
+    status: int | None = None
+    text: str = field(default="", compare=False)
+    console: tuple[str, ...] = field(default=(), compare=False)
+
+    def __str__(self) -> str:
+        status = "" if self.status is None else f"HTTP {self.status}, "
+        return f"{self.url} ({status}{self.title!r})"
+
+
+class Visitor:
+    """A browser window with its own cookies. page: the current one."""
+
+    def __init__(self, context: BrowserContext, relay: Relay, vantage: Vantage, roots: Path | None) -> None:
+        self.context, self.vantage = context, vantage
+        self._relay, self._roots = relay, roots
+        self._console: list[str] = []
+        self._sure: set[str] = set()
+        context.set_default_timeout(SECONDS * 1000)
+        context.on("console", self._listen)
+        self.page: Page = context.new_page()
+
+    def open(self, url: str) -> Visit | NetworkFailure:
+        """Open a URL and return the page; redirects are followed."""
+        try:
+            answer = self.page.goto(url, wait_until="domcontentloaded")
+        except BrowserError as error:
+            return self.failure(error)
+        return self.look(answer.status if answer else None)
+
+    def look(self, status: int | None = None) -> Visit | NetworkFailure:
+        """Return the current page, or the failure if its certificate is not trusted."""
+        where = urlsplit(self.page.url)
+        if where.scheme == "https" and where.hostname and (foreign := self._foreign(where.hostname)):
+            return foreign
+        try:
+            text = self.page.locator("body").inner_text(timeout=1000)[:_TEXT]
+            title = self.page.title()
+        except BrowserError:
+            text = title = ""
+        return Visit(place(self.page.url), title, status, text, tuple(self._console))
+
+    def distrusts(self, url: str) -> NetworkFailure | None:
+        """Return why no secret may be entered at this URL; None if it may."""
+        where = urlsplit(url)
+        if where.scheme != "https":
+            return Untrusted(f"{place(url)} has none")
+        return self._foreign(where.hostname or "")
+
+    def failure(self, error: BrowserError) -> NetworkFailure:
+        """Return the network failure behind a browser's error."""
+        if isinstance(error, BrowserTimedOut):
+            return TimedOut(SECONDS)
+        found = _NET_ERROR.search(error.message)
+        code = found[1] if found else ""
+        if code.startswith("ERR_CERT_"):
+            return Untrusted(code)
+        if code.startswith("ERR_SSL_"):
+            return TlsFailed(code)
+        if code:
+            # The browser only knows that the proxy did not connect; the proxy knows why.
+            last = next(reversed(list(self._relay.failures.values())), None)
+            if isinstance(last, CannotObserve):
+                raise last
+            return last or Unreachable(code)
+        return Malformed(error.message.splitlines()[0] if error.message else "the browser gave up")
+
+    @property
+    def console(self) -> tuple[str, ...]:
+        """Errors and warnings of scripts so far."""
+        return tuple(self._console)
+
+    def secrets(self) -> Iterator[tuple[str, str]]:
+        """Name and value of session cookies and of stored tokens.
+
+        Short values and cookies that scripts may read are settings, not secrets.
+        """
+        with suppress(BrowserError):
+            for cookie in self.context.cookies():
+                if cookie.get("httpOnly") and len(cookie.get("value", "")) >= _LONG:
+                    yield f"the cookie {cookie.get('name')}", cookie.get("value", "")
+        for page in self.context.pages:
+            with suppress(BrowserError):
+                for name, value in page.evaluate("() => Object.entries(localStorage)"):
+                    if found := _TOKEN.search(value):
+                        yield f"the token {name}", found[1] or found[2]
+
+    def _foreign(self, host: str) -> NetworkFailure | None:
+        if self._roots is None or host in self._sure or host == LOOPBACK:
+            return None
+        found = trust.shows(self.vantage, host, self._roots)
+        if found is None:
+            self._sure.add(host)
+        return found
+
+    def _listen(self, message: ConsoleMessage) -> None:
+        if message.type in {"error", "warning"} and len(self._console) < _CONSOLE:
+            self._console.append(f"{message.type}: {message.text}"[:500])
+
+
+class Browser:
+    """One Chromium. Nothing starts before the first visitor; `close` ends it and all its relays."""
+
+    def __init__(self, folder: Path, roots: Path | None) -> None:
+        """folder: empty, its own; roots: PEM of the only authorities to trust, None for those of the public web."""
+        self.folder, self.roots = folder, roots
+        self._playwright: Playwright | None = None
+        self._chromium: Chromium | None = None
+        self._relays: list[tuple[Vantage, Relay]] = []
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    @contextmanager
+    def visitor(self, vantage: Vantage) -> Generator[Visitor]:
+        """Open a window without cookies, whose connections start at the vantage point; it is closed at the end.
+
+        Raises:
+            CannotObserve: there is no Chromium, or it does not start.
+
+        """
+        chromium = self._started()
+        relay = self._relay_of(vantage)
+        context = chromium.new_context(
+            proxy={"server": relay.server, "bypass": "<-loopback>"},
+            viewport=_VIEW,  # pyright: ignore[reportArgumentType] - a ViewportSize is a dictionary
+            locale="en-US",
+            service_workers="block",
+        )
+        try:
+            yield Visitor(context, relay, vantage, self.roots)
+        finally:
+            with suppress(BrowserError):
+                context.close()
+
+    def close(self) -> None:
+        """End the browser and the relays; the folder stays."""
+        if self._chromium is not None:
+            with suppress(BrowserError):
+                self._chromium.close()
+        if self._playwright is not None:
+            self._playwright.stop()
+        for _, relay in self._relays:
+            relay.close()
+        self._chromium = self._playwright = None
+        self._relays.clear()
+
+    def _relay_of(self, vantage: Vantage) -> Relay:
+        # Not by its name: a rebuilt target has other vantage points of the same names.
+        for known, relay in self._relays:
+            if known == vantage:
+                return relay
+        self._relays.append((vantage, Relay(vantage)))
+        return self._relays[-1][1]
+
+    def _started(self) -> Chromium:
+        if self._chromium is not None and self._chromium.is_connected():
+            return self._chromium
+        # The shell is the same engine without the browser's own user interface, which each window would load.
+        program = shutil.which("chromium-headless-shell") or shutil.which("chromium")
+        if program is None:
+            raise CannotObserve("anything in a browser", "this machine", "chromium is not installed")
+        if self._playwright is None:
+            trust.establish(self.folder, self.roots)
+            with _temporary(self.folder), priority.raised():
+                self._playwright = sync_playwright().start()
+        try:
+            self._chromium = self._playwright.chromium.launch(
+                executable_path=program,
+                chromium_sandbox=False,
+                args=list(FLAGS),
+                proxy={"server": _NOWHERE},
+                timeout=_STARTS * 1000,
+                env={**os.environ, "HOME": str(self.folder), "TMPDIR": str(self.folder)},
+                traces_dir=self.folder / "traces",
+            )
+        except BrowserError as error:
+            why = error.message.splitlines()[0]
+            raise CannotObserve("anything in a browser", "this machine", f"Chromium: {why}") from error
+        priority.raise_session(self._chromium)
+        return self._chromium
+
+
+def place(url: str) -> str:
+    """Return a URL without its query and fragment."""
+    return url.partition("?")[0].partition("#")[0]
+
+
+def host_of(url: str) -> str:
+    """Return the host of a URL; "" if it has none."""
+    return urlsplit(url).hostname or ""
+
+
+@contextmanager
+def _temporary(folder: Path) -> Generator[None]:
+    """Make processes that start inside use a folder for their temporary files."""
+    before = os.environ.get("TMPDIR")
+    os.environ["TMPDIR"] = str(folder)
+    try:
+        yield
+    finally:
+        if before is None:
+            del os.environ["TMPDIR"]
+        else:
+            os.environ["TMPDIR"] = before

@@ -1,0 +1,159 @@
+"""An application as a browser has it: its address, what each application's pages offer, and requests from a page."""
+
+from __future__ import annotations
+
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any, Protocol, cast
+from urllib.parse import urlsplit
+
+from clusterspec.probes.browser.outcomes import Stuck
+from clusterspec.probes.browser.session import place
+
+if TYPE_CHECKING:
+    from collections.abc import Generator, Mapping
+
+    from playwright.sync_api import Cookie, Page
+
+    from clusterspec.probes.browser.outcomes import Greeted, Refused
+    from clusterspec.probes.jsonobjects import JsonObject
+
+OK, UNAUTHORIZED, FORBIDDEN = 200, 401, 403
+_FETCH = """async ([url, method, headers, body]) => {
+    const reply = await fetch(url, {method, headers, body, credentials: "same-origin"});
+    const text = await reply.text();
+    let json = null;
+    try { json = JSON.parse(text); } catch { /* not JSON */ }
+    return [reply.status, json];
+}"""
+_NO_HEADERS: Mapping[str, str] = {}
+
+
+@dataclass(frozen=True, slots=True)
+class Site:
+    """An application's address. login_start: the URL that starts a login; role: Vault's, "" elsewhere."""
+
+    login_start: str
+    role: str = ""
+
+    @property
+    def url(self) -> str:
+        """Its address, without a path."""
+        parts = urlsplit(self.login_start)
+        return f"{parts.scheme}://{parts.netloc}"
+
+    @property
+    def host(self) -> str:
+        """Its host."""
+        return urlsplit(self.login_start).hostname or ""
+
+    @property
+    def login_path(self) -> str:
+        """The path of the URL that starts a login."""
+        return urlsplit(self.login_start).path
+
+    def shows(self, page: Page) -> bool:
+        """Whether the window shows the application."""
+        return page.url.startswith(f"{self.url}/")
+
+    def front(self, page: Page) -> Stuck | None:
+        """Open its front page; return what is wrong with it. It may redirect to the identity provider."""
+        answer = page.goto(f"{self.url}/", wait_until="domcontentloaded")
+        status = answer.status if answer else 0
+        return halted(page, f"its front page is HTTP {status}") if self.shows(page) and status != OK else None
+
+
+@dataclass(frozen=True, slots=True)
+class Held:
+    """The session of a window at an application: cookies, or a token in its storage. Neither is shown."""
+
+    cookies: tuple[Cookie, ...] = field(default=(), repr=False)
+    token: str = field(default="", repr=False)
+
+    def __bool__(self) -> bool:
+        return bool(self.cookies or self.token)
+
+
+class Pages(Protocol):
+    """An application's pages. Each call ends in bounded time; a page that breaks raises playwright's Error."""
+
+    def begin(self, page: Page, site: Site) -> Page | Stuck:
+        """Open the front page without a session and choose the identity provider; return the window of the login."""
+        ...
+
+    def landed(self, page: Page, site: Site) -> Greeted | Refused | Stuck:
+        """Return the signed-in user, after the identity provider redirected the window back."""
+        ...
+
+    def is_administrator(self, page: Page, site: Site) -> bool | Stuck:
+        """Request something that only administrators may have; return whether it was allowed or refused."""
+        ...
+
+    def sign_out(self, page: Page, site: Site) -> None:
+        """End the session, as a user does; a redirect to the identity provider is not followed further."""
+        ...
+
+    def held(self, page: Page, site: Site) -> Held:
+        """Return the window's session."""
+        ...
+
+    def signed_in(self, page: Page, site: Site) -> bool | Stuck:
+        """Whether the application accepts the window's session."""
+        ...
+
+    def accepts(self, page: Page, site: Site, held: Held) -> bool | Stuck:
+        """Whether the application still accepts an old session; the window does not keep it."""
+        ...
+
+
+def cookies_for(page: Page, site: Site) -> Held:
+    """Return the cookies that the window sends to the site."""
+    return Held(tuple(page.context.cookies(site.url)))
+
+
+@contextmanager
+def holding(page: Page, held: Held) -> Generator[None]:
+    """Give the window old cookies; afterwards it has neither these nor those that replaced them."""
+    page.context.add_cookies(cast("Any", list(held.cookies)))
+    try:
+        yield
+    finally:
+        for each in held.cookies:
+            page.context.clear_cookies(
+                name=each.get("name"), domain=each.get("domain"), path=each.get("path")
+            )
+
+
+def allowed(page: Page, what: str, status: int, refused: int) -> bool | Stuck:
+    """Return True for 200, False for the documented refusal, `Stuck` for any other status."""
+    if status in {OK, refused}:
+        return status == OK
+    return halted(page, f"{what}: HTTP {status}, expected {OK} or {refused}")
+
+
+def halted(page: Page, because: str) -> Stuck:
+    """Return that the login stopped at this page."""
+    return Stuck(place(page.url), page.title(), because)
+
+
+def follow(page: Page, selector: str, called: str) -> Stuck | None:
+    """Click a link to another page; return `Stuck` if it does not exist."""
+    link = page.locator(selector).filter(visible=True)
+    if not link.count():
+        return halted(page, f"there is no link {called}")
+    with page.expect_navigation(wait_until="domcontentloaded"):
+        link.first.click(no_wait_after=True)
+    return None
+
+
+def ask(
+    page: Page,
+    path: str,
+    *,
+    method: str = "GET",
+    headers: Mapping[str, str] = _NO_HEADERS,
+    body: str | None = None,
+) -> tuple[int, JsonObject | list[Any] | None]:
+    """Send a request by a script in the page, with its cookies; return status and JSON, None if it is not JSON."""
+    status, document = cast("tuple[int, Any]", page.evaluate(_FETCH, [path, method, dict(headers), body]))
+    return status, document

@@ -1,0 +1,69 @@
+"""The root certificates that a browser trusts: an NSS database, as Chromium on Linux reads it.
+
+Chromium also trusts its built-in roots, which cannot be removed. `shows` therefore checks a host's certificate against
+the given roots only, by a TLS handshake of its own.
+"""
+
+from __future__ import annotations
+
+import re
+import shutil
+import subprocess
+from functools import cache
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, Untrusted
+from clusterspec.probes.pki import tls
+
+if TYPE_CHECKING:
+    from clusterspec.probes.vantage import Vantage
+
+STORES = (Path(".pki/nssdb"), Path(".local/share/pki/nssdb"))
+"""Chromium's databases below its HOME: the first is the old one, and has precedence."""
+_CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----\n?", re.DOTALL)
+_SECONDS = 20.0
+_TLS = 443
+
+
+def establish(home: Path, roots: Path | None) -> None:
+    """Create the database below a browser's HOME; it trusts every certificate in `roots` (PEM) for servers.
+
+    None: no database, so that only the built-in roots are trusted.
+
+    Raises:
+        CannotObserve: there is no certutil (Debian: libnss3-tools), or it rejects a certificate.
+
+    """
+    if roots is None:
+        return
+    store = home / STORES[0]
+    store.mkdir(parents=True)
+    _certutil(store, "-N", "--empty-password")
+    for number, each in enumerate(_CERTIFICATE.findall(roots.read_text(encoding="ascii", errors="replace"))):
+        _certutil(store, "-A", "-n", f"root {number}", "-t", "C,,", "-a", stdin=each)
+
+
+def shows(vantage: Vantage, host: str, roots: Path, *, timeout: float = 5.0) -> NetworkFailure | None:
+    """Return why a host's certificate is not trusted by these roots; None if it is."""
+    seen = tls.handshake(vantage, host, _TLS, host, roots, timeout=timeout)
+    if isinstance(seen, NetworkFailure):
+        return seen
+    return None if seen.verified else Untrusted(str(seen))
+
+
+@cache
+def _program() -> str:
+    found = shutil.which("certutil")
+    if found is None:
+        raise CannotObserve(
+            "anything in a browser", "this machine", "certutil is not installed (libnss3-tools)"
+        )
+    return found
+
+
+def _certutil(store: Path, *arguments: str, stdin: str = "") -> None:
+    argv = [_program(), "-d", f"sql:{store}", *arguments]
+    done = subprocess.run(argv, input=stdin, capture_output=True, text=True, timeout=_SECONDS, check=False)
+    if done.returncode:
+        raise CannotObserve("anything in a browser", "this machine", f"certutil: {done.stderr.strip()}")

@@ -1,0 +1,156 @@
+"""Whether an identity is authorized for a request to the Kubernetes API: impersonation, and dry runs for changes.
+
+The operator needs the right to impersonate. A dry run includes authorization and admission, and changes nothing.
+"""
+
+from __future__ import annotations
+
+from base64 import b64decode
+from dataclasses import dataclass, field
+from datetime import datetime
+from typing import TYPE_CHECKING, Any
+
+from clusterspec.probes.cluster.kubeapi import refusal
+from clusterspec.probes.jsonobjects import parsed, part
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from clusterspec.probes.cluster.kubeapi import Api
+
+_OK = range(200, 300)
+_DENIALS = (401, 403)
+_MERGE = "application/merge-patch+json"
+_NODES = "system:nodes"
+_ANNOTATION = "clusterspec/dry-run"
+
+
+@dataclass(frozen=True, slots=True)
+class Identity:
+    """The impersonated user; the API server adds the group system:authenticated."""
+
+    user: str
+    group: str | None = None
+
+    @property
+    def is_node(self) -> bool:
+        """The identity of a kubelet."""
+        return self.group == _NODES
+
+    @classmethod
+    def of_node(cls, name: str) -> Identity:
+        """Return the identity of a node's kubelet."""
+        return cls(f"system:node:{name}", _NODES)
+
+    @classmethod
+    def of_account(cls, namespace: str, name: str) -> Identity:
+        """Return the identity of a service account."""
+        return cls(f"system:serviceaccount:{namespace}:{name}")
+
+
+@dataclass(frozen=True, slots=True)
+class Allowed:
+    """The request is allowed. identity: None for the operator; path: of the request. Both are not compared."""
+
+    identity: Identity | None = field(default=None, compare=False)
+    path: str = field(default="", compare=False)
+
+    def __str__(self) -> str:
+        return "allowed"
+
+
+@dataclass(frozen=True, slots=True)
+class Denied:
+    """The request is refused with 401 or 403. The reason is not compared."""
+
+    status: int
+    reason: str = field(default="", compare=False)
+
+    def __str__(self) -> str:
+        return self.reason or f"denied ({self.status})"
+
+
+@dataclass(frozen=True, slots=True)
+class BootstrapToken:
+    """A token by which nodes join. secret: its Secret; ends: UTC, None for never."""
+
+    secret: str
+    ends: datetime | None = None
+
+    def __str__(self) -> str:
+        return f"{self.secret}: " + (f"until {self.ends:%Y-%m-%d %H:%M}" if self.ends else "permanent")
+
+
+def may_read_secrets(api: Api, identity: Identity | None = None) -> Allowed | Denied:
+    """Tell whether an identity, or else the operator, may list the Secrets of all namespaces."""
+    return _ask(api, identity, "GET", "/api/v1/secrets?limit=1", "the secrets")
+
+
+def may_annotate_node(api: Api, identity: Identity, node: str) -> Allowed | Denied:
+    """Tell whether an identity may annotate a node, by a dry run."""
+    body = {"metadata": {"annotations": {_ANNOTATION: identity.user}}}
+    return _ask(api, identity, "PATCH", f"/api/v1/nodes/{node}?dryRun=All", f"node {node}", body)
+
+
+def may(api: Api, verb: str, resource: str, group: str = "", namespace: str = "") -> bool:
+    """Tell whether the operator may do this: ("create", "pods/exec"). namespace: "" for all.
+
+    The API server keeps no object of this review. Raises CannotObserve without an answer.
+    """
+    plural, _, inner = resource.partition("/")
+    asked = {"verb": verb, "group": group, "resource": plural, "subresource": inner, "namespace": namespace}
+    kind = {"apiVersion": "authorization.k8s.io/v1", "kind": "SelfSubjectAccessReview"}
+    body = {**kind, "spec": {"resourceAttributes": {key: value for key, value in asked.items() if value}}}
+    what = f"whether the operator may {verb} {resource}"
+    path = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews"
+    reply = api.request("POST", path, what=what, body=body, kind="application/json")
+    if isinstance(reply, NetworkFailure):
+        raise CannotObserve(what, api.vantage.name, str(reply))
+    if reply.status not in _OK:
+        raise CannotObserve(what, api.vantage.name, refusal(reply))
+    allowed = part(parsed(reply.data) or {}, "status").get("allowed")
+    if not isinstance(allowed, bool):
+        raise CannotObserve(what, api.vantage.name, "the answer is no access review")
+    return allowed
+
+
+def bootstrap_tokens(api: Api) -> tuple[BootstrapToken, ...]:
+    """Return the tokens by which nodes join the cluster."""
+    what, path = "the bootstrap tokens", "/api/v1/namespaces/kube-system/secrets"
+    found = api.list(what, path, fieldSelector="type=bootstrap.kubernetes.io/token")
+    ends = ((item, b64decode(part(item, "data").get("expiration") or "").decode()) for item in found)
+    return tuple(
+        BootstrapToken(item["metadata"]["name"], datetime.fromisoformat(text) if text else None)
+        for item, text in ends
+    )
+
+
+def _ask(
+    api: Api,
+    identity: Identity | None,
+    method: str,
+    path: str,
+    what: str,
+    body: Mapping[str, Any] | None = None,
+) -> Allowed | Denied:
+    """Send one request as an identity, or else as the operator.
+
+    Raises:
+        CannotObserve: there was no answer, or one of another status; also when the operator may not impersonate.
+
+    """
+    headers: dict[str, str] = {}
+    if identity is not None:
+        headers["Impersonate-User"] = identity.user
+        if identity.group:
+            headers["Impersonate-Group"] = identity.group
+    seen = f"what {identity.user if identity else 'the operator'} may do with {what}"
+    reply = api.request(method, path, what=seen, body=body, kind=_MERGE, extra=headers)
+    if isinstance(reply, NetworkFailure):
+        raise CannotObserve(seen, api.vantage.name, str(reply))
+    if reply.status in _OK and b'"kind"' in reply.data:  # a proxy's page has no kind
+        return Allowed(identity, path.partition("?")[0])
+    if reply.status in _DENIALS and "impersonate" not in refusal(reply):
+        return Denied(reply.status, refusal(reply))
+    raise CannotObserve(seen, api.vantage.name, refusal(reply))

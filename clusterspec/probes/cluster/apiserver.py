@@ -1,0 +1,164 @@
+"""Whether a Kubernetes API server is ready, and whether it accepts writes."""
+
+from __future__ import annotations
+
+import json
+import time
+import uuid
+from dataclasses import dataclass, field
+from functools import partial
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.cluster.kubeapi import Api, refusal
+from clusterspec.probes.outcomes import CannotObserve, Malformed, NetworkFailure, Truncated
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from clusterspec.probes.vantage import Vantage
+
+_OK = 200
+_READY = "ok"
+"""The whole answer of /readyz; a proxy's page has status 200, too."""
+_DENIED = (401, 403)
+_ANNOTATION = "clusterspec/last-write"
+_LATE = 3.0
+"""Extra seconds for the error of a busy server, which would else count as no answer."""
+_TRIES = 3
+"""How often a write is sent while the server closes the connection. At the time limit, the request's handler and the
+timeout filter race; if the handler has begun its 504, the filter aborts the connection (k8s.io/apiserver,
+pkg/server/filters/timeout.go). That is neither a refusal nor a success."""
+
+
+@dataclass(frozen=True, slots=True)
+class HttpStatus:
+    """The HTTP status of an API server. The text is not compared."""
+
+    status: int
+    text: str = field(default="", compare=False)
+
+    def __str__(self) -> str:
+        return "ready" if self.status == _OK else f"HTTP {self.status}: {self.text}"
+
+
+@dataclass(frozen=True, slots=True)
+class ApiHealth:
+    """Whether an API server is ready. outcome: its answer to /readyz. `seconds` is not compared."""
+
+    answering: bool
+    outcome: HttpStatus | NetworkFailure
+    seconds: float = field(default=0.0, compare=False)
+
+    def __str__(self) -> str:
+        return (
+            f"the API answers ({self.outcome})"
+            if self.answering
+            else f"the API does not answer: {self.outcome}"
+        )
+
+
+@dataclass(frozen=True, slots=True)
+class Written:
+    """A write was accepted. `seconds` is not compared."""
+
+    seconds: float = field(default=0.0, compare=False)
+
+    def __str__(self) -> str:
+        return f"written in {self.seconds * 1000:.0f} ms"
+
+
+@dataclass(frozen=True, slots=True)
+class WriteRefused:
+    """The API server answered with an error; 500 or 504 without a quorum. The reason is not compared."""
+
+    status: int
+    reason: str = field(default="", compare=False)
+
+    def __str__(self) -> str:
+        return f"write refused: {self.reason}"
+
+
+def api_health(
+    vantage: Vantage, kubeconfig: Path, address: str | None = None, timeout: float = 5.0
+) -> ApiHealth:
+    """Ask an API server for /readyz; in about 2 x `timeout` seconds at most.
+
+    Ready means that this server reaches its etcd member, not that it accepts writes (see `can_write`).
+
+    Args:
+        vantage: the source of the connection.
+        kubeconfig: the credentials.
+        address: "HOST" or "HOST:PORT"; None for the kubeconfig's server.
+        timeout: seconds to connect, and again to wait for the answer.
+
+    Raises:
+        CannotObserve: there is no kubeconfig, or no such vantage point. Failures of the API are values.
+
+    """
+    api = Api(kubeconfig, vantage, address=address, timeout=timeout)
+    began = time.monotonic()
+    reply = api.request("GET", "/readyz", what=f"the API at {api.server}")
+    seconds = time.monotonic() - began
+    if isinstance(reply, NetworkFailure):
+        return ApiHealth(answering=False, outcome=reply, seconds=seconds)
+    text = (
+        refusal(reply) if reply.status in _DENIED else " ".join(reply.data.decode(errors="replace").split())
+    )
+    if reply.status == _OK and text != _READY:
+        return ApiHealth(
+            answering=False, outcome=Malformed(f"not an API server's: {text[:100]!r}"), seconds=seconds
+        )
+    return ApiHealth(reply.status == _OK, HttpStatus(reply.status, text), seconds)
+
+
+def can_write(
+    vantage: Vantage,
+    kubeconfig: Path,
+    address: str | None = None,
+    *,
+    namespace: str,
+    name: str,
+    timeout: float = 10.0,
+) -> Written | WriteRefused | NetworkFailure:
+    """Write an annotation with a new value to a Lease, and compare it with the answer.
+
+    This is the only probe that changes an object. Only a write shows that etcd has a quorum: /readyz may answer from
+    a server's memory, and a dry run does not reach etcd.
+
+    Args:
+        vantage: the source of the connection.
+        kubeconfig: credentials with the right to patch the Lease.
+        address: "HOST" or "HOST:PORT"; None for the kubeconfig's server.
+        namespace: of the Lease.
+        name: of the Lease.
+        timeout: the server's time limit in seconds; each of up to three tries takes at most 8 s more.
+
+    Raises:
+        CannotObserve: the Lease does not exist, or the credentials lack the right; or as `api_health`.
+
+    """
+    api = Api(kubeconfig, vantage, address=address, timeout=timeout + _LATE)
+    nonce = uuid.uuid4().hex
+    what = f"whether the API at {api.server} can write"
+    lease = f"/apis/coordination.k8s.io/v1/namespaces/{namespace}/leases/{name}"
+    path = f"{lease}?timeout={max(1, int(timeout) - 1)}s"
+    body = {"metadata": {"annotations": {_ANNOTATION: nonce}}}
+    began = time.monotonic()
+    send = partial(api.request, "PATCH", path, what=what, body=body, kind="application/merge-patch+json")
+    reply = send()
+    for _ in range(_TRIES - 1):
+        if isinstance(reply, Truncated):
+            reply = send()
+    if isinstance(reply, NetworkFailure):
+        return reply
+    if reply.status in (*_DENIED, 404):
+        raise CannotObserve(what, vantage.name, refusal(reply))
+    if reply.status != _OK:
+        return WriteRefused(reply.status, refusal(reply))
+    try:
+        echoed = json.loads(reply.data)["metadata"]["annotations"][_ANNOTATION]
+    except (ValueError, KeyError, TypeError):
+        echoed = None
+    if echoed != nonce:
+        return WriteRefused(reply.status, "the answer lacks the written value")
+    return Written(time.monotonic() - began)

@@ -1,0 +1,220 @@
+"""Snapshots of etcd and Vault: their CronJobs, their files, and an etcd restored from one."""
+
+from __future__ import annotations
+
+import shlex
+from dataclasses import dataclass, field
+from datetime import UTC, datetime
+from typing import TYPE_CHECKING
+
+from cronsim import CronSim, CronSimError
+
+from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
+from clusterspec.probes.outcomes import CannotObserve
+
+if TYPE_CHECKING:
+    from clusterspec.probes.cluster.kubeapi import Api
+    from clusterspec.probes.vantage import Vantage
+
+FOLDER = "/snapshots"
+"""The folder of the snapshots in the pods of the CronJobs. File names sort by time."""
+_HOST_NAME = "kubernetes.io/hostname"
+_MACROS = {
+    "@hourly": "0 * * * *",
+    "@daily": "0 0 * * *",
+    "@midnight": "0 0 * * *",
+    "@weekly": "0 0 * * 0",
+    "@monthly": "0 0 1 * *",
+    "@yearly": "0 0 1 1 *",
+    "@annually": "0 0 1 1 *",
+}
+ENDPOINT = "http://127.0.0.1:12379"
+"""The client URL of a restored etcd, in its pod."""
+
+
+@dataclass(frozen=True, slots=True)
+class Snapshot:
+    """A snapshot file. file: its path; size: in bytes; taken: the time of the last write, UTC."""
+
+    file: str
+    size: int
+    taken: datetime = field(compare=False)
+
+    def __str__(self) -> str:
+        return f"{self.file} of {self.taken:%Y-%m-%d %H:%M:%S}, {self.size} bytes"
+
+
+@dataclass(frozen=True, slots=True)
+class Revision:
+    """The revision of an etcd, or of a snapshot of one. An etcd without any write is at 1."""
+
+    number: int
+
+    @property
+    def empty(self) -> bool:
+        """Whether no key was ever written."""
+        return self.number <= 1
+
+    def __str__(self) -> str:
+        return str(self.number)
+
+
+class NotRestored(CannotObserve):
+    """A snapshot could not be restored."""
+
+
+@dataclass(frozen=True, slots=True)
+class CronJob:
+    """A CronJob. schedule: in cron syntax; last: the time of the last success, UTC; None for never."""
+
+    schedule: str
+    suspended: bool
+    last: datetime | None = None
+
+    def __str__(self) -> str:
+        last = f"last succeeded at {self.last:%Y-%m-%d %H:%M:%S}" if self.last else "never succeeded"
+        return f"schedule {self.schedule!r}{', suspended' if self.suspended else ''}, {last}"
+
+    def next_run(self, after: datetime) -> datetime | None:
+        """Return the first time in its schedule after this one; None without one in the next years."""
+        try:
+            return next(CronSim(_MACROS.get(self.schedule, self.schedule), after), None)
+        except CronSimError:
+            return None
+
+
+@dataclass(frozen=True, slots=True)
+class Folder:
+    """A volume in a folder of a node. path: on the node."""
+
+    node: str
+    path: str
+
+    def __str__(self) -> str:
+        return f"{self.path} on {self.node}"
+
+
+@dataclass(frozen=True, slots=True)
+class Job:
+    """A Job. succeeded, failed: numbers of pods. over: why it failed for good; "" if it did not."""
+
+    name: str
+    succeeded: int = 0
+    failed: int = 0
+    over: str = ""
+
+    def __str__(self) -> str:
+        over = f", given up ({self.over})" if self.over else ""
+        return f"{self.name}: {self.succeeded} succeeded, {self.failed} failed{over}"
+
+
+def cron_job(api: Api, namespace: str, name: str) -> CronJob | None:
+    """Return a CronJob; None if it does not exist."""
+    path = f"/apis/batch/v1/namespaces/{namespace}/cronjobs/{name}"
+    found = api.get(f"CronJob {namespace}/{name}", path, optional=True)
+    if found is None:
+        return None
+    when, spec = part(found, "status").get("lastSuccessfulTime"), part(found, "spec")
+    return CronJob(
+        str(spec.get("schedule", "")),
+        bool(spec.get("suspend")),
+        datetime.fromisoformat(when) if when else None,
+    )
+
+
+def folder(api: Api, namespace: str, name: str) -> Folder | None:
+    """Return the folder behind the volume that a CronJob's pods mount at `FOLDER`; None if no node has it.
+
+    Raises:
+        CannotObserve: also if there is no such CronJob or volume.
+
+    """
+    what, path = f"CronJob {namespace}/{name}", f"/apis/batch/v1/namespaces/{namespace}/cronjobs/{name}"
+    found = api.get(what, path) or {}
+    pod = part(found, "spec", "jobTemplate", "spec", "template", "spec")
+    mounts = (each for one in parts(pod, "containers") for each in parts(one, "volumeMounts"))
+    names = {each["name"] for each in mounts if each["mountPath"] == FOLDER}
+    volumes = (one for one in parts(pod, "volumes") if one["name"] in names)
+    claims = {part(one, "persistentVolumeClaim").get("claimName") for one in volumes}
+    if claims == {None}:  # a volume without a claim, as NFS
+        return None
+    for spec in (part(item, "spec") for item in api.list("the volumes", "/api/v1/persistentvolumes")):
+        owner, place = part(spec, "claimRef"), part(spec, "hostPath") or part(spec, "local")
+        if owner.get("namespace") == namespace and owner.get("name") in claims:
+            nodes = _nodes(spec)
+            return Folder(nodes[0], place["path"]) if place and nodes else None
+    raise CannotObserve(what, api.vantage.name, f"it has no bound volume at {FOLDER}")
+
+
+def _nodes(volume: JsonObject) -> list[str]:
+    """Return the nodes of a volume's affinity."""
+    terms = parts(volume, "nodeAffinity", "required", "nodeSelectorTerms")
+    wanted = (each for one in terms for each in parts(one, "matchExpressions"))
+    return [name for each in wanted if each.get("key") == _HOST_NAME for name in each.get("values") or ()]
+
+
+def job(api: Api, namespace: str, name: str) -> Job:
+    """Return a Job. Raises CannotObserve also if it does not exist."""
+    found = api.get(f"Job {namespace}/{name}", f"/apis/batch/v1/namespaces/{namespace}/jobs/{name}") or {}
+    status = part(found, "status")
+    failed = (
+        one
+        for one in parts(status, "conditions")
+        if (one.get("type"), one.get("status")) == ("Failed", "True")
+    )
+    over = next((str(one.get("message") or one.get("reason")) for one in failed), "")
+    return Job(name, status.get("succeeded", 0), status.get("failed", 0), over)
+
+
+def snapshots(pod: Vantage, where: str = FOLDER) -> tuple[Snapshot, ...]:
+    """Return the finished snapshots in a folder of a pod, the newest last."""
+    script = f'cd {where} && for file in *; do case "$file" in *.db|*.snap) stat -c "%n %s %Y" "$file";; esac; done'
+    text = _output(pod, "the snapshots", "/bin/sh", "-c", script)
+    try:
+        return tuple(
+            Snapshot(f"{where}/{name}", int(size), datetime.fromtimestamp(int(written), UTC))
+            for name, size, written in sorted(line.split() for line in text.splitlines())
+        )
+    except ValueError as error:
+        raise CannotObserve("the snapshots", pod.name, str(error)) from error
+
+
+def snapshots_on(node: Vantage, path: str) -> tuple[Snapshot, ...]:
+    """Return the same for a folder of a node. node: a vantage point that sees the node's processes."""
+    # The root of PID 1 is the node's file system.
+    return snapshots(node, f"/proc/1/root{path}")
+
+
+def etcd_snapshot_revision(pod: Vantage, snapshot: Snapshot) -> Revision:
+    """Return the revision in a snapshot file of etcd."""
+    argv = ("etcdutl", "snapshot", "status", snapshot.file, "--write-out=json")
+    return _revision(pod, "the snapshot's revision", argv)
+
+
+def etcd_revision(pod: Vantage) -> Revision:
+    """Return the revision of the etcd in a pod. Raises CannotObserve until it answers."""
+    argv = ("etcdctl", f"--endpoints={ENDPOINT}", "get", "/", "--limit=1", "--write-out=json")
+    return _revision(pod, "etcd's revision", argv, "header")
+
+
+def etcd_value(pod: Vantage, key: str) -> str:
+    """Return the value of a key in the etcd in a pod, protobuf as text; "" without the key."""
+    argv = ("etcdctl", f"--endpoints={ENDPOINT}", "get", key, "--print-value-only")
+    return _output(pod, f"etcd's {key}", *argv).strip()
+
+
+def _revision(pod: Vantage, what: str, argv: tuple[str, ...], *within: str) -> Revision:
+    """Return the revision in a program's JSON, inside the objects `within`."""
+    text = _output(pod, what, *argv)
+    found = part(parsed(text.encode()) or {}, *within).get("revision")
+    if not found:
+        raise CannotObserve(what, pod.name, f"it is not in {text[:100]!r}")
+    return Revision(int(found))
+
+
+def _output(pod: Vantage, what: str, *argv: str) -> str:
+    done = pod.run(argv, timeout=60.0)
+    if done.returncode:
+        why = done.stderr.strip() or f"`{shlex.join(argv)}` exited with {done.returncode}"
+        raise CannotObserve(what, pod.name, why)
+    return done.stdout

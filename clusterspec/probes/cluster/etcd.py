@@ -1,0 +1,148 @@
+"""The status of a member of etcd, by the HTTP/JSON gateway of its API v3."""
+
+from __future__ import annotations
+
+import json
+import re
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
+from clusterspec.probes.outcomes import Malformed, NetworkFailure
+from clusterspec.probes.web import http
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from clusterspec.probes.vantage import Vantage
+
+ETCD_PORT = 2379
+"""The port for clients."""
+_OK = 200
+_ALARM = re.compile(r"\b(NOSPACE|CORRUPT)\b")
+
+
+@dataclass(frozen=True, slots=True)
+class Certificates:
+    """PEM files: etcd's certificate authority, a client certificate and its key."""
+
+    ca: Path
+    cert: Path
+    key: Path
+
+
+@dataclass(frozen=True, slots=True)
+class EtcdRefused(NetworkFailure):
+    """The member answered with an error, for example that there is no leader."""
+
+    status: int
+    reason: str
+
+    def __str__(self) -> str:
+        return f"etcd refused ({self.status}): {self.reason}"
+
+
+@dataclass(frozen=True, slots=True)
+class Status:
+    """The status of one member. ids in hex; leader: "" without one; size in bytes."""
+
+    member: str
+    leader: str
+    version: str
+    learner: bool = False
+    errors: tuple[str, ...] = ()
+    raft_term: int = field(default=0, compare=False)
+    database_bytes: int = field(default=0, compare=False)
+
+    @property
+    def alarms(self) -> frozenset[str]:
+        """The alarms among its errors: "NOSPACE", "CORRUPT"."""
+        return frozenset(_ALARM.findall(" ".join(self.errors)))
+
+    def __str__(self) -> str:
+        role = f"follows {self.leader}" if self.leader else "knows no leader"
+        role = "leads" if self.leader and self.leader == self.member else role
+        errors = f", errors: {'; '.join(self.errors)}" if self.errors else ""
+        return f"{self.member} {role}, etcd {self.version}{errors}"
+
+
+@dataclass(frozen=True, slots=True)
+class Member:
+    """A member of etcd as another one lists it. id: in hex; name: "" before its first start."""
+
+    id: str
+    name: str
+    peer_urls: tuple[str, ...]
+    client_urls: tuple[str, ...]
+    learner: bool = False
+
+    def __str__(self) -> str:
+        return f"{self.name or 'a member that never started'} at {', '.join(self.peer_urls)}"
+
+
+def endpoint(address: object) -> str:
+    """Return the URL at which the member with this address serves clients."""
+    return f"https://{address}:{ETCD_PORT}"
+
+
+def status(vantage: Vantage, url: str, certs: Certificates, timeout: float = 5.0) -> Status | NetworkFailure:
+    """Return the status of the member at an endpoint, in `timeout` seconds at most. It needs no quorum."""
+    reply = _ask(vantage, url, certs, "/v3/maintenance/status", {}, timeout=timeout)
+    if isinstance(reply, NetworkFailure):
+        return reply
+    return Status(
+        member=_hex(part(reply, "header").get("member_id")),
+        leader=_hex(reply.get("leader")),
+        version=reply.get("version", ""),
+        learner=bool(reply.get("isLearner")),
+        errors=tuple(reply.get("errors", ())),
+        raft_term=int(reply.get("raftTerm", 0)),
+        database_bytes=int(reply.get("dbSize", 0)),
+    )
+
+
+def members(
+    vantage: Vantage, url: str, certs: Certificates, timeout: float = 5.0
+) -> tuple[Member, ...] | NetworkFailure:
+    """Return all members of the cluster, sorted by name, as the member at an endpoint lists them. It needs a leader."""
+    reply = _ask(vantage, url, certs, "/v3/cluster/member/list", {}, timeout=timeout)
+    if isinstance(reply, NetworkFailure):
+        return reply
+    found = (
+        Member(
+            _hex(one.get("ID")),
+            one.get("name", ""),
+            tuple(one.get("peerURLs", ())),
+            tuple(one.get("clientURLs", ())),
+            bool(one.get("isLearner")),
+        )
+        for one in parts(reply, "members")
+    )
+    return tuple(sorted(found, key=lambda member: (member.name, member.id)))
+
+
+def _ask(
+    vantage: Vantage, url: str, certs: Certificates, path: str, body: JsonObject, *, timeout: float
+) -> JsonObject | NetworkFailure:
+    reply = http.request(
+        vantage,
+        "POST",
+        url.rstrip("/") + path,
+        verify=certs.ca,
+        cert=(certs.cert, certs.key),
+        headers={"Content-Type": "application/json"},
+        body=json.dumps(body).encode(),
+        timeout=timeout,
+    )
+    if isinstance(reply, NetworkFailure):
+        return reply
+    said = parsed(reply.body)
+    if reply.status != _OK:
+        reason = reply.text if said is None else said.get("message") or said.get("error")
+        return EtcdRefused(reply.status, str(reason or "no reason given"))
+    return Malformed(f"not a JSON object: {reply.text[:200]!r}") if said is None else said
+
+
+def _hex(number: str | int | None) -> str:
+    """Convert a 64-bit id from JSON's decimal text to the hex of etcd's tools."""
+    return f"{int(number):x}" if number and int(number) else ""

@@ -1,0 +1,205 @@
+"""All objects of a cluster with a digest of their specification, to detect changes.
+
+Left out is what changes by itself: status, leases, events, endpoints, the Jobs of CronJobs and their pods, and computed
+objects such as metrics. Secrets are read, and only their digests are kept.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from clusterspec.probes.jsonobjects import part, parts
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.together import at_once
+from clusterspec.probes.workloads import rollouts
+
+if TYPE_CHECKING:
+    from clusterspec.probes.cluster.kubeapi import Api, JsonObject
+
+_RESTLESS = frozenset({"events", "leases", "endpoints", "endpointslices", "componentstatuses", "bindings"})
+_COMPUTED = "events.k8s.io"
+AT_ONCE = 8
+"""The number of requests at the same time, so that a look at every kind is no load for the API server."""
+_OWN_TIME = ("resourceVersion", "managedFields", "generation")
+_GITOPS = ("argocd.argoproj.io", "fluxcd.io")
+"""Domains of the labels by which GitOps tools mark their objects."""
+_HEARTBEATS = ("control-plane.alpha.kubernetes.io/leader",)
+
+
+class Kind(NamedTuple):
+    """A kind of objects. group: the path of its API group, "/apis/apps/v1". name: "Deployment"."""
+
+    group: str
+    plural: str
+    name: str
+
+
+@dataclass(frozen=True, slots=True)
+class Object:
+    """One object.
+
+    kind: "PLURAL.GROUP", or "PLURAL" in the core group. uid: changes when the object is replaced.
+    content: SHA-256 of the object without its status and the metadata of the API server.
+    generation: 0 for kinds without one. Not compared. labels: also the annotations of GitOps tools.
+    """
+
+    kind: str
+    namespace: str
+    name: str
+    uid: str
+    content: str
+    generation: int = field(default=0, compare=False)
+    labels: Mapping[str, str] = field(default_factory=dict[str, str], compare=False)
+
+    @property
+    def gitops(self) -> tuple[str, ...]:
+        """The labels and annotations of GitOps tools on it."""
+        return tuple(label for label in self.labels if label.partition("/")[0].endswith(_GITOPS))
+
+    @property
+    def key(self) -> str:
+        """Its name, which a replacement keeps."""
+        return f"{self.kind} {self.namespace}/{self.name}" if self.namespace else f"{self.kind} {self.name}"
+
+    def __str__(self) -> str:
+        return f"{self.key}, generation {self.generation}"
+
+
+@dataclass(frozen=True, slots=True)
+class Changes:
+    """The keys of the objects that differ between two observations."""
+
+    created: tuple[str, ...] = ()
+    deleted: tuple[str, ...] = ()
+    replaced: tuple[str, ...] = ()
+    changed: tuple[str, ...] = ()
+
+    def __str__(self) -> str:
+        parts = (
+            f"{name}: {', '.join(keys)}"
+            for name, keys in (
+                ("created", self.created),
+                ("deleted", self.deleted),
+                ("replaced", self.replaced),
+                ("changed", self.changed),
+            )
+            if keys
+        )
+        return "; ".join(parts) or "nothing changed"
+
+
+def everything(api: Api) -> Mapping[str, Object]:
+    """Return all objects by their keys, except the Jobs of CronJobs and their pods.
+
+    Raises:
+        CannotObserve: also when a single kind could not be listed.
+
+    """
+    seen: list[Object] = []
+    owners: dict[str, frozenset[str]] = {}
+    runs: set[str] = set()
+    for kind, item in items(api):
+        one, owned = _object(item, kind), parts(item, "metadata", "ownerReferences")
+        seen.append(one)
+        owners[one.key] = frozenset(each.get("uid", "") for each in owned)
+        if any(each.get("kind") == "CronJob" for each in owned):
+            runs.add(one.uid)
+    found = {one.key: one for one in seen if one.uid not in runs and runs.isdisjoint(owners[one.key])}
+    if not found:
+        what, why = "the objects of the cluster", "the API lists no object of any kind"
+        raise CannotObserve(what, api.vantage.name, why)
+    return found
+
+
+def items(api: Api) -> Iterator[tuple[str, JsonObject]]:
+    """Yield all objects, each with its kind ("PLURAL.GROUP"). Raises as `everything`.
+
+    They include the data of Secrets, which must not be recorded.
+    """
+    for group, plural, _ in kinds(api):
+        suffix = f".{group.split('/')[2]}" if group.startswith("/apis/") else ""
+        for item in api.list(f"all {plural}", f"{group}/{plural}"):
+            yield f"{plural}{suffix}", item
+
+
+def changes(before: Mapping[str, Object], after: Mapping[str, Object]) -> Changes:
+    """Return the differences between two observations of one cluster."""
+    both = sorted(before.keys() & after.keys())
+    return Changes(
+        created=tuple(sorted(after.keys() - before.keys())),
+        deleted=tuple(sorted(before.keys() - after.keys())),
+        replaced=tuple(key for key in both if before[key].uid != after[key].uid),
+        changed=tuple(
+            key
+            for key in both
+            if before[key].uid == after[key].uid and before[key].content != after[key].content
+        ),
+    )
+
+
+def kinds(api: Api, only: str | None = None) -> list[Kind]:
+    """Return all kinds that etcd holds and that can be listed. only: of this API group. Raises CannotObserve."""
+    computed = {_COMPUTED, *(each.group for each in rollouts.api_services(api))}
+    paths = [
+        path
+        for group, every in versions(api).items()
+        if group not in computed and only in {None, group}
+        for path in every
+    ]
+    served = at_once(
+        lambda path: parts(api.get(f"the kinds of {path}", path) or {}, "resources"), paths, most=AT_ONCE
+    )
+    found: dict[tuple[str, str], Kind] = {}
+    for path, kind in ((path, kind) for path, every in served.items() for kind in every):
+        if "/" not in kind["name"] and "list" in kind["verbs"] and kind["name"] not in _RESTLESS:
+            one = Kind(path, kind["name"], kind.get("kind", kind["name"]))
+            found.setdefault((path.rpartition("/")[0], one.plural), one)
+    return list(found.values())
+
+
+def versions(api: Api) -> Mapping[str, tuple[str, ...]]:
+    """Return the paths of each API group's versions, the preferred one first; "" is the core. Raises CannotObserve.
+
+    No version needs to have every kind of its group: MetalLB's preferred one has no IPAddressPool.
+    """
+    groups = parts(api.get("the API groups", "/apis") or {}, "groups")
+    found = {one["name"]: (part(one, "preferredVersion"), *parts(one, "versions")) for one in groups}
+    return {
+        "": ("/api/v1",),
+        **{
+            name: tuple(dict.fromkeys(f"/apis/{each['groupVersion']}" for each in every))
+            for name, every in found.items()
+        },
+    }
+
+
+def _object(item: JsonObject, kind: str) -> Object:
+    metadata = item["metadata"]
+    return Object(
+        kind=kind,
+        namespace=metadata.get("namespace", ""),
+        name=metadata["name"],
+        uid=metadata.get("uid", ""),
+        content=_digest(item),
+        generation=metadata.get("generation", 0),
+        labels={**(metadata.get("labels") or {}), **_tracked(metadata)},
+    )
+
+
+def _tracked(metadata: JsonObject) -> dict[str, str]:
+    """Return the annotations by which GitOps tools mark their objects: Argo CD 3 uses no label by default."""
+    notes: dict[str, str] = metadata.get("annotations") or {}
+    return {key: value for key, value in notes.items() if key.partition("/")[0].endswith(_GITOPS)}
+
+
+def _digest(item: JsonObject) -> str:
+    metadata = {key: value for key, value in item["metadata"].items() if key not in _OWN_TIME}
+    notes = part(metadata, "annotations")
+    metadata["annotations"] = {key: value for key, value in notes.items() if key not in _HEARTBEATS}
+    wanted: dict[str, Any] = {key: value for key, value in item.items() if key != "status"}
+    text = json.dumps({**wanted, "metadata": metadata}, sort_keys=True)
+    return hashlib.sha256(text.encode()).hexdigest()

@@ -1,0 +1,218 @@
+"""StorageClasses, PersistentVolumes, PersistentVolumeClaims, and the workloads that mount them."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Mapping
+
+    from clusterspec.probes.cluster.kubeapi import Api
+
+_ONE_NODE = {"ReadWriteOnce", "ReadWriteOncePod"}
+_CLASSES = "/apis/storage.k8s.io/v1/storageclasses"
+_DEFAULT = (
+    "storageclass.kubernetes.io/is-default-class",
+    "storageclass.beta.kubernetes.io/is-default-class",
+)
+
+
+@dataclass(frozen=True, slots=True)
+class StorageClass:
+    """A StorageClass. reclaim_policy: of new volumes, "Retain" or "Delete"."""
+
+    name: str
+    provisioner: str
+    default: bool = False
+    reclaim_policy: str = "Delete"
+    binding_mode: str = "Immediate"
+
+    @property
+    def waits_for_pod(self) -> bool:
+        """Whether a claim stays Pending until a pod mounts it."""
+        return self.binding_mode == "WaitForFirstConsumer"
+
+    def __str__(self) -> str:
+        default = ", the default" if self.default else ""
+        return f"{self.name} by {self.provisioner}{default}, {self.reclaim_policy}"
+
+
+@dataclass(frozen=True, slots=True)
+class Volume:
+    """A PersistentVolume. phase: "Available", "Bound", "Released", "Failed". claim: "NAMESPACE/NAME", or ""."""
+
+    name: str
+    phase: str
+    reclaim_policy: str
+    access_modes: tuple[str, ...]
+    class_name: str = ""
+    claim: str = ""
+
+    def __str__(self) -> str:
+        modes = ", ".join(self.access_modes)
+        return f"{self.name} of {self.class_name or 'no class'}: {self.phase}, {self.reclaim_policy}, {modes}"
+
+
+@dataclass(frozen=True, slots=True)
+class Claim:
+    """A PersistentVolumeClaim. phase: "Pending", "Bound", "Lost". volume: the bound one, or "".
+
+    deleting: it is deleted as soon as no pod mounts it; its phase remains "Bound" until then.
+    """
+
+    namespace: str
+    name: str
+    phase: str
+    access_modes: tuple[str, ...]
+    class_name: str = ""
+    volume: str = ""
+    deleting: bool = False
+
+    def __str__(self) -> str:
+        where = f" to {self.volume}" if self.volume else ""
+        modes = ", ".join(self.access_modes) + (", being deleted" if self.deleting else "")
+        return (
+            f"{self.namespace}/{self.name} of {self.class_name or 'no class'}: {self.phase}{where}, {modes}"
+        )
+
+
+@dataclass(frozen=True, slots=True)
+class Deployment:
+    """A Deployment. claims: mounted by its pods. strategy: "Recreate" or "RollingUpdate"."""
+
+    namespace: str
+    name: str
+    replicas: int
+    strategy: str
+    claims: tuple[str, ...]
+
+    def has_rwo(self, claims: Iterable[Claim]) -> bool:
+        """Tell whether its pods mount one of these claims that is RWO."""
+        rwo = {(one.namespace, one.name) for one in claims if is_rwo(one)}
+        return any((self.namespace, each) in rwo for each in self.claims)
+
+    def __str__(self) -> str:
+        mounted = ", ".join(self.claims) or "no claim"
+        return f"{self.namespace}/{self.name}, {self.replicas} replicas, {self.strategy}, mounts {mounted}"
+
+
+def is_rwo(one: Volume | Claim) -> bool:
+    """Tell whether at most one node at a time may mount it."""
+    return set(one.access_modes) <= _ONE_NODE
+
+
+def classes(api: Api) -> tuple[StorageClass, ...]:
+    """Return the StorageClasses, sorted by name."""
+    found = api.list("the StorageClasses", _CLASSES)
+    return tuple(sorted(map(storage_class, found), key=lambda one: one.name))
+
+
+def volumes(api: Api, selector: str = "") -> tuple[Volume, ...]:
+    """Return the volumes, sorted by name. selector: by labels."""
+    found = api.list("the volumes", "/api/v1/persistentvolumes", labelSelector=selector)
+    return tuple(sorted(map(_volume, found), key=lambda one: one.name))
+
+
+def volume(api: Api, name: str) -> Volume | None:
+    """Return one volume; None if it does not exist."""
+    found = api.get(f"the volume {name}", f"/api/v1/persistentvolumes/{name}", optional=True)
+    return None if found is None else _volume(found)
+
+
+def claims(api: Api, namespace: str = "", selector: str = "") -> tuple[Claim, ...]:
+    """Return the claims of a namespace ("": of all), sorted. selector: by labels."""
+    where = f"namespaces/{namespace}/" if namespace else ""
+    found = api.list(
+        f"the claims of {namespace or 'all namespaces'}",
+        f"/api/v1/{where}persistentvolumeclaims",
+        labelSelector=selector,
+    )
+    return tuple(sorted(map(_claim, found), key=lambda one: (one.namespace, one.name)))
+
+
+def unbound(api: Api, selector: str = "") -> tuple[Claim, ...]:
+    """Return the claims that are not Bound, without those that wait for their first pod. selector: by labels."""
+    late = {one.name for one in classes(api) if one.waits_for_pod}
+    wanted = {
+        (part(item, "metadata")["namespace"], name)
+        for item in api.list("the pods", "/api/v1/pods")
+        for name in _mounted(part(item, "spec"))
+    }
+    return tuple(
+        one
+        for one in claims(api, selector=selector)
+        if one.phase != "Bound"
+        and not (
+            one.phase == "Pending" and one.class_name in late and (one.namespace, one.name) not in wanted
+        )
+    )
+
+
+def mounted(api: Api, namespace: str) -> Mapping[str, tuple[str, ...]]:
+    """Return the names of the claims that each pod of a namespace mounts, by the pod's name."""
+    found = api.list(f"the pods of {namespace}", f"/api/v1/namespaces/{namespace}/pods")
+    return {part(item, "metadata")["name"]: _mounted(part(item, "spec")) for item in found}
+
+
+def deployments(api: Api) -> tuple[Deployment, ...]:
+    """Return the Deployments of all namespaces, sorted."""
+    found = api.list("the Deployments", "/apis/apps/v1/deployments")
+    return tuple(sorted(map(_deployment, found), key=lambda one: (one.namespace, one.name)))
+
+
+def storage_class(item: JsonObject) -> StorageClass:
+    """Return the StorageClass of an API object."""
+    metadata = part(item, "metadata")
+    notes = part(metadata, "annotations")
+    return StorageClass(
+        name=metadata["name"],
+        provisioner=item.get("provisioner", ""),
+        default=any(notes.get(key) == "true" for key in _DEFAULT),
+        reclaim_policy=item.get("reclaimPolicy") or "Delete",
+        binding_mode=item.get("volumeBindingMode") or "Immediate",
+    )
+
+
+def _volume(item: JsonObject) -> Volume:
+    spec = part(item, "spec")
+    claim = part(spec, "claimRef")
+    return Volume(
+        name=part(item, "metadata")["name"],
+        phase=part(item, "status").get("phase", ""),
+        reclaim_policy=spec.get("persistentVolumeReclaimPolicy", ""),
+        access_modes=tuple(spec.get("accessModes") or ()),
+        class_name=spec.get("storageClassName") or "",
+        claim=f"{claim['namespace']}/{claim['name']}" if claim else "",
+    )
+
+
+def _claim(item: JsonObject) -> Claim:
+    metadata, spec = part(item, "metadata"), part(item, "spec")
+    return Claim(
+        namespace=metadata["namespace"],
+        name=metadata["name"],
+        phase=part(item, "status").get("phase", ""),
+        access_modes=tuple(spec.get("accessModes") or ()),
+        class_name=spec.get("storageClassName") or "",
+        volume=spec.get("volumeName") or "",
+        deleting="deletionTimestamp" in metadata,
+    )
+
+
+def _deployment(item: JsonObject) -> Deployment:
+    metadata, spec = part(item, "metadata"), part(item, "spec")
+    return Deployment(
+        namespace=metadata["namespace"],
+        name=metadata["name"],
+        replicas=spec.get("replicas", 1),
+        strategy=part(spec, "strategy").get("type", "RollingUpdate"),
+        claims=_mounted(part(spec, "template", "spec")),
+    )
+
+
+def _mounted(pod: JsonObject) -> tuple[str, ...]:
+    claims = (part(one, "persistentVolumeClaim").get("claimName") for one in parts(pod, "volumes"))
+    return tuple(str(one) for one in claims if one)

@@ -1,0 +1,62 @@
+"""The resource use of pods by metrics-server."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from decimal import Decimal
+from typing import TYPE_CHECKING, Any, cast
+
+import kubernetes.utils
+
+from clusterspec.probes.cluster.rights import Right, need
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from clusterspec.probes.cluster.kubeapi import Api
+    from clusterspec.probes.jsonobjects import JsonObject
+    from clusterspec.probes.vantage import Vantage
+
+
+@dataclass(frozen=True, slots=True)
+class PodUsage:
+    """The resource use of all containers of a pod, in cores and in bytes."""
+
+    namespace: str
+    name: str
+    cpu_cores: float = field(compare=False)
+    memory_bytes: int = field(compare=False)
+
+    def __str__(self) -> str:
+        return f"{self.namespace}/{self.name} uses {self.memory_bytes / 2**20:.1f} MiB"
+
+
+def of_pods(api: Api, namespace: str) -> tuple[PodUsage, ...]:
+    """Return the resource use of the pods of a namespace, sorted; pods without metrics are missing.
+
+    Raises CannotObserve also without a metrics-server (404, 503).
+    """
+    path = f"/apis/metrics.k8s.io/v1beta1/namespaces/{namespace}/pods"
+    found = api.list(f"the metrics of the pods of {namespace}", path)
+    return tuple(sorted(map(_usage, found), key=lambda one: one.name))
+
+
+def top_nodes(workstation: Vantage, kubeconfig: Path) -> tuple[str, ...]:
+    """Return the names of the nodes that `kubectl top nodes` lists, in its order; none if it fails."""
+    need(Right("list", "nodes"), Right("list", "nodes.metrics.k8s.io"))
+    done = workstation.run(("kubectl", f"--kubeconfig={kubeconfig}", "top", "nodes", "--no-headers"))
+    return tuple(line.split()[0] for line in done.stdout.splitlines())
+
+
+def _usage(item: JsonObject) -> PodUsage:
+    return PodUsage(
+        namespace=item["metadata"]["namespace"],
+        name=item["metadata"]["name"],
+        cpu_cores=float(_sum(item, "cpu")),
+        memory_bytes=int(_sum(item, "memory")),
+    )
+
+
+def _sum(item: JsonObject, resource: str) -> Decimal:
+    parse = cast("Any", kubernetes.utils).parse_quantity
+    return Decimal(sum(parse(one["usage"][resource]) for one in item["containers"]))

@@ -1,0 +1,1 @@
+"""Flux, and the Git server that it reads."""

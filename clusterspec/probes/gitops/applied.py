@@ -1,0 +1,90 @@
+"""What Flux made of a scenario's manifests, and the messages that a scenario's web server got from it."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import dataclass, field
+from datetime import datetime
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.jsonobjects import part, parts
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+
+if TYPE_CHECKING:
+    from clusterspec.probes.cluster.kubeapi import Api
+
+_OK = 200
+PORT = 8080
+"""The port of the web server."""
+
+
+@dataclass(frozen=True, slots=True)
+class Applied:
+    """A ConfigMap with its text, or a pod. since: the creation or the readiness, in UTC; None: not ready yet."""
+
+    kind: str
+    name: str
+    text: str = ""
+    since: datetime | None = field(default=None)
+
+    def __str__(self) -> str:
+        when = f" since {self.since:%T}" if self.since else ", not ready"
+        return f"{self.kind} {self.name}{f' with {self.text!r}' if self.text else ''}{when}"
+
+
+@dataclass(frozen=True, slots=True)
+class Message:
+    """A message of notification-controller. about: "KIND NAMESPACE/NAME". reason: of the object's condition."""
+
+    about: str
+    severity: str
+    reason: str
+    text: str = field(default="", compare=False)
+
+
+def applied(api: Api, namespace: str) -> dict[str, Applied]:
+    """Return the ConfigMaps and pods of a namespace by name, without what Kubernetes itself puts there."""
+    place = f"/api/v1/namespaces/{namespace}"
+    maps = [
+        Applied("ConfigMap", one["metadata"]["name"], str(part(one, "data").get("text", "")), _created(one))
+        for one in api.list(f"the ConfigMaps of {namespace}", f"{place}/configmaps")
+        if one["metadata"]["name"] != "kube-root-ca.crt"
+    ]
+    pods = [
+        Applied("Pod", one["metadata"]["name"], since=_ready(parts(one, "status", "conditions")))
+        for one in api.list(f"the pods of {namespace}", f"{place}/pods")
+    ]
+    return {one.name: one for one in (*maps, *pods)}
+
+
+def messages(api: Api, namespace: str, pod: str) -> tuple[Message, ...]:
+    """Return what the web server of a pod got, one JSON object a line, through the API server's proxy."""
+    path = f"/api/v1/namespaces/{namespace}/pods/{pod}:{PORT}/proxy/received"
+    reply = api.request("GET", path, what="the messages of Flux")
+    if isinstance(reply, NetworkFailure) or reply.status != _OK:
+        why = str(reply) if isinstance(reply, NetworkFailure) else f"HTTP {reply.status}"
+        raise CannotObserve("the messages of Flux", api.vantage.name, why)
+    try:
+        return tuple(_message(json.loads(line)) for line in reply.data.splitlines() if line)
+    except (ValueError, KeyError, TypeError) as error:
+        why = f"not a message of Flux: {reply.data[:100]!r}"
+        raise CannotObserve("the messages of Flux", api.vantage.name, why) from error
+
+
+def _message(event: dict[str, str | dict[str, str]]) -> Message:
+    about = event["involvedObject"]
+    if not isinstance(about, dict):
+        raise TypeError("involvedObject is no object")
+    place = f"{about['kind']} {about['namespace']}/{about['name']}"
+    return Message(place, str(event["severity"]), str(event["reason"]), str(event.get("message", "")))
+
+
+def _created(item: dict[str, dict[str, str]]) -> datetime:
+    return datetime.fromisoformat(item["metadata"]["creationTimestamp"])
+
+
+def _ready(conditions: list[dict[str, str]]) -> datetime | None:
+    for each in conditions:
+        if (each["type"], each["status"]) == ("Ready", "True"):
+            return datetime.fromisoformat(each["lastTransitionTime"])
+    return None

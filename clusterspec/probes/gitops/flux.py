@@ -1,0 +1,300 @@
+"""What Flux reconciles, as its controllers report it: sources, Kustomizations, HelmReleases and Alerts."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, field
+from datetime import datetime, timedelta
+from typing import TYPE_CHECKING, Any
+
+from clusterspec.probes.cluster import kubestate, objects
+from clusterspec.probes.cluster.kubeapi import NOT_OURS, refusal
+from clusterspec.probes.gitops.flux_troubles import trouble
+from clusterspec.probes.jsonobjects import JsonObject, duration, part, parts
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from clusterspec.probes.cluster.kubeapi import Api
+
+GROUP = "toolkit.fluxcd.io"
+OWNER = f"kustomize.{GROUP}/name"
+"""The label by which an object names its Kustomization."""
+OWNER_SPACE = f"kustomize.{GROUP}/namespace"
+SOURCES = ("gitrepositories", "ocirepositories", "helmrepositories", "helmcharts", "buckets")
+_ARTIFACT = re.compile(r"http://([^./:]+)\.([^./:]+)\.svc[^/:]*(:\d+)?(/.+)")
+_OK = range(200, 300)
+
+
+@dataclass(frozen=True, slots=True)
+class Reconciled:
+    """An object that a controller of Flux reconciles.
+
+    kind: "GitRepository". revision: "main@sha1:COMMIT", fetched by a source or applied from it; "" for none yet.
+    ready: the condition Ready is true, for the latest specification. trouble: why not, as `probes.gitops.flux_troubles`
+    classifies it, else "". reason, said: of the condition; not compared.
+    """
+
+    kind: str
+    namespace: str
+    name: str
+    ready: bool
+    suspended: bool = False
+    revision: str = ""
+    trouble: str = ""
+    interval: timedelta = timedelta()
+    reason: str = field(default="", compare=False)
+    said: str = field(default="", compare=False)
+
+    @property
+    def key(self) -> str:
+        """Its name with its namespace."""
+        return f"{self.namespace}/{self.name}"
+
+    @property
+    def commit(self) -> str:
+        """The hash at the end of the revision."""
+        return self.revision.rpartition(":")[2]
+
+    def __str__(self) -> str:
+        state = "Ready" if self.ready else f"not Ready ({self.reason}: {self.said})"
+        suspended = ", suspended" if self.suspended else ""
+        return f"{self.kind} {self.key} at {self.revision or 'no revision'}: {state}{suspended}"
+
+
+@dataclass(frozen=True, slots=True)
+class Source(Reconciled):
+    """A source. artifact: the URL inside the cluster of what was fetched, at `fetched` (UTC; not compared).
+
+    branch: of a GitRepository. asked: the latest request to reconcile that it has served, as a Receiver sends it.
+    """
+
+    url: str = ""
+    branch: str = ""
+    artifact: str = ""
+    fetched: datetime | None = field(default=None, compare=False)
+    asked: str = field(default="", compare=False)
+
+
+@dataclass(frozen=True, slots=True)
+class Kustomization(Reconciled):
+    """A Kustomization. source: "KIND NAMESPACE/NAME". needs: "NAMESPACE/NAME" of those that it depends on.
+
+    objects: what it has applied, as "Deployment.apps NAMESPACE/NAME" (`object_key`).
+    """
+
+    source: str = ""
+    path: str = ""
+    needs: tuple[str, ...] = ()
+    objects: frozenset[str] = frozenset()
+
+
+@dataclass(frozen=True, slots=True)
+class Upgrade:
+    """One revision of a Helm release. status: Helm's, as "deployed" or "pending-upgrade"; deployed: in UTC."""
+
+    number: int
+    status: str
+    chart: str
+    values: str
+    deployed: datetime
+
+
+@dataclass(frozen=True, slots=True)
+class HelmRelease(Reconciled):
+    """A HelmRelease. upgrades: its latest revision, and the last one before that was deployed; the latest first."""
+
+    upgrades: tuple[Upgrade, ...] = ()
+
+    @property
+    def repeated(self) -> bool:
+        """Whether its latest revision has the same chart and values as the one before."""
+        made = [(one.chart, one.values) for one in self.upgrades[:2]]
+        return len(set(made)) < len(made)
+
+    def restless(self, commit: datetime) -> bool:
+        """Tell whether it was upgraded twice after this commit was fetched, or once without any change."""
+        return self.repeated or any(one.number > 1 and one.deployed > commit for one in self.upgrades[1:2])
+
+    def __str__(self) -> str:
+        return f"{Reconciled.__str__(self)}; " + (
+            ", ".join(f"revision {one.number} {one.status} at {one.deployed:%F %T}" for one in self.upgrades)
+            or "never installed"
+        )
+
+
+@dataclass(frozen=True, slots=True)
+class Alert:
+    """An Alert. failure: why its provider did not get a message within the last hour, or ""; not compared in detail."""
+
+    namespace: str
+    name: str
+    failed: bool
+    failure: str = field(default="", compare=False)
+
+    def __str__(self) -> str:
+        return f"Alert {self.namespace}/{self.name}: {self.failure or 'no failure within the last hour'}"
+
+
+@dataclass(frozen=True, slots=True)
+class Download:
+    """An attempt to download what a source has fetched. failure: "" if it succeeded."""
+
+    source: str
+    failure: str = ""
+
+
+def sources(api: Api, selector: str = NOT_OURS) -> tuple[Source, ...]:
+    """Return all sources, sorted. Raises CannotObserve, also if the cluster does not serve GitRepositories."""
+    return tuple(sorted(map(_source, _items(api, "source", SOURCES, selector)), key=str))
+
+
+def kustomizations(api: Api, selector: str = NOT_OURS) -> tuple[Kustomization, ...]:
+    """Return all Kustomizations, sorted. Raises CannotObserve, also if the cluster does not serve them."""
+    return tuple(sorted(map(_kustomization, _items(api, "kustomize", ["kustomizations"], selector)), key=str))
+
+
+def helm_releases(api: Api) -> tuple[HelmRelease, ...]:
+    """Return all HelmReleases, sorted. Raises CannotObserve, also if the cluster does not serve them."""
+    return tuple(sorted(map(_helm_release, _items(api, "helm", ("helmreleases",))), key=str))
+
+
+def alerts(api: Api) -> tuple[Alert, ...]:
+    """Return all Alerts that are not suspended, sorted, by the events that notification-controller writes for them."""
+    items = [one for one in _items(api, "notification", ("alerts",)) if not part(one, "spec").get("suspend")]
+    spaces = {one["metadata"]["namespace"] for one in items}
+    failures = {
+        (space, event.subject): event.message
+        for space in spaces
+        for event in kubestate.events(api, space)
+        if event.reason == "NotificationDispatchFailed"
+    }
+    names = sorted((one["metadata"]["namespace"], one["metadata"]["name"]) for one in items)
+    found = [(space, name, failures.get((space, f"Alert/{name}"))) for space, name in names]
+    return tuple(Alert(space, name, why is not None, why or "") for space, name, why in found)
+
+
+def download(api: Api, source: Source) -> Download:
+    """Request the first byte of a source's artifact, through the API server's proxy. Raises CannotObserve."""
+    found = _ARTIFACT.fullmatch(source.artifact)
+    if found is None:
+        return Download(source.key, "it has no artifact inside the cluster")
+    service, namespace, port, path = found.groups()
+    proxy = f"/api/v1/namespaces/{namespace}/services/{service}{port or ':80'}/proxy{path}"
+    reply = api.request("GET", proxy, what=f"the artifact of {source.key}", extra={"Range": "bytes=0-0"})
+    if isinstance(reply, NetworkFailure):
+        raise CannotObserve(f"the artifact of {source.key}", api.vantage.name, str(reply))
+    # A proxy's page has more bytes than were asked for.
+    return Download(source.key, "" if reply.status in _OK and len(reply.data) == 1 else refusal(reply))
+
+
+def repository(api: Api, namespace: str, name: str) -> Source | None:
+    """Return a GitRepository; None if it does not exist. Raises as ``sources``."""
+    wanted = ("GitRepository", namespace, name)
+    return next((one for one in sources(api) if (one.kind, one.namespace, one.name) == wanted), None)
+
+
+def version(api: Api, group: str, plural: str) -> str:
+    """Return the preferred "GROUP/VERSION" of a kind. group: "source". Raises CannotObserve if it is not served."""
+    return _versions(api, group, (plural,))[plural]
+
+
+def _versions(api: Api, group: str, plurals: Sequence[str]) -> dict[str, str]:
+    """Return the same for several kinds of one group, without asking for a version twice."""
+    whole, found = f"{group}.{GROUP}", dict[str, str]()
+    for path in objects.versions(api).get(whole, ()):
+        if found.keys() >= set(plurals):
+            break
+        served = {
+            kind["name"] for kind in parts(api.get(f"the {plurals[0]} of Flux", path) or {}, "resources")
+        }
+        found = {**{each: path.removeprefix("/apis/") for each in plurals if each in served}, **found}
+    if missing := [each for each in plurals if each not in found]:
+        why = f"the cluster does not serve them ({whole})"
+        raise CannotObserve(f"the {missing[0]} of Flux", api.vantage.name, why)
+    return found
+
+
+def _items(api: Api, group: str, plurals: Sequence[str], selector: str = NOT_OURS) -> list[JsonObject]:
+    """Return the objects of some kinds; by default not those of scenarios, which have mistakes on purpose."""
+    places = {f"the {one} of Flux": f"/apis/{at}/{one}" for one, at in _versions(api, group, plurals).items()}
+    return [item for what, place in places.items() for item in api.list(what, place, labelSelector=selector)]
+
+
+def _reconciled(item: JsonObject, revision: str) -> dict[str, Any]:
+    metadata, spec, status = item["metadata"], part(item, "spec"), part(item, "status")
+    (ready,) = [each for each in parts(status, "conditions") if each.get("type") == "Ready"] or [{}]
+    current = status.get("observedGeneration", 0) >= metadata.get("generation", 0)
+    # A HelmRepository of type oci is only an address: it has no conditions.
+    static = spec.get("type") == "oci" and not parts(status, "conditions")
+    is_ready = static or (current and ready.get("status") == "True")
+    reason, said = str(ready.get("reason", "never reconciled")), str(ready.get("message", ""))
+    return {
+        "kind": item["kind"],
+        "namespace": metadata.get("namespace", ""),
+        "name": metadata["name"],
+        "ready": is_ready,
+        "suspended": bool(spec.get("suspend")),
+        "revision": revision,
+        "trouble": "" if is_ready else trouble(reason, said),
+        "interval": duration(spec.get("interval")),
+        "reason": reason,
+        "said": said,
+    }
+
+
+def _source(item: JsonObject) -> Source:
+    spec, status = part(item, "spec"), part(item, "status")
+    artifact = part(status, "artifact")
+    fetched = artifact.get("lastUpdateTime")
+    return Source(
+        **_reconciled(item, str(artifact.get("revision", ""))),
+        url=str(spec.get("url", "")),
+        branch=str(part(spec, "ref").get("branch", "")),
+        artifact=str(artifact.get("url", "")),
+        fetched=datetime.fromisoformat(fetched) if fetched else None,
+        asked=str(status.get("lastHandledReconcileAt", "")),
+    )
+
+
+def _kustomization(item: JsonObject) -> Kustomization:
+    spec, space = part(item, "spec"), item["metadata"]["namespace"]
+    source = part(spec, "sourceRef")
+    return Kustomization(
+        **_reconciled(item, str(part(item, "status").get("lastAppliedRevision", ""))),
+        source=f"{source.get('kind', '')} {source.get('namespace') or space}/{source.get('name', '')}",
+        path=str(spec.get("path", "")),
+        needs=tuple(f"{each.get('namespace') or space}/{each['name']}" for each in parts(spec, "dependsOn")),
+        objects=frozenset(
+            object_key(*applied(each["id"])) for each in parts(item, "status", "inventory", "entries")
+        ),
+    )
+
+
+def applied(entry: str) -> tuple[str, str, str, str]:
+    """Return kind, group, namespace and name of an inventory's entry, which has "__" for a colon of the name."""
+    namespace, _, rest = entry.partition("_")
+    name, group, kind = rest.rsplit("_", 2)
+    return kind, group, namespace, name.replace("__", ":")
+
+
+def _helm_release(item: JsonObject) -> HelmRelease:
+    upgrades = sorted(map(_upgrade, parts(item, "status", "history")), key=lambda one: -one.number)
+    chart = f"{upgrades[0].chart}" if upgrades else ""
+    return HelmRelease(**_reconciled(item, chart), upgrades=tuple(upgrades))
+
+
+def _upgrade(item: JsonObject) -> Upgrade:
+    return Upgrade(
+        number=int(item["version"]),
+        status=str(item.get("status", "")),
+        chart=f"{item.get('chartName', '')}@{item.get('chartVersion', '')}",
+        values=str(item.get("configDigest", "")),
+        deployed=datetime.fromisoformat(item["lastDeployed"]),
+    )
+
+
+def object_key(kind: str, group: str, namespace: str, name: str) -> str:
+    """Return "KIND.GROUP NAMESPACE/NAME", without what is empty."""
+    return f"{'.'.join(filter(None, (kind, group)))} {'/'.join(filter(None, (namespace, name)))}"

@@ -1,0 +1,65 @@
+"""Whether the commits that Flux has applied are still on their branches. Flux accepts a force push without an error."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from datetime import datetime
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.gitops import flux, git
+from clusterspec.probes.jsonobjects import part, parts
+from clusterspec.probes.outcomes import CannotObserve
+
+if TYPE_CHECKING:
+    from collections.abc import Collection
+
+    from clusterspec.probes.cluster.kubeapi import Api
+    from clusterspec.probes.vantage import Vantage
+
+_REVISION = re.compile(r"(.+)@sha\d+:([0-9a-f]+)")
+
+
+@dataclass(frozen=True, slots=True, order=True)
+class AppliedCommit:
+    """A commit that a Kustomization has applied. kept: the history of its branch has it now."""
+
+    branch: str
+    commit: str
+    kept: bool
+
+    def __str__(self) -> str:
+        return f"{self.commit[:12]} is {'' if self.kept else 'no longer '}on {self.branch}"
+
+
+def revisions(api: Api, url: str, since: datetime) -> frozenset[str]:
+    """Return what was applied from the followed branches of a repository, as "BRANCH@sha1:COMMIT".
+
+    That is the current revision of each Kustomization, and those of its status.history (Flux 2.7) since a time. The
+    history has the last five revisions that changed its objects. Raises as `flux.sources`.
+    """
+    branches = {f"{one.kind} {one.key}": one.branch for one in flux.sources(api) if one.url == url}
+    followed = {one.key: branches.get(one.source) for one in flux.kustomizations(api)}
+    path = f"/apis/{flux.version(api, 'kustomize', 'kustomizations')}/kustomizations"
+    found: set[str] = set()
+    for item in api.list("the kustomizations of Flux", path, labelSelector=NOT_OURS):
+        branch = followed.get(f"{item['metadata']['namespace']}/{item['metadata']['name']}")
+        earlier = (
+            part(one, "metadata").get("revision", "")
+            for one in parts(item, "status", "history")
+            if datetime.fromisoformat(one["lastReconciled"]) > since
+        )
+        applied = (part(item, "status").get("lastAppliedRevision", ""), *earlier)
+        found |= {one for one in applied if branch and one.startswith(f"{branch}@")}
+    return frozenset(found)
+
+
+def on_server(vantage: Vantage, remote: git.Remote, applied: Collection[str]) -> tuple[AppliedCommit, ...]:
+    """Look revisions up on the Git server; sorted. Raises as `git.commits`, and without a revision."""
+    pairs = sorted((found[1], found[2]) for one in applied if (found := _REVISION.fullmatch(one)))
+    if not pairs or len(pairs) != len(applied):
+        why = f"Flux names no commit of a followed branch: {sorted(applied)}"
+        raise CannotObserve("the applied commits", vantage.name, why)
+    known = {branch: git.commits(vantage, remote, branch) for branch in dict(pairs)}
+    return tuple(AppliedCommit(branch, commit, commit in known[branch]) for branch, commit in pairs)

@@ -1,0 +1,100 @@
+"""A Git server, as `git` sees it from a vantage point. No file is checked out.
+
+Private keys and tokens reach `git` as files, and never its command line.
+"""
+
+from __future__ import annotations
+
+import re
+import shlex
+import tempfile
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from cryptography.hazmat.primitives import serialization
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
+
+from clusterspec.probes.outcomes import CannotObserve
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from clusterspec.probes.vantage import Completed, Vantage
+
+_COMMIT = re.compile(r"([0-9a-f]{40,64})\trefs/heads/(.+)")
+_HASHES = re.compile(r"([0-9a-f]{40,64}\n)+")
+_HELPER = 'f() { test "$1" = get && printf "username=git\\npassword=%s\\n" "$(cat {file})"; }; f'
+"""A credential helper, which git runs in a shell. GitHub, GitLab and Gitea accept a token with any user name."""
+
+
+@dataclass(frozen=True, slots=True)
+class Remote:
+    """A repository on a server, and how to log in there.
+
+    url: "ssh://git@host/path" or "https://host/path". key: file of the private key, for ssh. known_hosts: file with the
+    server's host keys; None: the user's own. token: file of a password or token, for https.
+    """
+
+    url: str
+    key: Path | None = None
+    known_hosts: Path | None = None
+    token: Path | None = None
+
+    def command(self, *arguments: str) -> tuple[str, ...]:
+        """Return a git command that logs in there, asks nothing, and gives up on a silent server."""
+        ssh = ["ssh", "-F", "none", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10"]
+        if self.key is not None:
+            ssh += ["-o", "IdentitiesOnly=yes", "-i", str(self.key)]
+        if self.known_hosts is not None:
+            ssh += ["-o", "StrictHostKeyChecking=yes", "-o", f"UserKnownHostsFile={self.known_hosts}"]
+        helper = "" if self.token is None else f"!{_HELPER.replace('{file}', shlex.quote(str(self.token)))}"
+        return (
+            *("env", "GIT_TERMINAL_PROMPT=0", f"GIT_SSH_COMMAND={shlex.join(ssh)}"),
+            *("git", "-c", f"credential.helper={helper}", *arguments),
+        )
+
+
+def branches(
+    vantage: Vantage, remote: Remote, pattern: str = "*", *, timeout: float = 30.0
+) -> dict[str, str]:
+    """Return the latest commit of each branch on the server, by name. pattern: as in "clusterspec-*".
+
+    Raises:
+        CannotObserve: the server did not answer, or refused; with git's message.
+
+    """
+    argv = remote.command("ls-remote", "--heads", remote.url, f"refs/heads/{pattern}")
+    done = vantage.run(argv, timeout=timeout)
+    found = [_COMMIT.fullmatch(line) for line in done.stdout.splitlines()]
+    if done.returncode or not all(found):
+        raise CannotObserve(f"the branches of {remote.url}", vantage.name, said(done))
+    return {line[2]: line[1] for line in found if line}
+
+
+def commits(vantage: Vantage, remote: Remote, branch: str, *, timeout: float = 60.0) -> frozenset[str]:
+    """Return the hashes of a branch's history. vantage: has the files of this machine. Raises as `branches`."""
+    with tempfile.TemporaryDirectory(prefix="clusterspec-") as folder:
+        only = ("--quiet", "--bare", "--single-branch", "--filter=tree:0", f"--branch={branch}")
+        done = vantage.run(remote.command("clone", *only, remote.url, folder), timeout=timeout)
+        if not done.returncode:
+            done = vantage.run(remote.command(f"--git-dir={folder}", "rev-list", "HEAD"), timeout=timeout)
+    if done.returncode or not _HASHES.fullmatch(done.stdout):
+        raise CannotObserve(f"the history of {branch} at {remote.url}", vantage.name, said(done))
+    return frozenset(done.stdout.split())
+
+
+def unknown_key() -> str:
+    """Return a new private key for ssh, which no server knows."""
+    form = (serialization.Encoding.PEM, serialization.PrivateFormat.OpenSSH, serialization.NoEncryption())
+    return Ed25519PrivateKey.generate().private_bytes(*form).decode()
+
+
+def other_host() -> str:
+    """Return a file of known hosts that lacks every real server."""
+    form = (serialization.Encoding.OpenSSH, serialization.PublicFormat.OpenSSH)
+    return f"git.invalid {Ed25519PrivateKey.generate().public_key().public_bytes(*form).decode()}\n"
+
+
+def said(done: Completed) -> str:
+    """Return the message of a git command, without the command."""
+    return (done.stderr or done.stdout).strip() or f"git ended with {done.returncode}"

@@ -1,0 +1,170 @@
+"""What exists in the cluster beside Git: objects that no source declares, and fields that were written by hand.
+
+Only metadata is read, of Secrets too. An object that a controller creates, and one that Kubernetes has by itself, needs
+no owner in Git; both are recognised by their clients (managedFields): these are no tools that a person starts.
+"""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, replace
+from fnmatch import fnmatchcase
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.cluster import objects
+from clusterspec.probes.gitops.flux import OWNER, OWNER_SPACE, object_key
+from clusterspec.probes.jsonobjects import part, parts
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.together import at_once
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterator, Mapping, Sequence
+
+    from clusterspec.probes.cluster.kubeapi import Api
+    from clusterspec.probes.cluster.objects import Kind
+    from clusterspec.probes.gitops.flux import Kustomization
+    from clusterspec.probes.jsonobjects import JsonObject
+
+_TOOLS = re.compile(r"(kubectl|helm(?!-controller)|k9s|Lens|Mozilla|curl|Terraform|terraform|pulumi)\b.*")
+"""The names that tools of persons give themselves as field managers."""
+_OURS = ("app.kubernetes.io/managed-by", "clusterspec")
+_OF_HELM = "helm.toolkit.fluxcd.io/name"
+"""The label of what helm-controller installs."""
+_HELM_RECORD = ("owner", "helm")
+
+
+@dataclass(frozen=True, slots=True, order=True)
+class Held:
+    """An object that is not as Git has it.
+
+    key: as of `probes.gitops.flux.object_key`. owner: the Kustomization that its labels name, "NAMESPACE/NAME", or "".
+    tools: with which a person wrote fields of it. tracked: its owner has it in its inventory.
+    pruned: its owner has deleted it, and a finalizer keeps it.
+    """
+
+    key: str
+    owner: str = ""
+    tools: tuple[str, ...] = ()
+    tracked: bool = False
+    pruned: bool = False
+
+    def __str__(self) -> str:
+        whose = f"of {self.owner}" if self.owner else "of no Kustomization"
+        lost = "" if self.tracked or not self.owner else ", which does not have it in its inventory"
+        by = f", written with {', '.join(self.tools)}" if self.tools else ""
+        return f"{self.key} {whose}{lost}{by}{', being deleted' if self.pruned else ''}"
+
+
+@dataclass(frozen=True, slots=True)
+class Shared:
+    """An object that several Kustomizations have applied. owners: "NAMESPACE/NAME", sorted."""
+
+    key: str
+    owners: tuple[str, ...]
+
+    def __str__(self) -> str:
+        return f"{self.key} of {' and '.join(self.owners)}"
+
+
+@dataclass(frozen=True, slots=True)
+class Holdings:
+    """What was searched, and what differs from Git. objects: their number."""
+
+    objects: int
+    found: tuple[Held, ...] = ()
+
+    def without(self, patterns: Collection[str]) -> Holdings:
+        """Return the same without objects whose key matches one of these patterns ("ConfigMap kube-system/*")."""
+        found = (one for one in self.found if not any(fnmatchcase(one.key, each) for each in patterns))
+        return replace(self, found=tuple(found))
+
+    @property
+    def unowned(self) -> tuple[Held, ...]:
+        """Those that no Kustomization has applied."""
+        return tuple(one for one in self.found if not one.tracked)
+
+    @property
+    def edited(self) -> tuple[Held, ...]:
+        """Those of a Kustomization with fields that a person wrote."""
+        return tuple(one for one in self.found if one.tracked)
+
+    def __str__(self) -> str:
+        return f"{self.objects} objects; beside Git: {'; '.join(map(str, self.found)) or 'none'}"
+
+
+def beside_git(api: Api, kustomizations: Collection[Kustomization]) -> Holdings:
+    """Search all objects without an owner reference, with one request for each kind and page.
+
+    An object with nothing but a name has no field manager, and is not found.
+
+    Raises:
+        CannotObserve: also when a single kind could not be listed, or nothing exists.
+
+    """
+    owners = {key: one.key for one in kustomizations for key in one.objects}
+    listed = at_once(lambda kind: _of_kind(api, kind), objects.kinds(api), most=objects.AT_ONCE)
+    every = [(kind, item) for kind, items in listed.items() for item in items]
+    if not every:
+        raise CannotObserve(
+            "the objects of the cluster", api.vantage.name, "the API lists no object of any kind"
+        )
+    return Holdings(len(every), tuple(sorted(_held(every, owners))))
+
+
+def twice(kustomizations: Collection[Kustomization]) -> tuple[Shared, ...]:
+    """Return the objects that several Kustomizations have applied, sorted."""
+    owners: dict[str, list[str]] = {}
+    for one in kustomizations:
+        for key in one.objects:
+            owners.setdefault(key, []).append(one.key)
+    return tuple(Shared(key, tuple(sorted(found))) for key, found in sorted(owners.items()) if len(found) > 1)
+
+
+def place(api: Api, key: str) -> str:
+    """Return the path of an object in the API. key: as of `probes.gitops.flux.object_key`. Raises CannotObserve."""
+    whole, _, rest = key.partition(" ")
+    kind, _, group = whole.partition(".")
+    namespace, _, name = rest.rpartition("/")
+    for each in objects.kinds(api, group):
+        if each.name == kind:
+            return f"{each.group}{f'/namespaces/{namespace}' if namespace else ''}/{each.plural}/{name}"
+    raise CannotObserve(key, api.vantage.name, "the cluster does not serve its kind")
+
+
+def owner(api: Api, key: str) -> str:
+    """Return the Kustomization that the labels of an object name, as "NAMESPACE/NAME". Raises CannotObserve."""
+    return _owner(part(api.get(key, place(api, key)) or {}, "metadata", "labels"))
+
+
+def _owner(labels: Mapping[str, str]) -> str:
+    return f"{labels.get(OWNER_SPACE, '')}/{labels[OWNER]}" if OWNER in labels else ""
+
+
+def _group(kind: Kind) -> str:
+    return kind.group.split("/")[2] if kind.group.startswith("/apis/") else ""
+
+
+def _of_kind(api: Api, kind: Kind) -> Sequence[JsonObject]:
+    found = api.list(f"the {kind.plural}", f"{kind.group}/{kind.plural}", metadata=True)
+    return [part(item, "metadata") for item in found]
+
+
+def _held(every: Collection[tuple[Kind, JsonObject]], owners: dict[str, str]) -> Iterator[Held]:
+    for kind, metadata in every:
+        labels: dict[str, str] = metadata.get("labels") or {}
+        if metadata.get("ownerReferences") or _OF_HELM in labels or {_OURS, _HELM_RECORD} & labels.items():
+            continue
+        key = object_key(kind.name, _group(kind), metadata.get("namespace", ""), metadata["name"])
+        named = _owner(labels)
+        tools = tuple(sorted(set(_tools(metadata))))
+        if tools or (named and key not in owners):
+            pruned = bool(named) and key not in owners and "deletionTimestamp" in metadata
+            yield Held(key, owners.get(key, named), tools, tracked=key in owners, pruned=pruned)
+
+
+def _tools(metadata: JsonObject) -> Iterator[str]:
+    """Yield the tools of persons that wrote fields, except the status."""
+    for each in parts(metadata, "managedFields"):
+        name = str(each.get("manager", ""))
+        if not each.get("subresource") and _TOOLS.fullmatch(name):
+            yield name

@@ -1,0 +1,75 @@
+"""Readers of Kubernetes objects, which return small values.
+
+Every reader raises CannotObserve when the API is unreachable or answers with an error: an empty tuple means that there
+are no objects. `api_health` and `can_write` observe the API itself, and return its failures as values.
+"""
+
+from __future__ import annotations
+
+from clusterspec.probes.cluster.apiserver import (
+    ApiHealth,
+    HttpStatus,
+    WriteRefused,
+    Written,
+    api_health,
+    can_write,
+)
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.cluster.kubeobjects import (
+    Condition,
+    Node,
+    Pod,
+    Port,
+    Service,
+    Workload,
+    daemonset,
+    deployment,
+    nodes,
+    pods,
+    service,
+    services,
+    statefulset,
+    workloads,
+)
+from clusterspec.probes.cluster.kubestate import (
+    Event,
+    NodeMetrics,
+    events,
+    identity,
+    lease_holder,
+    node_metrics,
+)
+from clusterspec.probes.network.metallb import AddressPool, address_pools, l2_announcer
+
+__all__ = [
+    "AddressPool",
+    "Api",
+    "ApiHealth",
+    "Condition",
+    "Event",
+    "HttpStatus",
+    "Node",
+    "NodeMetrics",
+    "Pod",
+    "Port",
+    "Service",
+    "Workload",
+    "WriteRefused",
+    "Written",
+    "address_pools",
+    "api_health",
+    "can_write",
+    "daemonset",
+    "deployment",
+    "events",
+    "identity",
+    "l2_announcer",
+    "lease_holder",
+    "node_metrics",
+    "nodes",
+    "pods",
+    "service",
+    "services",
+    "statefulset",
+    "workloads",
+]

@@ -1,0 +1,250 @@
+"""The remains of a lab on this machine: processes, namespaces, mounts and files. Needs root to see everything."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from clusterspec.probes.jsonobjects import JsonObject, listed
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import LocalVantage
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+
+    from clusterspec.probes.vantage import Vantage
+
+MARK = "CLUSTERSPEC_LAB"
+"""The environment variable with the lab's name, which every process of a lab has."""
+_LISTED = 100
+_SHOWN = 10
+_OCTAL = re.compile(r"\\([0-7]{3})")
+
+
+@dataclass(frozen=True, slots=True)
+class Process:
+    """A process of the lab. known_by: "environment" or "cgroup"."""
+
+    pid: int
+    command: str
+    known_by: str
+
+    def __str__(self) -> str:
+        return f"{self.pid} {self.command} (by its {self.known_by})"
+
+
+@dataclass(frozen=True, slots=True)
+class Leftovers:
+    """The remains of a lab.
+
+    processes: by PID. namespaces: names below /run/netns. mounts: mount points in the caller's mount namespace.
+    cgroups: directories. links: network interfaces in the caller's network namespace. rules: lines of its nftables
+    rule set, iptables-nft included. files: the state folder and at most 99 files in it; more_files: there are more.
+    unreadable: what could not be read, so that the other fields may be incomplete.
+    """
+
+    lab: str
+    processes: tuple[Process, ...] = ()
+    namespaces: tuple[str, ...] = ()
+    mounts: tuple[str, ...] = ()
+    cgroups: tuple[str, ...] = ()
+    links: tuple[str, ...] = ()
+    rules: tuple[str, ...] = ()
+    files: tuple[str, ...] = ()
+    more_files: bool = False
+    unreadable: tuple[str, ...] = ()
+
+    @property
+    def nothing(self) -> bool:
+        """Nothing is left, and everything could be read."""
+        return not (
+            self.processes
+            or self.namespaces
+            or self.mounts
+            or self.cgroups
+            or self.links
+            or self.rules
+            or self.files
+            or self.unreadable
+        )
+
+    def __str__(self) -> str:
+        if self.nothing:
+            return f"nothing is left of {self.lab}"
+        kinds = ("processes", "namespaces", "mounts", "cgroups", "links", "rules", "files", "unreadable")
+        lines = [f"left of {self.lab}:"]
+        for kind in kinds:
+            found: tuple[object, ...] = getattr(self, kind)
+            if found:
+                more = " and more" if kind == "files" and self.more_files else ""
+                rest = f", and {len(found) - _SHOWN} more" if len(found) > _SHOWN else ""
+                lines.append(f"  {kind} ({len(found)}{more}): {', '.join(map(str, found[:_SHOWN]))}{rest}")
+        return "\n".join(lines)
+
+
+def leftovers(
+    lab: str,
+    state: Path,
+    *,
+    proc: Path = Path("/proc"),
+    netns: Path = Path("/run/netns"),
+    vantage: Vantage | None = None,
+) -> Leftovers:
+    """Return everything that belongs to a lab.
+
+    Args:
+        lab: its name. Another lab whose name starts with this one and a hyphen would be included.
+        state: its state folder, which does not contain layer 00.
+        proc: the mount point of the proc file system.
+        netns: the folder with the names of network namespaces.
+        vantage: the place of the network interfaces and rules; by default this machine.
+
+    """
+    look = _Look(lab, state, proc, netns, vantage or LocalVantage("this machine"))
+    files, more = look.files()
+    return Leftovers(
+        lab=lab,
+        processes=tuple(look.processes()),
+        namespaces=tuple(look.namespaces()),
+        mounts=tuple(look.mounts()),
+        cgroups=tuple(look.cgroups()),
+        links=tuple(look.links()),
+        rules=tuple(look.rules()),
+        files=tuple(files),
+        more_files=more,
+        unreadable=tuple(look.unreadable),  # last, because the others add to it
+    )
+
+
+class _Look:
+    """One search; its methods add to `unreadable`."""
+
+    def __init__(self, lab: str, state: Path, proc: Path, netns: Path, vantage: Vantage) -> None:
+        self.lab = lab
+        self.state = str(state)
+        self.proc = proc
+        self.netns = netns
+        self.vantage = vantage
+        self.unreadable: list[str] = []
+
+    def processes(self) -> Iterator[Process]:
+        mark = f"{MARK}={self.lab}".encode()
+        group = re.compile(rf"/clusterspec/{re.escape(self.lab)}(/|$)", re.MULTILINE)
+        pids = sorted(int(entry.name) for entry in self.proc.iterdir() if entry.name.isdigit())
+        # Without this process, and PID 1: a container may not read its environment.
+        for pid in (one for one in pids if one not in {1, os.getpid()}):
+            environment = self._read(self.proc / str(pid) / "environ")
+            groups = self._read(self.proc / str(pid) / "cgroup").decode(errors="replace")
+            known_by = "environment" if mark in environment.split(b"\0") else ""
+            known_by = known_by or ("cgroup" if group.search(groups) else "")
+            if known_by:
+                words = self._read(self.proc / str(pid) / "cmdline").replace(b"\0", b" ").strip()
+                name = self._read(self.proc / str(pid) / "comm").strip()
+                yield Process(pid, (words or b"[%b]" % name).decode(errors="replace")[:200], known_by)
+
+    def namespaces(self) -> list[str]:
+        return sorted(entry.name for entry in self._children(self.netns) if self._named(entry.name))
+
+    def mounts(self) -> list[str]:
+        return [mount.point for mount in self._mountinfo() if self._ours(mount)]
+
+    def cgroups(self) -> list[str]:
+        found: list[str] = []
+        for mount in self._mountinfo():
+            if mount.kind in {"cgroup", "cgroup2"}:
+                top = Path(mount.point) / "clusterspec" / self.lab
+                if top.is_dir():
+                    found += [str(top), *(str(one) for one in sorted(self._children(top)) if one.is_dir())]
+        return found
+
+    def links(self) -> list[str]:
+        found: list[JsonObject] = (
+            self._output(("ip", "-json", "link"), lambda text: listed(json.loads(text))) or []
+        )
+        if not found and not self.unreadable:  # every machine has a loopback interface
+            self.unreadable.append("`ip link` lists no interface")
+        names = [(str(link.get("ifname", "")), str(link.get("ifalias", ""))) for link in found]
+        return sorted(name for name, alias in names if self.lab in name or self.lab in alias)
+
+    def rules(self) -> list[str]:
+        text = self._output(("nft", "list", "ruleset"), str) or ""
+        return [line.strip() for line in text.splitlines() if self.lab in line]
+
+    def files(self) -> tuple[list[str], bool]:
+        if not os.path.lexists(self.state):
+            return [], False
+        found = [self.state]
+        for folder, folders, names in os.walk(self.state, onerror=self._cannot_read):
+            folders.sort()
+            for name in sorted((*folders, *names)):
+                if len(found) >= _LISTED:
+                    return found, True
+                found.append(str(Path(folder) / name))
+        return found, False
+
+    def _named(self, name: str) -> bool:
+        return name == self.lab or name.startswith(f"{self.lab}-")
+
+    def _ours(self, mount: _Mount) -> bool:
+        places = (mount.point, mount.root, mount.source)
+        inside = any(f"{place}/".find(f"{self.state}/") >= 0 for place in places)
+        return inside or f"{self.state}/" in mount.options
+
+    def _mountinfo(self) -> list[_Mount]:
+        return [_mount(line) for line in self._read(self.proc / "self/mountinfo").decode().splitlines()]
+
+    def _children(self, folder: Path) -> list[Path]:
+        try:
+            return list(folder.iterdir())
+        except FileNotFoundError:
+            return []
+        except OSError as error:
+            self._cannot_read(error)
+            return []
+
+    def _read(self, file: Path) -> bytes:
+        try:
+            return file.read_bytes()
+        except (FileNotFoundError, ProcessLookupError):
+            return b""  # the process has ended
+        except OSError as error:
+            self._cannot_read(error)
+            return b""
+
+    def _output(self, argv: tuple[str, ...], parse: Callable[[str], Any]) -> Any:
+        try:
+            done = self.vantage.run(argv, timeout=10.0)
+            if done.returncode == 0:
+                return parse(done.stdout) if done.stdout.strip() else None
+            self.unreadable.append(str(done))
+        except (CannotObserve, ValueError) as error:
+            self.unreadable.append(str(error))
+        return None
+
+    def _cannot_read(self, error: OSError) -> None:
+        self.unreadable.append(f"{error.filename}: {error.strerror}")
+
+
+@dataclass(frozen=True, slots=True)
+class _Mount:
+    """A line of mountinfo: the folder `root` of the file system `source` is mounted at `point`."""
+
+    point: str
+    root: str
+    kind: str
+    source: str
+    options: str
+
+
+def _mount(line: str) -> _Mount:
+    """Parse a line as in proc_pid_mountinfo(5), where white space in paths is octal."""
+    here, _, there = line.partition(" - ")
+    fields, (kind, source, options) = here.split(" "), there.split(" ", 2)
+    point, root, source = (
+        _OCTAL.sub(lambda code: chr(int(code[1], 8)), text) for text in (fields[4], fields[3], source)
+    )
+    return _Mount(point, root, kind, source, options)

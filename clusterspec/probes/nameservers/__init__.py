@@ -1,0 +1,1 @@
+"""DNS: queries, zones, transfers, and the servers' own state."""

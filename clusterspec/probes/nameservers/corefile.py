@@ -1,0 +1,76 @@
+"""The cluster DNS (CoreDNS): its configuration, and the name servers that answered it."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.jsonobjects import part, parts
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.web import http
+from clusterspec.probes.web.http import Response
+
+if TYPE_CHECKING:
+    from clusterspec.probes.cluster.kubeapi import Api
+    from clusterspec.probes.vantage import Vantage
+
+METRICS_PORT = 9154
+_PATH = "/api/v1/namespaces/kube-system/configmaps/coredns"
+_METRICS = f"\n\nclusterspec.invalid:53 {{\n    prometheus :{METRICS_PORT}\n}}\n"
+_ANSWERED = re.compile(
+    r'^coredns_(?:proxy|forward)_request_duration_seconds_count\{[^}]*\bto="([^"]+):\d+"', re.MULTILINE
+)
+"""Queries without an answer are not counted."""
+
+
+@dataclass(frozen=True, slots=True)
+class ClusterDns:
+    """What a pod of the cluster DNS runs. corefile: its configuration."""
+
+    image: str
+    node: str
+    corefile: str = field(repr=False)
+
+    @property
+    def measured(self) -> str:
+        """The configuration with metrics at `METRICS_PORT`."""
+        return self.corefile + _METRICS
+
+    def __str__(self) -> str:
+        return f"{self.image} on {self.node}"
+
+
+def cluster_dns(api: Api, namespace: str) -> ClusterDns:
+    """Return what the cluster DNS runs. Raises CannotObserve."""
+    what = "the cluster DNS"
+    found = api.list(what, f"/api/v1/namespaces/{namespace}/pods", labelSelector="k8s-app=kube-dns")
+    running = [part(each, "spec") for each in found if part(each, "status").get("phase") == "Running"]
+    if not running:
+        raise CannotObserve(what, api.vantage.name, "no pod of it runs")
+    return ClusterDns(parts(running[0], "containers")[0]["image"], running[0]["nodeName"], _corefile(api))
+
+
+def answered_by(vantage: Vantage, address: str) -> frozenset[str]:
+    """Return the addresses of the name servers that answered a pod with `ClusterDns.measured`. Raises CannotObserve."""
+    reply = http.get(vantage, f"http://{address}:{METRICS_PORT}/metrics")
+    if not isinstance(reply, Response) or not reply.text.startswith("# HELP"):
+        raise CannotObserve("the metrics of the cluster DNS", vantage.name, str(reply))
+    return frozenset(_ANSWERED.findall(reply.text))
+
+
+def forwarded(api: Api, zone: str) -> str:
+    """Return the last address in the `forward` line of a zone's block; "" without one. Raises CannotObserve."""
+    block = _corefile(api).partition(f"{zone}:53")[2]
+    forwards = [line.split() for line in block.splitlines() if line.strip().startswith("forward ")]
+    return forwards[0][-1] if forwards else ""
+
+
+def loops(api: Api) -> bool:
+    """Return whether public names are forwarded to a loopback address, where CoreDNS itself answers."""
+    return forwarded(api, ".").startswith("127.")
+
+
+def _corefile(api: Api) -> str:
+    found = api.get("the configuration of CoreDNS", _PATH) or {}
+    return str(part(found, "data").get("Corefile", ""))

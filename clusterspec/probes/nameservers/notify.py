@@ -1,0 +1,135 @@
+"""NOTIFY messages (RFC 1996) among the DNS packets of a host, captured with tcpdump and decoded here."""
+
+from __future__ import annotations
+
+import re
+import secrets
+import threading
+from dataclasses import dataclass, field
+from ipaddress import IPv4Address
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.outcomes import CannotObserve
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from clusterspec.probes.vantage import Completed, Vantage
+
+_LINE = re.compile(r"^\s+0x[0-9a-f]{4}:\s+((?:[0-9a-f]{2,4} ?)+)", re.MULTILINE)
+_PACKET = re.compile(r"^(?=\d+\.\d+ )", re.MULTILINE)
+_UDP, _TCP, _IPV4 = 17, 6, 4
+_UDP_HEADER, _DNS_HEADER = 8, 12
+_RESPONSE, _NOTIFY = 0x80, 4
+_GRACE = 10.0
+_TIMED_OUT = 124
+"""The exit status of `timeout` after its time."""
+_CAPTURE = """
+trap 'rm -f "$1"' EXIT
+timeout -s TERM "$2" tcpdump -Z root -i any -n -x -tt -l --immediate-mode -s 600 'port 53' 2>/dev/null &
+echo $! >"$1"
+wait $!
+"""
+_END = 'kill "$(cat "$1")"'
+
+
+@dataclass(frozen=True, slots=True)
+class Notification:
+    """A NOTIFY. source, destination: IPv4 addresses."""
+
+    source: str
+    destination: str
+
+    def __str__(self) -> str:
+        return f"NOTIFY from {self.source} to {self.destination}"
+
+
+@dataclass(frozen=True, slots=True)
+class Traffic:
+    """The DNS packets of a capture. others: the number without the NOTIFY messages; not compared."""
+
+    notifications: tuple[Notification, ...] = ()
+    others: int = field(default=0, compare=False)
+
+    def __str__(self) -> str:
+        notifications = ", ".join(map(str, self.notifications)) or "no NOTIFY"
+        return f"{notifications}, and {self.others} other packets"
+
+
+class Capture:
+    """A capture that has started. It ends after so many seconds, or when its packets are read."""
+
+    def __init__(self, vantage: Vantage, seconds: float) -> None:
+        self._vantage, self._seconds = vantage, seconds
+        self._file = f"/tmp/clusterspec-capture-{secrets.token_hex(4)}"  # noqa: S108 - it has a process ID
+        self._done: Completed | None = None
+        self._failed: BaseException | None = None
+        self._thread = threading.Thread(target=self._run, daemon=True, name="capture of DNS packets")
+        self._thread.start()
+
+    @property
+    def is_over(self) -> bool:
+        """Whether it has ended."""
+        return not self._thread.is_alive()
+
+    def traffic(self) -> Traffic:
+        """End it, and return the packets.
+
+        Raises:
+            CannotObserve: tcpdump did not run.
+
+        """
+        if not self.is_over:
+            self._vantage.run(("sh", "-c", _END, "sh", self._file))
+        self._thread.join(2 * _GRACE)
+        what = "DNS packets"
+        if self._failed is not None:
+            raise self._failed
+        if self._done is None or self._done.returncode not in {0, _TIMED_OUT}:
+            raise CannotObserve(what, self._vantage.name, str(self._done or "tcpdump did not end"))
+        return parse(self._done.stdout)
+
+    def _run(self) -> None:
+        argv = ("sh", "-c", _CAPTURE, "sh", self._file, f"{self._seconds:g}")
+        try:
+            self._done = self._vantage.run(argv, timeout=self._seconds + _GRACE)
+        except BaseException as error:  # noqa: BLE001 - traffic() raises it
+            self._failed = error
+
+
+def capture(vantage: Vantage, seconds: float) -> Capture:
+    """Start to capture the DNS packets of a host, for at most so many seconds; returns at once."""
+    return Capture(vantage, seconds)
+
+
+def parse(text: str) -> Traffic:
+    """Decode the output of `tcpdump -x -tt`, in which each packet starts with its IPv4 header."""
+    notifications: list[Notification] = []
+    others = 0
+    for packet in _packets(text):
+        message = _message(packet)
+        if len(message) < _DNS_HEADER:
+            continue
+        if (message[2] >> 3) & 0x0F == _NOTIFY and not message[2] & _RESPONSE:
+            source, destination = (str(IPv4Address(packet[at : at + 4])) for at in (12, 16))
+            notifications.append(Notification(source, destination))
+        else:
+            others += 1
+    return Traffic(tuple(notifications), others)
+
+
+def _message(packet: bytes) -> bytes:
+    """Return the DNS message in an IPv4 packet; over TCP, its length comes first. Empty without a whole header."""
+    start = (packet[0] & 0x0F) * 4
+    if packet[0] >> 4 != _IPV4 or packet[9] not in {_UDP, _TCP}:
+        return b""
+    if packet[9] == _UDP:
+        return packet[start + _UDP_HEADER :]
+    return packet[start + (packet[start + 12] >> 4) * 4 + 2 :]
+
+
+def _packets(text: str) -> Iterator[bytes]:
+    for part in _PACKET.split(text):
+        data = bytes.fromhex("".join(line.replace(" ", "") for line in _LINE.findall(part)))
+        if len(data) >= 20 + _UDP_HEADER:
+            yield data

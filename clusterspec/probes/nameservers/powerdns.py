@@ -1,0 +1,227 @@
+"""PowerDNS' settings, database and counters, read by its own programs in its pod; and its Services.
+
+No setting with a secret is returned.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.digests import digest
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.nameservers import zone
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.web import http
+from clusterspec.probes.web.http import Response
+
+if TYPE_CHECKING:
+    from clusterspec.probes.cluster.kubeapi import Api
+    from clusterspec.probes.nameservers.transfer import Record
+    from clusterspec.probes.vantage import Completed, Vantage
+
+API_PORT = 8081
+PROBING = "net.ipv4.tcp_mtu_probing"
+DENYLIST = "io.cilium.proxy.denylist"
+LOOPBACK = "127.0.0.1"
+SETTINGS = (
+    "allow-axfr-ips",
+    "also-notify",
+    "disable-axfr",
+    "master",
+    "only-notify",
+    "primary",
+    "slave-renotify",
+    "secondary-do-renotify",
+    "slave-cycle-interval",
+    "xfr-cycle-interval",
+)
+"""The settings that are read; others have passwords."""
+_LONG = 60.0
+_CYCLE = 60
+"""PowerDNS' default for the interval at which it looks for changed zones, in seconds."""
+_SETTING = re.compile(r"^(?:# )?([a-z0-9-]+)=(.*)$", re.MULTILINE)
+_KIND = re.compile(r"^This is a (\w+) zone", re.MULTILINE)
+_COUNTER = re.compile(r"^pdns_auth_(\w+)(?:\{[^}]*\})? (\d+)$", re.MULTILINE)
+_OK = 200
+
+
+@dataclass(frozen=True, slots=True)
+class Pod:
+    """A pod of PowerDNS."""
+
+    namespace: str
+    name: str
+    node: str
+    annotations: Mapping[str, str]
+
+    @property
+    def kept_from_proxies(self) -> frozenset[str]:
+        """The ports, as "53/UDP", that Cilium's proxies do not intercept."""
+        listed = self.annotations.get(DENYLIST, "").split(",")
+        return frozenset(each.strip() for each in listed if each.strip())
+
+    def __str__(self) -> str:
+        return f"{self.namespace}/{self.name} on {self.node}"
+
+
+@dataclass(frozen=True, slots=True)
+class Service:
+    """A Service. kind: its type. traffic_policy: externalTrafficPolicy. ports: as "53/UDP", sorted."""
+
+    name: str
+    kind: str
+    traffic_policy: str
+    ports: tuple[str, ...]
+    external_addresses: tuple[str, ...]
+
+    def __str__(self) -> str:
+        where = f" at {', '.join(self.external_addresses)}" if self.external_addresses else ""
+        policy = self.traffic_policy or "none"
+        return f"{self.kind} {self.name}{where}, {', '.join(self.ports)}, externalTrafficPolicy {policy}"
+
+
+def pod(api: Api, namespace: str, vip: str) -> Pod:
+    """Return the Ready pod of the Service with the DNS VIP; of several the first by name.
+
+    Raises:
+        CannotObserve: there is no such Service, or it has no Ready pod.
+
+    """
+    what = f"the pod behind {vip}"
+    service = next((one for one in _services(api, namespace) if vip in _external(one)), None)
+    if service is None:
+        raise CannotObserve(what, api.vantage.name, f"no Service of {namespace} has this address")
+    selector = ",".join(f"{key}={value}" for key, value in sorted(part(service, "spec", "selector").items()))
+    found = api.list(what, f"/api/v1/namespaces/{namespace}/pods", labelSelector=selector)
+    for item in sorted((one for one in found if _ready(one)), key=lambda one: str(one["metadata"]["name"])):
+        metadata = item["metadata"]
+        return Pod(namespace, metadata["name"], item["spec"]["nodeName"], part(metadata, "annotations"))
+    raise CannotObserve(what, api.vantage.name, f"of {len(found)} pods none is Ready")
+
+
+def services(api: Api, namespace: str) -> tuple[Service, ...]:
+    """Return the Services of the namespace, sorted by name. Raises CannotObserve."""
+    return tuple(sorted(map(_service, _services(api, namespace)), key=lambda one: one.name))
+
+
+def pod_security_level(api: Api, namespace: str) -> str:
+    """Return the Pod Security Standard that a namespace enforces; "" for none. Raises CannotObserve."""
+    found = api.get(f"the namespace {namespace}", f"/api/v1/namespaces/{namespace}") or {}
+    return str(part(found, "metadata", "labels").get("pod-security.kubernetes.io/enforce", ""))
+
+
+def settings(inside: Vantage) -> Mapping[str, str]:
+    """Return the `SETTINGS` of the running server, by name; `inside` is its pod. Raises CannotObserve."""
+    what = "the settings of PowerDNS"
+    output = _output(inside, what, ("pdns_control", "current-config"))
+    found = {name: value.strip() for name, value in _SETTING.findall(output) if name in SETTINGS}
+    if not found:
+        raise CannotObserve(what, inside.name, "it lists none of them")
+    return found
+
+
+def notify_interval(inside: Vantage) -> float:
+    """Return the seconds between two checks for changed zones, for which a primary sends NOTIFY."""
+    found = settings(inside)
+    return float(found.get("xfr-cycle-interval") or found.get("slave-cycle-interval") or _CYCLE)
+
+
+def networks(setting: str) -> frozenset[str]:
+    """Return the networks in a setting like "10.0.0.0/8,100.64.0.3"; an address is a network too."""
+    found = (each.strip() for each in setting.split(","))
+    return frozenset(
+        each if "/" in each else f"{each}/{128 if ':' in each else 32}" for each in found if each
+    )
+
+
+def sysctl(inside: Vantage, setting: str) -> str:
+    """Return the value of a sysctl in the pod. Raises CannotObserve."""
+    return _output(inside, setting, ("cat", f"/proc/sys/{setting.replace('.', '/')}")).strip()
+
+
+def records(inside: Vantage, name: str) -> frozenset[Record]:
+    """Return the records of a zone in the database. Raises CannotObserve also without any: every zone has an SOA."""
+    what = f"the records of {name} in PowerDNS"
+    try:
+        found = zone.parse(_output(inside, what, ("pdnsutil", "list-zone", name)))
+    except ValueError as error:
+        raise CannotObserve(what, inside.name, str(error)) from error
+    if not found:
+        raise CannotObserve(what, inside.name, "there is none")
+    return found
+
+
+def zone_kind(inside: Vantage, name: str) -> str:
+    """Return the kind of a zone: "Native", "Master" or "Slave" (newer releases: "Primary", "Secondary").
+
+    Raises CannotObserve.
+    """
+    output = _output(inside, f"the zone {name}", ("pdnsutil", "show-zone", name))
+    found = _KIND.search(output)
+    if found is None:
+        raise CannotObserve(f"the zone {name}", inside.name, output[:200])
+    return found[1]
+
+
+def counters(vantage: Vantage, port: int) -> Mapping[str, int]:
+    """Return the counters of a PowerDNS since its start, from the web server on its host's loopback.
+
+    The names are those of its metrics without prefix: "incoming_notifications", "udp_queries" ...
+    Raises CannotObserve.
+    """
+    what = "the counters of PowerDNS"
+    reply = http.get(vantage, f"http://{LOOPBACK}:{port}/metrics")
+    if not isinstance(reply, Response) or reply.status != _OK:
+        raise CannotObserve(what, vantage.name, str(reply))
+    found = {name: int(value) for name, value in _COUNTER.findall(reply.text)}
+    if not found:
+        raise CannotObserve(what, vantage.name, "the answer has none")
+    return found
+
+
+def _output(inside: Vantage, what: str, argv: tuple[str, ...]) -> str:
+    done: Completed = inside.run(argv, timeout=_LONG)
+    if done.returncode:
+        # Its output is left out: it may have a password.
+        raise CannotObserve(
+            what, inside.name, f"`{' '.join(argv)}` ended with {done.returncode}: {done.stderr[:200]}"
+        )
+    return done.stdout
+
+
+def _services(api: Api, namespace: str) -> list[JsonObject]:
+    return api.list(f"the Services of {namespace}", f"/api/v1/namespaces/{namespace}/services")
+
+
+def _external(service: JsonObject) -> tuple[str, ...]:
+    given = parts(service, "status", "loadBalancer", "ingress")
+    return tuple(sorted(str(one.get("ip") or one.get("hostname", "")) for one in given))
+
+
+def _service(service: JsonObject) -> Service:
+    spec = part(service, "spec")
+    ports = (f"{one['port']}/{one.get('protocol', 'TCP')}" for one in parts(spec, "ports"))
+    name, kind = service["metadata"]["name"], str(spec.get("type", ""))
+    policy = str(spec.get("externalTrafficPolicy", ""))
+    return Service(name, kind, policy, tuple(sorted(ports)), _external(service))
+
+
+def _ready(item: JsonObject) -> bool:
+    conditions = parts(item, "status", "conditions")
+    return any(one["type"] == "Ready" and one["status"] == "True" for one in conditions)
+
+
+def update_keys(inside: Vantage) -> Mapping[str, str]:
+    """Return the digests of the TSIG keys, by their names. Raises CannotObserve."""
+    what = "the TSIG keys"
+    lines = [
+        line.split()
+        for line in _output(inside, what, ("pdnsutil", "list-tsig-keys")).splitlines()
+        if line.strip()
+    ]
+    if any(len(line) != len(("name", "algorithm", "key")) for line in lines):
+        raise CannotObserve(what, inside.name, "pdnsutil printed no list of keys")
+    return {name.rstrip("."): digest(key) for name, _, key in lines}

@@ -1,0 +1,91 @@
+"""The hosts of Ingresses, and the ownership TXT records of external-dns."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.web.ingresses import ingresses
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from clusterspec.probes.cluster.kubeapi import Api
+    from clusterspec.probes.nameservers.transfer import Record
+    from clusterspec.probes.web.ingresses import Ingress
+
+_LABEL = re.compile(r"([\w./-]+)=([^,\"]*)")
+_TYPES = ("", "a-", "aaaa-", "cname-")
+"""Since 0.12 external-dns puts the record's type before the name; until 0.17 it wrote one without the type too."""
+
+
+@dataclass(frozen=True, slots=True, order=True)
+class Host:
+    """A host of an Ingress."""
+
+    name: str
+    namespace: str
+    ingress: str
+
+    @property
+    def resource(self) -> str:
+        """The Ingress as in an ownership TXT record."""
+        return f"ingress/{self.namespace}/{self.ingress}"
+
+    def owned_by(self, record: OwnershipRecord) -> bool:
+        """Tell whether a record names this Ingress as the owner of this host."""
+        return record.is_for(self.name) and record.resource == self.resource
+
+    def __str__(self) -> str:
+        return f"{self.name} of Ingress {self.namespace}/{self.ingress}"
+
+
+@dataclass(frozen=True, slots=True, order=True)
+class OwnershipRecord:
+    """An ownership TXT record. name: its own, absolute.
+
+    owner: external-dns' `--txt-owner-id`. resource: the owning object, as "ingress/NAMESPACE/NAME".
+    """
+
+    name: str
+    owner: str
+    resource: str
+
+    def is_for(self, host: str) -> bool:
+        """Tell whether it is about this host."""
+        return self.name in {f"{kind}{host}." for kind in _TYPES}
+
+    def __str__(self) -> str:
+        return f"{self.name} belongs to {self.owner}, for {self.resource}"
+
+
+def hosts(api: Api, domain: str, selector: str = "") -> tuple[Host, ...]:
+    """Return the hosts of all Ingresses in the domain, sorted. Raises CannotObserve."""
+    found = {
+        Host(host.lower(), one.namespace, one.name)
+        for one in ingresses(api, selector=selector)
+        for host in _hosts(one)
+        if f".{host.lower()}".endswith(f".{domain}")
+    }
+    return tuple(sorted(found))
+
+
+def ownership_records(records: Iterable[Record]) -> tuple[OwnershipRecord, ...]:
+    """Return external-dns' ownership TXT records among these records, sorted."""
+    return tuple(sorted(found for one in records if (found := _ownership(one)) is not None))
+
+
+def _hosts(ingress: Ingress) -> set[str]:
+    """Return the hosts that external-dns publishes: those of the rules and of `tls`."""
+    return {*ingress.hosts, *ingress.tls}
+
+
+def _ownership(record: Record) -> OwnershipRecord | None:
+    if record.rdtype != "TXT":
+        return None
+    labels = dict(_LABEL.findall(record.data))
+    if labels.get("heritage") != "external-dns":
+        return None
+    owner, resource = (labels.get(f"external-dns/{key}", "") for key in ("owner", "resource"))
+    return OwnershipRecord(record.name, owner, resource)

@@ -1,0 +1,55 @@
+"""The resolvers of a node's own programs: the container runtime, the kubelet, and pods with dnsPolicy Default."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from ipaddress import IPv4Address, IPv4Network
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.nameservers import dns
+from clusterspec.probes.nameservers.dns import Answer
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from clusterspec.probes.vantage import Vantage
+
+_FILE = "/proc/1/root/etc/resolv.conf"
+"""The root of PID 1 is the node's file system."""
+_SERVER = re.compile(r"^\s*nameserver\s+(\S+)", re.MULTILINE)
+
+
+@dataclass(frozen=True, slots=True)
+class Resolver:
+    """A resolver of a node, and its answer for the A records of a name."""
+
+    address: str
+    answer: Answer | NetworkFailure
+
+    @property
+    def works(self) -> bool:
+        """Whether it returned an address."""
+        return isinstance(self.answer, Answer) and bool(self.answer.data("A"))
+
+    def is_in(self, networks: Iterable[IPv4Network]) -> bool:
+        """Whether its address is in one of these IPv4 networks."""
+        return ":" not in self.address and any(IPv4Address(self.address) in each for each in networks)
+
+    def __str__(self) -> str:
+        return f"{self.address}: {self.answer}"
+
+
+def resolvers(node: Vantage, name: str) -> tuple[Resolver, ...]:
+    """Ask each resolver of a node for a name. node: a vantage point in its network that sees its processes.
+
+    Raises:
+        CannotObserve: the node has no readable resolv.conf.
+
+    """
+    done = node.run(["cat", _FILE])
+    if done.returncode:
+        raise CannotObserve("the resolvers of the node", node.name, done.stderr.strip())
+    servers = _SERVER.findall(done.stdout)
+    return tuple(Resolver(server, dns.query(node, server, name, "A", tcp=True)) for server in servers)

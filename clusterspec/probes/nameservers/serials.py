@@ -1,0 +1,137 @@
+"""How far a secondary is behind its primary, by their SOA serials (RFC 1982: they wrap around)."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+
+import dns.serial
+
+from clusterspec.probes.nameservers.dns import Answer
+from clusterspec.probes.outcomes import NetworkFailure
+
+_BITS = 32
+
+
+@dataclass(frozen=True, slots=True)
+class Soa:
+    """The data of an SOA; names absolute, times in seconds."""
+
+    mname: str
+    rname: str
+    serial: int
+    refresh: int
+    retry: int
+    expire: int
+    minimum: int
+
+    def __str__(self) -> str:
+        times = ((each, getattr(self, each)) for each in ("refresh", "retry", "expire", "minimum"))
+        return f"serial {self.serial}, {', '.join(f'{name} {time} s' for name, time in times)}, from {self.mname}"
+
+
+@dataclass(frozen=True, slots=True)
+class InStep:
+    """The secondary has the primary's serial, or a later one of the primary."""
+
+    serial: int
+
+    def __str__(self) -> str:
+        return f"in step at serial {self.serial}"
+
+
+@dataclass(frozen=True, slots=True)
+class Lag:
+    """The secondary is behind, within its refresh interval. over_in: seconds until the interval ends."""
+
+    primary: int
+    secondary: int
+    over_in: float = field(default=0.0, compare=False)
+
+    def __str__(self) -> str:
+        behind = f"behind: {self.secondary} instead of {self.primary}"
+        return f"{behind}; the refresh interval ends in {self.over_in:.0f} s"
+
+
+@dataclass(frozen=True, slots=True)
+class Late:
+    """The secondary is behind after its refresh interval: the refresh failed and will be retried, or is slow."""
+
+    primary: int
+    secondary: int
+
+    def __str__(self) -> str:
+        return f"late: {self.secondary} instead of {self.primary}, after the refresh interval and before the retry"
+
+
+@dataclass(frozen=True, slots=True)
+class Broken:
+    """The secondary is behind for longer than refresh and retry. since: in seconds."""
+
+    primary: int
+    secondary: int
+    since: float = field(default=0.0, compare=False)
+
+    def __str__(self) -> str:
+        return f"replication is broken: {self.secondary} instead of {self.primary} for {self.since:.0f} s"
+
+
+@dataclass(frozen=True, slots=True)
+class Ahead:
+    """The secondary has a serial that the primary never had: the primary lost changes or its database."""
+
+    primary: int
+    secondary: int
+
+    def __str__(self) -> str:
+        return (
+            f"ahead of its primary: {self.secondary} instead of {self.primary}; it will not retrieve the zone"
+        )
+
+
+Standing = InStep | Lag | Late | Broken | Ahead
+
+
+def newer(one: int, other: int) -> bool:
+    """Tell whether one serial comes after another (RFC 1982)."""
+    return dns.serial.Serial(one, _BITS) > dns.serial.Serial(other, _BITS)
+
+
+def lag(
+    primary: int,
+    secondary: int,
+    *,
+    refresh: float,
+    retry: float,
+    first_seen: float,
+    now: float,
+    latest: int | None = None,
+) -> Standing:
+    """Compare the serials of a primary and a secondary.
+
+    Args:
+        primary: the serial that the secondary must reach.
+        secondary: the secondary's serial.
+        refresh: the refresh interval in seconds.
+        retry: seconds between a failed refresh and the next.
+        first_seen: when the difference was first observed, in seconds.
+        now: on the same clock.
+        latest: the primary's serial now, if it has changed since.
+
+    """
+    if newer(secondary, primary if latest is None else latest):
+        return Ahead(primary if latest is None else latest, secondary)
+    if not newer(primary, secondary):
+        return InStep(secondary)
+    age = now - first_seen
+    if age < refresh:
+        return Lag(primary, secondary, refresh - age)
+    return Late(primary, secondary) if age < refresh + retry else Broken(primary, secondary, age)
+
+
+def soa(answer: Answer | NetworkFailure) -> Soa | None:
+    """Return the SOA in an answer; None without one."""
+    data = answer.data("SOA") if isinstance(answer, Answer) else ()
+    if len(data) != 1:
+        return None
+    mname, rname, *numbers = data[0].split()
+    return Soa(mname, rname, *map(int, numbers))

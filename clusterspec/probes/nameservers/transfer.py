@@ -1,0 +1,280 @@
+"""A zone transfer (AXFR), and how it ended.
+
+Refused, no answer, cut after the opening SOA, cut later and complete are different values: each has another cause.
+A complete transfer of an old zone is recognised by its serial (`probes.nameservers.serials`).
+"""
+
+from __future__ import annotations
+
+import time
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Literal, NamedTuple, cast
+
+import dns.exception
+import dns.message
+import dns.name
+import dns.rcode
+import dns.rdata
+import dns.rdataclass
+import dns.rdatatype
+import dns.wire
+
+from clusterspec.probes.outcomes import Malformed, NetworkFailure, TimedOut, Truncated, classify
+
+if TYPE_CHECKING:
+    import socket
+    from collections.abc import Iterator
+
+    from clusterspec.probes.vantage import Vantage
+
+PORT = 53
+IDLE = 12.0
+"""Seconds of silence after which a transfer is stalled; longer than the 10 s after which Cilium's proxy closes."""
+_HEADER, _LENGTH = 12, 2
+_CHUNK = 1 << 16
+
+
+def _type(kind: int) -> str:
+    return dns.rdatatype.to_text(dns.rdatatype.RdataType.make(kind))
+
+
+How = Literal["closed", "reset", "silent"]
+
+
+class Record(NamedTuple):
+    """One record. name: absolute, in lower case. data: as in a zone file. ttl: in seconds."""
+
+    name: str
+    rdtype: str
+    ttl: int
+    data: str
+
+    def __str__(self) -> str:
+        return f"{self.name} {self.ttl} {self.rdtype} {self.data}"
+
+
+@dataclass(frozen=True, slots=True)
+class Transferred:
+    """A complete transfer. Only the records and the serial are compared.
+
+    records: without the closing SOA. bytes: of the messages with their length prefixes.
+    first_message_records: PowerDNS sends the opening SOA alone, others fill the message.
+    """
+
+    records: frozenset[Record]
+    serial: int
+    messages: int = field(default=0, compare=False)
+    bytes: int = field(default=0, compare=False)
+    seconds: float = field(default=0.0, compare=False)
+    first_message_records: int = field(default=0, compare=False)
+
+    def __str__(self) -> str:
+        size = f"{self.messages} messages, {self.bytes} bytes, {self.seconds * 1000:.0f} ms"
+        return f"complete: {len(self.records)} records of serial {self.serial} ({size})"
+
+
+@dataclass(frozen=True, slots=True)
+class RefusedTransfer:
+    """The server refused the transfer: REFUSED or NOTAUTH by its access list, or another code."""
+
+    rcode: str
+
+    def __str__(self) -> str:
+        return f"refused by the server: {self.rcode}"
+
+
+@dataclass(frozen=True, slots=True)
+class CutAfterOpening:
+    """Only the opening SOA arrived. idle: seconds of silence before the end; not compared."""
+
+    how: How
+    idle: float = field(default=0.0, compare=False)
+
+    def __str__(self) -> str:
+        return f"cut after the opening SOA: {_end(self.how, self.idle)}"
+
+
+@dataclass(frozen=True, slots=True)
+class Stalled:
+    """Only a part arrived. records, bytes: received; not compared."""
+
+    how: How
+    records: int = field(default=0, compare=False)
+    bytes: int = field(default=0, compare=False)
+    idle: float = field(default=0.0, compare=False)
+
+    def __str__(self) -> str:
+        return f"cut after {self.records} records, {self.bytes} bytes: {_end(self.how, self.idle)}"
+
+
+Transfer = Transferred | RefusedTransfer | CutAfterOpening | Stalled | NetworkFailure
+
+
+class _Cut(Exception):
+    """The connection ended before the closing SOA."""
+
+    def __init__(self, how: How, idle: float) -> None:
+        super().__init__(how)
+        self.how: How = how
+        self.idle = idle
+
+
+class _Refused(Exception):
+    """The server answered with an error code."""
+
+
+@dataclass(slots=True)
+class _Received:
+    """The transfer so far."""
+
+    records: list[Record] = field(default_factory=list[Record])
+    opening: dns.rdata.Rdata | None = None
+    closed: bool = False
+    messages: int = 0
+    bytes: int = 0
+    first: int = 0
+
+
+def fetch(
+    vantage: Vantage,
+    server: str,
+    zone: str,
+    *,
+    timeout: float = 5.0,
+    idle: float = IDLE,
+    within: float = 60.0,
+    port: int = PORT,
+) -> Transfer:
+    """Request a zone transfer, in about `within` seconds at most; `timeout` without an answer.
+
+    Args:
+        vantage: the client.
+        server: address of the name server.
+        zone: name of the zone.
+        timeout: seconds for the connection and for the first message.
+        idle: seconds of silence after which the transfer is stalled.
+        within: seconds in total.
+        port: of the name server.
+
+    Raises CannotObserve as `Vantage.dial`.
+
+    """
+    question = dns.message.make_query(zone, "AXFR")
+    question.flags = 0
+    wire = question.to_wire()
+    received, began = _Received(), time.monotonic()
+    try:
+        with vantage.dial(server, port, timeout=timeout) as sock:
+            sock.sendall(len(wire).to_bytes(_LENGTH, "big") + wire)
+            _receive(sock, question, received, (timeout, idle, began + within))
+    except _Refused as refused:
+        return RefusedTransfer(str(refused))
+    except _Cut as cut:
+        return _broken(received, cut, timeout)
+    except dns.exception.DNSException as error:
+        return Malformed(f"{type(error).__name__}: {error}")
+    except OSError as error:
+        failure = classify(error, after=timeout)
+        if failure is None:
+            raise
+        return failure
+    serial = int(received.records[0].data.split()[2])
+    took = time.monotonic() - began
+    records = frozenset(received.records)
+    return Transferred(records, serial, received.messages, received.bytes, took, received.first)
+
+
+def _broken(received: _Received, cut: _Cut, timeout: float) -> Transfer:
+    if not received.bytes and cut.how == "silent":
+        return TimedOut(timeout)
+    if not received.records:
+        return Truncated(f"the connection was {cut.how} before the opening SOA was whole")
+    if len(received.records) == 1:
+        return CutAfterOpening(cut.how, cut.idle)
+    return Stalled(cut.how, len(received.records), received.bytes, cut.idle)
+
+
+def _receive(
+    sock: socket.socket, question: dns.message.Message, received: _Received, times: tuple[float, float, float]
+) -> None:
+    """Read messages until the closing SOA."""
+    for message in _messages(sock, received, times):
+        parser = dns.wire.Parser(message)
+        number, flags, questions, answers = _numbers(parser, "!HHHH")
+        parser.seek(_HEADER)
+        code = dns.rcode.from_flags(flags, 0)
+        if number != question.id:
+            raise dns.exception.FormError(f"the answer has another id: {number}")
+        if code != dns.rcode.NOERROR:
+            raise _Refused(dns.rcode.to_text(code))
+        for _ in range(questions):
+            parser.get_name(decompress=True)
+            _numbers(parser, "!HH")
+        before = len(received.records)
+        for _ in range(answers):
+            _take(parser, question.question[0].name, received)
+        received.messages += 1
+        if received.messages == 1:
+            if received.opening is None:
+                raise dns.exception.FormError("the first message has no SOA")
+            received.first = len(received.records) - before
+        if received.closed:
+            return
+
+
+def _take(parser: dns.wire.Parser, zone: dns.name.Name, received: _Received) -> None:
+    """Read one record of a message."""
+    name = parser.get_name(decompress=True)
+    kind, rdclass, ttl, length = _numbers(parser, "!HHIH")
+    with parser.restrict_to(length):
+        data = dns.rdata.from_wire_parser(
+            dns.rdataclass.RdataClass.make(rdclass), dns.rdatatype.RdataType.make(kind), parser
+        )
+    soa = kind == dns.rdatatype.SOA and name == zone
+    if received.opening is None:
+        if not soa:
+            raise dns.exception.FormError(f"the first record is {name} {_type(kind)} instead of the SOA")
+        received.opening = data
+    elif soa:
+        if data != received.opening:
+            raise dns.exception.FormError("the closing SOA differs from the opening SOA")
+        received.closed = True
+        return
+    received.records.append(Record(str(name).lower(), _type(kind), ttl, data.to_text()))
+
+
+def _numbers(parser: dns.wire.Parser, layout: str) -> tuple[int, ...]:
+    return cast("tuple[int, ...]", parser.get_struct(layout))  # pyright: ignore[reportUnknownMemberType]
+
+
+def _messages(sock: socket.socket, received: _Received, times: tuple[float, float, float]) -> Iterator[bytes]:
+    """Yield the messages. Raises _Cut when the connection ends or is silent."""
+    timeout, idle, deadline = times
+    buffer, patience = bytearray(), timeout
+    while True:
+        while len(buffer) < _LENGTH or len(buffer) < _LENGTH + (
+            size := int.from_bytes(buffer[:_LENGTH], "big")
+        ):
+            buffer += _more(sock, min(patience, max(deadline - time.monotonic(), 0.001)), received)
+            patience = idle
+        yield bytes(buffer[_LENGTH : _LENGTH + size])
+        del buffer[: _LENGTH + size]
+
+
+def _more(sock: socket.socket, patience: float, received: _Received) -> bytes:
+    began = time.monotonic()
+    sock.settimeout(patience)
+    try:
+        piece = sock.recv(_CHUNK)
+    except TimeoutError:
+        raise _Cut("silent", time.monotonic() - began) from None
+    except ConnectionResetError:
+        raise _Cut("reset", time.monotonic() - began) from None
+    if not piece:
+        raise _Cut("closed", time.monotonic() - began)
+    received.bytes += len(piece)
+    return piece
+
+
+def _end(how: How, idle: float) -> str:
+    return f"silent for {idle:.1f} s" if how == "silent" else f"{how} after {idle:.1f} s of silence"

@@ -1,0 +1,56 @@
+"""The answers of test pods: each returns its own name over HTTP."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.outcomes import Malformed, NetworkFailure
+from clusterspec.probes.web import http
+
+if TYPE_CHECKING:
+    from clusterspec.probes.cluster.kubeapi import Api
+    from clusterspec.probes.vantage import Vantage
+
+PORT = 8080
+"""The port of the test pods."""
+_OK = 200
+
+
+@dataclass(frozen=True, slots=True)
+class Greeting:
+    """The names that a test pod returns. They are unique, because each scenario has a new namespace."""
+
+    namespace: str
+    pod: str
+    node: str
+
+    def __str__(self) -> str:
+        return f"{self.namespace}/{self.pod} on {self.node}"
+
+
+def ask(vantage: Vantage, host: str, port: int = PORT, *, timeout: float = 10.0) -> Greeting | NetworkFailure:
+    """Return the greeting at this host and port, in `timeout` seconds including `kubectl exec`.
+
+    Raises as `probes.web.http.request`.
+    """
+    reply = http.get(vantage, f"http://{host}:{port}/", timeout=timeout)
+    return reply if isinstance(reply, NetworkFailure) else parse(reply.status, reply.body)
+
+
+def ask_through_api(api: Api, namespace: str, pod: str) -> Greeting | NetworkFailure:
+    """Return the greeting of a pod through the API server's pod proxy."""
+    path = f"/api/v1/namespaces/{namespace}/pods/{pod}:{PORT}/proxy/"
+    reply = api.request("GET", path, what=f"pod {namespace}/{pod}")
+    return reply if isinstance(reply, NetworkFailure) else parse(reply.status, reply.data)
+
+
+def parse(status: int, body: bytes) -> Greeting | Malformed:
+    """Return the greeting in an HTTP answer; Malformed if there is none."""
+    try:
+        said = json.loads(body)
+        greeting = Greeting(said["namespace"], said["pod"], said["node"])
+    except (ValueError, KeyError, TypeError):
+        return Malformed(f"HTTP {status}, not a greeting: {body[:200]!r}")
+    return greeting if status == _OK else Malformed(f"HTTP {status} with the greeting of {greeting}")

@@ -1,0 +1,207 @@
+"""urllib3 connections from a vantage point, for requests and the Kubernetes client."""
+
+from __future__ import annotations
+
+import contextlib
+import errno
+import hashlib
+import socket
+import ssl
+import threading
+import time
+from contextvars import ContextVar
+from functools import lru_cache
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, cast
+
+import urllib3
+from urllib3.connection import HTTPConnection, HTTPSConnection
+from urllib3.connectionpool import HTTPConnectionPool, HTTPSConnectionPool
+from urllib3.exceptions import ConnectTimeoutError, NameResolutionError, NewConnectionError
+from urllib3.util import create_urllib3_context
+
+from clusterspec.probes import sent
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+    from typing import Self
+
+    from clusterspec.probes.vantage import Completed, Vantage
+
+_CONNECT_TIMEOUT = 5.0
+_limit: ContextVar[Bounded | None] = ContextVar("limit", default=None)
+"""The time limit of the requests that this thread sends."""
+
+
+def dial_from(pools: urllib3.PoolManager, vantage: Vantage, *, reuse: bool) -> None:
+    """Make a pool manager connect from a vantage point. reuse: keep connections for several requests."""
+
+    class Connection(HTTPConnection):
+        def _new_conn(self) -> socket.socket:
+            return _dialled(self, vantage)
+
+        @property
+        def is_connected(self) -> bool:  # urllib3 checks it before it reuses a connection
+            return reuse and super().is_connected
+
+    class TlsConnection(HTTPSConnection):
+        def _new_conn(self) -> socket.socket:
+            return _dialled(self, vantage)
+
+        @property
+        def is_connected(self) -> bool:
+            return reuse and super().is_connected
+
+    class Pool(_Announcing, HTTPConnectionPool):
+        ConnectionCls = cast("Any", Connection)  # urllib3 expects a protocol of its own
+
+    class TlsPool(_Announcing, HTTPSConnectionPool):
+        ConnectionCls = cast("Any", TlsConnection)
+
+        def _validate_conn(self, conn: Any) -> None:
+            if conn.is_closed:
+                if conn.cert_reqs == "CERT_NONE":
+                    # urllib3's own context would load the system's authorities, which takes longer than a request.
+                    conn.ssl_context = create_urllib3_context(cert_reqs=ssl.CERT_NONE)
+                elif conn.ca_certs and conn.assert_hostname is None:
+                    conn.ssl_context = _trusting(
+                        *map(_version, (conn.ca_certs, conn.cert_file, conn.key_file))
+                    )
+                    conn.ca_certs = conn.cert_file = conn.key_file = None
+                conn.connect()  # without urllib3's warning about unverified certificates
+
+    classes: dict[str, type[HTTPConnectionPool | HTTPSConnectionPool]] = {"http": Pool, "https": TlsPool}
+    cast("Any", pools).pool_classes_by_scheme = classes
+
+
+def _version(path: str | None) -> tuple[str, bytes] | None:
+    return (path, hashlib.sha256(Path(path).read_bytes()).digest()) if path else None
+
+
+@lru_cache(maxsize=16)
+def _trusting(*files: tuple[str, bytes] | None) -> ssl.SSLContext:
+    """Return a context of the authorities, a certificate and its key. To load them takes as long as a request."""
+    authorities, certificate, key = (each and each[0] for each in files)
+    context = create_urllib3_context()
+    context.load_verify_locations(authorities)
+    if certificate:
+        context.load_cert_chain(certificate, key)
+    return context
+
+
+class _Announcing:
+    """Announces each credential before it is sent."""
+
+    def urlopen(self, *request: Any, **given: Any) -> Any:
+        sent.announce_request(given.get("headers") or {}, given.get("body"))
+        return cast("Any", super()).urlopen(*request, **given)
+
+
+def _dialled(connection: HTTPConnection, vantage: Vantage) -> socket.socket:
+    """Connect, and raise the exceptions of urllib3's own connections."""
+    wanted = urllib3.Timeout.resolve_default_timeout(connection.timeout)
+    try:
+        sock = vantage.dial(
+            connection.host.strip("[]"),
+            connection.port or connection.default_port,
+            timeout=_CONNECT_TIMEOUT if wanted is None else wanted,
+        )
+    except socket.gaierror as error:
+        raise NameResolutionError(connection.host, connection, error) from error
+    except TimeoutError as error:
+        raise ConnectTimeoutError(connection, str(error)) from error
+    except OSError as error:
+        raise NewConnectionError(connection, str(error)) from error
+    if (limit := _limit.get()) is not None and limit is not vantage:
+        limit.guard(sock)
+    return sock
+
+
+class Bounded:
+    """A vantage point that shuts down its connections after a time limit, and keeps the address of the last peer.
+
+    The limit also holds for connections that urllib3 opens from other vantage points in the ``with`` block.
+    The timeout of a socket limits each wait for the next byte, not the whole answer.
+    """
+
+    def __init__(self, vantage: Vantage, seconds: float) -> None:
+        self.vantage = vantage
+        self.seconds = seconds
+        self.expired = False
+        self.peer: str | None = None
+        self._deadline = 0.0
+        self._lock = threading.Lock()
+        self._guards: list[socket.socket] = []
+        self._timer = threading.Timer(seconds, self._expire)
+        self._timer.daemon = True
+
+    @property
+    def name(self) -> str:
+        """The name of the vantage point."""
+        return self.vantage.name
+
+    def __enter__(self) -> Self:
+        self._deadline = time.monotonic() + self.seconds
+        self._timer.start()
+        self._outer = _limit.set(self)
+        return self
+
+    def __exit__(self, *_error: object) -> None:
+        _limit.reset(self._outer)
+        self._timer.cancel()
+        with self._lock:
+            for guard in self._guards:
+                guard.close()
+            self._guards.clear()
+
+    def run(self, argv: Sequence[str], *, timeout: float = 30.0, stdin: bytes | None = None) -> Completed:
+        """See `Vantage.run`."""
+        return self.vantage.run(argv, timeout=timeout, stdin=stdin)
+
+    def dial(self, host: str, port: int, *, timeout: float = _CONNECT_TIMEOUT) -> socket.socket:
+        """See `Vantage.dial`."""
+        left = max(self._deadline - time.monotonic(), 0.001)
+        sock = self.vantage.dial(host, port, timeout=min(timeout, left))
+        try:
+            sock.settimeout(timeout)
+            self.peer = _peer(sock)
+            self.guard(sock)
+        except BaseException:
+            sock.close()
+            raise
+        return sock
+
+    def guard(self, sock: socket.socket) -> None:
+        """Shut down this connection too after the time limit."""
+        with self._lock:
+            self._guards.append(
+                sock.dup()
+            )  # TLS detaches `sock`; the duplicate still refers to the connection
+        if self.expired:
+            self._shut_down()
+
+    def _expire(self) -> None:
+        self.expired = True
+        self._shut_down()
+
+    def _shut_down(self) -> None:
+        with self._lock:
+            for guard in self._guards:
+                with contextlib.suppress(OSError):
+                    guard.shutdown(socket.SHUT_RDWR)
+
+
+def _peer(sock: socket.socket) -> str | None:
+    """Return "ADDRESS:PORT" of the peer; None behind a relay.
+
+    Raises ConnectionResetError if the connection is closed; TLS would fail then, and leave its socket open.
+    """
+    try:
+        name = sock.getpeername()
+    except OSError as error:
+        raise ConnectionResetError(errno.ECONNRESET, "reset before it was used") from error
+    match name:
+        case (str(address), int(port), *_):
+            return f"[{address}]:{port}" if ":" in address else f"{address}:{port}"
+        case _:
+            return None

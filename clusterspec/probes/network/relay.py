@@ -1,0 +1,228 @@
+"""Connections from places where only programs can run: through `ssh -W`, or `nc` there, joined to a socket here."""
+
+from __future__ import annotations
+
+import errno
+import os
+import re
+import select
+import shlex
+import signal
+import socket
+import subprocess
+import threading
+import time
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.outcomes import CannotObserve, CannotResolve
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+# nc does not report that it is connected. So it connects twice: first to test the connection (BusyBox's nc has no -z,
+# but runs a program after it has connected), then for the data.
+_DIAL = """\
+command -v nc >/dev/null || { echo 'nc is not installed' >&2; exit 127; }
+echo >&2 --reached--
+if nc -h 2>&1 | grep -q BusyBox
+then nc -w "$3" "$1" "$2" -e true </dev/null
+else nc -z -v -w "$3" "$1" "$2" </dev/null  # without -v, OpenBSD's nc does not report why it failed
+fi && echo >&2 --connected-- && exec nc "$1" "$2"
+"""
+# The last line proves that the program ran; without it, the prefix failed.
+_RUN = '"$@"; code=$?; echo >&2; echo >&2 --ended-- $code; exit $code'
+_ENDED = re.compile(r"\n--ended-- (\d+)\n")
+_NOT_RUN = {126, 127}  # exit codes of the shell: not executable, not found
+# OpenSSH reports an open connection only in its debug log; LogVerbose (since 8.5) selects this one message. A shared
+# connection (ControlPath) would hide why a connection failed.
+_FORWARD = (
+    *("-o", "ControlPath=none"),
+    *("-o", "LogLevel=VERBOSE"),
+    *("-o", "LogVerbose=*:channel_input_open_confirmation():*"),
+    "-W",
+)
+# The messages of OpenSSH and of both kinds of nc, and the exceptions of a socket.
+_ERRORS = {
+    "connection refused": ConnectionRefusedError(errno.ECONNREFUSED, "connection refused"),
+    "connection reset": ConnectionResetError(errno.ECONNRESET, "connection reset"),
+    "timed out": TimeoutError(errno.ETIMEDOUT, "timed out"),
+    "no route to host": OSError(errno.EHOSTUNREACH, "no route to host"),
+    "network is unreachable": OSError(errno.ENETUNREACH, "network is unreachable"),
+    # What sshd says of a connect() that failed at once.
+    "connect failed: open failed": OSError(errno.ENETUNREACH, "network is unreachable"),
+}
+_UNKNOWN_NAME = ("bad address", "name or service not known", "name resolution", "no address associated")
+_NOISE = re.compile(r"^(command terminated with exit code \d+|stdio forwarding failed)\r?$", re.MULTILINE)
+_LINGER_MS = 1000
+_PIECE = 65536  # bytes
+_UNREAD = 3600.0  # seconds
+_GRACE = 10.0  # seconds for the start of the prefix (kubectl, ssh) on a busy machine
+
+
+@dataclass(frozen=True, slots=True)
+class _Dialler:
+    """A command that connects, and the parts of its standard error that report its progress.
+
+    started: it waits for the peer now, without an end of its own; b"" for a command that ends at the timeout.
+    failed: what follows is about the peer, and not about the way to the vantage point.
+    """
+
+    argv: tuple[str, ...]
+    connected: bytes
+    failed: bytes
+    started: bytes = b""
+
+    @classmethod
+    def of(cls, prefix: Sequence[str], host: str, port: int, timeout: float) -> _Dialler:
+        if prefix[0] == "ssh":
+            argv = ("ssh", *_FORWARD, f"{host}:{port}", *prefix[1:])
+            return cls(argv, b": open confirm ", b": open failed: ", b"Authenticated to ")
+        seconds = str(max(1, round(timeout)))
+        argv = (*prefix, "sh", "-c", _DIAL, "nc", host, str(port), seconds)
+        return cls(argv, b"--connected--\n", b"--reached--\n")
+
+
+def wrapped(prefix: Sequence[str], argv: Sequence[str], *, joined: bool) -> tuple[str, ...]:
+    """Return a command that runs a program by the prefix, and prints proof of it."""
+    command = ("sh", "-c", _RUN, "sh", *argv)
+    return (*prefix, shlex.join(command)) if joined else (*prefix, *command)
+
+
+def unwrapped(code: int, stderr: str, argv: Sequence[str], vantage: str) -> str:
+    """Return the standard error of a wrapped program itself.
+
+    Raises:
+        CannotObserve: it was not run.
+
+    """
+    proof = _ENDED.search(stderr)
+    if proof is None:
+        raise CannotObserve(
+            f"`{' '.join(argv)}`", vantage, stderr.strip() or f"exit code {code}, without output"
+        )
+    said = stderr[: proof.start()]
+    if int(proof[1]) in _NOT_RUN:
+        raise CannotObserve(f"`{' '.join(argv)}`", vantage, said.strip())
+    return said
+
+
+def dial(vantage: str, prefix: Sequence[str], host: str, port: int, timeout: float) -> socket.socket:
+    """Return a socket that is connected through a program: OpenSSH itself, or `nc` started by another `prefix`.
+
+    Closing the socket ends the program; the end of the program reads as the end of the connection.
+
+    Raises:
+        OSError: the peer could not be reached from there.
+        CannotObserve: the program did not get there, or did not report why it failed.
+
+    """
+    dialler = _Dialler.of(prefix, host, port, timeout)
+    ours, theirs = socket.socketpair()
+    try:
+        process = subprocess.Popen(
+            dialler.argv,
+            stdin=theirs.fileno(),
+            # OpenSSH does not pass the end of the peer's data on to a socket that it also reads from.
+            stdout=subprocess.PIPE if dialler.started else theirs.fileno(),
+            stderr=subprocess.PIPE,
+            env=os.environ | {"LC_ALL": "C"},
+            start_new_session=True,
+        )
+    except OSError as error:
+        ours.close()
+        theirs.close()
+        raise CannotObserve(f"{host}:{port}", vantage, str(error)) from error
+    try:
+        _connect(process, dialler, f"{host}:{port}", vantage, timeout)
+    except BaseException:
+        ours.close()
+        _end(process, theirs)
+        raise
+    # This thread ends and reaps the program when the returned socket is closed.
+    threading.Thread(target=_keep, args=(process, theirs), daemon=True, name=f"relay to {host}").start()
+    ours.settimeout(timeout)
+    return ours
+
+
+def _connect(
+    process: subprocess.Popen[bytes], dialler: _Dialler, peer: str, vantage: str, timeout: float
+) -> None:
+    """Wait until the program reports a connection. Raises as `dial`."""
+    said, ended = _words(process, dialler, timeout)
+    if dialler.connected in said:
+        return
+    if not ended and dialler.started and dialler.started in said:
+        raise TimeoutError(errno.ETIMEDOUT, "timed out")
+    before, failed, words = said.partition(dialler.failed)
+    if not ended or not failed:
+        # These messages are about the prefix's own connection.
+        because = (words or before).decode(errors="replace").strip()
+        raise CannotObserve(peer, vantage, because or f"no word from `{dialler.argv[0]}` after {timeout:g} s")
+    raise _trouble(_NOISE.sub("", words.decode(errors="replace")).strip(), peer, vantage)
+
+
+def _words(process: subprocess.Popen[bytes], dialler: _Dialler, timeout: float) -> tuple[bytes, bool]:
+    """Return the standard error until the program is connected, has ended (True), or the time is up."""
+    said, deadline = b"", time.monotonic() + timeout + _GRACE
+    pipe = process.stderr
+    if pipe is None:
+        return said, False
+    while dialler.connected not in said:
+        if not select.select([pipe], [], [], max(deadline - time.monotonic(), 0.0))[0]:
+            return said, False
+        piece = os.read(pipe.fileno(), 4096)
+        if not piece:
+            return said, True
+        waited = dialler.started in said
+        said += piece
+        if not waited and dialler.started in said:
+            deadline = time.monotonic() + timeout
+    return said, False
+
+
+def _trouble(said: str, peer: str, vantage: str) -> OSError | CannotObserve:
+    words = said.lower()
+    for phrase, error in _ERRORS.items():
+        if phrase in words:
+            return type(error)(*error.args)
+    if any(phrase in words for phrase in _UNKNOWN_NAME):
+        return CannotResolve(peer.rpartition(":")[0], said)
+    return CannotObserve(peer, vantage, said or "`nc` did not report why it failed")
+
+
+def _keep(process: subprocess.Popen[bytes], theirs: socket.socket) -> None:
+    """Pass on what the program prints until the returned socket is closed or the program has ended, and clean up."""
+    end = os.pidfd_open(process.pid)
+    try:
+        watch = select.poll()
+        watch.register(theirs, 0)  # for the hang-up, which is always reported
+        watch.register(end, select.POLLIN)
+        if process.stdout is not None:
+            watch.register(process.stdout, select.POLLIN)
+            # OpenSSH makes its input, this socket, non-blocking. Only with a timeout does sendall wait for the reader.
+            theirs.settimeout(_UNREAD)
+        while (ready := dict(watch.poll())) and process.stdout and process.stdout.fileno() in ready:
+            if piece := os.read(process.stdout.fileno(), _PIECE):
+                theirs.sendall(piece)
+            else:
+                watch.unregister(process.stdout)
+                theirs.shutdown(socket.SHUT_WR)
+        if end not in ready:
+            watch.unregister(theirs)
+            watch.poll(_LINGER_MS)  # nc mostly ends at the end of its input
+    except (ConnectionError, TimeoutError):
+        pass  # the returned socket was closed or abandoned before all was read
+    finally:
+        os.close(end)
+        _end(process, theirs)
+
+
+def _end(process: subprocess.Popen[bytes], theirs: socket.socket) -> None:
+    if process.poll() is None:
+        os.killpg(process.pid, signal.SIGKILL)
+    process.wait()
+    theirs.close()
+    for pipe in (process.stdout, process.stderr):
+        if pipe is not None:
+            pipe.close()

@@ -1,0 +1,111 @@
+"""Routes of a vantage point, from `ip route get` of iproute2 or BusyBox."""
+
+from __future__ import annotations
+
+import json
+import re
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+from clusterspec.probes.jsonobjects import listed
+from clusterspec.probes.outcomes import CannotObserve
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from clusterspec.probes.vantage import Vantage
+
+
+@dataclass(frozen=True, slots=True)
+class NetworkPath:
+    """The route to an address.
+
+    source: the source address of its packets. gateway: None if the address is on the interface's network.
+    mtu: in bytes, of the route or else of the interface.
+    """
+
+    interface: str
+    source: str
+    gateway: str | None
+    mtu: int
+
+    def __str__(self) -> str:
+        via = f" via {self.gateway}" if self.gateway else ""
+        return f"by {self.interface}{via}, as {self.source}, MTU {self.mtu}"
+
+
+@dataclass(frozen=True, slots=True)
+class NoRoute:
+    """The kernel has no usable route to the address. reason: its error message."""
+
+    reason: str
+
+    def __str__(self) -> str:
+        return f"no route: {self.reason}"
+
+
+@dataclass(frozen=True, slots=True)
+class Hop:
+    """The first hop to an address. gateway: None if the address is on the interface's network."""
+
+    interface: str
+    gateway: str | None
+
+    def __str__(self) -> str:
+        return f"by {self.interface}" + (f" via {self.gateway}" if self.gateway else "")
+
+
+_HOP = re.compile(r"(?: via (?P<gateway>\S+))? dev (?P<interface>\S+)")
+_NO_ROUTE = 2
+"""The exit status of `ip route get` without a route."""
+
+
+def path_to(vantage: Vantage, address: str, *, timeout: float = 10.0) -> NetworkPath | NoRoute:
+    """Return the route to one IPv4 address. Raises CannotObserve if `ip` fails."""
+    asked = vantage.run(["ip", "-json", "route", "get", address], timeout=timeout)
+    if asked.returncode == _NO_ROUTE and asked.stderr.startswith("RTNETLINK answers:"):
+        return NoRoute(asked.stderr.strip().removeprefix("RTNETLINK answers: "))
+    route = _parsed(asked.stdout, f"the route to {address}", vantage.name, str(asked))
+    mtu = next((item["mtu"] for item in route.get("metrics", []) if "mtu" in item), None)
+    return NetworkPath(
+        interface=route["dev"],
+        source=route["prefsrc"],
+        gateway=route.get("gateway"),
+        mtu=int(mtu) if mtu else _mtu(vantage, route["dev"], timeout),
+    )
+
+
+def hops(vantage: Vantage, addresses: Iterable[str], *, timeout: float = 10.0) -> dict[str, Hop | NoRoute]:
+    """Return the first hop to each IPv4 address; BusyBox suffices. Raises CannotObserve if `ip` fails."""
+    asked = tuple(addresses)
+    script = 'for one in "$@"; do echo "$one" $(ip route get "$one" 2>&1); done'
+    done = vantage.run(["/bin/sh", "-c", script, "sh", *asked], timeout=timeout)
+    lines = [line.partition(" ")[::2] for line in done.stdout.splitlines()]
+    if done.returncode or [address for address, _ in lines] != list(asked):
+        raise CannotObserve(f"the routes to {', '.join(asked)}", vantage.name, str(done))
+    return {address: _hop(printed, address, vantage.name) for address, printed in lines}
+
+
+def _hop(printed: str, address: str, vantage: str) -> Hop | NoRoute:
+    found = _HOP.search(f" {printed}")
+    if found is not None:
+        return Hop(found["interface"], found["gateway"])
+    _, answers, reason = printed.rpartition("RTNETLINK answers: ")
+    if not answers:
+        raise CannotObserve(f"the route to {address}", vantage, printed or "`ip` prints nothing")
+    return NoRoute(reason)
+
+
+def _mtu(vantage: Vantage, interface: str, timeout: float) -> int:
+    asked = vantage.run(["ip", "-json", "link", "show", "dev", interface], timeout=timeout)
+    return int(_parsed(asked.stdout, f"the MTU of {interface}", vantage.name, str(asked))["mtu"])
+
+
+def _parsed(text: str, what: str, vantage: str, output: str) -> dict[str, Any]:
+    try:
+        found = listed(json.loads(text))
+    except ValueError:
+        raise CannotObserve(what, vantage, output) from None
+    if not found:
+        raise CannotObserve(what, vantage, output)
+    return found[0]

@@ -1,0 +1,38 @@
+"""Whether a port accepts connections."""
+
+from __future__ import annotations
+
+import time
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.outcomes import NetworkFailure, classify
+
+if TYPE_CHECKING:
+    from clusterspec.probes.vantage import Vantage
+
+
+@dataclass(frozen=True, slots=True)
+class Connected:
+    """A TCP connection was accepted, and closed again. `seconds` is not compared.
+
+    The kernel accepts connections also for a process that hangs.
+    """
+
+    seconds: float = field(default=0.0, compare=False)
+
+    def __str__(self) -> str:
+        return f"connected in {self.seconds * 1000:.0f} ms"
+
+
+def connect(vantage: Vantage, host: str, port: int, timeout: float = 5.0) -> Connected | NetworkFailure:
+    """Open a connection and close it, in `timeout` seconds. Raises CannotObserve as `Vantage.dial`."""
+    began = time.monotonic()
+    try:
+        vantage.dial(host, port, timeout=timeout).close()
+    except OSError as error:
+        failure = classify(error, after=timeout)
+        if failure is None:
+            raise
+        return failure
+    return Connected(time.monotonic() - began)

@@ -1,0 +1,77 @@
+"""The registry mirrors of a node, from containerd's `hosts.toml` files, where Debian and Talos have them."""
+
+from __future__ import annotations
+
+import tomllib
+from dataclasses import dataclass
+from pathlib import PurePosixPath
+from typing import TYPE_CHECKING, Any, cast
+from urllib.parse import urlsplit
+
+from clusterspec.probes.outcomes import CannotObserve
+
+if TYPE_CHECKING:
+    from clusterspec.probes.vantage import Vantage
+
+_FOLDERS = ("/etc/containerd/certs.d", "/etc/cri/conf.d/hosts")
+_MARK = "--hosts-of-a-registry--"
+# The root of PID 1 is the node's file system.
+_SCRIPT = f"""
+for folder in {" ".join(f"/proc/1/root{folder}" for folder in _FOLDERS)}; do
+  for file in "$folder"/*/hosts.toml; do
+    [ -f "$file" ] || continue
+    echo "{_MARK} $file"
+    cat "$file" || exit 1
+    echo
+  done
+done
+"""
+
+
+@dataclass(frozen=True, slots=True)
+class Mirror:
+    """The endpoints that containerd tries for a registry, in this order."""
+
+    registry: str
+    endpoints: tuple[str, ...] = ()
+
+    @property
+    def hosts(self) -> tuple[str, ...]:
+        """The host names of the endpoints."""
+        return tuple(urlsplit(each).hostname or "" for each in self.endpoints)
+
+    def __str__(self) -> str:
+        return f"{self.registry} by {', then '.join(self.endpoints) or 'nothing'}"
+
+
+def mirrors(node: Vantage, timeout: float = 30.0) -> tuple[Mirror, ...]:
+    """Return the mirrors of a node, sorted by registry. Raises CannotObserve if they cannot be read or parsed.
+
+    node: a vantage point that sees the node's processes. timeout: in seconds.
+    """
+    done = node.run(["/bin/sh", "-c", _SCRIPT], timeout=timeout)
+    if done.returncode:
+        raise CannotObserve("the mirrors", node.name, str(done))
+    try:
+        return parse(done.stdout)
+    except ValueError as error:
+        raise CannotObserve("the mirrors", node.name, str(error)) from error
+
+
+def parse(text: str) -> tuple[Mirror, ...]:
+    """Parse the output of the script. Raises ValueError for invalid TOML, and for other text."""
+    found: list[Mirror] = []
+    before, *files = text.split(f"{_MARK} ")
+    if before.strip():
+        raise ValueError(f"not a file of mirrors: {before[:100]!r}")
+    for each in files:
+        file, _, content = each.partition("\n")
+        registry = PurePosixPath(file).parent.name
+        found.append(Mirror(registry, _endpoints(registry, tomllib.loads(content))))
+    return tuple(sorted(found, key=lambda mirror: mirror.registry))
+
+
+def _endpoints(registry: str, hosts: dict[str, Any]) -> tuple[str, ...]:
+    """Return the hosts in the file's order, and last the server, which defaults to the registry itself."""
+    named = list(cast("dict[str, Any]", hosts.get("host") or {}))
+    return (*named, str(hosts.get("server") or f"https://{registry}"))

@@ -1,0 +1,285 @@
+"""Interfaces and services of a node, through a pod of the probe DaemonSet or another shell; and its clock.
+
+The pod is privileged and shares the network and process namespaces of its node: PID 1 is the node's init, and
+/proc/1/root its file system. The image is BusyBox. All modules of testinfra work on these hosts.
+"""
+
+from __future__ import annotations
+
+import re
+import shlex
+import time
+from dataclasses import dataclass, field
+from datetime import UTC, datetime
+from email.utils import parsedate_to_datetime
+from ipaddress import IPv4Interface, ip_interface
+from typing import TYPE_CHECKING, Any, Literal, NamedTuple
+
+from testinfra.backend.base import BaseBackend, CommandResult  # pyright: ignore[reportMissingTypeStubs]
+from testinfra.backend.kubectl import KubectlBackend  # pyright: ignore[reportMissingTypeStubs]
+from testinfra.host import Host  # pyright: ignore[reportMissingTypeStubs]
+
+from clusterspec.probes.cluster import rights
+from clusterspec.probes.cluster.kubeapi import refusal
+from clusterspec.probes.jsonobjects import part
+from clusterspec.probes.nodes import s6, talos
+from clusterspec.probes.nodes.supervised import NodeService, ServiceState
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from clusterspec.probes.cluster.kubeapi import Api
+    from clusterspec.probes.vantage import Vantage
+
+__all__ = [
+    "ClockOffset",
+    "Interface",
+    "NodeService",
+    "ServiceState",
+    "clock",
+    "interfaces",
+    "pod_host",
+    "rough_clock",
+    "services",
+    "shell_host",
+]
+_END = "--end-of-probe--"
+_LINK = re.compile(r"^\d+: ([^:@]+)(?:@[^:]*)?: <([^>]*)> mtu (\d+)", re.MULTILINE)
+_ADDRESS = re.compile(r"^\d+: (\S+?)(?:@\S*)? +inet6? (\S+)", re.MULTILINE)
+_OK = 200
+_CHANGES = 3.0
+"""Seconds within which a `Date` header must change."""
+
+
+@dataclass(frozen=True, slots=True)
+class Interface:
+    """A network interface. addresses: as "10.0.1.1/16", IPv4 first, sorted. mtu in bytes."""
+
+    name: str
+    addresses: tuple[str, ...] = ()
+    mtu: int = 0
+    up: bool = True
+
+    @property
+    def ipv4(self) -> tuple[str, ...]:
+        """The IPv4 addresses without prefix length."""
+        found = (ip_interface(address) for address in self.addresses)
+        return tuple(str(one.ip) for one in found if isinstance(one, IPv4Interface))
+
+    def __str__(self) -> str:
+        addresses = ", ".join(self.addresses) or "no address"
+        return f"{self.name}{'' if self.up else ' (down)'} {addresses}, MTU {self.mtu}"
+
+
+@dataclass(frozen=True, slots=True)
+class ClockOffset:
+    """The seconds by which a node's clock is ahead of this machine's, plus or minus `uncertainty`."""
+
+    seconds: float
+    uncertainty: float = field(compare=False)
+
+    def __str__(self) -> str:
+        return f"{self.seconds:+.3f} s (± {self.uncertainty:.3f} s)"
+
+
+class _PodBackend(KubectlBackend):
+    """Testinfra's kubectl backend, with kubectl on a vantage point and a timeout."""
+
+    def __init__(
+        self, vantage: Vantage, kubectl: tuple[str, ...], timeout: float, pod: str, **place: str | None
+    ) -> None:
+        super().__init__(pod, **place)
+        self._through = vantage, kubectl, timeout
+
+    def run_local(self, command: str, *args: str) -> CommandResult:
+        vantage, kubectl, timeout = self._through
+        words = shlex.join(kubectl) + self.quote(command, *args).removeprefix("kubectl")
+        return _run(self, vantage, words, timeout)
+
+
+class _ShellBackend(BaseBackend):
+    """A testinfra backend for any vantage point."""
+
+    NAME = "vantage"
+
+    def __init__(self, vantage: Vantage, timeout: float) -> None:
+        super().__init__(vantage.name)
+        self._through = vantage, timeout
+
+    def run(self, command: str, *args: str, **_ignored: Any) -> CommandResult:
+        vantage, timeout = self._through
+        return _run(self, vantage, self.get_command(command, *args), timeout)
+
+
+def pod_host(
+    vantage: Vantage,
+    kubeconfig: Path,
+    namespace: str,
+    pod: str,
+    *,
+    container: str | None = None,
+    kubectl: str = "kubectl",
+    timeout: float = 20.0,
+) -> Host:
+    """Return a testinfra host for the node of a probe pod. timeout: seconds for each command."""
+    # Testinfra's own argument for the kubeconfig quotes the path twice.
+    words = (kubectl, f"--kubeconfig={kubeconfig}")
+    rights.need_exec(namespace)
+    return _host(_PodBackend(vantage, words, timeout, pod, namespace=namespace, container=container))
+
+
+def shell_host(vantage: Vantage, *, timeout: float = 20.0) -> Host:
+    """Return a testinfra host for a vantage point with a shell. timeout: seconds for each command."""
+    return _host(_ShellBackend(vantage, timeout))
+
+
+def interfaces(host: Host) -> tuple[Interface, ...]:
+    """Return the node's network interfaces, sorted by name.
+
+    Raises:
+        CannotObserve: as all readers here do; also without any, because every node has a loopback interface.
+
+    """
+    what = "the network interfaces"
+    text = _output(host, what, "ip -o link show && ip -o addr show")
+    addresses = _ADDRESS.findall(text)
+    found = [
+        Interface(
+            name=name,
+            addresses=tuple(sorted((one for owner, one in addresses if owner == name), key=_v4_first)),
+            mtu=int(mtu),
+            up="UP" in flags.split(","),
+        )
+        for name, flags, mtu in _LINK.findall(text)
+    ]
+    if not found:
+        raise CannotObserve(what, _name(host), f"`ip` lists none: {text[:100]!r}")
+    return tuple(sorted(found, key=lambda interface: interface.name))
+
+
+def clock(api: Api, name: str) -> ClockOffset:
+    """Return the offset of a node's clock, by the moment at which its kubelet's `Date` header changes.
+
+    It takes up to a second.
+
+    Raises:
+        CannotObserve: the kubelet did not answer through the API, or its `Date` header did not change.
+
+    """
+    until = time.time() + _CHANGES
+    before, latest = _tick(api, name), float("inf")
+    while before.ended < until:
+        now = _tick(api, name)
+        # The header has whole seconds: the node's time was less than the next one, and is at least this one.
+        latest = min(latest, before.shown + 1 - before.began)
+        if now.shown > before.shown:
+            earliest = now.shown - now.ended
+            return ClockOffset((earliest + latest) / 2, abs(latest - earliest) / 2)
+        before = now
+    raise CannotObserve(f"the clock of {name}", api.vantage.name, "its Date header does not change")
+
+
+def rough_clock(api: Api, name: str) -> ClockOffset:
+    """Return that offset by one request; it is uncertain by more than half a second. Raises as `clock`."""
+    now = _tick(api, name)
+    earliest, latest = now.shown - now.ended, now.shown + 1 - now.began
+    return ClockOffset((earliest + latest) / 2, (latest - earliest) / 2)
+
+
+def unsafe_sysctls(api: Api, name: str) -> frozenset[str]:
+    """Return the unsafe sysctls that a node's kubelet allows; one may be a pattern, "net.ipv4.*".
+
+    Raises:
+        CannotObserve: the kubelet did not answer through the API with its configuration.
+
+    """
+    what = f"the configuration of the kubelet on {name}"
+    found = api.get(what, f"/api/v1/nodes/{name}/proxy/configz") or {}
+    if "kubeletconfig" not in found:
+        raise CannotObserve(what, api.vantage.name, f"the answer has {', '.join(found) or 'nothing'}")
+    return frozenset(part(found, "kubeletconfig").get("allowedUnsafeSysctls") or ())
+
+
+def services(
+    host: Host, dialect: Literal["s6", "talos"], *, node: str = "", talosconfig: Path | None = None
+) -> tuple[NodeService, ...]:
+    """Return the services that the node's init supervises, sorted by name.
+
+    Args:
+        host: for "s6" the node, by `pod_host`; for "talos" the workstation, by `shell_host`.
+        dialect: the kind of the node's init.
+        node: for "talos": the address of the node.
+        talosconfig: for "talos": the configuration of talosctl on the workstation.
+
+    Raises:
+        CannotObserve: also when the list is empty, because every node has services.
+
+    """
+    what = f"the services of {node or 'the node'}"
+    now = datetime.now(UTC)
+    if dialect == "s6":
+        found = s6.parse(_output(host, what, s6.SCRIPT), now)
+    else:
+        try:
+            found = talos.parse(_output(host, what, talos.command(node, talosconfig)), now)
+        except ValueError as error:
+            raise CannotObserve(what, _name(host), str(error)) from error
+    if not found:
+        raise CannotObserve(what, _name(host), "its init lists none")
+    return found
+
+
+class _Tick(NamedTuple):
+    """One answer. shown: its `Date`; began, ended: when it was requested and received, on this machine's clock."""
+
+    shown: float
+    began: float
+    ended: float
+
+
+def _tick(api: Api, name: str) -> _Tick:
+    what, began = f"the clock of {name}", time.time()
+    reply = api.request("GET", f"/api/v1/nodes/{name}/proxy/healthz", what=what)
+    ended = time.time()
+    if isinstance(reply, NetworkFailure) or reply.status != _OK or reply.data != b"ok":
+        because = str(reply) if isinstance(reply, NetworkFailure) else refusal(reply)
+        raise CannotObserve(what, api.vantage.name, because)
+    try:
+        return _Tick(parsedate_to_datetime(reply.headers.get("Date", "")).timestamp(), began, ended)
+    except ValueError:
+        raise CannotObserve(what, api.vantage.name, "the answer has no Date header") from None
+
+
+def _v4_first(address: str) -> tuple[int, Any]:
+    parsed = ip_interface(address)
+    return parsed.version, parsed
+
+
+def _host(backend: BaseBackend) -> Host:
+    host = Host(backend)
+    backend.set_host(host)
+    return host
+
+
+def _run(backend: BaseBackend, vantage: Vantage, command: str, timeout: float) -> CommandResult:
+    done = vantage.run(("/bin/sh", "-c", command), timeout=timeout)
+    return backend.result(done.returncode, command.encode(), done.stdout, done.stderr)
+
+
+def _name(host: Host) -> str:
+    return f"{host.backend.get_connection_type()}://{host.backend.get_hostname()}"
+
+
+def _output(host: Host, what: str, script: str) -> str:
+    """Return the output of a script. Raises CannotObserve if it failed.
+
+    The last line proves that the script ran to its end; without it, the exit code is that of kubectl or ssh.
+    """
+    done = host.run(f"({script}\n); code=$?; echo; echo {_END} $code")
+    text, mark, code = done.stdout.rpartition(_END)
+    if not mark:
+        raise CannotObserve(what, _name(host), done.stderr.strip() or f"exit code {done.rc} without output")
+    if int(code):
+        raise CannotObserve(what, _name(host), f"{text}{done.stderr}".strip() or f"exit code {int(code)}")
+    return text

@@ -1,0 +1,216 @@
+"""What Talos' API tells of a node, by talosctl on the workstation: its services, and its member of etcd.
+
+`talosctl get services -o json` leaves out services that do not run, also failed ones. `talosctl services` lists every
+service with its state, but only as a table; so do the commands for etcd.
+"""
+
+from __future__ import annotations
+
+import re
+import shlex
+from dataclasses import dataclass
+from datetime import timedelta
+from itertools import pairwise
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.cluster.etcd import EtcdRefused, Member, Status
+from clusterspec.probes.network import tcp
+from clusterspec.probes.nodes.supervised import NodeService, ServiceState
+from clusterspec.probes.outcomes import CannotObserve, Malformed, NetworkFailure
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+    from datetime import datetime
+    from pathlib import Path
+
+    from clusterspec.probes.vantage import Vantage
+
+API_PORT = 50000
+
+_HEADER = ["NODE", "SERVICE", "STATE", "HEALTH", "LAST CHANGE", "LAST EVENT"]
+_GAP = re.compile(r" {3,}")
+_ROW = re.compile(r"^(\S+) {3,}(\S+) {3,}(\S+) {3,}(\S+) {3,}((?:\S+)? ago) {3,}(.*)$")
+_DURATION = re.compile(r"(\d+)([hms])")
+_SECONDS = {"h": 3600, "m": 60, "s": 1}
+_STATES = {
+    "Initialized": ServiceState.STARTING,
+    "Preparing": ServiceState.STARTING,
+    "Waiting": ServiceState.STARTING,
+    "Starting": ServiceState.STARTING,
+    "Running": ServiceState.RUNNING,
+    "Stopping": ServiceState.STOPPING,
+    "Finished": ServiceState.FINISHED,
+    "Skipped": ServiceState.FINISHED,
+    "Failed": ServiceState.FAILED,
+}
+_COLUMN = re.compile(r"\S+(?: \S+)*")
+_STATUS = ("MEMBER", "LEADER", "LEARNER", "ERRORS")
+_MEMBERS = ("ID", "HOSTNAME", "PEER URLS", "CLIENT URLS", "LEARNER")
+_ALARMS = ("MEMBER", "ALARM")
+_OF_ETCD = re.compile(
+    r"rpc error: code = (?!PermissionDenied|Unauthenticated)\w+ desc = (?!connection error)(.+)"
+)
+"""An error of the node's etcd, and none of the credential or of the way to the node."""
+
+
+def command(node: str, talosconfig: Path | None = None) -> str:
+    """Return the command that lists the services of the node with this address."""
+    return shlex.join([*_talosctl(node, talosconfig), "services"])
+
+
+def _talosctl(node: str, talosconfig: Path | None) -> list[str]:
+    config = [] if talosconfig is None else ["--talosconfig", str(talosconfig)]
+    return ["talosctl", *config, "--nodes", node]
+
+
+def parse(text: str, now: datetime) -> tuple[NodeService, ...]:
+    """Return the services, sorted by name, from the table as printed at the time `now` (UTC).
+
+    Talos does not report restarts.
+
+    Raises:
+        ValueError: the text is not that table.
+
+    """
+    header, *lines = text.strip("\n").splitlines() or [""]
+    if _GAP.split(header.strip()) != _HEADER:
+        raise ValueError(f"not the table of services: {header!r}")
+    rows: list[tuple[str, ...]] = []
+    for line in lines:
+        row = _ROW.match(line)
+        if row is not None:
+            rows.append(row.groups())
+        elif rows:  # an event's text may have line breaks
+            rows[-1] = (*rows[-1][:-1], f"{rows[-1][-1]} {line.strip()}")
+        elif line.strip():
+            raise ValueError(f"not a row of services: {line!r}")
+    return tuple(sorted((_service(row, now) for row in rows), key=lambda service: service.name))
+
+
+def _service(row: tuple[str, ...], now: datetime) -> NodeService:
+    _node, name, word, health, changed, event = row
+    state = _STATES.get(word, ServiceState.UNKNOWN)
+    if state is ServiceState.RUNNING and health == "Fail":
+        state = ServiceState.UNHEALTHY
+    parts = _DURATION.findall(changed)
+    ago = sum(int(number) * _SECONDS[unit] for number, unit in parts)
+    detail = event.strip() if word in _STATES else f"{word}: {event.strip()}"
+    return NodeService(name, state, now - timedelta(seconds=ago) if parts else None, None, detail)
+
+
+@dataclass(frozen=True, slots=True)
+class Alarm:
+    """An alarm of etcd. member: its id in hex; kind: "NOSPACE" or "CORRUPT"."""
+
+    member: str
+    kind: str
+
+
+def etcd_status(
+    vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = 10.0
+) -> Status | NetworkFailure:
+    """Return the status of the member of etcd on a control-plane node.
+
+    timeout: of the connection to the node, and again of the command, in seconds.
+
+    Raises:
+        CannotObserve: as `_etcd`.
+
+    """
+    rows = _etcd(vantage, node, talosconfig, ("status",), _STATUS, timeout)
+    if isinstance(rows, NetworkFailure):
+        return rows
+    if not rows:
+        return Malformed("talosctl prints no status")
+    row = rows[0]
+    return Status(
+        member=_id(row["MEMBER"]),
+        leader=_id(row["LEADER"]),
+        # The column is new in Talos 1.11.
+        version=row.get("PROTOCOL") or "of an unknown version",
+        learner=row["LEARNER"] == "true",
+        errors=tuple(each.strip() for each in row["ERRORS"].split(",") if each.strip()),
+        raft_term=int(row.get("RAFT TERM") or 0),
+    )
+
+
+def etcd_members(
+    vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = 10.0
+) -> tuple[Member, ...] | NetworkFailure:
+    """Return the members that the one on a node lists, sorted by name. It needs a leader. See `etcd_status`."""
+    rows = _etcd(vantage, node, talosconfig, ("members",), _MEMBERS, timeout)
+    if isinstance(rows, NetworkFailure):
+        return rows
+    found = (
+        Member(
+            _id(row["ID"]),
+            row["HOSTNAME"],
+            tuple(filter(None, row["PEER URLS"].split(","))),
+            tuple(filter(None, row["CLIENT URLS"].split(","))),
+            row["LEARNER"] == "true",
+        )
+        for row in rows
+    )
+    return tuple(sorted(found, key=lambda member: (member.name, member.id)))
+
+
+def etcd_alarms(
+    vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = 10.0
+) -> tuple[Alarm, ...] | NetworkFailure:
+    """Return the alarms of all members. See `etcd_status`."""
+    rows = _etcd(vantage, node, talosconfig, ("alarm", "list"), _ALARMS, timeout)
+    if isinstance(rows, NetworkFailure):
+        return rows
+    return tuple(Alarm(_id(row["MEMBER"]), row["ALARM"]) for row in rows)
+
+
+def _etcd(
+    vantage: Vantage,
+    node: str,
+    talosconfig: Path | None,
+    words: tuple[str, ...],
+    columns: tuple[str, ...],
+    timeout: float,
+) -> tuple[Mapping[str, str], ...] | NetworkFailure:
+    """Return the rows of a table about etcd, asked at the node itself: it needs no other node.
+
+    Raises:
+        CannotObserve: there is no talosctl, or it has no right to ask.
+
+    """
+    reached = tcp.connect(vantage, node, API_PORT, timeout)
+    if isinstance(reached, NetworkFailure):
+        return reached
+    argv = [*_talosctl(node, talosconfig), "--endpoints", node, "etcd", *words]
+    done = vantage.run(argv, timeout=timeout)
+    if done.returncode:
+        refused = _OF_ETCD.search(done.stderr)
+        if refused is None:
+            raise CannotObserve(f"etcd on {node}", vantage.name, str(done))
+        return EtcdRefused(done.returncode, refused[1])
+    try:
+        return table(done.stdout, columns)
+    except ValueError as error:
+        return Malformed(str(error))
+
+
+def table(text: str, columns: tuple[str, ...]) -> tuple[Mapping[str, str], ...]:
+    """Return the rows of a table by the names of its columns, each of which begins below its name.
+
+    An empty list of alarms or members has no header. Raises ValueError if one of `columns` is missing.
+    """
+    header, *lines = text.splitlines() or [""]
+    names = [(found[0], found.start()) for found in _COLUMN.finditer(header)]
+    if header and not set(columns) <= {name for name, _ in names}:
+        raise ValueError(f"not a table with {', '.join(columns)}: {header!r}")
+    ends = [*pairwise(start for _, start in names), (names[-1][1] if names else 0, None)]
+    return tuple(
+        {name: line[start:end].strip() for (name, _), (start, end) in zip(names, ends, strict=True)}
+        for line in lines
+        if line.strip()
+    )
+
+
+def _id(word: str) -> str:
+    """Return an id without leading zeros, as `probes.cluster.etcd` has it; "" for none."""
+    return word.lstrip("0")

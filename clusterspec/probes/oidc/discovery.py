@@ -1,0 +1,89 @@
+"""Discovery documents (OpenID Connect Discovery 1.0)."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, cast
+
+from clusterspec.probes.jsonobjects import JsonObject, parsed
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.web import http
+from clusterspec.probes.web.http import Response
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+    from pathlib import Path
+
+    from clusterspec.probes.vantage import Vantage
+
+REQUIRED = (
+    "issuer",
+    "authorization_endpoint",
+    "token_endpoint",
+    "jwks_uri",
+    "response_types_supported",
+    "subject_types_supported",
+    "id_token_signing_alg_values_supported",
+)
+"""The REQUIRED metadata of section 3 (the token endpoint unless only the implicit flow is used)."""
+ENDPOINTS = (
+    "authorization_endpoint",
+    "token_endpoint",
+    "userinfo_endpoint",
+    "jwks_uri",
+    "end_session_endpoint",
+)
+"""The URLs that users and applications open."""
+_OK = 200
+
+
+@dataclass(frozen=True, slots=True)
+class Discovery:
+    """A discovery document. asked: the issuer whose document was requested."""
+
+    asked: str
+    document: JsonObject = field(repr=False)
+
+    @property
+    def issuer(self) -> str:
+        """The issuer that it names."""
+        return str(self.document.get("issuer", ""))
+
+    @property
+    def missing(self) -> tuple[str, ...]:
+        """The required metadata that it lacks."""
+        return tuple(name for name in REQUIRED if not self.document.get(name))
+
+    @property
+    def endpoints(self) -> Mapping[str, str]:
+        """Its URLs by name."""
+        return {name: str(self.document[name]) for name in ENDPOINTS if self.document.get(name)}
+
+    def url(self, name: str) -> str:
+        """Return a URL; "" if it is missing."""
+        return str(self.document.get(name, ""))
+
+    def listed(self, name: str) -> tuple[str, ...]:
+        """Return a list of supported values; empty if it is missing."""
+        return tuple(str(each) for each in cast("list[object]", self.document.get(name) or []))
+
+    def __str__(self) -> str:
+        lacks = f"; it lacks {', '.join(self.missing)}" if self.missing else ""
+        algorithms = ", ".join(self.listed("id_token_signing_alg_values_supported"))
+        return f"the issuer {self.issuer or '(none)'}, ID tokens signed with {algorithms}{lacks}"
+
+
+def address_of(issuer: str) -> str:
+    """Return the URL of an issuer's document (section 4.1)."""
+    return f"{issuer.rstrip('/')}/.well-known/openid-configuration"
+
+
+def discover(
+    vantage: Vantage, issuer: str, roots: Path | None, *, timeout: float = 10.0
+) -> Discovery | Response | NetworkFailure:
+    """Request an issuer's document; an answer that is no document is returned as it is."""
+    answer = http.get(vantage, address_of(issuer), verify=roots or True, timeout=timeout)
+    if isinstance(answer, NetworkFailure):
+        return answer
+    document = parsed(answer.body) if answer.status == _OK else None
+    return answer if document is None else Discovery(issuer, document)

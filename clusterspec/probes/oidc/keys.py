@@ -1,0 +1,115 @@
+"""A provider's signing keys (RFC 7517), and the verification of a token's signature."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any, cast
+
+from joserfc import jws
+from joserfc.errors import JoseError
+from joserfc.jwk import KeySet
+from joserfc.util import urlsafe_b64decode
+
+from clusterspec.probes.jsonobjects import JsonObject, parsed, parts
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.web import http
+from clusterspec.probes.web.http import Response
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from clusterspec.probes.vantage import Vantage
+
+_OK = 200
+ASYMMETRIC = ("RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA")
+"""Algorithms whose verification key cannot create a signature."""
+
+
+@dataclass(frozen=True, slots=True)
+class Key:
+    """A public key. kid: its name in the header of a token; use: "sig", "enc" or ""."""
+
+    kid: str
+    kty: str
+    alg: str
+    use: str
+
+    def __str__(self) -> str:
+        return f"{self.kid} ({self.kty}{f' for {self.alg}' if self.alg else ''})"
+
+
+@dataclass(frozen=True, slots=True)
+class Keys:
+    """The key set that a provider publishes."""
+
+    found: tuple[Key, ...]
+    document: JsonObject = field(repr=False, compare=False)
+
+    @property
+    def signing(self) -> tuple[Key, ...]:
+        """The keys for signatures."""
+        return tuple(key for key in self.found if key.use in {"", "sig"})
+
+    def __str__(self) -> str:
+        return ", ".join(map(str, self.found)) or "no key at all"
+
+
+@dataclass(frozen=True, slots=True)
+class Signed:
+    """A parsed token. why_not: why the signature is not valid; "" if it is. Only the names of its claims are shown."""
+
+    alg: str
+    kid: str
+    claims: Mapping[str, Any] = field(repr=False, compare=False)
+    why_not: str = ""
+
+    @property
+    def verified(self) -> bool:
+        """Whether one of the provider's keys signed it."""
+        return not self.why_not
+
+    def __str__(self) -> str:
+        trust = f"not verified: {self.why_not}" if self.why_not else "verified"
+        signer = f"signed with {self.alg or 'nothing'} by {self.kid or 'no named key'}"
+        return f"{signer}, {trust}; claims {', '.join(sorted(self.claims))}"
+
+
+def keys(
+    vantage: Vantage, jwks_uri: str, roots: Path | None, *, timeout: float = 10.0
+) -> Keys | Response | NetworkFailure:
+    """Request the keys; an answer that is no key set is returned as it is."""
+    answer = http.get(vantage, jwks_uri, verify=roots or True, timeout=timeout)
+    if isinstance(answer, NetworkFailure):
+        return answer
+    document = parsed(answer.body) if answer.status == _OK else None
+    if document is None or "keys" not in document:
+        return answer
+    found = tuple(
+        Key(*(str(each.get(name) or "") for name in ("kid", "kty", "alg", "use")))
+        for each in parts(document, "keys")
+    )
+    return Keys(found, document)
+
+
+def verify(token: str, published: Keys) -> Signed:
+    """Verify a token's signature by the published keys; only asymmetric algorithms are accepted."""
+    header, claims = (_decoded(piece) for piece in (*token.split("."), "", "")[:2])
+    read = Signed(str(header.get("alg") or ""), str(header.get("kid") or ""), claims)
+    try:
+        jws.deserialize_compact(token, _key_set(published), algorithms=list(ASYMMETRIC))
+    except (JoseError, ValueError, TypeError) as error:
+        return Signed(read.alg, read.kid, read.claims, f"{type(error).__name__}: {error}")
+    return read
+
+
+def _key_set(published: Keys) -> KeySet:
+    signing = [each for each in parts(published.document, "keys") if each.get("use") in {None, "sig"}]
+    return KeySet.import_key_set(cast("Any", {"keys": signing}))
+
+
+def _decoded(piece: str) -> JsonObject:
+    try:
+        return parsed(urlsafe_b64decode(piece.encode())) or {}
+    except ValueError:
+        return {}

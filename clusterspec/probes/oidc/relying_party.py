@@ -1,0 +1,214 @@
+"""Relying parties: the login that each starts, the session and the account that follow, or its refusal."""
+
+from __future__ import annotations
+
+import json
+from base64 import b64encode
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Protocol, cast
+from urllib.parse import parse_qs, urlsplit
+
+from clusterspec.probes.jsonobjects import listed, part
+from clusterspec.probes.oidc.walk import Page, bare, host_of
+from clusterspec.probes.outcomes import CannotObserve
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from clusterspec.probes.jsonobjects import JsonObject
+    from clusterspec.probes.oidc.tokens import Revealed
+    from clusterspec.probes.outcomes import NetworkFailure
+    from clusterspec.probes.vantage import Vantage
+
+OK, NOT_FOUND = 200, 404
+UNAUTHORIZED = frozenset({401, 403})
+STATE, CODE, AUDIENCE = "state", "code", "audience"
+"""Why a relying party refuses a callback."""
+
+
+class Party(Protocol):
+    """A relying party as the inventory has it."""
+
+    @property
+    def client_id(self) -> str:
+        """Its name at the identity provider."""
+        ...
+
+    @property
+    def login_start(self) -> str:
+        """The URL that starts a login."""
+        ...
+
+    @property
+    def redirect_uri(self) -> str:
+        """Where the identity provider redirects users after they signed in."""
+        ...
+
+    @property
+    def role(self) -> str | None:
+        """The role that Vault is given at the start of a login."""
+        ...
+
+
+@dataclass(frozen=True, slots=True)
+class Access:
+    """The credential of an administrator. name: the account; "" with a token."""
+
+    name: str
+    secret: Revealed
+
+
+@dataclass(frozen=True, slots=True)
+class Start:
+    """The authorization request that a login start redirects to (OpenID Connect Core 3.1.2.1).
+
+    location: the whole URL; not shown, because it holds the state. host: where users enter their password.
+    challenge_method: of PKCE (RFC 7636 4.3); "" without.
+    """
+
+    location: str = field(repr=False, compare=False)
+    host: str
+    client_id: str
+    redirect_uri: str
+    scopes: tuple[str, ...]
+    response_type: str
+    state: str = field(repr=False, compare=False)
+    nonce: str = field(repr=False, compare=False)
+    challenge_method: str = ""
+
+    def __str__(self) -> str:
+        there = " and ".join(name for name, value in (("state", self.state), ("nonce", self.nonce)) if value)
+        return (
+            f"to {bare(self.location)}: client_id={self.client_id} redirect_uri={self.redirect_uri}"
+            f" response_type={self.response_type} scope={' '.join(self.scopes)}, {there or 'no state'}"
+            f"{f', PKCE {self.challenge_method}' if self.challenge_method else ''}"
+        )
+
+
+@dataclass(frozen=True, slots=True)
+class Account:
+    """An account at a relying party. source: the login source that created it, in the party's own words."""
+
+    username: str
+    email: str
+    administrator: bool
+    source: str = ""
+
+    def __str__(self) -> str:
+        return (
+            f"{self.username} <{self.email}>{', an administrator' if self.administrator else ''}"
+            f"{f', by {self.source}' if self.source else ''}"
+        )
+
+
+@dataclass(frozen=True, slots=True)
+class SignedIn:
+    """The relying party has a session for the user. name: the username there."""
+
+    name: str
+
+    def __str__(self) -> str:
+        return f"signed in as {self.name}"
+
+
+@dataclass(frozen=True, slots=True)
+class Refusal:
+    """The relying party refuses a callback.
+
+    message: its own error; session: the username of the session that exists nevertheless. why: `STATE`, `CODE`,
+    `AUDIENCE`; "" if the error can also have another reason, as the network or the client secret.
+    """
+
+    status: int
+    message: str
+    session: str = ""
+    why: str = ""
+
+    def __str__(self) -> str:
+        session = f"but has a session of {self.session}" if self.session else "no session"
+        return f"refused with HTTP {self.status}: {self.message or 'no message'} ({session})"
+
+
+def started(page: Page | NetworkFailure) -> Start | Page | NetworkFailure:
+    """Return the authorization request that a page redirects to; otherwise the page itself."""
+    if isinstance(page, Page) and page.location and "client_id" in parse_qs(urlsplit(page.location).query):
+        return start_of(page.location)
+    return page
+
+
+def start_of(location: str) -> Start:
+    """Parse an authorization request; a missing parameter is ""."""
+    query = parse_qs(urlsplit(location).query)
+
+    def one(name: str) -> str:
+        return query.get(name, [""])[0]
+
+    return Start(
+        location,
+        host_of(location),
+        one("client_id"),
+        one("redirect_uri"),
+        tuple(one("scope").split()),
+        one("response_type"),
+        one("state"),
+        one("nonce"),
+        one("code_challenge_method"),
+    )
+
+
+def unseen(what: str, vantage: Vantage, seen: object) -> CannotObserve:
+    """Return the exception for an answer that is not the expected one."""
+    return CannotObserve(what, vantage.name, str(seen))
+
+
+def basic(access: Access) -> dict[str, str]:
+    """Return the header for HTTP Basic authentication (RFC 7617)."""
+    both = f"{access.name}:{access.secret.reveal()}"
+    return {"Authorization": f"Basic {b64encode(both.encode()).decode()}"}
+
+
+def reason(message: str, words: Mapping[str, str]) -> str:
+    """Return the reason whose error text (lower case) is in the message; "" if there is none."""
+    return next((why for word, why in words.items() if word in message.lower()), "")
+
+
+def known(page: Page | NetworkFailure, key: str, vantage: Vantage, *within: str) -> str | NetworkFailure:
+    """Return the username in an API's answer about the own session; "" if the API answers 401 or 403.
+
+    key: its key, inside the objects `within`. Raises CannotObserve at any other answer, as one of a proxy.
+    """
+    if not isinstance(page, Page):
+        return page
+    if page.json is not None and page.status in UNAUTHORIZED:
+        return ""
+    name = part(page.json or {}, *within).get(key)
+    if page.status != OK or not name:
+        raise unseen("the signed-in user", vantage, page)
+    return str(name)
+
+
+def objects_of(page: Page | NetworkFailure, what: str, vantage: Vantage) -> list[JsonObject]:
+    """Return an answer that is a list of JSON objects. Raises CannotObserve for any other."""
+    try:
+        return listed(json.loads(page.text) if isinstance(page, Page) and page.status == OK else None)
+    except ValueError:
+        raise unseen(what, vantage, page) from None
+
+
+def texts(item: JsonObject, key: str) -> list[str]:
+    """Return a list of strings in a JSON object; empty if it is missing or null."""
+    return [str(each) for each in cast("list[object]", item.get(key) or [])]
+
+
+def errors(document: JsonObject | None) -> str:
+    """Return the error messages of a JSON answer."""
+    document = document or {}
+    listed = document.get("errors")
+    if isinstance(listed, list):
+        return "; ".join(_message(each) for each in cast("list[object]", listed))
+    return " ".join(str(document[key]) for key in ("errcode", "error", "message") if document.get(key))
+
+
+def _message(each: object) -> str:
+    words = cast("JsonObject", each).values() if isinstance(each, dict) else [each]
+    return " ".join(" ".join(str(word).split()) for word in words)

@@ -1,0 +1,99 @@
+"""The results of a login at an identity provider, and what each kind of provider's pages offer."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Protocol
+from urllib.parse import parse_qs, urlencode, urlsplit, urlunsplit
+
+from clusterspec.probes.oidc.walk import Page, bare
+
+if TYPE_CHECKING:
+    from clusterspec.probes.oidc.walk import Walker
+    from clusterspec.probes.outcomes import NetworkFailure
+
+CREDENTIALS, DISABLED, FORBIDDEN, REDIRECT_URI = "credentials", "disabled", "forbidden", "redirect_uri"
+"""Why a provider refuses a login."""
+
+
+@dataclass(frozen=True, slots=True)
+class LoginPage:
+    """The provider's login page."""
+
+    page: Page
+
+    def __str__(self) -> str:
+        return f"the sign-in page of {self.page.host}"
+
+
+@dataclass(frozen=True, slots=True)
+class Callback:
+    """The redirect from the provider to the relying party (RFC 6749 4.1.2). Code and state are not shown."""
+
+    url: str = field(repr=False)
+
+    @property
+    def redirect_uri(self) -> str:
+        """The URL without its query."""
+        return bare(self.url)
+
+    @property
+    def code(self) -> str:
+        """The authorization code; "" if there is none."""
+        return self._one("code")
+
+    @property
+    def state(self) -> str:
+        """The state of the authorization request."""
+        return self._one("state")
+
+    @property
+    def error(self) -> str:
+        """The error code (4.1.2.1); "" if there is none."""
+        return self._one("error")
+
+    def with_query(self, **changed: str) -> str:
+        """Return the URL with some of its parameters changed."""
+        parts = urlsplit(self.url)
+        query = {name: values[0] for name, values in parse_qs(parts.query).items()} | changed
+        return urlunsplit((parts.scheme, parts.netloc, parts.path, urlencode(query), ""))
+
+    def _one(self, name: str) -> str:
+        return parse_qs(urlsplit(self.url).query).get(name, [""])[0]
+
+    def __str__(self) -> str:
+        what = f"the error {self.error} {self._one('error_description')}" if self.error else "a code"
+        return f"back to {self.redirect_uri} with {what}"
+
+
+@dataclass(frozen=True, slots=True)
+class Denied:
+    """The provider refuses a login and does not redirect back.
+
+    why: `CREDENTIALS`, `DISABLED`, `FORBIDDEN`, `REDIRECT_URI`; "" for any other reason. message: its error.
+    """
+
+    why: str
+    status: int = field(compare=False)
+    message: str = field(compare=False)
+
+    def __str__(self) -> str:
+        return f"the provider refuses with HTTP {self.status}: {self.message or 'no message'}"
+
+
+class Pages(Protocol):
+    """The login pages of one kind of provider."""
+
+    def asks(self, walker: Walker, page: Page) -> bool | NetworkFailure:
+        """Whether this is the login page."""
+        ...
+
+    def submit(
+        self, walker: Walker, page: Page, username: str, password: str
+    ) -> Page | Denied | NetworkFailure:
+        """Submit the login page; return the next page, which may redirect to the relying party."""
+        ...
+
+    def refusal(self, page: Page) -> Denied:
+        """Read a page that is neither the login page nor a redirect."""
+        ...

@@ -1,0 +1,147 @@
+"""The token endpoint (RFC 6749 4.1.3) and the userinfo endpoint, as a relying party's server uses them."""
+
+from __future__ import annotations
+
+import hashlib
+import secrets
+from base64 import b64encode, urlsafe_b64encode
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Protocol
+from urllib.parse import quote_plus, urlencode
+
+from clusterspec.probes.describe import describe
+from clusterspec.probes.jsonobjects import JsonObject, parsed
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.web import http
+from clusterspec.probes.web.http import Response
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from clusterspec.probes.vantage import Vantage
+
+_OK = 200
+
+
+class Revealed(Protocol):
+    """A secret that no record shows."""
+
+    def reveal(self) -> str:
+        """Return its value."""
+        ...
+
+
+@dataclass(frozen=True, slots=True)
+class Client:
+    """A relying party's server. secret: None for a public client."""
+
+    client_id: str
+    secret: Revealed | None
+    redirect_uri: str
+
+
+@dataclass(frozen=True, slots=True)
+class Verifier:
+    """The PKCE code_verifier of one authorization request (RFC 7636 4.1), which sends only its hash."""
+
+    value: str = field(repr=False)
+
+    @property
+    def challenge(self) -> str:
+        """Its S256 challenge (4.2)."""
+        return urlsafe_b64encode(hashlib.sha256(self.value.encode()).digest()).decode().rstrip("=")
+
+
+@dataclass(frozen=True, slots=True)
+class Tokens:
+    """The tokens for an authorization code. Only which of them exist is shown."""
+
+    id_token: str = field(repr=False)
+    access_token: str = field(repr=False)
+    expires_in: int = field(default=0, compare=False)
+
+    def __str__(self) -> str:
+        there = [
+            name
+            for name, value in (("an ID token", self.id_token), ("an access token", self.access_token))
+            if value
+        ]
+        return f"exchanged for {' and '.join(there) or 'nothing'}, good for {self.expires_in} s"
+
+
+@dataclass(frozen=True, slots=True)
+class RefusedExchange:
+    """An error of the token endpoint (RFC 6749 5.2). error: its code, such as "invalid_grant"; "" if none."""
+
+    status: int
+    error: str
+    description: str = field(default="", compare=False)
+
+    def __str__(self) -> str:
+        return f"refused with HTTP {self.status} {self.error or 'without an error code'}: {self.description}"
+
+
+def new_verifier() -> Verifier:
+    """Return a verifier of 43 characters, with 256 random bits."""
+    return Verifier(secrets.token_urlsafe(32))
+
+
+def exchange(
+    vantage: Vantage,
+    token_endpoint: str,
+    client: Client,
+    code: str,
+    roots: Path | None,
+    *,
+    verifier: Verifier | None = None,
+    timeout: float = 10.0,
+) -> Tokens | RefusedExchange | NetworkFailure:
+    """Exchange a code; the client secret is in a header, which every provider must support (RFC 6749 2.3.1)."""
+    form = {"grant_type": "authorization_code", "code": code, "redirect_uri": client.redirect_uri}
+    if verifier is not None:
+        form["code_verifier"] = verifier.value
+    headers = {"Content-Type": "application/x-www-form-urlencoded", "Accept": "application/json"}
+    if client.secret is None:
+        form["client_id"] = client.client_id
+    else:
+        pair = f"{quote_plus(client.client_id)}:{quote_plus(client.secret.reveal())}"
+        headers["Authorization"] = f"Basic {b64encode(pair.encode()).decode()}"
+    answer = http.request(
+        vantage,
+        "POST",
+        token_endpoint,
+        verify=roots or True,
+        headers=headers,
+        body=urlencode(form).encode(),
+        timeout=timeout,
+    )
+    if isinstance(answer, NetworkFailure):
+        return answer
+    found = parsed(answer.body)
+    if answer.status != _OK or not (found and found.get("access_token")):  # REQUIRED by RFC 6749 5.1
+        return refused(answer.status, found, answer.text)
+    expires = str(found.get("expires_in") or 0)
+    return Tokens(
+        str(found.get("id_token") or ""),
+        str(found.get("access_token") or ""),
+        int(expires) if expires.isdecimal() else 0,
+    )
+
+
+def refused(status: int, found: JsonObject | None, text: str = "") -> RefusedExchange:
+    """Parse an error."""
+    found = found or {}
+    description = found.get("error_description") or (text if "error" not in found else "")
+    return RefusedExchange(status, str(found.get("error") or ""), describe(str(description), 200))
+
+
+def userinfo(
+    vantage: Vantage, endpoint: str, access_token: str, roots: Path | None, *, timeout: float = 10.0
+) -> JsonObject | Response | NetworkFailure:
+    """Request the token's user (OpenID Connect Core 5.3); an answer without a subject is returned as it is."""
+    headers = {"Authorization": f"Bearer {access_token}"}
+    answer = http.get(vantage, endpoint, verify=roots or True, headers=headers, timeout=timeout)
+    if isinstance(answer, NetworkFailure):
+        return answer
+    found = parsed(answer.body) if answer.status == _OK else None
+    return found if found and found.get("sub") else answer  # REQUIRED by Core 5.3.2

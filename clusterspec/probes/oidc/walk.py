@@ -1,0 +1,129 @@
+"""An HTTP client with cookies that sends forms and follows redirects up to a given one."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any
+from urllib.parse import urlencode, urljoin, urlsplit
+
+from requests.cookies import RequestsCookieJar
+
+from clusterspec.probes.describe import describe
+from clusterspec.probes.jsonobjects import JsonObject, parsed
+from clusterspec.probes.oidc.pages import written
+from clusterspec.probes.outcomes import Malformed, NetworkFailure
+from clusterspec.probes.web import http
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from clusterspec.probes.vantage import Vantage
+
+_NO_HEADERS: Mapping[str, str] = {}
+_HOPS = 12
+
+
+@dataclass(frozen=True, slots=True)
+class Page:
+    """An HTTP answer. headers: names in lower case.
+
+    URL, body and redirect may hold codes, states and tokens, and are not shown.
+    """
+
+    url: str = field(repr=False)
+    status: int
+    headers: Mapping[str, str] = field(default_factory=dict[str, str], repr=False, compare=False)
+    text: str = field(default="", repr=False)
+
+    @property
+    def location(self) -> str:
+        """The absolute URL of a redirect; "" if it is none."""
+        where = self.headers.get("location", "")
+        return urljoin(self.url, where) if where and self.status in http.REDIRECTS else ""
+
+    @property
+    def host(self) -> str:
+        """The requested host."""
+        return host_of(self.url)
+
+    @property
+    def json(self) -> JsonObject | None:
+        """The body as a JSON object; None if it is something else."""
+        return parsed(self.text.encode())
+
+    def __str__(self) -> str:
+        where = bare(self.location)
+        title = describe(written(self.text, "title", "h1"), 120)
+        return (
+            f"HTTP {self.status} from {bare(self.url)}{f', a redirect to {where}' if where else f': {title}'}"
+        )
+
+
+def bare(url: str) -> str:
+    """Return a URL without its query and fragment, which may hold secrets."""
+    return url.partition("#")[0].partition("?")[0]
+
+
+def host_of(url: str) -> str:
+    """Return the host of a URL, lower case; "" if it has none."""
+    return urlsplit(url).hostname or ""
+
+
+class Walker:
+    """Requests pages from a vantage point, each within `timeout` seconds.
+
+    roots: PEM file of the trusted authorities; None for this machine's.
+    """
+
+    def __init__(self, vantage: Vantage, roots: Path | None, *, timeout: float = 15.0) -> None:
+        """Start without cookies."""
+        self.vantage = vantage
+        self.jar = RequestsCookieJar()
+        self._roots, self._timeout = roots, timeout
+
+    def get(self, url: str, headers: Mapping[str, str] = _NO_HEADERS) -> Page | NetworkFailure:
+        """Request a page; a redirect is returned, not followed."""
+        return self._send("GET", url, headers)
+
+    def post(
+        self, url: str, fields: Mapping[str, str], headers: Mapping[str, str] = _NO_HEADERS
+    ) -> Page | NetworkFailure:
+        """Send a form."""
+        sent = {"Content-Type": "application/x-www-form-urlencoded", **headers}
+        return self._send("POST", url, sent, urlencode(fields).encode())
+
+    def post_json(
+        self, url: str, document: Mapping[str, Any], headers: Mapping[str, str] = _NO_HEADERS
+    ) -> Page | NetworkFailure:
+        """Send JSON."""
+        sent = {"Content-Type": "application/json", "Accept": "application/json", **headers}
+        return self._send("POST", url, sent, json.dumps(document).encode())
+
+    def follow(self, page: Page | NetworkFailure, stop: Callable[[str], bool]) -> Page | NetworkFailure:
+        """Follow redirects; one whose URL `stop` accepts is returned, not followed."""
+        for _ in range(_HOPS):
+            if isinstance(page, NetworkFailure) or not page.location or stop(page.location):
+                return page
+            page = self.get(page.location)
+        return page if isinstance(page, NetworkFailure) else Malformed(f"more than {_HOPS} redirects")
+
+    def _send(
+        self, method: str, url: str, headers: Mapping[str, str], body: bytes | None = None
+    ) -> Page | NetworkFailure:
+        if urlsplit(url).scheme not in {"http", "https"} or not host_of(url):
+            return Malformed("the URL is not one of a website")
+        answer = http.request(
+            self.vantage,
+            method,
+            url,
+            verify=self._roots or True,
+            headers=headers,
+            body=body,
+            timeout=self._timeout,
+            jar=self.jar,
+        )
+        if isinstance(answer, NetworkFailure):
+            return answer
+        return Page(url, answer.status, answer.headers, answer.text)

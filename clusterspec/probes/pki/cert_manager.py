@@ -1,0 +1,293 @@
+"""cert-manager's objects (API v1), and the certificates that it stores."""
+
+from __future__ import annotations
+
+import re
+from base64 import b64decode
+from dataclasses import dataclass, field
+from datetime import datetime
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.cluster.kubestate import events
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.pki import certificates
+from clusterspec.probes.pki.certificates import Certificate
+from clusterspec.probes.secret_stores import secrets
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Mapping
+
+    from clusterspec.probes.cluster.kubeapi import Api
+
+_GROUP = "/apis/cert-manager.io/v1"
+_ACME = "/apis/acme.cert-manager.io/v1"
+_CERTIFICATE_OF = "cert-manager.io/certificate-name"
+_PRESENTED = re.compile(r"Presented challenge using (\S+) challenge mechanism")
+
+
+@dataclass(frozen=True, slots=True)
+class Solver:
+    """A solver of an ACME issuer. kind: "DNS-01 by rfc2136", "HTTP-01 by ingress".
+
+    zones: the zones or names that its selector has; without any, it is for every name.
+    """
+
+    kind: str
+    zones: tuple[str, ...] = ()
+
+    @property
+    def challenges(self) -> frozenset[str]:
+        """The types of challenge: "DNS-01", "HTTP-01"."""
+        return frozenset(each for each in ("DNS-01", "HTTP-01") if each in self.kind)
+
+    def is_for(self, domain: str) -> bool:
+        """Tell whether it proves names of a domain."""
+        return not self.zones or any(f".{domain}".endswith(f".{zone}") for zone in self.zones)
+
+    def __str__(self) -> str:
+        return f"{self.kind} for {', '.join(self.zones) or 'any name'}"
+
+
+@dataclass(frozen=True, slots=True)
+class Issuer:
+    """A ClusterIssuer, or an Issuer with its namespace.
+
+    directory: the ACME directory URL, "" for other kinds; reason: of its condition Ready.
+    """
+
+    name: str
+    ready: bool
+    reason: str = field(default="", compare=False)
+    directory: str = ""
+    solvers: tuple[Solver, ...] = ()
+    namespace: str = ""
+
+    def __str__(self) -> str:
+        state = "Ready" if self.ready else f"not Ready ({self.reason})"
+        how = f", {self.directory}, {'; '.join(map(str, self.solvers))}" if self.directory else ""
+        return f"{self.namespace}{'/' if self.namespace else ''}{self.name}: {state}{how}"
+
+
+@dataclass(frozen=True, slots=True)
+class CertificateResource:
+    """A Certificate object; `probes.pki.certificates.Certificate` is the X.509 certificate.
+
+    secret: the name of its Secret. issuer: "KIND/NAME". revision: the number of issuances.
+    not_after, renewal: expiry of the last certificate, and when the next is due, in UTC; None before the first.
+    """
+
+    namespace: str
+    name: str
+    secret: str
+    names: tuple[str, ...]
+    issuer: str
+    ready: bool
+    reason: str = field(default="", compare=False)
+    revision: int = 0
+    not_after: datetime | None = None
+    renewal: datetime | None = None
+
+    def names_one_of(self, issuers: Iterable[Issuer]) -> bool:
+        """Tell whether its issuer is among these, an Issuer in its own namespace; issuers of other kinds always are."""
+        known = {("Issuer" if one.namespace else "ClusterIssuer", one.namespace, one.name) for one in issuers}
+        kind, _, name = self.issuer.partition("/")
+        if kind not in {"Issuer", "ClusterIssuer"}:
+            return True
+        return (kind, self.namespace if kind == "Issuer" else "", name) in known
+
+    def __str__(self) -> str:
+        state = "Ready" if self.ready else f"not Ready ({self.reason})"
+        due = f", due {self.renewal:%Y-%m-%d %H:%M:%S}" if self.renewal else ""
+        ends = f", ends {self.not_after:%Y-%m-%d %H:%M:%S}" if self.not_after else ""
+        return f"{self.namespace}/{self.name} by {self.issuer}: {state}, revision {self.revision}{due}{ends}"
+
+
+@dataclass(frozen=True, slots=True)
+class IssuanceStep:
+    """A CertificateRequest, Order or Challenge. of: the Certificate, or the name that the challenge proves.
+
+    state: of an Order or Challenge ("valid", "pending", "errored"); "Ready" or "not Ready" for a request.
+    kind: "CertificateRequest", "Order", or the type of the challenge: "DNS-01", "HTTP-01".
+    """
+
+    kind: str
+    namespace: str
+    name: str
+    of: str
+    state: str
+    reason: str = field(default="", compare=False)
+
+    def __str__(self) -> str:
+        why = f" ({self.reason})" if self.reason else ""
+        return f"{self.kind} {self.namespace}/{self.name} of {self.of}: {self.state or 'no state'}{why}"
+
+
+def issuers(api: Api) -> tuple[Issuer, ...]:
+    """Return the ClusterIssuers, and the Issuers of all namespaces, sorted."""
+    found = [
+        *api.list("the ClusterIssuers", f"{_GROUP}/clusterissuers"),
+        *api.list("the Issuers", f"{_GROUP}/issuers"),
+    ]
+    return tuple(sorted(map(_issuer, found), key=lambda one: (one.namespace, one.name)))
+
+
+def certificate_resources(
+    api: Api, namespace: str = "", selector: str = ""
+) -> tuple[CertificateResource, ...]:
+    """Return the Certificate objects of a namespace ("": of all), sorted. selector: by labels."""
+    found = api.list(
+        f"the Certificates of {namespace or 'all namespaces'}",
+        _path(_GROUP, namespace, "certificates"),
+        labelSelector=selector,
+    )
+    return tuple(sorted(map(_certificate, found), key=lambda one: (one.namespace, one.name)))
+
+
+def issuance_steps(api: Api, namespace: str = "") -> tuple[IssuanceStep, ...]:
+    """Return the CertificateRequests, Orders and Challenges of a namespace ("": of all), in this order."""
+    return (*_requests(api, namespace), *_orders(api, namespace), *challenges(api, namespace))
+
+
+def challenges(api: Api, namespace: str = "") -> tuple[IssuanceStep, ...]:
+    """Return the pending challenges: cert-manager deletes the others."""
+    where = _path(_ACME, namespace, "challenges")
+    return tuple(map(_challenge, api.list("the challenges", where)))
+
+
+def presented(api: Api) -> frozenset[str]:
+    """Return the types of challenge ("DNS-01") of the last hour, by their events."""
+    found = (_PRESENTED.search(event.message) for event in events(api))
+    return frozenset(match[1] for match in found if match)
+
+
+def stored(api: Api, namespace: str, secret: str) -> Certificate | None:
+    """Return the certificate in a Secret; None without one. Raises CannotObserve."""
+    what = f"the certificate in Secret {namespace}/{secret}"
+    found = api.get(what, f"/api/v1/namespaces/{namespace}/secrets/{secret}", optional=True) or {}
+    pem = part(found, "data").get("tls.crt")
+    return certificates.read(b64decode(pem), what) if pem else None
+
+
+def bundles(api: Api, name: str, key: str) -> Mapping[str, tuple[Certificate, ...]]:
+    """Return the root certificates in the ConfigMaps of this name, by their namespaces."""
+    what = f"the trust bundles {name}"
+    found = api.list(what, "/api/v1/configmaps", fieldSelector=f"metadata.name={name}")
+    return {
+        part(one, "metadata")["namespace"]: certificates.read_all(
+            str(part(one, "data").get(key, "")).encode(), what
+        )
+        for one in found
+    }
+
+
+def update_keys(api: Api, namespace: str) -> Mapping[str, str]:
+    """Return the digests of the TSIG keys of the ClusterIssuers, by their names. namespace: cert-manager's."""
+    ways = (
+        part(solver, "dns01", "rfc2136")
+        for item in api.list("the ClusterIssuers", f"{_GROUP}/clusterissuers")
+        for solver in parts(item, "spec", "acme", "solvers")
+    )
+    references = {
+        way["tsigKeyName"]: part(way, "tsigSecretSecretRef") for way in ways if "tsigKeyName" in way
+    }
+    found = {name: secrets.read(api, namespace, one["name"]) for name, one in references.items()}
+    return {
+        name: one.digests.get(references[name].get("key", ""), "") if one else ""
+        for name, one in found.items()
+    }
+
+
+def _path(group: str, namespace: str, plural: str) -> str:
+    return f"{group}/namespaces/{namespace}/{plural}" if namespace else f"{group}/{plural}"
+
+
+def _ready(item: JsonObject) -> tuple[bool, str]:
+    """Return whether the condition Ready is True, and its reason and message."""
+    for one in parts(item, "status", "conditions"):
+        if one.get("type") == "Ready":
+            why = ": ".join(filter(None, [one.get("reason"), one.get("message")]))
+            return one.get("status") == "True", why
+    return False, "no condition Ready"
+
+
+def _issuer(item: JsonObject) -> Issuer:
+    ready, reason = _ready(item)
+    acme = part(item, "spec", "acme")
+    return Issuer(
+        name=part(item, "metadata")["name"],
+        ready=ready,
+        reason=reason,
+        directory=acme.get("server", ""),
+        solvers=tuple(map(_solver, parts(acme, "solvers"))),
+        namespace=part(item, "metadata").get("namespace", ""),
+    )
+
+
+def _solver(item: JsonObject) -> Solver:
+    ways = [
+        f"{word} by {next(iter(part(item, key)), 'nothing')}"
+        for key, word in (("dns01", "DNS-01"), ("http01", "HTTP-01"))
+        if key in item
+    ]
+    selector = part(item, "selector")
+    zones = (*(selector.get("dnsZones") or ()), *(selector.get("dnsNames") or ()))
+    return Solver(" and ".join(ways) or "nothing", zones)
+
+
+def _certificate(item: JsonObject) -> CertificateResource:
+    metadata, spec, status = part(item, "metadata"), part(item, "spec"), part(item, "status")
+    ready, reason = _ready(item)
+    issuer = part(spec, "issuerRef")
+    names = [*(spec.get("dnsNames") or ()), *(spec.get("ipAddresses") or ())]
+    return CertificateResource(
+        namespace=metadata["namespace"],
+        name=metadata["name"],
+        secret=spec.get("secretName", ""),
+        names=tuple(names),
+        issuer=f"{issuer.get('kind') or 'Issuer'}/{issuer.get('name', '')}",
+        ready=ready,
+        reason=reason,
+        revision=status.get("revision", 0),
+        not_after=_moment(status.get("notAfter")),
+        renewal=_moment(status.get("renewalTime")),
+    )
+
+
+def _requests(api: Api, namespace: str) -> list[IssuanceStep]:
+    found: list[IssuanceStep] = []
+    for item in api.list("the requests", _path(_GROUP, namespace, "certificaterequests")):
+        metadata = part(item, "metadata")
+        ready, reason = _ready(item)
+        of = part(metadata, "annotations").get(_CERTIFICATE_OF, "")
+        state = "Ready" if ready else "not Ready"
+        found.append(
+            IssuanceStep("CertificateRequest", metadata["namespace"], metadata["name"], of, state, reason)
+        )
+    return found
+
+
+def _orders(api: Api, namespace: str) -> list[IssuanceStep]:
+    found: list[IssuanceStep] = []
+    for item in api.list("the orders", _path(_ACME, namespace, "orders")):
+        metadata, status = part(item, "metadata"), part(item, "status")
+        of = part(metadata, "annotations").get(_CERTIFICATE_OF, "")
+        state, reason = status.get("state", ""), status.get("reason", "")
+        found.append(IssuanceStep("Order", metadata["namespace"], metadata["name"], of, state, reason))
+    return found
+
+
+def _challenge(item: JsonObject) -> IssuanceStep:
+    metadata, spec, status = part(item, "metadata"), part(item, "spec"), part(item, "status")
+    name = f"*.{spec.get('dnsName', '')}" if spec.get("wildcard") else spec.get("dnsName", "")
+    return IssuanceStep(
+        kind=spec.get("type", ""),
+        namespace=metadata["namespace"],
+        name=metadata["name"],
+        of=name,
+        state=status.get("state", ""),
+        reason=status.get("reason", ""),
+    )
+
+
+def _moment(text: str | None) -> datetime | None:
+    return datetime.fromisoformat(text) if text else None

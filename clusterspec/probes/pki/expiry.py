@@ -1,0 +1,95 @@
+"""Until when the cluster's own certificates are valid: of its servers, of the operator, and of its authorities."""
+
+from __future__ import annotations
+
+from base64 import b64decode
+from dataclasses import dataclass
+from datetime import UTC, datetime
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from clusterspec.probes.jsonobjects import part, parts
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.pki import certificates, tls
+from clusterspec.probes.together import at_once
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping
+
+    from clusterspec.probes.cluster.kubeapi import Api, JsonObject
+    from clusterspec.probes.vantage import Vantage
+
+_AUTHENTICATION = "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication"
+_ADMISSION = "/apis/admissionregistration.k8s.io/v1"
+_DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
+_APIS = "/apis/apiregistration.k8s.io/v1/apiservices"
+
+
+@dataclass(frozen=True, slots=True)
+class Validity:
+    """A certificate. owner: what presents or trusts it; days: until it expires."""
+
+    owner: str
+    days: int
+
+    @classmethod
+    def of(cls, owner: str, until: datetime) -> Validity:
+        """Return that of a certificate that expires at this time (UTC)."""
+        return cls(owner, (until - datetime.now(UTC)).days)
+
+    def __str__(self) -> str:
+        return f"{self.owner}: valid for {self.days} days"
+
+
+def of_servers(
+    vantage: Vantage, places: Mapping[str, str], port: int
+) -> tuple[Validity | NetworkFailure, ...]:
+    """Return the certificate that each server presents. places: addresses by the servers' names."""
+
+    def ask(name: str) -> Validity | NetworkFailure:
+        shown = tls.handshake(vantage, places[name], port, None)
+        return shown if isinstance(shown, NetworkFailure) else Validity.of(name, shown.not_after)
+
+    return tuple(at_once(ask, places).values())
+
+
+def of_the_operator(api: Api) -> tuple[Validity, ...]:
+    """Return the client certificate of the kubeconfig; none if it authenticates otherwise."""
+    file: Any = api.client.configuration.cert_file
+    return _all("the kubeconfig", Path(file).read_bytes()) if file else ()
+
+
+def of_authorities(api: Api) -> tuple[Validity, ...]:
+    """Return the authorities that the API server trusts for clients and for its front proxy."""
+    found = part(api.get("the authorities of the API server", _AUTHENTICATION) or {}, "data")
+    return tuple(
+        each
+        for key, text in sorted(found.items())
+        if key.endswith("ca-file")
+        for each in _all(key, str(text).encode())
+    )
+
+
+def of_webhooks(api: Api) -> tuple[Validity, ...]:
+    """Return the authorities by which the API server verifies webhooks and aggregated APIs."""
+    return tuple(
+        each
+        for owner, client in _clients(api)
+        if client.get("caBundle")
+        for each in _all(owner, b64decode(client["caBundle"]))
+    )
+
+
+def _clients(api: Api) -> Iterator[tuple[str, JsonObject]]:
+    """Yield the object with the authority of each webhook and aggregated API."""
+    for plural in ("validatingwebhookconfigurations", "mutatingwebhookconfigurations"):
+        for item in api.list(f"the {plural}", f"{_ADMISSION}/{plural}"):
+            yield from ((each["name"], part(each, "clientConfig")) for each in parts(item, "webhooks"))
+    for item in api.list("the CustomResourceDefinitions", _DEFINITIONS):
+        yield item["metadata"]["name"], part(item, "spec", "conversion", "webhook", "clientConfig")
+    for item in api.list("the APIServices", _APIS):
+        yield item["metadata"]["name"], part(item, "spec")
+
+
+def _all(owner: str, pem: bytes) -> tuple[Validity, ...]:
+    return tuple(Validity.of(owner, each.not_after) for each in certificates.read_all(pem, owner))

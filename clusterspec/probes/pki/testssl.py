@@ -1,0 +1,106 @@
+"""A scan of a website's TLS by testssl.sh (3.0, https://testssl.sh), run at the vantage point."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.jsonobjects import listed
+from clusterspec.probes.outcomes import CannotObserve
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from clusterspec.probes.vantage import Vantage
+
+SEVERITIES = ("DEBUG", "INFO", "WARN", "OK", "LOW", "MEDIUM", "HIGH", "CRITICAL", "FATAL")
+"""In ascending order. WARN: the check could not run."""
+SECONDS = 480.0
+"""A scan takes a minute on an idle machine, and several on a busy one."""
+
+# The vantage point may be another machine: the roots go there by stdin, the report file is printed and removed.
+_SCRIPT = """
+folder=$(mktemp -d) || exit 2
+trap 'rm -rf "$folder"' EXIT
+cat >"$folder/roots.pem"
+[ -s "$folder/roots.pem" ] && set -- "$@" --add-ca "$folder/roots.pem"
+host=$1 address=$2; shift 2
+testssl --quiet --color 0 --warnings batch --nodns none --ip "$address" --connect-timeout 10 \\
+  --openssl-timeout 10 --ids-friendly --jsonfile "$folder/out.json" -p -s -f -S -P -U "$@" "$host:443" \\
+  >"$folder/log" 2>&1 </dev/null
+cat "$folder/out.json" || { tail -n 5 "$folder/log" >&2; exit 2; }
+"""
+
+
+@dataclass(frozen=True, slots=True)
+class Finding:
+    """A finding. id: testssl.sh's name of the check; severity: one of `SEVERITIES`."""
+
+    id: str
+    severity: str
+    finding: str
+
+    @property
+    def check(self) -> str:
+        """Its id without the number of the certificate."""
+        return self.id.partition(" ")[0]
+
+    @property
+    def rank(self) -> int:
+        """The index of its severity; an unknown one ranks highest."""
+        return SEVERITIES.index(self.severity) if self.severity in SEVERITIES else len(SEVERITIES)
+
+    def __str__(self) -> str:
+        return f"{self.severity} {self.id}: {self.finding}"
+
+
+@dataclass(frozen=True, slots=True)
+class Report:
+    """All findings, in testssl.sh's order."""
+
+    findings: tuple[Finding, ...]
+
+    def of(self, check: str) -> str:
+        """Return the result of a check; "" if there is none."""
+        return next((one.finding for one in self.findings if one.check == check), "")
+
+    def of_severity(self, severity: str) -> tuple[Finding, ...]:
+        """Return the findings of this severity or above."""
+        return tuple(one for one in self.findings if one.rank >= SEVERITIES.index(severity))
+
+    def __str__(self) -> str:
+        weaknesses = "; ".join(map(str, self.of_severity("LOW")))
+        return f"{len(self.findings)} findings; {weaknesses or 'none is LOW or above'}"
+
+
+def scan(
+    vantage: Vantage, host: str, address: str, roots: Path | None = None, *, timeout: float = SECONDS
+) -> Report:
+    """Scan port 443 of an address for a host.
+
+    roots: PEM file of additional trusted roots.
+
+    Raises:
+        CannotObserve: the program is missing, did not end, or had no result.
+
+    """
+    what = f"the TLS of {host} with testssl.sh"
+    trusted = roots.read_bytes() if roots else b""
+    done = vantage.run(("sh", "-c", _SCRIPT, "sh", host, address), timeout=timeout, stdin=trusted)
+    found = parse(done.stdout)
+    if not found.findings or done.returncode:
+        raise CannotObserve(what, vantage.name, done.stderr.strip() or f"{len(found.findings)} findings")
+    problems = [one for one in found.findings if one.id == "scanProblem" or one.severity == "FATAL"]
+    if problems:
+        raise CannotObserve(what, vantage.name, "; ".join(map(str, problems)))
+    return found
+
+
+def parse(text: str) -> Report:
+    """Read its flat JSON; other text has no findings."""
+    try:
+        lines = listed(json.loads(text))
+    except ValueError:
+        return Report(())
+    return Report(tuple(Finding(str(one["id"]), str(one["severity"]), str(one["finding"])) for one in lines))

@@ -1,0 +1,152 @@
+"""TLS handshakes, and the certificates that servers present."""
+
+from __future__ import annotations
+
+import hashlib
+import ssl
+import threading
+from dataclasses import dataclass, field
+from datetime import datetime
+from functools import cache
+from typing import TYPE_CHECKING, Any, cast
+
+from cryptography import x509
+
+from clusterspec.probes.outcomes import NetworkFailure, Untrusted, classify
+from clusterspec.probes.pki.certificates import alternative_names
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from clusterspec.probes.vantage import Vantage
+
+
+@dataclass(frozen=True, slots=True)
+class Handshake:
+    """A completed handshake, and the certificates that the server sent.
+
+    fingerprints: SHA-256 of the sent certificates, the server's own first, in lower-case hex.
+    serial: of the server's own certificate, in lower-case hex.
+    chain: the sent certificates in DER; not compared.
+    subject, issuer, sans, not_before, not_after: of the server's own certificate; names as RFC 4514 texts,
+        alternative names as plain texts (DNS names and addresses), sorted; times in UTC.
+    verified: the chain leads to a trusted root, is valid now and names the requested server.
+    why_not: the reason if not; else empty.
+    version: "TLSv1.3" ...
+    """
+
+    fingerprints: tuple[str, ...]
+    subject: str
+    issuer: str
+    sans: tuple[str, ...]
+    not_before: datetime
+    not_after: datetime
+    verified: bool
+    why_not: str = ""
+    serial: str = ""
+    version: str = field(default="", compare=False)
+    chain: tuple[bytes, ...] = field(default=(), compare=False, repr=False)
+
+    def covers(self, host: str) -> bool:
+        """Tell whether the certificate names this host, or has a wildcard for its first label (RFC 6125)."""
+        wildcard = f"*.{host.partition('.')[2]}"
+        return any(name.lower() in {host.lower(), wildcard.lower()} for name in self.sans)
+
+    def __str__(self) -> str:
+        trust = "verified" if self.verified else f"NOT trusted ({self.why_not})"
+        names = ", ".join(self.sans) or "no names"
+        until = f"{self.not_after:%Y-%m-%d %H:%M} UTC"
+        return f"{self.subject} for {names}, by {self.issuer}, until {until}, {trust}"
+
+
+def handshake(
+    vantage: Vantage,
+    host: str,
+    port: int,
+    server_name: str | None,
+    ca: Path | None = None,
+    *,
+    timeout: float = 5.0,
+) -> Handshake | NetworkFailure:
+    """Make a TLS handshake, in about 4 x `timeout` seconds at most.
+
+    For an untrusted certificate a second handshake, without verification, retrieves the chain, and `verified` is
+    False. (Behind a load balancer the two may reach different servers.)
+
+    Args:
+        vantage: the client.
+        host: address to connect to.
+        port: port to connect to.
+        server_name: sent as SNI, and verified; None for neither.
+        ca: PEM file of trusted roots; None for the system's.
+        timeout: seconds for the connection, and again for the handshake.
+
+    """
+    verifying = trusting(ca, named=server_name is not None)
+
+    def shake(context: ssl.SSLContext) -> tuple[list[bytes], str] | NetworkFailure:
+        try:
+            with (
+                vantage.dial(host, port, timeout=timeout) as plain,
+                context.wrap_socket(plain, server_hostname=server_name) as secure,
+            ):
+                return _chain(secure), secure.version() or ""
+        except (OSError, EOFError) as error:
+            failure = classify(error, after=timeout)
+            if failure is None:
+                raise
+            return failure
+
+    found = shake(verifying)
+    if isinstance(found, Untrusted):
+        blind = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        blind.check_hostname = False
+        blind.verify_mode = ssl.CERT_NONE
+        why_not = found.reason
+        found = shake(blind)
+        if not isinstance(found, NetworkFailure):
+            return _described(*found, why_not)
+    return found if isinstance(found, NetworkFailure) else _described(*found, "")
+
+
+def trusting(ca: Path | None, *, named: bool = True) -> ssl.SSLContext:
+    """Return a client's context, which the caller must not change. ca: as for `handshake`; named: verify the name."""
+    if ca is not None:
+        return _trusting(ca, named=named)
+    with _loading:
+        return _trusting_the_system(None, named=named)
+
+
+def _trusting(ca: Path | None, *, named: bool) -> ssl.SSLContext:
+    context = ssl.create_default_context(cafile=ca)
+    context.check_hostname = named
+    return context
+
+
+_trusting_the_system, _loading = cache(_trusting), threading.Lock()
+"""To load the system's roots takes about 0.1 s, so other threads wait for the first one."""
+
+
+def _chain(secure: ssl.SSLSocket) -> list[bytes]:
+    """Return the sent certificates, in DER."""
+    if hasattr(secure, "get_unverified_chain"):  # public since Python 3.13
+        return list(cast("Any", secure).get_unverified_chain())
+    inner = cast("Any", secure)._sslobj  # noqa: SLF001 - the only way before 3.13
+    return [ssl.PEM_cert_to_DER_cert(one.public_bytes()) for one in inner.get_unverified_chain()]
+
+
+def _described(chain: list[bytes], version: str, why_not: str) -> Handshake:
+    own = x509.load_der_x509_certificate(chain[0])
+    return Handshake(
+        fingerprints=tuple(hashlib.sha256(one).hexdigest() for one in chain),
+        subject=own.subject.rfc4514_string(),
+        issuer=own.issuer.rfc4514_string(),
+        sans=alternative_names(own),
+        not_before=own.not_valid_before_utc,
+        not_after=own.not_valid_after_utc,
+        verified=not why_not,
+        why_not=why_not,
+        serial=f"{own.serial_number:x}",
+        version=version,
+        chain=tuple(chain),
+    )

@@ -1,0 +1,90 @@
+"""Probes of services that are planned and not built yet."""
+
+from __future__ import annotations
+
+import json
+import secrets
+import time
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.web import http
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from clusterspec.probes.vantage import Vantage
+
+_OK = 200
+OTLP_PORT = 4318
+"""The port of OpenTelemetry collectors for OTLP over HTTP."""
+
+
+@dataclass(frozen=True, slots=True)
+class Answered:
+    """A web server answered. itself: the answer has the mark of the expected product."""
+
+    status: int
+    itself: bool
+    start: str
+
+    def __str__(self) -> str:
+        return f"HTTP {self.status}, {'as itself' if self.itself else 'as something else'}: {self.start}"
+
+
+MARKS = {
+    "ActivityWatch": ("/", b"<title>ActivityWatch"),
+    "Bazarr": ("/", b"<title>Bazarr"),
+    "Bazel Remote Cache": ("/status", b'"NumFiles"'),
+    "Guacamole": ("/guacamole/", b"guacamole"),
+    "InvenTree": ("/api/", b'"InvenTree"'),
+    "Jellyfin": ("/System/Info/Public", b'"Jellyfin Server"'),
+    "Overseerr": ("/api/v1/status", b'"commitTag"'),
+    "Paperless-ngx": ("/accounts/login/", b"Paperless-ngx"),
+    "Prowlarr": ("/", b"<title>Prowlarr"),
+    "Radarr": ("/", b"<title>Radarr"),
+    "Sonarr": ("/", b"<title>Sonarr"),
+    "Syncthing": ("/", b"<title>Syncthing"),
+    "qBittorrent": ("/", b"qBittorrent"),
+}
+"""The path to request from each product, and the text that identifies its answer."""
+
+
+def product(
+    vantage: Vantage, host: str, name: str, roots: Path | None, *, timeout: float = 10.0
+) -> Answered | NetworkFailure:
+    """Request the path of a product in `MARKS` over HTTPS. roots: the trusted CA certificates; None: the machine's."""
+    reply = http.get(vantage, f"https://{host}{MARKS[name][0]}", verify=roots or True, timeout=timeout)
+    return reply if isinstance(reply, NetworkFailure) else answered(reply.status, reply.body, name)
+
+
+def answered(status: int, body: bytes, name: str) -> Answered:
+    """Return whether an answer is one of this product."""
+    start = " ".join(body[:120].decode(errors="replace").split())
+    return Answered(status, status == _OK and MARKS[name][1] in body, start)
+
+
+def send_span(
+    vantage: Vantage, host: str, *, port: int = OTLP_PORT, timeout: float = 10.0
+) -> http.Response | NetworkFailure:
+    """Send one span with a new trace ID to a collector (OTLP over HTTP, JSON)."""
+    now = time.time_ns()
+    span = {
+        "traceId": secrets.token_hex(16),
+        "spanId": secrets.token_hex(8),
+        "name": "clusterspec",
+        "kind": 1,
+        "startTimeUnixNano": str(now),
+        "endTimeUnixNano": str(now + 1_000_000),
+    }
+    service = {"key": "service.name", "value": {"stringValue": "clusterspec"}}
+    batch = {"resource": {"attributes": [service]}, "scopeSpans": [{"spans": [span]}]}
+    return http.request(
+        vantage,
+        "POST",
+        f"http://{host}:{port}/v1/traces",
+        headers={"Content-Type": "application/json"},
+        body=json.dumps({"resourceSpans": [batch]}).encode(),
+        timeout=timeout,
+    )

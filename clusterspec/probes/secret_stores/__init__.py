@@ -1,0 +1,1 @@
+"""Secrets, and the stores and controllers that they come from."""

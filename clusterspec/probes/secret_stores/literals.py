@@ -1,0 +1,229 @@
+"""Secret values in plain text in the cluster's objects. No value leaves this module.
+
+Every text of every object, except the data of Secrets, is searched for the values of Secrets, in plain text and in
+base64. Values that are public by their key or content (names, addresses, certificates) or too short are skipped.
+"""
+
+from __future__ import annotations
+
+import base64
+import binascii
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any, cast
+
+from clusterspec.probes.cluster import objects
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.outcomes import CannotObserve
+
+if TYPE_CHECKING:
+    from clusterspec.probes.cluster.kubeapi import Api
+
+SHORTEST = 12
+"""Shorter values, in characters, may be ordinary words."""
+_PUBLIC_KEYS = re.compile(
+    r"(^|[._-])(ca|cert|certificate|crt|client.?id|database|db|email|host|hostname|issuer|login|name|namespace|port"
+    r"|provider|role|type|uri|url|user|username)$",
+    re.IGNORECASE,
+)
+_PUBLIC_VALUES = (
+    "-----BEGIN CERTIFICATE",
+    "-----BEGIN PUBLIC KEY",
+    "https://",
+    "http://",
+    "ssh-rsa ",
+    "ssh-ed25519 ",
+)
+_PASSWORD_NAMES = re.compile(r"PASSWORD|PASSWD|PASSPHRASE|(?<!BY)(?<!COM)PASS(_|\d|$)|PWD(_|\d|$)")
+_SECRET_NAMES = re.compile(
+    r"SECRET|TOKEN|CREDENTIAL|CREDS|(_|^)AUTH$"
+    r"|(ACCESS|API|AUTH|ENCRYPTION|HMAC|JWT|MASTER|PRIVATE|SESSION|SHARED|SIGNING)_?KEY"
+)
+_NOT_VALUES = re.compile(
+    r"_(ALGORITHM|AUDIENCE|COUNT|DAYS|DIR|DISABLED|ENABLED|ENDPOINT|EXPIR\w*|FILE|HEADER|HOST|HOURS|ID|INTERVAL|ISSUER"
+    r"|ITERATIONS|LENGTH|LIFETIME|LIMIT|MEMORY|METHOD|MINUTES|MODE|NAME|NAMESPACE|PATH|POLICY|PORT|REF|SECONDS|SIZE"
+    r"|TIMEOUT|TTL|TYPE|URI|URL|USER|USERNAME|VERSION)$|(^|_)(ALLOW|DISABLE|ENABLE|MAX|MIN|RANDOM|REQUIRE)_"
+)
+"""Names of settings about a secret, in the form of `_words`."""
+_INNOCENT = re.compile(
+    r"|(/[\w.@-]+)+/?|true|false|yes|no|on|off|none|basic|bearer|ldap|login|oidc|plain|\d{1,7}[a-z]*"
+    r"|.*\$[({]?\w.*|https?://[^@]*",
+    re.IGNORECASE | re.DOTALL,
+)
+"""Empty, a path, a switch, a method, a number, a reference to another variable, or a URL without credentials."""
+_IN_URL = re.compile(r"//[^\s:/@]*:([^\s/@]+)@|//([^\s:/@]{16,})@|^[^\s:/@]+:([^\s/@]+)@[\w.-]*[(:/]")
+"""The password or token in "postgres://user:PASSWORD@host", "user:PASSWORD@tcp(host)" or "https://TOKEN@host"."""
+_IN_TEXT = re.compile(
+    r"(?:password|passwd|pwd|secret|token|api[_-]?key)(?:\\?[\"']\s*:\s*\\?[\"']|=[\"']?)([^\s\"'&;,}\\]+)",
+    re.IGNORECASE,
+)
+"""The secret in "?password=VALUE", "Password=VALUE;" or '{"password": "VALUE"}'."""
+_TOKENS = re.compile(
+    r"-----BEGIN [A-Z ]*PRIVATE KEY|\b(?:gh[pousr]_|github_pat_|glpat-|hv[sbr]\.|xox[abp]-)[\w-]{16}"
+)
+_KEPT = frozenset({"data", "stringData"})
+"""The fields with the values of a Secret."""
+_TEMPLATES = {
+    "pods": ("spec",),
+    "cronjobs.batch": ("spec", "jobTemplate", "spec", "template", "spec"),
+    **dict.fromkeys(
+        ("deployments.apps", "statefulsets.apps", "daemonsets.apps", "replicasets.apps", "jobs.batch"),
+        ("spec", "template", "spec"),
+    ),
+}
+"""The path of the pod specification in each kind."""
+
+
+@dataclass(frozen=True, slots=True, order=True)
+class Literal:
+    """A secret in plain text.
+
+    where: "KIND NAMESPACE/NAME: path". what: the key and Secret of the value, or the environment variable.
+    """
+
+    where: str
+    what: str
+
+    def __str__(self) -> str:
+        return f"{self.where} holds {self.what}"
+
+
+@dataclass(frozen=True, slots=True)
+class Search:
+    """The result of a search. values: how many secrets were searched for; objects: in how many objects."""
+
+    values: int
+    objects: int
+    found: tuple[Literal, ...] = ()
+
+    def __str__(self) -> str:
+        found = "; ".join(map(str, self.found)) or "none found"
+        return f"{self.values} values of Secrets in {self.objects} objects: {found}"
+
+
+def of_secrets(api: Api) -> Search:
+    """Search all objects for the values of Secrets.
+
+    Raises:
+        CannotObserve: also if no Secret has a value to search for.
+
+    """
+    needles = dict(each for secret in api.list("the Secrets", "/api/v1/secrets") for each in _needles(secret))
+    if not needles:
+        what, why = "secrets in plain text", "no Secret has a value to search for"
+        raise CannotObserve(what, api.vantage.name, why)
+    count, found = 0, set[Literal]()
+    for kind, item in objects.items(api):
+        kept = _KEPT if kind == "secrets" else frozenset[str]()
+        seen = {key: value for key, value in item.items() if key not in kept}
+        found.update(_holding(kind, seen, needles))
+        count += 1
+    return Search(len(set(needles.values())), count, tuple(sorted(found)))
+
+
+def of_environments(api: Api) -> Search:
+    """Search containers for environment variables that have a secret as a literal value, by their names or values.
+
+    Raises:
+        CannotObserve: also if there is no workload.
+
+    """
+    found: set[Literal] = set()
+    variables = count = 0
+    for kind, item in objects.items(api):
+        if kind not in _TEMPLATES:
+            continue
+        count += 1
+        template = part(item, *_TEMPLATES[kind])
+        for container in (*parts(template, "initContainers"), *parts(template, "containers")):
+            for variable in parts(container, "env"):
+                variables += _is_secret_by(str(variable.get("name")))
+                if _is_literal(variable):
+                    found.add(
+                        Literal(
+                            f"{_name(kind, item)}: {container.get('name')}",
+                            f"{variable['name']} as a literal",
+                        )
+                    )
+    if not count:
+        raise CannotObserve("secrets in environments", api.vantage.name, "there is no workload")
+    return Search(variables, count, tuple(sorted(found)))
+
+
+def holds_secret(value: str) -> bool:
+    """Whether a text contains a secret that its form identifies, such as the password in a URL."""
+    found = (each for pattern in (_IN_URL, _IN_TEXT) for each in _captured(pattern, value))
+    return bool(_TOKENS.search(value)) or any(not _INNOCENT.fullmatch(each) for each in found)
+
+
+def _captured(pattern: re.Pattern[str], value: str) -> list[str]:
+    return [next(filter(None, found.groups())) for found in pattern.finditer(value)]
+
+
+def _words(name: str) -> str:
+    """Return a name in capitals: SMTP_PASS for smtpPass and smtp-pass."""
+    return re.sub(r"(?<=[a-z0-9])(?=[A-Z])|[^\w]", "_", name).upper()
+
+
+def _is_secret_by(name: str) -> bool:
+    words = _words(name)
+    return bool(_PASSWORD_NAMES.search(words) or _SECRET_NAMES.search(words)) and not _NOT_VALUES.search(
+        words
+    )
+
+
+def _is_literal(variable: Mapping[str, Any]) -> bool:
+    name, value = str(variable.get("name")), str(variable.get("value") or "")
+    if not _is_secret_by(name):
+        return holds_secret(value)
+    # A password may consist of digits; a token of a few digits is a number of tokens.
+    digits = value.isdecimal() and _PASSWORD_NAMES.search(_words(name))
+    return bool(digits) or holds_secret(value) or not _INNOCENT.fullmatch(value)
+
+
+def _needles(secret: JsonObject) -> Iterator[tuple[str, str]]:
+    """Yield each value to search for, with its key and Secret."""
+    metadata = part(secret, "metadata")
+    for key, encoded in part(secret, "data").items():
+        try:
+            value = base64.b64decode(str(encoded)).decode()
+        except (binascii.Error, UnicodeDecodeError):
+            continue  # binary values do not occur in texts
+        whose = f"{key} of Secret {metadata.get('namespace')}/{metadata.get('name')}"
+        inside = _captured(_IN_URL, value)
+        if inside or not (_PUBLIC_KEYS.search(key) or value.startswith(_PUBLIC_VALUES)):
+            inside.append(value)
+        for each in inside:
+            # A copy of a value with several lines may be indented: its longest line identifies it.
+            line = max(each.split("\n"), key=len).strip()
+            if len(line) >= SHORTEST:
+                yield line, whose
+                yield base64.b64encode(each.encode()).decode().rstrip("="), whose
+
+
+def _holding(kind: str, item: JsonObject, needles: Mapping[str, str]) -> Iterator[Literal]:
+    metadata = {key: value for key, value in part(item, "metadata").items() if key != "managedFields"}
+    texts = list(_texts({**item, "metadata": metadata}, ""))
+    whole = "\n".join(text for _path, text in texts)
+    for needle, whose in needles.items():
+        if needle in whole:
+            paths = [path for path, text in texts if needle in text] or ["?"]
+            yield Literal(f"{_name(kind, item)}: {paths[0]}", whose)
+
+
+def _name(kind: str, item: JsonObject) -> str:
+    metadata = part(item, "metadata")
+    namespace = metadata.get("namespace")
+    return f"{kind} {namespace + '/' if namespace else ''}{metadata.get('name')}"
+
+
+def _texts(value: Any, path: str) -> Iterator[tuple[str, str]]:
+    if isinstance(value, str):
+        yield path, value
+    elif isinstance(value, dict):
+        for key, inner in cast("dict[str, Any]", value).items():
+            yield from _texts(inner, f"{path}.{key}" if path else key)
+    elif isinstance(value, list):
+        for number, inner in enumerate(cast("list[Any]", value)):
+            yield from _texts(inner, f"{path}[{number}]")

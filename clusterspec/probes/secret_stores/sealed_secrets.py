@@ -1,0 +1,202 @@
+"""SealedSecrets, the key pairs of their controller, and sealing itself.
+
+The format is that of sealed-secrets (docs/developer/crypto.md): AES-GCM with a new AES-256 key, which RSA-OAEP
+(SHA-256) encrypts. Sealing needs only the certificate.
+"""
+
+from __future__ import annotations
+
+import os
+from base64 import b64decode, b64encode
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING
+
+from cryptography import x509
+from cryptography.exceptions import InvalidTag
+from cryptography.hazmat.primitives import hashes
+from cryptography.hazmat.primitives.asymmetric import padding
+from cryptography.hazmat.primitives.asymmetric.rsa import RSAPrivateKey, RSAPublicKey
+from cryptography.hazmat.primitives.ciphers.aead import AESGCM
+
+from clusterspec.probes.cluster import kubeobjects
+from clusterspec.probes.digests import digest
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.pki import certificates
+from clusterspec.probes.pki.certificates import Certificate
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from clusterspec.probes.cluster.kubeapi import Api
+
+GROUP = "/apis/bitnami.com/v1alpha1"
+CONTROLLER = "sealed-secrets-controller"
+_SCOPE = "sealedsecrets.bitnami.com/"
+_KEYS = "sealedsecrets.bitnami.com/sealed-secrets-key=active"
+_NO_KEY = "no key could decrypt secret"
+"""The controller's message for a value that was sealed for another key or name."""
+_SESSION_KEY = 32
+_NONCE = bytes(12)  # the session key is used once, so its nonce need not differ
+
+
+@dataclass(frozen=True, slots=True)
+class SealedSecret:
+    """A SealedSecret. decrypted: its latest version is Synced. reason: the message of that condition.
+
+    keys: of the sealed values. undecryptable: no key of the controller decrypts it under this name.
+    """
+
+    namespace: str
+    name: str
+    keys: frozenset[str]
+    decrypted: bool
+    reason: str = ""
+    undecryptable: bool = False
+
+    def __str__(self) -> str:
+        return f"{self.namespace}/{self.name}: " + (
+            "Synced" if self.decrypted else f"not Synced ({self.reason})"
+        )
+
+
+@dataclass(frozen=True, slots=True)
+class Key:
+    """A key pair of the controller. private: the public key that belongs to its private key."""
+
+    name: str
+    certificate: Certificate
+    private: str = field(repr=False)
+
+    def __str__(self) -> str:
+        return f"{self.name}: {self.certificate}, serial {self.certificate.serial}"
+
+
+def sealed_secrets(api: Api, namespace: str = "", selector: str = "") -> tuple[SealedSecret, ...]:
+    """Return the SealedSecrets of a namespace ("": of all), sorted; `selector` is a label selector."""
+    path = f"{GROUP}/namespaces/{namespace}/sealedsecrets" if namespace else f"{GROUP}/sealedsecrets"
+    what = f"the SealedSecrets of {namespace or 'all namespaces'}"
+    found = map(_sealed_secret, api.list(what, path, labelSelector=selector))
+    return tuple(sorted(found, key=lambda one: (one.namespace, one.name)))
+
+
+def keys(api: Api, namespace: str) -> tuple[Key, ...]:
+    """Return the key pairs of the controller, the oldest certificate first.
+
+    Raises:
+        CannotObserve: the API refuses, or a Secret has no key pair.
+
+    """
+    what = f"the sealing keys in {namespace}"
+    found = api.list(what, f"/api/v1/namespaces/{namespace}/secrets", labelSelector=_KEYS)
+    return tuple(sorted(map(_key, found), key=lambda one: (one.certificate.not_before, one.name)))
+
+
+def served(api: Api, namespace: str, service: str = CONTROLLER) -> Certificate:
+    """Return the certificate that the controller serves to kubeseal.
+
+    Raises:
+        CannotObserve: it serves none.
+
+    """
+    what = "the certificate that the sealed-secrets controller serves"
+    found = kubeobjects.service(api, namespace, service)
+    if found is None or not found.ports:
+        raise CannotObserve(what, api.vantage.name, f"there is no Service {namespace}/{service} with a port")
+    port = found.ports[0].name or found.ports[0].port
+    path = f"/api/v1/namespaces/{namespace}/services/http:{service}:{port}/proxy/v1/cert.pem"
+    reply = api.request("GET", path, what=what)
+    data = getattr(reply, "data", None)
+    if not isinstance(data, bytes) or not data.startswith(b"-----BEGIN CERTIFICATE"):
+        said = data[:200].decode(errors="replace") if isinstance(data, bytes) else str(reply)
+        raise CannotObserve(what, api.vantage.name, said)
+    return certificates.read(data, what)
+
+
+def seal(certificate: bytes, namespace: str, name: str, value: bytes) -> str:
+    """Seal one value for the Secret of this name with a certificate (PEM); return base64.
+
+    Raises:
+        CannotObserve: the certificate has no RSA key.
+
+    """
+    try:
+        public = x509.load_pem_x509_certificate(certificate).public_key()
+    except ValueError as error:
+        raise CannotObserve("a sealing certificate", "this machine", str(error)) from error
+    if not isinstance(public, RSAPublicKey):
+        raise CannotObserve("a sealing certificate", "this machine", f"its key is {type(public).__name__}")
+    session = os.urandom(_SESSION_KEY)
+    wrapped = public.encrypt(session, _padding(f"{namespace}/{name}"))
+    sealed = len(wrapped).to_bytes(2, "big") + wrapped + AESGCM(session).encrypt(_NONCE, value, None)
+    return b64encode(sealed).decode()
+
+
+def unsealed(api: Api, key: bytes, selector: str = "") -> Mapping[str, Mapping[str, str]]:
+    """Return the digest of each value that a private key (PEM) decrypts, by "NAMESPACE/NAME" and key.
+
+    A value that the key does not decrypt has the digest "". Raises CannotObserve, also without an RSA key.
+    """
+    try:
+        private = certificates.private_key(key)
+    except (TypeError, ValueError) as error:  # the library's message may quote the key
+        raise CannotObserve("the sealing key", "this machine", type(error).__name__) from None
+    if not isinstance(private, RSAPrivateKey):
+        raise CannotObserve("the sealing key", "this machine", "it is not an RSA key")
+    return {
+        f"{item['metadata']['namespace']}/{item['metadata']['name']}": {
+            name: _digest(private, str(value), _scope(item))
+            for name, value in part(item, "spec", "encryptedData").items()
+        }
+        for item in api.list("the SealedSecrets", f"{GROUP}/sealedsecrets", labelSelector=selector)
+    }
+
+
+def _scope(item: JsonObject) -> str:
+    """Return what a value is bound to: nothing, its namespace, or its namespace and name."""
+    metadata, notes = item["metadata"], part(item, "metadata", "annotations")
+    if notes.get(f"{_SCOPE}cluster-wide") == "true":
+        return ""
+    wide = notes.get(f"{_SCOPE}namespace-wide") == "true"
+    return str(metadata["namespace"]) + ("" if wide else f"/{metadata['name']}")
+
+
+def _digest(private: RSAPrivateKey, sealed: str, scope: str) -> str:
+    try:
+        data = b64decode(sealed)
+        end = 2 + int.from_bytes(data[:2], "big")
+        session = private.decrypt(data[2:end], _padding(scope))
+        return digest(AESGCM(session).decrypt(_NONCE, data[end:], None))
+    except (ValueError, InvalidTag):
+        return ""
+
+
+def _padding(scope: str) -> padding.OAEP:
+    sha256 = hashes.SHA256()
+    return padding.OAEP(padding.MGF1(sha256), sha256, label=scope.encode())
+
+
+def _sealed_secret(item: JsonObject) -> SealedSecret:
+    metadata = part(item, "metadata")
+    synced = next((one for one in parts(item, "status", "conditions") if one.get("type") == "Synced"), None)
+    current = part(item, "status").get("observedGeneration", 0) >= metadata.get("generation", 0)
+    reason = "no condition Synced" if synced is None else str(synced.get("message") or "")
+    if synced is not None and not current:
+        reason = f"its latest version was not processed yet; {reason}"
+    return SealedSecret(
+        namespace=metadata["namespace"],
+        name=metadata["name"],
+        keys=frozenset(part(item, "spec", "encryptedData")),
+        decrypted=synced is not None and current and synced.get("status") == "True",
+        reason=reason,
+        undecryptable=current and _NO_KEY in reason,
+    )
+
+
+def _key(item: JsonObject) -> Key:
+    metadata, data = part(item, "metadata"), part(item, "data")
+    origin = f"the Secret {metadata.get('namespace', '')}/{metadata['name']}"
+    pair = [b64decode(data.get(key) or "") for key in ("tls.crt", "tls.key")]
+    return Key(
+        metadata["name"], certificates.read(pair[0], origin), certificates.public_key_of(pair[1], origin)
+    )

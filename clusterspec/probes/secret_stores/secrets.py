@@ -1,0 +1,185 @@
+"""The content of Secrets, as digests, and the pods and workloads that use them."""
+
+from __future__ import annotations
+
+from base64 import b64decode
+from collections.abc import Container, Mapping
+from dataclasses import dataclass, field, replace
+from datetime import datetime
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.digests import digest
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+
+if TYPE_CHECKING:
+    from clusterspec.probes.cluster.kubeapi import Api
+
+
+_RELOADER = "reloader.stakater.com"
+
+
+@dataclass(frozen=True, slots=True)
+class SecretDigests:
+    """A Secret without its values. digests: by key; "" for an empty value.
+
+    created: UTC. owner: "KIND/NAME" of the first owner reference, or "".
+    """
+
+    namespace: str
+    name: str
+    digests: Mapping[str, str] = field(repr=False)
+    owner: str = ""
+    created: datetime | None = field(default=None, compare=False)
+
+    def __str__(self) -> str:
+        empty = [key for key, value in self.digests.items() if not value]
+        why = f", of which empty: {', '.join(empty)}" if empty else ""
+        return f"Secret {self.namespace}/{self.name} with {', '.join(sorted(self.digests)) or 'nothing'}{why}"
+
+
+@dataclass(frozen=True, slots=True)
+class SecretUse:
+    """A pod that uses a Secret. started: UTC; None while no container runs."""
+
+    namespace: str
+    pod: str
+    secret: str
+    started: datetime | None = None
+
+    def __str__(self) -> str:
+        since = f"{self.started:%Y-%m-%d %H:%M:%S}" if self.started else "never"
+        return f"{self.namespace}/{self.pod}, started {since}, with {self.secret}"
+
+
+@dataclass(frozen=True, slots=True)
+class Consumer:
+    """A workload whose pods use Secrets. not_reloaded: those for which it is not annotated for Reloader."""
+
+    kind: str
+    namespace: str
+    name: str
+    secrets: frozenset[str]
+    not_reloaded: frozenset[str] = frozenset()
+
+    def only(self, secrets: Container[tuple[str, str]]) -> Consumer:
+        """Return it with only those of its Secrets that are in this set of (namespace, name)."""
+        kept = frozenset(one for one in self.secrets if (self.namespace, one) in secrets)
+        return replace(self, secrets=kept, not_reloaded=self.not_reloaded & kept)
+
+    def __str__(self) -> str:
+        why = (
+            f", not annotated for Reloader: {', '.join(sorted(self.not_reloaded))}"
+            if self.not_reloaded
+            else ""
+        )
+        return f"{self.kind} {self.namespace}/{self.name} with {', '.join(sorted(self.secrets))}{why}"
+
+
+def read(api: Api, namespace: str, name: str) -> SecretDigests | None:
+    """Return a Secret; None if it does not exist."""
+    path = f"/api/v1/namespaces/{namespace}/secrets/{name}"
+    found = api.get(f"the Secret {namespace}/{name}", path, optional=True)
+    return None if found is None else _secret(found)
+
+
+def read_all(api: Api, namespace: str = "", selector: str = "") -> tuple[SecretDigests, ...]:
+    """Return the Secrets of a namespace ("": of all), sorted; `selector` is a label selector."""
+    path = f"/api/v1/namespaces/{namespace}/secrets" if namespace else "/api/v1/secrets"
+    what = f"the Secrets of {namespace or 'all namespaces'}"
+    found = map(_secret, api.list(what, path, labelSelector=selector))
+    return tuple(sorted(found, key=lambda one: (one.namespace, one.name)))
+
+
+def keys(api: Api) -> Mapping[tuple[str, str], frozenset[str]]:
+    """Return the keys of all Secrets, by namespace and name. The server sends no value.
+
+    The keys are those in the record of which client wrote which field (managedFields).
+    """
+    return {
+        (one["metadata"]["namespace"], one["metadata"]["name"]): frozenset(
+            key.removeprefix("f:")
+            for writer in parts(one, "metadata", "managedFields")
+            for key in part(writer, "fieldsV1", "f:data")
+            if key.startswith("f:")
+        )
+        for one in api.list("the names of the Secrets", "/api/v1/secrets", metadata=True)
+    }
+
+
+def uses(api: Api) -> tuple[SecretUse, ...]:
+    """Return the running pods with Secrets in their environment or in a volume.
+
+    The kubelet updates the files of a volume, but a program may read them only at its start.
+    """
+    found: list[SecretUse] = []
+    for item in api.list("the pods of all namespaces", "/api/v1/pods"):
+        if part(item, "status").get("phase") == "Running":
+            metadata, started = part(item, "metadata"), _started(item)
+            used = sorted(_used(part(item, "spec")))
+            found += [SecretUse(metadata["namespace"], metadata["name"], secret, started) for secret in used]
+    return tuple(found)
+
+
+def consumers(api: Api) -> tuple[Consumer, ...]:
+    """Return the workloads of all namespaces whose pods use Secrets, sorted, without Jobs and those scaled to zero.
+
+    Reloader reads its annotations from the workload and from its pod template.
+    """
+    found: list[Consumer] = []
+    for kind in ("Deployment", "StatefulSet", "DaemonSet"):
+        for item in api.list(f"the {kind}s", f"/apis/apps/v1/{kind.lower()}s"):
+            metadata, template = part(item, "metadata"), part(item, "spec", "template")
+            used = _used(part(template, "spec"))
+            if used and part(item, "spec").get("replicas") != 0:
+                notes = {**part(metadata, "annotations"), **part(template, "metadata", "annotations")}
+                not_reloaded = frozenset(one for one in used if not _is_reloaded(notes, one))
+                place = metadata["namespace"], metadata["name"]
+                found.append(Consumer(kind, *place, frozenset(used), not_reloaded))
+    return tuple(sorted(found, key=lambda one: (one.namespace, one.kind, one.name)))
+
+
+def _is_reloaded(annotations: Mapping[str, str], secret: str) -> bool:
+    named = {one.strip() for one in annotations.get(f"secret.{_RELOADER}/reload", "").split(",")}
+    return secret in named or any(
+        annotations.get(one) == "true" for one in (f"{_RELOADER}/auto", f"secret.{_RELOADER}/auto")
+    )
+
+
+def _started(pod: JsonObject) -> datetime | None:
+    """Return when the oldest running container was started: its environment is from then."""
+    running = [
+        part(one, "state", "running").get("startedAt") for one in parts(pod, "status", "containerStatuses")
+    ]
+    moments = sorted(datetime.fromisoformat(one) for one in running if one)
+    return moments[0] if moments else None
+
+
+def _used(pod: JsonObject) -> set[str]:
+    """Return the Secrets that a pod specification refers to."""
+    containers = [*parts(pod, "containers"), *parts(pod, "initContainers")]
+    names = {
+        str(part(one, "valueFrom", "secretKeyRef").get("name", ""))
+        for each in containers
+        for one in parts(each, "env")
+    }
+    names |= {
+        str(part(one, "secretRef").get("name", "")) for each in containers for one in parts(each, "envFrom")
+    }
+    for volume in parts(pod, "volumes"):
+        names.add(str(part(volume, "secret").get("secretName", "")))
+        names |= {str(part(one, "secret").get("name", "")) for one in parts(volume, "projected", "sources")}
+    return names - {""}
+
+
+def _secret(item: JsonObject) -> SecretDigests:
+    metadata = part(item, "metadata")
+    owners = parts(metadata, "ownerReferences")
+    created = metadata.get("creationTimestamp")
+    values = {key: b64decode(value or "") for key, value in part(item, "data").items()}
+    return SecretDigests(
+        namespace=metadata.get("namespace", ""),
+        name=metadata["name"],
+        digests={key: digest(value) if value else "" for key, value in values.items()},
+        owner=f"{owners[0]['kind']}/{owners[0]['name']}" if owners else "",
+        created=datetime.fromisoformat(created) if created else None,
+    )

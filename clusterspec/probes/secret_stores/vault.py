@@ -1,0 +1,300 @@
+"""The state of servers with Vault's API (HashiCorp's Vault, OpenBao), their Raft peers and their secrets.
+
+hvac sends the requests from the vantage point. Each takes at most twice the client's timeout. Secrets are returned
+only as digests.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
+from datetime import datetime
+from enum import StrEnum
+from typing import TYPE_CHECKING, Any, TypeVar, cast
+
+import hvac
+import hvac.exceptions
+import requests
+
+from clusterspec.probes.digests import digest
+from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
+from clusterspec.probes.network.pools import Bounded
+from clusterspec.probes.outcomes import Malformed, NetworkFailure, TimedOut, classify
+from clusterspec.probes.web import http
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from clusterspec.probes.vantage import Vantage
+
+T = TypeVar("T")
+PORT = 8200
+_NOWHERE = "https://nowhere.invalid/"
+_hvac: Any = hvac
+_errors: Any = hvac.exceptions
+_STATUS: dict[Any, int] = {
+    _errors.InvalidRequest: 400,
+    _errors.Unauthorized: 401,
+    _errors.Forbidden: 403,
+    _errors.InvalidPath: 404,
+    _errors.RateLimitExceeded: 429,
+    _errors.InternalServerError: 500,
+    _errors.VaultNotInitialized: 501,
+    _errors.BadGateway: 502,
+    _errors.VaultDown: 503,
+}
+"""The HTTP status of each exception of hvac."""
+
+
+@dataclass(frozen=True, slots=True)
+class VaultClient:
+    """How Vault is reached.
+
+    url: "https://HOST:PORT". roots: PEM file of the trusted authorities; None for this machine's own.
+    token: the file of the token; None for anonymous requests. timeout: seconds.
+    """
+
+    vantage: Vantage
+    url: str
+    roots: Path | None = None
+    token: Path | None = None
+    timeout: float = 5.0
+
+
+@dataclass(frozen=True, slots=True)
+class VaultRefused(NetworkFailure):
+    """Vault answered with an error, for example because it is sealed. status: HTTP; 0 if unknown."""
+
+    status: int
+    reason: str = field(default="", compare=False)
+
+    def __str__(self) -> str:
+        return f"Vault refused ({self.status}): {self.reason}"
+
+
+class State(StrEnum):
+    """The state of a server."""
+
+    ACTIVE = "active"
+    STANDBY = "standby"
+    SEALED = "sealed"
+    UNINITIALIZED = "uninitialized"
+
+
+@dataclass(frozen=True, slots=True)
+class Member:
+    """A server, as it reports itself. since: when it became active, UTC; else None."""
+
+    name: str
+    state: State
+    version: str = field(default="", compare=False)
+    since: datetime | None = None
+
+    @property
+    def unsealed(self) -> bool:
+        """Whether it can decrypt its storage."""
+        return self.state in (State.ACTIVE, State.STANDBY)
+
+    def __str__(self) -> str:
+        since = f" since {self.since:%H:%M:%S}" if self.since else ""
+        return f"{self.name} is {self.state.value}{since}" + (f" ({self.version})" if self.version else "")
+
+
+@dataclass(frozen=True, slots=True)
+class Peer:
+    """A Raft peer, as the leader lists it. address: "HOST:PORT" for the other peers."""
+
+    id: str
+    address: str
+    voter: bool
+    leader: bool = False
+
+    def __str__(self) -> str:
+        role = "leads" if self.leader else "votes" if self.voter else "does not vote"
+        return f"{self.id} at {self.address} {role}"
+
+
+@dataclass(frozen=True, slots=True)
+class Logins:
+    """The enabled auth methods. kinds: by path, "kubernetes/": "kubernetes"."""
+
+    kinds: Mapping[str, str]
+
+    def __str__(self) -> str:
+        return ", ".join(f"{kind} at {path}" for path, kind in self.kinds.items()) or "none"
+
+
+@dataclass(frozen=True, slots=True)
+class KvSecret:
+    """One version of a secret in a KV engine, version 2. digests: by key. created: of this version, UTC."""
+
+    version: int
+    digests: Mapping[str, str] = field(repr=False)
+    created: datetime | None = field(default=None, compare=False)
+
+    def __str__(self) -> str:
+        return f"version {self.version} with {', '.join(sorted(self.digests)) or 'nothing'}"
+
+
+def ask(client: VaultClient, call: Callable[[Any], T]) -> T | NetworkFailure:
+    """Make one call of hvac's client; return its result or the failure.
+
+    Raises:
+        CannotObserve: as `Vantage.dial`.
+
+    """
+    token = client.token.read_text(encoding="utf-8").strip() if client.token else ""
+    with (
+        Bounded(client.vantage, 2 * client.timeout) as bounded,
+        http.session(bounded, verify=client.roots or True, timeout=client.timeout) as web,
+    ):
+        api = _hvac.Client(
+            url=client.url, token=token, session=web, timeout=client.timeout, allow_redirects=False
+        )
+        try:
+            reply = call(api)
+        except _errors.VaultError as error:
+            refused = VaultRefused(_STATUS.get(type(error), 0), _reason(text := str(error.text or "")))
+            # Vault's errors are JSON; a proxy's 404 is no missing secret.
+            return Malformed(str(refused)) if parsed(text.encode()) is None else refused
+        except (requests.RequestException, OSError) as error:
+            failure = TimedOut(client.timeout) if bounded.expired else classify(error, after=client.timeout)
+            if failure is None:
+                raise
+            return failure
+    if isinstance(reply, requests.Response) and reply.is_redirect:  # a standby server without a leader
+        return VaultRefused(
+            reply.status_code, f"redirected to {reply.headers.get('Location', 'another server')}"
+        )
+    return reply
+
+
+def _reason(text: str) -> str:
+    """Return the list "errors" of an answer as text."""
+    said = ", ".join(map(str, (parsed(text.encode()) or {}).get("errors") or ())) or text
+    return " ".join(said[:300].split()) or "no reason given"
+
+
+def member(client: VaultClient, name: str) -> Member | NetworkFailure:
+    """Return the state that a server reports. Needs no token and no other server."""
+    health = _json(client, lambda api: api.sys.read_health_status(method="GET"))
+    if isinstance(health, NetworkFailure):
+        return health
+    if "sealed" not in health:
+        return Malformed(f"not the health of a Vault: {str(health)[:200]}")
+    state, version = _state(health), str(health.get("version", ""))
+    if state is not State.ACTIVE:
+        return Member(name, state, version)
+    leader = _json(client, lambda api: api.sys.read_leader_status())
+    if isinstance(leader, NetworkFailure):
+        return leader
+    return Member(name, state, version, _moment(leader.get("active_time")))
+
+
+def _state(health: JsonObject) -> State:
+    if not health.get("initialized"):
+        return State.UNINITIALIZED
+    if health["sealed"]:
+        return State.SEALED
+    return State.STANDBY if health.get("standby") else State.ACTIVE
+
+
+def peers(client: VaultClient) -> tuple[Peer, ...] | NetworkFailure:
+    """Return the Raft peers, sorted by id. Needs a token."""
+    data = _data(client, lambda api: api.sys.read_raft_config())
+    if isinstance(data, NetworkFailure):
+        return data
+    found = (
+        Peer(str(one["node_id"]), str(one["address"]), bool(one.get("voter")), bool(one.get("leader")))
+        for one in parts(data, "config", "servers")
+    )
+    return tuple(sorted(found, key=lambda one: one.id))
+
+
+def engines(client: VaultClient) -> Mapping[str, str] | NetworkFailure:
+    """Return the secrets engines by path ("kv/": "kv version 2", "sys/": "system"). Needs a token."""
+    return _mounts(client, lambda api: api.sys.list_mounted_secrets_engines())
+
+
+def logins(client: VaultClient) -> Logins | NetworkFailure:
+    """Return the enabled auth methods. Needs a token."""
+    found = _mounts(client, lambda api: api.sys.list_auth_methods())
+    return found if isinstance(found, NetworkFailure) else Logins(found)
+
+
+def accepts_role(client: VaultClient, kind: str, path: str, role: str) -> bool | NetworkFailure:
+    """Tell whether an auth method ("kubernetes", "oidc") at this path has a role.
+
+    The login itself cannot succeed: it has no valid token or redirect URI. Vault names an unknown role in its error;
+    where the auth method is not enabled, it answers only "permission denied".
+    """
+    mount = path.strip("/")
+    reply = _data(
+        client,
+        (lambda api: api.auth.kubernetes.login(role, "no token", use_token=False, mount_point=mount))
+        if kind == "kubernetes"
+        else (lambda api: api.auth.jwt.oidc_authorization_url_request(role, _NOWHERE, path=mount)),
+    )
+    if not isinstance(reply, VaultRefused):
+        return reply if isinstance(reply, NetworkFailure) else True
+    if reply.status not in {_STATUS[_errors.InvalidRequest], _STATUS[_errors.Forbidden]}:
+        return reply
+    return f'"{role}"' not in reply.reason
+
+
+def read_secret(
+    client: VaultClient, mount: str, path: str, version: int | None = None
+) -> KvSecret | NetworkFailure | None:
+    """Return the latest or another version of a secret; None if it does not exist or was deleted."""
+    data = _data(
+        client,
+        lambda api: api.secrets.kv.v2.read_secret_version(
+            path, version=version, mount_point=mount.strip("/"), raise_on_deleted_version=True
+        ),
+    )
+    if isinstance(data, VaultRefused) and data.status == 404:  # noqa: PLR2004 - HTTP
+        return None
+    if isinstance(data, NetworkFailure):
+        return data
+    about = part(data, "metadata")
+    values = {key: digest(_text(value)) for key, value in part(data, "data").items()}
+    return KvSecret(int(about.get("version", 0)), values, _moment(about.get("created_time")))
+
+
+def _mounts(client: VaultClient, call: Callable[[Any], Any]) -> Mapping[str, str] | NetworkFailure:
+    data = _data(client, call)
+    if isinstance(data, NetworkFailure):
+        return data
+    return {path: _described(one) for path, one in sorted(data.items())}
+
+
+def _described(mount: JsonObject) -> str:
+    version = part(mount, "options").get("version")
+    return str(mount.get("type", "")) + (f" version {version}" if version else "")
+
+
+def _data(client: VaultClient, call: Callable[[Any], Any]) -> JsonObject | NetworkFailure:
+    """Return what an answer holds under "data"; every successful one has it."""
+    reply = _json(client, call)
+    if isinstance(reply, NetworkFailure):
+        return reply
+    return part(reply, "data") or Malformed(f"an answer without data: {', '.join(reply) or 'nothing'}")
+
+
+def _json(client: VaultClient, call: Callable[[Any], Any]) -> JsonObject | NetworkFailure:
+    """Return the JSON object of an answer of any status; hvac parses only status 200."""
+    reply = ask(client, call)
+    if isinstance(reply, NetworkFailure):
+        return reply
+    found = parsed(reply.content) if isinstance(reply, requests.Response) else reply
+    return cast("JsonObject", found) if isinstance(found, dict) else Malformed("not a JSON object")
+
+
+def _text(value: object) -> str:
+    """Return a value as External Secrets writes it into a Secret."""
+    return value if isinstance(value, str) else str(value)
+
+
+def _moment(text: str | None) -> datetime | None:
+    """Parse a time with nanoseconds; the year 0001 means never."""
+    return datetime.fromisoformat(text) if text and not text.startswith("0001") else None

@@ -1,0 +1,245 @@
+"""Vantage points: places where a probe runs programs and opens connections.
+
+A connection is an ordinary `socket.socket`, which ssl, urllib3 and dnspython can use.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import signal
+import socket
+import subprocess
+import time
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+from typing import TYPE_CHECKING, Protocol, runtime_checkable
+
+from clusterspec.probes.network import namespaces, relay
+from clusterspec.probes.outcomes import CannotObserve
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+_NETNS = Path("/run/netns")
+_LOGIN_ENVIRONMENT = (
+    "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+    "HOME=/root",
+)
+"""The environment of a login shell of root."""
+
+
+@dataclass(frozen=True, slots=True)
+class Completed:
+    """A program that has ended. `seconds` is not compared."""
+
+    argv: tuple[str, ...]
+    returncode: int
+    stdout: str
+    stderr: str
+    seconds: float = field(default=0.0, compare=False)
+
+    def __str__(self) -> str:
+        words = self.stderr.strip() or self.stdout.strip()
+        return f"`{' '.join(self.argv)}` ended with {self.returncode}" + (f": {words}" if words else "")
+
+
+class Vantage(Protocol):
+    """A place of observation."""
+
+    @property
+    def name(self) -> str:
+        """Its name in messages: "the operator's workstation"."""
+        ...
+
+    def run(self, argv: Sequence[str], *, timeout: float = 30.0, stdin: bytes | None = None) -> Completed:
+        """Run a program and wait for its end.
+
+        Raises:
+            CannotObserve: it could not start, or was killed after `timeout` seconds.
+
+        """
+        ...
+
+    def dial(self, host: str, port: int, *, timeout: float = 5.0) -> socket.socket:
+        """Open a TCP connection. The timeout in seconds also applies to later calls on the socket.
+
+        Raises:
+            OSError: the connection failed; `probes.outcomes.classify` returns the kind of failure.
+            CannotObserve: the vantage point does not exist.
+
+        """
+        ...
+
+
+@runtime_checkable
+class DatagramVantage(Protocol):
+    """A vantage point that can also send UDP."""
+
+    def dial_udp(self, host: str, port: int, *, timeout: float = 5.0) -> socket.socket:
+        """Return a connected UDP socket. Raises as `Vantage.dial` does."""
+        ...
+
+
+@dataclass(frozen=True, slots=True)
+class LocalVantage:
+    """The place of this process."""
+
+    name: str
+
+    def run(self, argv: Sequence[str], *, timeout: float = 30.0, stdin: bytes | None = None) -> Completed:
+        """See `Vantage.run`."""
+        return run(self.name, argv, timeout=timeout, stdin=stdin)
+
+    def dial(self, host: str, port: int, *, timeout: float = 5.0) -> socket.socket:
+        """See `Vantage.dial`."""
+        return namespaces.dial(None, host, port, socket.SOCK_STREAM, timeout)
+
+    def dial_udp(self, host: str, port: int, *, timeout: float = 5.0) -> socket.socket:
+        """See `DatagramVantage.dial_udp`."""
+        return namespaces.dial(None, host, port, socket.SOCK_DGRAM, timeout)
+
+
+@dataclass(frozen=True, slots=True)
+class NamespaceVantage:
+    """A named network namespace of this machine (`/run/netns/<namespace>`); needs root.
+
+    Files, processes and the resolver's configuration are those of this machine.
+
+    nameservers: addresses of name servers that are asked from the namespace, instead of this machine's resolver.
+    whole: the namespace belongs to a machine with its own PID 1, and programs run on that machine, as over ssh.
+    """
+
+    name: str
+    namespace: str
+    nameservers: tuple[str, ...] = ()
+    whole: bool = False
+
+    def run(self, argv: Sequence[str], *, timeout: float = 30.0, stdin: bytes | None = None) -> Completed:
+        """See `Vantage.run`. It uses `nsenter`, because `ip netns exec` remounts /sys."""
+        entered = (*self._prefix(argv), *argv)
+        done = run(self.name, entered, timeout=timeout, stdin=stdin, called=argv)
+        if done.returncode and done.stderr.startswith(("nsenter: ", "env: ")):
+            raise CannotObserve(f"`{' '.join(argv)}`", self.name, done.stderr.strip())
+        return done
+
+    def _prefix(self, argv: Sequence[str]) -> tuple[str, ...]:
+        place = _NETNS / self.namespace
+        if not self.whole:
+            return ("nsenter", f"--net={place}", "--")
+        pid = namespaces.first_process(place)
+        if pid is None:
+            raise CannotObserve(f"`{' '.join(argv)}`", self.name, "the machine is off")
+        return ("nsenter", "--target", str(pid), "--all", "--", "env", *_LOGIN_ENVIRONMENT)
+
+    def dial(self, host: str, port: int, *, timeout: float = 5.0) -> socket.socket:
+        """See `Vantage.dial`."""
+        return self._dial(host, port, socket.SOCK_STREAM, timeout)
+
+    def dial_udp(self, host: str, port: int, *, timeout: float = 5.0) -> socket.socket:
+        """See `DatagramVantage.dial_udp`."""
+        return self._dial(host, port, socket.SOCK_DGRAM, timeout)
+
+    def _dial(self, host: str, port: int, kind: socket.SocketKind, timeout: float) -> socket.socket:
+        place = _NETNS / self.namespace
+        try:
+            return namespaces.dial(place, host, port, kind, timeout, nameservers=self.nameservers)
+        except namespaces.CannotEnter as error:
+            raise CannotObserve(f"{host}:{port}", self.name, f"no way into its namespace: {error}") from None
+
+
+@dataclass(frozen=True, slots=True)
+class ExecVantage:
+    """A place where programs run by a prefix: `kubectl exec -i POD --`, `ssh HOST`.
+
+    joined: the prefix passes its arguments to a shell, as ssh does, and gets one quoted word.
+    The place needs a shell, and for `dial` also `nc` (BusyBox's or OpenBSD's), or an ssh server that forwards TCP.
+    `dial` times out if the resolver there is slow to answer that a name does not exist.
+    """
+
+    name: str
+    prefix: tuple[str, ...]
+    joined: bool = False
+
+    def run(self, argv: Sequence[str], *, timeout: float = 30.0, stdin: bytes | None = None) -> Completed:
+        """See `Vantage.run`. It also raises CannotObserve if the prefix fails."""
+        wrapped = relay.wrapped(self.prefix, argv, joined=self.joined)
+        done = run(self.name, wrapped, timeout=timeout, stdin=stdin, called=argv)
+        return replace(done, stderr=relay.unwrapped(done.returncode, done.stderr, argv, self.name))
+
+    def dial(self, host: str, port: int, *, timeout: float = 5.0) -> socket.socket:
+        """See `Vantage.dial`."""
+        return relay.dial(self.name, self.prefix, host, port, timeout)
+
+
+@dataclass(frozen=True, slots=True)
+class Limited:
+    """Another vantage point, where a program has at most `seconds`, whatever its caller allows."""
+
+    place: Vantage
+    seconds: float
+
+    @property
+    def name(self) -> str:
+        """That of the other vantage point."""
+        return self.place.name
+
+    def run(self, argv: Sequence[str], *, timeout: float = 30.0, stdin: bytes | None = None) -> Completed:
+        """Run a program with the shorter of the two limits."""
+        return self.place.run(argv, timeout=min(timeout, self.seconds), stdin=stdin)
+
+    def dial(self, host: str, port: int, *, timeout: float = 5.0) -> socket.socket:
+        """Open a TCP connection, with the caller's limit."""
+        return self.place.dial(host, port, timeout=timeout)
+
+
+def run(
+    vantage: str,
+    argv: Sequence[str],
+    *,
+    timeout: float,
+    stdin: bytes | None = None,
+    called: Sequence[str] | None = None,
+) -> Completed:
+    """Run a program here, and kill it and its children at the timeout. called: its command in messages.
+
+    Raises as `Vantage.run`.
+    """
+    began = time.monotonic()
+    called = tuple(called or argv)
+    what = f"`{' '.join(called)}`"
+    try:
+        process = subprocess.Popen(
+            argv,
+            stdin=subprocess.DEVNULL if stdin is None else subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.PIPE,
+            env=os.environ | {"LC_ALL": "C"},
+            start_new_session=True,
+        )
+    except OSError as error:
+        raise CannotObserve(what, vantage, str(error)) from error
+    with process:
+        try:
+            out, err = process.communicate(stdin, timeout=timeout)
+        except BaseException as error:
+            _end(process)
+            if isinstance(error, subprocess.TimeoutExpired):
+                why = f"it had not ended after {timeout:g} s"
+                raise CannotObserve(what, vantage, why) from error
+            raise
+    return Completed(called, process.returncode, _decoded(out), _decoded(err), time.monotonic() - began)
+
+
+def _end(process: subprocess.Popen[bytes]) -> None:
+    # The whole session, because a grandchild may keep the pipes open.
+    with contextlib.suppress(ProcessLookupError):
+        os.killpg(process.pid, signal.SIGKILL)
+    for pipe in (process.stdin, process.stdout, process.stderr):
+        if pipe is not None:
+            with contextlib.suppress(OSError):
+                pipe.close()
+
+
+def _decoded(data: bytes) -> str:
+    return data.decode(errors="replace")

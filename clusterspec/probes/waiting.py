@@ -1,0 +1,297 @@
+"""Waiting: observe repeatedly until a condition is true, and report the observations if it never is.
+
+`eventually` waits until a condition becomes true and stays true for a stated time; `holds` requires it from the first
+observation. A report lists only the observations that changed, with their times. What happens between two observations
+(`Patience.every`) is not seen.
+"""
+
+from __future__ import annotations
+
+import time
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Protocol, TypeVar
+
+from clusterspec.probes.describe import describe
+from clusterspec.probes.outcomes import CannotObserve
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+T = TypeVar("T")
+
+QUIET = 2.0
+"""Seconds before a wait reports progress."""
+REPEAT = 5.0
+"""After that, it reports every change, and at least once in so many seconds."""
+_CHANGES = 12
+"""The number of changes in a report; of a longer history, the first two and the latest."""
+
+
+@dataclass(frozen=True, slots=True)
+class Patience:
+    """How long to wait, in seconds.
+
+    within: the condition must become true within this time after the first observation. An observation that starts
+        in time counts, so a wait takes at most within + hold and the time of one observation.
+    every: the pause between observations.
+    hold: the condition must then stay true for this time; a false or failed observation restarts it.
+    """
+
+    within: float
+    every: float = 0.5
+    hold: float = 0.0
+
+    def __post_init__(self) -> None:
+        if self.within < 0 or self.every <= 0 or self.hold < 0:
+            raise ValueError(f"patience must have within >= 0, every > 0 and hold >= 0, in seconds: {self!r}")
+
+    def __str__(self) -> str:
+        return f"within {self.within:g} s" + (f", and then for {self.hold:g} s" if self.hold else "")
+
+
+class Clock(Protocol):
+    """A monotonic clock that can sleep."""
+
+    def now(self) -> float:
+        """Return the time in seconds since an arbitrary origin."""
+        ...
+
+    def sleep(self, seconds: float) -> None:
+        """Sleep for so many seconds."""
+        ...
+
+
+class _SystemClock:
+    def now(self) -> float:
+        return time.monotonic()
+
+    def sleep(self, seconds: float) -> None:
+        time.sleep(seconds)
+
+
+SYSTEM: Clock = _SystemClock()
+
+
+class Progress(Protocol):
+    """Receives the progress of a long wait; times in seconds."""
+
+    def __call__(self, expected: str, observed: object, elapsed: float, within: float) -> None:
+        """Receive the latest observation. `within` is the deadline, or the end of a hold that lasts beyond it."""
+        ...
+
+
+def _silent(expected: str, observed: object, elapsed: float, within: float) -> None:
+    """Report no progress."""
+
+
+SILENT: Progress = _silent
+
+
+def never(_value: object) -> str | None:
+    """Never give up early."""
+    return None
+
+
+@dataclass(frozen=True, slots=True)
+class Seen:
+    """An observation, and its time in seconds after the first one."""
+
+    at: float
+    value: object
+
+
+@dataclass(frozen=True, slots=True)
+class WaitReport:
+    """The observations of a wait. history: only those that changed; times in seconds."""
+
+    expected: str
+    patience: Patience
+    history: tuple[Seen, ...]
+    looks: int
+    elapsed: float
+    held: float = 0.0
+    gave_up: str | None = None
+
+    def __str__(self) -> str:
+        last = self.history[-1]
+        looks = "1 observation" if self.looks == 1 else f"{self.looks} observations"
+        lines = [
+            f"expected: {self.expected}, {self.patience}",
+            f"last observed: {describe(last.value)}",
+            f"  (from {last.at:.1f} s to {self.elapsed:.1f} s; {looks} in all)",
+        ]
+        if self.gave_up is not None:
+            lines.append(f"gave up early: {self.gave_up}")
+        if self.patience.hold and self.held:
+            lines.append(f"true for at most {self.held:.1f} s of {self.patience.hold:g} s")
+        elif self.patience.hold and len(self.history) > 1:
+            lines.append(f"never true, though expected for {self.patience.hold:g} s")
+        before = [f"  {seen.at:7.1f} s  {describe(seen.value, 300)}" for seen in self.history[:-1]]
+        if len(before) > _CHANGES:
+            before[2 : 2 - _CHANGES] = [f"        ...  {len(before) - _CHANGES} more changes"]
+        if before:
+            lines += ["before that:", *before]
+        return "\n".join(lines)
+
+
+class NeverHappened(AssertionError):
+    """The condition did not become true, or did not stay true (verdict `fail`)."""
+
+    def __init__(self, report: WaitReport) -> None:
+        super().__init__(report)
+        self.story = report
+        self.expected = report.expected
+        self.history = list(report.history)
+        self.held = report.held
+
+
+class NeverObserved(CannotObserve):
+    """The last observation of the wait failed, so that the state of the target is unknown (verdict `unknown`)."""
+
+    def __init__(self, report: WaitReport) -> None:
+        last = report.history[-1].value
+        if not isinstance(last, CannotObserve):
+            raise TypeError(f"the last observation did not fail: {last!r}")
+        super().__init__(last.what, last.vantage, last.because)
+        self.args = (report,)
+        self.story = report
+        self.expected = report.expected
+        self.history = list(report.history)
+        self.held = report.held
+
+    def __str__(self) -> str:
+        return str(self.story)
+
+
+def eventually(
+    observe: Callable[[], T],
+    until: Callable[[T], bool],
+    *,
+    expected: str,
+    patience: Patience,
+    hopeless: Callable[[T], str | None] = never,
+    clock: Clock = SYSTEM,
+    progress: Progress = SILENT,
+) -> T:
+    """Observe until the condition is true and has stayed true; return the last observation.
+
+    Args:
+        observe: returns one observation, in bounded time. After `CannotObserve` it is called again; any other
+            exception ends the wait.
+        until: the condition.
+        expected: the condition as text, for reports and progress ("5 of 5 nodes Ready").
+        patience: the time limits.
+        hopeless: returns why the condition can never become true, or None; called while it is false.
+        clock: the clock.
+        progress: receives observations after `QUIET` seconds.
+
+    Raises:
+        NeverHappened: the condition was false at the end.
+        NeverObserved: the last observation raised `CannotObserve`.
+
+    """
+    return _Wait(expected, patience, clock, progress).run(observe, until, hopeless)
+
+
+def holds(
+    observe: Callable[[], T],
+    until: Callable[[T], bool],
+    *,
+    expected: str,
+    patience: Patience,
+    clock: Clock = SYSTEM,
+    progress: Progress = SILENT,
+) -> T:
+    """Observe for `patience.hold` seconds and require the condition each time; return the last observation.
+
+    The first false observation fails. `CannotObserve` restarts the hold, until `patience.within` is over. Raises as
+    `eventually`.
+    """
+
+    def broken(_value: T) -> str | None:
+        return "it must be true from the first observation on"
+
+    return _Wait(expected, patience, clock, progress).run(observe, until, broken)
+
+
+class _Wait:
+    """The state of one wait."""
+
+    def __init__(self, expected: str, patience: Patience, clock: Clock, progress: Progress) -> None:
+        self.expected = expected
+        self.patience = patience
+        self.clock = clock
+        self.progress = progress
+        self.start = clock.now()
+        self.history: list[Seen] = []
+        self.looks = 0
+        self.held = 0.0
+        self.end = patience.within  # or the end of the current hold
+        self.reported: Seen | None = None
+        self.reported_at = 0.0
+
+    def run(
+        self, observe: Callable[[], T], until: Callable[[T], bool], hopeless: Callable[[T], str | None]
+    ) -> T:
+        since: float | None = None  # the end of the first observation of this hold
+        while True:
+            began = self._elapsed()
+            try:
+                value = observe()
+            except CannotObserve as unseen:
+                self._record(began, unseen)
+                since = None
+            else:
+                self._record(began, value)
+                if until(value):
+                    since = self._elapsed() if since is None else since
+                    self.held = max(self.held, began - since)
+                    # Written as a sum, like the end of the pause below: a difference may round to less than hold.
+                    if began >= since + self.patience.hold or not self.patience.hold:
+                        return value
+                else:
+                    since = None
+                    reason = hopeless(value)
+                    if reason is not None:
+                        raise NeverHappened(self._report(reason))
+            if since is None and self._elapsed() >= self.patience.within:
+                raise self._failure()
+            self.end = self.patience.within if since is None else since + self.patience.hold
+            self._pause(min(self._elapsed() + self.patience.every, self.end))
+
+    def _elapsed(self) -> float:
+        return self.clock.now() - self.start
+
+    def _record(self, at: float, value: object) -> None:
+        self.looks += 1
+        if not self.history or self.history[-1].value != value:
+            self.history.append(Seen(at, value))
+        self._progress()
+
+    def _progress(self) -> None:
+        elapsed, last = self._elapsed(), self.history[-1]
+        if elapsed >= QUIET and (last is not self.reported or elapsed - self.reported_at >= REPEAT):
+            self.reported, self.reported_at = last, elapsed
+            self.progress(self.expected, last.value, elapsed, max(self.end, self.patience.within))
+
+    def _pause(self, until: float) -> None:
+        """Sleep, and report progress in long pauses."""
+        while (left := until - self._elapsed()) > 0:
+            due = self.reported_at + REPEAT if self.reported else QUIET
+            self.clock.sleep(max(min(left, due - self._elapsed()), 0.001))
+            self._progress()
+
+    def _report(self, gave_up: str | None = None) -> WaitReport:
+        return WaitReport(
+            self.expected,
+            self.patience,
+            tuple(self.history),
+            self.looks,
+            self._elapsed(),
+            self.held,
+            gave_up,
+        )
+
+    def _failure(self) -> NeverHappened | NeverObserved:
+        unseen = isinstance(self.history[-1].value, CannotObserve)
+        return NeverObserved(self._report()) if unseen else NeverHappened(self._report())

@@ -1,0 +1,24 @@
+"""Anonymous requests."""
+
+from __future__ import annotations
+
+import warnings
+from typing import TYPE_CHECKING
+
+from urllib3.exceptions import InsecureRequestWarning
+
+from clusterspec.probes.web import http
+
+if TYPE_CHECKING:
+    from clusterspec.probes.outcomes import NetworkFailure
+    from clusterspec.probes.vantage import Vantage
+
+
+def get(vantage: Vantage, url: str, *, timeout: float = 10.0) -> http.Response | NetworkFailure:
+    """Send a GET over HTTPS, without credentials and without verifying the server's certificate.
+
+    A kubelet's certificate may be self-signed, and the request contains no secret.
+    """
+    with warnings.catch_warnings():
+        warnings.simplefilter("ignore", InsecureRequestWarning)
+        return http.get(vantage, url, verify=False, timeout=timeout)

@@ -1,0 +1,72 @@
+"""What an anonymous client receives from a website: content, or a demand for a login."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from http import HTTPStatus
+from typing import TYPE_CHECKING
+from urllib.parse import urljoin, urlsplit
+
+from clusterspec.probes.outcomes import Malformed, NetworkFailure
+from clusterspec.probes.web import anonymous
+from clusterspec.probes.web.http import REDIRECTS, Response
+
+if TYPE_CHECKING:
+    from clusterspec.probes.vantage import Vantage
+
+_HOPS = 5
+_REJECTED = frozenset({HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN})
+_PASSWORD = re.compile(rb"""<input\b[^>]*\btype\s*=\s*["']?password\b""", re.IGNORECASE)
+_LOGIN = re.compile(r"/(?:log|sign)[-_]?in(?:/|$)", re.IGNORECASE)
+
+
+@dataclass(frozen=True, slots=True)
+class Visit:
+    """The answer to an anonymous request.
+
+    host, path: as requested. status: of the last answer, after redirects within the host. asks: how it asked for a
+    login; "" if it did not.
+    """
+
+    host: str
+    path: str
+    status: int
+    asks: str = ""
+
+    @property
+    def served(self) -> bool:
+        """Whether the application answered without a login. An error of a server shows nothing of it."""
+        return not self.asks and self.status < HTTPStatus.INTERNAL_SERVER_ERROR
+
+    def __str__(self) -> str:
+        answer = f"HTTP {self.status}" + (f", {self.asks}" if self.asks else " without a login")
+        return f"{self.host}{self.path}: {answer}"
+
+
+def visit(vantage: Vantage, host: str, path: str) -> Visit | NetworkFailure:
+    """Request a path of a website without cookies; take at most 25 s.
+
+    A redirect to another host is a demand for a login: the identity provider's, or one that leads there. It shows
+    nothing of the application.
+    """
+    url = f"https://{host}{path}"
+    for _ in range(_HOPS):
+        answer = anonymous.get(vantage, url, timeout=5.0)
+        if not isinstance(answer, Response):
+            return answer
+        if answer.status not in REDIRECTS or "location" not in answer.headers:
+            return Visit(host, path, answer.status, _asks(url, answer))
+        url = urljoin(url, answer.headers["location"])
+        if (other := urlsplit(url).hostname) != host:
+            return Visit(host, path, answer.status, f"a redirect to {other}")
+    return Malformed(f"more than {_HOPS} redirects")
+
+
+def _asks(url: str, answer: Response) -> str:
+    if answer.status in _REJECTED:
+        return "a rejection"
+    page = answer.status == HTTPStatus.OK and (
+        _LOGIN.search(urlsplit(url).path) or _PASSWORD.search(answer.body)
+    )
+    return "a login page" if page else ""

@@ -1,0 +1,157 @@
+"""HTTP requests from a vantage point."""
+
+from __future__ import annotations
+
+import json
+import time
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any
+
+import requests
+from requests.adapters import HTTPAdapter
+
+from clusterspec.probes.describe import describe
+from clusterspec.probes.network.pools import Bounded, dial_from
+from clusterspec.probes.outcomes import Malformed, NetworkFailure, TimedOut, classify
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from requests.cookies import RequestsCookieJar
+
+    from clusterspec.probes.vantage import Vantage
+
+_NO_HEADERS: Mapping[str, str] = {}
+REDIRECTS = frozenset({301, 302, 303, 307, 308})
+"""The statuses by which a server names another location."""
+
+
+@dataclass(frozen=True, slots=True)
+class Response:
+    """A response with any status.
+
+    headers: with names in lower case; not compared, since most responses differ in their Date. body: decoded.
+    peer: "address:port" of the server; None through a relay.
+    """
+
+    status: int
+    headers: Mapping[str, str] = field(default_factory=dict[str, str], compare=False)
+    body: bytes = b""
+    seconds: float = field(default=0.0, compare=False)
+    peer: str | None = None
+
+    @property
+    def text(self) -> str:
+        """The body as text, with replacement characters."""
+        return self.body.decode(errors="replace")
+
+    @property
+    def port(self) -> int | None:
+        """The port of the server; None through a relay."""
+        return None if self.peer is None else int(self.peer.rpartition(":")[2])
+
+    def json(self) -> Any:
+        """Return the body as JSON. Raises ValueError."""
+        return json.loads(self.body)
+
+    def __str__(self) -> str:
+        start = " ".join(self.text[:200].split())
+        return f"HTTP {self.status} from {self.peer or 'the peer'}" + (
+            f": {describe(start, 120)}" if start else ""
+        )
+
+
+class _Adapter(HTTPAdapter):
+    """Connects from the vantage point, without retries, and always with a timeout."""
+
+    def __init__(self, vantage: Vantage, timeout: float) -> None:
+        super().__init__(max_retries=0)
+        self._timeout = timeout
+        dial_from(self.poolmanager, vantage, reuse=True)
+
+    def send(self, request: requests.PreparedRequest, *args: Any, **kwargs: Any) -> requests.Response:
+        kwargs["timeout"] = kwargs.get("timeout") or self._timeout  # requests has no default timeout
+        return super().send(request, *args, **kwargs)
+
+
+def session(
+    vantage: Vantage,
+    *,
+    verify: bool | Path = True,
+    cert: tuple[Path, Path] | None = None,
+    timeout: float = 10.0,
+) -> requests.Session:
+    """Return a requests session whose connections start at the vantage point.
+
+    It ignores the environment (proxies, .netrc, CA bundles) and does not retry.
+
+    Args:
+        vantage: the source of the connections.
+        verify: whether to verify certificates, or a PEM file of trusted CA certificates.
+        cert: PEM files of a client certificate and its key.
+        timeout: seconds for each connect and each read.
+
+    """
+    made = requests.Session()
+    made.trust_env = False
+    made.verify = verify if isinstance(verify, bool) else str(verify)
+    if cert is not None:
+        made.cert = (str(cert[0]), str(cert[1]))
+    for scheme in ("http://", "https://"):
+        made.mount(scheme, _Adapter(vantage, timeout))
+    return made
+
+
+def get(
+    vantage: Vantage,
+    url: str,
+    *,
+    verify: bool | Path = True,
+    headers: Mapping[str, str] = _NO_HEADERS,
+    timeout: float = 10.0,
+) -> Response | NetworkFailure:
+    """Send one GET request. See `request`."""
+    return request(vantage, "GET", url, verify=verify, headers=headers, timeout=timeout)
+
+
+def request(
+    vantage: Vantage,
+    method: str,
+    url: str,
+    *,
+    verify: bool | Path = True,
+    cert: tuple[Path, Path] | None = None,
+    headers: Mapping[str, str] = _NO_HEADERS,
+    body: bytes | None = None,
+    timeout: float = 10.0,
+    jar: RequestsCookieJar | None = None,
+) -> Response | NetworkFailure:
+    """Send one request and read the whole response within `timeout` seconds. Redirects are not followed.
+
+    jar: the cookies to send, updated by the response. Raises CannotObserve as `Vantage.dial`.
+    """
+    began = time.monotonic()
+    with (
+        Bounded(vantage, timeout) as bounded,
+        session(bounded, verify=verify, cert=cert, timeout=timeout) as web,
+    ):
+        if jar is not None:
+            web.cookies = jar
+        try:
+            # `Connection: close` ends a response without a length, and leaves no connection open.
+            sent = {"Connection": "close", **headers}
+            reply = web.request(method, url, headers=sent, data=body, allow_redirects=False)
+        except (requests.RequestException, OSError) as error:
+            if bounded.expired:
+                return TimedOut(timeout)
+            failure = classify(error, after=timeout)
+            if failure is None and isinstance(error, requests.exceptions.ContentDecodingError):
+                failure = Malformed(str(error))
+            if failure is None:
+                raise
+            return failure
+        if bounded.expired:  # http.client accepts truncated headers, so the response may look complete
+            return TimedOut(timeout)
+        lowered = {name.lower(): value for name, value in reply.headers.items()}
+        return Response(reply.status_code, lowered, reply.content, time.monotonic() - began, bounded.peer)

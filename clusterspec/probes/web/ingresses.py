@@ -1,0 +1,135 @@
+"""Ingresses and IngressClasses."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+
+if TYPE_CHECKING:
+    from clusterspec.probes.cluster.kubeapi import Api
+
+_GROUP = "/apis/networking.k8s.io/v1"
+_DEFAULT = "ingressclass.kubernetes.io/is-default-class"
+_OLD_CLASS = "kubernetes.io/ingress.class"
+_FILTERS = ("whitelist-source-range", "allowlist-source-range", "denylist-source-range")
+_LOGINS = ("/auth-url", "/auth-type")
+_ISSUERS = ("cert-manager.io/cluster-issuer", "cert-manager.io/issuer")
+
+
+@dataclass(frozen=True, slots=True)
+class Ingress:
+    """An Ingress.
+
+    hosts: of its rules, in order, without "". tls: the name of the Secret with the certificate, by host.
+    class_name: "" if it names none, and so belongs to the default class. issuer: of cert-manager, "" for none.
+    addresses: of the load balancer, from its status. rootless: the hosts for which it has other paths than "/".
+    paths: its rules, as "HOST/PATH". filtered: it accepts or rejects clients by their addresses. authenticated: the
+    ingress controller requires a login, by forward authentication or a password.
+    """
+
+    namespace: str
+    name: str
+    hosts: tuple[str, ...]
+    class_name: str = ""
+    tls: Mapping[str, str] = field(default_factory=dict[str, str])
+    issuer: str = ""
+    addresses: tuple[str, ...] = ()
+    rootless: tuple[str, ...] = ()
+    paths: tuple[str, ...] = ()
+    filtered: bool = False
+    authenticated: bool = False
+
+    def covers(self, host: str) -> bool:
+        """Return whether it has TLS for a host, perhaps by a wildcard for its first label."""
+        return not {host, f"*.{host.partition('.')[2]}"}.isdisjoint(self.tls)
+
+    def routes(self, host: str, path: str) -> bool:
+        """Return whether one of its rules has this path of a host, or a path above it."""
+        return any(f"{host}{path}/".startswith(f"{one.rstrip('/')}/") for one in self.paths)
+
+    def __str__(self) -> str:
+        return f"{self.namespace}/{self.name} for {', '.join(self.hosts) or 'no host'}"
+
+
+@dataclass(frozen=True, slots=True)
+class IngressClass:
+    """An IngressClass. default: Ingresses that name no class belong to it."""
+
+    name: str
+    controller: str
+    default: bool
+
+    def __str__(self) -> str:
+        return f"{self.name} by {self.controller}" + (", the default" if self.default else "")
+
+
+def ingresses(api: Api, namespace: str = "", selector: str = "") -> tuple[Ingress, ...]:
+    """Return the Ingresses of a namespace ("": of all), sorted. selector: a label selector."""
+    path = f"{_GROUP}/namespaces/{namespace}/ingresses" if namespace else f"{_GROUP}/ingresses"
+    found = api.list(f"the ingresses of {namespace or 'all namespaces'}", path, labelSelector=selector)
+    return tuple(sorted(map(_ingress, found), key=lambda one: (one.namespace, one.name)))
+
+
+def classes(api: Api) -> tuple[IngressClass, ...]:
+    """Return the IngressClasses, sorted by name."""
+    found = api.list("the ingress classes", f"{_GROUP}/ingressclasses")
+    return tuple(sorted(map(ingress_class, found), key=lambda one: one.name))
+
+
+def without_secret(api: Api, among: Iterable[Ingress]) -> Mapping[str, str]:
+    """Return the hosts whose TLS Secret does not exist, each with that Secret as "NAMESPACE/NAME"."""
+    named = {host: (each.namespace, secret) for each in among for host, secret in each.tls.items() if secret}
+    missing = {
+        (space, name)
+        for space, name in sorted(set(named.values()))
+        if api.get(f"Secret {space}/{name}", f"/api/v1/namespaces/{space}/secrets/{name}", optional=True)
+        is None
+    }
+    return {host: "/".join(secret) for host, secret in named.items() if secret in missing}
+
+
+def _ingress(item: JsonObject) -> Ingress:
+    metadata, spec = part(item, "metadata"), part(item, "spec")
+    annotations = part(metadata, "annotations")
+    tls = {host: one.get("secretName") or "" for one in parts(spec, "tls") for host in one.get("hosts") or ()}
+    status = parts(item, "status", "loadBalancer", "ingress")
+    return Ingress(
+        namespace=metadata["namespace"],
+        name=metadata["name"],
+        hosts=tuple(rule["host"] for rule in parts(spec, "rules") if rule.get("host")),
+        class_name=spec.get("ingressClassName") or annotations.get(_OLD_CLASS) or "",
+        tls=tls,
+        issuer=next((annotations[key] for key in _ISSUERS if key in annotations), ""),
+        addresses=tuple(sorted(one.get("ip") or one.get("hostname", "") for one in status)),
+        rootless=tuple(rule["host"] for rule in parts(spec, "rules") if rule.get("host") and _rootless(rule)),
+        paths=tuple(
+            f"{rule.get('host', '')}{one.get('path') or '/'}"
+            for rule in parts(spec, "rules")
+            for one in parts(rule, "http", "paths")
+        ),
+        filtered=any(key.endswith(_FILTERS) for key in annotations),
+        authenticated=any(
+            key.endswith(_LOGINS) or _by_middleware(key, annotations[key]) for key in annotations
+        ),
+    )
+
+
+def _by_middleware(key: str, value: str) -> bool:
+    """Return whether an annotation names a middleware of Traefik with "auth" in its name."""
+    return key.endswith("/router.middlewares") and "auth" in value.lower()
+
+
+def _rootless(rule: JsonObject) -> bool:
+    """Return whether no path of a rule is "/", or the beginning of a regular expression for all paths."""
+    paths = [one.get("path") or "/" for one in parts(rule, "http", "paths")]
+    return bool(paths) and not any(path == "/" or path.startswith("/(") for path in paths)
+
+
+def ingress_class(item: JsonObject) -> IngressClass:
+    """Return the IngressClass of an API object."""
+    metadata = part(item, "metadata")
+    default = part(metadata, "annotations").get(_DEFAULT) == "true"
+    return IngressClass(metadata["name"], part(item, "spec").get("controller", ""), default)

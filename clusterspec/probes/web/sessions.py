@@ -1,0 +1,139 @@
+"""What an HTTPS client needs besides an answer: large requests, and connections that stay open while idle."""
+
+from __future__ import annotations
+
+import re
+import ssl
+from contextlib import ExitStack, contextmanager
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.outcomes import Malformed, NetworkFailure, classify
+from clusterspec.probes.pki.tls import trusting
+
+if TYPE_CHECKING:
+    from collections.abc import Generator
+    from pathlib import Path
+
+    from clusterspec.probes.vantage import Vantage
+
+_PORT = 443
+_TOO_LARGE = 413
+_BROKEN = 500
+_STATUS = re.compile(rb"HTTP/1\.\d (\d{3})\b")
+_LINE = 1000
+_AWAITED = 10.0
+"""Seconds in which a proxy answers an announced size; it needs no byte of the body."""
+
+
+@dataclass(frozen=True, slots=True)
+class Announced:
+    """The first answer to a request with `Expect: 100-continue`, which a proxy sends before it reads the body."""
+
+    status: int
+
+    @property
+    def accepted(self) -> bool:
+        """Whether the server, or the application behind it, takes a body of this size."""
+        return not self.too_large and self.status < _BROKEN
+
+    @property
+    def too_large(self) -> bool:
+        """Whether the request was rejected because of its size."""
+        return self.status == _TOO_LARGE
+
+    def __str__(self) -> str:
+        return f"HTTP {self.status}"
+
+
+@dataclass(frozen=True, slots=True)
+class Idle:
+    """An idle connection. closed: its peer has closed it."""
+
+    closed: bool = False
+
+    def __str__(self) -> str:
+        return "closed by its peer" if self.closed else "open"
+
+
+class Session:
+    """An open TLS connection to a website."""
+
+    def __init__(self, host: str, secure: ssl.SSLSocket) -> None:
+        self.host = host
+        self.secure = secure
+
+    def idle(self) -> Idle:
+        """Return whether the connection is still open, while nothing is sent."""
+        self.secure.settimeout(0.01)
+        try:
+            return Idle(self.secure.recv(1) == b"")
+        except (TimeoutError, ssl.SSLWantReadError):
+            return Idle()
+        except OSError:
+            return Idle(closed=True)
+
+    def announce(self, size: int) -> Announced | NetworkFailure:
+        """Announce a POST with so many bytes, and return the first answer. No byte of it is sent."""
+        self.secure.settimeout(_AWAITED)
+        try:
+            self.secure.sendall(
+                _request("POST", self.host, f"Content-Length: {size}", "Expect: 100-continue")
+            )
+            status = _answer(self.secure)
+        except (OSError, EOFError) as error:
+            return _failure(error, _AWAITED)
+        return status if isinstance(status, NetworkFailure) else Announced(status)
+
+    def status(self, timeout: float = 10.0) -> int | NetworkFailure:
+        """Send a GET for "/" on this connection, and return the status of the answer."""
+        self.secure.settimeout(timeout)
+        try:
+            self.secure.sendall(_request("GET", self.host, "Connection: close"))
+            return _answer(self.secure)
+        except (OSError, EOFError) as error:
+            return _failure(error, timeout)
+
+
+@contextmanager
+def session(
+    vantage: Vantage, host: str, roots: Path | None
+) -> Generator[Session | NetworkFailure, None, None]:
+    """Open a connection to a website. roots: as for `ssl`. Raises CannotObserve as `Vantage.dial`."""
+    context = trusting(roots)
+    with ExitStack() as opened:
+        try:
+            plain = opened.enter_context(vantage.dial(host, _PORT, timeout=10.0))
+            secure = opened.enter_context(context.wrap_socket(plain, server_hostname=host))
+        except OSError as error:
+            yield _failure(error, 10.0)
+        else:
+            yield Session(host, secure)
+
+
+def announce(vantage: Vantage, host: str, size: int, roots: Path | None) -> Announced | NetworkFailure:
+    """Announce a POST with so many bytes to a website, as `Session.announce`."""
+    with session(vantage, host, roots) as opened:
+        return opened if isinstance(opened, NetworkFailure) else opened.announce(size)
+
+
+def _request(method: str, host: str, *headers: str) -> bytes:
+    return "\r\n".join([f"{method} / HTTP/1.1", f"Host: {host}", *headers, "", ""]).encode()
+
+
+def _answer(secure: ssl.SSLSocket) -> int | NetworkFailure:
+    """Return the status of the next response. Raises EOFError if the peer closes the connection before."""
+    line = b""
+    while not line.endswith(b"\n"):
+        if len(line) > _LINE or not (more := secure.recv(1)):
+            raise EOFError
+        line += more
+    found = _STATUS.match(line)
+    return int(found[1]) if found else Malformed(f"not a response: {line[:40]!r}")
+
+
+def _failure(error: Exception, after: float) -> NetworkFailure:
+    failure = classify(error, after=after)
+    if failure is None:
+        raise error
+    return failure

@@ -1,0 +1,1 @@
+"""Workloads: their rollouts, restarts, images and dependencies."""

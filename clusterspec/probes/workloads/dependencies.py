@@ -1,0 +1,208 @@
+"""The dependencies of workloads at their start, through Secrets and the objects that create these.
+
+A workload needs the non-optional Secrets of its pods. A Secret needs the ExternalSecret, Certificate or SealedSecret
+that creates it. Each of these needs its operator, an ExternalSecret also its store with the servers behind it, and a
+Certificate its issuer. Objects are named "KIND NAMESPACE/NAME", or "KIND NAME" without a namespace.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from graphlib import CycleError, TopologicalSorter
+from typing import TYPE_CHECKING, Any, cast
+from urllib.parse import urlsplit
+
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+
+if TYPE_CHECKING:
+    from clusterspec.probes.cluster.kubeapi import Api
+
+Edges = Iterator[tuple[str, str]]
+_WORKLOADS = {"Deployment": "deployments", "DaemonSet": "daemonsets", "StatefulSet": "statefulsets"}
+_CREATORS = {
+    "Certificate": ("cert-manager.io", "certificates", "cert-manager"),
+    "ExternalSecret": ("external-secrets.io", "externalsecrets", "external-secrets"),
+    "SealedSecret": ("bitnami.com", "sealedsecrets", "sealed-secrets"),
+}
+"""The kinds that create Secrets: API group, plural, and their operator's service in the inventory."""
+
+
+@dataclass(frozen=True, slots=True)
+class Needs:
+    """The direct dependencies of each object, by name."""
+
+    of: Mapping[str, frozenset[str]]
+
+    @property
+    def cycle(self) -> tuple[str, ...]:
+        """The objects of one cycle, in order, with the first one again at the end; empty without a cycle."""
+        try:
+            TopologicalSorter(self.of).prepare()
+        except CycleError as error:
+            return tuple(reversed(error.args[1]))
+        return ()
+
+    def workloads(self, namespace: str) -> tuple[str, ...]:
+        """Return the workloads of a namespace that have dependencies, sorted."""
+        starts = tuple(f"{kind} {namespace}/" for kind in _WORKLOADS)
+        return tuple(sorted(one for one in self.of if one.startswith(starts)))
+
+    def reach(self, start: str) -> frozenset[str]:
+        """Return the direct and indirect dependencies of an object."""
+        found: set[str] = set()
+        ahead = [start]
+        while ahead:
+            new = self.of.get(ahead.pop(), frozenset()) - found
+            found |= new
+            ahead += new
+        return frozenset(found)
+
+    def __str__(self) -> str:
+        cycle = " needs ".join(self.cycle) or "no cycle"
+        return f"{sum(map(len, self.of.values()))} dependencies of {len(self.of)} objects: {cycle}"
+
+
+def needs(api: Api, namespaces: Mapping[str, str]) -> Needs:
+    """Return all dependencies. namespaces: of the operators, by their services' names in the inventory."""
+    workloads = [
+        (kind, item)
+        for kind, plural in _WORKLOADS.items()
+        for item in api.list(f"the {plural}", f"/apis/apps/v1/{plural}")
+    ]
+    found: defaultdict[str, set[str]] = defaultdict(set)
+    for edges in (
+        _of_workloads(workloads),
+        _of_creators(api, workloads, namespaces),
+        _of_stores(api, workloads),
+        _of_issuers(api),
+    ):
+        for name, needed in edges:
+            found[name].add(needed)
+    return Needs({name: frozenset(needed) for name, needed in found.items()})
+
+
+def _of_workloads(workloads: list[tuple[str, JsonObject]]) -> Edges:
+    for kind, item in workloads:
+        for secret in _required(part(item, "spec", "template", "spec")):
+            yield _name(kind, item), f"Secret {part(item, 'metadata')['namespace']}/{secret}"
+
+
+def _required(template: JsonObject) -> Iterator[str]:
+    """Yield the names of the Secrets that a pod needs to start."""
+    for container in (*parts(template, "initContainers"), *parts(template, "containers")):
+        references = [part(each, "valueFrom", "secretKeyRef") for each in parts(container, "env")]
+        references += [part(each, "secretRef") for each in parts(container, "envFrom")]
+        yield from (str(one["name"]) for one in references if one.get("name") and not one.get("optional"))
+    for volume in parts(template, "volumes"):
+        whole = part(volume, "secret")
+        if whole and not whole.get("optional"):
+            yield str(whole["secretName"])
+        projected = (part(one, "secret") for one in parts(volume, "projected", "sources"))
+        yield from (str(one["name"]) for one in projected if one.get("name") and not one.get("optional"))
+
+
+def _of_creators(api: Api, workloads: list[tuple[str, JsonObject]], namespaces: Mapping[str, str]) -> Edges:
+    for kind, (group, plural, service) in _CREATORS.items():
+        operators = [
+            _name(of, item)
+            for of, item in workloads
+            if part(item, "metadata")["namespace"] == namespaces.get(service)
+            and part(item, "metadata")["name"].startswith(service)
+        ]
+        for item in _all(api, group, plural):
+            creator, namespace = _name(kind, item), part(item, "metadata")["namespace"]
+            yield f"Secret {namespace}/{_created(kind, item)}", creator
+            yield from ((creator, operator) for operator in operators)
+            yield from ((creator, source) for source in _sources(kind, item))
+
+
+def _created(kind: str, item: JsonObject) -> str:
+    name = str(part(item, "metadata")["name"])
+    names = {
+        "Certificate": part(item, "spec").get("secretName"),
+        "ExternalSecret": part(item, "spec", "target").get("name"),
+    }
+    return str(names.get(kind) or name)
+
+
+def _sources(kind: str, item: JsonObject) -> Iterator[str]:
+    namespace, spec = part(item, "metadata")["namespace"], part(item, "spec")
+    reference = part(spec, {"Certificate": "issuerRef", "ExternalSecret": "secretStoreRef"}.get(kind, ""))
+    if reference.get("name"):
+        of = reference.get("kind") or {"Certificate": "Issuer"}.get(kind, "SecretStore")
+        yield f"{of} {reference['name'] if of.startswith('Cluster') else f'{namespace}/' + reference['name']}"
+
+
+def _of_stores(api: Api, workloads: list[tuple[str, JsonObject]]) -> Edges:
+    services = {
+        (part(one, "metadata")["namespace"], part(one, "metadata")["name"]): one
+        for one in api.list("the services", "/api/v1/services")
+    }
+    for kind, plural in (("ClusterSecretStore", "clustersecretstores"), ("SecretStore", "secretstores")):
+        for item in _all(api, "external-secrets.io", plural):
+            vault = part(item, "spec", "provider", "vault")
+            name, _, rest = (urlsplit(str(vault.get("server") or "")).hostname or "").partition(".")
+            service = services.get((rest.partition(".")[0], name))
+            yield from (
+                (_name(kind, item), server) for server in (_behind(service, workloads) if service else ())
+            )
+            for secret in _references(vault):
+                yield _name(kind, item), secret
+
+
+def _behind(service: JsonObject, workloads: list[tuple[str, JsonObject]]) -> Iterator[str]:
+    """Yield the workloads that a Service selects."""
+    selector, namespace = part(service, "spec", "selector").items(), part(service, "metadata")["namespace"]
+    for kind, item in workloads:
+        labels = part(item, "spec", "template", "metadata", "labels").items()
+        if selector and part(item, "metadata")["namespace"] == namespace and selector <= labels:
+            yield _name(kind, item)
+
+
+def _references(value: Any) -> Iterator[str]:
+    """Yield the Secrets with a namespace that a store authenticates with, or verifies servers with."""
+    if isinstance(value, dict):
+        one = cast("JsonObject", value)
+        if (
+            one.get("namespace")
+            and one.get("name")
+            and one.get("type", "Secret") == "Secret"
+            and one.get("key")
+        ):
+            yield f"Secret {one['namespace']}/{one['name']}"
+        for inner in one.values():
+            yield from _references(inner)
+
+
+def _of_issuers(api: Api) -> Edges:
+    wanted = [
+        (part(one, "metadata")["namespace"], part(one, "spec").get("secretName"))
+        for one in _certificates(api)
+    ]
+    for item in _all(api, "cert-manager.io", "clusterissuers"):
+        secret = part(item, "spec", "ca").get("secretName")
+        # The namespace for cluster resources is a flag of cert-manager; the Certificate of the Secret shows it.
+        for namespace in (namespace for namespace, name in wanted if secret and name == secret):
+            yield _name("ClusterIssuer", item), f"Secret {namespace}/{secret}"
+
+
+def _certificates(api: Api) -> list[JsonObject]:
+    return _all(api, "cert-manager.io", "certificates")
+
+
+def _all(api: Api, group: str, plural: str) -> list[JsonObject]:
+    """Return all objects of a kind; none without its CRD."""
+    served = api.get(f"the group {group}", f"/apis/{group}", optional=True)
+    version = part(served or {}, "preferredVersion").get("groupVersion")
+    return api.list(f"the {plural}", f"/apis/{version}/{plural}") if version else []
+
+
+def _name(kind: str, item: JsonObject) -> str:
+    metadata = part(item, "metadata")
+    return (
+        f"{kind} {metadata['namespace']}/{metadata['name']}"
+        if metadata.get("namespace")
+        else f"{kind} {metadata['name']}"
+    )

@@ -1,0 +1,67 @@
+"""The images that a pull-through cache has stored. It forwards requests for tags, so they would not show this."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import TYPE_CHECKING
+from urllib.parse import quote, urlsplit
+
+from clusterspec.probes.jsonobjects import listed, parsed
+from clusterspec.probes.outcomes import Malformed, NetworkFailure
+from clusterspec.probes.web import http
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from clusterspec.probes.vantage import Vantage
+    from clusterspec.probes.web.http import Response
+
+_OK = 200
+_PAGE, _PAGES = 100, 1000
+"""Harbor's largest page, and how many are read."""
+
+
+def images(
+    vantage: Vantage, endpoint: str, roots: Path | None = None, *, timeout: float = 10.0
+) -> frozenset[str] | NetworkFailure:
+    """Return the names of the images in a registry.
+
+    Args:
+        vantage: the source of the request.
+        endpoint: of a node's mirror: "https://HOST/v2/PROJECT" or "https://HOST/PROJECT" for a public project of
+            Harbor, "https://HOST/PREFIX" for a distribution registry.
+        roots: the CA certificates to trust; None for those of this machine.
+        timeout: of each request, in seconds.
+
+    """
+    parts = urlsplit(endpoint)
+    api = f"{parts.scheme}://{parts.netloc}/api/v2.0"
+    get = partial(http.get, vantage, verify=True if roots is None else roots, timeout=timeout)
+    about = get(f"{api}/systeminfo")
+    if isinstance(about, NetworkFailure):
+        return about
+    if about.status != _OK or "auth_mode" not in (parsed(about.body) or {}):
+        return _names(get(f"{endpoint.rstrip('/')}/v2/_catalog?n=1000"))
+    project = parts.path.removeprefix("/v2").strip("/")
+    found: set[str] = set()
+    for page in range(1, _PAGES):
+        query = f"page={page}&page_size={_PAGE}"
+        names = _names(get(f"{api}/projects/{quote(project)}/repositories?{query}"), project)
+        if isinstance(names, NetworkFailure):
+            return names
+        found |= names
+        if len(names) < _PAGE:
+            break
+    return frozenset(found)
+
+
+def _names(reply: Response | NetworkFailure, project: str = "") -> frozenset[str] | NetworkFailure:
+    """Read a distribution registry's catalogue, or one page of the repositories of a project of Harbor's."""
+    if isinstance(reply, NetworkFailure) or reply.status != _OK:
+        return reply if isinstance(reply, NetworkFailure) else Malformed(str(reply))
+    try:
+        if project:
+            return frozenset(str(each["name"]).removeprefix(f"{project}/") for each in listed(reply.json()))
+        return frozenset(map(str, reply.json()["repositories"] or ()))
+    except (ValueError, TypeError, KeyError, AttributeError):
+        return Malformed(str(reply))

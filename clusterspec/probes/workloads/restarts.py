@@ -1,0 +1,178 @@
+"""Restarts of containers, and what pods lacked before their first start."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from datetime import UTC, datetime, timedelta
+from typing import TYPE_CHECKING, Literal
+
+from clusterspec.probes.cluster.kubestate import events
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.outcomes import CannotObserve
+
+if TYPE_CHECKING:
+    from clusterspec.probes.cluster.kubeapi import Api
+
+_MISSING = re.compile(
+    r"""(?P<whole>secret|configmap)\ "(?P<name>[^"]+)"\ not\ found            # the whole of it
+    | find\ key\ .+\ in\ (?P<part>secret|configmap)\ (?:[^\s/]+/)?(?P<of>[^\s/]+)  # one of its keys
+    | references\ non-existent\ (?P<volume>secret|config)\ key""",
+    re.IGNORECASE | re.VERBOSE,
+)
+"""All messages of a kubelet about a missing Secret or ConfigMap."""
+_EVENT_TTL = timedelta(hours=1)
+"""The API server deletes Events after this time."""
+_PREPARED = frozenset({None, "PodInitializing", "ContainerCreating"})
+"""Reasons of containers that are about to start."""
+_LACKS = ("Failed", "FailedMount")
+"""Reasons of a kubelet's Events about a missing Secret or ConfigMap."""
+
+
+@dataclass(frozen=True, slots=True)
+class Missing:
+    """A missing Secret or ConfigMap of a pod, or a missing key of it. name: "" if unknown."""
+
+    of: Literal["Secret", "ConfigMap"]
+    name: str
+
+    def __str__(self) -> str:
+        return f"{self.of} {self.name}".rstrip()
+
+
+@dataclass(frozen=True, slots=True)
+class WaitedFor:
+    """A Secret or ConfigMap that a pod lacked at its start. message: the kubelet's."""
+
+    pod: str
+    missing: Missing
+    message: str
+
+    def __str__(self) -> str:
+        return f"{self.pod}: {self.message}"
+
+
+@dataclass(frozen=True, slots=True)
+class Waiting:
+    """A container that cannot start, or a pod that cannot be scheduled (container: "").
+
+    reason: for example "CreateContainerConfigError" or "Unschedulable". missing: the Secret or ConfigMap that it lacks.
+    """
+
+    namespace: str
+    pod: str
+    container: str
+    reason: str
+    missing: Missing | None = None
+    message: str = field(default="", compare=False)
+
+    def __str__(self) -> str:
+        return f"{self.namespace}/{self.pod} {self.container}".rstrip() + f": {self.reason}: {self.message}"
+
+
+@dataclass(frozen=True, slots=True)
+class Container:
+    """A container or init container of a pod. last: its previous end, as "Error (1)", or ""."""
+
+    namespace: str
+    pod: str
+    name: str
+    restarts: int
+    last: str = ""
+
+    @property
+    def out_of_memory(self) -> bool:
+        """Whether the kernel ended it at its memory limit."""
+        return self.last.startswith("OOMKilled")
+
+    def __str__(self) -> str:
+        last = f", last {self.last}" if self.last else ""
+        return f"{self.namespace}/{self.pod} {self.name}: {self.restarts} restarts{last}"
+
+
+def containers(api: Api) -> tuple[Container, ...]:
+    """Return the containers and init containers of all pods, sorted."""
+    found = [
+        one for item in api.list("the pods of all namespaces", "/api/v1/pods") for one in _containers(item)
+    ]
+    return tuple(sorted(found, key=lambda one: (one.namespace, one.pod, one.name)))
+
+
+def waited_for(api: Api, namespace: str = "") -> tuple[WaitedFor, ...]:
+    """Return the Secrets and ConfigMaps that pods of a namespace ("": of all) lacked at their start, sorted.
+
+    They are found in Events, which the API server deletes after an hour.
+    """
+    asked = (one for one in events(api, namespace) if one.reason in _LACKS)
+    found = {
+        WaitedFor(one.subject.removeprefix("Pod/"), missing, one.message)
+        for one in asked
+        if (missing := _missing(one.message)) is not None
+    }
+    return tuple(sorted(found, key=str))
+
+
+def waiting(api: Api) -> tuple[Waiting, ...]:
+    """Return the containers that cannot start, and the pods that cannot be scheduled, sorted."""
+    found = [
+        one for item in api.list("the pods of all namespaces", "/api/v1/pods") for one in _held_back(item)
+    ]
+    return tuple(sorted(found, key=str))
+
+
+def backed_off(api: Api, since: datetime) -> tuple[str, ...]:
+    """Return the BackOff Events since a time (UTC), as "POD: MESSAGE": crashes and failed image pulls.
+
+    They include pods that are deleted by now.
+
+    Raises:
+        CannotObserve: also if the API server has deleted Events since then.
+
+    """
+    if datetime.now(UTC) - since > _EVENT_TTL:
+        why = f"the API server deletes Events after {_EVENT_TTL}, and {since:%H:%M:%S} is longer ago"
+        raise CannotObserve("the BackOff events", api.vantage.name, why)
+    late = (one for one in events(api) if one.reason == "BackOff" and one.last >= since)
+    return tuple(sorted({f"{one.subject.removeprefix('Pod/')}: {one.message}" for one in late}))
+
+
+def _missing(message: str) -> Missing | None:
+    found = _MISSING.search(message)
+    if found is None:
+        return None
+    of = str(found["whole"] or found["part"] or found["volume"]).lower()
+    return Missing("Secret" if of == "secret" else "ConfigMap", found["name"] or found["of"] or "")
+
+
+def _held_back(item: JsonObject) -> Iterator[Waiting]:
+    metadata, status = part(item, "metadata"), part(item, "status")
+    namespace, pod = metadata["namespace"], metadata["name"]
+    for one in _statuses(item):
+        why = part(one, "state", "waiting")
+        if why and why.get("reason") not in _PREPARED:
+            message = why.get("message") or ""
+            yield Waiting(namespace, pod, one["name"], str(why.get("reason", "")), _missing(message), message)
+    for one in parts(status, "conditions"):
+        if one.get("type") == "PodScheduled" and one.get("status") == "False":
+            yield Waiting(namespace, pod, "", one.get("reason") or "", message=one.get("message") or "")
+
+
+def _statuses(item: JsonObject) -> list[JsonObject]:
+    status = part(item, "status")
+    return [*parts(status, "initContainerStatuses"), *parts(status, "containerStatuses")]
+
+
+def _containers(item: JsonObject) -> list[Container]:
+    metadata = part(item, "metadata")
+    return [
+        Container(
+            metadata["namespace"], metadata["name"], one["name"], one.get("restartCount", 0), _last(one)
+        )
+        for one in _statuses(item)
+    ]
+
+
+def _last(container: JsonObject) -> str:
+    ended = part(container, "lastState", "terminated")
+    return f"{ended.get('reason', 'ended')} ({ended.get('exitCode', '?')})" if ended else ""

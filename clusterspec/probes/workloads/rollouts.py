@@ -1,0 +1,199 @@
+"""What stops the next rollout, drain or request: unfinished workloads, refused pods, strict budgets, dead APIs."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.cluster.kubeapi import refusal
+from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from clusterspec.probes.cluster.kubeapi import Api
+
+_KINDS = {"Deployment": "deployments", "DaemonSet": "daemonsets", "StatefulSet": "statefulsets"}
+_ACCEPTED = range(200, 300)
+_REFUSED = {403, 422, 500}
+_QUOTA = re.compile(r"exceeded quota: ([^,\s]+)")
+_WEBHOOK = re.compile(r'(?:failed calling webhook|admission webhook) "([^"]+)"')
+
+
+@dataclass(frozen=True, slots=True)
+class Rollout:
+    """A workload and its latest version, counted in pods.
+
+    desired: of a DaemonSet, the number of its nodes. old: pods of an earlier version. paused: a Deployment that ignores
+    new versions.
+    """
+
+    kind: str
+    namespace: str
+    name: str
+    desired: int
+    old: int = 0
+    paused: bool = False
+
+    @property
+    def idle(self) -> bool:
+        """Whether a Deployment or StatefulSet is scaled to 0."""
+        return self.desired == 0 and self.kind != "DaemonSet"
+
+    def __str__(self) -> str:
+        state = f"{self.old} pods of an earlier version" if self.old else f"{self.desired} pods"
+        return f"{self.kind} {self.namespace}/{self.name}: {state}{', paused' if self.paused else ''}"
+
+
+@dataclass(frozen=True, slots=True)
+class NextPod:
+    """The API's answer to the next pod of a workload, as a dry run.
+
+    refused: its reason; "" if it accepts the pod. quota, webhook: the name of the one that refuses it; "" for none.
+    """
+
+    workload: str
+    refused: str = ""
+    quota: str = ""
+    webhook: str = ""
+
+    def __str__(self) -> str:
+        return f"{self.workload}: {self.refused or 'accepted'}"
+
+
+@dataclass(frozen=True, slots=True)
+class Budget:
+    """A PodDisruptionBudget. pods: that it selects; needed: of these, must be healthy."""
+
+    namespace: str
+    name: str
+    pods: int
+    needed: int
+
+    @property
+    def blocks(self) -> bool:
+        """Whether it allows no eviction even while all pods are healthy."""
+        return 0 < self.pods <= self.needed
+
+    def __str__(self) -> str:
+        return f"{self.namespace}/{self.name} needs {self.needed} of {self.pods} pods"
+
+
+@dataclass(frozen=True, slots=True)
+class ApiService:
+    """An aggregated API. service: "NAMESPACE/NAME". reason: of the condition Available."""
+
+    name: str
+    service: str
+    available: bool
+    reason: str = ""
+
+    @property
+    def group(self) -> str:
+        """Its API group."""
+        return self.name.partition(".")[2]
+
+    def __str__(self) -> str:
+        state = "available" if self.available else f"not available ({self.reason})"
+        return f"{self.name} by {self.service}: {state}"
+
+
+def rollouts(api: Api, selector: str = "") -> tuple[Rollout, ...]:
+    """Return all Deployments, DaemonSets and StatefulSets, sorted. selector: by labels."""
+    found = [_rollout(kind, item) for kind, item in _workloads(api, selector)]
+    return tuple(sorted(found, key=lambda one: (one.namespace, one.kind, one.name)))
+
+
+def next_pods(api: Api, selector: str = "") -> tuple[NextPod, ...]:
+    """Send the next pod of every workload as a dry run, which creates nothing. selector: by labels.
+
+    Raises:
+        CannotObserve: the API does not answer, or refuses dry runs.
+
+    """
+    return tuple(_next_pod(api, kind, item) for kind, item in _workloads(api, selector))
+
+
+def budgets(api: Api, selector: str = "") -> tuple[Budget, ...]:
+    """Return the PodDisruptionBudgets. selector: by labels."""
+    found = api.list(
+        "the PodDisruptionBudgets", "/apis/policy/v1/poddisruptionbudgets", labelSelector=selector
+    )
+    return tuple(
+        Budget(
+            part(item, "metadata")["namespace"],
+            part(item, "metadata")["name"],
+            part(item, "status").get("expectedPods", 0),
+            part(item, "status").get("desiredHealthy", 0),
+        )
+        for item in found
+    )
+
+
+def api_services(api: Api) -> tuple[ApiService, ...]:
+    """Return the aggregated APIs, without those of the API server itself."""
+    found = api.list("the APIServices", "/apis/apiregistration.k8s.io/v1/apiservices")
+    return tuple(_api_service(item) for item in found if part(item, "spec", "service"))
+
+
+def _workloads(api: Api, selector: str) -> Iterable[tuple[str, JsonObject]]:
+    for kind, plural in _KINDS.items():
+        for item in api.list(f"the {plural}", f"/apis/apps/v1/{plural}", labelSelector=selector):
+            yield kind, item
+
+
+def _rollout(kind: str, item: JsonObject) -> Rollout:
+    metadata, spec, status = (part(item, key) for key in ("metadata", "spec", "status"))
+    if kind == "DaemonSet":
+        desired = total = status.get("desiredNumberScheduled", 0)
+        updated = status.get("updatedNumberScheduled", 0)
+    else:
+        desired, total = spec.get("replicas", 1), status.get("replicas", 0)
+        updated = status.get("updatedReplicas", 0)
+    old = max(total - updated, 0)
+    return Rollout(
+        kind, metadata["namespace"], metadata["name"], desired, old, paused=bool(spec.get("paused"))
+    )
+
+
+def _next_pod(api: Api, kind: str, item: JsonObject) -> NextPod:
+    metadata, template = part(item, "metadata"), part(item, "spec", "template")
+    what = f"{kind} {metadata['namespace']}/{metadata['name']}"
+    claims = [part(one, "metadata")["name"] for one in parts(item, "spec", "volumeClaimTemplates")]
+    empty: JsonObject = {}
+    volumes = [*parts(template, "spec", "volumes"), *({"name": name, "emptyDir": empty} for name in claims)]
+    pod: JsonObject = {
+        "apiVersion": "v1",
+        "kind": "Pod",
+        "metadata": {**part(template, "metadata"), "generateName": f"{metadata['name']}-"},
+        "spec": {**part(template, "spec"), "volumes": volumes},
+    }
+    path = f"/api/v1/namespaces/{metadata['namespace']}/pods?dryRun=All"
+    reply = api.request("POST", path, what=f"the next pod of {what}", body=pod, kind="application/json")
+    if isinstance(reply, NetworkFailure):
+        raise CannotObserve(f"the next pod of {what}", api.vantage.name, str(reply))
+    if reply.status in _ACCEPTED:
+        return NextPod(what)
+    message = str((parsed(reply.data) or {}).get("message") or "")
+    if reply.status not in _REFUSED or "cannot create resource" in message:
+        raise CannotObserve(f"the next pod of {what}", api.vantage.name, refusal(reply))
+    return NextPod(what, message or refusal(reply), _first(_QUOTA, message), _first(_WEBHOOK, message))
+
+
+def _first(pattern: re.Pattern[str], text: str) -> str:
+    found = pattern.search(text)
+    return found[1] if found else ""
+
+
+def _api_service(item: JsonObject) -> ApiService:
+    service = part(item, "spec", "service")
+    conditions = {one["type"]: one for one in parts(item, "status", "conditions")}
+    state = part(conditions, "Available")
+    return ApiService(
+        part(item, "metadata")["name"],
+        f"{service.get('namespace', '')}/{service.get('name', '')}",
+        state.get("status") == "True",
+        str(state.get("reason") or "no condition Available"),
+    )

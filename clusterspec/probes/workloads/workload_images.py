@@ -1,0 +1,51 @@
+"""Images of workloads and nodes."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.jsonobjects import parts
+from clusterspec.probes.outcomes import CannotObserve
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from clusterspec.probes.cluster.kubeapi import Api
+
+_IMAGE = re.compile(r"(.+?)(?::([\w.-]+))?(?:@sha256:\w+)?$")
+"""The repository and the tag of an image's name."""
+_DIGITS = 12
+
+
+def image_of(api: Api, namespace: str, daemonset: str) -> str:
+    """Return the image of a DaemonSet's first container. Raises CannotObserve also without such a DaemonSet."""
+    what = f"the image of DaemonSet {namespace}/{daemonset}"
+    found = api.get(what, f"/apis/apps/v1/namespaces/{namespace}/daemonsets/{daemonset}") or {}
+    containers = parts(found, "spec", "template", "spec", "containers")
+    if not containers:
+        raise CannotObserve(what, api.vantage.name, "it has no container")
+    return str(containers[0]["image"])
+
+
+def on_nodes(api: Api) -> frozenset[str]:
+    """Return the images in the status of the nodes; a kubelet lists 50 of them by default."""
+    nodes = api.list("the images of the nodes", "/api/v1/nodes")
+    return frozenset(
+        name
+        for node in nodes
+        for image in parts(node, "status", "images")
+        for name in image.get("names") or ()
+    )
+
+
+def running(api: Api) -> Mapping[str, str]:
+    """Return tag and digest of the images that pods run, by repository: "1.24 3f1c0a9be2d4". Raises CannotObserve."""
+    found: dict[str, set[str]] = {}
+    for pod in api.list("the pods of all namespaces", "/api/v1/pods"):
+        named = {each["name"]: _IMAGE.match(each["image"]) for each in parts(pod, "spec", "containers")}
+        for status in parts(pod, "status", "containerStatuses"):
+            image, digest = named.get(status["name"]), status.get("imageID", "").rpartition("sha256:")[2]
+            if image and digest:
+                found.setdefault(image[1], set()).add(f"{image[2] or ''} {digest[:_DIGITS]}".lstrip())
+    return {name: ", ".join(sorted(each)) for name, each in sorted(found.items())}

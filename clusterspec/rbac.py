@@ -1,0 +1,225 @@
+"""The least RBAC for a profile, from the rights that its scenarios needed in a recorded run.
+
+`deploy/rbac/` has the rights of each scenario (`recorded.ini`) and the manifests that follow from them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from configparser import ConfigParser
+from dataclasses import dataclass
+from io import StringIO
+from typing import Any
+
+import yaml
+
+from clusterspec import paths
+from clusterspec.reports.model import Run, Verdict
+
+FOLDER = paths.DEPLOY / "rbac"
+RECORDED = "recorded.ini"
+PROFILES = ("readonly", "conformance", "disruptive")
+"""Each has a manifest in `FOLDER`. `readonly` are the conformance scenarios that need only `READ` and `SECRETS`."""
+ATTACHING = "attaching"
+"""The section with what every run needs before its first scenario."""
+READ, SECRETS, CHANGE = "clusterspec-read", "clusterspec-secrets", "clusterspec-change"
+EVERY_SECRET = "clusterspec-every-secret"  # noqa: S105 - the name of a role
+ROLES = {
+    READ: "Reads objects, but no Secret.",
+    CHANGE: "Creates and changes objects, and impersonates users.",
+    EVERY_SECRET: "Optional, so not bound: reads all objects, also every Secret.",
+    "clusterspec-exec": "Optional, so not bound: runs commands in pods. In a privileged pod, that is root on its node.",
+    "clusterspec-proxy": "Optional, so not bound: sends requests to kubelets and pods through the API server.",
+}
+"""The ClusterRoles, each with what it permits; ``SECRETS`` is a Role in each namespace."""
+ACCOUNT = "clusterspec"
+"""The service account of the manifests, and its namespace."""
+_PUBLIC = ("/api", "/healthz", "/livez", "/readyz", "/version")
+"""The beginnings of paths that every user may request, by default roles of Kubernetes."""
+_READING = frozenset({"get", "list", "watch"})
+_HEAD = "# What each scenario needed of the API server. `make rights` writes this file and the manifests beside it.\n\n"
+_RBAC = "rbac.authorization.k8s.io"
+
+Recorded = Mapping[str, Mapping[str, tuple[str, ...]]]
+"""Rights as in the record of a run, by profile and scenario. A scenario outline is one scenario."""
+
+
+@dataclass(frozen=True, slots=True)
+class Right:
+    """One right, as RBAC has it. resource: "pods/exec", or a path; credential: the inventory's name of a Secret."""
+
+    verb: str
+    group: str
+    resource: str
+    credential: str = ""
+
+    @classmethod
+    def of(cls, text: str) -> Right:
+        """Read one from the record of a run."""
+        verb, _, rest = text.partition(" ")
+        name, _, place = rest.partition(" in ")
+        if name.startswith("/"):
+            return cls(verb, "", name)
+        whole, slash, inner = name.partition("/")
+        plural, _, group = whole.partition(".")
+        return cls(verb, group, f"{plural}{slash}{inner}", place.partition("credentials.")[2])
+
+    @property
+    def role(self) -> str:
+        """The role that grants it."""
+        inner = "" if self.resource.startswith("/") else self.resource.partition("/")[2]
+        if f"clusterspec-{inner}" in ROLES:
+            return f"clusterspec-{inner}"
+        if self.verb not in _READING:
+            return CHANGE
+        if self.resource in {"secrets", "*"}:
+            return SECRETS if self.credential else EVERY_SECRET
+        return READ
+
+
+def beyond_reading(rights: Iterable[str]) -> list[str]:
+    """Those rights that the profile `readonly` does not have."""
+    return [each for each in rights if Right.of(each).role not in {READ, SECRETS}]
+
+
+def of_run(run: Run) -> Recorded:
+    """What the scenarios that passed needed."""
+    found = {ATTACHING: {"run": _least(run.rights)}} if run.rights else dict[str, dict[str, set[str]]]()
+    for each in run.scenarios:
+        profile = next((tag for tag in each.tags if tag in {"conformance", "disruptive"}), "")
+        if profile and each.verdict is Verdict.PASS:
+            name = each.id.partition("[")[0]
+            found.setdefault(profile, {}).setdefault(name, set()).update(_least(each.rights))
+    return {
+        profile: {name: tuple(sorted(rights)) for name, rights in sorted(each.items())}
+        for profile, each in found.items()
+    }
+
+
+def _least(rights: Iterable[str]) -> set[str]:
+    """Without what every user has. After a request for all API groups, a scenario lists the objects of each kind."""
+    found = {each for each in rights if not each.partition(" ")[2].startswith(_PUBLIC)}
+    return {each for each in found if each[:5] != "list "} | {"list *.*"} if "get /apis" in rights else found
+
+
+def committed() -> Recorded:
+    """The rights in `FOLDER`; empty before the first run was recorded there."""
+    file = FOLDER / RECORDED
+    return parsed(file.read_text(encoding="utf-8")) if file.exists() else {}
+
+
+def save(run: Run) -> None:
+    """Update `FOLDER`. Scenarios that the run left out, or that failed, keep what an earlier run recorded."""
+    before, now = committed(), of_run(run)
+    recorded = {each: {**before.get(each, {}), **now.get(each, {})} for each in (*before, *now)}
+    FOLDER.mkdir(parents=True, exist_ok=True)
+    (FOLDER / RECORDED).write_text(shown(recorded), encoding="utf-8")
+    for profile in PROFILES:
+        text = manifest(of_profile(recorded, profile), secrets(run.settings))
+        (FOLDER / f"{profile}.yaml").write_text(text, encoding="utf-8")
+
+
+def parsed(text: str) -> Recorded:
+    """Read what `shown` returned."""
+    file = _file()
+    file.read_string(text)
+    return {
+        profile: {name: tuple(filter(None, rights.split(", "))) for name, rights in file[profile].items()}
+        for profile in file.sections()
+    }
+
+
+def shown(recorded: Recorded) -> str:
+    """The rights as text, a line for each scenario."""
+    file, text = _file(), StringIO()
+    file.read_dict(
+        {
+            profile: {name: ", ".join(rights) for name, rights in sorted(each.items())}
+            for profile, each in sorted(recorded.items())
+        }
+    )
+    file.write(text)
+    return _HEAD + "\n".join(line.rstrip() for line in text.getvalue().strip().splitlines()) + "\n"
+
+
+def _file() -> ConfigParser:
+    return ConfigParser(delimiters=("=",), interpolation=None, default_section="")
+
+
+def of_profile(recorded: Recorded, profile: str) -> frozenset[str]:
+    """All rights that the scenarios of one of ``PROFILES`` need."""
+    scenarios = recorded.get("conformance" if profile == "readonly" else profile, {})
+    chosen = [each for each in scenarios.values() if profile != "readonly" or not beyond_reading(each)]
+    return frozenset(each for rights in (*chosen, *recorded.get(ATTACHING, {}).values()) for each in rights)
+
+
+def secrets(settings: Mapping[str, str]) -> dict[str, tuple[str, str]]:
+    """Namespace and name of the Secret of each credential. settings: the inventory as in the record of a run."""
+    start, end = "credentials.", ".kubernetes_secret.name"
+    return {
+        place.removeprefix(start).removesuffix(end): (
+            settings[f"{place.removesuffix('name')}namespace"],
+            name,
+        )
+        for place, name in settings.items()
+        if place.startswith(start) and place.endswith(end)
+    }
+
+
+def manifest(rights: Iterable[str], known: Mapping[str, tuple[str, str]]) -> str:
+    """A service account with the least roles for these rights, as YAML. known: as `secrets` returns them."""
+    by_role: dict[str, list[Right]] = {}
+    for each in sorted(rights):
+        by_role.setdefault(Right.of(each).role, []).append(Right.of(each))
+    text = [
+        _yaml("v1", "Namespace", ACCOUNT),
+        _yaml("v1", "ServiceAccount", ACCOUNT, ACCOUNT),
+    ]
+    for role, about in ROLES.items():
+        if role in by_role:
+            text.append(f"# {about}\n{_yaml(_RBAC, 'ClusterRole', role, rules=list(_rules(by_role[role])))}")
+            text += [_binding(role)] if role in {READ, CHANGE} else []
+    named: dict[str, set[str]] = {}
+    for each in by_role.get(SECRETS, ()):
+        if each.credential in known:
+            namespace, name = known[each.credential]
+            named.setdefault(namespace, set()).add(name)
+    for namespace, names in sorted(named.items()):
+        rule = {"apiGroups": [""], "resources": ["secrets"], "resourceNames": sorted(names), "verbs": ["get"]}
+        text += [_yaml(_RBAC, "Role", SECRETS, namespace, rules=[rule]), _binding(SECRETS, namespace)]
+    return "---\n".join(text)
+
+
+def _rules(rights: Iterable[Right]) -> Iterator[dict[str, list[str]]]:
+    verbs: dict[tuple[str, str], set[str]] = {}
+    for each in rights:
+        verbs.setdefault((each.group, each.resource), set()).add(each.verb)
+    together: dict[tuple[str, bool, tuple[str, ...]], list[str]] = {}
+    for (group, resource), found in sorted(verbs.items()):
+        together.setdefault((group, resource.startswith("/"), tuple(sorted(found))), []).append(resource)
+    for (group, is_path, allowed), resources in together.items():
+        place = {"nonResourceURLs": resources} if is_path else {"apiGroups": [group], "resources": resources}
+        yield {**place, "verbs": list(allowed)}
+
+
+def _binding(role: str, namespace: str = "") -> str:
+    kind = "Role" if namespace else "ClusterRole"
+    return _yaml(
+        _RBAC,
+        f"{kind}Binding",
+        role,
+        namespace,
+        roleRef={"apiGroup": _RBAC, "kind": kind, "name": role},
+        subjects=[{"kind": "ServiceAccount", "name": ACCOUNT, "namespace": ACCOUNT}],
+    )
+
+
+def _yaml(group: str, kind: str, name: str, namespace: str = "", **more: Any) -> str:
+    version = group if group == "v1" else f"{group}/v1"
+    metadata = {"name": name, **({"namespace": namespace} if namespace else {})}
+    return yaml.safe_dump(
+        {"apiVersion": version, "kind": kind, "metadata": metadata, **more},
+        default_flow_style=None,  # lists of words are one line each
+        sort_keys=False,
+        width=110,
+    )

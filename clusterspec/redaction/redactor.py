@@ -1,0 +1,292 @@
+"""Removes secrets from everything that a run writes, in two stages.
+
+``Redactor.text`` replaces known values and patterns of secrets (``redaction.shapes``) in each text as it is
+recorded, and ``Redactor.scrubbed`` in archives. ``Redactor.leaks`` searches each finished file for known values
+in any nesting of encodings (``redaction.encodings``), and ``reports.store`` refuses to write a file that holds one.
+
+Not found: a secret in the pixels of a screenshot, one that is split over several texts, hashed or encrypted, and
+a known value shorter than ``STRONG`` characters inside a word.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import threading
+from collections.abc import Iterable
+from itertools import islice, takewhile
+from typing import Any, NamedTuple
+
+from clusterspec import text as words
+from clusterspec.redaction import encodings, packed, shapes
+from clusterspec.redaction.needles import Needles
+
+WITHHELD = "[withheld: this text could not be checked for secrets]"
+STRONG = 8
+"""A known value of at least this many characters is not an ordinary word by accident."""
+_LINE = 16
+"""A line of a multi-line secret (a PEM key) is itself a secret if it has at least this length."""
+_CUT_FROM = 48
+_CUT = 24
+"""The first and last characters of a long secret are secrets too, since tools truncate long values."""
+_PIECE = 12
+"""So many characters at the beginning or end of a long secret are recognised where a text was cut."""
+_COMMON = re.compile(r"[\w+]+://|eyJ|[{\[-]|[\w.-]+:\s")
+"""Public texts begin like these secrets: a URL, a JWT, JSON, YAML."""
+_CERTIFICATE = "-----BEGIN CERTIFICATE"
+_RUNS = re.compile(
+    r"[A-Za-z0-9+/_-]{12,}={0,2}|[^\s\"'<>=#,;(){}\[\]]*%[0-9A-Fa-f]{2}[^\s\"'<>=#,;(){}\[\]]*"
+)
+"""Where a secret can occur in an encoding that ``encodings.forms`` lacks: base64 and URL escapes."""
+_LINES = re.compile(r"[^\n]+")
+_REMEMBERED = 20_000
+"""The largest number of redacted texts in the cache."""
+
+
+class SecretFound(Exception):
+    """A file was not written because it contains a known secret.
+
+    ``names`` are the secrets' names, ``where`` the scenarios (or parts of the run) that hold them.
+    """
+
+    def __init__(self, file: str, names: Iterable[str], where: Iterable[str]) -> None:
+        self.file, self.names, self.where = file, tuple(names), tuple(where)
+        super().__init__(
+            f"{file} was not written because it contains a secret ({words.listed(list(self.names))}), "
+            f"from {words.listed(list(self.where)) if self.where else 'an unknown part of the run'}."
+        )
+
+
+class _Generation(NamedTuple):
+    """The number of entries of each kind in a generation; entries are kept in order of registration."""
+
+    strong: int
+    plain: int
+    weak: int
+
+
+class Redactor:
+    """Known secret values by name, and the patterns of secrets.
+
+    Register a value with ``know`` as soon as it is known; the final scan finds it in earlier records. The values
+    are never part of the repr.
+    """
+
+    __slots__ = (
+        "_cleaned",
+        "_cookies",
+        "_generation",
+        "_learning",
+        "_long",
+        "_marks",
+        "_of_cookies",
+        "_plain",
+        "_strong",
+        "_values",
+        "_weak",
+    )
+
+    def __init__(self, secrets: Iterable[tuple[str, str]] = (), cookies: Iterable[str] = ()) -> None:
+        """cookies: names of the session cookies of applications."""
+        self._cookies = frozenset(cookies)
+        self._of_cookies = shapes.of_cookies(self._cookies)
+        self._strong = Needles()
+        self._weak: dict[str, str] = {}
+        self._long: dict[str, str] = {}
+        self._plain = Needles()
+        self._values: dict[str, str] = {}
+        self._learning = threading.Lock()
+        self._generation = 0
+        self._marks: list[_Generation] = [_Generation(0, 0, 0)]
+        self._cleaned: dict[str, tuple[int, str]] = {}
+        for name, value in secrets:
+            self.know(name, value)
+
+    def __repr__(self) -> str:
+        return f"Redactor(knows {len(set(self._values.values()))} secrets)"
+
+    @property
+    def generation(self) -> int:
+        """Increases when a secret becomes known: earlier texts must then be scanned again."""
+        return self._generation
+
+    @property
+    def weak(self) -> tuple[str, ...]:
+        """Names of the secrets that are too short for the final scan (see ``STRONG``)."""
+        return tuple(sorted(set(self._weak.values())))
+
+    def know(self, name: str, value: str | bytes) -> None:
+        """Register the secret ``name`` with this value, in every form in which tools print it.
+
+        An empty value and a certificate are ignored. A value shorter than ``STRONG`` is only replaced where it is
+        a whole word, and is listed in ``weak``.
+        """
+        whole, _ = words.decoded(value) if isinstance(value, bytes) else (value, True)
+        raw = value if isinstance(value, bytes) else value.encode("utf-8", "surrogatepass")
+        if not whole.strip() or (whole.startswith(_CERTIFICATE) and "PRIVATE KEY" not in whole):
+            return
+        with self._learning:
+            if whole not in self._values:
+                self._learn(name, whole, raw)
+
+    def _learn(self, name: str, whole: str, raw: bytes) -> None:
+        # Other threads may be reading: each dictionary is replaced, never changed.
+        strong, plain, weak, long = self._strong, self._plain, dict(self._weak), dict(self._long)
+        for part in _parts(whole):
+            if len(part) < STRONG:
+                weak.setdefault(part, name)
+                continue
+            for form in encodings.forms(part):
+                strong.add(form.encode("utf-8", "surrogatepass"), name)
+            for each in (part, words.clean(part), part.replace(" ", "+")):
+                plain.add(each.encode("utf-8", "surrogatepass"), name)
+            if len(part) >= _LINE and not _COMMON.match(part):
+                long.setdefault(part, name)
+        if len(whole.strip()) >= STRONG:
+            for form in encodings.base64_forms(raw):
+                strong.add(form.encode(), name)
+        self._weak, self._long = weak, long
+        self._values = {**self._values, whole: name}
+        self._marks.append(_Generation(len(strong), len(plain), len(weak)))
+        self._generation += 1
+
+    def known_since(self, number: int) -> tuple[tuple[str, str], ...]:
+        """The secrets after the first ``number`` of them, for another process of the run.
+
+        They must never be written to a file on the way.
+        """
+        return tuple((name, value) for value, name in islice(self._values.items(), number, None))
+
+    def text(self, value: str) -> str:
+        """The text, cleaned (``text.clean``) and without secrets. Never raises: fails closed."""
+        # Most texts of a run occur again. A cached text is searched only for secrets registered since.
+        since, before = self._cleaned.get(value, (-1, ""))
+        try:
+            if since < 0 or self.affected(value.encode("utf-8", "backslashreplace"), since):
+                before = self._redact(words.clean(value))
+        except Exception:  # noqa: BLE001 - an unchecked text must not be written
+            return WITHHELD
+        if since < 0 and len(self._cleaned) >= _REMEMBERED:
+            self._cleaned.clear()
+        self._cleaned[value] = (self._generation, before)
+        return before
+
+    def affected(self, content: bytes, since: int) -> bool:
+        """Whether these bytes may hold a secret registered after this generation, and must be redacted again."""
+        return len(self._weak) > self._marks[since].weak or bool(self.leaks(content, since))
+
+    def leaks(self, content: bytes, since: int = 0) -> tuple[str, ...]:
+        """Names of the known secrets in these bytes, in any encoding. Sorted, unique.
+
+        ``since``: only secrets registered after this generation.
+        """
+        if self._generation == since > 0:
+            return ()
+        mark = self._marks[since]
+        found = set(self._strong.within(content, mark.strong).values())
+        found |= self._decoded_leaks(content, mark.plain)
+        if not since and b"PRIVATE KEY-----" in content and _holds_private_key(content):
+            found.add("private key")
+        return tuple(sorted(found))
+
+    def leaks_packed(self, content: bytes) -> tuple[str, ...]:
+        """As ``leaks``, also inside zip and gzip. An archive that cannot be unpacked counts as a leak."""
+        found = set(self.leaks(content))
+        try:
+            for part in packed.unpacked(content):
+                found.update(self.leaks(part))
+        except Exception:  # noqa: BLE001 - a broken or oversized archive cannot be checked: fail closed
+            found.add("an archive that could not be checked")
+        return tuple(sorted(found))
+
+    def scrubbed(self, content: bytes) -> bytes | None:
+        """A zip or PNG without secrets; None for other formats."""
+        return packed.rewritten(content, self.text, self.document)
+
+    def document(self, value: str) -> str:
+        """As ``text``, for JSON: the values of fields such as ``password`` are replaced too."""
+        try:
+            before = json.loads(value)
+            after = shapes.document(before, self.text, self._cookies)
+        except ValueError:
+            return self.text(value)
+        except Exception:  # noqa: BLE001 - as in ``text``
+            return WITHHELD
+        return self.text(value if after == before else json.dumps(after, ensure_ascii=False))
+
+    def data(self, value: Any) -> Any:
+        """As ``document``, for JSON values: all texts and keys in them. Never raises."""
+        try:
+            after = shapes.document(value, self.text, self._cookies)
+            return (
+                WITHHELD
+                if self.leaks(json.dumps(after, ensure_ascii=False).encode("utf-8", "backslashreplace"))
+                else after
+            )
+        except Exception:  # noqa: BLE001 - as in ``text``
+            return WITHHELD
+
+    def _redact(self, value: str) -> str:
+        value = self._without_pieces(value)
+        # A pattern of all forms would be slow; hardly any text contains one.
+        found = self._strong.within(value.encode("utf-8", "surrogatepass"))
+        names = {form.decode("utf-8", "surrogatepass"): name for form, name in found.items()}
+        strong = sorted(names, key=len, reverse=True)
+        weak = sorted((form for form in self._weak if form in value), key=len, reverse=True)
+        if strong or weak:
+            either = [*map(re.escape, strong), *(rf"(?<!\w){re.escape(form)}(?!\w)" for form in weak)]
+            names = self._weak | names
+            value = re.sub("|".join(either), lambda one: f"[redacted: {names[one[0]]}]", value)
+        value = self._of_cookies.sub(r"\g<keep>[redacted: cookie]", shapes.redacted(value))
+        if self._decoded_leaks(value.encode("utf-8", "backslashreplace")):
+            value = _RUNS.sub(self._unless_it_leaks, value)
+            if self._decoded_leaks(value.encode("utf-8", "backslashreplace")):
+                value = _LINES.sub(self._unless_it_leaks, value)
+                if self._decoded_leaks(value.encode("utf-8", "backslashreplace")):
+                    return WITHHELD
+        return value
+
+    def _without_pieces(self, value: str) -> str:
+        """Replace the beginnings and ends of long secrets, which remain where a tool cut a text."""
+        for secret, name in self._long.items():
+            mark = f"[redacted: {name}]"
+            if secret[:_PIECE] in value:
+                value = _without_beginning(value, secret, mark)
+            if secret[-_PIECE:] in value:
+                value = _without_beginning(value[::-1], secret[::-1], mark[::-1])[::-1]
+        return value
+
+    def _decoded_leaks(self, content: bytes, first: int = 0) -> set[str]:
+        """Names of the known secrets, from the ``first`` on, in these bytes after decoding every encoding."""
+        if len(self._plain) <= first:
+            return set()
+        return set(self._plain.within(encodings.decoded(content), first).values())
+
+    def _unless_it_leaks(self, found: re.Match[str]) -> str:
+        names = self._decoded_leaks(found[0].encode("utf-8", "backslashreplace"))
+        return f"[redacted: {min(names)}]" if names else found[0]
+
+
+def _parts(whole: str) -> list[str]:
+    """The value, and those parts of it that are secrets too."""
+    parts = [whole, whole.strip(), *encodings.meanings(whole)]
+    lines = [line.strip() for line in whole.splitlines()]
+    if len(lines) > 1:
+        # A PEM key is often indented or folded; its first and last lines are not secret.
+        return parts + [line for line in lines if len(line) >= _LINE and not line.startswith("-----")]
+    return [*parts, whole[:_CUT], whole[-_CUT:]] if len(whole) >= _CUT_FROM else parts
+
+
+def _without_beginning(text: str, secret: str, mark: str) -> str:
+    at = text.find(secret[:_PIECE])
+    while at >= 0:
+        same = (a == b for a, b in zip(text[at:], secret, strict=False))
+        end = at + sum(takewhile(bool, same))
+        text = text[:at] + mark + text[end:]
+        at = text.find(secret[:_PIECE], at + len(mark))
+    return text
+
+
+def _holds_private_key(content: bytes) -> bool:
+    """Whether there is a private key with a body, not only its header."""
+    return re.search(rb"PRIVATE KEY-----(?:\\[nr]|\s|&#10;)*[A-Za-z0-9+/=]{16}", content) is not None

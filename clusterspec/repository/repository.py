@@ -1,0 +1,62 @@
+"""A repository as it was read: everything that rules may ask."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any, TypeVar
+
+from clusterspec.repository.reading.files import Files
+from clusterspec.repository.reading.flux import Cluster, FluxKustomization
+from clusterspec.repository.reading.hcl import Block
+from clusterspec.repository.reading.helm import HelmRelease
+from clusterspec.repository.reading.kustomize import Render
+from clusterspec.repository.reading.markdown import Text
+from clusterspec.repository.reading.shell import Script
+from clusterspec.repository.values import Document, Object, Unread
+
+T = TypeVar("T")
+
+
+@dataclass(frozen=True)
+class Repository:
+    """Everything that was read.
+
+    ``documents`` are all YAML documents as written, but for definitions of kinds (they are schema, and long).
+    ``objects`` are those of Kubernetes as they reach a cluster, of all clusters; ``written`` those as written, rendered
+    or not. ``clusters`` are what Flux is rooted in: rules about one cluster go through them, because a repository may
+    describe several. ``renders`` are all results of Kustomize, those of folders that Flux does not know included.
+    """
+
+    root: Path
+    files: Files
+    documents: tuple[Document, ...] = ()
+    written: tuple[Object, ...] = ()
+    renders: tuple[Render, ...] = ()
+    clusters: tuple[Cluster, ...] = ()
+    objects: tuple[Object, ...] = ()
+    kustomizations: tuple[FluxKustomization, ...] = ()
+    releases: tuple[HelmRelease, ...] = ()
+    blocks: tuple[Block, ...] = ()
+    scripts: tuple[Script, ...] = ()
+    texts: tuple[Text, ...] = ()
+    unread: tuple[Unread, ...] = ()
+    seconds: dict[str, float] = field(default_factory=dict[str, float], compare=False)
+
+    _once: dict[str, Any] = field(default_factory=dict[str, Any], compare=False, repr=False)
+
+    def once(self, name: str, make: Callable[[], T]) -> T:
+        """What ``make`` returns, made once for this repository: what several rules want to go through."""
+        if name not in self._once:
+            self._once[name] = make()
+        return self._once[name]
+
+    def releases_in(self, cluster: Cluster) -> Iterator[HelmRelease]:
+        """The HelmReleases that Flux applies to a cluster."""
+        applied = {(each.key, each.renderer) for each in cluster.kinds("HelmRelease")}
+        return (each for each in self.releases if (each.object.key, each.object.renderer) in applied)
+
+    def kinds(self, *kinds: str) -> tuple[Object, ...]:
+        """The objects of these kinds, as they reach a cluster."""
+        return tuple(each for each in self.objects if each.kind in kinds)

@@ -1,0 +1,80 @@
+"""Claims for volumes, wherever they are written: claims, templates of sets, and the values of charts."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from clusterspec.repository.repository import Repository
+from clusterspec.repository.rules._words import rows, table
+from clusterspec.repository.values import Object, Place, get, maps, walk
+
+
+@dataclass(frozen=True, slots=True)
+class Claim:
+    """A claim. ``class_name`` is None when none is named (the default), "" when none is wanted."""
+
+    owner: str
+    namespace: str
+    name: str
+    modes: tuple[str, ...]
+    class_name: str | None
+    volume: str
+    modes_place: Place
+    class_place: Place
+
+
+def claims(repo: Repository) -> Iterator[Claim]:
+    """The claims that reach a cluster; without a cluster, those in the files."""
+    for one in repo.objects if repo.clusters else repo.written:
+        yield from _of_object(one)
+    for release in repo.releases:
+        yield from _of_values(release.object, str(release), release.namespace)
+
+
+def _of_object(one: Object) -> Iterator[Claim]:
+    if one.kind == "PersistentVolumeClaim":
+        yield _claim(one, (), str(one), one.name)
+    if one.kind == "StatefulSet":
+        for number, each in enumerate(maps(one.get("spec", "volumeClaimTemplates", default=[]))):
+            name = str(get(each, "metadata", "name", default=number))
+            yield _claim(one, ("spec", "volumeClaimTemplates", number), str(one), name)
+
+
+def _claim(one: Object, at: tuple[str | int, ...], owner: str, name: str) -> Claim:
+    spec = (*at, "spec")
+    wanted = one.get(*spec, "storageClassName")
+    return Claim(
+        owner,
+        one.namespace,
+        name,
+        tuple(map(str, one.get(*spec, "accessModes", default=[]))),
+        None if wanted is None else str(wanted),
+        str(one.get(*spec, "volumeName", default="")),
+        one.at(*spec, "accessModes"),
+        one.at(*spec, "storageClassName"),
+    )
+
+
+def _of_values(one: Object, owner: str, namespace: str) -> Iterator[Claim]:
+    """The places in a release's values that ask for a volume."""
+    for path, each in walk(one.get("spec", "values", default={})):
+        value = table(each)
+        if value.get("enabled") is False:
+            continue
+        modes = rows(value.get("accessModes")) or [value[key] for key in ("accessMode",) if value.get(key)]
+        key = next(
+            (each for each in ("storageClass", "storageClassName") if isinstance(value.get(each), str)), ""
+        )
+        if modes or key:
+            at = ("spec", "values", *path)
+            yield Claim(
+                owner,
+                namespace,
+                ".".join(map(str, path)),
+                tuple(map(str, modes)),
+                value.get(key) if key else None,
+                "",
+                one.at(*at, "accessModes" if "accessModes" in value else "accessMode"),
+                one.at(*at, key) if key else one.at(*at),
+            )

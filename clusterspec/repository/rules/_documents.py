@@ -1,0 +1,36 @@
+"""Documents about the current state."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from clusterspec.repository.reading.markdown import Line, Text
+from clusterspec.repository.repository import Repository
+
+PAST = re.compile(
+    r"(^|/)(archived?|changelog|decisions|examples?|history|incidents?|node_modules|old|postmortems?|templates?)(/|\.md$)",
+    re.IGNORECASE,
+)
+"""Folders and files about the past, or with examples."""
+OTHERWISE = re.compile(
+    r"\b(?:create|e\.g\.|earlier|examples?(?![.\w])|former(?:ly)?|instead of|legacy|no longer|obsolete|old|once|"
+    r"planned|previously|removed|renamed|renumbered|retired|to be|todo|used to|was|were|will|would)\b",
+    re.IGNORECASE,
+)
+"""Words on lines that may name something that does not exist."""
+
+
+def current(repo: Repository) -> Iterator[Text]:
+    """The documents about the current state."""
+    return (each for each in repo.texts if not PAST.search(each.file))
+
+
+def lines(text: Text) -> Iterator[Line]:
+    """The lines of a document about the current state."""
+    return (each for each in text.lines if not OTHERWISE.search(f"{each.heading} {each.text}"))
+
+
+def none(repo: Repository) -> str:
+    """Why a rule about documents does not apply; an empty string when it does."""
+    return "" if next(current(repo), None) else "there are no documents here"

@@ -1,0 +1,48 @@
+"""The Kubernetes API listens on IPv4."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from clusterspec.repository.repository import Repository
+from clusterspec.repository.rule import Finding, Rule
+from clusterspec.repository.rules import _machines
+from clusterspec.repository.values import Place
+
+SAID = re.compile(r"[\"']?bind-address[\"']?\s*[=:]\s*[\"']([^\"'\s]*)[\"']")
+
+
+def check(repo: Repository) -> Iterator[Finding]:
+    """Addresses of the API server that are not of IPv4."""
+    for place, said in _given(repo):
+        if ":" in said:
+            found = f"the API server is bound to {said}"
+            yield Finding(place, "bind-address of the API server", found, "bind-address: 0.0.0.0")
+
+
+def _given(repo: Repository) -> Iterator[tuple[Place, str]]:
+    for at, path, value in _machines.values(repo):
+        other = {"controllerManager", "proxy", "scheduler"} & set(path)
+        is_address = path[-1:] == ("bind-address",) and isinstance(value, str)
+        if is_address and not other:
+            yield at(*path), value
+    for place, text in _machines.texts(repo):
+        yield from ((place, said) for said in SAID.findall(text.partition("apiServer")[2]))
+
+
+def _applies(repo: Repository) -> str:
+    return _machines.none(repo) or (
+        ""
+        if next(_given(repo), None)
+        else "where the API listens is left to Talos, which chooses by the address family"
+    )
+
+
+RULE = Rule(
+    slug="api-listens-on-ipv4",
+    incident="apiserver-ipv6-bind",
+    reads=("yaml", "hcl"),
+    applies=_applies,
+    check=check,
+)

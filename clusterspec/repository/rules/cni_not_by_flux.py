@@ -1,0 +1,55 @@
+"""Terraform manages the CNI, not Flux."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterspec.repository.repository import Repository
+from clusterspec.repository.rule import Finding, Rule
+from clusterspec.repository.rules import _charts, _graph
+
+CHARTS = {
+    "antrea",
+    "calico",
+    "canal",
+    "cilium",
+    "flannel",
+    "kube-ovn",
+    "kube-router",
+    "tigera-operator",
+    "weave-net",
+}
+"""Charts that install a CNI."""
+PROGRAMS = {
+    "calico-node",
+    "cilium",
+    "cilium-operator",
+    "kube-flannel",
+    "kube-flannel-ds",
+    "kube-router",
+    "weave-net",
+}
+"""Names of the workloads of a CNI, where no chart makes them."""
+SATISFIES = "the CNI among the resources of layer 01 (Terraform), and not in anything that Flux applies"
+
+
+def check(repo: Repository) -> Iterator[Finding]:
+    """The releases and workloads of a CNI that Flux applies."""
+    for cluster in repo.clusters:
+        for release in repo.releases_in(cluster):
+            if (chart := _charts.name_of(release)) in CHARTS:
+                found = f"Flux installs the chart {chart}"
+                yield Finding(release.object.at("spec"), str(release), found, SATISFIES)
+        for one in cluster.kinds("DaemonSet", "Deployment"):
+            if one.name in PROGRAMS:
+                yield Finding(
+                    one.at("metadata", "name"), str(one), "Flux applies a CNI's own workload", SATISFIES
+                )
+
+
+RULE = Rule(
+    slug="cni-not-by-flux",
+    incident="flux-manages-cni",
+    applies=_graph.no_cluster,
+    check=check,
+)

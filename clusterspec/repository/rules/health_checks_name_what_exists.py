@@ -1,0 +1,116 @@
+"""Health checks refer to existing objects."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from clusterspec.repository.reading.flux import Cluster, FluxKustomization, Reference
+from clusterspec.repository.reading.helm import HelmRelease
+from clusterspec.repository.repository import Repository
+from clusterspec.repository.rule import Finding, Rule, Unsure
+from clusterspec.repository.rules import _charts, _graph
+from clusterspec.repository.values import Object
+
+WORKLOADS = {"DaemonSet", "Deployment", "StatefulSet"}
+MAKES_SECRETS = {"Certificate", "ExternalSecret", "SealedSecret", "VaultStaticSecret"}
+BUILTIN = {"", "apps", "batch", "autoscaling", "networking.k8s.io", "policy", "rbac.authorization.k8s.io"}
+"""Groups whose objects a chart or an operator may create; those of other groups are in manifests."""
+
+
+def check(repo: Repository) -> Iterator[Finding | Unsure]:
+    """Health checks of objects that do not exist, or are created only after the check."""
+    for cluster in repo.clusters:
+        before = _graph.before(cluster)
+        for one in cluster.kustomizations:
+            for checked in one.health_checks:
+                if "${" not in checked.namespace + checked.name:
+                    yield from _check(repo, cluster, one, checked, before)
+
+
+def _check(
+    repo: Repository,
+    cluster: Cluster,
+    one: FluxKustomization,
+    checked: Reference,
+    before: Mapping[_graph.Key, frozenset[_graph.Key]],
+) -> Iterator[Finding | Unsure]:
+    owners = {_graph.of_renderer(each.renderer) for each in cluster.objects if _is(each, checked)}
+    unknown: list[HelmRelease] = []
+    for release in repo.releases_in(cluster):
+        made = _made_by(release, checked)
+        if made:
+            owners.add(_graph.of_renderer(release.object.renderer))
+        elif made is None:
+            unknown.append(release)
+    in_time = {one.key, *before[one.key], *(each.key for each in _graph.ancestors(cluster, one))}
+    if owners & in_time:
+        return
+    if owners:
+        late = "/".join(min(owners))
+        found = f"it checks {checked}, which {late} brings, and does not depend on {late}"
+        yield Finding(checked.place, str(one), found, f"a dependency on {late}, or no such check")
+    elif unknown:
+        names = ", ".join(sorted({each.chart for each in unknown}))
+        yield Unsure(
+            checked.place, str(one), f"whether there will be a {checked}: not rendered here: {names}"
+        )
+    elif _by_operator(cluster, checked):
+        yield Unsure(checked.place, str(one), f"whether an operator makes the {checked}")
+    elif one.path is not None:
+        yield Finding(
+            checked.place,
+            str(one),
+            f"it checks {checked}, and nothing makes that",
+            "the name of an object that this Kustomization, or one that it depends on, brings",
+        )
+
+
+def _is(each: Object, checked: Reference) -> bool:
+    group = checked.api_version.rpartition("/")[0]
+    if each.kind == checked.kind and each.group == group:
+        scoped = each.namespace == checked.namespace or not each.namespace or each.kind.startswith("Cluster")
+        return each.name == checked.name and scoped
+    if checked.kind == "Secret" and each.kind in MAKES_SECRETS and each.namespace == checked.namespace:
+        names = {each.get("spec", "target", "name"), each.get("spec", "secretName")}
+        return checked.name in (names - {None} or {each.name})
+    return False
+
+
+def _made_by(release: HelmRelease, checked: Reference) -> bool | None:
+    """Whether a release creates the object; None if its chart is unknown."""
+    known = _charts.workloads(release)
+    if checked.kind == "CustomResourceDefinition":
+        defined = _charts.groups(release)
+        return checked.name.partition(".")[2] in defined if defined or known is not None else None
+    if release.namespace != checked.namespace:
+        return False
+    if known is None:
+        return None
+    if checked.api_version.rpartition("/")[0] not in BUILTIN:
+        return False
+    if checked.kind in WORKLOADS:
+        return (checked.kind, checked.name) in known
+    # A Service or Role often has the name of the workload; other names are unknown.
+    return True if checked.name in {name for _, name in known} else None
+
+
+def _by_operator(cluster: Cluster, checked: Reference) -> bool:
+    """Whether the namespace has a custom resource, for which an operator may create the object."""
+    return any(
+        each.namespace == checked.namespace
+        and each.group not in BUILTIN
+        and "fluxcd" not in each.group
+        and (checked.name.startswith(each.name) or checked.kind == "Secret")
+        for each in cluster.objects
+    )
+
+
+RULE = Rule(
+    slug="health-checks-name-what-exists",
+    incident="health-check-of-nothing",
+    applies=lambda repo: (
+        _graph.no_cluster(repo)
+        or ("" if any(each.health_checks for each in repo.kustomizations) else "there are no health checks")
+    ),
+    check=check,
+)

@@ -1,0 +1,23 @@
+"""Flux applies no Job that deletes itself, and no restore."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterspec.repository.repository import Repository
+from clusterspec.repository.rule import Finding, Rule
+from clusterspec.repository.rules import _graph
+
+
+def check(repo: Repository) -> Iterator[Finding]:
+    """The objects that act once when they are created, and that Flux creates again without a commit."""
+    for one in (each for cluster in repo.clusters for each in cluster.objects):
+        if (one.group, one.kind) == ("velero.io", "Restore"):
+            found = "every new cluster restores this backup again"
+            yield Finding(one.at("kind"), str(one), found, "a Restore that a person creates")
+        elif one.kind == "Job" and one.get("spec", "ttlSecondsAfterFinished") is not None:
+            found = "Kubernetes deletes the finished Job, and Flux creates it again"
+            yield Finding(one.at("spec", "ttlSecondsAfterFinished"), str(one), found, "no TTL, or a CronJob")
+
+
+RULE = Rule(slug="jobs-run-once", incident="restore-lives-in-git", applies=_graph.no_cluster, check=check)

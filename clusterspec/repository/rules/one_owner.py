@@ -1,0 +1,46 @@
+"""Every object belongs to one Kustomization."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator
+
+from clusterspec.repository.repository import Repository
+from clusterspec.repository.rule import Finding, Rule
+from clusterspec.repository.rules import _graph
+from clusterspec.repository.values import Object
+
+SHARED = {"IfNotPresent", "Ignore", "Merge"}
+"""What ``kustomize.toolkit.fluxcd.io/ssa`` may say so that Flux does not overrule another owner."""
+
+
+def check(repo: Repository) -> Iterator[Finding]:
+    """The objects that more than one Kustomization of one cluster yields, once for each owner but the first."""
+    for cluster in repo.clusters:
+        owners: dict[tuple[str, str, str, str], list[Object]] = defaultdict(list)
+        for one in cluster.objects:
+            if not _is_shared(one) and "${" not in one.namespace + one.name:
+                owners[one.key].append(one)
+        for found in owners.values():
+            first = found[0]
+            for other in {
+                each.renderer: each for each in found[1:] if each.renderer != first.renderer
+            }.values():
+                yield Finding(
+                    other.at("metadata", "name"),
+                    str(other),
+                    f"Kustomization {other.renderer} owns it, and so does {first.renderer} ({first.at()})",
+                    "one Kustomization that has it, on which the other depends",
+                )
+
+
+def _is_shared(one: Object) -> bool:
+    return one.get("metadata", "annotations", "kustomize.toolkit.fluxcd.io/ssa") in SHARED
+
+
+RULE = Rule(
+    slug="one-owner",
+    incident="duplicate-owner-war",
+    applies=_graph.no_cluster,
+    check=check,
+)

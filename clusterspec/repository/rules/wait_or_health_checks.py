@@ -1,0 +1,31 @@
+"""Kustomizations use either wait or healthChecks."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterspec.repository.repository import Repository
+from clusterspec.repository.rule import Finding, Rule
+from clusterspec.repository.rules import _graph
+
+
+def check(repo: Repository) -> Iterator[Finding]:
+    """The Kustomizations whose health checks Flux ignores, because they wait for everything."""
+    for cluster in repo.clusters:
+        for one in cluster.kustomizations:
+            if one.wait and one.health_checks:
+                count = len(one.health_checks)
+                yield Finding(
+                    one.object.at("spec", "healthChecks"),
+                    str(one),
+                    f"wait: true, and {count} health check{'s' * (count != 1)} that Flux therefore ignores",
+                    "wait without healthChecks, or healthChecks without wait",
+                )
+
+
+RULE = Rule(
+    slug="wait-or-health-checks",
+    incident="inert-health-checks",
+    applies=_graph.no_cluster,
+    check=check,
+)

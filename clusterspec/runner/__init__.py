@@ -1,0 +1,1 @@
+"""How pytest runs the specification: options, scenarios, verdicts and their record. `fixtures/` builds on it."""

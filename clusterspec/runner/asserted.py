@@ -1,0 +1,66 @@
+"""What a failed assertion compared: the values themselves, before pytest shortens them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from collections.abc import Set as AbstractSet
+from typing import Any, cast
+
+import pytest
+
+from clusterspec.probes.describe import describe
+
+_WORDS = {
+    "!=": "other than ",
+    "is not": "other than ",
+    "in": "one of ",
+    "not in": "none of ",
+    "<": "less than ",
+    "<=": "at most ",
+    ">": "more than ",
+    ">=": "at least ",
+}
+LIMIT = 8000
+"""Characters of a described value."""
+COMPARED = pytest.StashKey[tuple[str, str]]()
+"""The last comparison that failed: what was observed, and what was expected."""
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_assertrepr_compare(config: pytest.Config, op: str, left: object, right: object) -> None:
+    """Keep the compared values of a failed assertion, except truth values, which say nothing alone."""
+    alone = cast("tuple[object, ...]", left) if isinstance(left, tuple) else (left,)
+    if not any(isinstance(each, bool) for each in alone):
+        config.stash[COMPARED] = compared(op, left, right)
+
+
+def compared(op: str, left: object, right: object) -> tuple[str, str]:
+    """Return what was observed and what was expected, as text; of two collections only the difference."""
+    if op == "==" and isinstance(left, Mapping) and isinstance(right, Mapping):
+        ours, theirs = cast("Mapping[Any, object]", left), cast("Mapping[Any, object]", right)
+        return _entries(ours, theirs), _entries(theirs, ours)
+    if op == "==" and isinstance(left, AbstractSet) and isinstance(right, AbstractSet):
+        found, wanted = cast("AbstractSet[object]", left), cast("AbstractSet[object]", right)
+        return _listed(found - wanted), _listed(wanted - found)
+    return _listed(left), _WORDS.get(op, "") + _listed(right)
+
+
+def _entries(one: Mapping[Any, object], other: Mapping[Any, object]) -> str:
+    absent = object()
+    different = {key: value for key, value in one.items() if other.get(key, absent) != value}
+    return _cut("; ".join(f"{key}: {_listed(value)}" for key, value in different.items())) or "nothing"
+
+
+def _listed(value: object) -> str:
+    """Return a value as text, each element of a collection without quotation marks."""
+    if isinstance(value, str):
+        return _cut(value) or "nothing"
+    if isinstance(value, AbstractSet):
+        value = sorted(cast("AbstractSet[object]", value), key=str)
+    if isinstance(value, list | tuple) and not hasattr(cast("object", value), "_fields"):
+        return _cut(", ".join(map(_listed, cast("list[object]", value)))) or "nothing"
+    return describe(value, LIMIT)
+
+
+def _cut(text: str) -> str:
+    return text if len(text) <= LIMIT else f"{text[:LIMIT]} … ({len(text):,} characters)"

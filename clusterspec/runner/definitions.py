@@ -1,0 +1,140 @@
+"""Finds all step definitions that match a step, not only the one that pytest-bdd would call.
+
+pytest-bdd silently uses the last matching definition: a module that redefines a shared step, a second definition
+in one module or a broad pattern beside an exact one each shadow another.
+"""
+
+from __future__ import annotations
+
+import ast
+import inspect
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass
+from functools import cache
+from pathlib import Path
+
+import pytest
+from pytest_bdd.compat import get_fixture_names, getfixturedefs
+from pytest_bdd.parser import Step
+from pytest_bdd.scenario import STEP_ARGUMENT_DATATABLE, STEP_ARGUMENT_DOCSTRING
+from pytest_bdd.steps import StepFunctionContext, StepNamePrefix, step_function_context_registry
+from pytest_bdd.utils import get_required_args
+
+from clusterspec.runner.judging import can_fail
+
+_RESERVED = (STEP_ARGUMENT_DATATABLE, STEP_ARGUMENT_DOCSTRING)
+
+
+@dataclass(frozen=True, slots=True)
+class Definition:
+    """One step definition and its location."""
+
+    context: StepFunctionContext
+    function: Callable[..., object]
+
+    def matches(self, step: Step) -> bool:
+        """Whether it matches this step."""
+        return self.context.type in (None, step.type) and self.context.parser.is_matching(step.name)
+
+    def place(self, root: Path) -> str:
+        """``steps/dns/zone.py:41 "the zone holds {count} records"``."""
+        code = inspect.unwrap(self.function).__code__
+        file = Path(code.co_filename)
+        shown = file.relative_to(root).as_posix() if file.is_relative_to(root) else file.as_posix()
+        return f'{shown}:{code.co_firstlineno} "{self.context.parser.name}"'
+
+    @property
+    def judges(self) -> bool:
+        """Whether it can fail."""
+        code = inspect.unwrap(self.function).__code__
+        body = _functions(code.co_filename).get(code.co_firstlineno)
+        return body is not None and can_fail(body)
+
+
+class Definitions:
+    """The step definitions that are visible to the tests of a session."""
+
+    def __init__(self, session: pytest.Session) -> None:
+        self._manager = session._fixturemanager  # noqa: SLF001 - pytest has no public list of fixtures
+        prefix = StepNamePrefix.step_def.value
+        self._names = [name for name in get_fixture_names(self._manager) if name.startswith(prefix)]
+        self._reachable: dict[pytest.Item | pytest.Collector | None, tuple[Definition, ...]] = {}
+        self._matching: dict[tuple[object, str, str], tuple[Definition, ...]] = {}
+
+    def of(self, item: pytest.Item, step: Step) -> tuple[Definition, ...]:
+        """Every visible definition that matches this step; there should be exactly one."""
+        key = (item.parent, step.type, step.name)
+        if key not in self._matching:
+            reachable = self._reach(item)
+            self._matching[key] = tuple(each for each in reachable if each.matches(step))
+        return self._matching[key]
+
+    def missing(self, item: pytest.Item, steps: Iterable[Step]) -> Iterator[tuple[Step, str, Definition]]:
+        """Parameters of step functions that no fixture, step text or earlier step provides."""
+        given: set[str] = set(_RESERVED)
+        for step in steps:
+            for definition in self.of(item, step)[:1]:
+                said = definition.context.parser.parse_arguments(step.name) or {}
+                for name in get_required_args(definition.function):
+                    if name not in given and name not in said and not self._is_fixture(item, name):
+                        yield step, name, definition
+                if definition.context.target_fixture:
+                    given.add(definition.context.target_fixture)
+
+    def uses(self, item: pytest.Item, step: Step, fixture: str) -> bool:
+        """Whether a definition of this step uses the fixture, directly or through another one."""
+        return any(
+            self._needs(item, name, fixture, frozenset())
+            for definition in self.of(item, step)
+            for name in inspect.signature(definition.function).parameters
+        )
+
+    def needs(self, item: pytest.Item, steps: Iterable[Step]) -> dict[str, Callable[..., object]]:
+        """The step functions of these steps and all fixtures that they use, directly or not, by name."""
+        found: dict[str, Callable[..., object]] = {}
+        for step in steps:
+            for definition in self.of(item, step):
+                found[definition.function.__qualname__] = definition.function
+                for name in inspect.signature(definition.function).parameters:
+                    self._add_needs(item, name, found)
+        return found
+
+    def _add_needs(self, item: pytest.Item, name: str, found: dict[str, Callable[..., object]]) -> None:
+        if name in found:
+            return
+        for one in getfixturedefs(self._manager, name, item) or ():
+            found[name] = one.func
+            for each in one.argnames:
+                self._add_needs(item, each, found)
+
+    def _is_fixture(self, item: pytest.Item, name: str) -> bool:
+        return name == "request" or bool(getfixturedefs(self._manager, name, item))
+
+    def _reach(self, item: pytest.Item) -> tuple[Definition, ...]:
+        # All tests of a module see the same definitions.
+        if item.parent not in self._reachable:
+            self._reachable[item.parent] = tuple(self._find(item))
+        return self._reachable[item.parent]
+
+    def _find(self, item: pytest.Item) -> Iterator[Definition]:
+        for name in self._names:
+            for fixture in getfixturedefs(self._manager, name, item) or ():
+                if (context := step_function_context_registry.get(fixture.func)) is not None:
+                    yield Definition(context, context.step_func)
+
+    def _needs(self, item: pytest.Item, name: str, wanted: str, seen: frozenset[str]) -> bool:
+        if name == wanted:
+            return True
+        found = () if name in seen else getfixturedefs(self._manager, name, item) or ()
+        return any(self._needs(item, each, wanted, seen | {name}) for one in found for each in one.argnames)
+
+
+@cache
+def _functions(file: str) -> dict[int, ast.FunctionDef]:
+    """The functions of a file by their first line, decorators included, as in code objects."""
+    tree = ast.parse(Path(file).read_text(encoding="utf-8"))
+    found: dict[int, ast.FunctionDef] = {}
+    for node in ast.walk(tree):
+        if isinstance(node, ast.FunctionDef):
+            found[min([node.lineno, *(each.lineno for each in node.decorator_list)])] = node
+    return found

@@ -1,0 +1,193 @@
+"""Durations of earlier runs: they decide the order of scenarios and the forecast of a run.
+
+Stored beside the lab's artifacts, so that a new checkout has them: ``<cache>/durations/<cluster>.json``, seconds
+by scenario id. All processes of a run use the same values, since all must sort the scenarios in the same way.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import heapq
+import json
+import time
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+from typing import Any
+from urllib.parse import quote
+
+import pytest
+
+from clusterspec.provisioning.lab.artifacts import cache
+from clusterspec.reports import store
+from clusterspec.reports.model import Run, Verdict
+from clusterspec.runner import options
+from clusterspec.runner.scenarios import PHASES
+
+BUILD = "the lab is built"
+"""The id of the first build of a run."""
+_UNKNOWN = 3.0
+"""Seconds that a scenario without a known duration is expected to take."""
+_KNOWN = pytest.StashKey[Mapping[str, float]]()
+_OF_WORKERS = "clusterspec_durations"
+
+
+@dataclass(frozen=True, slots=True)
+class Task:
+    """A scenario as work. touches: what it needs exclusively; None is everything. seconds: its expected duration."""
+
+    id: str
+    phase: str
+    touches: frozenset[str] | None
+    seconds: float
+
+    def apart(self, other: Task) -> bool:
+        """Whether both can run at the same time."""
+        return self.touches is not None and other.touches is not None and not self.touches & other.touches
+
+
+def plan(tasks: Iterable[Task], workers: int) -> tuple[tuple[Task, ...], float]:
+    """The order in which so many workers start the tasks, and the seconds until all are finished.
+
+    Phases follow one another. In each, tasks that exclude the most work start first; tasks that touch everything
+    are last, in their own order. Tasks of unknown length keep their order.
+    """
+    every = tuple(tasks)
+    order: list[Task] = []
+    seconds = 0.0
+    for phase in PHASES:
+        begun, took = _simulated([each for each in every if each.phase == phase], workers)
+        order += begun
+        seconds += took
+    return tuple(order), seconds
+
+
+def _simulated(tasks: Sequence[Task], workers: int) -> tuple[list[Task], float]:
+    waiting = sorted(
+        tasks,
+        key=lambda task: (task.touches is None, -_chain(task, tasks), -task.seconds if task.touches else 0),
+    )
+    running: list[tuple[float, int, Task]] = []
+    begun: list[Task] = []
+    now = 0.0
+    while waiting or running:
+        for task in tuple(waiting):
+            if len(running) >= workers:
+                break
+            if all(task.apart(other) for _, _, other in running):
+                waiting.remove(task)
+                heapq.heappush(running, (now + task.seconds, len(begun), task))
+                begun.append(task)
+        now, _, _ = heapq.heappop(running)
+    return begun, now
+
+
+def _chain(task: Task, tasks: Iterable[Task]) -> float:
+    """Seconds of the task and of all tasks that must not run beside it."""
+    if task.touches is None:
+        return 0.0
+    if not task.touches:
+        return task.seconds
+    return sum(each.seconds for each in tasks if each is task or (each.touches and not each.apart(task)))
+
+
+@dataclass(slots=True)
+class Forecast:
+    """The remaining time of a run. build: expected seconds of the target's build."""
+
+    tasks: dict[str, Task]
+    workers: int
+    build: float = 0.0
+    clock: Callable[[], float] = time.monotonic
+    _running: dict[str, float] = field(default_factory=dict[str, float])
+    _left: set[str] = field(init=False)
+
+    def __post_init__(self) -> None:
+        self._left = set(self.tasks)
+
+    def begins(self, node: str) -> None:
+        """A scenario has started."""
+        self._running[node] = self.clock()
+
+    def ends(self, node: str) -> None:
+        """A scenario has finished."""
+        self._left.discard(node)
+        self._running.pop(node, None)
+
+    @property
+    def over(self) -> int:
+        """The number of finished scenarios."""
+        return len(self.tasks) - len(self._left)
+
+    def left(self) -> float:
+        """Seconds until the rest is finished."""
+        now = self.clock()
+        rest = [
+            replace(task, seconds=max(task.seconds - (now - self._running.get(task.id, now)), 0.0))
+            for task in self.tasks.values()
+            if task.id in self._left
+        ]
+        return self.build + plan(rest, self.workers)[1]
+
+    def __str__(self) -> str:
+        minutes = round(self.left() / 60)
+        rest = f"about {minutes} min" if minutes else "less than a minute"
+        return f"{self.over} of {len(self.tasks)} scenarios finished, {rest} left"
+
+
+def known(config: pytest.Config) -> Mapping[str, float]:
+    """Seconds by scenario id, as the owner of this run read them; empty without earlier runs."""
+    if _KNOWN not in config.stash:
+        given = getattr(config, "workerinput", {}).get(_OF_WORKERS)
+        config.stash[_KNOWN] = _read(_file(config)) if given is None else given
+    return config.stash[_KNOWN]
+
+
+def expected(config: pytest.Config, scenario_id: str) -> float:
+    """Seconds that a scenario is expected to take."""
+    return known(config).get(scenario_id, _UNKNOWN)
+
+
+def workers(config: pytest.Config) -> int:
+    """The number of processes that run scenarios."""
+    given = getattr(config, "workerinput", {}).get("workercount")
+    return given or len(getattr(config.option, "tx", None) or ()) or 1
+
+
+def learn(config: pytest.Config, run: Run, build: float) -> None:
+    """Store the mean of this run's durations and the earlier ones. build: seconds of the first build, or 0."""
+    if options.settings(config).faults:
+        return
+    taken = {
+        each.id: each.seconds
+        for each in run.scenarios
+        if each.verdict in {Verdict.PASS, Verdict.PLANNED, Verdict.UNSUPPORTED} and each.seconds
+    }
+    if build:
+        taken[BUILD] = build
+    file = _file(config)
+    before = _read(file)
+    now = {name: round((before.get(name, seconds) + seconds) / 2, 1) for name, seconds in taken.items()}
+    with contextlib.suppress(OSError):  # durations are optional
+        store.write_unchecked(file, json.dumps({**before, **now}, indent=0, sort_keys=True).encode())
+
+
+@pytest.hookimpl(optionalhook=True)
+def pytest_configure_node(node: Any) -> None:
+    """Send the durations to every worker."""
+    if options.asks_for_the_specification(node.config):
+        node.workerinput[_OF_WORKERS] = dict(known(node.config))
+
+
+def _file(config: pytest.Config) -> Path:
+    return (
+        cache.default_root() / "durations" / f"{quote(options.inventory(config).cluster.name, safe='')}.json"
+    )
+
+
+def _read(file: Path) -> Mapping[str, float]:
+    try:
+        found = json.loads(file.read_bytes())
+    except (OSError, ValueError):
+        return {}
+    return {str(name): float(seconds) for name, seconds in found.items()}

@@ -1,0 +1,203 @@
+"""The record of one scenario while it runs."""
+
+from __future__ import annotations
+
+import time
+import traceback
+from collections.abc import Callable
+from dataclasses import replace
+from datetime import UTC, datetime
+from pathlib import Path
+from typing import Any
+
+import pytest
+from pytest_bdd.parser import Step as BddStep
+
+from clusterspec import text
+from clusterspec.diagnosis import facts
+from clusterspec.probes.describe import describe
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.waiting import NeverHappened, NeverObserved
+from clusterspec.reports.model import Attachment, Finding, Observation, Scenario, Step, Verdict
+from clusterspec.runner import scenarios, verdicts
+from clusterspec.runner.verdicts import Outcome
+
+Keep = Callable[[str, str, str | bytes, str], Attachment]
+"""Writes evidence: scenario id, name, content, media type."""
+_MARKS = {verdict: f"{verdict.value:>11}" for verdict in Verdict}
+_SHORT = 300
+
+
+class Log:
+    """The record of one scenario while it runs. Its steps are *not run* until they are reached."""
+
+    def __init__(self, scenario: Scenario, keep: Keep) -> None:
+        self.scenario = scenario
+        self.rights = set[str]()
+        self._keep = keep
+        self._steps = list(scenario.steps)
+        self._at = -1
+        self._running = False
+        self._begun = self._step_begun = time.monotonic()
+
+    def observe(
+        self,
+        what: str,
+        value: str,
+        vantage: str = "",
+        fact: Any = None,
+        *,
+        waited: float = 0.0,
+        within: float = 0.0,
+    ) -> None:
+        """Add an observation to the step that made it: as text, and as data. waited, within: as in the record."""
+        self._add(observation=Observation(what, value, vantage, now(), fact, waited, within))
+
+    def attach(self, name: str, content: str | bytes, media_type: str = "text/plain") -> None:
+        """Keep evidence longer than a line, with the step that made it."""
+        self._add(attachment=self._keep(self.scenario.id, name, content, media_type))
+
+    def refer(self, attachment: Attachment) -> None:
+        """Add evidence that is kept already, for several scenarios."""
+        self._add(attachment=attachment)
+
+    def find(self, *findings: Finding) -> None:
+        """Add findings in the repository, each once."""
+        fresh = tuple(each for each in dict.fromkeys(findings) if each not in self.scenario.findings)
+        self.scenario = replace(self.scenario, findings=(*self.scenario.findings, *fresh))
+
+    def step_begins(self) -> None:
+        """Continue with the next step."""
+        self._at += 1
+        self._running = True
+        self._step_begun = time.monotonic()
+        self._change(verdict=Verdict.UNKNOWN)
+
+    def step_ends(self, error: BaseException | None = None, compared: tuple[str, str] | None = None) -> None:
+        """Record the outcome of the step. compared: what a failed assertion observed and expected."""
+        self._change(seconds=time.monotonic() - self._step_begun)
+        if error is None:
+            self._change(verdict=Verdict.PASS)
+        else:
+            self._add_error(error, compared)
+        self._running = False
+
+    def _add_error(self, error: BaseException, compared: tuple[str, str] | None) -> None:
+        details: dict[str, Any] = {}
+        message = verdicts.described(error)
+        if isinstance(error, NeverHappened | NeverObserved):
+            last = error.history[-1].value if error.history else "nothing"
+            details = {
+                "expected": text.first_line(error.expected),
+                "observed": describe(last, _SHORT),
+                "fact": facts.encode(last),
+            }
+        elif isinstance(error, CannotObserve):
+            details = {"fact": facts.encode(error)}
+        elif isinstance(error, AssertionError):
+            details, message = self._asserted(verdicts.message_of(error), compared)
+        self._change(verdict=verdicts.of(error), error=message, **details)
+        if not isinstance(error, AssertionError) and verdicts.of(error) is Verdict.UNKNOWN:
+            # Only an error of the suite's own code needs its traceback.
+            self.attach("traceback", "".join(traceback.format_exception(error)))
+
+    def _asserted(self, message: str, compared: tuple[str, str] | None) -> tuple[dict[str, Any], str]:
+        """What a failed assertion observed and expected, and both as a sentence.
+
+        Observed is its message, the compared value, or else the last observation.
+        """
+        step = self._steps[self._at]
+        observed, expected = compared or ("", "")
+        if not (message or compared):
+            earlier = (each for one in reversed(self._steps) for each in reversed(one.observations))
+            last = next(earlier, None)
+            observed = f"{last.what}: {last.value}" if last else "the opposite"
+        observed = message or observed
+        if expected in {"", "nothing"}:
+            return {"observed": observed}, observed
+        whole = step.text if expected in step.text else f"{step.text}: {expected}"
+        return {"observed": observed, "expected": whole}, message or f"{observed}, expected {expected}"
+
+    def summary(self) -> str:
+        """The steps so far, each with its verdict."""
+        return "\n".join(f"{_MARKS[each.verdict]} {each.keyword} {each.text}" for each in self._steps)
+
+    def so_far(self) -> Scenario:
+        """The record with what the steps have observed until now."""
+        return replace(self.scenario, steps=tuple(self._steps))
+
+    def finished(self, outcome: Outcome, *, worker: str) -> Scenario:
+        """The complete record."""
+        return replace(
+            self.so_far(),
+            verdict=outcome.verdict,
+            reason=self._contradiction(outcome) or outcome.reason,
+            broken=outcome.broken,
+            seconds=time.monotonic() - self._begun,
+            worker=worker,
+            rights=tuple(sorted(self.rights)),
+        )
+
+    def _contradiction(self, outcome: Outcome) -> str:
+        """The observation that contradicts the specification; "" for another verdict."""
+        found = (each.error for each in self._steps if each.verdict is outcome.verdict is Verdict.FAIL)
+        return text.first_line(next(found, ""))
+
+    def _change(self, **changes: Any) -> None:
+        self._steps[self._at] = replace(self._steps[self._at], **changes)
+
+    def _add(self, observation: Observation | None = None, attachment: Attachment | None = None) -> None:
+        holder = self._steps[self._at] if self._running else self.scenario
+        seen = (*holder.observations, observation) if observation else holder.observations
+        kept = (*holder.attachments, attachment) if attachment else holder.attachments
+        if isinstance(holder, Scenario):
+            self.scenario = replace(holder, observations=seen, attachments=kept)
+        else:
+            vantage = holder.vantage or (observation.vantage if observation else "")
+            self._change(observations=seen, attachments=kept, vantage=vantage)
+
+
+LOG = pytest.StashKey[Log]()
+
+
+def log_of(item: pytest.Item) -> Log:
+    """The record of this scenario. Raises KeyError for any other test."""
+    return item.stash[LOG]
+
+
+def skeleton(item: pytest.Item) -> Scenario:
+    """The record of a scenario before it runs: the contents of its feature file."""
+    found = scenarios.rendered(item)
+    file = scenarios.feature_file(found, item.config.rootpath)
+    tags = tuple(sorted(tag for tag in scenarios.tags(item) if not tag.startswith(scenarios.ID)))
+    return Scenario(
+        id=str(scenarios.name(item)),
+        node=item.nodeid,
+        feature=found.feature.name,
+        name=scenarios.title(item),
+        verdict=Verdict.NOT_RUN,
+        chapter=Path(file).parent.name,
+        feature_file=file,
+        feature_description=found.feature.description.strip(),
+        rule=found.rule.name if found.rule else "",
+        description=found.description.strip(),
+        tags=tags,
+        line=found.line_number,
+        steps=tuple(map(_step, found.steps)),
+    )
+
+
+def _step(step: BddStep) -> Step:
+    return Step(
+        keyword=step.keyword.strip(),
+        text=step.name,
+        verdict=Verdict.NOT_RUN,
+        line=step.line_number,
+        table=tuple(tuple(map(str, row)) for row in step.datatable.raw()) if step.datatable else (),
+        docstring=step.docstring or "",
+    )
+
+
+def now() -> str:
+    """The current time as in records."""
+    return text.timestamp(datetime.now(UTC))

@@ -1,0 +1,24 @@
+"""The markers of scenarios. A plugin declares them, because a user's project has settings of its own."""
+
+from __future__ import annotations
+
+import pytest
+
+MARKERS = (
+    "bootstrap: builds or destroys the platform; runs first and alone",
+    "browser: drives a browser",
+    "conformance: observes, or changes only objects of its own; runs in parallel",
+    "decision: checks the owner's repository against an architecture decision; needs no cluster",
+    "disruptive: breaks and restores something; runs last, and not beside others that touch the same",
+    "planned: an item of the roadmap that is not built yet",
+    "readonly: needs only the read-only role of deploy/rbac; its requests to the API server were recorded",
+    "requires(capability): a capability that the target must have",
+    "smoke: what a user notices first: names, certificates, websites, logins",
+    "touches(name): what a disruptive scenario needs exclusively; without it, everything",
+)
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    """Declare the markers."""
+    for marker in MARKERS:
+        config.addinivalue_line("markers", marker)

@@ -1,0 +1,295 @@
+"""The command line of a run, checked before anything is built."""
+
+from __future__ import annotations
+
+import argparse
+import ctypes
+import dataclasses
+import os
+import shlex
+import shutil
+import signal
+import sys
+import tempfile
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from clusterspec import aliases, paths, plugin
+from clusterspec.inventory import Inventory, InventoryErrors, load
+from clusterspec.provisioning.consent import PLAN_OPTION, Consent
+from clusterspec.reports import store
+
+SPECIFICATION = "steps"
+"""The folder of the specification's modules; everything else that pytest collects is an ordinary test."""
+
+
+@dataclass(frozen=True, slots=True)
+class Settings:
+    """The options of one run.
+
+    ``run_id`` is the same in all processes of a run; ``worker`` is empty in the process that owns it.
+    """
+
+    root: Path
+    inventory: Path
+    provider: str | None
+    keep: bool
+    confirmed: str | None
+    faults: tuple[str, ...]
+    out: Path
+    keeps_report: bool
+    run_id: str
+    worker: str = ""
+    plan: str | None = None
+
+    @property
+    def rebuild(self) -> Consent | None:
+        """The consent to rebuild an owner's cluster, if the run may do that."""
+        return Consent(self.confirmed, self.plan) if self.provider == "terraform" else None
+
+    @property
+    def folder(self) -> Path:
+        """The folder of this run."""
+        return store.run_folder(self.out, self.run_id)
+
+    @property
+    def owns_the_run(self) -> bool:
+        """Whether this process builds, records and judges, as the workers of pytest-xdist do not."""
+        return not self.worker
+
+
+_PR_SET_PDEATHSIG = 1
+
+_PARTIAL_COLLECTION = "lfplugin-collwrapper"
+
+SETTINGS = pytest.StashKey[Settings]()
+INVENTORY = pytest.StashKey[Inventory]()
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    """Declare the options.
+
+    A path outside the checkout needs the form ``--inventory=PATH``: pytest searches for its configuration before
+    it knows these options, and takes a separate path for the location of the tests.
+    """
+    group = parser.getgroup("clusterspec", "the cluster that is specified")
+    group.addoption(
+        "--inventory",
+        type=Path,
+        metavar="PATH",
+        help="--inventory=PATH: the description of the cluster (inventories/lab.toml)",
+    )
+    group.addoption(
+        "--target",
+        choices=("lab", "existing", "terraform"),
+        help="build the lab, attach to a running cluster, or also rebuild it (default: the inventory's provider)",
+    )
+    group.addoption("--keep", action="store_true", help="keep the lab after the run")
+    group.addoption(
+        "--confirm-target",
+        metavar="NAME",
+        help="name of a cluster, other than the lab, that this run may break or rebuild",
+    )
+    group.addoption(
+        PLAN_OPTION,
+        metavar="SHA256",
+        help="with --target=terraform: the hash of the destroy plans that the first run printed",
+    )
+    group.addoption(
+        "--fault",
+        action="append",
+        default=[],
+        metavar="NAME",
+        help="inject this fault for the whole run (repeatable)",
+    )
+    group.addoption(
+        "--lab-name",
+        metavar="NAME",
+        help="name of the lab, for several labs of one checkout; or CLUSTERSPEC_LAB_NAME",
+    )
+    group.addoption(
+        "--run-dir", type=Path, metavar="PATH", help="--run-dir=PATH: folder of saved runs (reports/out)"
+    )
+    group.addoption(
+        "--repository",
+        type=Path,
+        metavar="PATH",
+        help="--repository=PATH: the checkout that -m decision checks",
+    )
+    group.addoption(
+        "--waivers",
+        type=Path,
+        metavar="PATH",
+        help="--waivers=PATH: known violations (clusterspec-waivers.toml in the repository)",
+    )
+    group.addoption(
+        "--sarif",
+        type=Path,
+        metavar="PATH",
+        help="--sarif=PATH: write the findings of decisions as SARIF 2.1.0",
+    )
+    group.addoption(
+        "--annotations",
+        choices=("github",),
+        help="print the findings of decisions as annotations for this host",
+    )
+    group.addoption(
+        "--report",
+        action=argparse.BooleanOptionalAction,
+        default=True,
+        help="write the run's record and report",
+    )
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_configure(config: pytest.Config) -> None:
+    """Decide the settings of the run. Raises ``pytest.UsageError`` if its verdicts could not be relied on."""
+    _refuse_to_be_blind(config)
+    given: dict[str, Any] = getattr(config, "workerinput", {})
+    # Workers and other child processes inherit the lab's name.
+    if name := config.getoption("lab_name"):
+        os.environ["CLUSTERSPEC_LAB_NAME"] = name
+    find_own_tools()
+    if given:
+        _die_with_the_owner()
+    keeps = bool(config.getoption("report"))
+    out = config.getoption("run_dir") or paths.runs(config.rootpath)
+    if not keeps:
+        out = Path(given.get("clusterspec_out") or tempfile.mkdtemp(prefix="clusterspec-run-"))
+    config.stash[SETTINGS] = Settings(
+        root=config.rootpath,
+        inventory=config.getoption("inventory") or config.rootpath / "inventories" / "lab.toml",
+        provider=config.getoption("target"),
+        keep=bool(config.getoption("keep")),
+        confirmed=config.getoption("confirm_target"),
+        plan=config.getoption("confirm_plan"),
+        faults=tuple(config.getoption("fault") or ()),
+        out=Path(out).absolute(),
+        keeps_report=keeps,
+        run_id=given.get("clusterspec_run") or store.new_run_id(),
+        worker=given.get("workerid", ""),
+    )
+
+
+@pytest.hookimpl(optionalhook=True)
+def pytest_configure_node(node: Any) -> None:
+    """Send the run's id and folder to each worker."""
+    chosen = settings(node.config)
+    node.workerinput["clusterspec_run"] = chosen.run_id
+    node.workerinput["clusterspec_out"] = str(chosen.out)
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_sessionstart(session: pytest.Session) -> None:
+    """Read the inventory before a worker starts, if the specification is to run."""
+    config = session.config
+    if asks_for_the_specification(config):
+        inventory(config)
+        # --lf would collect only files with failures; it still deselects what passed.
+        if config.pluginmanager.hasplugin(_PARTIAL_COLLECTION):
+            config.pluginmanager.unregister(name=_PARTIAL_COLLECTION)
+
+
+def _refuse_to_be_blind(config: pytest.Config) -> None:
+    """Refuse options that remove assertions, or a plugin of this project."""
+    if sys.flags.optimize:
+        raise pytest.UsageError("PYTHONOPTIMIZE and -O remove every assertion: unset them")
+    if config.getoption("assertmode", "plain") == "plain":
+        raise pytest.UsageError("--assert=plain removes what was observed from the messages: leave it out")
+    own = [spelled for name in plugin.MACHINERY for spelled in (name, aliases.stored(name))]
+    if lost := [name for name in own if config.pluginmanager.is_blocked(name)]:
+        raise pytest.UsageError(f"no verdict holds without {', '.join(lost)}: leave out -p no:{lost[0]}")
+
+
+@pytest.hookimpl(trylast=True)
+def pytest_unconfigure(config: pytest.Config) -> None:
+    """Remove the record that the user did not want."""
+    chosen = config.stash.get(SETTINGS, None)
+    if chosen is not None and chosen.owns_the_run and not chosen.keeps_report:
+        shutil.rmtree(chosen.out, ignore_errors=True)
+
+
+def _die_with_the_owner() -> None:
+    """Let the kernel kill this worker when the owner of the run is killed, so that it no longer changes the target."""
+    ctypes.CDLL(None, use_errno=True).prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
+
+
+def find_own_tools() -> None:
+    """Add the programs of this Python's packages (kubectl) to PATH, after the operator's own."""
+    tools = str(Path(sys.executable).parent)
+    path = os.environ.get("PATH", "")
+    if tools not in path.split(os.pathsep):
+        os.environ["PATH"] = f"{path}{os.pathsep}{tools}"
+
+
+def settings(config: pytest.Config) -> Settings:
+    """The options of this run."""
+    if SETTINGS not in config.stash:
+        raise pytest.UsageError(f"no verdict holds without {__name__}: leave out -p no:{__name__}")
+    return config.stash[SETTINGS]
+
+
+def inventory(config: pytest.Config) -> Inventory:
+    """The inventory, with the provider of the command line.
+
+    Raises:
+        pytest.UsageError: naming everything that is wrong with the file.
+
+    """
+    if INVENTORY not in config.stash:
+        chosen = settings(config)
+        try:
+            read = load(chosen.inventory)
+        except InventoryErrors as wrong:
+            raise pytest.UsageError(str(wrong)) from None
+        if chosen.provider:
+            # What is rebuilt by its owner's layers is an existing cluster in every other respect.
+            provider = "lab" if chosen.provider == "lab" else "existing"
+            cluster = dataclasses.replace(read.cluster, provider=provider)
+            read = dataclasses.replace(read, cluster=cluster)
+        config.stash[INVENTORY] = read
+    return config.stash[INVENTORY]
+
+
+def asks_for_the_specification(config: pytest.Config) -> bool:
+    """Whether the command line selects scenarios."""
+    steps = (config.rootpath / SPECIFICATION).resolve()
+    return any(path == steps or path in steps.parents or steps in path.parents for path in asked(config))
+
+
+def asks_for_all(config: pytest.Config) -> bool:
+    """Whether the whole specification is collected, even if a part is then deselected."""
+    steps = (config.rootpath / SPECIFICATION).resolve()
+    left_out = config.getoption("ignore") or config.getoption("ignore_glob")
+    return not left_out and any(path == steps or path in steps.parents for path in asked(config))
+
+
+def asked(config: pytest.Config) -> list[Path]:
+    """The files and folders on the command line; a single test counts as a path inside its file."""
+    return [(config.invocation_params.dir / each.partition("::")[0]).resolve() for each in config.args]
+
+
+def narrowed(config: pytest.Config) -> str:
+    """The options that narrow the run; all of the command line if none of them is known to."""
+    # The last two are those of pytest-split.
+    valued = {"-m": "markexpr", "-k": "keyword", "--splits": "splits", "--group": "group"}
+    words = [
+        f"{flag} {value}" for flag, name in valued.items() if (value := config.getoption(name, default=None))
+    ]
+    flags = ("lf", "stepwise", "without-refresh")
+    words += [f"--{flag}" for flag in flags if config.getoption(flag.replace("-", "_"), default=False)]
+    words += [f"--ignore={each}" for each in config.getoption("ignore") or ()]
+    words += [f"--ignore-glob={each}" for each in config.getoption("ignore_glob") or ()]
+    words += [f"--deselect {each}" for each in config.getoption("deselect") or ()]
+    if not asks_for_all(config):
+        words += config.args
+    return " ".join(words) or shlex.join(map(str, config.invocation_params.args)) or "by a plugin"
+
+
+@pytest.fixture(scope="session")
+def nonce(pytestconfig: pytest.Config) -> str:
+    """Six hexadecimal digits that are unique to this run: the end of its id."""
+    return settings(pytestconfig).run_id.rpartition("-")[2]

@@ -1,0 +1,49 @@
+"""Screenshots without secrets.
+
+A picture cannot be searched for secrets, so the page is searched first: fields for passwords and tokens are
+masked, and a page that displays a known secret elsewhere is not photographed.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.browser.session import BrowserError
+
+if TYPE_CHECKING:
+    from playwright.sync_api import Page
+
+    from clusterspec.redaction.redactor import Redactor
+
+_COVERED = (
+    "input[type=password], [name*=password i], [name*=token i], [name*=secret i], [id*=token i], [id*=secret i], "
+    "[autocomplete*=password], [autocomplete=one-time-code]"
+)
+_FIELDS = "input, textarea, select"
+_READ = """([fields, covered]) => {
+    const read = [];
+    const walk = root => {
+        for (const child of root.children) read.push(child.innerText ?? child.textContent);
+        for (const each of root.querySelectorAll("*")) {
+            if (each.shadowRoot) walk(each.shadowRoot);
+            if (each.matches(fields) && !each.matches(covered)) read.push(each.value);
+        }
+    };
+    walk(document);
+    return read.join("\\n");
+}"""
+"""Collects all text, including shadow trees and fields."""
+_MILLISECONDS = 5000.0
+
+
+def taken(page: Page, redactor: Redactor) -> bytes | str:
+    """A screenshot of the page (PNG), or the reason why there is none."""
+    try:
+        read = "\n".join(str(frame.evaluate(_READ, [_FIELDS, _COVERED])) for frame in page.frames)
+        found = redactor.leaks(read.encode("utf-8", "backslashreplace"))
+        if found:
+            return f"The page shows a secret: {', '.join(found)}"
+        fields = [frame.locator(_FIELDS).and_(frame.locator(_COVERED)) for frame in page.frames]
+        return page.screenshot(timeout=_MILLISECONDS, animations="disabled", mask=fields)
+    except BrowserError as error:
+        return f"It could not be taken: {type(error).__name__}"

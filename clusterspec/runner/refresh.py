@@ -1,0 +1,43 @@
+"""Scenarios that wait until the VPS has refreshed the zone: announced, and left out by ``--without-refresh``."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+import pytest
+
+from clusterspec.runner import options
+from clusterspec.runner.progress import say
+from clusterspec.runner.shared import Selected
+from clusterspec.text import counted, duration
+
+FIXTURE = "within_refresh"
+"""The fixture with the time limit of such a wait; a scenario that uses it waits."""
+WAITS = pytest.StashKey[bool]()
+"""Whether a scenario waits; set at collection."""
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    """Declare the option."""
+    parser.getgroup("clusterspec").addoption(
+        "--without-refresh",
+        action="store_true",
+        help="leave out the scenarios that wait for the refresh interval of the zone",
+    )
+
+
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    """Deselect these scenarios if the user wants that."""
+    if config.getoption("without_refresh"):
+        waiting = [item for item in items if item.stash.get(WAITS, False)]
+        items[:] = [item for item in items if item not in waiting]
+        config.hook.pytest_deselected(items=waiting)
+
+
+def announce(config: pytest.Config, selected: Sequence[Selected]) -> None:
+    """Print how many scenarios wait, and how long, before the first one starts."""
+    dns, waiting = options.inventory(config).dns, sum(each.refresh for each in selected)
+    if dns is not None and waiting:
+        number, them = counted(waiting, "scenario"), "it" if waiting == 1 else "them"
+        wait = f"{duration(dns.refresh)} or more for a refresh of the zone"
+        say(config, f"{number} may wait {wait}; --without-refresh omits {them}")

@@ -1,0 +1,156 @@
+"""The scenario behind a collected test: its name, row, tags and phase.
+
+Only this module and ``definitions.py`` use internals of pytest-bdd.
+"""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Callable, Iterable, Mapping
+from pathlib import Path
+
+import pytest
+from pytest_bdd import exceptions
+from pytest_bdd.feature import features
+from pytest_bdd.parser import FeatureParser, Scenario, ScenarioTemplate
+from pytest_bdd.scenario import scenario_wrapper_template_registry
+from pytest_bdd.utils import registry_get_safe
+
+from clusterspec.diagnosis.scenario import Name
+from clusterspec.inventory import Inventory
+from clusterspec.reports.judge import PLANNED, profiles
+from clusterspec.runner import rows
+
+PHASES = ("decision", "bootstrap", "conformance", "disruptive")
+"""The phases of a run, in order: each scenario belongs to exactly one."""
+ID = "id:"
+"""Prefix of the tag with a scenario's permanent id."""
+CHANGING = frozenset({"bootstrap", "disruptive"})
+"""Phases whose scenarios change the target itself, not only objects of their own."""
+TOUCHES, BROWSER = "touches", "browser"
+FOOTPRINTS = frozenset({"etcd", "ingress", "powerdns", "registry", "services-pool", "tailnet", "vault"})
+"""Values of ``@touches:``: what a disruptive scenario breaks, and what must not be broken at the same time."""
+
+
+def prepare(file: Path, inventory: Callable[[], Inventory]) -> None:
+    """Parse a feature before a module binds it, with the rows that the inventory generates.
+
+    An outline without a row for this inventory is left out. pytest-bdd reports a file that is not valid Gherkin.
+    """
+    with contextlib.suppress(exceptions.GherkinParseError, KeyError):
+        feature = FeatureParser(str(file.parent), file.name).parse()
+        for each in tuple(feature.scenarios.values()):
+            written = any(table.examples for table in each.examples)
+            _expand(each, inventory)
+            if written and not any(table.examples for table in each.examples):
+                del feature.scenarios[each.name]
+        features[str(file)] = feature
+
+
+def promised(folder: Path, inventory: Callable[[], Inventory]) -> dict[str, frozenset[str]]:
+    """The tags of every scenario that the feature files have for this inventory, by id."""
+    found: dict[str, frozenset[str]] = {}
+    for file in sorted(folder.rglob("*.feature")):
+        if str(file) not in features:
+            prepare(file, inventory)
+        feature = features.get(str(file))
+        for each in feature.scenarios.values() if feature else ():
+            tags = each.tags | each.feature.tags | (each.rule.tags if each.rule else set[str]())
+            given = min((tag.removeprefix(ID) for tag in each.tags if tag.startswith(ID)), default="")
+            for table in each.examples or (None,):
+                whole = frozenset(tags | (table.tags if table is not None else set[str]()))
+                for values in table.examples if table is not None else ((),):
+                    found[str(Name("", given, ", ".join(values)))] = whole
+    return found
+
+
+def _expand(outline: ScenarioTemplate, inventory: Callable[[], Inventory]) -> None:
+    seen: set[tuple[tuple[str, str], ...]] = set()
+    for table in outline.examples:
+        found = dict.fromkeys(rows.expand(table.tags, table.examples, inventory))
+        table.tags = {tag for tag in table.tags if not tag.startswith(rows.EACH)}
+        table.examples = [
+            row for row in found if tuple(zip(table.example_params, row, strict=True)) not in seen
+        ]
+        seen.update(tuple(zip(table.example_params, row, strict=True)) for row in table.examples)
+
+
+def template(item: pytest.Item) -> ScenarioTemplate | None:
+    """The scenario or outline of a collected test; None for any other test."""
+    return registry_get_safe(scenario_wrapper_template_registry, getattr(item, "function", None))
+
+
+def among(items: Iterable[pytest.Item]) -> list[pytest.Item]:
+    """Those tests that are scenarios."""
+    return [item for item in items if template(item) is not None]
+
+
+def row(item: pytest.Item) -> Mapping[str, str]:
+    """The test's row of a scenario outline; empty for a plain scenario."""
+    callspec = getattr(item, "callspec", None)
+    return callspec.params.get("_pytest_bdd_example", {}) if callspec else {}
+
+
+def rendered(item: pytest.Item) -> Scenario:
+    """The scenario with the values of its row. Raises LookupError for another test."""
+    found = template(item)
+    if found is None:
+        raise LookupError(f"{item.nodeid} is not a scenario")
+    return found.render(row(item))
+
+
+def title(item: pytest.Item) -> str:
+    """The scenario's name, with the values of its row that the name does not contain."""
+    found = rendered(item)
+    values = [value for value in row(item).values() if value not in found.name]
+    return f"{found.name} ({', '.join(values)})" if values else found.name
+
+
+def name(item: pytest.Item) -> Name:
+    """The name by which faults, incidents and pins refer to a scenario. Without a tag ``@id:…`` its id is empty."""
+    found = rendered(item)
+    feature = feature_file(found, item.config.rootpath).removeprefix("features/").removesuffix(".feature")
+    given = [tag.removeprefix(ID) for tag in found.tags if tag.startswith(ID)]
+    return Name(feature, min(given, default=""), ", ".join(row(item).values()))
+
+
+def tags(item: pytest.Item) -> frozenset[str]:
+    """The tags of a scenario, its feature, its rule and its row's table, without the leading ``@``."""
+    found = template(item)
+    if found is None:
+        return frozenset()
+    of_rule = found.rule.tags if found.rule is not None else set[str]()
+    of_table = {
+        tag for table in found.examples if dict(row(item)) in table.as_contexts() for tag in table.tags
+    }
+    return frozenset(found.tags | found.feature.tags | of_rule | of_table)
+
+
+def phase(item: pytest.Item) -> str:
+    """The phase of a scenario. One without a profile, such as a planned one, is conformance."""
+    return next((each for each in PHASES if item.get_closest_marker(each)), "conformance")
+
+
+def profile(item: pytest.Item) -> str:
+    """The profile in which this scenario is pinned; a planned one is only planned."""
+    return next(iter(profiles(mark.name for mark in item.iter_markers())), "")
+
+
+def footprint(phase: str, tags: Iterable[str]) -> frozenset[str] | None:
+    """What a scenario needs exclusively while it runs; None is everything, also if it has no tag ``@touches:``."""
+    if phase not in CHANGING:
+        # A page takes a whole processor. Beside others it loads so slowly that its authorization code expires.
+        return frozenset({BROWSER}).intersection(tags)
+    touched = (tag.removeprefix(f"{TOUCHES}:") for tag in tags if tag.startswith(f"{TOUCHES}:"))
+    return (frozenset(touched) or None) if phase == "disruptive" else None
+
+
+def is_planned(item: pytest.Item) -> bool:
+    """Whether it is an item of the roadmap that is not built yet."""
+    return item.get_closest_marker(PLANNED) is not None
+
+
+def feature_file(found: ScenarioTemplate | Scenario, root: Path) -> str:
+    """The feature's path below the root, with forward slashes."""
+    path = Path(found.feature.filename)
+    return path.relative_to(root).as_posix() if path.is_relative_to(root) else path.as_posix()

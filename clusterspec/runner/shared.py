@@ -1,0 +1,190 @@
+"""Files below the run's folder by which the processes of one run share state; removed at its end.
+
+::
+
+    turns/selection.json   the collected scenarios: the same in every worker
+    turns/broken           why there is no target; written once, by the owner
+    turns/done             a line for each finished scenario, and a line "! reason" that ends all waiting
+    turns/alive            locked while the owner lives
+    turns/<text>.made      a text that one process computed for all, and when
+    turns/<topic>          records from all processes, a line each (the bootstraps of the run)
+    turns/lock             shared by all running scenarios, exclusive for one that touches everything
+    turns/lock-<name>      exclusive for a scenario that touches this
+
+The locks need both modes of ``flock``, and to be taken all at once or not at all.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import json
+import os
+import shutil
+import time
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from clusterspec.probes.waiting import Patience, Progress, eventually
+from clusterspec.reports import codec, store
+from clusterspec.reports.model import Scenario
+
+STOPPED = "! "
+
+
+@dataclass(frozen=True, slots=True)
+class Selected:
+    """A scenario that is going to run: its record so far, its phase, and whether it needs the target.
+
+    refresh: whether it waits until the VPS has refreshed the zone.
+    """
+
+    scenario: Scenario
+    phase: str
+    uses_target: bool
+    refresh: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Shared:
+    """The files of one run. Safe to use from several processes at once."""
+
+    folder: Path
+
+    def select(self, selected: Sequence[Selected]) -> None:
+        """Write the collected scenarios. Every worker writes the same."""
+        found = [
+            {
+                "scenario": codec.to_json(each.scenario),
+                "phase": each.phase,
+                "uses_target": each.uses_target,
+                "refresh": each.refresh,
+            }
+            for each in selected
+        ]
+        store.write_unchecked(self.folder / "selection.json", json.dumps(found).encode())
+
+    def selection(self) -> tuple[Selected, ...]:
+        """The collected scenarios; empty before ``select``."""
+        with contextlib.suppress(FileNotFoundError):
+            found = json.loads((self.folder / "selection.json").read_bytes())
+            return tuple(
+                Selected(**{**each, "scenario": codec.from_json(Scenario, each["scenario"])})
+                for each in found
+            )
+        return ()
+
+    def break_target(self, why: str) -> None:
+        """Record why there is no target: every scenario that needs it is then not run."""
+        store.write_unchecked(self.folder / "broken", why.encode("utf-8", "backslashreplace"))
+
+    def broken(self) -> str:
+        """Why there is no target; empty if there is one."""
+        with contextlib.suppress(FileNotFoundError):
+            return (self.folder / "broken").read_text(encoding="utf-8")
+        return ""
+
+    def finish(self, scenario_id: str) -> None:
+        """Record that a scenario has finished, whatever its verdict."""
+        self._append(scenario_id)
+
+    def add_record(self, topic: str, record: Mapping[str, Any]) -> None:
+        """Add a record, as JSON values, to a topic."""
+        self._append(json.dumps(record), topic)
+
+    def records(self, topic: str) -> list[dict[str, Any]]:
+        """The records of a topic so far."""
+        return [json.loads(line) for line in self._lines(topic)]
+
+    def cached(self, name: str, make: Callable[[], str], *, seconds: float, after: float = 0.0) -> str:
+        """The text that a process computed in the last ``seconds``, and after this Unix time; else compute it."""
+        self.folder.mkdir(parents=True, exist_ok=True)
+        with (self.folder / f"{name}.made").open("a+", encoding="utf-8") as file:
+            fcntl.flock(file, fcntl.LOCK_EX)
+            file.seek(0)
+            since, _, text = file.read().partition("\n")
+            if since and float(since) > max(after, time.time() - seconds):
+                return text
+            text = make()
+            file.truncate(0)
+            file.write(f"{time.time()}\n{text}")
+            return text
+
+    def stop(self, why: str) -> None:
+        """Record that scenarios will be missing, so that no worker waits for them."""
+        self._append(f"{STOPPED}{why}")
+
+    def done(self) -> tuple[frozenset[str], str]:
+        """The finished scenarios, and why some will never finish (empty: all will)."""
+        lines = self._lines("done")
+        stopped = next((line.removeprefix(STOPPED) for line in lines if line.startswith(STOPPED)), "")
+        return frozenset(line for line in lines if not line.startswith(STOPPED)), stopped
+
+    @contextlib.contextmanager
+    def turn(
+        self, touches: frozenset[str] | None, *, patience: Patience, progress: Progress
+    ) -> Iterator[None]:
+        """Run while no other scenario touches the same; None touches everything. Dead processes hold no locks."""
+        self.folder.mkdir(parents=True, exist_ok=True)
+        wanted = {"lock": fcntl.LOCK_EX if touches is None else fcntl.LOCK_SH}
+        wanted |= {f"lock-{name}": fcntl.LOCK_EX for name in touches or ()}
+        with contextlib.ExitStack() as held:
+
+            def taken() -> bool:
+                # Take all locks or none, so that two scenarios cannot wait for each other.
+                with contextlib.ExitStack() as trying, contextlib.suppress(BlockingIOError):
+                    for name, kind in wanted.items():
+                        fcntl.flock(
+                            trying.enter_context((self.folder / name).open("a")), kind | fcntl.LOCK_NB
+                        )
+                    held.push(trying.pop_all())
+                    return True
+                return False
+
+            eventually(
+                taken,
+                bool,
+                expected="no other scenario touches the same",
+                patience=patience,
+                progress=progress,
+            )
+            yield
+
+    @contextlib.contextmanager
+    def alive(self) -> Iterator[None]:
+        """Mark this run as alive until the block ends or the process dies."""
+        self.folder.mkdir(parents=True, exist_ok=True)
+        with (self.folder / "alive").open("w") as file:
+            fcntl.flock(file, fcntl.LOCK_EX)
+            yield
+
+    def is_alive(self) -> bool:
+        """Whether the run is alive."""
+        try:
+            with (self.folder / "alive").open() as file:
+                fcntl.flock(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
+        except FileNotFoundError:
+            return False
+        except BlockingIOError:
+            return True
+        return False
+
+    def clear(self) -> None:
+        """Remove the files."""
+        shutil.rmtree(self.folder, ignore_errors=True)
+
+    def _lines(self, topic: str) -> list[str]:
+        with contextlib.suppress(FileNotFoundError):
+            return (self.folder / topic).read_text(encoding="utf-8").splitlines()
+        return []
+
+    def _append(self, line: str, topic: str = "done") -> None:
+        # A single write, so that lines of several processes never mix.
+        self.folder.mkdir(parents=True, exist_ok=True)
+        file = os.open(self.folder / topic, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o644)
+        try:
+            os.write(file, f"{line.replace(chr(10), ' ')}\n".encode())
+        finally:
+            os.close(file)

@@ -1,0 +1,254 @@
+"""Finds specifications that could pass without checking anything, in their text and in their step definitions.
+
+Each check yields complaints: a location, and a sentence with the error and its correction.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from functools import cache
+from pathlib import Path
+
+import pytest
+from pytest_bdd import exceptions
+from pytest_bdd.gherkin_parser import ExamplesTable, GherkinDocument, Scenario, Tag, get_gherkin_document
+from pytest_bdd.parser import PARAM_RE
+
+from clusterspec.reports.judge import PLANNED
+from clusterspec.reports.model import Pin
+from clusterspec.runner import rows, scenarios
+from clusterspec.runner.definitions import Definitions
+from clusterspec.runner.scenarios import PHASES
+
+_SLUG = re.compile(r"[a-z0-9]+(-[a-z0-9]+)*")
+
+
+@dataclass(frozen=True, slots=True)
+class Complaint:
+    """An error in the specification. ``place`` is ``file`` or ``file:line``."""
+
+    place: str
+    sentence: str
+
+
+def of_text(features: Path, root: Path) -> Iterator[Complaint]:
+    """Errors in the feature files themselves."""
+    places: dict[str, str] = {}
+    for file in sorted(features.rglob("*.feature")):
+        place = file.relative_to(root).as_posix()
+        try:
+            document = _document(file, file.read_bytes())
+        except exceptions.GherkinParseError as error:
+            yield Complaint(place, f"it cannot be read as Gherkin: {str(error).splitlines()[0]}")
+            continue
+        except KeyError:
+            # pytest-bdd raises it for a file with only comments.
+            yield Complaint(place, "there is no feature in it")
+            continue
+        yield from _of_document(place, document)
+        yield from _of_ids(place, document, places)
+
+
+@cache
+def _document(file: Path, _content: bytes) -> GherkinDocument:
+    """Parse a file once for each content, also for the processes that are forked from this one."""
+    return get_gherkin_document(str(file))
+
+
+def of_twins(features: Path, steps: Path, root: Path) -> Iterator[Complaint]:
+    """Features without the step module of the same name."""
+    for file in sorted(features.rglob("*.feature")):
+        twin = twin_of(file, features, steps)
+        if not twin.is_file():
+            place = file.relative_to(root).as_posix()
+            yield Complaint(place, f"no test is bound to it: {twin.relative_to(root)} does not exist")
+
+
+def twin_of(feature: Path, features: Path, steps: Path) -> Path:
+    """The path of a feature's step module."""
+    return steps / feature.relative_to(features).with_suffix(".py")
+
+
+def of_bindings(items: Iterable[pytest.Item], features: Path, steps: Path, root: Path) -> Iterator[Complaint]:
+    """Scenarios that are bound in another module than their feature's, or more than once."""
+    bound: Counter[tuple[str, str]] = Counter()
+    for item in items:
+        found = scenarios.rendered(item)
+        place = _place(item, root)
+        twin = twin_of(Path(found.feature.filename), features, steps)
+        bound[place, scenarios.title(item)] += 1
+        if item.path != twin:
+            here, there = (each.relative_to(root).as_posix() for each in (item.path, twin))
+            yield Complaint(place, f"“{found.name}” is bound in {here}; it belongs in {there}")
+    for (place, name), times in bound.items():
+        if times > 1:
+            yield Complaint(place, f"“{name}” is bound {times} times")
+
+
+def of_unbound(items: Iterable[pytest.Item], features: Path, steps: Path, root: Path) -> Iterator[Complaint]:
+    """Scenarios that their module does not bind. For whole collections."""
+    bound: dict[Path, set[str]] = {}
+    promised: dict[Path, set[str]] = {}
+    for template in filter(None, map(scenarios.template, items)):
+        file = Path(template.feature.filename)
+        bound.setdefault(file, set()).add(template.name)
+        promised[file] = set(template.feature.scenarios)
+    for file in sorted(features.rglob("*.feature")):
+        twin = twin_of(file, features, steps)
+        place, module = file.relative_to(root).as_posix(), twin.relative_to(root)
+        if file not in bound and twin.is_file():
+            yield Complaint(place, f"no test is bound to it: {module} does not name it in scenarios(…)")
+        for name in sorted(promised.get(file, set()) - bound.get(file, set())):
+            yield Complaint(place, f"no test is bound to “{name}”: {module} does not take all scenarios")
+
+
+def of_sentences(items: Iterable[pytest.Item], definitions: Definitions, root: Path) -> Iterator[Complaint]:
+    """Steps without exactly one definition, and a Then that cannot fail."""
+    said: set[Complaint] = set()
+    for item in items:
+        found = scenarios.rendered(item)
+        for step in found.steps:
+            defined = definitions.of(item, step)
+            place = f"{_place(item, root)}:{step.line_number}"
+            complaint = None
+            if not defined:
+                complaint = Complaint(place, f"no step definition for: {step.type.capitalize()} {step.name}")
+            elif len(defined) > 1:
+                places = " and ".join(sorted(each.place(root) for each in defined))
+                complaint = Complaint(place, f"{len(defined)} definitions match “{step.name}”: {places}")
+            elif step.type == "then" and not next(iter(defined)).judges:
+                where = next(iter(defined)).place(root)
+                complaint = Complaint(
+                    place, f"“{step.name}” asserts nothing: {where} has no assert, no eventually"
+                )
+            if complaint and complaint not in said:
+                said.add(complaint)
+                yield complaint
+        for step, name, defined in definitions.missing(item, found.steps):
+            place = f"{_place(item, root)}:{step.line_number}"
+            complaint = Complaint(
+                place, f"“{step.name}” needs {name!r}, which nothing provides: {defined.place(root)}"
+            )
+            if complaint not in said:
+                said.add(complaint)
+                yield complaint
+
+
+def of_pins(items: Iterable[pytest.Item], pins: Mapping[str, Pin], source: str) -> Iterator[Complaint]:
+    """Scenarios without a pin, pins without a scenario, and pins of another profile. For whole collections."""
+    found = {str(scenarios.name(item)): scenarios.profile(item) for item in items}
+    moved = sorted(name for name in found.keys() & pins.keys() if found[name] != pins[name].profile)
+    for names, what in (
+        (sorted(pins.keys() - found.keys()), "pinned, and there is no such scenario"),
+        (sorted(found.keys() - pins.keys()), "not pinned"),
+        (moved, "pinned in another profile"),
+    ):
+        if names:
+            yield Complaint(source, f"{what}: {', '.join(names)}; if this is intended, run make pin")
+
+
+def _of_document(place: str, document: GherkinDocument) -> Iterator[Complaint]:
+    feature = document.feature
+    every = list(_scenarios(document))
+    if not every:
+        yield Complaint(place, "the feature has no scenario")
+    for name, times in Counter(scenario.name for _, scenario in every).items():
+        if times > 1:
+            yield Complaint(place, f"{times} scenarios are called “{name}”: only the last of them would run")
+    background = [step for child in feature.children if child.background for step in child.background.steps]
+    known = {text for step in background for text in PARAM_RE.findall(step.text)}
+    for of_rule, scenario in every:
+        yield from _of_scenario(place, scenario, {*_names(feature.tags), *of_rule}, known)
+
+
+def _of_ids(place: str, document: GherkinDocument, places: dict[str, str]) -> Iterator[Complaint]:
+    """Scenarios without exactly one id, or with the id of another scenario. ``places``: locations of earlier ids."""
+    for _, scenario in _scenarios(document):
+        here = f"{place}:{scenario.location.line}"
+        tags = sorted(_names(scenario.tags))
+        ids = [tag.removeprefix(scenarios.ID) for tag in tags if tag.startswith(scenarios.ID)]
+        if len(ids) != 1 or not _SLUG.fullmatch(ids[0]):
+            found = " and ".join(f"@{scenarios.ID}{each}" for each in ids) or "none"
+            yield Complaint(here, f"“{scenario.name}” needs one tag @id:words-with-hyphens; it has {found}")
+        elif ids[0] in places:
+            yield Complaint(here, f"“{scenario.name}” has the id {ids[0]} of {places[ids[0]]}")
+        else:
+            places[ids[0]] = here
+
+
+def _of_scenario(
+    place: str, scenario: Scenario, inherited: set[str], background: set[str]
+) -> Iterator[Complaint]:
+    here = f"{place}:{scenario.location.line}"
+    if not any(step.keyword_type == "Outcome" for step in scenario.steps):
+        yield Complaint(here, f"“{scenario.name}” has no Then, so it always passes")
+    outline = "outline" in scenario.keyword.lower() or "template" in scenario.keyword.lower()
+    if outline and not all(map(_rows, scenario.examples or [None])):
+        yield Complaint(here, f"“{scenario.name}” has a table without rows: nothing would run for it")
+    for table in scenario.examples:
+        used = {*_placeholders(scenario), *background}
+        given = {cell.value for cell in table.table_header.cells} if table.table_header else set[str]()
+        for name in sorted(used - given):
+            yield Complaint(here, f"“{scenario.name}” uses <{name}>, which its table does not have")
+        for name in sorted(given - used - _in_name(scenario)):
+            yield Complaint(here, f"“{scenario.name}” has the column <{name}> and never uses it")
+        if wrong := rows.complaint(_names(table.tags), _cells(table)):
+            yield Complaint(here, f"“{scenario.name}”: {wrong}")
+        has = {*inherited, *_names(scenario.tags), *_names(table.tags)}
+        yield from _of_tags(here, scenario.name, has)
+    if not scenario.examples:
+        yield from _of_tags(here, scenario.name, {*inherited, *_names(scenario.tags)})
+
+
+def _of_tags(here: str, name: str, has: set[str]) -> Iterator[Complaint]:
+    turns = sorted(has & set(PHASES))
+    if len(turns) > 1 or not (turns or PLANNED in has):
+        wanted = ", ".join(f"@{each}" for each in PHASES)
+        found = " and ".join(f"@{each}" for each in turns) or "none"
+        yield Complaint(here, f"“{name}” needs exactly one of {wanted}; it has {found}")
+
+
+def _scenarios(document: GherkinDocument) -> Iterator[tuple[set[str], Scenario]]:
+    """Every scenario with the tags of its rule."""
+    for child in document.feature.children:
+        if child.scenario:
+            yield set(), child.scenario
+        for inner in child.rule.children if child.rule else ():
+            if inner.scenario and child.rule:
+                yield _names(child.rule.tags), inner.scenario
+
+
+def _placeholders(scenario: Scenario) -> set[str]:
+    texts = [step.text for step in scenario.steps]
+    texts += [step.docstring.content for step in scenario.steps if step.docstring]
+    texts += [
+        cell.value
+        for step in scenario.steps
+        if step.datatable
+        for row in step.datatable.rows
+        for cell in row.cells
+    ]
+    return {name for text in texts for name in PARAM_RE.findall(text)}
+
+
+def _in_name(scenario: Scenario) -> set[str]:
+    return set(PARAM_RE.findall(scenario.name))
+
+
+def _rows(table: ExamplesTable | None) -> bool:
+    return bool(table and table.table_body)
+
+
+def _cells(table: ExamplesTable) -> list[list[str]]:
+    return [[cell.value for cell in row.cells] for row in table.table_body or ()]
+
+
+def _names(tags: Iterable[Tag]) -> set[str]:
+    return {tag.name.removeprefix("@") for tag in tags}
+
+
+def _place(item: pytest.Item, root: Path) -> str:
+    return scenarios.feature_file(scenarios.rendered(item), root)

@@ -1,0 +1,33 @@
+"""The images and objects of the cluster when a run begins, for the comparison with the last green run."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from functools import partial
+
+from clusterspec.probes.cluster import edits
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.workloads import workload_images
+from clusterspec.provisioning.target import Target
+
+_SECONDS = 3.0
+
+
+def of(target: Target, *, secrets: bool, objects: bool) -> tuple[Mapping[str, str], Mapping[str, str]]:
+    """Return the versions of the images, and the last change of each object; empty if they cannot be read.
+
+    objects: whether to read them; secrets: also the metadata of Secrets. Of a lab only the names of its objects count:
+    it was built for the run.
+    """
+    images = {f"image {name}": version for name, version in _read(workload_images.running, target).items()}
+    found = _read(partial(edits.edits, secrets=secrets), target) if objects else {}
+    return images, dict.fromkeys(found, "") if target.inventory.cluster.provider == "lab" else found
+
+
+def _read(look: Callable[[Api], Mapping[str, str]], target: Target) -> Mapping[str, str]:
+    try:
+        # No scenario needs the rights of these requests.
+        return look(Api(target.kubeconfig, target.vantages["workstation"], timeout=_SECONDS, recorded=False))
+    except CannotObserve:
+        return {}

@@ -1,0 +1,197 @@
+"""The verdict of a step and of a scenario, from the exception that ended it, and its display by pytest.
+
+* ``AssertionError``: *fail*, the observation contradicts the specification
+* ``CannotObserve``: *unknown*, no observation was possible
+* ``NotRun``: *not run*, a prerequisite is missing
+* ``Unsupported``, ``LeftOut``: *unsupported*, the target or the inventory lacks what the scenario needs
+* any other exception: *unknown*, an error of the suite; so is a ``pytest.skip`` or ``pytest.xfail`` in a step
+
+A planned scenario that is red is *planned*, unless the suite's own code failed. Every other red scenario is *failed*
+for pytest, so that its exit status, its JUnit file and every plugin agree.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+from typing import NoReturn
+
+import pytest
+from _pytest._code import Traceback
+from _pytest._code.code import TerminalRepr, TracebackEntry
+
+from clusterspec.inventory import LeftOut
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.reports.model import Verdict
+from clusterspec.runner import scenarios
+from clusterspec.text import first_line
+
+
+class NotRun(Exception):
+    """A prerequisite of a scenario is missing; the text names it."""
+
+
+class Unsupported(Exception):
+    """The target lacks something that a scenario needs; the text names it."""
+
+
+@dataclass(slots=True)
+class Outcome:
+    """The outcome of one scenario so far."""
+
+    verdict: Verdict = Verdict.UNKNOWN
+    reason: str = "it did not run"
+    clean_up: str = ""
+    """Why the clean-up failed; empty if it did not."""
+    broken: bool = False
+    """Whether the suite's own code failed, which no plan excuses."""
+
+    def add(self, when: str, error: BaseException | None) -> None:
+        """Add the outcome of one part: "setup", "call" (the scenario itself) or "teardown"."""
+        if error is None:
+            if when == "call":
+                self.verdict, self.reason = Verdict.PASS, ""
+            return
+        if when == "teardown":
+            # A failed clean-up only invalidates a pass.
+            self.clean_up = described(error)
+            if self.verdict is Verdict.PASS:
+                self.verdict, self.reason = Verdict.UNKNOWN, f"its clean-up failed: {described(error)}"
+            return
+        self.verdict, self.reason = of(error), first_line(described(error))
+        self.broken = not isinstance(error, _FORESEEN)
+        if when == "setup" and self.verdict is Verdict.FAIL:
+            # The assertion of a fixture is not an observation of the cluster.
+            self.verdict = Verdict.UNKNOWN
+
+
+_FORESEEN = (AssertionError, CannotObserve, NotRun, Unsupported, LeftOut, pytest.fail.Exception)
+_MACHINERY = frozenset({"patience.py", "waiting.py"})
+
+OUTCOME = pytest.StashKey[Outcome]()
+NOT_RUN = pytest.StashKey[str]()
+"""Why a scenario must not run."""
+
+
+def of(error: BaseException) -> Verdict:
+    """The verdict for an exception."""
+    match error:
+        case NotRun():
+            return Verdict.NOT_RUN
+        case Unsupported() | LeftOut():
+            return Verdict.UNSUPPORTED
+        case CannotObserve() | pytest.xfail.Exception() | pytest.skip.Exception():
+            return Verdict.UNKNOWN
+        case AssertionError() | pytest.fail.Exception():
+            return Verdict.FAIL
+        case _:
+            return Verdict.UNKNOWN
+
+
+def described(error: BaseException) -> str:
+    """The message of an exception; an unexpected one has its type too."""
+    if isinstance(error, pytest.skip.Exception | pytest.xfail.Exception):
+        return f"a step skipped the rest ({error.msg}); only @requires:… and unsupported(…) may"
+    if isinstance(error, _FORESEEN):
+        return str(error) or "an assertion without a message"
+    return f"{type(error).__name__}: {error}"
+
+
+def message_of(error: AssertionError) -> str:
+    """The message that an assertion was given; "" if it has only the source text that pytest adds."""
+    text = str(error)
+    return "" if text.startswith("assert ") else text.partition("\nassert ")[0]
+
+
+def pytest_runtest_setup(item: pytest.Item) -> None:
+    """Skip scenarios that must not run."""
+    if NOT_RUN in item.stash:
+        raise NotRun(item.stash[NOT_RUN])
+
+
+def decide(item: pytest.Item, call: pytest.CallInfo[None], report: pytest.TestReport) -> Outcome:
+    """Add one part of a scenario, and set the outcome of pytest's report to match the verdict."""
+    if call.when == "setup" or OUTCOME not in item.stash:
+        item.stash[OUTCOME] = Outcome()
+    outcome = item.stash[OUTCOME]
+    error = call.excinfo.value if call.excinfo else None
+    outcome.add(call.when, error)
+    skipped = isinstance(error, pytest.skip.Exception | pytest.xfail.Exception)
+    if call.when == "call" or error is not None:
+        _colour(item, report, outcome, skipped=skipped)
+    return outcome
+
+
+def shorten_traceback(item: pytest.Item) -> None:
+    """Print only the scenario's own frames if it fails, unless the user chose another style.
+
+    pytest would print the source of the code that calls each step, which is slow.
+    """
+    if getattr(item.config.option, "tbstyle", "auto") == "auto":
+        setattr(item, "repr_failure", _brief)  # noqa: B010 - of this one item, which has it from its class
+
+
+def _brief(excinfo: pytest.ExceptionInfo[BaseException]) -> TerminalRepr:
+    return excinfo.getrepr(style="short", tbfilter=_own_frames)
+
+
+def _own_frames(excinfo: pytest.ExceptionInfo[BaseException]) -> Traceback:
+    """The traceback without pytest, pytest-bdd and the loop of the waits."""
+
+    def ours(entry: TracebackEntry) -> bool:
+        path = Path(str(entry.path))
+        return "site-packages" not in path.parts and path.name not in _MACHINERY
+
+    return excinfo.traceback.filter(ours) or excinfo.traceback
+
+
+def _colour(item: pytest.Item, report: pytest.TestReport, outcome: Outcome, *, skipped: bool) -> None:
+    verdict, reason = outcome.verdict, outcome.reason
+    planned = scenarios.is_planned(item) and not outcome.broken
+    report.__dict__["verdict"] = verdict.value  # sent to the owner of the run with the report
+    report.__dict__["planned"] = planned
+    if verdict is Verdict.PASS:
+        return
+    if verdict is Verdict.UNSUPPORTED:
+        report.outcome, report.longrepr = "skipped", (str(item.path), 0, f"unsupported: {reason}")
+    elif planned and report.when != "teardown":
+        report.outcome = "skipped"
+        report.__dict__["wasxfail"] = f"planned: {reason}"
+    else:
+        report.outcome = "failed"
+        report.__dict__.pop("wasxfail", None)  # with it, pytest does not count the test as failed
+        if verdict is Verdict.NOT_RUN:
+            report.longrepr = f"not run: {reason}"
+        elif skipped or not report.longrepr:
+            report.longrepr = f"{verdict.value}: {reason}"
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_report_teststatus(
+    report: pytest.TestReport,
+) -> tuple[str, str, str | tuple[str, dict[str, bool]]] | None:
+    """Display the verdicts of the specification."""
+    verdict = Verdict(getattr(report, "verdict", None)) if hasattr(report, "verdict") else None
+    if verdict is None or (report.when == "teardown" and verdict is not Verdict.UNKNOWN):
+        return None
+    if getattr(report, "planned", False) and verdict is not Verdict.UNSUPPORTED:
+        if verdict is Verdict.PASS:
+            return "planned-passes", "P", ("PLANNED, BUT PASSES", {"yellow": True, "bold": True})
+        return "planned", "p", ("PLANNED", {"cyan": True})
+    shown: dict[Verdict, tuple[str, str, str | tuple[str, dict[str, bool]]]] = {
+        Verdict.UNKNOWN: ("error", "U", ("UNKNOWN", {"red": True})),
+        Verdict.NOT_RUN: ("not-run", "N", ("NOT RUN", {"red": True})),
+        Verdict.UNSUPPORTED: ("unsupported", "-", ("UNSUPPORTED", {"yellow": True})),
+    }
+    return shown.get(verdict)
+
+
+@pytest.fixture
+def unsupported() -> Callable[[str], NoReturn]:
+    """``unsupported("the platform has no registry")`` ends the scenario as unsupported."""
+
+    def say(reason: str) -> NoReturn:
+        raise Unsupported(reason)
+
+    return say

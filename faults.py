@@ -1,0 +1,5 @@
+"""The former name of `clusterspec.faults`."""
+
+from clusterspec import aliases
+
+aliases.serve(__name__, "faults")

@@ -1,0 +1,5 @@
+"""The former name of `clusterspec.preflight`."""
+
+from clusterspec import aliases
+
+aliases.serve(__name__, "preflight")

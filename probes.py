@@ -1,0 +1,5 @@
+"""The former name of `clusterspec.probes`."""
+
+from clusterspec import aliases
+
+aliases.serve(__name__, "probes")
