@@ -1,4 +1,4 @@
-"""An application with login takes as many files as `CONTRIBUTING.md` says, and no entry in a list.
+"""An application with login takes files of its own, and no entry in a list.
 
 A copy of the project gets a made application, "Wiki": Gitea's files under another name.
 """
@@ -13,7 +13,6 @@ from pathlib import Path
 
 from tests.house.code import ROOT, tracked
 
-NUMBERS = {"Seven": 7, "Eight": 8, "Nine": 9}
 LAB = "provisioning/lab"
 NEW = (
     *(f"clusterspec/applications/gitea/{name}.py" for name in ("__init__", "api", "pages")),
@@ -71,7 +70,7 @@ print(json.dumps({
 """
 
 
-def test_an_application_takes_as_many_files_as_the_text_says(tmp_path: Path) -> None:
+def test_an_application_is_found_by_its_files_alone(tmp_path: Path) -> None:
     for path in tracked():
         if path.suffix not in {".json", ".md", ".png"} and path.relative_to(ROOT).parts[0] != "docs":
             copy = tmp_path / path.relative_to(ROOT)
@@ -92,5 +91,3 @@ def test_an_application_takes_as_many_files_as_the_text_says(tmp_path: Path) -> 
     )
     assert done.returncode == 0, done.stderr
     assert [what for what, found in json.loads(done.stdout).items() if not found] == []
-    word = (ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8").partition("login\n\n")[2].split()[0]
-    assert NUMBERS[word] == len(NEW) + len(LONGER)

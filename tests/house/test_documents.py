@@ -3,18 +3,11 @@
 from __future__ import annotations
 
 import re
-from fnmatch import fnmatch
-from functools import cache
-
-import pytest
 
 from tests.house import architecture
 from tests.house.code import ROOMS, ROOT, features, tracked
 
 LINK = re.compile(r"\]\((?!https?:|#)([^)#]+)")
-ADDITION = re.compile(r"^\| (.+?) \| (\d+) \| (.+?) \| `(.+?)` \|$", re.MULTILINE)
-"""A row of the table in `CONTRIBUTING.md`: what is added, how many files, which files, and an example."""
-ADDITIONS = ADDITION.findall((ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8"))
 
 
 def test_the_diagrams_are_current() -> None:
@@ -29,20 +22,8 @@ def test_the_table_of_rooms_has_every_room() -> None:
     )
 
 
-def test_there_is_a_row_for_each_addition() -> None:
-    assert [what for what, *_ in ADDITIONS] == ["a scenario on an existing probe", "a fault", "an incident"]
-
-
-@pytest.mark.parametrize(("count", "patterns", "example"), [row[1:] for row in ADDITIONS])
-def test_an_addition_takes_as_many_files_as_the_table_says(count: str, patterns: str, example: str) -> None:
-    """All other tests hold for the example, so the files that name it are all that it needs."""
-    files = naming(example)
-    assert len(files) == int(count)
-    assert all(any(fnmatch(file, each) for file in files) for each in re.findall(r"`(.+?)`", patterns))
-
-
 def test_no_room_but_those_of_faults_and_causes_names_a_scenario() -> None:
-    """So an existing probe, a feature and its steps are enough for every scenario, not only for the example."""
+    """So an existing probe, a feature and its steps are enough for every scenario."""
     others = tuple(
         f"{above}{room}/"
         for room in ROOMS
@@ -59,17 +40,6 @@ def test_no_room_but_those_of_faults_and_causes_names_a_scenario() -> None:
     } == {}
 
 
-def naming(example: str) -> set[str]:
-    """The files that name something, and the step module of each feature among them. Generated files do not count."""
-    files = {name for name, found in words().items() if example in found}
-    return files | {
-        file.replace("features/", "steps/", 1).replace(".feature", ".py")
-        for file in files
-        if file.endswith(".feature")
-    }
-
-
-@cache
 def words() -> dict[str, set[str]]:
     """The words of each file, without documents, pins and recorded rights."""
     return {

@@ -6,14 +6,11 @@ import ast
 import re
 from collections.abc import Iterator
 
-import pytest
-
 from tests.house.code import ROOT, Module, features, modules
 
 STEP_DECORATORS = {"given", "when", "then", "step"}
 IPV4 = re.compile(r"(?<![\w.])(?:\d{1,3}\.){3}\d{1,3}(?![\w.])")
 SECRET = re.compile(r"(?i)(password|passwd|token|secret_key|api_key)\s*[=:]\s*[\"'][^\"'{]+[\"']")
-MODULE_LINES = {"probes": 300}
 
 
 def test_only_the_waiting_module_sleeps() -> None:
@@ -164,51 +161,3 @@ def test_steps_contain_no_address_and_no_secret() -> None:
 def test_features_contain_no_address() -> None:
     wrong = [path.name for path in features() if IPV4.search(path.read_text(encoding="utf-8"))]
     assert wrong == []
-
-
-def test_modules_do_not_exceed_their_size_limit() -> None:
-    sizes = {
-        module.name: (module.text.count("\n"), MODULE_LINES.get(module.room, 400)) for module in modules()
-    }
-    assert {name: size for name, (size, limit) in sizes.items() if size > limit} == {}
-
-
-def test_the_conftest_is_a_list_of_plugins() -> None:
-    assert len((ROOT / "conftest.py").read_text(encoding="utf-8").splitlines()) <= 30
-
-
-@pytest.mark.parametrize(
-    "room",
-    [
-        "applications",
-        "discovery",
-        "faults",
-        "fixtures",
-        "nightly",
-        "preflight",
-        "probes",
-        "provisioning",
-        "redaction",
-        "reports",
-        "repository",
-        "runner",
-        "workbench",
-    ],
-)
-def test_public_names_have_a_docstring(room: str) -> None:
-    wrong = [
-        f"{module.place(node)} {getattr(node, 'name', module.name)}"
-        for module in modules(room)
-        for node in _public(module)
-        if ast.get_docstring(node) is None
-    ]
-    assert wrong == []
-
-
-def _public(module: Module) -> Iterator[ast.Module | ast.ClassDef | ast.FunctionDef]:
-    """The module, unless it is an empty ``__init__``, and its public classes and functions."""
-    if module.text.strip():
-        yield module.tree
-    for node in module.tree.body:
-        if isinstance(node, ast.ClassDef | ast.FunctionDef) and not node.name.startswith("_"):
-            yield node

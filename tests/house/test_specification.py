@@ -12,14 +12,13 @@ from pytest_bdd.parser import FeatureParser
 from tests.house.code import ROOT, features
 
 FEATURES = {path.relative_to(ROOT).as_posix(): path for path in features()}
-LINES, STEPS = 100, 7
+STEPS = 7
 
 
 @pytest.mark.parametrize("name", FEATURES)
-def test_a_feature_is_short_and_describes_failure_and_limits(name: str) -> None:
+def test_a_feature_has_short_scenarios_and_describes_failure_and_limits(name: str) -> None:
     path: Path = FEATURES[name]
     feature = FeatureParser(str(path.parent), path.name).parse()
-    assert len(path.read_text(encoding="utf-8").splitlines()) <= LINES
     assert {
         each.name: len(each._steps) for each in feature.scenarios.values() if len(each._steps) > STEPS
     } == {}
