@@ -1,7 +1,4 @@
-"""The scenario behind a collected test: its name, row, tags and phase.
-
-Only this module and ``definitions.py`` use internals of pytest-bdd.
-"""
+"""The scenario behind a collected test: its name, row, tags and phase."""
 
 from __future__ import annotations
 
