@@ -21,7 +21,7 @@ PROOF := -k 'not test_kill.py or two_labs' \
 # The tests start hundreds of processes, each of which would compile the project again.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: architecture artifacts bench bootstrap help image lab-down lab-up lint pin plan proof proof-all proof-variants quick reference report rights setup test test-own
+.PHONY: architecture artifacts bench bootstrap help image lab-down lab-up lint lock pin plan proof proof-all proof-variants quick reference report rights setup test test-own
 
 architecture: setup ## generate the diagrams in docs/architecture.md from the code
 	$(RUN) -m tests.house.architecture
@@ -55,6 +55,10 @@ lint: setup ## check style, types, spelling, imports between packages, and dead 
 	$(VENV)/bin/codespell
 	$(VENV)/bin/lint-imports >/dev/null || $(VENV)/bin/lint-imports
 	$(VENV)/bin/vulture
+
+lock: setup ## pin the dependencies of pyproject.toml in requirements.lock; UPGRADE=1: to their newest versions
+	$(VENV)/bin/uv pip compile --quiet --no-header --generate-hashes --universal --python-version 3.11 \
+		$(if $(UPGRADE),--upgrade) pyproject.toml --all-extras --group dev --output-file requirements.lock
 
 pin: setup ## write the expected verdict of every scenario beside INVENTORY; FROM_RUN=1: from the newest run
 	$(RUN) -m pytest --no-header -q $(if $(FROM_RUN),--pin-from-run,--pin) $(if $(INVENTORY),--inventory=$(INVENTORY))

@@ -11,10 +11,12 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from playwright.sync_api import Browser, Error
+from clusterspec.probes.browser.errors import BrowserError
 
 if TYPE_CHECKING:
     from collections.abc import Generator
+
+    from playwright.sync_api import Browser
 
 NICE = -7
 """About 5 times the weight of another process, and so less than the 8 of a lab, whose leases must not expire."""
@@ -34,7 +36,7 @@ def raised() -> Generator[None]:
 
 def raise_session(chromium: Browser) -> None:
     """Give `NICE` to Chromium's own session: with autogroups, that of a process counts only inside it (sched(7))."""
-    with suppress(OSError, Error):
+    with suppress(OSError, BrowserError):
         protocol: Any = chromium.new_browser_cdp_session()
         process = protocol.send("SystemInfo.getProcessInfo")["processInfo"][0]
         Path(f"/proc/{process['id']}/autogroup").write_text(str(NICE), encoding="ascii")

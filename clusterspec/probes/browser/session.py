@@ -14,12 +14,9 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Self
 from urllib.parse import urlsplit
 
-from playwright.sync_api import Browser as Chromium
-from playwright.sync_api import BrowserContext, ConsoleMessage, Page, Playwright, sync_playwright
-from playwright.sync_api import Error as BrowserError
-from playwright.sync_api import TimeoutError as BrowserTimedOut
-
+from clusterspec import extras
 from clusterspec.probes.browser import priority, trust
+from clusterspec.probes.browser.errors import BrowserError, BrowserTimedOut
 from clusterspec.probes.browser.socks import LOOPBACK, Relay
 from clusterspec.probes.outcomes import (
     CannotObserve,
@@ -34,6 +31,9 @@ from clusterspec.probes.outcomes import (
 if TYPE_CHECKING:
     from collections.abc import Generator, Iterator
     from pathlib import Path
+
+    from playwright.sync_api import Browser as Chromium
+    from playwright.sync_api import BrowserContext, ConsoleMessage, Page, Playwright
 
     from clusterspec.probes.vantage import Vantage
 
@@ -235,6 +235,10 @@ class Browser:
     def _started(self) -> Chromium:
         if self._chromium is not None and self._chromium.is_connected():
             return self._chromium
+        if line := extras.lacking("browser"):
+            raise CannotObserve("anything in a browser", "this machine", line)
+        from playwright.sync_api import sync_playwright  # noqa: PLC0415 - of the extra
+
         # The shell is the same engine without the browser's own user interface, which each window would load.
         program = shutil.which("chromium-headless-shell") or shutil.which("chromium")
         if program is None:

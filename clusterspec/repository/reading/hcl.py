@@ -8,13 +8,15 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from functools import cache
+from typing import TYPE_CHECKING
 
-import tree_sitter_hcl
-from tree_sitter import Language, Node, Parser
-
+from clusterspec import extras
 from clusterspec.repository.reading.files import Files
 from clusterspec.repository.reading.hcl_values import Folder, Piece, text_of, value_of
 from clusterspec.repository.values import Map, Place, Unread, line
+
+if TYPE_CHECKING:
+    from tree_sitter import Node, Parser
 
 SUFFIXES = (".tf", ".tofu")
 
@@ -81,6 +83,10 @@ def read(files: Files) -> Terraform:
 
 @cache
 def _parser() -> Parser:
+    extras.require("repository")
+    import tree_sitter_hcl  # noqa: PLC0415 - of the extra
+    from tree_sitter import Language, Parser  # noqa: PLC0415
+
     return Parser(Language(tree_sitter_hcl.language()))
 
 

@@ -7,11 +7,12 @@ import re
 import textwrap
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import Any
-
-from tree_sitter import Node
+from typing import TYPE_CHECKING, Any
 
 from clusterspec.repository.values import Expression, Map, Seq
+
+if TYPE_CHECKING:
+    from tree_sitter import Node
 
 DEEPEST = 40
 """The maximum number of nested references."""

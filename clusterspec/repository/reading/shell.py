@@ -7,13 +7,15 @@ import subprocess
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from functools import cache
+from typing import TYPE_CHECKING
 
-import tree_sitter_bash
-from tree_sitter import Language, Node, Parser
-
+from clusterspec import extras
 from clusterspec.repository.reading.files import Files
 from clusterspec.repository.reading.hcl import Block, all_blocks
 from clusterspec.repository.values import Expression, Place, Unread
+
+if TYPE_CHECKING:
+    from tree_sitter import Node, Parser
 
 _SHEBANG = re.compile(r"^#!.*\b(?:ba|da|k|z)?sh\b")
 _SUFFIXES = (".sh", ".bash")
@@ -72,6 +74,10 @@ def read(files: Files, blocks: tuple[Block, ...]) -> Scripts:
 
 @cache
 def _parser() -> Parser:
+    extras.require("repository")
+    import tree_sitter_bash  # noqa: PLC0415 - of the extra
+    from tree_sitter import Language, Parser  # noqa: PLC0415
+
     return Parser(Language(tree_sitter_bash.language()))
 
 

@@ -147,7 +147,7 @@ def builder(root: Path, made: str) -> subprocess.Popen[str]:
         cache.Store(Path({str(root)!r})).obtain("etcd", {KEY!r}, make)
         print("done", flush=True)
     """
-    checkout = Path(cache.__file__).parents[3]
+    checkout = Path(__file__).parents[3]
     command = [sys.executable, "-c", textwrap.dedent(script)]
     return subprocess.Popen(command, stdout=subprocess.PIPE, text=True, cwd=checkout)
 

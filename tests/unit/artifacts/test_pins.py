@@ -16,7 +16,7 @@ from clusterspec.provisioning.lab.artifacts import gobuild, pins
 from clusterspec.provisioning.lab.artifacts.toolchain import Go
 
 GO = Go(Path("/go/bin/go"), "go1.27.3", "amd64")
-CHECKOUT = pins.HERE.parents[2]
+CHECKOUT = Path(__file__).parents[3]
 
 
 @pytest.fixture

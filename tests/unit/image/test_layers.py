@@ -24,7 +24,7 @@ from tests.house.code import ROOMS, ROOT, modules
 LOCK = """\
 linter==1 \\
     --hash=sha256:0
-    # via -r requirements.in
+    # via clusterspec (pyproject.toml)
 parser==1 \\
     --hash=sha256:0 \\
     --hash=sha256:1
@@ -33,7 +33,7 @@ parser==1 \\
     #   template
 template==1 \\
     --hash=sha256:0
-    # via -r requirements.in
+    # via clusterspec (pyproject.toml)
 words==1 ; sys_platform == 'linux' \\
     --hash=sha256:0
     # via linter
@@ -85,6 +85,8 @@ def checkout(tmp_path: Path) -> Path:
         (root / name).parent.mkdir(parents=True, exist_ok=True)
         (root / name).write_text("degrees = 100\n")
     (root / "steps/kettle.py").chmod(0o775)
+    (root / "clusterspec").mkdir()
+    (root / "clusterspec/steps").symlink_to("../steps")
     for argv in (("init", "--quiet"), ("add", ".")):
         subprocess.run(["git", "-C", root, *argv], check=True)
     (root / "steps/mine.toml").write_text("untracked")
@@ -112,7 +114,7 @@ def test_the_image_has_the_tracked_files_without_tests(checkout: Path, tmp_path:
         "opt/clusterspec/reports/out",
         "opt/clusterspec/steps/kettle.py",
         "opt/clusterspec/steps/__pycache__/kettle.cpython-311.pyc",
-        "opt/clusterspec/tests/recorded/kettle.toml",
+        "opt/clusterspec/clusterspec/steps",
     }
     assert {"etc/gitconfig", "usr/local/bin/ssh"} <= files.keys()
 

@@ -1,0 +1,41 @@
+"""The optional parts of an installation, and the message about one that is missing."""
+
+from __future__ import annotations
+
+import importlib.util
+from collections.abc import Mapping
+
+MODULES: Mapping[str, tuple[str, ...]] = {
+    "browser": ("playwright",),
+    "repository": ("tree_sitter", "tree_sitter_bash", "tree_sitter_hcl", "rattler"),
+    "nightly": ("apprise", "minio", "prometheus_client"),
+    "lab": ("playwright", "rattler", "tree_sitter", "tree_sitter_bash", "tree_sitter_hcl"),
+}
+"""What each extra of `pyproject.toml` makes importable. The base imports these only where it calls them."""
+
+
+class Missing(ImportError):
+    """An extra is not installed."""
+
+
+def lacking(extra: str) -> str:
+    """Return a line that says how to install an extra; "" if it is installed. Nothing is imported."""
+    return "" if all(map(importlib.util.find_spec, MODULES[extra])) else _advice(extra)
+
+
+def require(extra: str) -> None:
+    """Raise `Missing` unless an extra is installed."""
+    if line := lacking(extra):
+        raise Missing(line)
+
+
+def explain(error: ImportError) -> str:
+    """Return the line about the extra whose absence has caused an error; "" for any other error."""
+    if isinstance(error, Missing):
+        return str(error)
+    top = (error.name or "").partition(".")[0]
+    return next((_advice(extra) for extra, modules in MODULES.items() if top in modules), "")
+
+
+def _advice(extra: str) -> str:
+    return f'the extra "{extra}" is not installed: install clusterspec again as "clusterspec[{extra}]"'

@@ -1,0 +1,21 @@
+"""Playwright's errors, which can be named without the extra "browser"; nothing raises them then."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from clusterspec import extras
+
+if TYPE_CHECKING or not extras.lacking("browser"):
+    from playwright.sync_api import Error as BrowserError
+    from playwright.sync_api import TimeoutError as BrowserTimedOut
+else:
+
+    class BrowserError(Exception):
+        """An operation of the browser failed."""
+
+    class BrowserTimedOut(BrowserError):
+        """An operation of the browser took too long."""
+
+
+__all__ = ["BrowserError", "BrowserTimedOut"]
