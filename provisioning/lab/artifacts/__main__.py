@@ -5,16 +5,17 @@ from __future__ import annotations
 import argparse
 import sys
 from collections.abc import Sequence
+from pathlib import Path
 
 from clusterspec.inventory.problem import Problem
-from clusterspec.provisioning.lab.artifacts import build
+from clusterspec.provisioning.lab.artifacts import build, conda
 from clusterspec.provisioning.lab.artifacts.progress import Console
 
+_TOOLS = ("kubectl", "kustomize", "helm")
 _EPILOG = """
-To raise a version: change it in pins.toml and in modules/NAME/go.mod, run `go list -mod=mod -deps tool` in
-that folder to renew go.sum, put that file's sha256 into pins.toml, and build. For a product that is changed by
-`instead` or `edits`, put the hash of its new version into go.sum first, and run it in the folder that --source
-lays out.
+To raise the version of a Go module: change it in pins.toml and in the go.mod of its folder, put the hash of the new
+version into go.sum, run `go list -mod=mod -deps tool` in the folder that --source lays out, put the sha256 of go.sum
+into pins.toml, and build. For a package of conda-forge, change its version, build and sha256 in pins.toml.
 CLUSTERSPEC_CACHE moves the cache.
 """
 
@@ -25,11 +26,17 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parser = argparse.ArgumentParser(prog=program, description=__doc__, epilog=_EPILOG)
     choice = parser.add_mutually_exclusive_group()
     choice.add_argument("--list", action="store_true", help="list the artifacts without building them")
-    choice.add_argument("--only", metavar="NAME", help="build one Go artifact of pins.toml")
+    choice.add_argument("--only", metavar="NAME", help="build or download the programs of one artifact")
     choice.add_argument(
         "--source", metavar="NAME", help="create the folder in which one Go artifact is built"
     )
+    choice.add_argument("--save", metavar="FILE", type=Path, help="write the cache to a file; print its hash")
+    choice.add_argument("--restore", metavar="FILE", type=Path, help="add a saved cache to this one")
+    choice.add_argument("--tools", metavar="FOLDER", type=Path, help=f"put {', '.join(_TOOLS)} into a folder")
+    parser.add_argument("--sha256", metavar="HASH", help="with --restore: the hash that the file must have")
     chosen = parser.parse_args(arguments)
+    if chosen.sha256 is not None and not chosen.restore:
+        parser.error("--sha256 belongs to --restore")
     try:
         if chosen.list:
             _list()
@@ -37,8 +44,14 @@ def main(arguments: Sequence[str] | None = None) -> int:
             _say(str(build.only(chosen.only, Console())))
         elif chosen.source:
             _say(str(build.laid_out(chosen.source)))
+        elif chosen.save:
+            _say(f"{build.save(chosen.save.expanduser())}  {chosen.save}")
+        elif chosen.restore:
+            _say(f"restored {len(build.restore(chosen.restore.expanduser(), chosen.sha256))} artifacts")
+        elif chosen.tools:
+            _tools(chosen.tools)
         else:
-            _show(build.ensure(Console()))
+            _say(f"programs in {build.ensure(Console()).bin}")
     except Problem as problem:
         sys.stderr.write(f"error: {problem}\n")
         return 1
@@ -50,10 +63,11 @@ def _list() -> None:
         _say(f"{row.name:<22} {row.version:<10} {'cached' if row.cached else 'to build':<9} {row.entry}")
 
 
-def _show(made: build.Artifacts) -> None:
-    _say(f"programs  {made.bin}\nimages    {made.image_seed}")
-    for name, reference in sorted(made.images.items()):
-        _say(f"  {name:<23} {reference}")
+def _tools(folder: Path) -> None:
+    if conda.is_served():
+        conda.install(_TOOLS, folder)
+    else:
+        _say(f"{', '.join(_TOOLS)} are pinned for Linux on x86-64; here they are taken from PATH")
 
 
 def _say(line: str) -> None:

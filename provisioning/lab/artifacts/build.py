@@ -4,21 +4,26 @@ from __future__ import annotations
 
 import json
 import shutil
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
+from clusterspec.inventory.problem import Problem
 from clusterspec.provisioning.lab.artifacts import (
     cache,
+    conda,
     debian,
     gobuild,
     manifests,
+    saving,
     source,
     toolchain,
     trees,
     wheels,
 )
 from clusterspec.provisioning.lab.artifacts import pins as pinned
+from clusterspec.provisioning.lab.artifacts.lanes import Lanes
 from clusterspec.provisioning.lab.artifacts.pins import GoModule, Pins, Wheel
 from clusterspec.provisioning.lab.artifacts.places import Place, obtain
 from clusterspec.provisioning.lab.artifacts.progress import Progress, Task, silent
@@ -64,83 +69,120 @@ class Status:
     cached: bool
 
 
-def ensure(progress: Progress = silent, root: Path | None = None) -> Artifacts:
-    """Return all artifacts, verified if cached, otherwise built; without a cache 30 to 50 min on 2 cores.
+def ensure(progress: Progress = silent, root: Path | None = None, kubernetes: str | None = None) -> Artifacts:
+    """Return all artifacts, verified if cached, otherwise downloaded and built side by side.
 
     Raises Problem if a Debian package or the toolchain is missing or a build fails; finished artifacts stay in the
-    cache. ``root`` is the cache folder, by default ``cache.default_root()``.
+    cache. ``root`` is the cache folder, by default ``cache.default_root()``; ``kubernetes`` is a version of pins.toml,
+    by default its first.
     """
     place = Place(root or cache.default_root())
     pins = pinned.load()
+    installed = pins.installed(kubernetes)
     packages = debian.versions(pins.packages)
     go = toolchain.find(pins.toolchain)
     folders = trees.of(pins, go, packages)
-    # Besides: the manifests, the images and the seed.
-    total = len(pins.modules) + len(pins.wheels) + len(folders) + 3
-    entries = {
-        module.name: program(module, go, place, Task(progress, module.name, number, total))
-        for number, module in enumerate(pins.modules, start=1)
+    compiled = {one.name: partial(program, one, go, place) for one in pins.modules}
+    fetched = {
+        **{one.name: partial(conda.obtain, one, place) for one in installed},
+        **{one.name: partial(_carried, one, place) for one in pins.wheels},
+        **{one.name: partial(one.obtain, place) for one in folders},
+        "manifests": partial(_manifests, pins, go, place),
     }
-    for number, wheel in enumerate(pins.wheels, start=len(entries) + 1):
-        entries[wheel.name] = _carried(wheel, place, Task(progress, wheel.name, number, total))
-    binaries = _gather(pins, entries, place)
-    made = Made(
-        binaries,
-        {
-            tree.name: tree.obtain(place, Task(progress, tree.name, number, total))
-            for number, tree in enumerate(folders, start=len(entries) + 1)
-        },
-    )
-    pinned_here = (*pins.modules, *pins.wheels, *pins.pythons, *pins.mavens)
+    names = [*compiled, *fetched, "images", "image-seed"]
+    lanes = Lanes(progress)
+    entries: dict[str, Path] = {}
+
+    def task(name: str) -> Task:
+        return Task(lanes.progress, name, names.index(name) + 1, len(names))
+
+    def jobs(makers: Mapping[str, Callable[[Task], Path]]) -> list[Callable[[], None]]:
+        return [lambda name=name: entries.update({name: makers[name](task(name))}) for name in makers]
+
+    lanes.run(jobs(compiled), jobs(fetched), _downloads(pins, go, place, lanes))
+    made = Made(_gather(pins, entries, place), {tree.name: entries[tree.name] for tree in folders})
+    pinned_here = (*installed, *pins.modules, *pins.wheels, *pins.pythons, *pins.mavens)
     versions = {**packages, **{pin.name: pin.version for pin in pinned_here}}
-    manifest_files = _manifests(pins, go, place, Task(progress, "manifests", total - 2, total))
     images = definitions.load()
-    archive = _archive(images, made, versions, place, Task(progress, "images", total - 1, total))
-    planted = _seed(archive, versions, place, Task(progress, "image-seed", total, total))
+    archive = _archive(images, made, versions, place, task("images"))
+    planted = _seed(archive, versions, place, task("image-seed"))
     gobuild.discard(place.build_cache)
     return Artifacts(
-        bin=binaries,
+        bin=made.binaries,
         image_seed=planted,
         images={image.name: image.reference(versions) for image in images},
         versions=versions,
-        manifests=manifest_files,
+        manifests=entries["manifests"],
     )
 
 
+def _downloads(pins: Pins, go: toolchain.Go, place: Place, lanes: Lanes) -> list[Callable[[], None]]:
+    """Return jobs that download the sources of the later go.mod folders while the first one compiles."""
+    missing = {
+        one.folder: one for one in pins.modules if not place.store.holds(one.name, gobuild.key(one, go))
+    }
+    download = partial(gobuild.download, go=go, build_cache=place.build_cache, tick=lanes.go_on)
+    return [partial(download, one, log=place.log(f"{one.folder.name}-sources")) for one in missing.values()][
+        1:
+    ]
+
+
 def only(name: str, progress: Progress = silent, root: Path | None = None) -> Path:
-    """Build one Go artifact by its name in pins.toml; return the folder with its programs."""
+    """Build or download the programs of one artifact, by its name in pins.toml; return their folder."""
     pins = pinned.load()
-    place = Place(root or cache.default_root())
-    return program(pins.module(name), toolchain.find(pins.toolchain), place, Task(progress, name, 1, 1))
+    place, task = Place(root or cache.default_root()), Task(progress, name, 1, 1)
+    if name in {one.name for one in (*pins.condas, *pins.tools)}:
+        return conda.obtain(pins.conda(name), place, task)
+    return program(pins.module(name), toolchain.find(pins.toolchain), place, task)
 
 
 def laid_out(name: str, root: Path | None = None) -> Path:
-    """Return the permanent folder in which one Go artifact is built, with the changed product if it has one."""
+    """Return the permanent folder in which one Go artifact is built, with the changed modules of its go.mod."""
     pins = pinned.load()
     place = Place(root or cache.default_root())
     module = pins.module(name)
-    if not module.changes_product:
+    if not module.changed:
         return module.folder
     folder = place.root / "source" / name
     if folder.exists():
         shutil.rmtree(folder)
-    product = source.original(module, toolchain.find(pins.toolchain), place.build_cache)
-    return source.changed(module, product, folder)
+    return source.lay_out(module, toolchain.find(pins.toolchain), place.build_cache, folder)
 
 
 def status(root: Path | None = None) -> tuple[Status, ...]:
-    """Return all artifacts in build order, and whether each is cached; nothing is built."""
+    """Return the artifacts that do not depend on this machine, and whether each is cached; nothing is built."""
     pins = pinned.load()
     store = Place(root or cache.default_root()).store
     go = toolchain.find(pins.toolchain)
     keys = [(module.name, module.version, gobuild.key(module, go)) for module in pins.modules]
+    keys += [(one.name, one.version, conda.key(one)) for one in pins.installed()]
     keys += [(wheel.name, wheel.version, wheels.key(wheel)) for wheel in pins.wheels]
     keys += [
         (tree.name, tree.version, tree.key) for tree in trees.of(pins, go, debian.versions(pins.packages))
     ]
+    keys.append(("manifests", "", manifests.key(pins)))
     return tuple(
         Status(name, version, store.entry(name, key), store.holds(name, key)) for name, version, key in keys
     )
+
+
+def save(file: Path, root: Path | None = None) -> str:
+    """Write the cached artifacts of these pins to ``file``; return its sha256. Problem if there is none.
+
+    The images are left out: they contain this machine's Debian packages, and take seconds to make.
+    """
+    pins, store = pinned.load(), Place(root or cache.default_root()).store
+    entries = [row.entry for row in status(root) if row.cached]
+    if not entries:
+        raise Problem("the cache has no artifact of these pins", "build them: `make artifacts`")
+    others = [(one.name, conda.key(one)) for one in (*pins.condas, *pins.tools)]
+    entries += [store.entry(name, key) for name, key in others if store.holds(name, key)]
+    return saving.save(dict.fromkeys(entries), file)
+
+
+def restore(file: Path, sha256: str | None = None, root: Path | None = None) -> list[str]:
+    """Add the artifacts of a saved cache to this one; return their names. Problem if the file is not as saved."""
+    return saving.restore(file, Place(root or cache.default_root()).store, sha256)
 
 
 def program(module: GoModule, go: toolchain.Go, place: Place, task: Task) -> Path:
@@ -162,7 +204,8 @@ def _carried(wheel: Wheel, place: Place, task: Task) -> Path:
 def _gather(pins: Pins, entries: Mapping[str, Path], place: Place) -> Path:
     """Return a folder with a link to every program, for PATH."""
     targets = {binary: entries[module.name] / binary for module in pins.modules for binary in module.binaries}
-    targets |= {binary: entries[wheel.name] / binary for wheel in pins.wheels for binary in wheel.programs}
+    carried = (*pins.installed(), *pins.wheels)
+    targets |= {binary: entries[one.name] / binary for one in carried for binary in one.programs}
 
     def make(folder: Path) -> None:
         (folder / "bin").mkdir()

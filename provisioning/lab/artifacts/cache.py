@@ -71,7 +71,7 @@ class Store:
             return f"its manifest cannot be read: {error}"
         if manifest.get("key") != digest:
             return "its key is another one"
-        return _difference(manifest["files"], entry)
+        return difference(manifest["files"], entry)
 
     def obtain(self, name: str, digest: str, make: Make, waiting: Waiting = lambda: None) -> Path:
         """Return the entry; if it is missing or damaged, ``make(folder)`` fills an empty folder first.
@@ -153,7 +153,8 @@ def _facts(path: Path) -> dict[str, Any]:
     return facts
 
 
-def _difference(expected: Mapping[str, Mapping[str, Any]], folder: Path) -> str | None:
+def difference(expected: Mapping[str, Mapping[str, Any]], folder: Path) -> str | None:
+    """Return the first difference between a folder and its description, or None."""
     found = set(walk(folder))
     for path in sorted(expected.keys() ^ found):
         return f"{path} is {'missing' if path in expected else 'not part of it'}"

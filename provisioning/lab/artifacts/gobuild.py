@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import fcntl
+import os
 import re
 import shutil
-from collections.abc import Generator, Mapping
+from collections.abc import Callable, Generator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
-from tempfile import TemporaryDirectory
 
 from clusterspec.inventory.problem import Problem
 from clusterspec.provisioning.lab.artifacts import cache, processes, source, toolchain
@@ -16,7 +16,7 @@ from clusterspec.provisioning.lab.artifacts.pins import Check, GoModule
 from clusterspec.provisioning.lab.artifacts.progress import State, Task
 from clusterspec.provisioning.lab.artifacts.toolchain import Go
 
-_JOBS = 2  # compilers at a time; does not change the result
+_MEMORY_OF_A_JOB = 3 << 30  # see toolchain._COLLECTOR
 _VERSION_SUFFIX = re.compile(r"/v\d+$")
 
 
@@ -39,7 +39,7 @@ def build(module: GoModule, go: Go, into: Path, *, build_cache: Path, log: Path,
         "build",
         "-v",
         "-p",
-        str(_JOBS),
+        str(_jobs()),
         *settings.flags,
         "-ldflags",
         " ".join(settings.ldflags),
@@ -57,15 +57,41 @@ def build(module: GoModule, go: Go, into: Path, *, build_cache: Path, log: Path,
         verify(module.check, into)
 
 
+def _jobs() -> int:
+    """How many compilers run at a time; this does not change the result."""
+    memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
+    return max(2, min(len(os.sched_getaffinity(0)), memory // _MEMORY_OF_A_JOB))
+
+
+def download(module: GoModule, go: Go, *, build_cache: Path, log: Path, tick: Callable[[], None]) -> None:
+    """Download all that the programs of the module's go.mod import; Problem if that fails."""
+    log.parent.mkdir(parents=True, exist_ok=True)
+    log.write_text("")
+    with using(build_cache), prepared(module, go, build_cache) as folder:
+        environment = toolchain.environment(module.settings, build_cache)
+        argv = [str(go.program), "list", "-deps", "-f", "{{if false}}{{end}}", "tool"]
+        processes.run(argv, log=log, cwd=folder, environment=environment, tick=tick)
+
+
 @contextmanager
 def prepared(module: GoModule, go: Go, build_cache: Path) -> Generator[Path]:
-    """The go.mod folder for the build: the pinned one, or a temporary one for a changed product."""
-    if not module.changes_product:
+    """The go.mod folder for the build: the pinned one, or one with the changed modules.
+
+    That one is created once for all programs of the go.mod, and is discarded with Go's build cache.
+    """
+    if not module.changed:
         yield module.folder
         return
-    product = source.original(module, go, build_cache)
-    with TemporaryDirectory(prefix=f"{module.name}-") as folder:
-        yield source.changed(module, product, Path(folder, "source"))
+
+    def make(folder: Path) -> None:
+        source.lay_out(module, go, build_cache, folder / "source")
+        # No link may lead into a checkout: another one with the same pins uses this folder too.
+        for name in ("go.mod", "go.sum"):
+            (folder / "source" / name).unlink()
+            shutil.copyfile(module.folder / name, folder / "source" / name)
+
+    digest = cache.key({"changes": module.changes()} | module.source())
+    yield cache.Store(build_cache / "sources").obtain(module.folder.name, digest, make) / "source"
 
 
 def _rename(binaries: Mapping[str, str], folder: Path) -> None:

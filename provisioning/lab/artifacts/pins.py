@@ -7,7 +7,7 @@ import json
 import re
 import tomllib
 from collections.abc import Mapping
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
@@ -18,7 +18,7 @@ PINS = HERE / "pins.toml"
 MODULES = HERE / "modules"
 LOCKS = HERE / "wheels"
 PRODUCT = "product"
-"""The folder of a changed product, which go.mod names in a `replace`."""
+"""The folder of a changed module that has a go.mod of its own, which names it in a `replace`."""
 
 _GO_KEYS = {
     "name",
@@ -34,9 +34,12 @@ _GO_KEYS = {
     "charts",
     "instead",
     "edits",
+    "without",
+    "unimported",
     "folders",
     "folder",
 }
+_CONDA_KEYS = {"name", "version", "build", "archive", "packages", "programs", "check"}
 _WHEEL_KEYS = {"name", "package", "version", "programs", "check", "within"}
 _PYTHON_KEYS = {"name", "package", "version", "without"}
 _MAVEN_KEYS = {"name", "artifact", "version", "type", "sha256", "within", "prepare", "without"}
@@ -81,11 +84,15 @@ class Chart:
 
 @dataclass(frozen=True, slots=True)
 class Edit:
-    """The replacement of a text that occurs once in a file of the product's source."""
+    """The replacement of a text that occurs once in a file of the product's source.
+
+    With ``until``, all up to the next occurrence of that text is replaced too; an empty one is the end of the file.
+    """
 
     file: str
     text: str
-    by: str
+    by: str = ""
+    until: str | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -109,11 +116,39 @@ class GoModule:
     edits: tuple[Edit, ...] = ()
     # Maps folders of the product's source to their places in an image; not an input of the build.
     folders: Mapping[str, str] = field(default_factory=dict[str, str])
+    without: tuple[str, ...] = ()  # patterns of files of the product's source that are left out
+    # Maps files of the product's source to the imports that they lose.
+    unimported: Mapping[str, tuple[str, ...]] = field(default_factory=dict[str, tuple[str, ...]])
+    beside: tuple[GoModule, ...] = ()  # the other changed modules of the same go.mod
 
     @property
     def changes_product(self) -> bool:
         """Whether a changed copy of the product is compiled instead of the one in the module cache."""
-        return bool(self.instead or self.edits)
+        return bool(self.instead or self.edits or self.without or self.unimported)
+
+    @property
+    def copy(self) -> str:
+        """The place of the changed copy below the go.mod folder."""
+        return PRODUCT if self.folder.name == self.name else f"changed/{self.name}"
+
+    @property
+    def changed(self) -> tuple[GoModule, ...]:
+        """Every changed module of the go.mod, by name."""
+        every = (replace(self, beside=()), *self.beside)
+        return tuple(sorted((one for one in every if one.changes_product), key=lambda one: one.name))
+
+    def changes(self) -> bytes:
+        """What is changed in the modules of the go.mod, as canonical JSON."""
+        found = {
+            one.name: [
+                dict(one.instead),
+                [asdict(edit) for edit in one.edits],
+                one.without,
+                dict(one.unimported),
+            ]
+            for one in self.changed
+        }
+        return json.dumps(found, sort_keys=True).encode()
 
     def source(self) -> dict[str, bytes]:
         """Each file of the go.mod folder by relative path: the inputs of a build besides the module cache."""
@@ -132,11 +167,28 @@ class GoModule:
             "ldflags": self.settings.ldflags,
             "environment": dict(self.settings.environment),
             "check": [self.check.command, self.check.prints] if self.check else None,
-            # Only if present: otherwise the keys of all older artifacts would change.
-            **({"instead": dict(self.instead)} if self.instead else {}),
-            **({"edits": [asdict(edit) for edit in self.edits]} if self.edits else {}),
+            **({"changes": self.changes().decode()} if self.changed else {}),
         }
         return json.dumps(entry, sort_keys=True).encode()
+
+
+@dataclass(frozen=True, slots=True)
+class CondaPrograms:
+    """Programs from packages of conda-forge that have one version and build; ``packages`` maps each to its sha256."""
+
+    name: str
+    version: str
+    build: str
+    packages: Mapping[str, str]
+    programs: tuple[str, ...]
+    check: Check
+    archive: str = "conda"
+
+    @property
+    def files(self) -> dict[str, str]:
+        """The sha256 of each package by the name of its file."""
+        release = f"{self.version.removeprefix('v')}-{self.build}.{self.archive}"
+        return {f"{package}-{release}": sha256 for package, sha256 in self.packages.items()}
 
 
 @dataclass(frozen=True, slots=True)
@@ -205,13 +257,33 @@ class Pins:
     packages: tuple[DebianPackage, ...]
     pythons: tuple[PythonTree, ...] = ()
     mavens: tuple[MavenTree, ...] = ()
+    condas: tuple[CondaPrograms, ...] = ()  # in every version
+    tools: tuple[CondaPrograms, ...] = ()
+    libraries: tuple[GoModule, ...] = ()
+
+    def conda(self, name: str, version: str | None = None) -> CondaPrograms:
+        """The programs from conda-forge under ``name``, by default in the first version; Problem lists the others."""
+        every = (*self.condas, *self.tools)
+        if not (named := [one for one in every if one.name == name]):
+            names = ", ".join(dict.fromkeys(one.name for one in every))
+            raise Problem(f"nothing from conda-forge is called {name!r}", f"use one of: {names}")
+        for one in named:
+            if version in (None, one.version):
+                return one
+        versions = ", ".join(one.version for one in named)
+        raise Problem(f"the lab has no {name} {version}", f"use one of: {versions}")
+
+    def installed(self, kubernetes: str | None = None) -> tuple[CondaPrograms, ...]:
+        """What a lab with this version of Kubernetes takes from conda-forge."""
+        names = dict.fromkeys(one.name for one in self.condas)
+        return tuple(self.conda(name, kubernetes if name == "kubernetes" else None) for name in names)
 
     def module(self, name: str) -> GoModule:
         """The Go module pinned under ``name``; Problem lists the existing ones."""
         for module in self.modules:
             if module.name == name:
                 return module
-        names = ", ".join(module.name for module in self.modules)
+        names = ", ".join(one.name for one in (*self.installed(), *self.modules))
         raise Problem(f"no artifact is called {name!r}", f"use one of: {names}")
 
 
@@ -236,9 +308,22 @@ def load(path: Path = PINS, modules: Path = MODULES) -> Pins:
 
 
 def _parse(data: Mapping[str, Any], modules: Path) -> Pins:
+    programs, libraries = (
+        tuple(_go(entry, data, modules) for entry in data.get(table, ())) for table in ("go", "library")
+    )
+    changed = [one for one in (*programs, *libraries) if one.changes_product]
     return Pins(
         toolchain=Toolchain(**data["toolchain"]),
-        modules=tuple(_go(entry, data["build"], modules) for entry in data["go"]),
+        modules=tuple(
+            replace(
+                one,
+                beside=tuple(other for other in changed if other.folder == one.folder and other is not one),
+            )
+            for one in programs
+        ),
+        libraries=libraries,
+        condas=tuple(_conda(entry) for entry in data.get("conda", ())),
+        tools=tuple(_conda(entry) for entry in data.get("tool", ())),
         wheels=tuple(_wheel(entry) for entry in data["wheel"]),
         packages=tuple(
             DebianPackage(entry["package"], entry["series"], tuple(map(Path, entry["programs"])))
@@ -249,7 +334,8 @@ def _parse(data: Mapping[str, Any], modules: Path) -> Pins:
     )
 
 
-def _go(entry: Mapping[str, Any], common: Mapping[str, Any], modules: Path) -> GoModule:
+def _go(entry: Mapping[str, Any], data: Mapping[str, Any], modules: Path) -> GoModule:
+    common, folder = data["build"], entry.get("folder", entry["name"])
     ldflags = [flag.replace("{version}", entry["version"]) for flag in entry.get("ldflags", ())]
     # The last -gcflags that matches a package replaces the earlier ones.
     not_inlined = [f"-gcflags={pattern}=-dwarf=false -l" for pattern in common.get("not_inlined", ())]
@@ -257,25 +343,39 @@ def _go(entry: Mapping[str, Any], common: Mapping[str, Any], modules: Path) -> G
         name=entry["name"],
         module=entry["module"],
         version=entry["version"],
-        go_sum=entry["go_sum"],
-        binaries=dict(entry["binaries"]),
+        go_sum=entry.get("go_sum") or data.get("go_sums", {}).get(folder, "not pinned"),
+        binaries=dict(entry.get("binaries", {})),
         settings=BuildSettings(
             flags=(*common["flags"], *not_inlined, *entry.get("flags", ())),
             ldflags=(*common["ldflags"], *ldflags),
             environment={**common["environment"], **entry.get("environment", {})},
         ),
         check=_check(entry["check"]) if "check" in entry else None,
-        folder=modules / entry.get("folder", entry["name"]),
+        folder=modules / folder,
         manifests=tuple(entry.get("manifests", ())),
         charts=tuple(Chart(**chart) for chart in entry.get("charts", ())),
         instead=dict(entry.get("instead", {})),
         edits=tuple(Edit(**edit) for edit in entry.get("edits", ())),
         folders=dict(entry.get("folders", {})),
+        without=tuple(entry.get("without", ())),
+        unimported={file: tuple(imports) for file, imports in entry.get("unimported", {}).items()},
     )
 
 
 def _check(entry: Mapping[str, Any]) -> Check:
     return Check(tuple(entry["command"]), entry["prints"])
+
+
+def _conda(entry: Mapping[str, Any]) -> CondaPrograms:
+    return CondaPrograms(
+        name=entry["name"],
+        version=entry["version"],
+        build=entry["build"],
+        packages=dict(entry["packages"]),
+        programs=tuple(entry["programs"]),
+        check=_check(entry["check"]),
+        archive=entry.get("archive", "conda"),
+    )
 
 
 def _wheel(entry: Mapping[str, Any]) -> Wheel:
@@ -313,15 +413,18 @@ def _maven(entry: Mapping[str, Any]) -> MavenTree:
 
 
 def _unknown_keys(data: Mapping[str, Any]) -> list[str]:
-    allowed = {"schema", "toolchain", "build", "go", "wheel", "python", "maven", "debian"}
-    found = [f"unknown table {key!r}" for key in data.keys() - allowed]
     tables = (
+        ("conda", _CONDA_KEYS, "name"),
+        ("tool", _CONDA_KEYS, "name"),
         ("go", _GO_KEYS, "name"),
+        ("library", _GO_KEYS, "name"),
         ("wheel", _WHEEL_KEYS, "name"),
         ("python", _PYTHON_KEYS, "name"),
         ("maven", _MAVEN_KEYS, "name"),
         ("debian", _DEBIAN_KEYS, "package"),
     )
+    allowed = {"schema", "toolchain", "go_sums", "build", *(table for table, _, _ in tables)}
+    found = [f"unknown table {key!r}" for key in data.keys() - allowed]
     for table, keys, title in tables:
         for entry in data.get(table, ()):
             found += [f"{table} {entry[title]!r}: unknown key {key!r}" for key in entry.keys() - keys]
@@ -330,15 +433,16 @@ def _unknown_keys(data: Mapping[str, Any]) -> list[str]:
 
 def _inconsistencies(pins: Pins) -> list[str]:
     mistakes: list[str] = []
-    names = [pin.name for pin in (*pins.modules, *pins.wheels, *pins.pythons, *pins.mavens)]
+    carried = (*pins.installed(), *pins.wheels)
+    names = [pin.name for pin in (*carried, *pins.tools, *pins.modules, *pins.pythons, *pins.mavens)]
     binaries = [binary for module in pins.modules for binary in module.binaries]
-    binaries += [program for wheel in pins.wheels for program in wheel.programs]
+    binaries += [program for one in carried for program in one.programs]
     packages = [package.package for package in pins.packages]
     for kind, given in (("artifact", names), ("binary", binaries), ("package", packages)):
         mistakes += [
             f"{kind} {name!r} is pinned twice" for name in sorted({n for n in given if given.count(n) > 1})
         ]
-    for module in pins.modules:
+    for module in (*pins.modules, *pins.libraries):
         mistakes += [f"go {module.name!r}: {mistake}" for mistake in _against_folder(module)]
     for tree in pins.pythons:
         if not tree.lock.is_file():
@@ -365,8 +469,8 @@ def _against_folder(module: GoModule) -> list[str]:
     ]
     if module.check and module.check.command[0] not in module.binaries:
         mistakes.append(f"check runs {module.check.command[0]!r}, which is not built here")
-    if module.changes_product and f"replace {module.module} => ./{PRODUCT}" not in go_mod.splitlines():
-        mistakes.append(f"the product is changed, and go.mod does not replace it by ./{PRODUCT}")
+    if module.changes_product and f"replace {module.module} => ./{module.copy}" not in lines:
+        mistakes.append(f"the product is changed, and go.mod does not replace it by ./{module.copy}")
     mistakes += [
         f"{ours}, to be used instead of {path}, is missing"
         for path, ours in module.instead.items()

@@ -55,13 +55,13 @@ def _wait(command: subprocess.Popen[bytes]) -> int | None:
         return None
 
 
-def output(argv: Sequence[str], environment: Mapping[str, str] | None = None) -> str:
-    """Return the output of a short command on both streams, stripped. Problem if it fails or takes 30 s."""
+def output(argv: Sequence[str], environment: Mapping[str, str] | None = None, *, seconds: float = 30) -> str:
+    """Return the output of a short command on both streams, stripped. Problem if it fails or takes longer."""
     try:
         done = subprocess.run(
             argv,
             check=True,
-            timeout=30,
+            timeout=seconds,
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,

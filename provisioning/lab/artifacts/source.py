@@ -3,14 +3,19 @@
 from __future__ import annotations
 
 import json
+import os
+import re
 import shutil
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 from clusterspec.inventory.problem import Problem
 from clusterspec.provisioning.lab.artifacts import cache, processes, toolchain
-from clusterspec.provisioning.lab.artifacts.pins import PRODUCT, GoModule
+from clusterspec.provisioning.lab.artifacts.pins import Edit, GoModule
 from clusterspec.provisioning.lab.artifacts.toolchain import Go
+
+_NOT_COMPILED = shutil.ignore_patterns("*_test.go", "testdata", "*.png", "*.gif", "*.jpg", "*.pdf")
 
 
 def original(module: GoModule, go: Go, build_cache: Path) -> Path:
@@ -23,45 +28,87 @@ def original(module: GoModule, go: Go, build_cache: Path) -> Path:
     # Without a line in go.sum, Go would ask a checksum server for the hash.
     if not any(line.startswith(named) for line in go_sum.read_text().splitlines()):
         raise Problem(f"{go_sum} has no hash of {module.module} {module.version}", "add the line")
-    printed = processes.output(
-        [
-            *(str(go.program), "-C", str(module.folder), "mod", "download", "-json"),
-            f"{module.module}@{module.version}",
-        ],
-        toolchain.environment(module.settings, build_cache),
-    )
+    # In the pinned folder Go would look for the changed copies, which do not exist yet.
+    with TemporaryDirectory(prefix="go-sum-") as folder:
+        Path(folder, "go.mod").write_text("module download\n")
+        shutil.copyfile(go_sum, Path(folder, "go.sum"))
+        printed = processes.output(
+            [str(go.program), "-C", folder, "mod", "download", "-json", f"{module.module}@{module.version}"],
+            toolchain.environment(module.settings, build_cache),
+            seconds=600,
+        )
     return Path(json.loads(printed)["Dir"])
 
 
+def lay_out(module: GoModule, go: Go, build_cache: Path, folder: Path) -> Path:
+    """Create ``folder`` as the module's go.mod folder, with all its changed modules."""
+    for one in module.changed:
+        changed(one, original(one, go, build_cache), folder)
+    return folder
+
+
 def changed(module: GoModule, product: Path, folder: Path) -> Path:
-    """Create ``folder`` as a go.mod folder whose product is ``product`` with ``instead`` and ``edits`` applied.
+    """Create ``folder`` as a go.mod folder, or add to it, with a copy of ``product`` that has the module's changes.
 
     Raises Problem if the product lacks a file, or if a text to edit does not occur exactly once in it. go.mod and
     go.sum are links to the pinned ones, so that Go updates those.
     """
-    shutil.copytree(module.folder, folder)
-    for name in ("go.mod", "go.sum"):
-        (folder / name).unlink()
-        (folder / name).symlink_to(module.folder / name)
+    if not folder.exists():
+        shutil.copytree(module.folder, folder)
+        for name in ("go.mod", "go.sum"):
+            (folder / name).unlink()
+            (folder / name).symlink_to(module.folder / name)
+    copy = folder / module.copy
     # Without modes: the files in Go's module cache are read-only.
-    shutil.copytree(product, folder / PRODUCT, copy_function=shutil.copyfile)
-    for path in (folder / PRODUCT, *(folder / PRODUCT).rglob("*")):
-        if path.is_dir():
-            path.chmod(0o755)
-    for path, ours in module.instead.items():
-        if not (folder / PRODUCT / path).is_file():
-            raise Problem(f"{module.module} {module.version} has no {path}", "correct `instead` in pins.toml")
-        shutil.copyfile(module.folder / ours, folder / PRODUCT / path)
-    for edit in module.edits:
-        path = folder / PRODUCT / edit.file
-        text = path.read_text() if path.is_file() else ""
-        if text.count(edit.text) != 1:
-            raise Problem(
-                f"{edit.file} of {module.module} {module.version} has {edit.text!r} {text.count(edit.text)} times",
-                "correct `edits` in pins.toml",
-            )
-        path.write_text(text.replace(edit.text, edit.by))
+    shutil.copytree(product, copy, copy_function=shutil.copyfile, ignore=_NOT_COMPILED)
+    for parent, _, _ in os.walk(copy):
+        Path(parent).chmod(0o755)
+    _change(module, copy)
     return folder
+
+
+def _change(module: GoModule, copy: Path) -> None:
+    for pattern in module.without:
+        for path in _files(module, copy, pattern, "without"):
+            path.unlink()
+    for replaced, ours in module.instead.items():
+        for path in _files(module, copy, replaced, "instead"):
+            shutil.copyfile(module.folder / ours, path)
+    for file, imports in module.unimported.items():
+        for path in _files(module, copy, file, "unimported"):
+            path.write_text(_unimported(module, file, path.read_text(), imports))
+    for edit in module.edits:
+        path = copy / edit.file
+        path.write_text(_edited(module, edit, path.read_text() if path.is_file() else ""))
+
+
+def _files(module: GoModule, copy: Path, pattern: str, key: str) -> list[Path]:
+    if not (found := sorted(copy.glob(pattern))):
+        raise Problem(f"{module.module} {module.version} has no {pattern}", f"correct `{key}` in pins.toml")
+    return found
+
+
+def _unimported(module: GoModule, file: str, text: str, imports: Iterable[str]) -> str:
+    for package in imports:
+        text, found = re.subn(rf'(?m)^\t(?:\w+ )?"{re.escape(package)}".*\n', "", text)
+        if not found:
+            raise Problem(
+                f"{file} of {module.module} {module.version} does not import {package}",
+                "correct `unimported` in pins.toml",
+            )
+    return text
+
+
+def _edited(module: GoModule, edit: Edit, text: str) -> str:
+    where, cure = f"{edit.file} of {module.module} {module.version}", "correct `edits` in pins.toml"
+    if text.count(edit.text) != 1:
+        raise Problem(f"{where} has {edit.text!r} {text.count(edit.text)} times", cure)
+    before, _, after = text.partition(edit.text)
+    if edit.until is not None:
+        if edit.until not in after:
+            raise Problem(f"{where} has no {edit.until!r} after {edit.text!r}", cure)
+        after = after[after.index(edit.until) :] if edit.until else ""
+    return before + edit.by + after
 
 
 def key(module: GoModule) -> str:

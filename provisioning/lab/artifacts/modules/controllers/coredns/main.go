@@ -1,4 +1,5 @@
-// Command coredns is CoreDNS without the plug-ins for clouds and for tracing, which are half of its code.
+// Command coredns is CoreDNS without the plug-ins that link the client of a cloud or of a tracer,
+// which are half of its code.
 //
 // CoreDNS is meant to be built with a selection of its plug-ins; their order is the product's own.
 package main
@@ -18,7 +19,6 @@ import (
 	_ "github.com/coredns/coredns/plugin/chaos"
 	_ "github.com/coredns/coredns/plugin/debug"
 	_ "github.com/coredns/coredns/plugin/dns64"
-	_ "github.com/coredns/coredns/plugin/dnssec"
 	_ "github.com/coredns/coredns/plugin/dnstap"
 	_ "github.com/coredns/coredns/plugin/erratic"
 	_ "github.com/coredns/coredns/plugin/errors"
@@ -55,7 +55,6 @@ import (
 	_ "github.com/coredns/coredns/plugin/sign"
 	_ "github.com/coredns/coredns/plugin/template"
 	_ "github.com/coredns/coredns/plugin/timeouts"
-	_ "github.com/coredns/coredns/plugin/tls"
 	_ "github.com/coredns/coredns/plugin/transfer"
 	_ "github.com/coredns/coredns/plugin/tsig"
 	_ "github.com/coredns/coredns/plugin/view"

@@ -1,0 +1,109 @@
+"""Save entries of the cache to one file, and restore them on another machine.
+
+The file is a compressed tar with the entries' folders, each beginning with its manifest. A restored entry is compared
+with that manifest, which detects damage; the hash of the whole file, if it comes by another way, detects forgery.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import itertools
+import json
+import re
+import shutil
+import tarfile
+import zlib
+from collections.abc import Iterable, Iterator
+from pathlib import Path, PurePosixPath
+
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.lab.artifacts import cache
+
+_NAME = re.compile(r"[a-z][a-z0-9-]*")
+_KEY = re.compile(r"[0-9a-f]{64}")
+_LARGEST_MANIFEST = 64 << 20
+
+
+def save(entries: Iterable[Path], file: Path) -> str:
+    """Write the entries to ``file``, which appears only when it is complete; return its sha256."""
+    unfinished = file.with_name(f".{file.name}.unfinished")
+    try:
+        with tarfile.open(unfinished, "w:gz", compresslevel=1) as archive:
+            for entry in entries:
+                for path in (cache.MANIFEST, *cache.walk(entry)):
+                    archive.inodes.clear()  # pyright: ignore[reportAttributeAccessIssue, reportUnknownMemberType] - no hard links
+                    archive.add(entry / path, f"{entry.name}/{path}", recursive=False)
+        unfinished.replace(file)
+    except OSError as error:
+        raise Problem(f"{file} cannot be written: {error.strerror}", "name another file") from error
+    finally:
+        if unfinished.is_file():
+            unfinished.unlink()
+    return _sha256(file)
+
+
+def restore(file: Path, store: cache.Store, sha256: str | None = None) -> list[str]:
+    """Add the entries of ``file`` that ``store`` lacks; return the names of all in the file.
+
+    Raises Problem if the file has another hash than ``sha256``, before anything changes, or if it is damaged: the
+    entries before the damage are whole, and stay.
+    """
+    try:
+        if sha256 is not None and (found := _sha256(file)) != sha256.strip().lower():
+            raise Problem(
+                f"{file} has sha256 {found}, not {sha256}", "copy the file again, or correct the hash"
+            )
+        with tarfile.open(file, "r|gz") as archive:
+            entries = itertools.groupby(archive, lambda member: member.name.partition("/")[0])
+            return [_restore(archive, members, store) for _, members in entries]
+    except (tarfile.TarError, zlib.error, EOFError, ValueError) as error:
+        raise Problem(f"{file} is damaged, or is no saved cache: {error}", "save the cache again") from error
+    except OSError as error:
+        raise Problem(f"{file} cannot be restored: {error}", "") from error
+
+
+def _restore(archive: tarfile.TarFile, members: Iterator[tarfile.TarInfo], store: cache.Store) -> str:
+    first = next(members)
+    if first.name.partition("/")[2] != cache.MANIFEST or not first.isreg() or first.size > _LARGEST_MANIFEST:
+        raise ValueError(f"{first.name!r} is not the manifest of an artifact")
+    try:
+        manifest = json.load(archive.extractfile(first))  # pyright: ignore[reportArgumentType] - a regular file
+        name, key, files = manifest["name"], manifest["key"], dict(manifest["files"])
+        named = _NAME.fullmatch(name) and _KEY.fullmatch(key)
+    except (KeyError, TypeError) as error:
+        raise ValueError(f"{first.name!r} is incomplete") from error
+    if not named:
+        raise ValueError(f"{first.name!r} names no artifact")
+
+    def make(folder: Path) -> None:
+        for member in members:
+            _extract(archive, member, folder)
+        if wrong := cache.difference(files, folder):
+            raise ValueError(f"in {name}, {wrong}")
+
+    store.obtain(name, key, make)
+    return name
+
+
+def _extract(archive: tarfile.TarFile, member: tarfile.TarInfo, folder: Path) -> None:
+    """Create one new file, folder or link, and never through a link."""
+    _, *parts = PurePosixPath(member.name).parts
+    path = folder.resolve().joinpath(*parts)
+    if not parts or ".." in parts or path.parent.resolve() != path.parent:
+        raise ValueError(f"{member.name!r} is outside its artifact")
+    if member.issym():
+        path.symlink_to(member.linkname)
+        return
+    if member.isdir():
+        path.mkdir()
+    elif member.isreg() and (content := archive.extractfile(member)):
+        with path.open("xb") as written:
+            shutil.copyfileobj(content, written, 1 << 20)
+    else:
+        raise ValueError(f"{member.name!r} is no file, folder or link")
+    path.chmod(member.mode & 0o1777)
+
+
+def _sha256(file: Path) -> str:
+    with file.open("rb") as content:
+        return hashlib.file_digest(content, "sha256").hexdigest()
