@@ -92,6 +92,7 @@ setup: $(VENV)/.ready ## install missing Debian packages and Python wheels
 
 $(VENV)/.ready: requirements.lock debian-packages.txt setup.sh
 	./setup.sh $(PYTHON) $(VENV)
+	$(RUN) -m provisioning.lab.artifacts --tools $(VENV)/bin
 	touch $@
 
 test: lint test-own artifacts ## run all checks, the project's own tests, the specification, and the proof
@@ -102,5 +103,5 @@ test: lint test-own artifacts ## run all checks, the project's own tests, the sp
 	$(RUN) -m pytest $(PROOF)
 
 test-own: setup ## run the project's own tests that need no lab
-	$(RUN) -m pytest $(OWN) tests/unit tests/collection tests/house tests/repository
+	$(RUN) -m pytest $(OWN) tests/unit tests/apiserver tests/collection tests/house tests/repository
 	$(RUN) -m pytest -q -m decision --repository=platform --no-report

@@ -18,7 +18,6 @@ data:
     DOMAIN = ${gitea_host}
     ROOT_URL = https://${gitea_host}/
     HTTP_PORT = 3000
-    STATIC_ROOT_PATH = /usr/share/gitea
     DISABLE_SSH = true
     OFFLINE_MODE = true
 

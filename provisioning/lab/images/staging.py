@@ -51,13 +51,12 @@ def plan(images: Sequence[Image], made_here: Made) -> Copies:
 def copies(image: Image, made: Made, inherited: Collection[PurePosixPath] = ()) -> tuple[Copy, ...]:
     """Every file to copy for ``image``, in a fixed order; ``inherited`` are its base's files.
 
-    The libraries of a program or plug-in from this machine are included, unless the base has them.
+    This machine's libraries that a program or plug-in needs are included, unless the base has them.
     """
     defined = {copy.to: copy for copy in _copies(image, made.binaries)}
     linked = {
         PurePosixPath(library): Copy(library.resolve(), PurePosixPath(library))
         for copy in defined.values()
-        if copy.known is None
         for library in libraries.of(copy.source)
     }
     whole = {copy.to: copy for tree in image.trees for copy in _of_tree(tree, made.trees)}
