@@ -1,6 +1,8 @@
 """The pytest plugin: ``pytest_plugins = ["clusterspec.plugin"]`` or ``-p clusterspec.plugin``.
 
 It has no entry point, because it refuses options and changes PATH, which would affect unrelated projects.
+
+PYTEST_DONT_REWRITE: it has no assertion, and may be imported before pytest registers it.
 """
 
 from __future__ import annotations

@@ -21,10 +21,10 @@ from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from clusterspec import rbac as rights
 from clusterspec import text
-from clusterspec.reports import changes, pins, trends
+from clusterspec.reports import changes, pins, requested, trends
 from clusterspec.reports.changes import Changes
+from clusterspec.reports.judged import Result
 from clusterspec.reports.model import RED, Incident, Pin, Run, Scenario, Step, Verdict
 from clusterspec.reports.past import Past
 from clusterspec.reports.pins import PLANNED
@@ -33,28 +33,6 @@ REQUIRES = "requires:"
 PROFILES = ("bootstrap", "conformance", "disruptive", "decision", PLANNED)
 TIERS = ("smoke", "readonly")
 """Tags that select a part of the profiles."""
-
-
-@dataclass(frozen=True, slots=True)
-class Result:
-    """One judged scenario. ``expected``, ``observed`` and ``vantage`` are of its first red step.
-
-    ``known``: it fails by the incident that is pinned.
-    """
-
-    scenario: Scenario
-    verdict: Verdict
-    reason: str
-    planned_passes: bool = False
-    expected: str = ""
-    observed: str = ""
-    vantage: str = ""
-    known: bool = False
-
-    @property
-    def red(self) -> bool:
-        """Whether it makes the run red."""
-        return self.verdict in RED and not self.known
 
 
 @dataclass(frozen=True, slots=True)
@@ -199,7 +177,7 @@ def _contradiction(scenario: Scenario) -> str:
         for step in scenario.steps:
             if step.verdict is not Verdict.PASS:
                 return f"It was recorded as passed, but the step “{step.text}” is {step.verdict.value}."
-        if "readonly" in map(_bare, scenario.tags) and (more := rights.beyond_reading(scenario.rights)):
+        if "readonly" in map(_bare, scenario.tags) and (more := requested.beyond_reading(scenario.rights)):
             return f"It has the tag @readonly, but needed the right to {text.listed(more)}."
     if scenario.verdict is Verdict.PLANNED and not is_planned(scenario.tags):
         return "It was recorded as planned, but does not have the tag @planned."

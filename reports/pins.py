@@ -4,13 +4,10 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Sequence
-from typing import TYPE_CHECKING
 
 from clusterspec import text
+from clusterspec.reports.judged import Result
 from clusterspec.reports.model import Pin, Run, Verdict
-
-if TYPE_CHECKING:
-    from clusterspec.reports.judge import Result
 
 RUN, PLANNED, UNSUPPORTED, KNOWN_FAILURE = "run", "planned", "unsupported", "known-failure"
 """The verdicts that a pin can expect."""

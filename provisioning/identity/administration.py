@@ -2,35 +2,31 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
 from typing import TYPE_CHECKING, Protocol
 from urllib.parse import urlsplit
 
-from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, Reset, Truncated
-from clusterspec.probes.web import http
+from clusterspec.provisioning.identity.authentik import Authentik
+from clusterspec.provisioning.identity.common import SECONDS, Person, Server, unanswered
+from clusterspec.provisioning.identity.keycloak import Keycloak
 from clusterspec.provisioning.secret import Secret
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
+    from collections.abc import Iterable
     from pathlib import Path
 
     from clusterspec.inventory import Identity, Inventory
     from clusterspec.probes.vantage import Vantage
-    from clusterspec.probes.web.http import Response
 
-SECONDS = 15.0
-"""The timeout of a request: the first ones after a start are slow."""
-
-
-@dataclass(frozen=True, slots=True)
-class Person:
-    """A user that can sign in. `email` counts as verified."""
-
-    username: str
-    email: str
-    given_name: str
-    family_name: str
-    password: Secret
+__all__ = [
+    "SECONDS",
+    "Administration",
+    "Person",
+    "Server",
+    "administration",
+    "origin",
+    "realm_of",
+    "unanswered",
+]
 
 
 class Administration(Protocol):
@@ -84,10 +80,6 @@ def administration(
         ValueError: the inventory has no [identity].
 
     """
-    # Here, so that each product's module can take `Person` from this one.
-    from clusterspec.provisioning.identity.authentik import Authentik  # noqa: PLC0415
-    from clusterspec.provisioning.identity.keycloak import Keycloak  # noqa: PLC0415
-
     identity = inventory.identity
     if identity is None:
         raise ValueError("this inventory has no [identity]")
@@ -95,39 +87,6 @@ def administration(
     if identity.kind == "authentik":
         return Authentik(vantage, base, secret, roots)
     return Keycloak(vantage, base, realm_of(identity), identity.administrator, secret, roots)
-
-
-@dataclass(frozen=True, slots=True)
-class Server:
-    """A provider as a vantage point reaches it. base: without a path. roots: PEM; None: this machine's."""
-
-    vantage: Vantage
-    base: str
-    roots: Path | None
-
-    def send(self, method: str, path: str, headers: Mapping[str, str], body: bytes | None) -> Response:
-        """Return the response, with any status. Raises ConnectionError if there is none, as `unanswered`."""
-        try:
-            reply = http.request(
-                self.vantage,
-                method,
-                self.base + path,
-                verify=self.roots or True,
-                headers=headers,
-                body=body,
-                timeout=SECONDS,
-            )
-        except CannotObserve as error:
-            raise ConnectionError(str(error)) from None
-        if isinstance(reply, NetworkFailure):
-            raise unanswered(self.base, self.vantage, reply)
-        return reply
-
-
-def unanswered(base: str, vantage: Vantage, failure: NetworkFailure) -> ConnectionError:
-    """Return the error of a request without a response; ConnectionResetError if its open connection was closed."""
-    kind = ConnectionResetError if isinstance(failure, Reset | Truncated) else ConnectionError
-    return kind(f"{base} from {vantage.name}: {failure}")
 
 
 def origin(identity: Identity) -> str:

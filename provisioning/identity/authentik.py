@@ -10,7 +10,7 @@ import json
 from typing import TYPE_CHECKING, Any, cast
 from urllib.parse import urlencode
 
-from clusterspec.provisioning.identity.administration import Server
+from clusterspec.provisioning.identity.common import Server
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.jsonobjects import JsonObject
     from clusterspec.probes.vantage import Vantage
     from clusterspec.probes.web.http import Response
-    from clusterspec.provisioning.identity.administration import Person
+    from clusterspec.provisioning.identity.common import Person
     from clusterspec.provisioning.secret import Secret
 
 _PAGE = 100

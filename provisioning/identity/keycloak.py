@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
     from clusterspec.probes.jsonobjects import JsonObject
-    from clusterspec.provisioning.identity.administration import Person
+    from clusterspec.provisioning.identity.common import Person
 
 _MANY = "1000"
 

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import quote, urlencode
 
 from clusterspec.probes.jsonobjects import parsed
-from clusterspec.provisioning.identity.administration import Server
+from clusterspec.provisioning.identity.common import Server
 from clusterspec.provisioning.secret import Secret
 
 if TYPE_CHECKING:

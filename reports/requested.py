@@ -1,0 +1,56 @@
+"""The rights that the requests of a scenario needed, as its record has them, and the role of each."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+READ, SECRETS, CHANGE = "clusterspec-read", "clusterspec-secrets", "clusterspec-change"
+EVERY_SECRET = "clusterspec-every-secret"  # noqa: S105 - the name of a role
+ROLES = {
+    READ: "Reads objects, but no Secret.",
+    CHANGE: "Creates and changes objects, and impersonates users.",
+    EVERY_SECRET: "Optional, so not bound: reads all objects, also every Secret.",
+    "clusterspec-exec": "Optional, so not bound: runs commands in pods. In a privileged pod, that is root on its node.",
+    "clusterspec-proxy": "Optional, so not bound: sends requests to kubelets and pods through the API server.",
+}
+"""The ClusterRoles, each with what it permits; ``SECRETS`` is a Role in each namespace."""
+_READING = frozenset({"get", "list", "watch"})
+
+
+@dataclass(frozen=True, slots=True)
+class Right:
+    """One right, as RBAC has it. resource: "pods/exec", or a path; credential: the inventory's name of a Secret."""
+
+    verb: str
+    group: str
+    resource: str
+    credential: str = ""
+
+    @classmethod
+    def of(cls, text: str) -> Right:
+        """Read one from the record of a run."""
+        verb, _, rest = text.partition(" ")
+        name, _, place = rest.partition(" in ")
+        if name.startswith("/"):
+            return cls(verb, "", name)
+        whole, slash, inner = name.partition("/")
+        plural, _, group = whole.partition(".")
+        return cls(verb, group, f"{plural}{slash}{inner}", place.partition("credentials.")[2])
+
+    @property
+    def role(self) -> str:
+        """The role that grants it."""
+        inner = "" if self.resource.startswith("/") else self.resource.partition("/")[2]
+        if f"clusterspec-{inner}" in ROLES:
+            return f"clusterspec-{inner}"
+        if self.verb not in _READING:
+            return CHANGE
+        if self.resource in {"secrets", "*"}:
+            return SECRETS if self.credential else EVERY_SECRET
+        return READ
+
+
+def beyond_reading(rights: Iterable[str]) -> list[str]:
+    """Those rights that the profile `readonly` does not have."""
+    return [each for each in rights if Right.of(each).role not in {READ, SECRETS}]
