@@ -7,7 +7,11 @@ import shutil
 from pathlib import Path
 
 from clusterspec.inventory.problem import Problem
-from clusterspec.provisioning.lab import machine
+from clusterspec.provisioning.lab import host_check
+from clusterspec.provisioning.lab.artifacts import cache
+from clusterspec.provisioning.lab.host_check import ROOM, Obstacle
+
+__all__ = ["PATH", "ROOM", "TOOLS", "check"]
 
 TOOLS = {
     "containerd": "containerd",
@@ -28,69 +32,23 @@ TOOLS = {
     "sysctl": "procps",
 }
 PATH = f"{os.environ.get('PATH', '')}:/usr/sbin:/sbin"
-_CAP_SYS_ADMIN, _CAP_NET_ADMIN = 21, 12
-_KERNEL = {
-    "/proc/sys/net/bridge/bridge-nf-call-iptables": "bridge netfilter (modprobe br_netfilter)",
-    "/proc/self/ns/cgroup": "cgroup namespaces",
-    "/proc/self/ns/pid": "pid namespaces",
-}
-ROOM = 3 * 2**30
-"""Bytes of disk space that a running lab may need (logs, etcd, container layers)."""
 
 
 def check(state: Path) -> None:
     """Raise one Problem that lists everything to change, or return.
 
     Args:
-        state: the folder of the lab; the free space of its nearest existing parent is checked.
+        state: the folder of the lab, which need not exist; its file system is checked.
 
     """
-    found = [*_rights(), *_tools(), *_kernel(), *_room(state)]
+    found = [*host_check.obstacles(host_check.System(), state, cache.default_root()), *_tools()]
     if found:
         says = "; ".join(says for says, _ in found)
-        raise Problem(f"the lab cannot be built here: {says}", "; ".join(change for _, change in found))
+        changes = dict.fromkeys(change for _, change in found)
+        raise Problem(f"the lab cannot be built here: {says}", "; ".join(changes))
 
 
-def _rights() -> list[tuple[str, str]]:
-    if os.geteuid() != 0:
-        return [("this user is not root", "run the command as root")]
-    effective = next(
-        int(line.split()[1], 16)
-        for line in Path("/proc/self/status").read_text().splitlines()
-        if line.startswith("CapEff:")
-    )
-    names = {_CAP_SYS_ADMIN: "CAP_SYS_ADMIN", _CAP_NET_ADMIN: "CAP_NET_ADMIN"}
-    missing = [name for bit, name in names.items() if not effective >> bit & 1]
-    return (
-        [(f"root lacks {', '.join(missing)}", "grant these capabilities to the container or user")]
-        if missing
-        else []
-    )
-
-
-def _tools() -> list[tuple[str, str]]:
+def _tools() -> list[Obstacle]:
     missing = sorted({package for tool, package in TOOLS.items() if shutil.which(tool, path=PATH) is None})
-    return (
-        [(f"programs of these Debian packages are missing: {' '.join(missing)}", "run `make setup`")]
-        if missing
-        else []
-    )
-
-
-def _kernel() -> list[tuple[str, str]]:
-    found = [
-        (f"the kernel lacks {what}", "load the module or enable the option")
-        for path, what in _KERNEL.items()
-        if not Path(path).exists()
-    ]
-    if not machine.hierarchies():
-        found.append(("no cgroup hierarchy is mounted below /sys/fs/cgroup", "mount cgroup2 there"))
-    return found
-
-
-def _room(state: Path) -> list[tuple[str, str]]:
-    place = next(parent for parent in (state, *state.parents) if parent.exists())
-    free = shutil.disk_usage(place).free
-    if free < ROOM:
-        return [(f"{place} has {free // 2**20} MiB free", f"free some space: {ROOM // 2**20} MiB are needed")]
-    return []
+    says = f"programs of these Debian packages are missing: {' '.join(missing)}"
+    return [Obstacle(says, "run `make setup-lab`")] if missing else []

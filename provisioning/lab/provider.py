@@ -22,7 +22,16 @@ from clusterspec.provisioning import vantages
 from clusterspec.provisioning.converge import at_rest
 from clusterspec.provisioning.events import Everyone, PhaseLog
 from clusterspec.provisioning.graph import plan
-from clusterspec.provisioning.lab import fixed, machine, network, preconditions, supervisor, sweep, topology
+from clusterspec.provisioning.lab import (
+    fixed,
+    host_settings,
+    machine,
+    network,
+    preconditions,
+    supervisor,
+    sweep,
+    topology,
+)
 from clusterspec.provisioning.lab.artifacts import build as artifacts
 from clusterspec.provisioning.lab.artifacts import progress
 from clusterspec.provisioning.lab.lab import HOME, Lab
@@ -37,8 +46,6 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.provider import Options
 
 NAME_VARIABLE = "CLUSTERSPEC_LAB_NAME"
-_WATCHES = Path("/proc/sys/fs/inotify/max_user_instances")
-_ENOUGH_WATCHES = 1024
 _NAME = re.compile(r"[a-z][a-z0-9-]{1,20}")
 
 
@@ -257,7 +264,7 @@ class LabProvider:
     def _operations(self) -> Operations:
         """Prepare this machine for the layers, and check the graph of all units."""
         units = {unit.name: unit for batch in plan(discovery.discover()) for unit in batch}
-        self._make_room_for_watches()
+        host_settings.prepare()
         lab = self._lab(verified=True)
         listener = Everyone((PhaseLog(self.state / "phases.jsonl"), self.options.listener))
         begun = time.monotonic()
@@ -278,14 +285,6 @@ class LabProvider:
         self._remember(lab, time.monotonic() - begun)
         if not self.generation():
             (self.state / "generation").write_text(uuid.uuid4().hex)
-
-    def _make_room_for_watches(self) -> None:
-        """Raise the kernel's limit of inotify instances: a lab needs 70, and the usual limit of 128 is for all of root.
-
-        This is the only setting of this machine that a lab changes; it is never lowered.
-        """
-        if int(_WATCHES.read_text()) < _ENOUGH_WATCHES:
-            _WATCHES.write_text(str(_ENOUGH_WATCHES))
 
     def _remember(self, lab: Lab, seconds: float) -> None:
         """Append a line about this build: its label, its duration, and the start of each supervised program."""

@@ -1,0 +1,289 @@
+"""Find every reason why this machine cannot run the lab, each with its cure. Nothing here changes the machine.
+
+`setup.sh` runs this file before it installs anything, so it imports only the standard library, and also works with the
+older Python of a system that it refuses.
+"""
+
+from __future__ import annotations
+
+import os
+import platform
+import re
+import shutil
+import subprocess
+import sys
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import NamedTuple
+
+GIB = 2**30
+HOME = Path("/var/lib/clusterspec")
+MEMORY = 6 * GIB
+"""Below this the kernel would kill programs of the lab."""
+ROOM = 3 * GIB
+"""Disk space that a running lab may need (logs, etcd, container layers)."""
+ROOM_TO_BUILD = 10 * GIB
+"""Disk space for packages, Go's caches and the artifacts, until these are built."""
+CONTROLLERS = ("cpu", "cpuset", "memory", "pids")
+"""The cgroup controllers that the kubelet and runc need."""
+LIMITS = {
+    # A lab needs 70 instances, and the usual limit of 128 is for all of root.
+    "fs/inotify/max_user_instances": 1024,
+    "fs/inotify/max_user_watches": 32768,
+    # One table of neighbours serves all network namespaces; usually it is pruned at 512 entries and full at 1024.
+    "net/ipv4/neigh/default/gc_thresh2": 4096,
+    "net/ipv4/neigh/default/gc_thresh3": 8192,
+}
+"""Limits below /proc/sys that all machines of a lab share, and the values to which the lab raises them."""
+BRIDGE_FILTER = "proc/sys/net/bridge/bridge-nf-call-iptables"
+_AUTOLOADED = (
+    *("bridge", "veth", "overlay", "nf_conntrack", "nf_tables", "nft_compat", "ipt_REJECT", "xt_MASQUERADE"),
+    *("xt_addrtype", "xt_comment", "xt_conntrack", "xt_mark", "xt_multiport", "xt_nat", "xt_statistic"),
+)
+_CAPABILITIES = {"CAP_SYS_ADMIN": 21, "CAP_NET_ADMIN": 12}
+# The file systems that cannot be the upper layer of an overlay.
+_NO_LAYERS = re.compile(
+    r"overlay|9p|drvfs|virtiofs|nfs4?|cifs|smb3|vfat|exfat|ntfs3?|ecryptfs|fuse(blk|\..*)?"
+)
+_VIRTUAL_MACHINE = "run the lab in a virtual machine with Debian 12 for x86-64"
+_PRIVILEGED = "start the container as a privileged one, or use a virtual machine"
+
+
+class Obstacle(NamedTuple):
+    """What is wrong, and how to correct it."""
+
+    says: str
+    change: str
+
+
+class _Mount(NamedTuple):
+    point: Path
+    options: list[str]
+    kind: str
+
+
+def _unshare() -> str:
+    """Create the namespaces of a machine, which vanish at once; return the error."""
+    kinds = ("--cgroup", "--ipc", "--mount", "--net", "--pid", "--uts")
+    try:
+        done = subprocess.run(
+            ["unshare", *kinds, "--fork", "--mount-proc", "true"], capture_output=True, text=True, check=False
+        )
+    except OSError as error:
+        return str(error)
+    return (done.stderr.strip() or f"unshare ended with {done.returncode}") if done.returncode else ""
+
+
+@dataclass(frozen=True)
+class System:
+    """The machine to examine: its files are below `root`."""
+
+    root: Path = Path("/")
+    kernel: str = field(default_factory=platform.system)
+    architecture: str = field(default_factory=platform.machine)
+    free: Callable[[Path], int] = lambda place: shutil.disk_usage(place).free
+    unshare: Callable[[], str] = _unshare
+
+    def has(self, path: str) -> bool:
+        """Whether a file exists."""
+        return os.path.exists(self.root / path)  # noqa: PTH110 - Path.exists raises where a user may not look
+
+    def read(self, path: str) -> str:
+        """The text of a file; empty if it cannot be read."""
+        try:
+            return (self.root / path).read_text(errors="replace").strip()
+        except OSError:
+            return ""
+
+    def value(self, path: str, key: str) -> str:
+        """The value in a file of lines like `key: value` or `key="value"`; empty if it has none."""
+        found = re.search(rf"^{key}[:=][ \t]*(.*)$", self.read(path), re.MULTILINE)
+        return found[1].strip().strip("\"'") if found else ""
+
+    def mount(self, place: Path) -> _Mount:
+        """The mount that contains a path."""
+        best = _Mount(Path("/"), [], "")
+        for line in self.read("proc/self/mountinfo").splitlines():
+            words = line.split()
+            point = Path(re.sub(r"\\([0-7]{3})", lambda code: chr(int(code[1], 8)), words[4]))
+            if point in (place, *place.parents) and len(point.parts) >= len(best.point.parts):
+                best = _Mount(point, words[5].split(","), words[words.index("-", 6) + 1])
+        return best
+
+
+def default_cache() -> Path:
+    """The folder of the artifacts' cache."""
+    base = os.environ.get("CLUSTERSPEC_CACHE") or os.environ.get("XDG_CACHE_HOME") or "~/.cache"
+    return Path(base).expanduser().absolute() / "clusterspec"
+
+
+def obstacles(system: System, state: Path, cache: Path) -> list[Obstacle]:
+    """Return all that prevents a lab with these folders, except missing packages."""
+    if system.kernel != "Linux":
+        return [Obstacle(f"the lab needs Linux, and this is {system.kernel}", _VIRTUAL_MACHINE)]
+    if system.read("proc/sys/kernel/osrelease").endswith("-Microsoft"):
+        return [Obstacle("WSL 1 has no Linux kernel", _VIRTUAL_MACHINE)]
+    return [
+        *_distribution(system),
+        *_rights(system),
+        *_modules(system),
+        *_cgroups(system),
+        *_settings(system),
+        *_memory(system),
+        *_disks(system, state, cache),
+    ]
+
+
+def _distribution(system: System) -> Iterator[Obstacle]:
+    if system.architecture != "x86_64":
+        yield Obstacle(
+            f"the lab's programs are for x86-64, and this is {system.architecture}", _VIRTUAL_MACHINE
+        )
+    # Derivatives that have Debian's own packages have its version too; Ubuntu has "trixie/sid".
+    if not system.read("etc/debian_version").startswith("12."):
+        name = system.value("etc/os-release", "PRETTY_NAME") or "another system"
+        yield Obstacle(
+            f"the lab's machines and images are made of this machine's packages, pinned to Debian 12; this is {name}",
+            _VIRTUAL_MACHINE,
+        )
+    elif re.search(
+        r"^Package: containerd\.io\nStatus: \w+ ok installed$",
+        system.read("var/lib/dpkg/status"),
+        re.MULTILINE,
+    ):
+        yield Obstacle(
+            "Docker's package containerd.io is installed, which conflicts with Debian's containerd and runc",
+            f"replace docker-ce by Debian's docker.io, or {_VIRTUAL_MACHINE}",
+        )
+
+
+def _rights(system: System) -> Iterator[Obstacle]:
+    def status(key: str) -> str:
+        return system.value("proc/self/status", key)
+
+    if int(status("Umask") or "0", 8) & 0o055:
+        yield Obstacle(
+            f"the umask is {status('Umask')}, so the users of containers could not read their files",
+            "run `umask 022` first",
+        )
+    if status("Uid").split()[1:2] != ["0"]:
+        yield Obstacle("this user is not root", "run the command as root")
+    elif system.read("proc/self/uid_map").split() not in ([], ["0", "0", "4294967295"]):
+        yield Obstacle("this is the root of a user namespace, not that of the machine", _PRIVILEGED)
+    elif missing := [name for name, bit in _CAPABILITIES.items() if not int(status("CapEff"), 16) >> bit & 1]:
+        yield Obstacle(f"root lacks {', '.join(missing)}", _PRIVILEGED)
+    elif error := system.unshare():
+        profile = system.read("proc/self/attr/apparmor/current")
+        if profile.endswith("(enforce)"):
+            yield Obstacle(
+                f"namespaces cannot be made under AppArmor's profile {profile} ({error})",
+                f"run the command unconfined: {_PRIVILEGED}",
+            )
+        else:
+            yield Obstacle(
+                f"namespaces cannot be made ({error})",
+                "allow them in the service's or container's settings, and by `sysctl user.max_*_namespaces`",
+            )
+
+
+def _modules(system: System) -> Iterator[Obstacle]:
+    folder = f"lib/modules/{system.read('proc/sys/kernel/osrelease')}"
+    index = system.read(f"{folder}/modules.dep")
+    files = "" if system.read("proc/sys/kernel/modules_disabled") == "1" else index
+    known = set(re.findall(r"(\w+)\.ko\b", files + system.read(f"{folder}/modules.builtin")))
+    missing = [] if system.has(BRIDGE_FILTER) or "br_netfilter" in known else ["br_netfilter"]
+    # Without an index, as in a container, nothing tells which modules the kernel would load by itself.
+    if index:
+        missing += [
+            name for name in _AUTOLOADED if name not in known and not system.has(f"sys/module/{name}")
+        ]
+    if missing:
+        yield Obstacle(
+            f"these kernel modules are not loaded, and cannot be loaded from here: {' '.join(missing)}",
+            f"run `modprobe -a {' '.join(missing)}`, outside any container, or boot Debian's current kernel",
+        )
+
+
+def _cgroups(system: System) -> Iterator[Obstacle]:
+    top = "sys/fs/cgroup"
+    unified = system.has(f"{top}/cgroup.controllers")
+    offered = system.read(f"{top}/cgroup.controllers").split()
+    if missing := [
+        name for name in CONTROLLERS if name not in offered and not system.has(f"{top}/{name}/tasks")
+    ]:
+        yield Obstacle(
+            f"/{top} lacks the controllers {', '.join(missing)}",
+            "mount cgroup2 there, and boot without cgroup_disable; delegate them to a container",
+        )
+    elif "ro" in system.mount(Path("/", top, "" if unified else "memory")).options:
+        yield Obstacle(f"/{top} is read-only", _PRIVILEGED)
+    # Only the kernel's own root group has no type, and only that one may have both processes and controllers.
+    elif system.has(f"{top}/cgroup.type") and system.read(f"{top}/cgroup.procs"):
+        yield Obstacle(
+            "the root cgroup of this container has processes, so it cannot pass on controllers",
+            f"move them: `cd /{top}; mkdir init; for p in $(cat cgroup.procs); do echo $p >init/cgroup.procs; done`",
+        )
+
+
+def low_limits(system: System) -> dict[str, int]:
+    """Return those of `LIMITS` that are too low. A container does not see all."""
+    return {
+        name: least for name, least in LIMITS.items() if int(system.read(f"proc/sys/{name}") or least) < least
+    }
+
+
+def _settings(system: System) -> Iterator[Obstacle]:
+    if "ro" in system.mount(Path("/proc/sys/net")).options:
+        yield Obstacle("/proc/sys/net is read-only", _PRIVILEGED)
+    low = low_limits(system)
+    if fixed := [name for name in low if "ro" in system.mount(Path("/proc/sys", name)).options]:
+        settings = " ".join(f"{name.replace('/', '.')}={low[name]}" for name in fixed)
+        yield Obstacle(
+            "limits of the kernel are too low, and read-only here", f"run `sysctl {settings}` on the host"
+        )
+    if not system.has("dev/kmsg"):
+        yield Obstacle("there is no /dev/kmsg, without which no kubelet starts", _PRIVILEGED)
+
+
+def _memory(system: System) -> Iterator[Obstacle]:
+    sizes = [int(system.value("proc/meminfo", "MemTotal").split()[0]) * 1024]
+    limits = (system.read(f"sys/fs/cgroup/{name}") for name in ("memory.max", "memory/memory.limit_in_bytes"))
+    sizes += [int(limit) for limit in limits if limit.isdigit()]
+    if min(sizes) < MEMORY:
+        yield Obstacle(f"this machine has {min(sizes) / GIB:.1f} GiB of memory", "give it 8 GiB")
+
+
+def _disks(system: System, state: Path, cache: Path) -> Iterator[Obstacle]:
+    built = any((system.root / cache.relative_to("/")).glob("artifacts/image-seed-*"))
+    needed: dict[Path, int] = {}
+    for folder, room, other in (
+        (state, ROOM, f"mount a volume with ext4, XFS or Btrfs at {HOME}"),
+        (cache, 0 if built else ROOM_TO_BUILD, "set CLUSTERSPEC_CACHE to a folder on ext4, XFS or Btrfs"),
+    ):
+        mount = system.mount(Path(os.path.realpath(folder)))
+        needed[mount.point] = needed.get(mount.point, 0) + room
+        if _NO_LAYERS.fullmatch(mount.kind):
+            yield Obstacle(f"{folder} is on {mount.kind}, which cannot hold the layers of containers", other)
+        elif "noexec" in mount.options:
+            yield Obstacle(f"{folder} is on a file system that is mounted noexec", other)
+    for point, room in needed.items():
+        if (free := system.free(point)) < room:
+            yield Obstacle(
+                f"{point} has {free // 2**20} MiB free", f"free some space: {room // 2**20} MiB are needed"
+            )
+
+
+def report(found: list[Obstacle]) -> str:
+    """Return the text that lists each cure once, below its causes."""
+    lines = ["error: the lab cannot run on this machine"]
+    for change in dict.fromkeys(each.change for each in found):
+        lines += [f"* {each.says}" for each in found if each.change == change]
+        lines.append(f"  to do: {change}")
+    lines.append("Testing your own cluster needs none of this: docs/your-cluster.md")
+    return "\n".join(lines)
+
+
+if __name__ == "__main__":
+    _found = obstacles(System(), HOME, default_cache())
+    sys.exit(report(_found) if _found else 0)

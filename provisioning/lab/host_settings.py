@@ -1,0 +1,36 @@
+"""The settings of this machine's kernel that a lab changes. They stay until it boots again."""
+
+from __future__ import annotations
+
+import subprocess
+from pathlib import Path
+
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.lab import host_check
+
+
+def prepare() -> None:
+    """Raise the limits that are too low, and load the one module that the kernel does not load on demand."""
+    system = host_check.System()
+    for name, least in host_check.low_limits(system).items():
+        Path("/proc/sys", name).write_text(str(least))
+    if not system.has(host_check.BRIDGE_FILTER):
+        _load_bridge_filter()
+
+
+def _load_bridge_filter() -> None:
+    # By the shell, whose error also says if there is no modprobe.
+    done = subprocess.run(
+        ["sh", "-c", "PATH=$PATH:/usr/sbin:/sbin modprobe br_netfilter"],
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    if not (setting := Path("/", host_check.BRIDGE_FILTER)).exists():
+        raise Problem(
+            f"the kernel module br_netfilter cannot be loaded: {done.stderr.strip() or 'it is disabled'}",
+            "run `make setup-lab`, allow it in /etc/modprobe.d, or load it outside the container",
+        )
+    # The module would send the frames of this machine's own bridges through its firewall, which may drop them.
+    for each in setting.parent.glob("bridge-nf-call-*"):
+        each.write_text("0")

@@ -1,0 +1,179 @@
+"""What prevents a lab, on made-up machines."""
+
+from __future__ import annotations
+
+import ast
+import sys
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from clusterspec.provisioning.lab import host_check
+from clusterspec.provisioning.lab.artifacts import cache
+from clusterspec.provisioning.lab.host_check import GIB, System
+
+STATE, CACHE = Path("/made-up/lib/clusterspec/a"), Path("/made-up/my cache/clusterspec")
+MOUNTS = "1 0 8:1 / / rw,relatime shared:1 - ext4 /dev/sda1 rw\n"
+STATUS = "Umask:\t0022\nUid:\t0\t0\t0\t0\nCapEff:\t000001ffffffffff\n"
+MODULES = "".join(f"kernel/net/{name}.ko.xz:\n" for name in (*host_check._AUTOLOADED, "br_netfilter"))
+INDEX = "lib/modules/6.1.0-1-amd64/modules.dep"
+DEBIAN_12 = {
+    "dev/kmsg": "",
+    "etc/debian_version": "12.11\n",
+    "etc/os-release": 'PRETTY_NAME="Debian GNU/Linux 12 (bookworm)"\n',
+    INDEX: MODULES,
+    "proc/meminfo": "MemTotal:        8000000 kB\n",
+    "proc/self/mountinfo": MOUNTS,
+    "proc/self/status": STATUS,
+    "proc/self/uid_map": "         0          0 4294967295\n",
+    "proc/sys/fs/inotify/max_user_instances": "128\n",
+    "proc/sys/kernel/osrelease": "6.1.0-1-amd64\n",
+    "sys/fs/cgroup/cgroup.controllers": "cpuset cpu io memory hugetlb pids\n",
+    "sys/fs/cgroup/cgroup.procs": "2\n3\n",
+}
+UBUNTU = {"etc/debian_version": "trixie/sid\n", "etc/os-release": 'PRETTY_NAME="Ubuntu 24.04.1 LTS"\n'}
+USER = {"proc/self/status": "Umask:\t0002\nUid:\t1000\t1000\t1000\t1000\nCapEff:\t0000000000000000\n"}
+
+
+def mounted(point: str, options: str, kind: str) -> dict[str, str]:
+    return {"proc/self/mountinfo": f"{MOUNTS}2 1 0:1 / {point} {options} - {kind} none rw\n"}
+
+
+def found(root: Path, files: Mapping[str, str | None], **facts: Any) -> list[host_check.Obstacle]:
+    for name, text in {**DEBIAN_12, **files}.items():
+        if text is not None:
+            (root / name).parent.mkdir(parents=True, exist_ok=True)
+            (root / name).write_text(text)
+    usual = {"kernel": "Linux", "architecture": "x86_64", "free": lambda _: 50 * GIB, "unshare": lambda: ""}
+    return host_check.obstacles(System(root, **{**usual, **facts}), STATE, CACHE)
+
+
+FIT = {
+    "stock": {},
+    "cgroup v1": {
+        "sys/fs/cgroup/cgroup.controllers": None,
+        **{f"sys/fs/cgroup/{name}/tasks": "" for name in host_check.CONTROLLERS},
+        "sys/fs/cgroup/memory/memory.limit_in_bytes": "9223372036854771712\n",
+        "proc/self/mountinfo": f"{MOUNTS}2 1 0:1 / /sys/fs/cgroup ro - tmpfs a rw\n"
+        "3 2 0:2 / /sys/fs/cgroup/memory rw - cgroup a rw",
+    },
+    "a kernel without modules": {INDEX: None, host_check.BRIDGE_FILTER: "1"},
+    "a derivative": {"etc/os-release": 'PRETTY_NAME="LMDE 6 (faye)"\n'},
+    "a prepared container": {
+        "sys/fs/cgroup/cgroup.type": "domain",
+        "sys/fs/cgroup/cgroup.procs": "",
+        "sys/fs/cgroup/memory.max": "max",
+    },
+    "Docker's package was removed": {
+        "var/lib/dpkg/status": "Package: containerd.io\nStatus: deinstall ok config-files\n"
+    },
+    "WSL 2": {"proc/sys/kernel/osrelease": "6.6.87.2-microsoft-standard-WSL2", host_check.BRIDGE_FILTER: "1"},
+}
+
+
+@pytest.mark.parametrize("name", FIT)
+def test_a_fit_machine_passes(tmp_path: Path, name: str) -> None:
+    assert found(tmp_path, FIT[name]) == []
+
+
+@pytest.mark.parametrize(
+    ("files", "facts", "says", "change"),
+    [
+        ({}, {"kernel": "Darwin"}, "this is Darwin", "virtual machine"),
+        ({}, {"architecture": "aarch64"}, "this is aarch64", "x86-64"),
+        ({"proc/sys/kernel/osrelease": "4.4.0-19041-Microsoft"}, {}, "WSL 1", "virtual machine"),
+        (UBUNTU, {}, "this is Ubuntu 24.04.1 LTS", "Debian 12"),
+        (
+            {"etc/debian_version": "13.1", "etc/os-release": "PRETTY_NAME='Debian 13'"},
+            {},
+            "this is Debian 13",
+            "Debian 12",
+        ),
+        ({"etc/debian_version": "bookworm/sid"}, {}, "pinned to Debian 12", "Debian 12"),
+        ({"etc/debian_version": None, "etc/os-release": None}, {}, "another system", "Debian 12"),
+        (
+            {"var/lib/dpkg/status": "Package: containerd.io\nStatus: hold ok installed\n"},
+            {},
+            "containerd.io",
+            "docker.io",
+        ),
+        (USER, {}, "not root", "as root"),
+        ({"proc/self/uid_map": "0 100000 65536"}, {}, "user namespace", "privileged"),
+        (
+            {"proc/self/status": STATUS.replace("000001ffffffffff", "a80425fb")},
+            {},
+            "CAP_SYS_ADMIN, CAP_NET_ADMIN",
+            "privileged",
+        ),
+        ({"proc/self/status": STATUS.replace("0022", "0027")}, {}, "umask is 0027", "umask 022"),
+        (
+            {"proc/self/attr/apparmor/current": "docker-default (enforce)"},
+            {"unshare": lambda: "denied"},
+            "docker-default",
+            "unconfined",
+        ),
+        ({}, {"unshare": lambda: "No space left on device"}, "No space left", "user.max_"),
+        ({INDEX: None}, {}, ": br_netfilter", "modprobe -a br_netfilter"),
+        ({INDEX: MODULES.replace("veth", "x")}, {}, ": veth", "modprobe -a veth"),
+        (
+            {"proc/sys/kernel/modules_disabled": "1", "sys/module/bridge/x": ""},
+            {},
+            "br_netfilter veth",
+            "modprobe",
+        ),
+        ({"sys/fs/cgroup/cgroup.controllers": "cpu pids"}, {}, "cpuset, memory", "cgroup_disable"),
+        (mounted("/sys/fs/cgroup", "ro", "cgroup2"), {}, "cgroup is read-only", "privileged"),
+        ({"sys/fs/cgroup/cgroup.type": "domain"}, {}, "has processes", "init/cgroup.procs"),
+        (mounted("/proc/sys/net", "ro", "proc"), {}, "net is read-only", "privileged"),
+        (mounted("/proc/sys/fs", "ro", "proc"), {}, "too low", "sysctl fs.inotify.max_user_instances=1024"),
+        ({"dev/kmsg": None}, {}, "/dev/kmsg", "privileged"),
+        ({"proc/meminfo": "MemTotal: 4000000 kB"}, {}, "3.8 GiB", "8 GiB"),
+        ({"sys/fs/cgroup/memory.max": str(2 * GIB)}, {}, "2.0 GiB", "8 GiB"),
+        (mounted("/made-up/lib", "rw", "overlay"), {}, "is on overlay", "mount a volume"),
+        (mounted("/made-up/lib", "rw,noexec", "ext4"), {}, "noexec", "mount a volume"),
+        (mounted(r"/made-up/my\040cache", "rw", "nfs4"), {}, "is on nfs4", "CLUSTERSPEC_CACHE"),
+        (
+            {},
+            {"free": lambda _: 5 * GIB},
+            "5120 MiB free",
+            f"{(host_check.ROOM + host_check.ROOM_TO_BUILD) >> 20} MiB",
+        ),
+    ],
+)
+def test_an_obstacle_is_named_with_its_cure(
+    tmp_path: Path, files: dict[str, str], facts: dict[str, Any], says: str, change: str
+) -> None:
+    (one,) = found(tmp_path, files, **facts)
+    assert says in one.says
+    assert change in one.change
+
+
+def test_built_artifacts_need_no_room(tmp_path: Path) -> None:
+    built = {f"{CACHE.relative_to('/')}/artifacts/image-seed-0123/root": ""}
+    assert found(tmp_path, built, free=lambda _: 5 * GIB) == []
+
+
+def test_all_causes_are_told_at_once_and_each_cure_once(tmp_path: Path) -> None:
+    text = host_check.report(found(tmp_path, UBUNTU | USER, architecture="aarch64"))
+    assert [line[:7] for line in text.splitlines()[1:-1]] == [
+        "* the l",
+        "* the l",
+        "  to do",
+        "* this ",
+        "  to do",
+    ]
+
+
+def test_it_runs_before_anything_is_installed() -> None:
+    tree = ast.parse(Path(host_check.__file__).read_text(), feature_version=(3, 8))
+    imported = {node.module for node in ast.walk(tree) if isinstance(node, ast.ImportFrom)}
+    imported |= {each.name for node in ast.walk(tree) if isinstance(node, ast.Import) for each in node.names}
+    assert {str(name).split(".")[0] for name in imported} <= sys.stdlib_module_names
+
+
+@pytest.mark.parametrize("variable", ["CLUSTERSPEC_CACHE", "XDG_CACHE_HOME", "HOME"])
+def test_it_examines_the_cache_that_the_lab_uses(monkeypatch: pytest.MonkeyPatch, variable: str) -> None:
+    monkeypatch.setenv(variable, "/elsewhere")
+    assert host_check.default_cache() == cache.default_root()
