@@ -21,31 +21,31 @@ PROOF := -k 'not test_kill.py or two_labs' \
 # The tests start hundreds of processes, each of which would compile the project again.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: architecture artifacts bench bootstrap help image lab-down lab-up lint lock pin plan proof proof-all proof-variants quick reference report rights setup test test-own
+.PHONY: architecture artifacts bench bootstrap help image lab-down lab-up lint lock pin plan proof proof-all proof-variants quick reference report rights setup setup-image setup-lab setup-test test test-own
 
 architecture: setup ## generate the diagrams in docs/architecture.md from the code
 	$(RUN) -m tests.house.architecture
 
-artifacts: setup ## build the programs and images of the lab (cached by content)
+artifacts: setup-lab ## build the programs and images of the lab (cached by content)
 	$(RUN) -m provisioning.lab.artifacts
 
-bench: setup artifacts ## measure builds and outage three times; print the medians
+bench: artifacts ## measure builds and outage three times; print the medians
 	$(RUN) -m bench
 
-bootstrap: setup artifacts ## build the lab from nothing, run the whole specification, write reports/out/index.html
+bootstrap: artifacts ## build the lab from nothing, run the whole specification, write reports/out/index.html
 	$(RUN) -m pytest $(OPTIONS)
 	$(FINISHED)
 
 help: ## list the targets
-	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/\1|\2/p' $(MAKEFILE_LIST) | column -t -s '|'
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-16s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-image: setup ## build the OCI image of this checkout for nights in Kubernetes; PUSH=REGISTRY/NAME:TAG: push it
+image: setup-image ## build the OCI image of this checkout for nights in Kubernetes; PUSH=REGISTRY/NAME:TAG: push it
 	$(RUN) -m provisioning.image $(if $(PUSH),--push=$(PUSH))
 
 lab-down: ## remove the lab; keep layer 00
 	$(RUN) -m provisioning down
 
-lab-up: setup artifacts ## build the lab and keep it running
+lab-up: artifacts ## build the lab and keep it running
 	$(RUN) -m provisioning up
 
 lint: setup ## check style, types, spelling, imports between packages, and dead code
@@ -66,17 +66,17 @@ pin: setup ## write the expected verdict of every scenario beside INVENTORY; FRO
 plan: setup ## print the units of the bootstrap
 	@$(RUN) -m provisioning plan
 
-proof: setup artifacts ## kill builds, blind the suite and inject some faults; check that the right scenarios fail
+proof: artifacts ## kill builds, blind the suite and inject some faults; check that the right scenarios fail
 	$(RUN) -m pytest $(WITHOUT_LAB)
 	$(RUN) -m pytest $(PROOF)
 
-proof-all: setup artifacts ## inject every fault; check that the right scenarios fail (about 90 minutes)
+proof-all: artifacts ## inject every fault; check that the right scenarios fail (about 90 minutes)
 	CLUSTERSPEC_PROOF=all $(RUN) -m pytest -v --durations=0 tests/proof
 
-proof-variants: setup ## run what is too heavy for make test: NAME=cold_start, gitea, image, nightly, rebuild, talos or vault
+proof-variants: setup-lab ## run what is too heavy for make test: NAME=cold_start, gitea, image, nightly, rebuild, talos or vault
 	$(RUN) -m pytest tests/products $(if $(NAME),-k test_$(NAME))
 
-quick: setup lint ## run the style and type checks, and the tests that need no lab
+quick: setup-test lint ## run the style and type checks, and the tests that need no lab
 	$(RUN) -m pytest $(OWN) tests/unit tests/house -q
 
 reference: setup ## generate the inventory's reference of keys and its JSON schema
@@ -88,20 +88,25 @@ report: ## judge the newest run again and write its report
 rights: setup ## update deploy/rbac from the newest run, or from RUN_DIR: what each scenario needs, and the roles
 	$(RUN) -m reports rights --save $(RUN_DIR)
 
-setup: $(VENV)/.ready ## install missing Debian packages and Python wheels
+# For another target, only the environment. By itself, also the packages that this user can install on this machine.
+setup: ## make the Python environment, which needs no root; as root also install the missing Debian packages
+	@./setup.sh $(PYTHON) $(VENV) $(if $(filter setup,$(MAKECMDGOALS)),,python)
 
-$(VENV)/.ready: requirements.lock debian-packages.txt setup.sh
-	./setup.sh $(PYTHON) $(VENV)
-	$(RUN) -m provisioning.lab.artifacts --tools $(VENV)/bin
-	touch $@
+setup-image setup-test:
+	@./setup.sh $(PYTHON) $(VENV) $(@:setup-%=%)
 
-test: lint test-own artifacts ## run all checks, the project's own tests, the specification, and the proof
+setup-lab: ## check that this machine can run the lab, then install what it needs
+	@./setup.sh $(PYTHON) $(VENV) lab
+
+$(VENV)/.ready: setup
+
+test: setup-lab lint test-own artifacts ## run all checks, the project's own tests, the specification, and the proof
 	$(RUN) -m pytest $(WITHOUT_LAB)
 	trap '$(RUN) -m provisioning down' EXIT; \
 	$(RUN) -m pytest $(OPTIONS) --keep; \
 	$(FINISHED); \
 	$(RUN) -m pytest $(PROOF)
 
-test-own: setup ## run the project's own tests that need no lab
+test-own: setup-test ## run the project's own tests that need no lab
 	$(RUN) -m pytest $(OWN) tests/unit tests/apiserver tests/collection tests/house tests/repository
 	$(RUN) -m pytest -q -m decision --repository=platform --no-report

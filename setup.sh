@@ -1,54 +1,154 @@
 #!/usr/bin/env bash
-# Installs the missing Debian packages, then the locked Python wheels in a virtual environment.
-#   $1 the Python to use, $2 the folder of the virtual environment
+# Makes the virtual environment from the locked wheels, and meanwhile installs the missing Debian packages of a level.
+#   $1 the Python to use, $2 the folder of the virtual environment, or - for none, $3 the level:
+#     python         no packages; needs neither root nor Debian
+#     test, image    the packages of that level in debian-packages.txt
+#     lab            checks the machine first; all packages
+#     (none)         the highest of these that this user can install on this machine
+# It also runs in the bash 3.2 of macOS.
 set -euo pipefail
-python=$1 venv=$2
+python=$1 venv=$2 level=${3:-}
 here=$(cd "$(dirname "$0")" && pwd)
+lock=$here/requirements.lock
+policy=/usr/sbin/policy-rc.d
+mark="# clusterspec: no daemon starts while setup.sh installs packages"
 
-if [ "$(id -u)" != 0 ]; then
-    echo "error: the lab needs root for its network namespaces and cgroups: run make as root" >&2
+fail() {
+    printf 'error: %s\n  to do: %s\n' "$1" "$2" >&2
     exit 1
-fi
+}
 
-# The services that start at boot; none without systemd.
+is_root() { [ "$(id -u)" = 0 ]; }
+is_debian() { grep -qsx ID=debian /etc/os-release; }
+has_apt() { command -v apt-get >/dev/null; }
+check_host() { "$python" -I "$here/provisioning/lab/host_check.py"; }
+
+# The packages of the level that are not installed.
+missing() {
+    awk -v level="$level" '/^# level/ { on = level == "lab" || $3 == level ":" } on && /^[^#]/' \
+        "$here/debian-packages.txt" | sort -u | comm -23 - <(installed)
+}
+
+installed() {
+    has_apt || return 0
+    dpkg-query --show --showformat='${db:Status-Status} ${Package}\n' | sed -n 's/^installed //p' | sort -u
+}
+
+# Those of the given packages that this distribution has. Only the tests that need the others fail.
+obtainable() {
+    local names absent
+    names=$(LC_ALL=C apt-cache policy "$@" |
+        awk '/^[^ ]/ { name = $1 } $1 == "Candidate:" && $2 != "(none)" { print name }' | tr -d : | sort -u)
+    absent=$(comm -23 <(printf '%s\n' "$@" | sort -u) <(echo "$names") | xargs)
+    [ -z "$absent" ] || echo "note: some tests need the equivalents of these Debian packages: $absent" >&2
+    echo "$names"
+}
+
+# The units that start at boot; none without systemd.
 enabled() {
-    [ -d /etc/systemd/system ] || return 0
-    find /etc/systemd/system -path '*.wants/*.service' -type l -printf '%f\n' | sort --unique
+    find /etc/systemd/system -path '*.wants/*' \( -name '*.service' -o -name '*.socket' \) -type l -printf '%f\n' \
+        2>/dev/null | sort -u || true
 }
 
-mapfile -t wanted < <(grep -v '^#' "$here/debian-packages.txt")
-missing=()
-for package in "${wanted[@]}"; do
-    dpkg-query --show --showformat='${db:Status-Status}' "$package" 2>/dev/null | grep -qx installed ||
-        missing+=("$package")
-done
-if [ "${#missing[@]}" -gt 0 ]; then
-    command -v apt-get >/dev/null || {
-        echo "error: this system is not Debian; install the equivalents of: ${missing[*]}" >&2
-        exit 1
-    }
-    echo "installing Debian packages: ${missing[*]}"
-    # The daemons of new packages must not start on this machine: the lab runs them in its own machines.
-    policy=/usr/sbin/policy-rc.d
-    if [ ! -e "$policy" ]; then
-        printf '#!/bin/sh\nexit 101\n' >"$policy"
-        chmod +x "$policy"
-        trap 'rm -f "$policy"' EXIT
-    fi
+remove_policy() {
+    if grep -qsxF "$mark" "$policy"; then rm -f "$policy"; fi
+}
+
+# The daemons of new packages must not start on this machine, now or at its next boot: the lab runs them in its own.
+install_packages() (
     before=$(enabled)
-    apt-get update -qq
-    DEBIAN_FRONTEND=noninteractive apt-get install -qq --yes --no-install-recommends "${missing[@]}" >/dev/null
-    # They must not start at the next boot either; services that were enabled before stay enabled.
-    mapfile -t added < <(comm -13 <(echo "$before") <(enabled))
-    if [ "${#added[@]}" -gt 0 ] && command -v systemctl >/dev/null; then
-        systemctl --quiet disable "${added[@]}"
+    finish() {
+        remove_policy
+        added=$(comm -13 <(echo "$before") <(enabled))
+        # shellcheck disable=SC2086
+        if [ -n "$added" ] && command -v systemctl >/dev/null; then systemctl --quiet disable $added; fi
+    }
+    trap finish EXIT
+    if [ ! -e "$policy" ]; then
+        printf '#!/bin/sh\n%s\nexit 101\n' "$mark" >"$policy"
+        chmod +x "$policy"
     fi
+    echo "installing $# Debian packages"
+    # Another source may fail while Debian's answers.
+    updated=$(apt-get update -qq 2>&1) || true
+    names=$*
+    if [ "$level" = test ] && ! is_debian; then names=$(obtainable "$@"); fi
+    # shellcheck disable=SC2086
+    said=$(DEBIAN_FRONTEND=noninteractive apt-get install -qq --yes --no-install-recommends --no-remove \
+        -o DPkg::Lock::Timeout=300 $names 2>&1) ||
+        fail "apt-get failed:"$'\n'"$(printf '%s\n' ${updated:+"$updated"} "$said" | tail -n 15)" \
+            "correct that, and run the command again"
+)
+
+install_wheels() {
+    echo "installing the locked Python packages"
+    rm -f "$venv/.ready"
+    [ -x "$venv/bin/pip" ] || "$python" -m venv "$venv"
+    local pip=("$venv/bin/python" -m pip --disable-pip-version-check) index
+    # uv takes a fraction of pip's time. It does not read pip's settings, so pip is the way out.
+    index=${PIP_INDEX_URL:-$("${pip[@]}" config list | sed -n "s/^[a-z]*\.index-url='\(.*\)'$/\1/p" | tail -n 1)}
+    [ -z "$index" ] || export UV_DEFAULT_INDEX=${UV_DEFAULT_INDEX:-$index}
+    awk '/^[^ ]/ { on = /^uv==/ } on' "$lock" >"$venv/uv.lock"
+    {
+        "${pip[@]}" install --quiet --require-hashes -r "$venv/uv.lock" &&
+            "$venv/bin/uv" pip install --quiet --no-config --compile-bytecode --python "$venv/bin/python" \
+                --require-hashes -r "$lock"
+    } >/dev/null 2>&1 || "${pip[@]}" install --quiet --require-hashes -r "$lock"
+    rm "$venv/uv.lock"
+    # kubectl and the like, from conda-forge.
+    PYTHONPATH=$here "$venv/bin/python" -m provisioning.lab.artifacts --tools "$venv/bin"
+    cp "$lock" "$venv/.ready"
+}
+
+command -v "$python" >/dev/null || fail "there is no $python" "install Python 3.11 or newer, or name it: make PYTHON=PATH"
+case $level in
+python | test | image) ;;
+lab) check_host ;;
+"")
+    level=python
+    if is_root && has_apt; then level=test; fi
+    if check_host 2>/dev/null; then level=lab; fi
+    ;;
+*) fail "there is no level $level" "use python, test, image or lab" ;;
+esac
+
+ready=
+if [ -x "$venv/bin/python" ] && cmp -s "$lock" "$venv/.ready"; then ready=yes; fi
+packages=$(missing | xargs)
+# Ubuntu, for one, has no Chromium among its packages: do not ask for it again and again.
+if [ -n "$packages" ] && [ "$level" = test ] && has_apt && ! is_debian && [ -n "$(apt-get indextargets)" ]; then
+    # shellcheck disable=SC2086
+    packages=$(obtainable $packages | xargs)
+fi
+# Debian keeps a part of the module venv in a package of its own.
+first=
+if [ -z "$ready" ] && [ ! -x "$venv/bin/pip" ]; then
+    "$python" -c 'import sys; sys.exit(sys.version_info < (3, 11))' ||
+        fail "$python is older than 3.11" "use a newer one: make PYTHON=python3.11"
+    "$python" -c 'import ensurepip' 2>/dev/null ||
+        first=$("$python" -c 'import sys; print("python3.%d-venv" % sys.version_info[1])')
 fi
 
-"$python" -c 'import sys; sys.exit(sys.version_info < (3, 11))' || {
-    echo "error: $python is older than 3.11; use a newer one: make PYTHON=python3.11" >&2
-    exit 1
-}
-[ -x "$venv/bin/python" ] || "$python" -m venv "$venv"
-echo "installing the locked Python packages"
-"$venv/bin/python" -m pip install --quiet --disable-pip-version-check --require-hashes -r "$here/requirements.lock"
+if ! has_apt; then
+    [ -z "$first" ] || fail "$python has no module ensurepip" "install it, or use another Python: make PYTHON=PATH"
+    [ "$level" != image ] || fail "the image is made of Debian's packages" "build it on Debian 12"
+    [ -z "$packages" ] || echo "note: some tests need the equivalents of these Debian packages: $packages" >&2
+    packages=
+elif is_root; then
+    remove_policy # of a run that was killed
+elif [ -n "$first$packages" ]; then
+    fail "Debian packages are missing, which only root can install: $(echo "$first" "$packages" | xargs)" \
+        "sudo $(printf '%q' "$here/setup.sh") $(printf '%q' "$python") - $level"
+fi
+
+[ -z "$first" ] || install_packages "$first"
+apt=
+if [ -n "$packages" ]; then
+    # shellcheck disable=SC2086
+    install_packages $packages &
+    apt=$!
+    # dpkg must not be left alone with half of its work.
+    trap 'wait' EXIT
+fi
+[ -n "$ready" ] || [ "$venv" = - ] || install_wheels
+[ -z "$apt" ] || wait "$apt"

@@ -1,0 +1,174 @@
+"""setup.sh, in a copy of which all paths of the system are in a folder, with stand-ins for apt and Python."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+from dataclasses import dataclass
+from pathlib import Path
+
+import pytest
+
+from clusterspec import paths
+
+PACKAGES = "# level test: x\nchromium\ngit\n\n# level image: y\numoci\n\n# level lab\nnginx\n"
+LOCK = "attrs==1 \\\n    --hash=sha256:aa\nuv==2 \\\n    --hash=sha256:bb\n    # via x\nzipp==3\n"
+REAL = "awk cat chmod cmp comm cp dirname find grep mkdir rm sed sort tail tr xargs echo touch ln"
+PROGRAMS = {
+    "id": 'echo "${USER_ID:-0}"',
+    "dpkg-query": "printf 'installed git\\nconfig-files nginx\\n'",
+    "apt-cache": "printf 'chromium:\\n  Candidate: (none)\\n'",
+    "systemctl": 'echo "systemctl $*" >>"$TOP/calls"',
+    "apt-get": """
+case $1 in
+indextargets) echo lists ;;
+install)
+    echo "apt-get $*" >>"$TOP/calls"
+    cp "$TOP/usr/sbin/policy-rc.d" "$TOP/policy-then"
+    ln -s nowhere "$TOP/etc/systemd/system/a.wants/nginx.service"
+    [ -z "${APT_SAYS:-}" ] || { echo "$APT_SAYS"; exit 100; } ;;
+esac""",
+    "uv": 'echo "uv $*" >>"$TOP/calls"; exit "${UV_STATUS:-0}"',
+    "python": """
+case $* in
+*host_check.py) [ -z "${UNFIT:-}" ] || { echo "$UNFIT" >&2; exit 1; } ;;
+*"import ensurepip") exit "${ENSUREPIP_STATUS:-0}" ;;
+*print*) echo python3.13-venv ;;
+"-m venv"*) mkdir -p "$3/bin"; cp "$0" "$TOP/bin/uv" "$3/bin"; cp "$0" "$3/bin/pip" ;;
+*uv.lock) cp "$TOP/venv/uv.lock" "$TOP/uv-lock" ;;
+*install*) echo "pip $*" >>"$TOP/calls"; exit "${PIP_STATUS:-0}" ;;
+esac""",
+}
+
+
+@dataclass(frozen=True)
+class Machine:
+    top: Path
+
+    def setup(self, *level: str, venv: str = "venv", **environment: str) -> subprocess.CompletedProcess[str]:
+        (self.top / "calls").write_text("")
+        return subprocess.run(
+            [shutil.which("bash") or "", self.top / "setup.sh", "python", venv, *level],
+            env={"PATH": str(self.top / "bin"), "TOP": str(self.top), **environment},
+            cwd=self.top,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+
+    def calls(self, program: str) -> list[str]:
+        return [line for line in (self.top / "calls").read_text().splitlines() if line.startswith(program)]
+
+    def installed(self) -> list[str]:
+        return [name for call in self.calls("apt-get") for name in call.partition("=300")[2].split()]
+
+
+@pytest.fixture
+def machine(tmp_path: Path) -> Machine:
+    for folder in ("bin", "usr/sbin", "etc/systemd/system/a.wants"):
+        (tmp_path / folder).mkdir(parents=True)
+    script = (paths.ROOT / "setup.sh").read_text()
+    for path in ("/usr/sbin/", "/etc/"):
+        script = script.replace(path, f"{tmp_path}{path}")
+    files = {"setup.sh": script, "debian-packages.txt": PACKAGES, "requirements.lock": LOCK}
+    for name, text in {**files, "etc/os-release": "ID=debian\n"}.items():
+        (tmp_path / name).write_text(text)
+    (tmp_path / "etc/systemd/system/a.wants/own.service").symlink_to("nowhere")
+    for name in REAL.split():
+        (tmp_path / "bin" / name).symlink_to(shutil.which(name) or "")
+    for name, body in PROGRAMS.items():
+        (tmp_path / "bin" / name).write_text(f"#!/bin/sh\n{body}\n")
+        (tmp_path / "bin" / name).chmod(0o755)
+    return Machine(tmp_path)
+
+
+def test_the_environment_needs_neither_root_nor_debian_and_is_made_once(machine: Machine) -> None:
+    (machine.top / "bin/apt-get").unlink()
+    assert machine.setup("python", USER_ID="1000").returncode == 0
+    assert "--require-hashes" in machine.calls("uv")[0]
+    assert (machine.top / "uv-lock").read_text() == "uv==2 \\\n    --hash=sha256:bb\n    # via x\n"
+    again = machine.setup("python", USER_ID="1000")
+    assert (again.returncode, again.stdout + again.stderr, machine.calls("")) == (0, "", [])
+    (machine.top / "requirements.lock").write_text(LOCK.replace("aa", "dd"))
+    machine.setup("python")
+    assert len(machine.calls("uv")) == 1
+
+
+def test_pip_is_the_way_out_and_a_failure_is_not_remembered_as_success(machine: Machine) -> None:
+    assert machine.setup("python", UV_STATUS="2", PIP_STATUS="1").returncode == 1
+    assert not (machine.top / "venv/.ready").exists()
+    assert machine.setup("python", UV_STATUS="2").returncode == 0
+    assert "--require-hashes" in machine.calls("pip")[0]
+
+
+@pytest.mark.parametrize(
+    ("level", "environment", "expected"),
+    [
+        (("python",), {}, []),
+        (("test",), {}, ["chromium"]),
+        (("image",), {}, ["umoci"]),
+        (("lab",), {}, ["chromium", "nginx", "umoci"]),
+        ((), {}, ["chromium", "nginx", "umoci"]),
+        ((), {"UNFIT": "no"}, ["chromium"]),
+        ((), {"UNFIT": "no", "USER_ID": "1000"}, []),
+        (("python",), {"ENSUREPIP_STATUS": "1"}, ["python3.13-venv"]),
+    ],
+)
+def test_a_level_installs_its_missing_packages(
+    machine: Machine, level: tuple[str, ...], environment: dict[str, str], expected: list[str]
+) -> None:
+    done = machine.setup(*level, **environment)
+    assert (done.returncode, machine.installed()) == (0, expected), done.stderr
+    assert (machine.top / "venv/.ready").exists()
+
+
+def test_an_unfit_machine_is_refused_before_anything_is_installed(machine: Machine) -> None:
+    done = machine.setup("lab", UNFIT="this is Ubuntu")
+    assert (done.returncode, done.stderr, machine.calls("")) == (1, "this is Ubuntu\n", [])
+    assert not (machine.top / "venv").exists()
+
+
+def test_a_user_is_told_the_one_command_which_leaves_no_files_of_root(machine: Machine) -> None:
+    done = machine.setup("test", USER_ID="1000")
+    assert done.returncode == 1
+    assert done.stderr.endswith(f"install: chromium\n  to do: sudo {machine.top}/setup.sh python - test\n")
+    assert machine.setup("test", venv="-").returncode == 0
+    assert machine.installed() == ["chromium"]
+    assert not any((machine.top / name).exists() for name in ("venv", "-"))
+
+
+def test_a_package_that_another_distribution_lacks_is_only_named(machine: Machine) -> None:
+    (machine.top / "etc/os-release").write_text("ID=ubuntu\n")
+    done = machine.setup("test", USER_ID="1000")
+    assert (done.returncode, machine.installed()) == (0, [])
+    assert "equivalents of these Debian packages: chromium" in done.stderr
+
+
+@pytest.mark.parametrize("trouble", ["", "E: Packages need to be removed but remove is disabled."])
+def test_no_daemon_starts_now_or_at_boot_and_nothing_is_removed(machine: Machine, trouble: str) -> None:
+    done = machine.setup("lab", APT_SAYS=trouble)
+    assert done.returncode == bool(trouble)
+    assert trouble in done.stderr
+    assert "--no-remove" in machine.calls("apt-get")[0]
+    assert "exit 101" in (machine.top / "policy-then").read_text()
+    assert not (machine.top / "usr/sbin/policy-rc.d").exists()
+    assert machine.calls("systemctl") == ["systemctl --quiet disable nginx.service"]
+
+
+def test_the_policy_of_a_killed_run_is_removed_and_the_machines_own_is_kept(machine: Machine) -> None:
+    policy = machine.top / "usr/sbin/policy-rc.d"
+    machine.setup("lab")
+    shutil.copy(machine.top / "policy-then", policy)
+    machine.setup("python")
+    assert not policy.exists()
+    policy.write_text("#!/bin/sh\nexit 101\n")
+    machine.setup("lab")
+    assert policy.exists()
+
+
+@pytest.mark.parametrize("target", ["lint", "pin", "plan", "reference", "rights"])
+def test_targets_without_a_lab_ask_for_no_package(target: str) -> None:
+    clean = {"PATH": os.environ["PATH"]}
+    said = subprocess.check_output(["make", "-n", "-C", paths.ROOT, target], env=clean, text=True)
+    assert {line.split()[-1] for line in said.splitlines() if "setup.sh" in line} == {"python"}
