@@ -24,12 +24,15 @@ if TYPE_CHECKING:
 
 SCRIPTS = Path(__file__).parent / "scripts"
 CGROUPS = Path("/sys/fs/cgroup")
-_SHARES = {"cpu.shares": 8 * 1024, "cpu.weight": 8 * 100}
-"""The weight of all labs' machines, 8 times that of any other process (cgroup v1, v2).
+_SHARES = 8 * 1024
+"""With cgroup v1, the weight of all labs' machines: 8 times that of any other process.
 
 By default they all together get as much processor time as one browser, and their leases expire while three run.
 With 16, a browser beside a busy lab needs 45 s to load Vault's interface.
 """
+_WEIGHT = 130
+"""The same with cgroup v2, where the run and its browsers, about 6 of those units, are one slice of weight 100."""
+_PASSED_ON = ("cpu", "cpuset", "hugetlb", "io", "memory", "pids")
 MARK = "CLUSTERSPEC_LAB"
 HOST_MARK = "CLUSTERSPEC_HOST"
 _GONE = Patience(within=30.0, every=0.02)
@@ -60,16 +63,35 @@ def cgroups(lab: str, host: str = "") -> tuple[Path, ...]:
 
 
 def _make_cgroup(folder: Path) -> None:
+    if (CGROUPS / "cgroup.controllers").exists():
+        _make_v2_cgroup(folder)
+    else:
+        _make_v1_cgroup(folder)
+
+
+def _make_v2_cgroup(folder: Path) -> None:
+    """A group has only the controllers that each group above it passes on; systemd's root passes on few.
+
+    systemd cannot take one back from the root while a group below uses it.
+    """
+    offered = (CGROUPS / "cgroup.controllers").read_text().split()
+    wanted = " ".join(f"+{name}" for name in _PASSED_ON if name in offered)
+    folder.mkdir(parents=True, exist_ok=True)
+    for group in (CGROUPS, folder.parent.parent, folder.parent):
+        (group / "cgroup.subtree_control").write_text(wanted)
+    (folder.parent.parent / "cpu.weight").write_text(str(_WEIGHT))
+
+
+def _make_v1_cgroup(folder: Path) -> None:
     for parent in (folder.parent.parent, folder.parent, folder):
         parent.mkdir(exist_ok=True)
-        # A cpuset (v1) accepts no process until its processors and memory nodes are set.
+        # A cpuset accepts no process until its processors and memory nodes are set.
         for name in ("cpuset.cpus", "cpuset.mems"):
             file = parent / name
             if file.exists() and not file.read_text().strip():
                 file.write_text((parent.parent / name).read_text())
-    for name, share in _SHARES.items():
-        if (file := folder.parent.parent / name).exists():
-            file.write_text(str(share))
+    if (file := folder.parent.parent / "cpu.shares").exists():
+        file.write_text(str(_SHARES))
 
 
 def remove_cgroups(lab: str, host: str = "") -> None:

@@ -20,13 +20,16 @@ if TYPE_CHECKING:
 NETNS = Path("/run/netns")
 BRIDGE = "segment0"
 
-_HOST_SETTINGS = ("net.ipv4.conf.all.rp_filter=0", "net.ipv4.conf.default.rp_filter=0")
-_NODE_SETTINGS = (
-    "net.ipv4.ip_forward=1",
-    "net.bridge.bridge-nf-call-iptables=1",
-    # A host must answer on a VIP while another host still announces it.
-    "net.ipv4.conf.all.arp_ignore=0",
+# A new namespace inherits these from this machine, where Docker, a VPN or the distribution may have changed them.
+_HOST_SETTINGS = (
+    "net.ipv4.ip_forward=0",
+    *(
+        f"net.ipv4.conf.{cards}.{name}=0"
+        for cards in ("all", "default", "lo")
+        for name in ("rp_filter", "arp_ignore", "arp_announce", "arp_filter", "proxy_arp")
+    ),
 )
+_NODE_SETTINGS = ("net.ipv4.ip_forward=1", "net.bridge.bridge-nf-call-iptables=1")
 _HIDING = """\
 *nat
 -A POSTROUTING -o {card} -j MASQUERADE
@@ -78,6 +81,9 @@ def plug(lab: str, topology: Topology, host: Host) -> None:
     """Create a host's namespace, interfaces, addresses, routes and kernel settings."""
     space = namespace(lab, host.name)
     _ip([f"netns add {space}"])
+    # First, because an interface gets the defaults of the moment when it is created.
+    settings = [*_HOST_SETTINGS, *(_NODE_SETTINGS if host.forwards else ())]
+    within(space, ["sysctl", "-q", "-w", *settings])
     for nic in host.nics:
         network = topology.network(nic.network)
         length = ipaddress.ip_network(network.prefix).prefixlen
@@ -98,8 +104,6 @@ def plug(lab: str, topology: Topology, host: Host) -> None:
             space,
         )
     _ip(["link set lo up", *map(_route, host.routes)], space)
-    settings = [*_HOST_SETTINGS, *(_NODE_SETTINGS if host.forwards else ())]
-    within(space, ["sysctl", "-q", "-w", *settings])
     if host.hides_behind:
         within(space, ["iptables-restore"], stdin=_HIDING.format(card=host.hides_behind))
 

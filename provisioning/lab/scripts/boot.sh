@@ -49,12 +49,7 @@ mount --rbind /dev "$root/dev"
 # The machine sees its own cgroups as the root of each hierarchy, like a real machine.
 if [ "$(stat -fc %T /sys/fs/cgroup)" = cgroup2fs ]; then
     mount -t cgroup2 cgroup2 "$root/sys/fs/cgroup"
-    mkdir -p "$root/sys/fs/cgroup/init"
-    # A group with processes cannot delegate controllers, so the supervisor moves to a leaf first.
-    echo 1 >"$root/sys/fs/cgroup/init/cgroup.procs"
-    for controller in $(cat "$root/sys/fs/cgroup/cgroup.controllers"); do
-        echo "+$controller" >"$root/sys/fs/cgroup/cgroup.subtree_control" || true
-    done
+    sed 's/[^ ]\+/+&/g' "$root/sys/fs/cgroup/cgroup.controllers" >"$root/sys/fs/cgroup/cgroup.subtree_control"
 else
     mount -t tmpfs -o mode=755 cgroup "$root/sys/fs/cgroup"
     for hierarchy in /sys/fs/cgroup/*; do

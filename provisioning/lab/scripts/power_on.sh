@@ -11,6 +11,11 @@ done
 # Hundreds of programs share a few processors, and mostly wake up for a timer. All of them inherit that timers within
 # 5 ms expire together, and that a wake-up does not preempt the running program.
 echo 5000000 >/proc/$$/timerslack_ns
-exec chrt --batch 0 nsenter --net="$net" \
-    unshare --cgroup --mount --uts --ipc --pid --fork --propagation private \
+# systemd allows 1024 open files, which is too few for a node.
+[ "$(ulimit -Sn)" -ge 16384 ] || ulimit -Sn 16384 2>/dev/null || ulimit -Sn "$(ulimit -Hn)"
+# With cgroup v2 a group with processes cannot pass on its controllers. So once the group is the root of the machine's
+# cgroup namespace, this process, which remains as the parent of PID 1, moves to a leaf.
+leave='set -e; if [ -e "$0/cgroup.controllers" ]; then mkdir -p "$0/init"; echo $$ >"$0/init/cgroup.procs"; fi; exec "$@"'
+exec chrt --batch 0 nsenter --net="$net" unshare --cgroup /bin/sh -c "$leave" "$1" \
+    unshare --mount --uts --ipc --pid --fork --propagation private \
     /bin/sh "$boot" "$root"

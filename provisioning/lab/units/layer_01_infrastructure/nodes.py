@@ -22,7 +22,8 @@ def start(lab: Lab) -> None:
             f"topology.kubernetes.io/region={lab.inventory.cluster.name}",
             "topology.kubernetes.io/zone=lab",
         ]
-        lab.kubectl("label", "nodes", *names, *labels, "--overwrite")
+        if names:
+            lab.kubectl("label", "nodes", *names, *labels, "--overwrite")
 
 
 def unready(lab: Lab) -> tuple[str, ...]:
