@@ -17,7 +17,7 @@ from clusterspec.inventory.cluster import (
     VantageSpec,
 )
 from clusterspec.inventory.finding import Check, Finding
-from clusterspec.inventory.nightly import Nightly
+from clusterspec.inventory.nightly import LONGEST_WINDOW, Nightly
 from clusterspec.inventory.services import Credential, Service
 from clusterspec.probes.waiting import Patience
 
@@ -272,6 +272,10 @@ def _nightly(cluster: Cluster, credentials: Mapping[str, Credential], nightly: N
                 "kubernetes_secret, which cannot be read while the cluster is down",
                 f"file or environment, for the credential that nightly.{key} names",
             )
+    for number, window in enumerate(nightly.maintenance):
+        if window.end <= window.start or window.end - window.start > LONGEST_WINDOW:
+            allowed = f"a time after start, and at most {LONGEST_WINDOW.days} days later: a window must end"
+            yield Finding(f"nightly.maintenance[{number}].end", window.end.isoformat(), allowed)
     if nightly.plant_faults and cluster.provider != "lab" and cluster.identity is None:
         yield Finding(
             "nightly.plant_faults",

@@ -3,15 +3,29 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
+from datetime import datetime, timedelta
 from typing import Annotated, Literal
 
-from pydantic import Field
+from pydantic import BeforeValidator, Field
 
 from clusterspec.inventory import kinds
 from clusterspec.inventory.cluster import Table
 
 _SLUG = 'an owner and a repository, for example "ops/cluster"'
 Slug = Annotated[str, Field(strict=True, pattern=r"^[\w.-]+/[\w.-]+$", description=_SLUG)]
+LONGEST_WINDOW = timedelta(days=14)
+
+
+def _moment(raw: object) -> datetime:
+    """Without an offset, a pod and a workstation would read different times."""
+    moment = datetime.fromisoformat(raw) if isinstance(raw, str) else raw
+    if not isinstance(moment, datetime) or moment.tzinfo is None:
+        raise ValueError
+    return moment
+
+
+_MOMENT = "a time with its offset from UTC, for example 2027-01-09T18:00:00+01:00"
+Moment = Annotated[datetime, BeforeValidator(_moment), Field(description=_MOMENT)]
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,7 +78,26 @@ class Bucket(Table):
     secret_key: kinds.Text
     """the name under `[credentials]` of the secret key"""
     region: kinds.Text = "us-east-1"
-    """the region; most servers other than Amazon's ignore it"""
+    """the region; Amazon and Garage, whose default is `"garage"`, refuse any but their own"""
+
+
+@dataclass(frozen=True, slots=True)
+class Window(Table):
+    """A time of planned maintenance. A night that touches it is recorded, and not announced."""
+
+    start: Moment
+    """when it begins"""
+    end: Moment
+    """when it ends: after `start`, and at most 14 days later"""
+    reason: kinds.Text
+    """what is being done"""
+
+    def touches(self, started: float, finished: float) -> bool:
+        """Whether any time between these two, in seconds since 1970, is in the window."""
+        return started < self.end.timestamp() and finished >= self.start.timestamp()
+
+    def __str__(self) -> str:
+        return f"maintenance until {self.end.isoformat(' ', 'minutes')} ({self.reason})"
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,6 +125,8 @@ class Nightly(Table):
     """the repository in which a red night opens an issue, which the next green night closes"""
     budgets: Budgets = field(default_factory=Budgets)
     """the planned duration of each phase"""
+    maintenance: tuple[Window, ...] = ()
+    """the times of planned maintenance, in which nights are recorded and not announced"""
 
     @property
     def credentials(self) -> dict[str, str]:

@@ -19,8 +19,9 @@ from clusterspec import paths
 from clusterspec.inventory import Inventory, load
 from clusterspec.inventory.problem import Problem
 from clusterspec.nightly import gate, night, reporting, shards
-from clusterspec.nightly.order import TIERS, Order, Refused, Shard
+from clusterspec.nightly.order import Order, Refused, Shard
 from clusterspec.nightly.outcome import Outcome
+from clusterspec.nightly.profiles import PROFILES
 from clusterspec.provisioning.provider import Options, Provider, provider_for
 from clusterspec.runner.options import find_own_tools
 
@@ -109,7 +110,14 @@ def _parser(root: Path) -> argparse.ArgumentParser:
         metavar="FILE",
         help="the cluster; with --shard there may be several, each with N + 1 indexes",
     )
-    parser.add_argument("--tier", choices=TIERS, default="conformance", help="the scenarios (conformance)")
+    parser.add_argument(
+        "--profile",
+        "--tier",
+        dest="tier",
+        choices=PROFILES,
+        default="conformance",
+        help="the scenarios (conformance)",
+    )
     parser.add_argument(
         "--run-dir",
         type=Path,

@@ -3,20 +3,26 @@
 from __future__ import annotations
 
 import mimetypes
-import os
 from collections.abc import Iterator, Mapping
+from functools import partial
 from io import BytesIO
+from pathlib import Path
+from typing import Any
 from urllib.parse import urlsplit
+from xml.etree.ElementTree import ParseError
 
-import certifi
 import urllib3
 from minio import Minio
 from minio.error import MinioException, S3Error
+from requests.adapters import HTTPAdapter
+from requests.utils import get_environ_proxies, select_proxy
 
 from clusterspec.inventory import Bucket
 from clusterspec.nightly.order import Order
-from clusterspec.nightly.sending import AGAIN, SECONDS, NotDelivered, tried
+from clusterspec.nightly.sending import AGAIN, SECONDS, NotDelivered, authorities, bounded, tried, unanswered
 from clusterspec.reports import publish, store
+
+_OTHER_REGION = frozenset({"AuthorizationHeaderMalformed", "PermanentRedirect"})
 
 
 def copied(order: Order, run_id: str) -> Iterator[str]:
@@ -42,22 +48,46 @@ def test(order: Order, bucket: Bucket) -> None:
 
 def _write(order: Order, bucket: Bucket, objects: Mapping[str, bytes]) -> None:
     address = urlsplit(bucket.url)
-    # The same authorities and patience as for the other channels.
-    authorities = os.environ.get("REQUESTS_CA_BUNDLE") or certifi.where()
-    pool = urllib3.PoolManager(timeout=SECONDS, retries=AGAIN, ca_certs=authorities)
-    client = Minio(
-        address.netloc,
-        order.key(bucket.access_key).reveal(),
-        order.key(bucket.secret_key).reveal(),
-        secure=address.scheme == "https",
-        region=bucket.region,
-        http_client=pool,
-    )
-    for name, content in objects.items():
-        kind = mimetypes.guess_type(name)[0] or "application/octet-stream"
-        try:
-            client.put_object(bucket.name, name, BytesIO(content), len(content), content_type=kind)
-        except S3Error as refused:
-            raise NotDelivered(f"the answer is {refused.code}") from None
-        except (MinioException, urllib3.exceptions.HTTPError) as error:
-            raise NotDelivered(f"no answer ({type(error).__name__})") from None
+    if address.path.strip("/") not in {"", bucket.name}:
+        raise NotDelivered("nightly.bucket.url has a path, which the address of an S3 server cannot have")
+    keys = [order.key(name).reveal().strip() for name in (bucket.access_key, bucket.secret_key)]
+    with _pool(bucket.url) as pool:
+        client = Minio(
+            address.netloc, *keys, secure=address.scheme == "https", region=bucket.region, http_client=pool
+        )
+        for name, content in objects.items():
+            bounded(partial(_put, client, bucket, name, content))
+
+
+def _pool(url: str) -> urllib3.PoolManager:
+    """Connections with the authorities, the proxy and the retries of the other channels."""
+    trusted = authorities()
+    settings: dict[str, Any] = {
+        "timeout": SECONDS,
+        "retries": AGAIN,
+        "ca_cert_dir" if Path(trusted).is_dir() else "ca_certs": trusted,
+    }
+    if proxy := select_proxy(url, get_environ_proxies(url)):
+        return HTTPAdapter().proxy_manager_for(proxy if "://" in proxy else f"http://{proxy}", **settings)
+    return urllib3.PoolManager(**settings)
+
+
+def _put(client: Minio, bucket: Bucket, name: str, content: bytes) -> None:
+    kind = mimetypes.guess_type(name)[0] or "application/octet-stream"
+    try:
+        stored = client.put_object(bucket.name, name, BytesIO(content), len(content), content_type=kind)
+    except S3Error as refused:
+        hint = (
+            f": the bucket may be in another region than {bucket.region}"
+            if refused.code in _OTHER_REGION
+            else ""
+        )
+        raise NotDelivered(f"the answer is {refused.code}{hint}") from None
+    except (MinioException, ParseError):
+        raise NotDelivered("the answer is an error, and not one of S3") from None
+    except urllib3.exceptions.HTTPError as error:
+        raise unanswered(error) from None
+    except ValueError:
+        raise NotDelivered(f"S3 permits no bucket with the name {bucket.name!r}, or no such key") from None
+    if not stored.etag:
+        raise NotDelivered("the answer is not that of an S3 server: it has no ETag")

@@ -1,16 +1,27 @@
 """Reports each night to an endpoint that raises an alarm if it receives nothing.
 
-Sources: Healthchecks' documentation of its pinging API; the handler of external endpoints in Gatus 5.
+Sources: ``hc/api/views.py`` and the pinging API's manual of Healthchecks; ``api/external_endpoint.go`` of Gatus 5.
 """
 
 from __future__ import annotations
 
+import math
 import uuid
+from collections.abc import Mapping
+from urllib.parse import quote_plus
 
 from clusterspec.inventory import Heartbeat
+from clusterspec.nightly import messages
 from clusterspec.nightly.outcome import Night, Outcome
-from clusterspec.nightly.sending import request
+from clusterspec.nightly.sending import Busy, NotDelivered, once, request, retried
 from clusterspec.provisioning.secret import Secret
+
+_PING_BYTES = 10_000
+"""What a self-hosted Healthchecks keeps of a body by default."""
+_ERROR_BYTES = 3_000
+"""Gatus reads the reason from the query, and the whole head of a request into 8 KiB, or 4 KiB if so configured."""
+_RECORDED = frozenset({(200, "OK"), (201, "Created")})
+_HOUR = 3600
 
 
 def begin(heartbeat: Heartbeat, key: Secret, started: float) -> None:
@@ -19,29 +30,44 @@ def begin(heartbeat: Heartbeat, key: Secret, started: float) -> None:
     Gatus has no such message. Raises ``NotDelivered``.
     """
     if heartbeat.kind == "healthchecks":
-        request("POST", _check(heartbeat, key, "start"), query=_run(heartbeat, started))
+        _ping(heartbeat, key, "start", query=_run(heartbeat, started))
 
 
-def end(heartbeat: Heartbeat, key: Secret, night: Night, problems: tuple[str, ...] = ()) -> None:
+def end(
+    heartbeat: Heartbeat,
+    key: Secret,
+    night: Night,
+    problems: tuple[str, ...] = (),
+    *,
+    well: bool | None = None,
+) -> None:
     """Report the outcome. problems: of the other channels, which then need attention as well.
+
+    well: whether to report a success, whatever the outcome. Raises ``NotDelivered``.
+    """
+    well = is_well(night, problems) if well is None else well
+    if heartbeat.kind == "healthchecks":
+        said = _said(night, problems, _PING_BYTES, messages.in_bytes)
+        _ping(heartbeat, key, "" if well else "fail", said, _run(heartbeat, night.started))
+    else:
+        said = _said(night, problems, _ERROR_BYTES, lambda said: len(quote_plus(said)))
+        _result(heartbeat, key, said, max(night.finished - night.started, 0.0), well=well)
+
+
+def is_well(night: Night, problems: tuple[str, ...]) -> bool:
+    """Whether the end of a night is a success."""
+    return night.outcome is Outcome.GREEN and not problems
+
+
+def arm(heartbeat: Heartbeat, key: Secret, said: str, *, well: bool = True) -> None:
+    """Send a result without a night: a new check of Healthchecks waits for nothing until it has had one.
 
     Raises ``NotDelivered``.
     """
-    well = night.outcome is Outcome.GREEN and not problems
     if heartbeat.kind == "healthchecks":
-        said = "\n".join([night.text, *(f"- {each}" for each in problems)])
-        url = _check(heartbeat, key, *([] if well else ["fail"]))
-        request("POST", url, query=_run(heartbeat, night.started), text=said)
+        _ping(heartbeat, key, "" if well else "fail", said)
     else:
-        query = {"success": str(well).lower(), "duration": f"{max(night.finished - night.started, 0.0):.0f}s"}
-        said = night.text if night.outcome is not Outcome.GREEN else "\n".join(problems)
-        request(
-            "POST",
-            heartbeat.url,
-            headers={"Authorization": f"Bearer {key.reveal()}"},
-            query=query,
-            json={} if well else {"error": said},
-        )
+        _result(heartbeat, key, said, 0.0, well=well)
 
 
 def test(heartbeat: Heartbeat, key: Secret) -> bool:
@@ -50,13 +76,63 @@ def test(heartbeat: Heartbeat, key: Secret) -> bool:
     Raises ``NotDelivered``.
     """
     if heartbeat.kind == "healthchecks":
-        request("POST", _check(heartbeat, key, "log"), text="A test of clusterspec.")
+        _ping(heartbeat, key, "log", "A test of clusterspec.")
         return True
     return False
 
 
-def _check(heartbeat: Heartbeat, key: Secret, *event: str) -> str:
-    return "/".join([heartbeat.url.rstrip("/"), key.reveal().strip("/"), *event])
+def advice(heartbeat: Heartbeat, deadline: float) -> str:
+    """What to set at the endpoint, so that it alarms at the first bad night, and not at a long one."""
+    # One more hour for the random delay of the timer, and for a run to restore what it broke.
+    hours = math.ceil(deadline / _HOUR) + 1
+    if heartbeat.kind == "healthchecks":
+        return f"In Healthchecks, set the period to 1 day and the grace time to {hours} hours."
+    return (
+        f"In Gatus, set heartbeat.interval to {24 + hours}h, "
+        "and failure-threshold and success-threshold of its alerts to 1."
+    )
+
+
+def _said(night: Night, problems: tuple[str, ...], limit: int, size: messages.Size) -> str:
+    """Both services pass the text on to chats. No other channel has the problems, so they are never left out."""
+    listed = "".join(f"\n- {each}" for each in problems)
+    end = messages.fitted(messages.inert(listed), limit // 2, size)
+    return messages.fitted(messages.inert(night.text), limit - size(end), size) + end
+
+
+def _ping(
+    heartbeat: Heartbeat,
+    key: Secret,
+    event: str,
+    said: str | None = None,
+    query: Mapping[str, str] | None = None,
+) -> None:
+    url = "/".join(filter(None, [heartbeat.url.rstrip("/"), key.reveal().strip().strip("/"), event]))
+
+    def attempt() -> None:
+        answer = once("POST", url, query=query, text=said)
+        body = answer.content.decode(errors="replace").strip()
+        # hc-ping.com answers 200 to a ping by UUID that it has not recorded.
+        if body == "OK (rate limited)":
+            raise Busy("Healthchecks dropped the ping: it is rate limited")
+        if body == "OK (not found)":
+            raise NotDelivered(f"Healthchecks does not know the check in {key.name}: it was not found")
+        if (answer.status_code, body) not in _RECORDED:
+            raise NotDelivered("the answer is not that of Healthchecks: check nightly.heartbeat.url")
+
+    retried(attempt)
+
+
+def _result(heartbeat: Heartbeat, key: Secret, error: str, seconds: float, *, well: bool) -> None:
+    query = {
+        "success": str(well).lower(),
+        "duration": f"{seconds:.0f}s",
+        **({} if well else {"error": error}),
+    }
+    headers = {"Authorization": f"Bearer {key.reveal().strip()}"}
+    answer = request("POST", heartbeat.url, headers=headers, query=query)
+    if (answer.status_code, answer.content) != (200, b""):
+        raise NotDelivered("the answer is not that of Gatus: check nightly.heartbeat.url")
 
 
 def _run(heartbeat: Heartbeat, started: float) -> dict[str, str]:

@@ -8,8 +8,9 @@ from pathlib import Path
 
 from clusterspec import text
 from clusterspec.nightly import session
-from clusterspec.nightly.order import TIERS, Order
+from clusterspec.nightly.order import Order
 from clusterspec.nightly.outcome import Outcome
+from clusterspec.nightly.profiles import PROFILES
 from clusterspec.nightly.session import Ended
 from clusterspec.reports import pins, store
 from clusterspec.reports.judge import Judged, judge
@@ -65,7 +66,7 @@ def specification(
 
     selection: the options that select other scenarios. how: options that select none.
     """
-    shelf, selected = Shelf.now(order.out), TIERS[order.tier] if selection is None else selection
+    shelf, selected = Shelf.now(order.out), PROFILES[order.tier] if selection is None else selection
     number = order.inventory.nightly.workers
     workers = [f"--numprocesses={number}"] if number > 1 else []
     arguments = [*order.arguments(order.out), *workers, *selected, *how]

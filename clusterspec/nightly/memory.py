@@ -3,20 +3,28 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
+from clusterspec.inventory.problem import Problem
 from clusterspec.nightly.outcome import Night, Outcome
 from clusterspec.reports import codec, store
+
+SCHEMA = 2
+"""The version of the file. One without a version is of the first, which lacks ``told`` and ``alarmed``."""
+MAINTENANCE = "maintenance"
+"""Takes the place of the outcome of a night in a maintenance window, so that no alert follows from it."""
 
 
 @dataclass(frozen=True, slots=True)
 class Memory:
-    """The nights of one cluster and tier so far. Times are seconds since 1970; 0 for never.
+    """The nights of one cluster and profile so far. Times are seconds since 1970; 0 for never.
 
     ended: the end of the last night with each outcome. delivered: when each channel last had nothing left to send.
-    announced: the outcome of the last notification. gate: the run before an upgrade.
+    announced: the last outcome that every address was notified of. gate: the run before an upgrade.
+    told: the last outcome that each address was notified of, by its fingerprint. alarmed: the last heartbeat was
+    a failure.
     """
 
     started: float = 0.0
@@ -25,6 +33,8 @@ class Memory:
     delivered: Mapping[str, float] = field(default_factory=dict[str, float])
     announced: str = ""
     gate: str = ""
+    told: Mapping[str, str] = field(default_factory=dict[str, str])
+    alarmed: bool = False
 
     def begun(self, at: float) -> Memory:
         """The same while a night runs. Before the first one has ended, its beginning counts as the last green end."""
@@ -34,21 +44,49 @@ class Memory:
     def after(self, night: Night) -> Memory:
         """The same with one more night."""
         ended = dict.fromkeys((each.word for each in Outcome), 0.0) | dict(self.ended)
-        return replace(self, finished=night.finished, ended={**ended, night.outcome.word: night.finished})
+        ended[MAINTENANCE if night.maintenance else night.outcome.word] = night.finished
+        return replace(self, finished=night.finished, ended=ended)
 
     def with_delivery(self, channel: str, at: float) -> Memory:
         """The same after a channel has accepted all that was to be sent."""
         return replace(self, delivered={**self.delivered, channel: at})
 
+    def with_failure(self, channel: str) -> Memory:
+        """The same after a channel has failed: one that never worked has the time 0."""
+        return self.with_delivery(channel, self.delivered.get(channel, 0.0))
+
+    def of_channels(self, channels: Collection[str]) -> Memory:
+        """The same without the channels that the inventory no longer has."""
+        return replace(self, delivered={name: at for name, at in self.delivered.items() if name in channels})
+
+    def last_told(self, fingerprint: str) -> str:
+        """The outcome that an address was last notified of; "" for a new one."""
+        return self.told.get(fingerprint, "") if self.told else self.announced
+
+
+@dataclass(frozen=True, slots=True)
+class _Version:
+    schema: int = 1
+
 
 def read(file: Path) -> Memory:
-    """Return what the file remembers; nothing if it is missing or broken."""
+    """Return what the file remembers; nothing if it is missing or broken. Raises ``Problem`` if it is too new."""
     try:
-        return codec.from_json(Memory, file.read_bytes())
+        content = file.read_bytes()
+        schema = codec.from_json(_Version, content).schema
+        if schema > SCHEMA:
+            raise Problem(
+                f"{file} has schema {schema}, and this version reads up to {SCHEMA}",
+                "upgrade clusterspec, or remove the file",
+            )
+        known = codec.from_json(Memory, content)
     except (OSError, ValueError, RecursionError):
         return Memory()
+    if schema == 1:
+        return replace(known, alarmed=known.ended.get(Outcome.GREEN.word, 0.0) < known.finished)
+    return known
 
 
 def write(file: Path, memory: Memory) -> None:
     """Replace the file. Raises OSError."""
-    store.write_unchecked(file, json.dumps(codec.to_json(memory)).encode())
+    store.write_unchecked(file, json.dumps({"schema": SCHEMA, **codec.to_json(memory)}).encode())

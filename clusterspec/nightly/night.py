@@ -58,7 +58,7 @@ def run(order: Order) -> Night:
                     if order.shard
                     else specification(order, watch.left)
                 )
-            if found.outcome is Outcome.GREEN and order.plants:
+            if found.outcome is Outcome.GREEN and order.plants and not _maintenance(order, watch):
                 with watch.phase("fault"):
                     fault, blind = _blind(order, found, watch.left)
                 found = _worse(found, blind)
@@ -89,7 +89,15 @@ def run(order: Order) -> Night:
         counts=found.counts,
         phases=watch.phases,
         fault=fault,
+        maintenance=_maintenance(order, watch),
     )
+
+
+def _maintenance(order: Order, watch: _Watch) -> str:
+    """The maintenance window that the night has touched so far, in words; "" if there is none."""
+    now = time.time()
+    touched = [each for each in order.inventory.nightly.maintenance if each.touches(watch.started, now)]
+    return str(max(touched, key=lambda window: window.end)) if touched else ""
 
 
 def _worse(found: Judgement, reasons: tuple[str, ...]) -> Judgement:

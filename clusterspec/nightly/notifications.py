@@ -6,30 +6,115 @@
 from __future__ import annotations
 
 import logging
+from collections.abc import Iterable, Mapping
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 
 import apprise
+from apprise.conversion import convert_between
+from urllib3.util import Retry
 
+from clusterspec.nightly import messages, sending
 from clusterspec.nightly.outcome import Night, Outcome
 from clusterspec.nightly.sending import NotDelivered
 from clusterspec.provisioning.secret import Secret
 
 _KINDS = {Outcome.GREEN: apprise.NotifyType.SUCCESS, Outcome.RED: apprise.NotifyType.FAILURE}
+_LONGEST = 3_500
+"""Bytes of a message where apprise permits more. ntfy turns one above 4,096 into an attachment, or refuses it."""
+_LONGEST_TITLE = 150
+_JOINT = 20
+"""What apprise adds when it puts the title into the body."""
 
 
 def notify(addresses: Secret, night: Night) -> None:
     """Send the outcome of a night to every address. Raises ``NotDelivered``."""
-    send(addresses, night.title, night.text, _KINDS.get(night.outcome, apprise.NotifyType.WARNING))
+    raise_for(announce(listed(addresses), night))
 
 
 def send(
     addresses: Secret, title: str, body: str, kind: apprise.NotifyType = apprise.NotifyType.INFO
 ) -> None:
-    """Send a message to every address, one a line. Raises ``NotDelivered``."""
+    """Send a message to every address, one a line. Raises ``NotDelivered`` after it has tried all."""
+    raise_for(_send_all(listed(addresses), title, body, kind))
+
+
+def listed(addresses: Secret) -> list[Secret]:
+    """Each address, named by its number. Lines that begin with # are comments. Raises ``NotDelivered``."""
+    lines = [line.strip() for line in addresses.reveal().lstrip("\ufeff").splitlines()]
+    found = [each for line in lines if not line.startswith("#") for each in line.split()]
+    if not found:
+        raise NotDelivered(f"there is no address in {addresses.name}")
+    return [Secret(f"address {number} in {addresses.name}", each) for number, each in enumerate(found, 1)]
+
+
+def announce(addresses: Iterable[Secret], night: Night) -> Mapping[Secret, str]:
+    """Send the outcome of a night to these addresses; return why, for each that did not get it."""
+    return _send_all(
+        addresses, night.title, night.text, _KINDS.get(night.outcome, apprise.NotifyType.WARNING)
+    )
+
+
+def raise_for(failures: Mapping[Secret, str]) -> None:
+    """Raise ``NotDelivered`` if an address has failed."""
+    if failures:
+        raise NotDelivered("; ".join(failures.values()))
+
+
+def _send_all(
+    addresses: Iterable[Secret], title: str, body: str, kind: apprise.NotifyType
+) -> dict[Secret, str]:
     # apprise logs addresses, which contain tokens.
     logging.getLogger("apprise").disabled = True
-    for number, address in enumerate(addresses.reveal().split(), 1):
-        service = apprise.Apprise()
-        if not service.add(address):
-            raise NotDelivered(f"apprise does not know the kind of address {number} in {addresses.name}")
-        if not service.notify(title=title, body=body, notify_type=kind):
-            raise NotDelivered(f"address {number} in {addresses.name} did not accept the message")
+    # Without threads of its own, for which this process would wait at its end. After a redirect, the GET that
+    # replaces the POST would count as a delivery.
+    asset = apprise.AppriseAsset(async_mode=False, service_timeout=0, http_redirects=False)
+    services = {each: apprise.Apprise.instantiate(each.reveal(), asset=asset) for each in addresses}
+
+    def failure(address: Secret) -> str:
+        service = services[address]
+        if service is None:
+            return f"apprise does not know the kind of {address.name}"
+        with suppress(Exception):  # the others go on; its text may have the address
+            if _send(service, title, body, kind):
+                return ""
+        return f"{address.name} did not accept the message"
+
+    with ThreadPoolExecutor(max(len(services), 1)) as pool:
+        return {each: why for each, why in zip(services, pool.map(failure, services), strict=True) if why}
+
+
+def _send(service: apprise.NotifyBase, title: str, body: str, kind: apprise.NotifyType) -> bool:
+    if not service.retry:  # apprise repeats only to the recipients that have not got it
+        again = Retry.from_int(sending.AGAIN)
+        service.retry, service.wait = again.total or 0, 2 * again.backoff_factor
+    if service.verify_certificate is True:
+        service.verify_certificate = sending.authorities()  # pyright: ignore[reportAttributeAccessIssue] - as in requests
+    if service.overflow_mode == apprise.OverflowMode.UPSTREAM:
+        service.overflow_mode = apprise.OverflowMode.TRUNCATE
+    title, body = _fitted(service, messages.inert(title), messages.inert(body))
+    one = apprise.Apprise(service, asset=service.asset)
+    # apprise escapes a text for the service only if it is told that it is plain.
+    plain = apprise.NotifyFormat.TEXT
+    return bool(
+        sending.bounded(lambda: one.notify(title=title, body=body, notify_type=kind, body_format=plain))
+    )
+
+
+def _fitted(service: apprise.NotifyBase, title: str, body: str) -> tuple[str, str]:
+    """Cut the message before it is escaped: apprise cuts afterwards, also in the middle of a tag."""
+    shown = service.resolve_format(apprise.NotifyFormat.TEXT)
+
+    def size(said: str) -> int:
+        escaped = convert_between(apprise.NotifyFormat.TEXT, shown, said)
+        return messages.in_bytes(service.dialect_convert(escaped, shown))
+
+    limit = min(service.body_maxlen, _LONGEST)
+    if service.title_maxlen > 0:
+        title = messages.shortened(title, min(service.title_maxlen, _LONGEST_TITLE))
+    elif body.startswith(title):
+        title = ""  # the service has no titles, and would show the first line twice
+    if title and (service.title_maxlen <= 0 or service.overflow_amalgamate_title):
+        title = messages.shortened(title, limit // 3, size)
+        limit -= size(title) + _JOINT
+    return title, messages.fitted(body, limit, size)

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import contextlib
 import fcntl
-from collections.abc import Generator, Iterator, Mapping
+from collections.abc import Generator, Iterator
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import NoReturn
 
 from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import Problem
+from clusterspec.nightly.profiles import PROFILES
 from clusterspec.preflight import checks
 from clusterspec.preflight.specification import Collecting
 from clusterspec.provisioning.consent import OPTION, require_consent
@@ -19,12 +20,8 @@ from clusterspec.provisioning.existing import WrongCluster
 from clusterspec.provisioning.provider import Provider
 from clusterspec.provisioning.secret import Secret
 
-TIERS: Mapping[str, tuple[str, ...]] = {
-    "smoke": ("-m", "smoke"),
-    "conformance": ("-m", "conformance"),
-    "all": (),
-}
-"""The options that select the scenarios of each tier."""
+TIERS = PROFILES
+"""The former name of the profiles."""
 
 
 class Refused(Exception):
@@ -138,7 +135,7 @@ class Order:
         return ()
 
     def _missing(self) -> Iterator[str]:
-        collecting = Collecting(self.inventory, self.file, *TIERS[self.tier])
+        collecting = Collecting(self.inventory, self.file, *PROFILES[self.tier])
         tried = checks.run(self.inventory)
         specification = collecting.result()
         for one in tried:

@@ -32,7 +32,7 @@ class Night:
     """A night that has ended. Times are seconds since 1970, durations seconds.
 
     reasons: sentences about what is wrong, the most important first. counts: scenarios by verdict. fault: the planted
-    fault, "" without one.
+    fault, "" without one. maintenance: the window in which it ran, in words; "" outside of one.
     """
 
     cluster: str
@@ -45,6 +45,7 @@ class Night:
     counts: Mapping[str, int] = field(default_factory=dict[str, int])
     phases: Mapping[str, float] = field(default_factory=dict[str, float])
     fault: str = ""
+    maintenance: str = ""
 
     @property
     def title(self) -> str:
@@ -61,6 +62,7 @@ class Night:
             f"run: {self.run_id or 'none'}; tier: {self.tier}; {text.duration(self.finished - self.started)}",
             f"scenarios: {counts or 'none'}",
             *([f"planted fault: {self.fault}"] if self.fault else []),
+            *([f"not announced: {self.maintenance}"] if self.maintenance else []),
             *(f"- {reason}" for reason in self.reasons),
         ]
         return "\n".join(lines)

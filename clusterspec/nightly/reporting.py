@@ -2,84 +2,156 @@
 
 from __future__ import annotations
 
+import tempfile
 import time
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import replace
+from dataclasses import dataclass, replace
+from functools import partial
+from pathlib import Path
 
-from clusterspec.nightly import bucket, heartbeat, issues, memory, metrics, notifications
+from clusterspec.nightly import bucket, heartbeat, issues, memory, metrics, notifications, session
 from clusterspec.nightly.memory import Memory
 from clusterspec.nightly.order import Order
 from clusterspec.nightly.outcome import Night
 from clusterspec.nightly.sending import tried
 
+WORKS = "works"
+_CHANNELS = ("notifications", "issues", "heartbeat")
+
+
+@dataclass
+class _Books:
+    """The memory and the figures of the nights of an order. unread: why the file of the memory must stay as it is."""
+
+    order: Order
+    known: Memory
+    unread: tuple[str, ...] = ()
+
+    @classmethod
+    def of(cls, order: Order) -> _Books:
+        found = [Memory()]
+        unread = tuple(tried("memory", lambda: found.append(memory.read(order.memory))))
+        channels = [name for name in _CHANNELS if getattr(order.inventory.nightly, name)]
+        return cls(order, found[-1].of_channels(channels), unread)
+
+    def saved(self, night: Night | None, due: float = 0.0) -> Iterator[str]:
+        """Write both; yield why that failed. due: when the night that runs must have ended."""
+        order, settings = self.order, self.order.inventory.nightly
+        if folder := settings.metrics:
+            place = (folder, order.inventory.cluster.name, order.tier)
+            yield from tried(
+                "metrics", lambda: metrics.write(*place, self.known, settings.budgets, night, due)
+            )
+        yield from self.unread or tried("memory", lambda: memory.write(order.memory, self.known))
+
+    def sent(self, channel: str, night: Night, send: Callable[[], object]) -> list[str]:
+        """Send by a channel and note the result; return why it failed."""
+        problems = [*tried(channel, send)]
+        known = self.known
+        self.known = known.with_failure(channel) if problems else known.with_delivery(channel, night.finished)
+        return problems
+
+    def notify(self, name: str, night: Night) -> None:
+        """Notify each address that does not have this outcome yet. Raises ``NotDelivered`` or ``Problem``."""
+        addresses, word = notifications.listed(self.order.key(name)), night.outcome.word
+        told = {each.fingerprint: self.known.last_told(each.fingerprint) for each in addresses}
+        failed = notifications.announce([each for each in addresses if told[each.fingerprint] != word], night)
+        waiting = {each.fingerprint for each in failed}
+        told = {each: before if each in waiting else word for each, before in told.items()}
+        self.known = replace(self.known, told=told, announced=self.known.announced if failed else word)
+        notifications.raise_for(failed)
+
 
 def begin(order: Order) -> Iterator[str]:
     """Report that a night begins; yield a sentence for each channel that fails."""
-    known = memory.read(order.memory).begun(time.time())
-    settings = order.inventory.nightly
-    yield from _saved(order, known, None)
+    books, settings, now = _Books.of(order), order.inventory.nightly, time.time()
+    books.known = books.known.begun(now)
+    yield from books.saved(None, now + settings.deadline + session.GRACE)
     if beat := settings.heartbeat:
-        yield from tried(
-            "heartbeat", lambda: heartbeat.begin(beat, order.key(beat.credential), known.started)
-        )
+        yield from tried("heartbeat", lambda: heartbeat.begin(beat, order.key(beat.credential), now))
 
 
 def end(order: Order, night: Night) -> Iterator[str]:
-    """Report the outcome of a night; yield a sentence for each channel that fails."""
-    known = memory.read(order.memory).after(night)
-    settings = order.inventory.nightly
-    problems = [*_saved(order, known, night)]
-    channels: dict[str, Callable[[], object]] = {}
-    if (name := settings.notifications) and known.announced != night.outcome.word:
-        channels["notifications"] = lambda: notifications.notify(order.key(name), night)
+    """Report the outcome of a night; yield a sentence for each channel that fails.
+
+    A night in a maintenance window is only recorded, and its heartbeat repeats the state of the one before.
+    """
+    books, settings = _Books.of(order), order.inventory.nightly
+    before = books.known
+    books.known = before.after(night)
+    problems = [*books.saved(night)]
+    senders: dict[str, Callable[[], object]] = {}
+    if name := settings.notifications:
+        senders["notifications"] = lambda: books.notify(name, night)
     if tracker := settings.issues:
-        channels["issues"] = lambda: issues.update(tracker, order.key(tracker.credential), night)
-    failed = {channel: [*tried(channel, send)] for channel, send in channels.items()}
-    problems += [each for sentences in failed.values() for each in sentences]
+        senders["issues"] = lambda: issues.update(tracker, order.key(tracker.credential), night)
+    for channel, send in senders.items():
+        if not night.maintenance:
+            problems += books.sent(channel, night, send)
+        elif before.delivered.get(channel, before.finished) >= before.finished:
+            books.known = books.known.with_delivery(channel, night.finished)
     if beat := settings.heartbeat:
-        key = beat.credential
-        failed["heartbeat"] = [
-            *tried("heartbeat", lambda: heartbeat.end(beat, order.key(key), night, tuple(problems)))
-        ]
-        problems += failed["heartbeat"]
-    yield from problems
-    # Without a change there was nothing to notify of.
-    for channel in {*failed, *(["notifications"] if settings.notifications else [])}:
-        known = known if failed.get(channel) else known.with_delivery(channel, night.finished)
-    if not failed.get("notifications"):
-        known = replace(known, announced=night.outcome.word)
-    yield from _saved(order, known, night)
+        others = tuple(problems)
+        well = not (before.alarmed or others) if night.maintenance else heartbeat.is_well(night, others)
+        books.known = replace(books.known, alarmed=not well)
+        problems += books.sent(
+            "heartbeat",
+            night,
+            lambda: heartbeat.end(beat, order.key(beat.credential), night, others, well=well),
+        )
+    yield from dict.fromkeys([*problems, *books.saved(night)])
 
 
 def test(order: Order) -> Mapping[str, str]:
     """Send a test message by every channel; return the result of each."""
-    settings, found = order.inventory.nightly, dict[str, str]()
-
-    def attempt(channel: str, send: Callable[[], object]) -> None:
-        found[channel] = next(iter(tried(channel, send)), "works")
-
-    if name := settings.notifications:
-        title = f"A test of the nights of {order.inventory.cluster.name}"
-        attempt("notifications", lambda: notifications.send(order.key(name), title, "Nothing is wrong."))
-    if tracker := settings.issues:
-        attempt("issues", lambda: issues.opened(tracker, order.key(tracker.credential), ""))
-    if place := settings.bucket:
-        attempt("bucket", lambda: bucket.test(order, place))
-    if beat := settings.heartbeat:
-        if beat.kind == "gatus":
-            found["heartbeat"] = "not tried: Gatus counts every message as a result"
-        else:
-            attempt("heartbeat", lambda: heartbeat.test(beat, order.key(beat.credential)))
+    found = _tested(order)
+    if beat := order.inventory.nightly.heartbeat:
+        found["heartbeat"] = (
+            "not tried: Gatus counts every message as a result"
+            if beat.kind == "gatus"
+            else _result("heartbeat", lambda: heartbeat.test(beat, order.key(beat.credential)))
+        )
     return found
 
 
-def _saved(order: Order, known: Memory, night: Night | None) -> Iterator[str]:
-    """Write the memory and the figures."""
-    settings, cluster = order.inventory.nightly, order.inventory.cluster.name
+def first_heartbeat(order: Order) -> Mapping[str, str]:
+    """Test every channel, and if all work, start the clocks of the heartbeat and of the alerts.
 
-    def figures() -> None:
-        if settings.metrics is not None:
-            metrics.write(settings.metrics, cluster, order.tier, known, settings.budgets, night)
+    Returns the result of each channel. An alarm of earlier nights stays.
+    """
+    settings, found = order.inventory.nightly, _tested(order)
+    folders = {"metrics": settings.metrics, "pages": settings.pages, "saved runs": order.out}
+    found |= {name: _result(name, partial(_write_to, each)) for name, each in folders.items() if each}
+    if (beat := settings.heartbeat) is None:
+        return {**found, "heartbeat": "The heartbeat failed: the inventory has no [nightly.heartbeat]."}
+    if set(found.values()) != {WORKS}:
+        return {**found, "heartbeat": "not sent"}
+    books, said = _Books.of(order), f"The nights of {order.inventory.cluster.name} are installed."
+    well = not books.known.alarmed
+    found["heartbeat"] = _result(
+        "heartbeat", lambda: heartbeat.arm(beat, order.key(beat.credential), said, well=well)
+    )
+    if found["heartbeat"] == WORKS and not books.known.finished:
+        books.known = books.known.begun(time.time())
+        found["saved runs"] = next(books.saved(None), WORKS)
+    return found
 
-    yield from tried("metrics", figures)
-    yield from tried("memory", lambda: memory.write(order.memory, known))
+
+def _tested(order: Order) -> dict[str, str]:
+    settings, tests = order.inventory.nightly, dict[str, Callable[[], object]]()
+    if name := settings.notifications:
+        title = f"A test of the nights of {order.inventory.cluster.name}"
+        tests["notifications"] = lambda: notifications.send(order.key(name), title, "Nothing is wrong.")
+    if tracker := settings.issues:
+        tests["issues"] = lambda: issues.test(tracker, order.key(tracker.credential))
+    if place := settings.bucket:
+        tests["bucket"] = lambda: bucket.test(order, place)
+    return {channel: _result(channel, send) for channel, send in tests.items()}
+
+
+def _result(channel: str, send: Callable[[], object]) -> str:
+    return next(tried(channel, send), WORKS)
+
+
+def _write_to(folder: Path) -> None:
+    tempfile.TemporaryFile(dir=folder).close()

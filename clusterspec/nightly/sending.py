@@ -2,22 +2,60 @@
 
 from __future__ import annotations
 
+import os
+import ssl
+import threading
+import time
 from collections.abc import Callable, Iterator, Mapping
-from typing import Any
+from concurrent.futures import Future, wait
+from io import BytesIO
+from typing import Any, TypeVar
+from urllib.parse import urljoin, urlsplit
 
+import certifi
 import requests
-from requests.adapters import HTTPAdapter
+import urllib3
 from urllib3.util import Retry
 
 from clusterspec.inventory.problem import Problem
 
+T = TypeVar("T")
+
 SECONDS = 10.0
-"""The maximum time for one attempt."""
-AGAIN = Retry(total=3, backoff_factor=1.0, status_forcelist=(429, 502, 503, 504), raise_on_status=False)
+"""How long a server may be silent in one attempt."""
+DEADLINE = 60.0
+"""The maximum time for a request with all its attempts."""
+PASSING = frozenset({408, 429, 500, 502, 503, 504})
+"""The statuses after which another attempt may succeed."""
+AGAIN = Retry(
+    total=3,
+    redirect=False,
+    backoff_factor=1.0,
+    status_forcelist=PASSING,
+    allowed_methods=None,
+    raise_on_status=False,
+)
+_LARGEST_ANSWER = 16 * 2**20
 
 
 class NotDelivered(Exception):
     """A channel did not accept a message; the text says why."""
+
+
+class Busy(NotDelivered):
+    """Another attempt may succeed. pause: the seconds that the server has asked for."""
+
+    def __init__(self, why: str, pause: float = 0.0) -> None:
+        super().__init__(why)
+        self.pause = pause
+
+
+class Rejected(NotDelivered):
+    """The server has answered with a status of 400 or above that is final."""
+
+    def __init__(self, why: str, status: int) -> None:
+        super().__init__(why)
+        self.status = status
 
 
 def tried(channel: str, send: Callable[[], object]) -> Iterator[str]:
@@ -30,6 +68,60 @@ def tried(channel: str, send: Callable[[], object]) -> Iterator[str]:
         yield f"The {channel} failed: {problem.says}."
     except OSError as error:
         yield f"The {channel} could not be written: {error.strerror or type(error).__name__}."
+    except Exception as error:  # noqa: BLE001 - the other channels go on; the text may have a secret
+        yield f"The {channel} failed: {type(error).__name__}."
+
+
+def bounded(action: Callable[[], T]) -> T:
+    """Return the result of an action, or raise ``NotDelivered`` after ``DEADLINE``.
+
+    The timeouts of sockets bound neither the look-up of a name nor an answer that trickles.
+    """
+    result = Future[T]()
+
+    def run() -> None:
+        try:
+            result.set_result(action())
+        except Exception as error:  # noqa: BLE001 - the caller gets it
+            result.set_exception(error)
+
+    threading.Thread(target=run, daemon=True).start()
+    if not wait([result], DEADLINE).done:
+        raise NotDelivered(f"no complete answer within {DEADLINE:g} s")
+    return result.result()
+
+
+def retried(attempt: Callable[[], T]) -> T:
+    """Return the result of the first attempt that is not ``Busy``, within ``DEADLINE``. Raises ``NotDelivered``."""
+    again, ends = Retry.from_int(AGAIN), time.monotonic() + DEADLINE
+
+    def attempts() -> T:
+        for number in range(again.total or 0):
+            try:
+                return attempt()
+            except Busy as busy:
+                pause = max(busy.pause, again.backoff_factor * 2**number)
+                if time.monotonic() + pause >= ends:
+                    raise
+                time.sleep(pause)
+        return attempt()
+
+    return bounded(attempts)
+
+
+def authorities() -> str:
+    """The file with the trusted certificates: that of a variable, else the system's, else Mozilla's."""
+    named = os.environ.get("REQUESTS_CA_BUNDLE") or os.environ.get("CURL_CA_BUNDLE")
+    return named or ssl.get_default_verify_paths().cafile or certifi.where()
+
+
+def unanswered(error: Exception) -> NotDelivered:
+    """The failure for an error of requests or urllib3, whose own text has the address."""
+    if "CERTIFICATE_VERIFY_FAILED" in str(error):
+        return NotDelivered(
+            "its certificate is not trusted: add its authority to the system, or name it in REQUESTS_CA_BUNDLE"
+        )
+    return Busy(f"no answer ({type(error).__name__})")
 
 
 def request(
@@ -41,15 +133,26 @@ def request(
     text: str | None = None,
     json: Any = None,
 ) -> requests.Response:
-    """Return the answer to a request that the server accepted. Failed connections are tried again.
+    """As ``once``, with further attempts: only for a request that may arrive twice."""
+    return retried(lambda: once(method, url, headers=headers, query=query, text=text, json=json))
+
+
+def once(
+    method: str,
+    url: str,
+    *,
+    headers: Mapping[str, str] | None = None,
+    query: Mapping[str, str] | None = None,
+    text: str | None = None,
+    json: Any = None,
+) -> requests.Response:
+    """Return the answer to one request, if its status is 2xx. The caller checks that it is the service's own.
 
     Raises:
-        NotDelivered: it was refused, or there was no answer.
+        NotDelivered: it was refused or redirected, or there was no answer.
 
     """
-    with requests.Session() as session:
-        for scheme in ("http://", "https://"):
-            session.mount(scheme, HTTPAdapter(max_retries=AGAIN))
+    with _Session() as session:
         try:
             answer = session.request(
                 method,
@@ -58,10 +161,49 @@ def request(
                 params=dict(query or {}),
                 data=None if text is None else text.encode(),
                 json=json,
+                auth=lambda sent: sent,  # or an entry of ~/.netrc replaces the token
                 timeout=SECONDS,
+                verify=authorities(),
+                stream=True,
             )
-        except requests.RequestException as error:
-            raise NotDelivered(f"no answer ({type(error).__name__})") from None
-    if not answer.ok:
-        raise NotDelivered(f"the answer is {answer.status_code} {answer.reason}")
+            with answer:
+                body = answer.raw.read(_LARGEST_ANSWER, decode_content=True)
+        except (requests.exceptions.InvalidHeader, UnicodeError):
+            raise NotDelivered("its credential has a character that HTTP does not permit") from None
+        except (requests.RequestException, urllib3.exceptions.HTTPError) as error:
+            raise unanswered(error) from None
+    answer.raw = BytesIO(body)
+    _check(answer)
     return answer
+
+
+def _check(answer: requests.Response) -> None:
+    status = answer.status_code
+    said = f"the answer is {status} {answer.reason}".strip()
+    if answer.is_redirect:
+        host = urlsplit(urljoin(answer.url, answer.headers["Location"])).hostname
+        raise NotDelivered(f"{said}, a redirect to {host}: write the final address into the inventory")
+    if status in PASSING:
+        raise Busy(said, _pause(answer))
+    if status // 100 != 2:  # noqa: PLR2004 - the class of success
+        raise Rejected(said, status)
+
+
+def _pause(answer: requests.Response) -> float:
+    try:
+        return Retry().parse_retry_after(answer.headers.get("Retry-After", "0"))
+    except urllib3.exceptions.InvalidHeader:
+        return 0.0
+
+
+class _Session(requests.Session):
+    def get_redirect_target(self, resp: requests.Response) -> str | None:
+        """Follow only what keeps the method and the encryption: after 301, 302 or 303 a POST becomes a GET."""
+        target = super().get_redirect_target(resp)
+        if target is None or resp.status_code not in {307, 308}:
+            return None
+        return (
+            target
+            if urlsplit(urljoin(resp.url, target)).scheme in {"https", urlsplit(resp.url).scheme}
+            else None
+        )

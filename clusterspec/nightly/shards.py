@@ -21,7 +21,8 @@ from pathlib import Path
 from clusterspec import text
 from clusterspec.inventory.problem import Problem
 from clusterspec.nightly.judgement import Judgement, concluded, specification, without_record
-from clusterspec.nightly.order import TIERS, Order, Refused, Shard
+from clusterspec.nightly.order import Order, Refused, Shard
+from clusterspec.nightly.profiles import PROFILES
 from clusterspec.probes.waiting import NeverHappened, Patience, eventually
 from clusterspec.reports import codec, merging, store
 
@@ -38,6 +39,7 @@ class Left:
 
     run: str = ""
     blind: tuple[str, ...] = ()
+    schema: int = 1
 
 
 def run(order: Order, shard: Shard) -> Judgement:
@@ -109,7 +111,7 @@ def _merged(order: Order, end: Shard, left: Mapping[Shard, Left], blind: list[st
         broken_off += [each for each in runs if each.name != last]
     if not parts:
         return without_record([*blind, "No shard left a record."])
-    tier = " ".join(TIERS[order.tier])
+    tier = " ".join(PROFILES[order.tier])
     try:
         merged = merging.merge(order.out, parts, tier, broken_off=broken_off)
     except store.UnreadableRun as problem:
@@ -120,7 +122,7 @@ def _merged(order: Order, end: Shard, left: Mapping[Shard, Left], blind: list[st
 
 def _divided(order: Order, shard: Shard) -> tuple[str, ...]:
     """The options of pytest and pytest-split that select the scenarios of a shard."""
-    together = " and ".join([*TIERS[order.tier][1:], f"not ({_ALONE})"])
+    together = " and ".join([*PROFILES[order.tier][1:], f"not ({_ALONE})"])
     return ("-m", together, "--splits", str(shard.of), "--group", str(shard.number))
 
 
@@ -150,9 +152,10 @@ def _leave(folder: Path, found: Judgement) -> None:
 
 def _read(folder: Path) -> Left:
     try:
-        return codec.from_json(Left, (folder / _LEFT).read_bytes())
+        left = codec.from_json(Left, (folder / _LEFT).read_bytes())
     except (OSError, ValueError) as problem:
         return Left(blind=(text.sentence(f"What it has left cannot be read: {problem}"),))
+    return left if left.schema <= Left().schema else Left(blind=("It has a newer version of clusterspec.",))
 
 
 def _forget_others(order: Order, end: Shard) -> None:

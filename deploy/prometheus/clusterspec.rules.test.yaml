@@ -89,3 +89,55 @@ tests:
           - {labels: '{phase="run"}', value: 1}
           - {labels: '{channel="issues"}', value: 1}
           - {labels: "{}", value: 1}
+
+  - name: after a change of the profile only the new one counts, and its silence is noticed
+    interval: 10m
+    input_series:
+      - {series: 'clusterspec_night_finished_timestamp_seconds{cluster="core",tier="conformance"}', values: "0x500"}
+      - {series: 'clusterspec_night_ended_timestamp_seconds{cluster="core",tier="conformance",outcome="green"}', values: "0x500"}
+      - {series: 'clusterspec_night_finished_timestamp_seconds{cluster="core",tier="all"}', values: "_x144 86400x143 172800x210"}
+      - {series: 'clusterspec_night_ended_timestamp_seconds{cluster="core",tier="all",outcome="green"}', values: "_x144 86400x143 172800x210"}
+    promql_expr_test:
+      - {expr: &late 'count by (tier) (ALERTS{alertname=~"ClusterspecNo(Green)?Night"})', eval_time: 27h, exp_samples: []}
+      - {expr: *late, eval_time: 73h, exp_samples: []}
+      - {expr: *late, eval_time: 75h, exp_samples: [{labels: '{tier="all"}', value: 2}]}
+
+  - name: a long night after a short one is late only after its deadline
+    interval: 10m
+    input_series:
+      - {series: 'clusterspec_night_finished_timestamp_seconds{cluster="core",tier="all"}', values: "0x200"}
+      - {series: 'clusterspec_night_ended_timestamp_seconds{cluster="core",tier="all",outcome="green"}', values: "0x200"}
+      - {series: 'clusterspec_night_started_timestamp_seconds{cluster="core",tier="all"}', values: "0x143 86400x56"}
+      - {series: 'clusterspec_night_due_timestamp_seconds{cluster="core",tier="all"}', values: "0x143 108000x56"}
+    promql_expr_test:
+      - {expr: *late, eval_time: 29h, exp_samples: []}
+      - {expr: *late, eval_time: 31h, exp_samples: [{labels: '{tier="all"}', value: 2}]}
+
+  - name: a night that begins late ends no alert while it runs
+    interval: 10m
+    input_series:
+      - {series: 'clusterspec_night_finished_timestamp_seconds{cluster="core",tier="all"}', values: "0x300"}
+      - {series: 'clusterspec_night_ended_timestamp_seconds{cluster="core",tier="all",outcome="green"}', values: "0x300"}
+      - {series: 'clusterspec_night_started_timestamp_seconds{cluster="core",tier="all"}', values: "0x287 172800x12"}
+      - {series: 'clusterspec_night_due_timestamp_seconds{cluster="core",tier="all"}', values: "0x287 194400x12"}
+    promql_expr_test:
+      - {expr: *late, eval_time: 49h, exp_samples: [{labels: '{tier="all"}', value: 2}]}
+
+  - name: nights in a maintenance window raise no alert, but the time after it does
+    interval: 10m
+    input_series:
+      - {series: 'clusterspec_night_ended_timestamp_seconds{cluster="core",tier="all",outcome="green"}', values: "0x310"}
+      - {series: 'clusterspec_night_ended_timestamp_seconds{cluster="core",tier="all",outcome="maintenance"}', values: "_x144 86400x165"}
+    promql_expr_test:
+      - {expr: *late, eval_time: 49h, exp_samples: []}
+      - {expr: *late, eval_time: 51h, exp_samples: [{labels: '{tier="all"}', value: 1}]}
+
+  - name: a channel that never worked
+    interval: 10m
+    input_series:
+      - {series: 'clusterspec_night_delivered_timestamp_seconds{cluster="core",channel="issues"}', values: "0x3"}
+      - {series: 'clusterspec_night_finished_timestamp_seconds{cluster="core"}', values: "200x3"}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="ClusterspecNotDelivered", alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{value: 1}]

@@ -1,5 +1,6 @@
 # Alerts about nights that are red, unknown, or do not take place: docs/nightly.md.
 # The figures are times, which become old when nothing runs. last_over_time keeps them when the machine is off.
+# Of the profiles of a cluster (the label tier), the newest night counts. One that has begun in time is waited for.
 groups:
   - name: clusterspec
     rules:
@@ -20,12 +21,28 @@ groups:
           summary: "{{ $labels.cluster }}: a night has no verdict ({{ $labels.tier }})"
           description: "The first line of its output has the reason: journalctl -u 'clusterspec-nightly@*'"
       - alert: ClusterspecNoGreenNight
-        expr: time() - last_over_time(clusterspec_night_ended_timestamp_seconds{outcome="green"}[15d]) > 26 * 3600
+        expr: |
+          time() - topk by (cluster) (
+            1, last_over_time(clusterspec_night_ended_timestamp_seconds{outcome=~"green|maintenance"}[15d])
+          ) > 26 * 3600
+          unless on (cluster) (
+            clusterspec_night_due_timestamp_seconds > time()
+            and ignoring (outcome) (
+              clusterspec_night_started_timestamp_seconds
+                - ignoring (outcome) group_right clusterspec_night_ended_timestamp_seconds{outcome=~"green|maintenance"}
+                < 26 * 3600
+            )
+          )
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.cluster }}: no green night for 26 hours ({{ $labels.tier }})"
       - alert: ClusterspecNoNight
-        expr: time() - last_over_time(clusterspec_night_finished_timestamp_seconds[15d]) > 26 * 3600
+        expr: |
+          time() - topk by (cluster) (1, last_over_time(clusterspec_night_finished_timestamp_seconds[15d])) > 26 * 3600
+          unless on (cluster) (
+            clusterspec_night_due_timestamp_seconds > time()
+            and clusterspec_night_started_timestamp_seconds - clusterspec_night_finished_timestamp_seconds < 26 * 3600
+          )
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.cluster }}: no night has ended for 26 hours ({{ $labels.tier }})"
@@ -51,7 +68,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.cluster }}: the {{ $labels.channel }} of its nights do not arrive"
-          description: "Try every channel: python -m nightly --inventory=FILE --test-channels"
+          description: "Try every channel: clusterspec nightly --inventory=FILE --test-channels"
       - alert: ClusterspecClockOff
         expr: clusterspec_night_started_timestamp_seconds > time() + 300
         labels: {severity: warning}

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import fcntl
 import json
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 from tests import nights
@@ -78,3 +79,13 @@ def test_a_missing_shard_makes_the_night_unknown(tmp_path: Path) -> None:
     assert done.returncode == 2, done.stdout + done.stderr
     assert "core is unknown: Shard 2 of 2 is missing: it had not ended after" in done.stdout
     assert "- 1 pinned scenario was not recorded: water-" in done.stdout
+
+
+def test_a_night_in_a_window_is_saved_and_plants_no_fault(tmp_path: Path) -> None:
+    start, end = (datetime.now(UTC) + timedelta(hours=each) for each in (-1, 1))
+    window = f'maintenance = [{{start = {start.isoformat()}, end = {end.isoformat()}, reason = "disks"}}]'
+    nights.written(tmp_path, "core", f"[nightly]\nworkers = 1\n{window}\n")
+    done = nights.night(tmp_path, "--profile=conformance")
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert done.stdout.endswith(f"2 pass\nnot announced: maintenance until {end:%F %R}+00:00 (disks)\n")
+    assert (tmp_path / "reports/out/results.json").exists()

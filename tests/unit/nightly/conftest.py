@@ -1,18 +1,25 @@
-"""Nights that have ended, and the services that hear of them."""
+"""The services that hear of nights."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
+import apprise
 import pytest
 
-from clusterspec.nightly import sending
+from clusterspec.nightly import bucket, sending
 from tests.unit.nightly.services import Services, services
 
 
+@pytest.fixture(autouse=True)
+def without_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Further attempts follow at once."""
+    for module in (sending, bucket):
+        monkeypatch.setattr(module, "AGAIN", sending.AGAIN.new(backoff_factor=0))
+    monkeypatch.setattr(apprise.NotifyBase, "throttle", lambda *_, **__: None)
+
+
 @pytest.fixture
-def watchers(monkeypatch: pytest.MonkeyPatch) -> Iterator[Services]:
-    """The services, which are asked once only."""
-    monkeypatch.setattr(sending, "AGAIN", 0)
+def watchers() -> Iterator[Services]:
     with services() as made:
         yield made

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from typing import Any
 
 import pytest
 
-from clusterspec.inventory import Heartbeat, Issues
-from clusterspec.nightly import heartbeat, issues, notifications
+from clusterspec.inventory import Heartbeat
+from clusterspec.nightly import heartbeat, notifications
 from clusterspec.nightly.outcome import Night, Outcome
 from clusterspec.nightly.sending import NotDelivered
 from clusterspec.provisioning.secret import Secret
@@ -68,20 +69,6 @@ def test_gatus_hears_of_success_and_of_the_first_reason(watchers: Services) -> N
         heartbeat.end(beat, Secret("heartbeat", "expired"), GREEN)
 
 
-def test_red_nights_keep_one_issue_open_until_one_is_green(watchers: Services) -> None:
-    tracker, token = Issues(watchers.url, "ops/cluster", "issues"), Secret("issues", TOKEN)
-    unknown = replace(RED, outcome=Outcome.UNKNOWN)
-    for night in (GREEN, RED, RED, unknown):
-        issues.update(tracker, token, night)
-    assert [(each["title"], each["state"]) for each in watchers.issues] == [
-        ("The nights of core are red (conformance)", "open")
-    ]
-    issues.update(tracker, token, GREEN)
-    assert (watchers.issues[0]["state"], watchers.issues[0]["comments"]) == ("closed", [GREEN.text])
-    issues.update(tracker, token, RED)
-    assert [each["state"] for each in watchers.issues] == ["closed", "open"]
-
-
 def test_notifications_go_to_every_address(watchers: Services) -> None:
     address = f"json://127.0.0.1:{watchers.port}/hook"
     notifications.notify(Secret("notifications", f"{address}\n{address}\n"), RED)
@@ -102,3 +89,18 @@ def test_a_service_that_is_down_is_an_error_without_its_address() -> None:
         heartbeat.end(
             Heartbeat("healthchecks", "http://127.0.0.1:1", "heartbeat"), Secret("heartbeat", CHECK), GREEN
         )
+
+
+def test_the_fallback_gets_what_the_first_address_refuses(watchers: Services) -> None:
+    addresses = f"\ufeff# the pager\r\nnonsense://a\r\njson://127.0.0.1:{watchers.port}/hook\r\n"
+    with pytest.raises(NotDelivered, match=r"kind of address 1 in notifications$"):
+        notifications.notify(Secret("notifications", addresses), RED)
+    assert [each["message"] for each in watchers.hooks] == [RED.text]
+
+
+@pytest.mark.parametrize(
+    ("kind", "deadline", "said"),
+    [("healthchecks", 6 * 3600, "grace time to 7 hours"), ("gatus", 20.5 * 3600, "interval to 46h")],
+)
+def test_the_endpoint_is_to_wait_for_the_longest_night(kind: Any, deadline: float, said: str) -> None:
+    assert said in heartbeat.advice(Heartbeat(kind, "https://beats.example", "a"), deadline)

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import dataclasses
+import json
+import os
 from pathlib import Path
 from typing import Any, cast
 
@@ -11,10 +13,10 @@ from prometheus_client.parser import text_string_to_metric_families
 
 from clusterspec.inventory import Credential, Heartbeat, Issues, Nightly, load
 from clusterspec.inventory.nightly import Budgets
-from clusterspec.nightly import memory, reporting
+from clusterspec.nightly import memory, notifications, reporting
 from clusterspec.nightly.order import Order
-from clusterspec.nightly.outcome import Outcome
-from tests.unit.nightly.services import CHECK, TOKEN, Services
+from clusterspec.nightly.outcome import Night, Outcome
+from tests.unit.nightly.services import CHECK, READER, TOKEN, Reply, Services, services
 from tests.unit.nightly.test_channels import GREEN, RED
 
 LAB = Path(__file__).parents[3] / "inventories/lab.toml"
@@ -115,3 +117,132 @@ def test_a_test_message_changes_nothing(order: Order, watchers: Services) -> Non
     assert reporting.test(order) == dict.fromkeys(("notifications", "issues", "heartbeat"), "works")
     assert [event for event, _ in watchers.pings] == ["log"]
     assert watchers.issues == []
+
+
+def changed(order: Order, **settings: Any) -> Order:
+    nightly = dataclasses.replace(order.inventory.nightly, **settings)
+    return dataclasses.replace(order, inventory=dataclasses.replace(order.inventory, nightly=nightly))
+
+
+def test_a_channel_that_never_worked_has_a_figure_and_one_that_was_removed_has_none(
+    order: Order, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("ISSUES", "wrong")
+    assert [*reporting.begin(order), *reporting.end(order, GREEN)] == [
+        "The issues failed: the answer is 401 Unauthorized."
+    ]
+    assert figures(order)["clusterspec_night_delivered_timestamp_seconds/issues"] == 0.0
+    assert [*reporting.end(changed(order, issues=None), GREEN)] == []
+    assert "clusterspec_night_delivered_timestamp_seconds/issues" not in figures(order)
+
+
+def test_each_address_hears_each_change_once_whatever_the_others_do(
+    order: Order, watchers: Services, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    with services() as pager:
+        monkeypatch.setenv(
+            "NOTIFY", "\n".join(f"json://127.0.0.1:{each.port}/hook" for each in (pager, watchers))
+        )
+        assert [*reporting.end(order, GREEN)] == []
+        pager.proxy += [Reply(503)] * 8
+        assert [len([*reporting.end(order, night)]) for night in (RED, RED, GREEN)] == [1, 1, 0]
+    assert [each["type"] for each in watchers.hooks] == ["success", "failure", "success"]
+    assert [each["type"] for each in pager.hooks] == ["success"]
+    assert "127.0.0.1" not in order.memory.read_text()
+
+
+def test_a_defect_in_one_channel_stops_no_other(
+    order: Order, watchers: Services, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(notifications, "announce", lambda *_: {}[TOKEN])
+    assert [*reporting.end(order, RED)] == ["The notifications failed: KeyError."]
+    assert (len(watchers.issues), watchers.pings[-1][0]) == (1, "fail")
+
+
+def test_the_figures_of_a_former_profile_are_removed(order: Order, tmp_path: Path) -> None:
+    def after(profile: str) -> set[str]:
+        assert [*reporting.end(dataclasses.replace(order, tier=profile), GREEN)] == []
+        return {file.stem.rpartition("-")[2] for file in tmp_path.glob("*.prom")}
+
+    assert after("conformance") == {"conformance"}
+    assert after("smoke") == {"conformance", "smoke"}
+    assert after("all") == {"all"}
+    os.utime(next(tmp_path.glob("*.prom")), (0, 0))
+    assert after("conformance") == {"conformance"}
+
+
+def test_a_night_that_runs_says_when_it_is_due(order: Order) -> None:
+    assert [*reporting.begin(order)] == []
+    found = figures(order)
+    waited = (
+        found["clusterspec_night_due_timestamp_seconds"]
+        - found["clusterspec_night_started_timestamp_seconds"]
+    )
+    assert waited == pytest.approx(6.25 * 3600)
+    assert [*reporting.end(order, GREEN)] == []
+    assert figures(order)["clusterspec_night_due_timestamp_seconds"] == 0
+
+
+@pytest.mark.parametrize(("before", "during", "beat"), [(GREEN, RED, "success"), (RED, GREEN, "fail")])
+def test_a_night_in_a_window_is_recorded_and_only_the_one_after_it_announced(
+    order: Order, watchers: Services, before: Night, during: Night, beat: str
+) -> None:
+    def heard() -> tuple[list[str], list[str]]:
+        return [each["title"] for each in watchers.hooks], [each["state"] for each in watchers.issues]
+
+    assert [*reporting.end(order, before)] == []
+    so_far = heard()
+    quiet = dataclasses.replace(during, finished=900.0, maintenance="maintenance until Monday (disks)")
+    assert [*reporting.end(order, quiet)] == []
+    assert heard() == so_far
+    assert watchers.pings[-1] == (beat, quiet.text)
+    found = figures(order)
+    assert found["clusterspec_night_ended_timestamp_seconds/maintenance"] == 900.0
+    assert found[f"clusterspec_night_ended_timestamp_seconds/{during.outcome.word}"] == 0.0
+    assert found["clusterspec_night_delivered_timestamp_seconds/issues"] == 900.0
+    assert found["clusterspec_night_scenarios/pass"] == during.counts["pass"]
+    assert [*reporting.end(order, during)] == []
+    assert heard() == ([before.title, during.title], ["open" if during is RED else "closed"])
+
+
+def test_the_memory_without_a_version_opens_whole(order: Order, watchers: Services) -> None:
+    stored = (Path(__file__).with_name("memory-1.json")).read_text()
+    order.memory.parent.mkdir(parents=True)
+    order.memory.write_text(stored)
+    assert dataclasses.asdict(memory.read(order.memory)) == {
+        **json.loads(stored),
+        "told": {},
+        "alarmed": True,
+    }
+    assert [*reporting.end(order, RED)] == []
+    assert watchers.hooks == [], "the owner knows that it is red"
+    written = json.loads(order.memory.read_text())
+    assert (written["schema"], written["gate"]) == (2, json.loads(stored)["gate"])
+
+
+def test_a_newer_memory_is_reported_and_left_as_it_is(order: Order, watchers: Services) -> None:
+    order.memory.parent.mkdir(parents=True)
+    order.memory.write_text('{"schema": 3}')
+    (problem,) = reporting.end(order, GREEN)
+    assert "has schema 3, and this version reads up to 2" in problem
+    assert (order.memory.read_text(), watchers.pings[-1][0]) == ('{"schema": 3}', "fail")
+
+
+def test_the_first_heartbeat_starts_the_clocks_only_if_every_channel_works(
+    order: Order, watchers: Services, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    order.out.mkdir()
+    monkeypatch.setenv("ISSUES", READER)
+    assert reporting.first_heartbeat(order)["heartbeat"] == "not sent"
+    assert (watchers.pings, order.memory.exists()) == ([], False)
+    monkeypatch.setenv("ISSUES", TOKEN)
+    assert set(reporting.first_heartbeat(order).values()) == {"works"}
+    assert [event for event, _ in watchers.pings] == ["success"]
+    assert figures(order)["clusterspec_night_finished_timestamp_seconds"] > 0
+
+
+def test_to_install_again_ends_no_alarm(order: Order, watchers: Services) -> None:
+    assert [*reporting.end(order, RED)] == []
+    before = figures(order)
+    assert reporting.first_heartbeat(order)["heartbeat"] == "works"
+    assert (watchers.pings[-1][0], figures(order)) == ("fail", before)

@@ -1,0 +1,180 @@
+"""A message counts as delivered only by the service's own answer, whatever lies between."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any, cast
+
+import pytest
+
+from clusterspec import paths
+from clusterspec.inventory import Bucket, Credential, Heartbeat, Issues, Nightly, load
+from clusterspec.nightly import bucket, heartbeat, issues, notifications, sending
+from clusterspec.nightly.order import Order
+from clusterspec.nightly.sending import NotDelivered
+from clusterspec.provisioning.secret import Secret
+from tests.unit.nightly.services import CHECK, GATUS, LOST, TOKEN, TRICKLE, Reply, Services, services
+from tests.unit.nightly.test_channels import GREEN, RED
+from tests.unit.probes.servers import Authority
+
+LAB = load(paths.LAB_INVENTORY)
+
+
+def to_bucket(url: str, name: str = "reports") -> None:
+    place = Bucket(url, name, "key", "key")
+    named = {"key": Credential(environment="MADE_UP_KEY")}
+    inventory = dataclasses.replace(LAB, nightly=Nightly(bucket=place), credentials=named)
+    bucket.test(Order(inventory, Path(), "smoke", Path(), Path(), cast("Any", None)), place)
+
+
+SENDERS: dict[str, Callable[[str], None]] = {
+    "healthchecks": lambda url: heartbeat.end(Heartbeat("healthchecks", url, "a"), Secret("a", CHECK), RED),
+    "gatus": lambda url: heartbeat.end(Heartbeat("gatus", url + GATUS, "a"), Secret("a", TOKEN), RED),
+    "issues": lambda url: issues.update(Issues(url, "ops/cluster", "a"), Secret("a", TOKEN), RED),
+    "bucket": to_bucket,
+    "notifications": lambda url: notifications.notify(
+        Secret("a", f"{url.replace('http', 'json')}/hook"), RED
+    ),
+}
+every_channel = pytest.mark.parametrize("send", SENDERS.values(), ids=SENDERS)
+
+
+@pytest.fixture(autouse=True)
+def key(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("MADE_UP_KEY", "made-up-key")
+
+
+def arrived(watchers: Services) -> int:
+    return sum(
+        map(len, (watchers.pings, watchers.results, watchers.issues, watchers.objects, watchers.hooks))
+    )
+
+
+@every_channel
+def test_an_error_that_passes_loses_nothing(watchers: Services, send: Callable[[str], None]) -> None:
+    watchers.proxy += [Reply(503), Reply(500), Reply(429)]
+    send(watchers.url)
+    assert arrived(watchers) == 1
+
+
+@every_channel
+def test_an_error_that_stays_ends_the_attempts(watchers: Services, send: Callable[[str], None]) -> None:
+    watchers.proxy += [Reply(502)] * 9
+    with pytest.raises(NotDelivered):
+        send(watchers.url)
+    assert len(watchers.asked) == 4
+
+
+@every_channel
+def test_an_answer_that_never_ends_is_given_up(
+    watchers: Services, send: Callable[[str], None], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(sending, "DEADLINE", 0.2)
+    watchers.proxy += [TRICKLE] * 4
+    with pytest.raises(NotDelivered, match=r"no complete answer within|did not accept"):
+        send(watchers.url)
+
+
+@every_channel
+@pytest.mark.parametrize("status", [301, 302, 303])
+def test_a_redirect_that_drops_the_message_is_no_delivery(
+    watchers: Services, send: Callable[[str], None], status: int
+) -> None:
+    watchers.proxy += [Reply(status, "", (("Location", f"/{CHECK}"),))] * 4
+    with pytest.raises(NotDelivered) as refused:
+        send(watchers.url)
+    assert CHECK not in str(refused.value)
+    assert arrived(watchers) == 0
+
+
+def test_a_redirect_that_keeps_the_message_is_followed(watchers: Services) -> None:
+    watchers.proxy.append(Reply(308, "", (("Location", f"/{CHECK}/fail"),)))
+    SENDERS["healthchecks"](f"{watchers.url}/old")
+    assert watchers.pings == [("fail", RED.text)]
+
+
+@pytest.mark.parametrize("channel", ["healthchecks", "gatus", "issues", "bucket"])
+@pytest.mark.parametrize("page", ["<html>Sign in</html>", "[]", '{"ok": true}'])
+def test_the_page_of_another_server_is_no_delivery(watchers: Services, channel: str, page: str) -> None:
+    watchers.proxy += [Reply(200, page)] * 2
+    with pytest.raises(NotDelivered, match="the answer"):
+        SENDERS[channel](watchers.url)
+
+
+@every_channel
+def test_an_authority_of_the_system_is_trusted_and_no_other(
+    send: Callable[[str], None], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    own, other = Authority.made(tmp_path, "own"), Authority.made(tmp_path, "other")
+    for name in ("REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE"):
+        monkeypatch.delenv(name, raising=False)
+    with services(own.server("127.0.0.1")) as watchers:
+        monkeypatch.setenv("SSL_CERT_FILE", str(other.file))
+        with pytest.raises(NotDelivered, match=r"REQUESTS_CA_BUNDLE|did not accept"):
+            send(f"https://127.0.0.1:{watchers.port}")
+        monkeypatch.setenv("SSL_CERT_FILE", str(own.file))
+        send(f"https://127.0.0.1:{watchers.port}")
+    assert arrived(watchers) == 1
+
+
+@every_channel
+def test_the_proxy_of_the_environment_is_used(
+    watchers: Services, send: Callable[[str], None], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    for name in ("no_proxy", "NO_PROXY"):
+        monkeypatch.delenv(name, raising=False)
+    monkeypatch.setenv("http_proxy", watchers.url)
+    with services() as beyond:
+        send(beyond.url)
+    assert (arrived(watchers), beyond.asked) == (1, [])
+
+
+def test_a_pause_beyond_the_deadline_is_not_waited_for(watchers: Services) -> None:
+    watchers.proxy.append(Reply(429, "", (("Retry-After", "3600"),)))
+    with pytest.raises(NotDelivered, match="429"):
+        SENDERS["healthchecks"](watchers.url)
+    assert len(watchers.asked) == 1
+
+
+def test_the_hosted_healthchecks_says_in_the_body_what_it_has_not_recorded(watchers: Services) -> None:
+    beat, watchers.hosted = Heartbeat("healthchecks", watchers.url, "a"), True
+    with pytest.raises(NotDelivered, match="does not know the check in mistyped"):
+        heartbeat.test(beat, Secret("mistyped", CHECK.replace("5", "6")))
+    watchers.proxy.append(Reply(200, "OK (rate limited)"))
+    heartbeat.end(beat, Secret("saved on Windows", f"{CHECK}\r"), GREEN)
+    assert watchers.pings == [("success", GREEN.text)]
+
+
+def test_an_issue_whose_answer_was_lost_is_not_opened_twice(watchers: Services) -> None:
+    watchers.proxy += [None, LOST]
+    SENDERS["issues"](watchers.url)
+    assert [each.method for each in watchers.asked] == ["GET", "POST", "GET"]
+    assert len(watchers.issues) == 1
+
+
+def test_the_token_is_not_replaced_by_a_login_of_netrc(
+    watchers: Services, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (tmp_path / "netrc").write_text("machine 127.0.0.1 login ada password made-up\n")
+    monkeypatch.setenv("NETRC", str(tmp_path / "netrc"))
+    SENDERS["issues"](watchers.url)
+    assert len(watchers.issues) == 1
+
+
+def test_a_bucket_that_cannot_exist_is_named(watchers: Services) -> None:
+    with pytest.raises(NotDelivered, match="no bucket with the name 'My Reports'"):
+        to_bucket(watchers.url, "My Reports")
+    with pytest.raises(NotDelivered, match=r"bucket\.url has a path"):
+        to_bucket(f"{watchers.url}/s3")
+    assert watchers.asked == []
+    watchers.proxy.append(
+        Reply(
+            400,
+            "<Error><Code>AuthorizationHeaderMalformed</Code></Error>",
+            (("Content-Type", "application/xml"),),
+        )
+    )
+    with pytest.raises(NotDelivered, match="another region than us-east-1"):
+        to_bucket(watchers.url)
