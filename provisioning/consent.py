@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from clusterspec.inventory.problem import Problem
 from clusterspec.probes.kubernetes import Api, identity
 from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.provisioning.kubeconfig import name_of
 from clusterspec.provisioning.target import Target
 
 OPTION = "--confirm-target"
@@ -66,6 +67,6 @@ def require_consent(
         raise Problem(f"the identity of {name} cannot be read: {error}", "repair its API first") from error
     if found != pinned or found != target.identity:
         raise Problem(
-            f"{target.kubeconfig} now leads to the cluster {found}, but consent was given for {pinned}",
+            f"{name_of(target.kubeconfig)} now leads to the cluster {found}, but consent was given for {pinned}",
             "correct the kubeconfig; after a rebuild, update cluster.identity",
         )

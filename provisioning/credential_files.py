@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from contextlib import ExitStack
 from functools import partial
 from pathlib import Path
@@ -31,6 +30,6 @@ def file(inventory: Inventory, api: Api, name: str, stack: ExitStack) -> Path:
         raise CannotObserve(what, api.vantage.name, str(problem)) from problem
     if kept:
         return kept
-    descriptor = memory.file(name, secret.reveal().encode())
-    stack.callback(os.close, descriptor)
-    return memory.path(descriptor)
+    made = memory.File(name, secret.reveal().encode())
+    stack.callback(made.close)
+    return made.path

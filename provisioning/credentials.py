@@ -5,13 +5,15 @@ from __future__ import annotations
 import os
 from base64 import b64decode
 from collections.abc import Callable, Mapping
+from dataclasses import replace
 from pathlib import Path
 
+from clusterspec import userfiles
 from clusterspec.inventory import Credential, Inventory
 from clusterspec.inventory.problem import Problem
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.jsonobjects import part
-from clusterspec.provisioning.kubeconfig import learn
+from clusterspec.provisioning.kubeconfig import VARIABLE, Kubeconfig, files, find, learn
 from clusterspec.provisioning.secret import Secret
 
 ReadSecret = Callable[[str, str], Mapping[str, str]]
@@ -40,41 +42,60 @@ def read_secret(api: Api, namespace: str, name: str) -> dict[str, str]:
     return {key: b64decode(value).decode() for key, value in part(found, "data").items()}
 
 
-def kubeconfig(inventory: Inventory) -> Path:
-    """Return the path of the kubeconfig that ``cluster.kubeconfig`` names; the redactor then knows its secrets.
+def access(inventory: Inventory, *, server: str = "") -> Kubeconfig:
+    """Return the way to the inventory's cluster, as the files have it now. See `kubeconfig.find`."""
+    return find(_kubeconfigs(inventory), inventory.cluster.context, server=server)
 
-    An environment variable contains the path.
+
+def kubeconfig(inventory: Inventory) -> Path:
+    """Return the path of a kubeconfig for the inventory's cluster; the redactor then knows its secrets.
+
+    That is the inventory's own file if this says all. Its current context can change: a run uses ``access(…).path``.
 
     Raises:
         Problem: the file does not exist, or is not a kubeconfig.
 
     """
+    found = _kubeconfigs(inventory)
+    if found[1:] or inventory.cluster.context:
+        return access(inventory).path
+    learn(found[0])
+    return found[0]
+
+
+def directed(inventory: Inventory, file: Path | str | None = None, context: str | None = None) -> Inventory:
+    """Return the inventory with the kubeconfig and the context of a command line, where these are given."""
+    cluster = replace(inventory.cluster, context=context or inventory.cluster.context)
+    if not file:
+        return replace(inventory, cluster=cluster)
+    name = cluster.kubeconfig or "kubeconfig"
+    named = Credential(file=Path(os.pathsep.join(map(str, files(file)))))
+    return replace(
+        inventory,
+        cluster=replace(cluster, kubeconfig=name),
+        credentials={**inventory.credentials, name: named},
+    )
+
+
+def _kubeconfigs(inventory: Inventory) -> tuple[Path, ...]:
     name = inventory.cluster.kubeconfig
     if name is None:
+        if inventory.cluster.context:
+            return files()
         raise Problem(
             "the inventory names no kubeconfig", "set cluster.kubeconfig to a name from [credentials]"
         )
     credential = _named(inventory, name)
-    source = f"credentials.{name}"
+    if credential.environment == VARIABLE and inventory.cluster.context:
+        return files()
     if credential.environment is not None:
-        path, source = (
-            Path(_variable(credential.environment, name)).expanduser(),
-            f"${credential.environment}",
-        )
-    elif credential.file is not None:
-        path = credential.file
-    else:
+        return files(_variable(credential.environment, name), f"${credential.environment}")
+    if credential.file is None:
         raise Problem(
-            "the kubeconfig is stored in the cluster that it opens", f"use file or environment in {source}"
+            "the kubeconfig is stored in the cluster that it opens",
+            f"use file or environment in credentials.{name}",
         )
-    if not path.is_file():
-        # A variable may list several files: which of them opens the cluster must not be a guess.
-        raise Problem(
-            f"{source} names the kubeconfig {path}, which is not a file",
-            "set it to the path of one existing file",
-        )
-    learn(path)
-    return path.absolute()
+    return files(credential.file, f"credentials.{name}")
 
 
 def _named(inventory: Inventory, name: str) -> Credential:
@@ -106,8 +127,8 @@ def _value(credential: Credential, name: str, read_secret: ReadSecret) -> str:
     if credential.file is None:
         raise Problem(f"the credential '{name}' has no source", f"add one to credentials.{name}")
     try:
-        return credential.file.read_text(encoding="utf-8").rstrip("\n")
-    except (OSError, UnicodeDecodeError) as error:
+        return userfiles.text(credential.file).rstrip("\n")
+    except (OSError, userfiles.Unreadable) as error:
         raise Problem(
             f"the credential '{name}' cannot be read: {error}", "correct the path or the permissions"
         ) from error

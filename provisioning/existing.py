@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pathlib import Path
+from contextlib import suppress
 from typing import NoReturn
 
 from clusterspec.inventory import Inventory
@@ -10,7 +10,8 @@ from clusterspec.inventory.problem import Problem
 from clusterspec.probes.kubernetes import Api, identity
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
-from clusterspec.provisioning import credentials, vantages
+from clusterspec.provisioning import credentials, kubeconfig, vantages
+from clusterspec.provisioning.kubeconfig import Kubeconfig
 from clusterspec.provisioning.power import CommandPower
 from clusterspec.provisioning.provider import Options
 from clusterspec.provisioning.target import Target
@@ -26,6 +27,7 @@ class ExistingProvider:
     def __init__(self, inventory: Inventory, options: Options | None = None) -> None:
         self._described = inventory
         self._verified = options.identity if options else ""
+        self._handed = options.kubeconfig if options else None
 
     @property
     def inventory(self) -> Inventory:
@@ -45,18 +47,18 @@ class ExistingProvider:
 
         """
         workstation = vantages.open_all(self.inventory)["workstation"]
-        self._identified(credentials.kubeconfig(self.inventory), workstation)
+        self._identified(self._found(), workstation)
 
     def attach(self) -> Target:
         """Return the target, after ``check`` unless the options have its identity."""
-        kubeconfig = credentials.kubeconfig(self.inventory)
+        access, verified = self._access()
         places = vantages.with_a_client(self.inventory)
         return Target(
             name=self.inventory.cluster.name,
             provider="existing",
             inventory=self.inventory,
-            kubeconfig=kubeconfig,
-            identity=self._verified or self._identified(kubeconfig, places["workstation"]),
+            kubeconfig=access.path,
+            identity=verified or self._identified(access, places["workstation"]),
             vantages=places,
             capabilities=self.capabilities,
             power=CommandPower.of(self.inventory) if self.inventory.capabilities.power else None,
@@ -70,28 +72,44 @@ class ExistingProvider:
         """Raise Problem: this is not the suite's cluster."""
         self._refuse("destroy")
 
+    def _found(self) -> Kubeconfig:
+        return credentials.access(self.inventory)
+
+    def _access(self) -> tuple[Kubeconfig, str]:
+        """Return the way to the cluster, and the identity that another process has verified behind it, if any."""
+        if self._handed is None:
+            return self._found(), self._verified
+        with suppress(Problem):
+            return kubeconfig.adopted(self._handed), self._verified
+        return self._found(), ""
+
     def _refuse(self, verb: str) -> NoReturn:
         raise Problem(
             f"{self.inventory.cluster.name} is an existing cluster, which the suite does not {verb}",
             f'deselect the scenarios that {verb} a cluster, or use an inventory with provider = "lab"',
         )
 
-    def _identified(self, kubeconfig: Path, workstation: Vantage) -> str:
+    def _identified(self, access: Kubeconfig, workstation: Vantage) -> str:
         """Return the cluster's identity after comparing it and the Kubernetes version with the inventory."""
         cluster = self.inventory.cluster
         planned = cluster.kubernetes_version
         try:
-            api = Api(kubeconfig, workstation)
+            api = Api(access.path, workstation)
             found, version = identity(api), _version(api)
         except CannotObserve as error:
             raise Problem(
                 str(error),
-                f"correct {kubeconfig}, or make the API reachable from {workstation.name}",
+                f"correct {access}, or make the API reachable from {workstation.name}",
             ) from error
+        if self._verified and found != self._verified:
+            raise WrongCluster(
+                f"{access} leads to the cluster {found}, but this run began with {self._verified}",
+                "set cluster.context, and start the run again",
+            )
         if cluster.identity is not None and found != cluster.identity:
             raise WrongCluster(
-                f"{kubeconfig} leads to the cluster {found}, but the inventory pins {cluster.identity}",
-                "use the right kubeconfig; after a rebuild, update cluster.identity",
+                f"{access} leads to the cluster {found}, but the inventory pins {cluster.identity}",
+                "use the right kubeconfig and context; after a rebuild, update cluster.identity",
             )
         if version != planned:
             raise WrongCluster(

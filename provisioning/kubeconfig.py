@@ -1,59 +1,149 @@
-"""The secrets of a kubeconfig, which the redactor must know before the first request."""
+"""Find the cluster as kubectl does. The redactor learns the secrets of the kubeconfig before the first request."""
 
 from __future__ import annotations
 
+import contextlib
+import os
 import re
 from base64 import b64decode
-from collections.abc import Iterator
+from collections.abc import Generator, Iterable, Iterator, Sequence
 from pathlib import Path
-from typing import Any
-
-import yaml
+from urllib.parse import unquote, urlsplit
 
 from clusterspec.inventory.problem import Problem
 from clusterspec.probes import sent
+from clusterspec.probes.cluster import kubeconfig
+from clusterspec.probes.cluster.kubeconfig import Contexts, Kubeconfig, name_of
+from clusterspec.probes.cluster.kubefiles import Unusable
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
-_SECTIONS = frozenset({"clusters", "contexts", "users", "current-context"})
+__all__ = ["Kubeconfig", "adopted", "cluster_name", "files", "find", "learn", "name_of", "of"]
+VARIABLE = "KUBECONFIG"
+_DEFAULT = "~/.kube/config"
 _SECRET = re.compile(r"(?i)(key-data|password|secret|token)$")
 _FILES = frozenset({"client-key", "tokenFile"})
 _VARIABLE = re.compile(r"(?i)(key|pass\w*|pwd|secret|token)$")
 _OPTION = re.compile(r"--[\w-]*(?:key|password|secret|token)[= ]([^\s-]\S+)")
 
 
+def find(
+    file: Path | str | Sequence[Path] | None = None, context: str | None = None, *, server: str = ""
+) -> Kubeconfig:
+    """Return the way to a cluster. Its `path` leads there whatever happens to the files later.
+
+    Args:
+        file: see `files`.
+        context: its name; None: the current one.
+        server: without `context`, prefer the last context with this API server to a current one with another.
+
+    Raises:
+        Problem: there is no such file or context, or the file is not a kubeconfig.
+
+    """
+    with _as_problem():
+        found = Contexts(files(file) if isinstance(file, Path | str | None) else file)
+        _announce(found.users.values(), found.clusters.values())
+        same = found.leading_to(server) if server and not context else []
+        return found.chosen(same[-1] if same and found.current not in same else context)
+
+
+def files(given: Path | str | None = None, source: str = "--kubeconfig") -> tuple[Path, ...]:
+    """Return the files of a path, or of a list as in KUBECONFIG; None: those of KUBECONFIG, or else ~/.kube/config.
+
+    As for kubectl, a list may name files that do not exist. source: who names them, for the message.
+
+    Raises:
+        Problem: none of them exists.
+
+    """
+    if not given and os.environ.get(VARIABLE):
+        given, source = os.environ[VARIABLE], f"${VARIABLE}"
+    whole = str(given or _DEFAULT)
+    paths = [whole] if os.path.lexists(_expanded(whole)) else whole.split(os.pathsep)
+    named = [_expanded(each) for each in paths if each]
+    if found := tuple(dict.fromkeys(filter(_is_there, named))):
+        return found
+    if not given:
+        raise Problem(
+            f"there is no kubeconfig: ${VARIABLE} is not set, and {named[0]} does not exist",
+            "name one by --kubeconfig=FILE",
+        )
+    raise Problem(
+        f"{source} names the kubeconfig {os.pathsep.join(map(str, named))}, which is not a file",
+        "set it to the path of an existing file",
+    )
+
+
+def _is_there(path: Path) -> bool:
+    """Whether it is a file or a pipe, as of `--kubeconfig <(…)`."""
+    return os.access(path, os.F_OK) and not path.is_dir()
+
+
+def _expanded(path: str) -> Path:
+    return Path(os.path.expanduser(path)).absolute()  # noqa: PTH111 - it leaves the ~ of an unknown user
+
+
+def of(path: Path) -> Kubeconfig:
+    """Return the context behind a `Kubeconfig.path`, or the current one of another file. Raises Problem."""
+    with _as_problem():
+        return kubeconfig.of(path)
+
+
+def adopted(path: Path) -> Kubeconfig:
+    """Return the context behind the `Kubeconfig.path` of another process. Raises Problem if that has ended."""
+    with _as_problem():
+        found = kubeconfig.adopted(path)
+    _announce([found.user], [found.cluster])
+    return found
+
+
 def learn(path: Path) -> None:
     """Announce the secrets of a kubeconfig.
 
     Raises:
-        Problem: it is not a kubeconfig; the Kubernetes client's own error would not name the file.
+        Problem: it is not a kubeconfig.
 
     """
-    wrong = Problem(f"{path} is not a kubeconfig", f"it needs {', '.join(sorted(_SECTIONS))}")
-    try:
-        content: Any = yaml.safe_load(path.read_text(encoding="utf-8"))
-        found = [each for one in parts(content, "users") for each in _secrets(part(one, "user"), path.parent)]
-        complete = _SECTIONS.issubset(content)
-    except (AttributeError, KeyError, OSError, TypeError, ValueError, yaml.YAMLError):
-        raise wrong from None
-    if not complete:
-        raise wrong
-    for name, value in found:
-        sent.announce(f"the kubeconfig's {name}", value)
+    with _as_problem():
+        if kubeconfig.is_copy(path):
+            one = kubeconfig.of(path)
+            _announce([one.user], [one.cluster])
+        else:
+            found = Contexts((path,))
+            _announce(found.users.values(), found.clusters.values())
 
 
 def cluster_name(path: Path) -> str:
     """Return the name of the cluster in a kubeconfig, as a lower-case name of letters, digits and hyphens."""
-    content: Any = yaml.safe_load(path.read_text(encoding="utf-8"))
-    contexts = {one["name"]: part(one, "context").get("cluster") for one in parts(content, "contexts")}
-    name = contexts.get(content["current-context"]) or content["current-context"]
-    return re.sub(r"[^a-z0-9]+", "-", str(name).lower()).strip("-")[:63] or "cluster"
+    return of(path).cluster_name
 
 
-def _secrets(user: JsonObject, folder: Path) -> Iterator[tuple[str, str]]:
+@contextlib.contextmanager
+def _as_problem() -> Generator[None]:
+    try:
+        yield
+    except Unusable as error:
+        raise Problem(error.says, error.change) from None
+
+
+def _announce(users: Iterable[JsonObject], clusters: Iterable[JsonObject]) -> None:
+    # A malformed entry is reported when it is used; that of another context must not stop the run.
+    for user in users:
+        with contextlib.suppress(AttributeError, KeyError, OSError, TypeError, ValueError):
+            for name, value in _secrets(user):
+                if value.strip():
+                    sent.announce(f"the kubeconfig's {name}", value.strip())
+    for cluster in clusters:
+        with contextlib.suppress(ValueError):
+            if password := urlsplit(str(cluster.get("proxy-url"))).password:
+                sent.announce("the password of the kubeconfig's proxy", unquote(password))
+
+
+def _secrets(user: JsonObject) -> Iterator[tuple[str, str]]:
     for name, value in (*user.items(), *part(user, "auth-provider", "config").items()):
-        if name in _FILES and (folder / value).is_file():
-            yield name, (folder / value).read_text(encoding="utf-8", errors="replace")
-        elif _SECRET.search(name):
+        if name in _FILES and Path(value).is_file():
+            yield name, Path(value).read_text(encoding="utf-8", errors="replace")
+        elif value and _SECRET.search(name):
             yield name, str(value)
             if name.endswith("-data"):
                 yield name, b64decode(value).decode(errors="replace")

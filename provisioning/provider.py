@@ -5,6 +5,7 @@ from __future__ import annotations
 import importlib
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import Protocol
 
 from clusterspec.inventory import Inventory
@@ -25,6 +26,7 @@ class Options:
     listener: receives the events of a build.
     rebuild: the consent of the command line to rebuild an owner's cluster; None: it is only attached to.
     identity: of the cluster, if another process of this run has verified it; attaching then needs no API.
+    kubeconfig: with ``identity``, that process' copy, which leads there even if the files no longer do.
     """
 
     keep: bool = False
@@ -32,6 +34,7 @@ class Options:
     listener: Listener = field(default_factory=Silence)
     rebuild: Consent | None = None
     identity: str = ""
+    kubeconfig: Path | None = None
 
 
 @dataclass(frozen=True, slots=True)

@@ -59,6 +59,7 @@ class Target:
     """One running cluster.
 
     provider: "lab" only for the lab of this checkout; an attached lab is "existing".
+    kubeconfig: of an existing cluster, a copy in memory that stays with it (`Kubeconfig.path`).
     identity: the UID of the namespace kube-system when the target was attached.
     vantages: the vantage points, by their names in the inventory's ``[vantages]``.
     capabilities: what the suite may do here; ``power`` and ``processes`` are set if the capability of that name is.

@@ -164,4 +164,4 @@ def _roots(known: Known) -> Iterator[Path | None]:
     """
     yield None
     if content := "\n".join(dict.fromkeys(text for _, _, text in trusted(known))):
-        yield memory.path(memory.file("roots", content.encode()))
+        yield memory.kept("roots", content.encode())

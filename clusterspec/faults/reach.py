@@ -6,6 +6,7 @@ the target may be broken.
 
 from __future__ import annotations
 
+import os
 import subprocess
 
 from clusterspec.probes.kubernetes import Api
@@ -21,11 +22,11 @@ NO_MACHINES = "its machines are not a lab of this machine"
 
 def lab_of(target: Target) -> Lab | None:
     """Return the lab on this machine that is the target and that its inventory describes; None for another one."""
-    if not HOME.is_dir():
+    if not os.access(HOME, os.R_OK):
         return None
     for folder in sorted(HOME.iterdir()):
         identity = folder / "identity"
-        if identity.is_file() and identity.read_text() == target.identity:
+        if os.access(identity, os.R_OK) and identity.read_text() == target.identity:
             try:
                 plan = topology.from_inventory(target.inventory)
             except ValueError:  # an inventory of its cluster alone, as `inventory discover` drafts it

@@ -165,7 +165,7 @@ def _lab(
     """The lab needs an address for each machine, and generates what only a build can know."""
     if cluster.provider != "lab":
         return
-    for made in ("identity", "kubeconfig"):
+    for made in ("identity", "kubeconfig", "context"):
         if getattr(cluster, made) is not None:
             yield Finding(
                 f"cluster.{made}", "a value", 'nothing: the provider "lab" makes a new one with each build'
@@ -200,7 +200,7 @@ def _resolvers(
 
 
 def _existing(cluster: Cluster) -> Iterator[Finding]:
-    if cluster.provider == "existing" and cluster.kubeconfig is None:
+    if cluster.provider == "existing" and cluster.kubeconfig is None and cluster.context is None:
         yield Finding(
             "cluster.kubeconfig", "nothing", 'a name from [credentials], which the provider "existing" needs'
         )

@@ -46,11 +46,14 @@ class Cluster(Table):
     """UID of the namespace `kube-system`; it pins the file to one cluster. Without it disruptive scenarios are
     refused. Not allowed in the lab, which gets a new UID with each build"""
     kubeconfig: kinds.Text | None = None
-    """the name under `[credentials]` of the kubeconfig; `existing` needs it, the lab generates its own"""
+    """the name under `[credentials]` of the kubeconfig; `existing` needs it or `context`, the lab generates its own"""
     days_left: kinds.Count = 21
     """the minimum remaining validity, in days, of the certificates of the API, the kubelets, etcd and webhooks"""
     idle_workloads: tuple[kinds.Namespaced, ...] = ()
     """the Deployments and StatefulSets that are scaled to 0 on purpose"""
+    context: kinds.Text | None = None
+    """the context of the kubeconfig; default: the one that is current when the run begins. Without `kubeconfig` it is
+    looked up as by kubectl, in `$KUBECONFIG` or `~/.kube/config`"""
 
 
 @dataclass(frozen=True, slots=True)

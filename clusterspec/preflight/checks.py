@@ -101,7 +101,7 @@ def _checks(inventory: Inventory) -> Iterator[Check]:
         if program.place in places and program.when(inventory):
             yield _program(program, places[program.place])
     try:
-        api = Api(credentials.kubeconfig(inventory), places["workstation"], timeout=_SECONDS / 2)
+        api = Api(credentials.access(inventory).path, places["workstation"], timeout=_SECONDS / 2)
     except (Problem, CannotObserve):
         return  # the first check has found it
     yield from _credentials(inventory, api)

@@ -1,15 +1,71 @@
-"""Files in memory, for programs that read a secret from a path. The kernel frees them with this process."""
+"""Files in memory, for programs that read a secret from a path. The kernel frees them with this process.
+
+Linux has such files. Elsewhere (macOS) the path is a named pipe, which a thread fills for each reader.
+"""
 
 from __future__ import annotations
 
+import atexit
+import contextlib
+import fcntl
+import functools
 import os
+import secrets
+import shutil
+import tempfile
+import threading
 from pathlib import Path
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from collections.abc import Generator, Sequence
+
+_PRIVATE = 0o600
+_PIPES = "clusterspec-pipes-"
+_pipes: dict[str, _Pipe] = {}
+"""The open pipes of this process, by their paths."""
+
+
+class File:
+    """A file that only this user can read, in any process and any network namespace. name: for messages."""
+
+    def __init__(self, name: str, content: bytes) -> None:
+        self._name = name
+        self._held = file(name, content) if available() else _Pipe(content)
+        self.path = self._held.path if isinstance(self._held, _Pipe) else path(self._held)
+
+    def replace(self, content: bytes) -> None:
+        """Change the content; a reader gets the old or the new one whole."""
+        if isinstance(self._held, _Pipe):
+            self._held.content = content
+        else:
+            new = file(self._name, content)
+            os.dup2(new, self._held, inheritable=False)
+            os.close(new)
+
+    def close(self) -> None:
+        """Free the memory; the path no longer exists."""
+        if isinstance(self._held, _Pipe):
+            self._held.close()
+        else:
+            os.close(self._held)
+
+
+@functools.cache
+def kept(name: str, content: bytes) -> Path:
+    """Return the path of a file with this content that lasts as long as this process."""
+    return File(name, content).path
+
+
+def available() -> bool:
+    """Whether this system has files in memory, as `file` and `path` need."""
+    return hasattr(os, "memfd_create") and Path(f"/proc/{os.getpid()}/fd").is_dir()
 
 
 def file(name: str, content: bytes) -> int:
-    """Return the descriptor of a new file that only this user can read. name: for messages; not unique."""
+    """Return the descriptor of a new file that only this user can read; on Linux. name: for messages; not unique."""
     descriptor = os.memfd_create(name)
-    os.fchmod(descriptor, 0o600)
+    os.fchmod(descriptor, _PRIVATE)
     with open(descriptor, "wb", closefd=False) as opened:
         opened.write(content)
     return descriptor
@@ -18,3 +74,91 @@ def file(name: str, content: bytes) -> int:
 def path(descriptor: int) -> Path:
     """Return the path by which all processes of this user open the file, in any network namespace."""
     return Path(f"/proc/{os.getpid()}/fd/{descriptor}")
+
+
+def read(place: Path) -> bytes:
+    """Return the content of any file, also of a `File` that others read at the same time. Raises OSError."""
+    if pipe := _pipes.get(str(place)):
+        return pipe.content
+    if not place.parent.name.startswith(_PIPES):
+        return place.read_bytes()
+    with (place.parent / "reading").open("a") as turn:
+        fcntl.flock(turn, fcntl.LOCK_EX)
+        # Without its process, nobody would ever write into the pipe.
+        os.kill(_owner(place.parent), 0)
+        return place.read_bytes()
+
+
+@contextlib.contextmanager
+def unshared(words: Sequence[str]) -> Generator[list[str]]:
+    """Yield a command's words with pipes of its own: two readers of one pipe would each get a part."""
+    own = list(words)
+    with contextlib.ExitStack() as stack:
+        for name, pipe in tuple(_pipes.items()):
+            if any(name in str(word) for word in own):
+                copy = stack.enter_context(contextlib.closing(_Pipe(pipe.content, listed=False)))
+                own = [str(word).replace(name, str(copy.path)) for word in own]
+        yield own
+
+
+class _Pipe:
+    """A named pipe that gives its content to one reader after the other."""
+
+    def __init__(self, content: bytes, *, listed: bool = True) -> None:
+        self.content = content
+        self.path = _folder(os.getpid()) / secrets.token_hex(8)
+        self._lock = threading.Lock()
+        self._open = True
+        os.mkfifo(self.path, _PRIVATE)
+        if listed:
+            _pipes[str(self.path)] = self
+        self._thread = threading.Thread(target=self._serve, daemon=True, name="file in memory")
+        self._thread.start()
+
+    def _serve(self) -> None:
+        with contextlib.suppress(FileNotFoundError):
+            while self._open:
+                with (
+                    contextlib.suppress(BrokenPipeError),
+                    os.fdopen(os.open(self.path, os.O_WRONLY), "wb") as reader,
+                ):
+                    if self._renewed():
+                        reader.write(self.content)
+
+    def _renewed(self) -> bool:
+        """Put a new pipe at the path, so that this reader sees an end and the next one the beginning."""
+        with self._lock:
+            if self._open:
+                following = self.path.with_suffix(".next")
+                os.mkfifo(following, _PRIVATE)
+                following.replace(self.path)
+            return self._open
+
+    def close(self) -> None:
+        _pipes.pop(str(self.path), None)
+        with self._lock:
+            self._open = False
+        with contextlib.suppress(FileNotFoundError):
+            waking = os.open(self.path, os.O_RDONLY | os.O_NONBLOCK)
+            self.path.unlink()
+            self._thread.join(timeout=1.0)
+            os.close(waking)
+
+
+@functools.cache
+def _folder(pid: int) -> Path:
+    """Create the folder of a process' pipes, and remove those that killed processes of this user left."""
+    for left in Path(tempfile.gettempdir()).glob(f"{_PIPES}*-*"):
+        try:
+            os.kill(_owner(left), 0)
+        except ProcessLookupError:
+            shutil.rmtree(left, ignore_errors=True)
+        except (PermissionError, ValueError):  # of another user, or not ours
+            continue
+    made = Path(tempfile.mkdtemp(prefix=f"{_PIPES}{pid}-"))
+    atexit.register(shutil.rmtree, made, ignore_errors=True)
+    return made
+
+
+def _owner(folder: Path) -> int:
+    return int(folder.name.removeprefix(_PIPES).partition("-")[0])

@@ -15,6 +15,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Protocol, runtime_checkable
 
+from clusterspec.probes import memory
 from clusterspec.probes.network import namespaces, relay
 from clusterspec.probes.outcomes import CannotObserve
 
@@ -205,8 +206,14 @@ def run(
 
     Raises as `Vantage.run`.
     """
+    with memory.unshared(argv) as words:
+        return _run(vantage, words, timeout, stdin, tuple(called or argv))
+
+
+def _run(
+    vantage: str, argv: Sequence[str], timeout: float, stdin: bytes | None, called: tuple[str, ...]
+) -> Completed:
     began = time.monotonic()
-    called = tuple(called or argv)
     what = f"`{' '.join(called)}`"
     try:
         process = subprocess.Popen(
@@ -233,7 +240,7 @@ def run(
 
 def _end(process: subprocess.Popen[bytes]) -> None:
     # The whole session, because a grandchild may keep the pipes open.
-    with contextlib.suppress(ProcessLookupError):
+    with contextlib.suppress(ProcessLookupError, PermissionError):
         os.killpg(process.pid, signal.SIGKILL)
     for pipe in (process.stdin, process.stdout, process.stderr):
         if pipe is not None:

@@ -70,6 +70,7 @@ class _SystemClock:
 
 
 SYSTEM: Clock = _SystemClock()
+pause = SYSTEM.sleep  # for a time that is known, such as one that a server asks for
 
 
 class Progress(Protocol):

@@ -11,6 +11,7 @@ import shutil
 import signal
 import sys
 import tempfile
+import threading
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -19,6 +20,7 @@ import pytest
 
 from clusterspec import aliases, paths, plugin
 from clusterspec.inventory import Inventory, InventoryErrors, load
+from clusterspec.probes.waiting import pause
 from clusterspec.provisioning.consent import PLAN_OPTION, Consent
 from clusterspec.reports import store
 
@@ -213,8 +215,18 @@ def pytest_unconfigure(config: pytest.Config) -> None:
 
 
 def _die_with_the_owner() -> None:
-    """Let the kernel kill this worker when the owner of the run is killed, so that it no longer changes the target."""
-    ctypes.CDLL(None, use_errno=True).prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
+    """Kill this worker when the owner of the run is killed, so that it no longer changes the target."""
+    if prctl := getattr(ctypes.CDLL(None, use_errno=True), "prctl", None):
+        prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
+        return
+    owner = os.getppid()
+
+    def watch() -> None:
+        while os.getppid() == owner:
+            pause(0.2)
+        os.kill(os.getpid(), signal.SIGKILL)
+
+    threading.Thread(target=watch, daemon=True, name="watch of the owner").start()
 
 
 def find_own_tools() -> None:

@@ -110,6 +110,12 @@ def unfinished(cluster: str) -> Journal | None:
     return next((each for each in reversed(Journal.all(cluster)) if each.incomplete), None)
 
 
+def server(cluster: str) -> str:
+    """The URL of the API server when the last rebuild began; "" if there was none."""
+    entries = (each.last("consent") or {} for each in reversed(Journal.all(cluster)))
+    return next((each["server"] for each in entries if "server" in each), "")
+
+
 @contextlib.contextmanager
 def alone(root: Path) -> Generator[None]:
     """Hold the lock on the owner's checkout; the kernel releases it with this process. Raises Problem."""

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import time
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta
-from pathlib import Path
 
 from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import Problem
@@ -18,9 +18,10 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.pki import cert_manager
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import NeverHappened, Patience, eventually
-from clusterspec.provisioning import credentials, vantages
+from clusterspec.provisioning import credentials, kubeconfig, vantages
 from clusterspec.provisioning.consent import require_consent
 from clusterspec.provisioning.existing import ExistingProvider, WrongCluster
+from clusterspec.provisioning.rebuild import journal
 
 _KUBELET = 10250
 _DIAL_SECONDS = 2.0
@@ -36,6 +37,12 @@ def identified(inventory: Inventory, confirmed: str | None) -> str:
     target = ExistingProvider(inventory).attach()
     require_consent(target, confirmed)
     return target.identity
+
+
+def server(inventory: Inventory, identity: str) -> str:
+    """Return the URL of the API server of the cluster with this identity. Raises Problem."""
+    pinned = replace(inventory, cluster=replace(inventory.cluster, identity=identity))
+    return kubeconfig.of(ExistingProvider(pinned).attach().kubeconfig).server
 
 
 def same_or_gone(inventory: Inventory) -> None:
@@ -136,17 +143,32 @@ def converged(inventory: Inventory) -> str:
             expected=f"{len(wanted)} of {len(wanted)} nodes Ready",
             patience=inventory.patience.get("node_ready", _DEFAULT),
         )
-        return kubernetes.identity(_api(inventory))
+        api = _api(inventory)
+        _ours(api, inventory)
+        return kubernetes.identity(api)
     except (NeverHappened, CannotObserve) as error:
         raise Problem(
             f"the cluster was built and is not healthy: {error}", "repair it, and use --resume"
         ) from error
 
 
+def _ours(api: Api, inventory: Inventory) -> None:
+    """Raise WrongCluster for a cluster at another server whose nodes have only the names of the inventory's."""
+    before = journal.server(inventory.cluster.name)
+    if before in {"", api.server}:
+        return
+    found = {node.name: node.internal_addresses for node in kubernetes.nodes(api)}
+    if not all(str(node.address) in found.get(node.name, ()) for node in inventory.nodes):
+        raise WrongCluster(
+            f"the kubeconfig now leads to {api.server} instead of {before}, and the nodes there have other addresses",
+            "put the rebuilt cluster into the kubeconfig, and use --resume",
+        )
+
+
 def _api(inventory: Inventory) -> Api:
-    """The API by the present kubeconfig, which a rebuild replaces."""
+    """The API by the present kubeconfig, which a rebuild replaces; a context with the former server is preferred."""
     try:
-        path: Path = credentials.kubeconfig(inventory)
+        found = credentials.access(inventory, server=journal.server(inventory.cluster.name))
     except Problem as error:
         raise CannotObserve("the API", "the operator's workstation", str(error)) from error
-    return Api(path, vantages.open_all(inventory)["workstation"])
+    return Api(found.path, vantages.open_all(inventory)["workstation"])

@@ -6,8 +6,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from clusterspec.inventory import Inventory
+from clusterspec.provisioning import credentials
 from clusterspec.provisioning.consent import Consent
 from clusterspec.provisioning.existing import ExistingProvider
+from clusterspec.provisioning.kubeconfig import Kubeconfig
 from clusterspec.provisioning.provider import Options, Residue
 from clusterspec.provisioning.rebuild import agreement, journal, run, start
 from clusterspec.provisioning.rebuild.site import Site
@@ -26,7 +28,7 @@ class RebuildProvider(ExistingProvider):
     """Attaches as to any existing cluster. Destroys it only by the consent in the options."""
 
     def __init__(self, inventory: Inventory, options: Options) -> None:
-        super().__init__(inventory)
+        super().__init__(inventory, options)
         self._options = options
         self._consent = options.rebuild or Consent(None)
         self._made: list[Built] = []
@@ -41,6 +43,9 @@ class RebuildProvider(ExistingProvider):
     def capabilities(self) -> frozenset[str]:
         """Those of an existing cluster, and that it can be rebuilt."""
         return super().capabilities | {"rebuild"}
+
+    def _found(self) -> Kubeconfig:
+        return credentials.access(self.inventory, server=journal.server(self._described.cluster.name))
 
     def generation(self) -> str:
         """The identity of the cluster; "" while it is destroyed."""

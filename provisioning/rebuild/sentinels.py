@@ -12,6 +12,7 @@ from clusterspec.inventory.rebuild import Rebuild, Sentinel, SentinelName
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed, LocalVantage
 
+_IN_FOLDER = ("sh", "-c", 'cd -- "$0" && exec "$@"')
 _HERE = LocalVantage("the operator's workstation")
 _SECONDS = 600.0
 
@@ -62,6 +63,6 @@ def residue(rebuild: Rebuild) -> list[str]:
 
 def _run(command: Sequence[str], root: Path) -> Completed:
     try:
-        return _HERE.run(("env", f"--chdir={root}", *command), timeout=_SECONDS)
+        return _HERE.run((*_IN_FOLDER, str(root), *command), timeout=_SECONDS)
     except CannotObserve as error:
         raise Problem(f"{command[0]} did not work: {error.because}", "correct [rebuild]") from error

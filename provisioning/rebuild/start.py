@@ -62,6 +62,7 @@ def _new(here: Site, consent: Consent, agrees: Callable[[Agreement], bool]) -> R
             f"repeat its command with --resume; if you completed it by hand, remove {cut.folder}",
         )
     identity = site.refuse(here, consent.name)
+    server = live.server(here.inventory, identity)
     digest = consent.plan
     if digest is None:
         proposed = agreement.propose(here, identity)
@@ -71,7 +72,7 @@ def _new(here: Site, consent: Consent, agrees: Callable[[Agreement], bool]) -> R
     record, agreed = agreement.find(here, digest)
     if here.checkout.published() != agreed.content["commit"]:
         raise Problem("the repository has changed since the plan was made", f"leave out {PLAN_OPTION}")
-    record.write("consent", plan=digest)
+    record.write("consent", plan=digest, server=server)
     return Run(here, record, agreed)
 
 

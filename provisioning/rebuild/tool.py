@@ -10,12 +10,14 @@ import os
 import shutil
 import signal
 import subprocess
+import tempfile
 from collections.abc import Callable, Generator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, cast
 
 from clusterspec.inventory.problem import Problem
+from clusterspec.probes import memory
 from clusterspec.provisioning.rebuild import watch
 from clusterspec.provisioning.rebuild.states import Layer
 from clusterspec.provisioning.rebuild.watch import Ended, Limits
@@ -171,7 +173,7 @@ class Sealed:
     @property
     def path(self) -> str:
         """Its path for a process that inherits the descriptor."""
-        return f"/proc/self/fd/{self.descriptor}"
+        return f"{'/proc/self' if memory.available() else '/dev'}/fd/{self.descriptor}"
 
 
 @contextlib.contextmanager
@@ -181,11 +183,24 @@ def sealed(plan: Path) -> Generator[Sealed]:
         data = plan.read_bytes()
     except OSError as error:
         raise Problem(f"the plan {plan} cannot be read: {error.strerror}", "make a new plan") from error
-    descriptor = os.memfd_create("plan", os.MFD_CLOEXEC | os.MFD_ALLOW_SEALING)
+    descriptor = _in_memory(data) if memory.available() else _nameless(data, plan.parent)
     try:
-        with open(descriptor, "wb", closefd=False) as file:
-            file.write(data)
-        fcntl.fcntl(descriptor, _ADD_SEALS, _ALL_SEALS)
         yield Sealed(descriptor, hashlib.sha256(data).hexdigest())
     finally:
         os.close(descriptor)
+
+
+def _in_memory(data: bytes) -> int:
+    descriptor = os.memfd_create("plan", os.MFD_CLOEXEC | os.MFD_ALLOW_SEALING)
+    with open(descriptor, "wb", closefd=False) as file:
+        file.write(data)
+    fcntl.fcntl(descriptor, _ADD_SEALS, _ALL_SEALS)
+    return descriptor
+
+
+def _nameless(data: bytes, folder: Path) -> int:
+    """A copy beside the plan that has no name and is open only for reading. The tool cannot read a plan from a pipe."""
+    with tempfile.NamedTemporaryFile(dir=folder) as file:
+        descriptor = os.open(file.name, os.O_RDONLY)
+        file.write(data)
+    return descriptor

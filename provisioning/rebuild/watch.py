@@ -19,6 +19,7 @@ from types import FrameType
 from clusterspec.inventory.problem import Problem
 
 _POLL = 0.05
+_PROC = Path("/proc")
 PRIVATE = 0o600
 
 
@@ -155,7 +156,14 @@ def private(path: Path) -> Generator[int]:
 
 def alive(group: int) -> bool:
     """Whether a process of this group runs. One that has ended and was not waited for does not (proc(5), `stat`)."""
-    for path in Path("/proc").glob("[0-9]*/stat"):
+    if not _PROC.joinpath("self").exists():
+        # macOS refuses the signal to a group that has only such processes.
+        try:
+            os.killpg(group, 0)
+        except (ProcessLookupError, PermissionError):
+            return False
+        return True
+    for path in _PROC.glob("[0-9]*/stat"):
         with contextlib.suppress(OSError):
             state, _, its_group = path.read_text(errors="replace").rpartition(")")[2].split()[:3]
             if int(its_group) == group and state != "Z":

@@ -1,63 +1,47 @@
 """Access to a Kubernetes API from a vantage point, with the credentials of a kubeconfig; answers are plain JSON.
 
-The official client does authentication and TLS. Its models are not used, because they refuse invalid objects, which
-probes must be able to see.
+The official client makes the connections. Its models are not used, because they refuse invalid objects, which probes
+must be able to see; nor is its dynamic client, which would add the requests of discovery to every connection.
 """
 
 from __future__ import annotations
 
 import json
+from http import HTTPStatus
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from urllib.parse import urlencode, urlsplit
 
-import kubernetes.client
-import kubernetes.config
 import urllib3
-import yaml
 
-from clusterspec.probes import memory, sent
-from clusterspec.probes.cluster import rights
+from clusterspec.probes.cluster import kubeauth, kubeclient, rights
+from clusterspec.probes.cluster import kubeconfig as kubeconfigs
+from clusterspec.probes.cluster.kubefiles import Unusable
 from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
-from clusterspec.probes.network.pools import Bounded, dial_from
+from clusterspec.probes.network.pools import Bounded
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut, classify
+from clusterspec.probes.waiting import pause
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
-    from pathlib import Path
 
     from clusterspec.probes.vantage import Vantage
 
-# The client's types differ from those of its stubs.
-_client: Any = kubernetes.client
-_config: Any = kubernetes.config
 PAGE = 500
 """Objects per page of a list."""
 OURS, NOT_OURS = "app.kubernetes.io/managed-by=clusterspec", "app.kubernetes.io/managed-by!=clusterspec"
 """Label selectors for the objects that scenarios create, and for those of the platform."""
 _PAGES = 200
+_RESTARTS = 2
 _CONNECT_TIMEOUT = 5.0
 _WHOLE = 3
 """Time limit for a whole answer, as a multiple of the timeout for its next bytes."""
-_PORT = 6443
+_RETRIES = 10
+"""How often a request is repeated at the server's wish, as by client-go."""
+_API = "the Kubernetes API"
 _OK = range(200, 300)
 _METADATA = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"
 _WORDS = {401: "not authenticated", 403: "forbidden", 404: "not found"}
-
-
-_in_memory: dict[str | bytes, str] = {}
-
-
-def _path_of(content: str | bytes, *_: object, **__: object) -> str:
-    """Return the path of a file in memory. The client would write keys to disk, where a killed process leaves them."""
-    data = content.encode() if isinstance(content, str) else content
-    if b"PRIVATE KEY" in data:
-        sent.announce("the client's private key", data.decode())
-    if content not in _in_memory:
-        _in_memory[content] = str(memory.path(memory.file("kubeconfig", data)))
-    return _in_memory[content]
-
-
-_config.kube_config._create_temp_file_with_content = _path_of  # noqa: SLF001 - it has no option for this
 
 
 class Api:
@@ -83,40 +67,50 @@ class Api:
         """Read the kubeconfig.
 
         Args:
-            kubeconfig: the file.
+            kubeconfig: the file, of which the current context counts; for a whole run, a `Kubeconfig.path`.
             vantage: the source of the connections.
             address: "HOST" or "HOST:PORT" instead of the kubeconfig's server.
             timeout: seconds to wait for the next bytes of an answer.
             recorded: whether the scenario that runs needs the rights of these requests (see `probes.cluster.rights`).
 
         Raises:
-            CannotObserve: the kubeconfig does not exist, or is invalid.
+            CannotObserve: the kubeconfig does not exist, is invalid, or yields no credential.
 
         """
-        configuration = _client.Configuration()
-        try:
-            # The client's own parser is in Python, and takes longer than a request.
-            written = yaml.load(kubeconfig.read_bytes(), Loader=yaml.CSafeLoader)
-            loader = _config.kube_config.KubeConfigLoader(written, config_base_path=str(kubeconfig.parent))
-            loader.load_and_set(configuration)
-        except Exception as error:  # noqa: BLE001 - the client, YAML and base64 each have their own
-            # Other errors may quote the file, which contains credentials.
-            safe = isinstance(error, (_config.ConfigException, OSError))
-            why = f"kubeconfig {kubeconfig}: {error if safe else type(error).__name__}"
-            raise CannotObserve("the Kubernetes API", vantage.name, why) from None
-        configuration.proxy = None  # the environment's proxy is not at the vantage point
-        configuration.retries = False
-        if address is not None:
-            scheme = str(configuration.host).partition("://")[0]
-            configuration.host = f"{scheme}://{_with_port(address)}"
         self.vantage = vantage
-        self.client = _client.ApiClient(configuration)
-        self._configuration = configuration
         self._timeout = timeout
-        self._file = kubeconfig
         self._recorded = recorded
+        try:
+            self._access = kubeconfigs.of(kubeconfig)
+            self.client = kubeclient.connecting(self._access, vantage, address)
+        except Unusable as error:
+            raise CannotObserve(_API, vantage.name, str(error)) from None
+        except kubeauth.NoCredential as error:
+            raise CannotObserve(_API, vantage.name, f"kubeconfig {self._access}: {error}") from None
+        except (AttributeError, OSError, TypeError, ValueError) as error:
+            # These may quote the file, which contains credentials.
+            why = (
+                f"kubeconfig {kubeconfigs.name_of(kubeconfig)} has a malformed value ({type(error).__name__})"
+            )
+            raise CannotObserve(_API, vantage.name, why) from None
         self._pools: urllib3.PoolManager = self.client.rest_client.pool_manager
-        dial_from(self._pools, vantage, reuse=False)
+        self._configuration = self.client.configuration
+        self._configuration.refresh_api_key_hook = self._sign_in
+        # Here, so that the time of a plugin does not count as that of the first request.
+        self._sign_in()
+
+    def _sign_in(self, *_: object) -> str:
+        """Give the client the user's present credential; return the header Authorization, or ""."""
+        try:
+            now = kubeauth.credential(self._access, _WHOLE * self._timeout)
+        except kubeauth.NoCredential as error:
+            raise CannotObserve(_API, self.vantage.name, f"kubeconfig {self._access}: {error}") from None
+        if now.authorization:
+            self._configuration.api_key["BearerToken"] = now.authorization
+        files = {"cert_file": now.certificate or None, "key_file": now.key or None}
+        self._configuration.cert_file, self._configuration.key_file = files.values()
+        self._pools.connection_pool_kw.update(files)
+        return now.authorization
 
     @property
     def server(self) -> str:
@@ -134,10 +128,19 @@ class Api:
             CannotObserve: there was no answer, or an error.
 
         """
+        return self._object(what, self._ask(what, path, metadata=metadata), optional=optional)
+
+    def _ask(self, what: str, path: str, *, metadata: bool) -> urllib3.BaseHTTPResponse:
         reply = self.request("GET", path, what=what, extra={"Accept": _METADATA} if metadata else None)
         if isinstance(reply, NetworkFailure):
-            why = f"{reply} ({self.server}, {self._file})"
+            proxy = urlsplit(self._access.cluster.get("proxy-url") or "").netloc.rpartition("@")[2]
+            why = f"{reply} ({self.server}{proxy and f' through the proxy {proxy}'}, {self._access})"
             raise CannotObserve(what, self.vantage.name, why)
+        return reply
+
+    def _object(
+        self, what: str, reply: urllib3.BaseHTTPResponse, *, optional: bool = False
+    ) -> JsonObject | None:
         if optional and reply.status == 404 and _status(reply.data).get("reason") == "NotFound":  # noqa: PLR2004
             return None
         if reply.status not in _OK:
@@ -151,11 +154,16 @@ class Api:
     def list(self, what: str, path: str, *, metadata: bool = False, **selectors: str) -> list[JsonObject]:
         """Return all objects of a collection, page by page. Raises as `get`; metadata: as there."""
         items: list[JsonObject] = []
-        resume = ""
+        resume, restarts = "", _RESTARTS
         for _page in range(_PAGES):
             asked = {"limit": str(PAGE), "continue": resume, **selectors}
             query = urlencode({key: value for key, value in asked.items() if value})
-            page = self.get(what, f"{path}?{query}", metadata=metadata) or {}
+            reply = self._ask(what, f"{path}?{query}", metadata=metadata)
+            if resume and restarts and reply.status == HTTPStatus.GONE:
+                # etcd was compacted between two pages.
+                items, resume, restarts = [], "", restarts - 1
+                continue
+            page = self._object(what, reply) or {}
             if "items" not in page:
                 raise CannotObserve(what, self.vantage.name, f"the answer has no items: {str(page)[:200]}")
             items += parts(page, "items")
@@ -177,6 +185,7 @@ class Api:
         """Send one request and return the whole answer, with any status.
 
         kind: the content type of `body`; extra: more headers.
+        An answer 429 with Retry-After is waited out, for no longer in all than the timeout.
         Raises CannotObserve as `Vantage.dial`.
         """
         headers = {"Accept": "application/json", "Connection": "close", **(extra or {})}
@@ -184,8 +193,24 @@ class Api:
             headers["Content-Type"] = kind
         if self._recorded:
             rights.need(*rights.of_request(method, path, headers))
-        settings: dict[str, Any] = self._configuration.auth_settings()
-        headers |= {auth["key"]: auth["value"] for auth in settings.values()}
+        left = self._timeout
+        reply = self._send(method, path, what, body, headers)
+        for _ in range(_RETRIES):
+            seconds = _retry_after(reply)
+            if seconds is None or seconds > left:
+                break
+            pause(seconds)
+            left -= seconds
+            reply = self._send(method, path, what, body, headers)
+        if not isinstance(reply, NetworkFailure) and reply.status == HTTPStatus.UNAUTHORIZED:
+            kubeauth.refused(self._access)
+        return reply
+
+    def _send(
+        self, method: str, path: str, what: str, body: Mapping[str, Any] | None, headers: dict[str, str]
+    ) -> urllib3.BaseHTTPResponse | NetworkFailure:
+        if authorization := self._sign_in():
+            headers = {**headers, "authorization": authorization}
         whole = _WHOLE * self._timeout
         with Bounded(self.vantage, whole) as bounded:
             try:
@@ -207,6 +232,14 @@ class Api:
             return TimedOut(whole) if bounded.expired else reply  # a truncated answer may look complete
 
 
+def _retry_after(reply: urllib3.BaseHTTPResponse | NetworkFailure) -> int | None:
+    """The seconds after which a busy server wants the request again, as while its cache of a kind starts."""
+    if isinstance(reply, NetworkFailure) or reply.status != HTTPStatus.TOO_MANY_REQUESTS:
+        return None
+    seconds = reply.headers.get("Retry-After", "")
+    return int(seconds) if seconds.isdecimal() else None
+
+
 def refusal(reply: urllib3.BaseHTTPResponse) -> str:
     """Return the API's error message: "forbidden (403): nodes is forbidden: ..."."""
     words = _status(reply.data).get("message") or " ".join(reply.data.decode(errors="replace")[:300].split())
@@ -216,7 +249,3 @@ def refusal(reply: urllib3.BaseHTTPResponse) -> str:
 def _status(data: bytes) -> JsonObject:
     found = parsed(data) or {}
     return found if found.get("kind") == "Status" else {}
-
-
-def _with_port(address: str) -> str:
-    return address if urlsplit(f"//{address}").port else f"{address}:{_PORT}"

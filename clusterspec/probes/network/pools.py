@@ -20,7 +20,7 @@ from urllib3.connectionpool import HTTPConnectionPool, HTTPSConnectionPool
 from urllib3.exceptions import ConnectTimeoutError, NameResolutionError, NewConnectionError
 from urllib3.util import create_urllib3_context
 
-from clusterspec.probes import sent
+from clusterspec.probes import memory, sent
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -58,34 +58,43 @@ def dial_from(pools: urllib3.PoolManager, vantage: Vantage, *, reuse: bool) -> N
     class TlsPool(_Announcing, HTTPSConnectionPool):
         ConnectionCls = cast("Any", TlsConnection)
 
+        def _prepare_proxy(self, conn: Any) -> None:
+            _secure(conn)
+            super()._prepare_proxy(conn)
+
         def _validate_conn(self, conn: Any) -> None:
             if conn.is_closed:
-                if conn.cert_reqs == "CERT_NONE":
-                    # urllib3's own context would load the system's authorities, which takes longer than a request.
-                    conn.ssl_context = create_urllib3_context(cert_reqs=ssl.CERT_NONE)
-                elif conn.ca_certs and conn.assert_hostname is None:
-                    conn.ssl_context = _trusting(
-                        *map(_version, (conn.ca_certs, conn.cert_file, conn.key_file))
-                    )
-                    conn.ca_certs = conn.cert_file = conn.key_file = None
+                _secure(conn)
                 conn.connect()  # without urllib3's warning about unverified certificates
 
     classes: dict[str, type[HTTPConnectionPool | HTTPSConnectionPool]] = {"http": Pool, "https": TlsPool}
     cast("Any", pools).pool_classes_by_scheme = classes
 
 
+def _secure(conn: Any) -> None:
+    """Give a connection a kept context. urllib3 would load the files, or the system's authorities, for each one."""
+    verify = conn.cert_reqs != "CERT_NONE"
+    if not verify or ((conn.ca_certs or conn.cert_file) and conn.assert_hostname is None):
+        files = (conn.ca_certs if verify else None, conn.cert_file, conn.key_file)
+        conn.ssl_context = _trusting(*map(_version, files), verify=verify)
+        conn.ca_certs = conn.cert_file = conn.key_file = None
+
+
 def _version(path: str | None) -> tuple[str, bytes] | None:
-    return (path, hashlib.sha256(Path(path).read_bytes()).digest()) if path else None
+    return (path, hashlib.sha256(memory.read(Path(path))).digest()) if path else None
 
 
 @lru_cache(maxsize=16)
-def _trusting(*files: tuple[str, bytes] | None) -> ssl.SSLContext:
+def _trusting(*files: tuple[str, bytes] | None, verify: bool) -> ssl.SSLContext:
     """Return a context of the authorities, a certificate and its key. To load them takes as long as a request."""
-    authorities, certificate, key = (each and each[0] for each in files)
-    context = create_urllib3_context()
-    context.load_verify_locations(authorities)
-    if certificate:
-        context.load_cert_chain(certificate, key)
+    context = create_urllib3_context(cert_reqs=None if verify else ssl.CERT_NONE)
+    with memory.unshared([each[0] if each else "" for each in files]) as (authorities, certificate, key):
+        if authorities:
+            context.load_verify_locations(authorities)
+        elif verify:
+            context.load_default_certs()
+        if certificate:
+            context.load_cert_chain(certificate, key or None)
     return context
 
 

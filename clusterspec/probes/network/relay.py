@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import errno
 import os
 import re
@@ -15,6 +16,7 @@ import time
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from clusterspec.probes import memory
 from clusterspec.probes.outcomes import CannotObserve, CannotResolve
 
 if TYPE_CHECKING:
@@ -117,6 +119,12 @@ def dial(vantage: str, prefix: Sequence[str], host: str, port: int, timeout: flo
         CannotObserve: the program did not get there, or did not report why it failed.
 
     """
+    # Once it is connected, the program has read its credentials.
+    with memory.unshared(prefix) as words:
+        return _dial(vantage, words, host, port, timeout)
+
+
+def _dial(vantage: str, prefix: Sequence[str], host: str, port: int, timeout: float) -> socket.socket:
     dialler = _Dialler.of(prefix, host, port, timeout)
     ours, theirs = socket.socketpair()
     try:
@@ -193,10 +201,10 @@ def _trouble(said: str, peer: str, vantage: str) -> OSError | CannotObserve:
 
 def _keep(process: subprocess.Popen[bytes], theirs: socket.socket) -> None:
     """Pass on what the program prints until the returned socket is closed or the program has ended, and clean up."""
-    end = os.pidfd_open(process.pid)
+    end = _end_of(process)
     try:
         watch = select.poll()
-        watch.register(theirs, 0)  # for the hang-up, which is always reported
+        watch.register(theirs, select.POLLHUP)  # macOS reports the hang-up only if it is asked for
         watch.register(end, select.POLLIN)
         if process.stdout is not None:
             watch.register(process.stdout, select.POLLIN)
@@ -218,9 +226,24 @@ def _keep(process: subprocess.Popen[bytes], theirs: socket.socket) -> None:
         _end(process, theirs)
 
 
+def _end_of(process: subprocess.Popen[bytes]) -> int:
+    """Return a descriptor that becomes readable when the program has ended."""
+    with contextlib.suppress(AttributeError, OSError):  # only Linux has it, and not in every sandbox
+        return os.pidfd_open(process.pid)
+    end, held = os.pipe()
+
+    def wait() -> None:
+        process.wait()
+        os.close(held)
+
+    threading.Thread(target=wait, daemon=True, name="end of a relay").start()
+    return end
+
+
 def _end(process: subprocess.Popen[bytes], theirs: socket.socket) -> None:
     if process.poll() is None:
-        os.killpg(process.pid, signal.SIGKILL)
+        with contextlib.suppress(ProcessLookupError, PermissionError):  # it has just ended
+            os.killpg(process.pid, signal.SIGKILL)
     process.wait()
     theirs.close()
     for pipe in (process.stdout, process.stderr):

@@ -8,6 +8,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from clusterspec.probes import memory
 from clusterspec.probes.jsonobjects import part, parts
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import certificates, tls
@@ -56,7 +57,7 @@ def of_servers(
 def of_the_operator(api: Api) -> tuple[Validity, ...]:
     """Return the client certificate of the kubeconfig; none if it authenticates otherwise."""
     file: Any = api.client.configuration.cert_file
-    return _all("the kubeconfig", Path(file).read_bytes()) if file else ()
+    return _all("the kubeconfig", memory.read(Path(file))) if file else ()
 
 
 def of_authorities(api: Api) -> tuple[Validity, ...]:

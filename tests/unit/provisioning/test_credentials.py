@@ -117,11 +117,3 @@ def test_the_kubeconfig_is_a_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatc
     monkeypatch.setenv("KUBECONFIG", str(path))
     assert credentials.kubeconfig(with_credential(file=path)) == path
     assert credentials.kubeconfig(with_credential(environment="KUBECONFIG")) == path
-
-
-def test_several_kubeconfigs_are_refused(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    for name in "ab":
-        (tmp_path / name).touch()
-    monkeypatch.setenv("KUBECONFIG", f"{tmp_path / 'a'}:{tmp_path / 'b'}")
-    with pytest.raises(Problem, match="to the path of one existing file"):
-        credentials.kubeconfig(load(MINIMAL))

@@ -17,6 +17,7 @@ from clusterspec.inventory import Capabilities, Inventory, PowerCommands, load
 from clusterspec.inventory.problem import Problem
 from clusterspec.probes.cluster import rights as needed
 from clusterspec.provisioning import consent
+from clusterspec.provisioning import kubeconfig as kubeconfigs
 from clusterspec.provisioning.existing import ExistingProvider
 from clusterspec.provisioning.provider import Options, provider_for
 from clusterspec.provisioning.target import Target
@@ -107,7 +108,7 @@ def test_the_inventory_chooses_the_provider() -> None:
 def test_attaching_gives_the_handle(cluster: Cluster) -> None:
     target = ExistingProvider(inventory(IDENTITY)).attach()
     assert (target.name, target.provider, target.identity) == ("small", "existing", IDENTITY)
-    assert target.kubeconfig == cluster.kubeconfig
+    assert kubeconfigs.of(target.kubeconfig).files == (cluster.kubeconfig,)
     assert {name: vantage.name for name, vantage in target.vantages.items()} == {
         "workstation": "the operator's workstation"
     }

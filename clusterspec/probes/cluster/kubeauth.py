@@ -1,0 +1,289 @@
+"""The credentials of a kubeconfig's user, for one request, as client-go obtains them.
+
+The Python client would wait for a plugin without a limit, start it for each request, go on without credentials when it
+fails, read a token's file only once, and drop impersonation.
+"""
+
+from __future__ import annotations
+
+import atexit
+import contextlib
+import json
+import os
+import re
+import signal
+import subprocess
+import sys
+import threading
+import time
+from base64 import b64decode, b64encode
+from dataclasses import dataclass, field
+from datetime import datetime
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, cast
+from urllib.parse import quote
+
+import kubernetes.client
+import kubernetes.config
+
+from clusterspec import userfiles
+from clusterspec.probes import memory, sent
+from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
+
+if TYPE_CHECKING:
+    from clusterspec.probes.cluster.kubeconfig import Kubeconfig
+
+PLUGIN_SECONDS = 120.0
+"""After this time a credential plugin is ended. It is long enough to sign in with a browser."""
+_EARLY = 10.0
+"""Seconds before its end at which a credential is renewed."""
+_PAUSE = 10.0
+"""Seconds for which the answer of a plugin stands, even if it is a failure or was refused."""
+_TOKEN = re.compile(r"[ -~]+")
+_CLUSTER_KEYS = (
+    "server",
+    "tls-server-name",
+    "insecure-skip-tls-verify",
+    "certificate-authority-data",
+    "proxy-url",
+)
+_config: Any = kubernetes.config
+
+
+class NoCredential(Exception):
+    """The user's credential cannot be obtained. The message says why, and does not contain it."""
+
+
+@dataclass(frozen=True, slots=True)
+class Credential:
+    """authorization: the value of that header. certificate, key: paths. Each is "" if the user has none."""
+
+    authorization: str = field(default="", repr=False)
+    certificate: str = ""
+    key: str = ""
+
+
+def credential(config: Kubeconfig, seconds: float) -> Credential:
+    """Return the user's credential now. seconds: how long to wait for a plugin. Raises NoCredential."""
+    user = config.user
+    static = Credential(_authorization(config), _file(user, "client-certificate"), _file(user, "client-key"))
+    if static != Credential() or not user.get("exec"):
+        return static
+    return _plugin(config).credential(seconds)
+
+
+def refused(config: Kubeconfig) -> None:
+    """Note that the server did not accept the credential, so that a plugin is asked for a new one."""
+    if config.user.get("exec"):
+        _plugin(config).doubt()
+
+
+def impersonation(config: Kubeconfig) -> list[tuple[str, str]]:
+    """Return the headers for `as` and its companions; a name may occur several times."""
+    user = config.user
+    extra = part(user, "as-user-extra")
+    headers = [
+        ("Impersonate-User", user.get("as")),
+        ("Impersonate-Uid", user.get("as-uid")),
+        *(("Impersonate-Group", each) for each in user.get("as-groups") or ()),
+        *((f"Impersonate-Extra-{quote(key, safe='')}", each) for key in extra for each in extra[key]),
+    ]
+    # A header is sent as Latin-1, and the server reads UTF-8.
+    return [(name, str(value).encode().decode("latin-1")) for name, value in headers if value]
+
+
+def in_memory(content: str | bytes, *_: object, **__: object) -> str:
+    """Return the path of a file in memory. On disk, a killed process would leave its keys."""
+    data = content.encode() if isinstance(content, str) else content
+    if b"PRIVATE KEY" in data:
+        sent.announce("the client's private key", data.decode(errors="replace"))
+    return str(memory.kept("kubeconfig", data))
+
+
+_config.kube_config._create_temp_file_with_content = in_memory  # noqa: SLF001 - it has no option for this
+
+
+def data_file(entry: JsonObject, name: str) -> str:
+    """Return the path of what a cluster or a user has as `NAME-data`; "" if it has none. Raises NoCredential."""
+    try:
+        return in_memory(b64decode(data)) if (data := entry.get(f"{name}-data")) else ""
+    except (TypeError, ValueError):
+        raise NoCredential(f"{name}-data is not base64") from None
+
+
+def _file(user: JsonObject, name: str) -> str:
+    found = data_file(user, name) or str(user.get(name) or "")
+    if found and not os.access(found, os.R_OK):
+        raise NoCredential(f"{name} {found} cannot be read")
+    return found
+
+
+def _authorization(config: Kubeconfig) -> str:
+    user = config.user
+    if user.get("auth-provider"):
+        return _provided(config)
+    if file := user.get("tokenFile"):
+        # Read for each request: the kubelet replaces the token of a pod long before the pod ends.
+        try:
+            return _bearer(userfiles.text(Path(file)), f"tokenFile {file}")
+        except (OSError, userfiles.Unreadable) as error:
+            if not user.get("token"):
+                why = getattr(error, "strerror", error)
+                raise NoCredential(f"tokenFile {file} cannot be read: {why}") from None
+    if user.get("token"):
+        return _bearer(user["token"], "token")
+    if user.get("username"):
+        return "Basic " + b64encode(f"{user['username']}:{user.get('password', '')}".encode()).decode()
+    return ""
+
+
+def _bearer(token: object, source: str) -> str:
+    text = str(token).strip()
+    if not _TOKEN.fullmatch(text):
+        raise NoCredential(f"{source} is {'not one line of ASCII' if text else 'empty'}")
+    return f"Bearer {text}"
+
+
+_providers: dict[str, Any] = {}
+_plugins: dict[str, _Plugin] = {}
+_lock = threading.Lock()
+
+
+def _provided(config: Kubeconfig) -> str:
+    """The token of an `auth-provider`, by the client. Its loader is kept, since a refresh token may work only once."""
+    provider = json.dumps(config.user["auth-provider"], default=str)
+    name = part(config.user, "auth-provider").get("name")
+    with _lock:
+        try:
+            if provider not in _providers:
+                document = {
+                    "contexts": [{"name": "it", "context": {"cluster": "it", "user": "it"}}],
+                    "clusters": [{"name": "it", "cluster": {"server": "http://unused"}}],
+                    "users": [{"name": "it", "user": {"auth-provider": json.loads(provider)}}],
+                }
+                _providers[provider] = _config.kube_config.KubeConfigLoader(document, "it")
+            settings = cast("Any", kubernetes.client).Configuration()
+            _providers[provider].load_and_set(settings)
+        except Exception as error:  # noqa: BLE001 - of the client, OAuth and the network; they may quote a token
+            raise NoCredential(f"the auth-provider {name} failed: {type(error).__name__}") from None
+    if "BearerToken" not in settings.api_key:
+        raise NoCredential(f"the auth-provider {name} gave no token")
+    return _bearer(settings.api_key["BearerToken"].removeprefix("Bearer "), f"the token of {name}")
+
+
+def _plugin(config: Kubeconfig) -> _Plugin:
+    with _lock:
+        return _plugins.setdefault(repr((config.user["exec"], config.cluster)), _Plugin(config))
+
+
+class _Plugin:
+    """A credential plugin. It runs once at a time, in a thread, so that each caller keeps its own time limit."""
+
+    def __init__(self, config: Kubeconfig) -> None:
+        self._spec, self._cluster = part(config.user, "exec"), config.cluster
+        self._name = f"the credential plugin `{self._spec.get('command')}`"
+        self._lock = threading.Lock()
+        self._running: threading.Thread | None = None
+        self._answer: Credential | str = ""
+        self._answered = self._until = 0.0
+
+    def credential(self, seconds: float) -> Credential:
+        terminal = self._spec.get("interactiveMode") != "Never" and _on_a_terminal()
+        with self._lock:
+            if self._running is None and time.time() >= self._until:
+                self._running = threading.Thread(target=self._renew, args=(terminal,), daemon=True)
+                self._running.start()
+            running = self._running
+        if running is not None:
+            running.join(None if terminal else seconds)
+            if running.is_alive():
+                raise NoCredential(
+                    f"{self._name} has not answered within {seconds:g} s; sign in with kubectl first"
+                )
+        if isinstance(self._answer, str):
+            raise NoCredential(self._answer)
+        return self._answer
+
+    def doubt(self) -> None:
+        with self._lock:
+            self._until = min(self._until, self._answered + _PAUSE)
+
+    def _renew(self, terminal: bool) -> None:  # noqa: FBT001 - the argument of a thread
+        try:
+            answer, until = self._read(self._output(terminal=terminal))
+        except NoCredential as error:
+            answer, until = f"{self._name} {error}", time.time() + _PAUSE
+        except (AttributeError, KeyError, TypeError, ValueError) as error:
+            answer, until = (
+                f"{self._name} or its answer is malformed ({type(error).__name__})",
+                time.time() + _PAUSE,
+            )
+        with self._lock:
+            self._answer, self._answered, self._until, self._running = answer, time.time(), until, None
+
+    def _read(self, output: bytes) -> tuple[Credential, float]:
+        """Return the credential of an ExecCredential, and the Unix time at which to renew it."""
+        status = part(parsed(output) or {}, "status")
+        token, certificate, key = map(status.get, ("token", "clientCertificateData", "clientKeyData"))
+        if not (token or (certificate and key)):
+            raise NoCredential("printed no ExecCredential with a token or a certificate")
+        files = (in_memory(certificate), in_memory(key)) if certificate and key else ()
+        end = status.get("expirationTimestamp")
+        left = datetime.fromisoformat(end).timestamp() - time.time() if end else float("inf")
+        until = time.time() + max(left - _EARLY, left / 2)
+        return Credential(_bearer(token, "printed a token that") if token else "", *files), until
+
+    def _output(self, *, terminal: bool) -> bytes:
+        if self._spec.get("interactiveMode") == "Always" and not terminal:
+            raise NoCredential("needs a terminal (interactiveMode: Always), which a run does not have")
+        try:
+            process = subprocess.Popen(
+                [str(each) for each in (self._spec["command"], *(self._spec.get("args") or ()))],
+                stdin=None if terminal else subprocess.DEVNULL,
+                stdout=subprocess.PIPE,
+                stderr=None if terminal else subprocess.PIPE,
+                env=self._environment(terminal=terminal),
+                start_new_session=not terminal,
+            )
+        except OSError as error:
+            hint = " ".join(str(self._spec.get("installHint") or "").split())
+            raise NoCredential(f"cannot be started: {error.strerror}. {hint}".rstrip(". ")) from None
+
+        def end() -> None:
+            with contextlib.suppress(ProcessLookupError, PermissionError):
+                (os.kill if terminal else os.killpg)(process.pid, signal.SIGKILL)
+
+        atexit.register(end)
+        with process:
+            try:
+                output, words = process.communicate(timeout=PLUGIN_SECONDS)
+            except subprocess.TimeoutExpired as late:
+                end()
+                raise NoCredential(f"had not ended after {PLUGIN_SECONDS:g} s{_said(late.stderr)}") from None
+            finally:
+                atexit.unregister(end)
+        if process.returncode:
+            raise NoCredential(f"ended with {process.returncode}{_said(words)}")
+        return output
+
+    def _environment(self, *, terminal: bool) -> dict[str, str]:
+        spec: dict[str, Any] = {"interactive": terminal}
+        if self._spec.get("provideClusterInfo"):
+            spec["cluster"] = {key: self._cluster[key] for key in _CLUSTER_KEYS if key in self._cluster}
+            for each in parts(self._cluster, "extensions"):
+                if each.get("name") == "client.authentication.k8s.io/exec":
+                    spec["cluster"]["config"] = each.get("extension")
+        request = {"apiVersion": self._spec.get("apiVersion"), "kind": "ExecCredential", "spec": spec}
+        own = {str(each["name"]): str(each["value"]) for each in parts(self._spec, "env")}
+        return {**os.environ, **own, "KUBERNETES_EXEC_INFO": json.dumps(request, default=str)}
+
+
+def _on_a_terminal() -> bool:
+    with contextlib.suppress(AttributeError, ValueError):  # it is None, or closed
+        return sys.stdin.isatty() and sys.stderr.isatty()
+    return False
+
+
+def _said(words: bytes | None) -> str:
+    text = " ".join((words or b"").decode(errors="replace").split())
+    return f": {text[-500:]}" if text else ""

@@ -1,0 +1,78 @@
+"""The official client of Kubernetes, set up for a kubeconfig's server, proxy and impersonation."""
+
+from __future__ import annotations
+
+import ssl
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+from urllib.parse import unquote, urlsplit
+
+import kubernetes.client
+import urllib3
+
+from clusterspec.probes import memory
+from clusterspec.probes.cluster import kubeauth
+from clusterspec.probes.cluster.kubefiles import Unusable
+from clusterspec.probes.network.pools import dial_from
+from clusterspec.probes.network.socks import Proxied
+
+if TYPE_CHECKING:
+    from clusterspec.probes.cluster.kubeconfig import Kubeconfig
+    from clusterspec.probes.vantage import Vantage
+
+# The client's types differ from those of its stubs.
+_client: Any = kubernetes.client
+_PORT = 6443
+
+
+def connecting(access: Kubeconfig, vantage: Vantage, address: str | None) -> Any:
+    """Return an `ApiClient` without credentials. address: instead of the server. Raises Unusable, NoCredential."""
+    configuration = _client.Configuration()
+    _configure(configuration, access, address)
+    client = _client.ApiClient(configuration)
+    pools, proxy = client.rest_client.pool_manager, str(access.cluster.get("proxy-url"))
+    dial_from(pools, Proxied(vantage, proxy) if urlsplit(proxy).scheme == "socks5" else vantage, reuse=False)
+    _add_to_requests(pools, kubeauth.impersonation(access))
+    return client
+
+
+def _configure(configuration: Any, access: Kubeconfig, address: str | None) -> None:
+    cluster = access.cluster
+    scheme = access.server.partition("://")[0]
+    configuration.host = access.server if address is None else f"{scheme}://{_with_port(address)}"
+    configuration.retries = False
+    configuration.verify_ssl = cluster.get("insecure-skip-tls-verify") is not True
+    configuration.tls_server_name = cluster.get("tls-server-name")
+    configuration.ssl_ca_cert = kubeauth.data_file(cluster, "certificate-authority") or None
+    configuration.proxy, configuration.no_proxy = (
+        None,
+        "",
+    )  # the environment's proxy is not at the vantage point
+    proxy = urlsplit(cluster.get("proxy-url") or "")
+    if proxy.scheme in {"http", "https"}:
+        configuration.proxy = f"{proxy.scheme}://{proxy.netloc.rpartition('@')[2]}"
+        if proxy.username:
+            login = unquote(f"{proxy.username}:{proxy.password or ''}")
+            configuration.proxy_headers = urllib3.make_headers(proxy_basic_auth=login)
+        if proxy.scheme == "https" and configuration.ssl_ca_cert:
+            configuration.proxy_ssl_context = trusting = ssl.create_default_context()
+            trusting.load_verify_locations(cadata=memory.read(Path(configuration.ssl_ca_cert)).decode())
+    elif cluster.get("proxy-url") and proxy.scheme != "socks5":
+        raise Unusable(f"the proxy-url of {access} has no known scheme", "use http, https or socks5")
+
+
+def _add_to_requests(pools: Any, more: list[tuple[str, str]]) -> None:
+    """Add headers to every request, also to those of the official client, which cannot repeat a header."""
+    urlopen = pools.urlopen
+
+    def with_more(*request: Any, **given: Any) -> Any:
+        headers = urllib3.HTTPHeaderDict(given.get("headers"))
+        headers.extend(more)
+        return urlopen(*request, **{**given, "headers": headers})
+
+    if more:
+        pools.urlopen = with_more
+
+
+def _with_port(address: str) -> str:
+    return address if urlsplit(f"//{address}").port else f"{address}:{_PORT}"

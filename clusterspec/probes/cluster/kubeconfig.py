@@ -1,0 +1,228 @@
+"""One context of kubeconfig files, read by the rules of kubectl, and a copy of it that stays with its cluster.
+
+The rules are those of client-go (`tools/clientcmd`): of several files, the first that has a name or a current context
+wins, and a relative path starts at the file that contains it. The Python client takes the last current context.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import re
+import threading
+from base64 import b64encode
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+from typing import TYPE_CHECKING, cast
+
+from clusterspec.probes import memory
+from clusterspec.probes.cluster import kubefiles
+from clusterspec.probes.cluster.kubefiles import Unusable
+from clusterspec.probes.jsonobjects import JsonObject, parts
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Sequence
+
+_IMPERSONATION = ("as", "as-uid", "as-groups", "as-user-extra")
+_ORIGIN = "clusterspec"
+"""The name of the extension in which a copy lists the files that it was made from."""
+
+
+@dataclass(frozen=True, slots=True)
+class Kubeconfig:
+    """A context with its cluster and its user, as in the file but with absolute paths."""
+
+    files: tuple[Path, ...]
+    context: str
+    names: JsonObject
+    """The entry of the context: `cluster`, `user`, `namespace`."""
+    cluster: JsonObject = field(repr=False)
+    user: JsonObject = field(repr=False)
+
+    @property
+    def server(self) -> str:
+        """The URL of the API server."""
+        written = str(self.cluster["server"]).rstrip("/")
+        return written if "://" in written else f"https://{written}"
+
+    @property
+    def cluster_name(self) -> str:
+        """The name of the cluster, as a lower-case name of letters, digits and hyphens."""
+        return re.sub(r"[^a-z0-9]+", "-", str(self.names["cluster"]).lower())[:63].strip("-") or "cluster"
+
+    @property
+    def path(self) -> Path:
+        """A kubeconfig in memory with only this context; it lasts as long as this process.
+
+        Whatever happens to the files, it leads to the same server with the same authority. See `of` for credentials.
+        """
+        with _lock:
+            if self.destination not in _copies:
+                _copies[self.destination] = _Copy(self, memory.File("kubeconfig", self.document()))
+            copy = _copies[self.destination]
+            copy.take(self)
+            return copy.file.path
+
+    def __str__(self) -> str:
+        return os.pathsep.join(map(str, self.files))
+
+    @property
+    def destination(self) -> str:
+        """All that decides where requests go, and in whose name."""
+        acting = [self.user.get(key) for key in _IMPERSONATION]
+        # Extensions are notes of other programs, such as the time of the last start.
+        cluster = {key: value for key, value in self.cluster.items() if key != "extensions"}
+        return repr((self.files, self.context, self.names.get("user"), acting, sorted(cluster.items())))
+
+    def document(self) -> bytes:
+        """Return a kubeconfig with only this context. It contains the credentials."""
+        user = self.names.get("user")
+        document = {
+            "apiVersion": "v1",
+            "kind": "Config",
+            "current-context": self.context,
+            "contexts": [{"name": self.context, "context": self.names}],
+            "clusters": [{"name": self.names["cluster"], "cluster": self.cluster}],
+            "users": [{"name": user, "user": self.user}] if user else [],
+            "extensions": [{"name": _ORIGIN, "extension": {"files": self.files}}],
+        }
+        return json.dumps(document, default=str).encode()
+
+
+@dataclass(slots=True)
+class _Copy:
+    """The file behind `Kubeconfig.path`. seen: the state of the original files when they were last read."""
+
+    config: Kubeconfig
+    file: memory.File
+    seen: object = None
+
+    def take(self, now: Kubeconfig) -> None:
+        """Take over the credentials of a context that has the same destination."""
+        if now.destination == self.config.destination and now.user != self.config.user:
+            self.config = now
+            self.file.replace(now.document())
+
+    def renew(self) -> None:
+        # A file that is gone, or half written, changes nothing. A pipe can be read only once.
+        with contextlib.suppress(OSError, Unusable):
+            states = [each.stat() for each in self.config.files if each.is_file()]
+            seen = [(each.st_ino, each.st_mtime_ns, each.st_size) for each in states]
+            if seen != self.seen and len(seen) == len(self.config.files):
+                self.seen = seen
+                self.take(read(self.config.files, self.config.context))
+
+
+_copies: dict[str, _Copy] = {}
+_lock = threading.RLock()
+os.register_at_fork(after_in_child=_copies.clear)
+
+
+def of(path: Path) -> Kubeconfig:
+    """Return the context behind a `Kubeconfig.path`, or the current context of any other file. Raises Unusable.
+
+    A copy takes over credentials that were renewed in its files, as long as their context still has the same server,
+    authority and user there.
+    """
+    with _lock:
+        if copy := _copy_at(path):
+            copy.renew()
+            return copy.config
+    return read((path,))
+
+
+def is_copy(path: Path) -> bool:
+    """Whether it is a `Kubeconfig.path` of this process."""
+    return _copy_at(path) is not None
+
+
+def name_of(path: Path) -> str:
+    """Return how messages name a kubeconfig: a copy by the files that it was made from."""
+    copy = _copy_at(path)
+    return str(copy.config if copy else path)
+
+
+def adopted(path: Path) -> Kubeconfig:
+    """Return the context behind the `Kubeconfig.path` of another process. Raises Unusable, as when that has ended."""
+    try:
+        document = cast("JsonObject", json.loads(memory.read(path)))
+        origin = next(each for each in parts(document, "extensions") if each["name"] == _ORIGIN)
+    except (OSError, ValueError, StopIteration):
+        raise Unusable(f"{path} is no copy of a kubeconfig", "start the run again") from None
+    found = Contexts((path,), [document]).chosen(None)
+    return replace(found, files=tuple(map(Path, origin["extension"]["files"])))
+
+
+def _copy_at(path: Path) -> _Copy | None:
+    return next((each for each in tuple(_copies.values()) if each.file.path == path), None)
+
+
+def read(files: Sequence[Path], context: str | None = None) -> Kubeconfig:
+    """Return a context of the merged files; None: the current one. Raises Unusable."""
+    return Contexts(files).chosen(context)
+
+
+class Contexts:
+    """All that some files contain, merged. Raises Unusable.
+
+    Attributes:
+        current: the name of the current context; "" if there is none.
+        clusters, contexts, users: the entries by their names.
+
+    """
+
+    def __init__(self, files: Sequence[Path], documents: Iterable[JsonObject] | None = None) -> None:
+        self._files = tuple(each.absolute() for each in files)
+        self._named = os.pathsep.join(map(str, self._files))
+        self.current = ""
+        merged: dict[str, dict[str, JsonObject]] = {section: {} for section in kubefiles.SECTIONS}
+        for file, document in zip(self._files, documents or map(kubefiles.parsed, self._files), strict=True):
+            self.current = self.current or str(document.get("current-context") or "")
+            for section, known in merged.items():
+                for name, entry in kubefiles.entries(file, document, section).items():
+                    known.setdefault(name, entry)
+        self.clusters, self.contexts, self.users = merged.values()
+        if not (self.contexts or self.current):
+            raise kubefiles.none(self._named)
+
+    def leading_to(self, server: str) -> list[str]:
+        """The names of the contexts with this API server, in the order of the files."""
+        clusters = {
+            name for name, each in self.clusters.items() if str(each.get("server")).rstrip("/") == server
+        }
+        return [name for name, each in self.contexts.items() if each.get("cluster") in clusters]
+
+    def chosen(self, context: str | None) -> Kubeconfig:
+        """Return one context; None: the current one."""
+        name = context or self.current
+        if name not in self.contexts:
+            says = f'has no context "{name}"' if name else "has no current context"
+            known = ", ".join(self.contexts) or "it has none"
+            raise Unusable(f"{self._named} {says}", f"name one by --context or cluster.context: {known}")
+        names = {key: str(self.contexts[name].get(key) or "") for key in ("cluster", "user", "namespace")}
+        cluster = self.clusters.get(names["cluster"], {})
+        if not cluster.get("server"):
+            says = f'the context "{name}" of {self._named} has the cluster "{names["cluster"]}", which has no server'
+            raise Unusable(says, "correct the context, or add the file with its cluster to KUBECONFIG")
+        if names["user"] and names["user"] not in self.users and self.users:
+            says = (
+                f'the context "{name}" of {self._named} has the user "{names["user"]}", which does not exist'
+            )
+            raise Unusable(says, "correct the context, or add the file with its user to KUBECONFIG")
+        return Kubeconfig(
+            self._files, name, names, _with_authority(cluster), self.users.get(names["user"], {})
+        )
+
+
+def _with_authority(cluster: JsonObject) -> JsonObject:
+    """The cluster with the content of its authority's file, which tells it from the next cluster at that address."""
+    found = dict(cluster)
+    file = found.pop("certificate-authority", None)
+    if file and not found.get("certificate-authority-data"):
+        try:
+            found["certificate-authority-data"] = b64encode(Path(file).read_bytes()).decode()
+        except OSError as error:
+            says = f"the certificate authority {file} cannot be read: {error.strerror}"
+            raise Unusable(says, "correct certificate-authority in the kubeconfig") from None
+    return found

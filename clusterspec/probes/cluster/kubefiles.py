@@ -1,0 +1,107 @@
+"""One kubeconfig file as clusters, contexts and users. No error quotes it, because it contains credentials."""
+
+from __future__ import annotations
+
+import os
+from typing import TYPE_CHECKING, Any, cast
+
+import yaml
+
+from clusterspec import userfiles
+from clusterspec.probes.jsonobjects import JsonObject, part
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+    from pathlib import Path
+
+LARGEST = 16 * 2**20
+"""Bytes of a file."""
+_VALUES = 1_000_000
+"""Values of a file, with each alias counted as what it stands for."""
+SECTIONS = {"clusters": "cluster", "contexts": "context", "users": "user"}
+_PATHS = ("certificate-authority", "client-certificate", "client-key", "tokenFile")
+
+
+class Unusable(Exception):
+    """The files do not lead to a cluster. says: what is wrong; change: what to do. Neither has a credential."""
+
+    def __init__(self, says: str, change: str) -> None:
+        super().__init__(f"{says}: {change}")
+        self.says, self.change = says, change
+
+
+def entries(file: Path, document: JsonObject, section: str) -> dict[str, JsonObject]:
+    """Return the entries of a section by their names, with absolute paths. Raises Unusable."""
+    key = SECTIONS[section]
+    wrong = none(file, f"{section} must be a list, each item with a name and a {key}")
+    listed: Any = document.get(section) or []
+    found: dict[str, JsonObject] = {}
+    try:
+        for each in listed:
+            name = str(each["name"])
+            if name in found:
+                raise none(file, f'it has two {section} with the name "{name}"')
+            found[name] = _absolute(dict(each.get(key) or {}), file.parent)
+    except (AttributeError, KeyError, TypeError, ValueError):
+        raise wrong from None
+    return found
+
+
+def _absolute(entry: dict[str, Any], folder: Path) -> JsonObject:
+    paths = {key: str(folder / entry[key]) for key in _PATHS if entry.get(key)}
+    plugin = part(entry, "exec")
+    # A command without a slash is searched in PATH.
+    if os.sep in str(plugin.get("command")):
+        return {**entry, **paths, "exec": {**plugin, "command": str(folder / plugin["command"])}}
+    return {**entry, **paths}
+
+
+def parsed(file: Path) -> JsonObject:
+    """Return the content of a file; an empty one has none. Raises Unusable."""
+    text = ""
+    try:
+        text = userfiles.text(file, limit=LARGEST)
+        _within_limits(text)
+        # The client's own parser is in Python, and takes longer than a request.
+        document: object = yaml.load(text, Loader=yaml.CSafeLoader)
+    except OSError as error:
+        says = f"kubeconfig {file} cannot be read: {error.strerror}"
+        raise Unusable(says, "correct the path or the permissions") from None
+    except userfiles.Unreadable as error:
+        raise none(file, f"it is {error}") from None
+    except (yaml.YAMLError, ValueError) as error:
+        # Its own message quotes the file, which contains credentials.
+        mark: Any = getattr(error, "problem_mark", None)
+        place = f" at line {mark.line + 1}, column {mark.column + 1}" if mark else ""
+        line = "".join(text.split("\n")[mark.line : mark.line + 1]) if mark else ""
+        tab = " (a tab, where YAML needs spaces)" if "\t" in line else ""
+        raise none(file, f"it is not YAML{place}{tab}") from None
+    if not isinstance(document, dict | None):
+        raise none(file)
+    return cast("JsonObject", document or {})
+
+
+def _within_limits(text: str) -> None:
+    """Raise Unreadable for YAML that would overflow the parser's stack, or whose aliases would fill the memory."""
+    sizes: dict[str | None, int] = {}
+    begun: list[tuple[str | None, int]] = []
+    values = 0
+    for event in cast("Iterable[Any]", cast("Any", yaml).parse(text, Loader=yaml.CSafeLoader)):
+        if isinstance(event, yaml.CollectionStartEvent):
+            begun.append((event.anchor, values))
+            sizes[event.anchor] = _VALUES  # for an alias inside itself
+        elif isinstance(event, yaml.CollectionEndEvent):
+            anchor, before = begun.pop()
+            sizes[anchor] = values - before
+        values += sizes.get(event.anchor, 1) if isinstance(event, yaml.AliasEvent) else 1
+        if len(begun) > userfiles.DEEPEST:
+            raise userfiles.Unreadable(f"nested too deeply (more than {userfiles.DEEPEST} levels)")
+        if values > _VALUES:
+            raise userfiles.Unreadable(
+                f"above the limit of {_VALUES:,} values, counting what its aliases repeat"
+            )
+
+
+def none(file: object, why: str = "it needs clusters, contexts, current-context, users") -> Unusable:
+    """Return the error for a file that is no kubeconfig."""
+    return Unusable(f"{file} is not a kubeconfig", f"correct it, or name another file: {why}")

@@ -1,0 +1,99 @@
+"""A vantage point behind a SOCKS5 proxy, such as `ssh -D` (RFC 1928, RFC 1929).
+
+The libraries for it open the connection to the proxy themselves, and so cannot start from another vantage point.
+"""
+
+from __future__ import annotations
+
+import errno
+import os
+from dataclasses import dataclass, field
+from ipaddress import ip_address
+from typing import TYPE_CHECKING
+from urllib.parse import unquote, urlsplit
+
+from clusterspec.probes.outcomes import CannotObserve
+
+if TYPE_CHECKING:
+    import socket
+    from collections.abc import Sequence
+
+    from clusterspec.probes.vantage import Completed, Vantage
+
+_PORT = 1080
+_VERSION, _OPEN, _PASSWORD = 5, 0, 2
+_ADDRESS_BYTES = {1: 4, 4: 16}
+_FAILURES = {3: errno.ENETUNREACH, 4: errno.EHOSTUNREACH, 5: errno.ECONNREFUSED, 6: errno.ETIMEDOUT}
+
+
+@dataclass(frozen=True, slots=True)
+class Proxied:
+    """Another vantage point, whose connections go through a proxy. url: "socks5://[USER:PASSWORD@]HOST[:PORT]"."""
+
+    place: Vantage
+    url: str = field(repr=False)
+
+    @property
+    def name(self) -> str:
+        """That of the other vantage point."""
+        return self.place.name
+
+    def run(self, argv: Sequence[str], *, timeout: float = 30.0, stdin: bytes | None = None) -> Completed:
+        """See `Vantage.run`."""
+        return self.place.run(argv, timeout=timeout, stdin=stdin)
+
+    def dial(self, host: str, port: int, *, timeout: float = 5.0) -> socket.socket:
+        """See `Vantage.dial`. The proxy resolves the host. Raises CannotObserve if it does not serve us."""
+        proxy = urlsplit(self.url)
+        sock = self.place.dial(proxy.hostname or "", proxy.port or _PORT, timeout=timeout)
+        try:
+            if why := _greet(sock, unquote(proxy.username or ""), unquote(proxy.password or "")) or _connect(
+                sock, host, port
+            ):
+                raise CannotObserve(f"{host}:{port}", self.name, f"the proxy {proxy.hostname} {why}")  # noqa: TRY301
+        except BaseException:
+            sock.close()
+            raise
+        return sock
+
+
+def _greet(sock: socket.socket, user: str, password: str) -> str:
+    """Return why the proxy does not accept us; "" if it does."""
+    sock.sendall(bytes([_VERSION]) + _counted(bytes([_OPEN, _PASSWORD] if user else [_OPEN])))
+    version, method = _received(sock, 2)
+    if version != _VERSION:
+        return "does not speak SOCKS5"
+    if method == _PASSWORD and user:
+        sock.sendall(b"\1" + _counted(user.encode()) + _counted(password.encode()))
+        return "refuses the password" if _received(sock, 2)[1] else ""
+    return "" if method == _OPEN else "demands a login"
+
+
+def _connect(sock: socket.socket, host: str, port: int) -> str:
+    """Return why the proxy does not connect; "" if it has. Raises OSError for a failure of the network behind it."""
+    try:
+        packed = ip_address(host).packed
+        address = bytes(kind for kind, size in _ADDRESS_BYTES.items() if size == len(packed)) + packed
+    except ValueError:
+        address = b"\3" + _counted(host.encode("idna"))
+    sock.sendall(bytes([_VERSION, 1, 0]) + address + port.to_bytes(2))
+    _, reply, _, kind = _received(sock, 4)
+    if reply in _FAILURES:
+        raise OSError(_FAILURES[reply], os.strerror(_FAILURES[reply]))
+    if reply:
+        return f"does not connect to it (SOCKS reply {reply})"
+    _received(sock, (_ADDRESS_BYTES.get(kind) or _received(sock, 1)[0]) + 2)
+    return ""
+
+
+def _counted(data: bytes) -> bytes:
+    return bytes([len(data[:255])]) + data[:255]
+
+
+def _received(sock: socket.socket, size: int) -> bytes:
+    data = b""
+    while len(data) < size:
+        if not (piece := sock.recv(size - len(data))):
+            raise ConnectionResetError(errno.ECONNRESET, "the proxy closed the connection")
+        data += piece
+    return data

@@ -1,0 +1,196 @@
+"""The cluster is found as kubectl finds it, and a run stays with it."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from clusterspec.inventory import Credential, load
+from clusterspec.inventory.problem import Problem
+from clusterspec.probes.kubernetes import Api, identity
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import LocalVantage
+from clusterspec.provisioning import credentials, kubeconfig
+from clusterspec.provisioning.existing import ExistingProvider, WrongCluster
+from clusterspec.provisioning.provider import Options
+from clusterspec.provisioning.rebuild import live
+from clusterspec.provisioning.rebuild.journal import Journal
+from tests.unit.kubeconfigs.clusters import SYSTEM, write
+
+HERE = LocalVantage("here")
+MINIMAL = Path(__file__).parents[1] / "inventory/good/minimal.toml"
+
+
+def by_kubectl(path):
+    done = HERE.run(("kubectl", f"--kubeconfig={path}", "get", "--raw", SYSTEM))
+    assert done.returncode == 0, done
+    return json.loads(done.stdout)["metadata"]["uid"]
+
+
+def inventory_of(file, **cluster):
+    read = load(MINIMAL)
+    return replace(
+        read, cluster=replace(read.cluster, **cluster), credentials={"kubeconfig": Credential(file=file)}
+    )
+
+
+@pytest.mark.usefixtures("system")
+def test_a_target_stays_with_its_cluster_whatever_happens_to_the_file(home, staging, production):
+    file = write(home / "config", staging, production)
+    target = ExistingProvider(inventory_of(file)).attach()
+    subprocess.run(["kubectl", f"--kubeconfig={file}", "config", "use-context", "production"], check=True)
+    assert identity(Api(target.kubeconfig, HERE)) == by_kubectl(target.kubeconfig) == "staging"
+    write(file, replace(production, name="staging"), user={"token": "token-of-production"})
+    assert identity(Api(target.kubeconfig, HERE)) == "staging"
+    file.unlink()
+    assert identity(Api(target.kubeconfig, HERE)) == by_kubectl(target.kubeconfig) == "staging"
+    assert production.asked == []
+    assert set(staging.tokens) == {"token-of-staging"}
+
+
+@pytest.mark.usefixtures("system")
+def test_several_programs_read_the_copy_at_once(home, staging):
+    path = kubeconfig.find(write(home / "config", staging)).path
+    with ThreadPoolExecutor(4) as pool:
+        read = set(pool.map(lambda _: HERE.run(("cat", str(path), str(path))).stdout, range(12)))
+    assert read == {path.read_text() * 2}
+
+
+@pytest.mark.usefixtures("system")
+def test_renewed_credentials_of_the_same_context_are_taken_over(home, staging):
+    path = kubeconfig.find(write(home / "config", staging)).path
+    write(home / "config", staging, user={"token": "a-later-token"})
+    assert identity(Api(path, HERE)) == by_kubectl(path)
+    write(home / "config", staging, user={"token": "of-somebody-else", "as": "admin"})
+    assert identity(Api(path, HERE)) == "staging"
+    assert staging.tokens == ["a-later-token"] * 3
+
+
+def test_a_replaced_authority_does_not_admit_the_next_cluster_at_the_address(home, staging, production):
+    (home / "ca.crt").write_bytes(production.authority.file.read_bytes())
+    file = write(home / "config", staging, certificate_authority_data="", certificate_authority="ca.crt")
+    path = kubeconfig.find(file).path
+    (home / "ca.crt").write_bytes(staging.authority.file.read_bytes())
+    assert identity(Api(file, HERE)) == "staging"
+    with pytest.raises(CannotObserve, match="certificate"):
+        identity(Api(path, HERE))
+
+
+def test_a_worker_that_has_lost_the_copy_refuses_another_cluster(home, staging, production):
+    file = write(home / "config", production, staging)
+    options = Options(identity="staging", kubeconfig=home / "gone")
+    with pytest.raises(
+        WrongCluster, match="leads to the cluster production, but this run began with staging"
+    ):
+        ExistingProvider(inventory_of(file), options).attach()
+
+
+def test_a_list_is_merged_as_by_kubectl(home, staging, production, monkeypatch):
+    write(home / "a/config", staging, user={"tokenFile": "token"})
+    (home / "a/token").write_text("beside-the-first\n")
+    write(home / "b/config", production, replace(production, name="staging"))
+    (home / "empty").touch()
+    monkeypatch.setenv(
+        "KUBECONFIG", os.pathsep.join(f"{home}/{each}" for each in ("empty", "no", "a/config", "b/config"))
+    )
+    subprocess.run(["kubectl", "get", "--raw", SYSTEM], check=True)
+    found = kubeconfig.find()
+    assert identity(Api(found.path, HERE)) == found.context == found.cluster_name == "staging"
+    assert staging.tokens == ["beside-the-first"] * 2
+    assert identity(Api(kubeconfig.find(context="production").path, HERE)) == "production"
+
+
+def test_the_default_is_in_the_home_folder(home, staging, production, monkeypatch):
+    with pytest.raises(Problem, match=f"is not set, and {home}/.kube/config does not exist"):
+        kubeconfig.find()
+    write(home / ".kube/config", staging)
+    assert kubeconfig.find().server == kubeconfig.find("~/.kube/config").server == staging.url
+    monkeypatch.setenv("KUBECONFIG", str(write(home / "other", production)))
+    assert (kubeconfig.find().server, kubeconfig.find("~/.kube/config").server) == (
+        production.url,
+        staging.url,
+    )
+
+
+def test_the_inventory_names_the_context_and_the_command_line_overrules_it(home, staging, production):
+    file = write(home / ".kube/config", staging, production)
+    named = inventory_of(file, context="production")
+    assert ExistingProvider(named).attach().identity == "production"
+    assert identity(Api(credentials.kubeconfig(named), HERE)) == "production"
+    assert credentials.access(inventory_of(home / "no", kubeconfig=None, context="production")).files == (
+        file,
+    )
+    other = write(home / "other", staging)
+    assert credentials.access(credentials.directed(named, "~/other", "staging")).files == (other,)
+    with pytest.raises(Problem, match=r'has no context "prod"(?s:.*)staging, production'):
+        credentials.access(credentials.directed(named, None, "prod"))
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "utf-16-be"])
+def test_a_file_from_windows_works_also_for_kubectl(home, staging, encoding):
+    file = write(home / "config", staging)
+    file.write_text(file.read_text(), encoding=encoding, newline="\r\n")
+    assert by_kubectl(kubeconfig.find(file).path) == "staging"
+
+
+BOMB = "a0: &a0 [x, x]\n" + "".join(f"a{n + 1}: &a{n + 1} [*a{n}, *a{n}]\n" for n in range(40))
+
+
+@pytest.mark.parametrize(
+    ("text", "said"),
+    [
+        ("users:\n\t- token: hush", r"not YAML at line 2, column 1 \(a tab"),
+        ("users: {token: hush}", "users must be a list"),
+        ("users: [{name: a}, {name: a}]", 'two users with the name "a"'),
+        ("contexts: [{name: a}]", "has no current context"),
+        ("{current-context: a, contexts: [{name: a, context: {cluster: b}}]}", '"b", which has no server'),
+        ("[" * 500, "nested too deeply"),
+        ("a: &a [*a]", "above the limit"),
+        (BOMB, "above the limit"),
+    ],
+    ids=lambda each: each[:12],
+)
+def test_a_broken_file_is_refused_with_the_cause(home, text, said):
+    (home / "config").write_text(text)
+    with pytest.raises(Problem, match=said) as raised:
+        kubeconfig.find(home / "config")
+    assert "hush" not in str(raised.value)
+
+
+def with_nodes(cluster, inventory, prefix):
+    ready = [{"type": "Ready", "status": "True"}]
+    cluster.answers["/api/v1/nodes"] = {
+        "items": [
+            {
+                "metadata": {"name": each.name},
+                "status": {
+                    "conditions": ready,
+                    "addresses": [
+                        {"type": "InternalIP", "address": str(each.address).replace("10.", prefix, 1)}
+                    ],
+                },
+            }
+            for each in inventory.nodes
+        ]
+    }
+
+
+def test_a_rebuild_takes_its_new_kubeconfig_and_no_other_cluster(home, staging, production):
+    inventory = inventory_of(home / "config")
+    inventory = replace(inventory, patience={"node_ready": replace(inventory.patience["node_ready"], hold=0)})
+    with_nodes(staging, inventory, "10.")
+    with_nodes(production, inventory, "11.")
+    Journal.new(inventory.cluster.name).write("consent", plan="", server=staging.url)
+    write(home / "config", production, replace(staging, name="staging-1"))
+    assert live.converged(inventory) == "staging"
+    write(home / "config", production)
+    with pytest.raises(WrongCluster, match="other addresses"):
+        live.converged(inventory)
+    with_nodes(production, inventory, "10.")
+    assert live.converged(inventory) == "production", "the same machines at a new address"

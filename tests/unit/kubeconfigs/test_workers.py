@@ -1,0 +1,90 @@
+"""A whole run with workers, while its owner switches to another cluster."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import sys
+
+from tests.collection.conftest import ROOT
+from tests.unit.kubeconfigs.clusters import write
+from tests.unit.kubeconfigs.test_finding import MINIMAL
+
+CONFTEST = """
+import os, pathlib
+import pytest
+from clusterspec import plugin
+from clusterspec.provisioning.existing import ExistingProvider
+
+if os.environ["SYSTEM"] == "macOS":
+    import ctypes, types
+    del os.memfd_create
+    ctypes.CDLL = lambda *_, **__: types.SimpleNamespace()
+
+def pytest_addhooks(pluginmanager):
+    plugin.register(pluginmanager, plugin.MACHINERY)
+
+def attach_and_switch(self, attach=ExistingProvider.attach):
+    target = attach(self)
+    if pathlib.Path("next").exists():
+        pathlib.Path("next").replace(os.environ["KUBECONFIG"])
+    return target
+
+ExistingProvider.attach = attach_and_switch
+"""
+FEATURE = """
+@conformance
+Feature: One cluster
+
+  @id:one-cluster
+  Scenario Outline: It is staging for the <nth> time
+    Then Python and kubectl see staging
+
+    Examples:
+      | nth    |
+      | first  |
+      | second |
+"""
+STEPS = """
+from pytest_bdd import scenarios, then
+from clusterspec.probes.kubernetes import identity
+
+scenarios("cluster/one.feature")
+
+@then("Python and kubectl see staging")
+def staging(api, target, workstation):
+    words = ("get", "--raw=/api/v1/namespaces/kube-system")
+    done = workstation.run(("kubectl", f"--kubeconfig={target.kubeconfig}", *words))
+    assert identity(api) == "staging" and "staging" in done.stdout, done
+"""
+
+
+def test_workers_that_attach_after_the_file_was_replaced_stay_with_the_cluster(
+    home, staging, production, system
+):
+    files = {
+        "conftest.py": CONFTEST,
+        "pyproject.toml": (ROOT / "pyproject.toml").read_text(),
+        "features/cluster/one.feature": FEATURE,
+        "steps/cluster/one.py": STEPS,
+        "mine.toml": MINIMAL.read_text(),
+    }
+    for name, text in files.items():
+        (home / name).parent.mkdir(parents=True, exist_ok=True)
+        (home / name).write_text(text)
+    write(home / "next", production)
+    given = {"KUBECONFIG": str(write(home / "config", staging)), "SYSTEM": system, "PYTHONPATH": str(ROOT)}
+    done = subprocess.run(
+        [sys.executable, "-m", "pytest", "-q", "-n1", "--inventory=mine.toml", "steps"],
+        cwd=home,
+        env=os.environ | given,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert "2 passed" in done.stdout, done.stdout + done.stderr
+    assert (production.asked, (home / "next").exists()) == ([], False)
+    holders = [
+        each.name for each in home.rglob("*") if each.is_file() and b"token-of-staging" in each.read_bytes()
+    ]
+    assert holders == []
