@@ -25,3 +25,14 @@ PYTEST_SETTINGS = CHECKOUT / "pyproject.toml" if CHECKOUT else PACKAGE / "pytest
 def runs(root: Path = ROOT) -> Path:
     """Return the default folder of saved runs: below a project's root, or the working folder if that is the package."""
     return (Path.cwd() if root.resolve() == PACKAGE else root) / "reports/out"
+
+
+def version() -> str:
+    """Return the version of the package."""
+    if CHECKOUT:
+        import tomllib  # noqa: PLC0415 - every command imports this module, and few need the version
+
+        return tomllib.loads((CHECKOUT / "pyproject.toml").read_text(encoding="utf-8"))["project"]["version"]
+    from importlib import metadata  # noqa: PLC0415
+
+    return metadata.version("clusterspec")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import Problem, Refusal
 from clusterspec.probes.kubernetes import Api, identity
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning.kubeconfig import name_of
@@ -50,14 +50,14 @@ def require_consent(
         return
     name, pinned = target.inventory.cluster.name, target.inventory.cluster.identity
     if confirmed_name is None:
-        raise Problem(f"this would disrupt {name}, which is not the lab", f"to allow it, add {OPTION}={name}")
+        raise Refusal(f"this would disrupt {name}, which is not the lab", f"to allow it, add {OPTION}={name}")
     if confirmed_name != name:
-        raise Problem(
+        raise Refusal(
             f"{OPTION} names {confirmed_name}, but the inventory describes {name}",
             f"correct {OPTION} or the inventory",
         )
     if pinned is None:
-        raise Problem(
+        raise Refusal(
             f"the inventory does not pin the identity of {name}",
             f'if {target.identity} is its identity, set identity = "{target.identity}" in [cluster]',
         )
@@ -66,7 +66,7 @@ def require_consent(
     except CannotObserve as error:
         raise Problem(f"the identity of {name} cannot be read: {error}", "repair its API first") from error
     if found != pinned or found != target.identity:
-        raise Problem(
+        raise Refusal(
             f"{name_of(target.kubeconfig)} now leads to the cluster {found}, but consent was given for {pinned}",
             "correct the kubeconfig; after a rebuild, update cluster.identity",
         )

@@ -6,7 +6,7 @@ from contextlib import suppress
 from typing import NoReturn
 
 from clusterspec.inventory import Inventory
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import Problem, Refusal
 from clusterspec.probes.kubernetes import Api, identity
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
@@ -17,7 +17,7 @@ from clusterspec.provisioning.provider import Options
 from clusterspec.provisioning.target import Target
 
 
-class WrongCluster(Problem):
+class WrongCluster(Refusal):
     """The kubeconfig leads to another cluster than the inventory describes."""
 
 

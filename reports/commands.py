@@ -1,4 +1,4 @@
-"""The commands of ``python -m reports`` about several runs."""
+"""Answers about several runs, for ``clusterspec report`` and ``python -m reports``."""
 
 from __future__ import annotations
 
@@ -7,11 +7,12 @@ import difflib
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Any
 
 from clusterspec import rbac as rights
 from clusterspec import text
 from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import archive, fleet, history, store, terminal
+from clusterspec.reports import archive, changes, fleet, history, store, terminal
 from clusterspec.reports.model import RED, Incident
 from clusterspec.reports.past import Past
 
@@ -56,28 +57,58 @@ def answer(arguments: Sequence[str], out: Path, incidents: Callable[[], Sequence
 
 
 def _import(chosen: argparse.Namespace) -> str:
-    new, known = archive.take_in(chosen.out, chosen.places)
-    archive.thin_out(chosen.out)
+    return imported(chosen.out, chosen.places)[0]
+
+
+def imported(out: Path, places: Sequence[Path]) -> tuple[str, list[str], list[str]]:
+    """Take runs into the history; return a sentence, the ids of the new runs, and those of the known ones."""
+    new, known = archive.take_in(out, places)
+    archive.thin_out(out)
     were = "was" if len(known) == 1 else "were"
     there = f"; {text.counted(len(known), 'run')} {were} there already" if known else ""
-    return f"{text.counted(len(new), 'run')} imported into {chosen.out}{there}."
+    return f"{text.counted(len(new), 'run')} imported into {out}{there}.", new, known
 
 
 def _compare(chosen: argparse.Namespace) -> str:
-    runs = _newest_target(chosen)
-    now = _named(chosen.now, runs) if chosen.now else runs[0]
+    return terminal.compared(*two_runs(chosen.out, chosen.cluster, chosen.then, chosen.now), _known(chosen))
+
+
+def two_runs(out: Path, cluster: str | None, earlier: str | None, later: str | None) -> tuple[Past, Past]:
+    """Two runs by id or date; without them, the last green one and the newest. Raises ``NoAnswer``."""
+    runs = _newest_target(out, cluster)
+    now = _named(later, runs) if later else runs[0]
     green = next((each for each in runs if each.id < now.id and each.green and each.comparable("")), None)
-    then = _named(chosen.then, runs) if chosen.then else green
+    then = _named(earlier, runs) if earlier else green
     if then is None:
         raise NoAnswer(f"No run before {now.id} was green: name the run to compare with.")
-    return terminal.compared(history.whole(chosen.out, then), history.whole(chosen.out, now), _known(chosen))
+    return history.whole(out, then), history.whole(out, now)
+
+
+def differences(then: Past, now: Past) -> dict[str, object]:
+    """What changed between two runs, as JSON values."""
+    broke = changes.turned(then.verdicts, now.verdicts, green=False)
+    return {
+        "then": then.id,
+        "now": now.id,
+        "broke": [{"id": each, "cause": now.causes.get(each) or None} for each in broke],
+        "recovered": list(changes.turned(then.verdicts, now.verdicts, green=True)),
+        "new": [each for each in now.verdicts if each not in then.verdicts],
+        "removed": [each for each in then.verdicts if each not in now.verdicts],
+        "versions": list(changes.differing(then.versions, now.versions)),
+        "inventory": list(changes.differing(then.settings, now.settings)),
+        "cluster": list(changes.edited(then.objects, now.objects)),
+    }
 
 
 def _fleet(chosen: argparse.Namespace) -> str:
-    page = history.consult(chosen.out, lambda index: fleet.render(chosen.out, index, _known(chosen)))
-    file = chosen.out / fleet.PAGE
-    store.write(file, page, Redactor(), list)
-    return str(file)
+    return str(write_fleet(chosen.out, _known(chosen)))
+
+
+def write_fleet(out: Path, incidents: Mapping[str, Incident]) -> Path:
+    """Write the page of all clusters; return its path."""
+    page = history.consult(out, lambda index: fleet.render(out, index, incidents))
+    store.write(out / fleet.PAGE, page, Redactor(), list)
+    return out / fleet.PAGE
 
 
 def _rights(chosen: argparse.Namespace) -> str:
@@ -91,32 +122,36 @@ def _rights(chosen: argparse.Namespace) -> str:
 
 
 def _why(chosen: argparse.Namespace) -> str:
-    runs = _newest_target(chosen)
+    return terminal.explained(*story(chosen.out, chosen.cluster, chosen.scenario), _known(chosen))
+
+
+def story(out: Path, cluster: str | None, words: str) -> tuple[str, list[Past], Mapping[str, Any]]:
+    """The id of a scenario, the runs of its cluster, and the results of its last red run. Raises ``NoAnswer``."""
+    runs = _newest_target(out, cluster)
     titles = {name: title for each in reversed(runs) for name, title in each.names.items()}
-    scenario = _meant(chosen.scenario, titles)
+    scenario = _meant(words, titles)
     seen = [each for each in runs if scenario in each.verdicts]
     red = next((each for each in seen if each.verdicts[scenario] in RED), seen[0])
-    results = history.document(chosen.out / "runs" / red.id)
-    return terminal.explained(scenario, runs, results, _known(chosen))
+    return scenario, runs, history.document(out / "runs" / red.id)
 
 
 def _known(chosen: argparse.Namespace) -> dict[str, Incident]:
     return {each.slug: each for each in chosen.incidents()}
 
 
-def _newest_target(chosen: argparse.Namespace) -> list[Past]:
+def _newest_target(out: Path, cluster: str | None) -> list[Past]:
     """The runs of the target that ran last, or of the named cluster, newest first; without those with faults."""
 
     def question(index: history.History) -> list[Past]:
         for each in index.latest():
-            if chosen.cluster in {None, each.cluster}:
+            if cluster in {None, each.cluster}:
                 return [one for one in index.runs(each.cluster, each.target) if not one.faults]
         return []
 
-    if runs := history.consult(chosen.out, question):
+    if runs := history.consult(out, question):
         return runs
-    where = f" of the cluster {chosen.cluster}" if chosen.cluster else ""
-    raise NoAnswer(f"{chosen.out} has no run{where}.")
+    where = f" of the cluster {cluster}" if cluster else ""
+    raise NoAnswer(f"{out} has no run{where}.")
 
 
 def _named(name: str, runs: Sequence[Past]) -> Past:

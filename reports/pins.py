@@ -26,14 +26,16 @@ def _expects(run: Run, pin: Pin) -> bool:
 def compare(run: Run, results: Sequence[Result]) -> tuple[list[str], list[str]]:
     """Sentences about scenarios that differ from their pins: reasons why the run is red, and notes."""
     if not run.pins:
-        note = "No scenario is pinned for this target, so a missing one goes unnoticed: run make pin."
+        note = "No scenario is pinned for this target, so a missing one goes unnoticed: run `clusterspec report pin`."
         return [], [note] if results else []
     recorded = {each.scenario.id for each in results}
     lost = sorted(name for name, pin in run.pins.items() if _expects(run, pin) and name not in recorded)
     unpinned = sorted(recorded - set(run.pins))
     reasons = [f"{_many(lost, 'pinned scenario')} not recorded: {_all(lost)}."] if lost else []
     reasons += (
-        [f"{_many(unpinned, 'scenario')} not pinned: {_all(unpinned)}. Run make pin."] if unpinned else []
+        [f"{_many(unpinned, 'scenario')} not pinned: {_all(unpinned)}. Run `clusterspec report pin`."]
+        if unpinned
+        else []
     )
     notes: list[str] = []
     for each in results:
@@ -52,16 +54,16 @@ def _regressions(found: Result, pin: Pin) -> Iterable[str]:
         if found.verdict is Verdict.PLANNED:
             yield f"{name} is planned, but pinned as {pin.expected}"
     if pin.expected == KNOWN_FAILURE and found.verdict is Verdict.PASS:
-        yield f"{name} passes, but is pinned as known-failure {pin.why}: delete its line and run make pin"
+        yield f"{name} passes, but is pinned as known-failure {pin.why}: delete its line and pin again"
 
 
 def _notes(found: Result, pin: Pin) -> Iterable[str]:
     """More than was pinned, and known failures."""
     name = found.scenario.id
     if pin.expected == UNSUPPORTED and found.verdict not in {Verdict.UNSUPPORTED, Verdict.NOT_RUN}:
-        yield f"{name} runs, but is pinned as unsupported: run make pin FROM_RUN=1"
+        yield f"{name} runs, but is pinned as unsupported: run `clusterspec report pin --from-run`"
     if pin.expected == PLANNED and found.verdict is not Verdict.PLANNED and not found.scenario.broken:
-        yield f"{name} is no longer planned, but pinned as planned: run make pin"
+        yield f"{name} is no longer planned, but pinned as planned: run `clusterspec report pin`"
     if pin.expected == KNOWN_FAILURE and found.red:
         yield f"{name} is red, but its cause is not the known failure {pin.why}"
     if found.known:

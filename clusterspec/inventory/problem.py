@@ -16,3 +16,7 @@ class Problem(Exception):
 
     def __str__(self) -> str:
         return f"{self.says}\n  to do: {self.change}" if self.change else self.says
+
+
+class Refusal(Problem):
+    """Nothing was done on purpose: consent is missing, it is another cluster, or another run is in progress."""

@@ -104,7 +104,9 @@ def concluded(run: Run, blind: Sequence[str], selection: str, *, failed: bool = 
         blind.append("pytest failed, although no verdict is red.")
     unknown = [*blind]
     if not run.pins:
-        unknown.append("No scenario is pinned, so that a missing one would not be noticed: run make pin.")
+        unknown.append(
+            "No scenario is pinned, so that a missing one would not be noticed: run `clusterspec report pin`."
+        )
     reasons = (
         *unknown,
         *(_counted(root.title, len(root.results)) for root in causes),

@@ -21,6 +21,7 @@ from clusterspec.probes.waiting import NeverHappened, NeverObserved
 from clusterspec.reports.model import Attachment, Finding, Observation, Scenario, Step, Verdict
 from clusterspec.runner import scenarios, verdicts
 from clusterspec.runner.verdicts import Outcome
+from clusterspec.suites import FEATURES
 
 Keep = Callable[[str, str, str | bytes, str], Attachment]
 """Writes evidence: scenario id, name, content, media type."""
@@ -168,7 +169,7 @@ def log_of(item: pytest.Item) -> Log:
 def skeleton(item: pytest.Item) -> Scenario:
     """The record of a scenario before it runs: the contents of its feature file."""
     found = scenarios.rendered(item)
-    file = scenarios.feature_file(found, item.config.rootpath)
+    file = scenarios.file_of(item)
     tags = tuple(sorted(tag for tag in scenarios.tags(item) if not tag.startswith(scenarios.ID)))
     return Scenario(
         id=str(scenarios.name(item)),
@@ -176,7 +177,7 @@ def skeleton(item: pytest.Item) -> Scenario:
         feature=found.feature.name,
         name=scenarios.title(item),
         verdict=Verdict.NOT_RUN,
-        chapter=Path(file).parent.name,
+        chapter=Path(file).stem if Path(file).parent.name == FEATURES else Path(file).parent.name,
         feature_file=file,
         feature_description=found.feature.description.strip(),
         rule=found.rule.name if found.rule else "",

@@ -18,11 +18,14 @@ from typing import Any
 
 import pytest
 
-from clusterspec import aliases, paths, plugin
+from clusterspec import aliases, paths, plugin, suites
 from clusterspec.inventory import Inventory, InventoryErrors, load
+from clusterspec.inventory.problem import Problem
 from clusterspec.probes.waiting import pause
+from clusterspec.provisioning import credentials
 from clusterspec.provisioning.consent import PLAN_OPTION, Consent
 from clusterspec.reports import store
+from clusterspec.runner import layout
 
 SPECIFICATION = "steps"
 """The folder of the specification's modules; everything else that pytest collects is an ordinary test."""
@@ -71,6 +74,11 @@ SETTINGS = pytest.StashKey[Settings]()
 INVENTORY = pytest.StashKey[Inventory]()
 
 
+def path(text: str) -> Path:
+    """The path of an option. The shell does not expand ``~`` in ``--option=~/file``."""
+    return Path(os.path.expanduser(text))  # noqa: PTH111 - that of Path fails for an unknown user
+
+
 def pytest_addoption(parser: pytest.Parser) -> None:
     """Declare the options.
 
@@ -80,9 +88,21 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     group = parser.getgroup("clusterspec", "the cluster that is specified")
     group.addoption(
         "--inventory",
-        type=Path,
+        type=path,
         metavar="PATH",
-        help="--inventory=PATH: the description of the cluster (inventories/lab.toml)",
+        help="the description of the cluster (inventory.toml of your suite, or the lab)",
+    )
+    group.addoption(
+        "--suite", type=path, metavar="PATH", help="your own scenarios (those beside the inventory)"
+    )
+    group.addoption("--kubeconfig", type=path, metavar="PATH", help="instead of the inventory's kubeconfig")
+    group.addoption("--context", metavar="NAME", help="the context of the kubeconfig (the inventory's)")
+    group.addoption(
+        "--scenario",
+        action="append",
+        default=[],
+        metavar="NAME",
+        help="only the scenarios with this id, feature or chapter (repeatable)",
     )
     group.addoption(
         "--target",
@@ -112,26 +132,24 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         metavar="NAME",
         help="name of the lab, for several labs of one checkout; or CLUSTERSPEC_LAB_NAME",
     )
-    group.addoption(
-        "--run-dir", type=Path, metavar="PATH", help="--run-dir=PATH: folder of saved runs (reports/out)"
-    )
+    group.addoption("--run-dir", type=path, metavar="PATH", help="the folder of saved runs (reports/out)")
     group.addoption(
         "--repository",
-        type=Path,
+        type=path,
         metavar="PATH",
-        help="--repository=PATH: the checkout that -m decision checks",
+        help="the checkout that -m decision checks",
     )
     group.addoption(
         "--waivers",
-        type=Path,
+        type=path,
         metavar="PATH",
-        help="--waivers=PATH: known violations (clusterspec-waivers.toml in the repository)",
+        help="known violations (clusterspec-waivers.toml in the repository)",
     )
     group.addoption(
         "--sarif",
-        type=Path,
+        type=path,
         metavar="PATH",
-        help="--sarif=PATH: write the findings of decisions as SARIF 2.1.0",
+        help="write the findings of decisions as SARIF 2.1.0",
     )
     group.addoption(
         "--annotations",
@@ -163,7 +181,7 @@ def pytest_configure(config: pytest.Config) -> None:
         out = Path(given.get("clusterspec_out") or tempfile.mkdtemp(prefix="clusterspec-run-"))
     config.stash[SETTINGS] = Settings(
         root=config.rootpath,
-        inventory=config.getoption("inventory") or config.rootpath / "inventories" / "lab.toml",
+        inventory=config.getoption("inventory") or layout.usual_inventory(config),
         provider=config.getoption("target"),
         keep=bool(config.getoption("keep")),
         confirmed=config.getoption("confirm_target"),
@@ -232,9 +250,9 @@ def _die_with_the_owner() -> None:
 def find_own_tools() -> None:
     """Add the programs of this Python's packages (kubectl) to PATH, after the operator's own."""
     tools = str(Path(sys.executable).parent)
-    path = os.environ.get("PATH", "")
-    if tools not in path.split(os.pathsep):
-        os.environ["PATH"] = f"{path}{os.pathsep}{tools}"
+    search = os.environ.get("PATH", "")
+    if tools not in search.split(os.pathsep):
+        os.environ["PATH"] = f"{search}{os.pathsep}{tools}"
 
 
 def settings(config: pytest.Config) -> Settings:
@@ -262,21 +280,44 @@ def inventory(config: pytest.Config) -> Inventory:
             provider = "lab" if chosen.provider == "lab" else "existing"
             cluster = dataclasses.replace(read.cluster, provider=provider)
             read = dataclasses.replace(read, cluster=cluster)
-        config.stash[INVENTORY] = read
+        config.stash[INVENTORY] = _directed(config, read)
     return config.stash[INVENTORY]
+
+
+def _directed(config: pytest.Config, read: Inventory) -> Inventory:
+    """The inventory with the kubeconfig and the context of the command line, which must exist."""
+    file, context = config.getoption("kubeconfig"), config.getoption("context")
+    if not (file or context):
+        return read
+    if read.cluster.provider == "lab":
+        raise pytest.UsageError(
+            "--kubeconfig and --context need the inventory of your cluster: this is the lab's"
+        )
+    try:
+        directed = credentials.directed(read, file, context)
+        credentials.access(directed)
+    except Problem as problem:
+        raise pytest.UsageError(str(problem)) from None
+    return directed
 
 
 def asks_for_the_specification(config: pytest.Config) -> bool:
     """Whether the command line selects scenarios."""
-    steps = (config.rootpath / SPECIFICATION).resolve()
-    return any(path == steps or path in steps.parents or steps in path.parents for path in asked(config))
+    return any(
+        each.is_relative_to(folder) or folder.is_relative_to(each)
+        for folder in _folders(config)
+        for each in asked(config)
+    )
 
 
 def asks_for_all(config: pytest.Config) -> bool:
     """Whether the whole specification is collected, even if a part is then deselected."""
-    steps = (config.rootpath / SPECIFICATION).resolve()
     left_out = config.getoption("ignore") or config.getoption("ignore_glob")
-    return not left_out and any(path == steps or path in steps.parents for path in asked(config))
+    return not left_out and all(any(map(folder.is_relative_to, asked(config))) for folder in _folders(config))
+
+
+def _folders(config: pytest.Config) -> list[Path]:
+    return [folder.resolve() for suite in layout.of(config) for folder in suite.folders]
 
 
 def asked(config: pytest.Config) -> list[Path]:
@@ -293,12 +334,28 @@ def narrowed(config: pytest.Config) -> str:
     ]
     flags = ("lf", "stepwise", "without-refresh")
     words += [f"--{flag}" for flag in flags if config.getoption(flag.replace("-", "_"), default=False)]
+    words += [f"--scenario={each}" for each in config.getoption("scenario")]
     words += [f"--ignore={each}" for each in config.getoption("ignore") or ()]
     words += [f"--ignore-glob={each}" for each in config.getoption("ignore_glob") or ()]
     words += [f"--deselect {each}" for each in config.getoption("deselect") or ()]
     if not asks_for_all(config):
         words += config.args
-    return " ".join(words) or shlex.join(map(str, config.invocation_params.args)) or "by a plugin"
+    return " ".join(words) or shlex.join(typed(config)) or "by a plugin"
+
+
+def typed(config: pytest.Config) -> list[str]:
+    """The arguments of pytest, without those by which a command of ours starts it."""
+    words, start = [str(each) for each in config.invocation_params.args], suites.pytest_options()
+    return words[len(start) :] if words[: len(start)] == start else words
+
+
+def command(config: pytest.Config) -> str:
+    """The command line of the run."""
+    ours = Path(sys.argv[0]).name == "clusterspec" or Path(sys.argv[0]).parts[-2:] == (
+        "clusterspec",
+        "__main__.py",
+    )
+    return shlex.join(["clusterspec", *sys.argv[1:]] if ours else ["pytest", *typed(config)])
 
 
 @pytest.fixture(scope="session")

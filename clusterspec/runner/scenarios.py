@@ -16,7 +16,7 @@ from pytest_bdd.utils import registry_get_safe
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.inventory import Inventory
 from clusterspec.reports.judge import PLANNED, profiles
-from clusterspec.runner import rows
+from clusterspec.runner import layout, rows
 
 PHASES = ("decision", "bootstrap", "conformance", "disruptive")
 """The phases of a run, in order: each scenario belongs to exactly one."""
@@ -34,7 +34,7 @@ def prepare(file: Path, inventory: Callable[[], Inventory]) -> None:
 
     An outline without a row for this inventory is left out. pytest-bdd reports a file that is not valid Gherkin.
     """
-    with contextlib.suppress(exceptions.GherkinParseError, KeyError):
+    with contextlib.suppress(exceptions.GherkinParseError, KeyError, UnicodeDecodeError):
         feature = FeatureParser(str(file.parent), file.name).parse()
         for each in tuple(feature.scenarios.values()):
             written = any(table.examples for table in each.examples)
@@ -106,7 +106,7 @@ def title(item: pytest.Item) -> str:
 def name(item: pytest.Item) -> Name:
     """The name by which faults, incidents and pins refer to a scenario. Without a tag ``@id:…`` its id is empty."""
     found = rendered(item)
-    feature = feature_file(found, item.config.rootpath).removeprefix("features/").removesuffix(".feature")
+    feature = file_of(item).removeprefix("features/").removesuffix(".feature")
     given = [tag.removeprefix(ID) for tag in found.tags if tag.startswith(ID)]
     return Name(feature, min(given, default=""), ", ".join(row(item).values()))
 
@@ -145,6 +145,14 @@ def footprint(phase: str, tags: Iterable[str]) -> frozenset[str] | None:
 def is_planned(item: pytest.Item) -> bool:
     """Whether it is an item of the roadmap that is not built yet."""
     return item.get_closest_marker(PLANNED) is not None
+
+
+def file_of(item: pytest.Item) -> str:
+    """The path of a scenario's feature below the root of its suite."""
+    found = template(item)
+    if found is None:
+        raise LookupError(f"{item.nodeid} is not a scenario")
+    return feature_file(found, layout.root_of(item.config, Path(found.feature.filename)))
 
 
 def feature_file(found: ScenarioTemplate | Scenario, root: Path) -> str:

@@ -34,15 +34,18 @@ class Complaint:
     sentence: str
 
 
-def of_text(features: Path, root: Path) -> Iterator[Complaint]:
-    """Errors in the feature files themselves."""
-    places: dict[str, str] = {}
+def of_text(features: Path, root: Path, places: dict[str, str] | None = None) -> Iterator[Complaint]:
+    """Errors in the feature files themselves. places: where the ids of other suites are; these are added."""
+    places = {} if places is None else places
     for file in sorted(features.rglob("*.feature")):
         place = file.relative_to(root).as_posix()
         try:
             document = _document(file, file.read_bytes())
         except exceptions.GherkinParseError as error:
             yield Complaint(place, f"it cannot be read as Gherkin: {str(error).splitlines()[0]}")
+            continue
+        except UnicodeDecodeError:
+            yield Complaint(place, "it is not UTF-8: save it in this encoding")
             continue
         except KeyError:
             # pytest-bdd raises it for a file with only comments.
@@ -80,7 +83,7 @@ def of_bindings(items: Iterable[pytest.Item], features: Path, steps: Path, root:
         place = _place(item, root)
         twin = twin_of(Path(found.feature.filename), features, steps)
         bound[place, scenarios.title(item)] += 1
-        if item.path != twin:
+        if item.path not in {twin, Path(found.feature.filename)}:
             here, there = (each.relative_to(root).as_posix() for each in (item.path, twin))
             yield Complaint(place, f"“{found.name}” is bound in {here}; it belongs in {there}")
     for (place, name), times in bound.items():
@@ -147,7 +150,9 @@ def of_pins(items: Iterable[pytest.Item], pins: Mapping[str, Pin], source: str) 
         (moved, "pinned in another profile"),
     ):
         if names:
-            yield Complaint(source, f"{what}: {', '.join(names)}; if this is intended, run make pin")
+            yield Complaint(
+                source, f"{what}: {', '.join(names)}; if this is intended, run `clusterspec report pin`"
+            )
 
 
 def _of_document(place: str, document: GherkinDocument) -> Iterator[Complaint]:

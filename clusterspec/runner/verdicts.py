@@ -21,6 +21,7 @@ import pytest
 from _pytest._code import Traceback
 from _pytest._code.code import TerminalRepr, TracebackEntry
 
+from clusterspec import paths
 from clusterspec.inventory import LeftOut
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.reports.model import Verdict
@@ -141,7 +142,8 @@ def _own_frames(excinfo: pytest.ExceptionInfo[BaseException]) -> Traceback:
 
     def ours(entry: TracebackEntry) -> bool:
         path = Path(str(entry.path))
-        return "site-packages" not in path.parts and path.name not in _MACHINERY
+        installed = "site-packages" in path.parts and not path.is_relative_to(paths.PACKAGE)
+        return not installed and path.name not in _MACHINERY
 
     return excinfo.traceback.filter(ours) or excinfo.traceback
 

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING
 
 from clusterspec import paths
 from clusterspec.inventory import Credential, Inventory, as_existing, with_roots, write
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import Problem, Refusal
 from clusterspec.probes import kubernetes
 from clusterspec.provisioning import vantages
 from clusterspec.provisioning.converge import at_rest
@@ -305,7 +305,7 @@ class LabProvider:
 
         """
         if not self.generation():
-            raise Problem(f"the lab {self.name} is not running", "build it: `python -m provisioning up`")
+            raise Problem(f"the lab {self.name} is not running", "build it: `clusterspec lab up`")
         lab = self._lab()
         return Target(
             name=self.inventory.cluster.name,
@@ -351,7 +351,7 @@ class LabProvider:
             try:
                 fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
             except BlockingIOError:
-                raise Problem(
+                raise Refusal(
                     f"another process is building or destroying the lab {self.name}",
                     f"wait until it has ended, or build another lab: {NAME_VARIABLE}=NAME",
                 ) from None

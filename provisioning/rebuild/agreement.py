@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any, cast
 
 from clusterspec.inventory import Inventory
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import Problem, Refusal
 from clusterspec.provisioning.consent import OPTION, PLAN_OPTION
 from clusterspec.provisioning.rebuild import gate, sentinels, watch
 from clusterspec.provisioning.rebuild.gate import Deletion
@@ -119,7 +119,7 @@ def find(site: Site, digest: str) -> tuple[Journal, Agreement]:
             if set(content["layers"]) != {layer.name for layer in site.doomed}:
                 break
             return journal, Agreement(digest, content)
-    raise Problem(
+    raise Refusal(
         f"{PLAN_OPTION} names no plan of {site.name}", f"leave out {PLAN_OPTION}, and read the new plan"
     )
 
@@ -136,7 +136,7 @@ def successor(inventory: Inventory) -> str | None:
 
 def ask(site: Site, agreement: Agreement) -> Problem:
     """The end of a run that has only planned: what would be deleted, and how to agree."""
-    return Problem(
+    return Refusal(
         f"nothing was destroyed yet. This is the plan for {site.name}:\n{agreement}",
         f"to agree, add {OPTION}={site.name} {PLAN_OPTION}={agreement.digest}",
     )

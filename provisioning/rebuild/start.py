@@ -6,7 +6,7 @@ import contextlib
 from collections.abc import Callable, Generator
 
 from clusterspec.inventory import Inventory
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import Problem, Refusal
 from clusterspec.provisioning.consent import OPTION, PLAN_OPTION, Consent
 from clusterspec.provisioning.events import Everyone, Listener, PhaseLog
 from clusterspec.provisioning.rebuild import agreement, journal, live, site
@@ -51,7 +51,7 @@ def _named(inventory: Inventory, consent: Consent) -> Site:
     name = inventory.cluster.name
     if consent.name != name:
         given = f"names {consent.name}" if consent.name else "is missing"
-        raise Problem(f"this would destroy {name}, and {OPTION} {given}", f"to allow it, add {OPTION}={name}")
+        raise Refusal(f"this would destroy {name}, and {OPTION} {given}", f"to allow it, add {OPTION}={name}")
     return Site.of(inventory)
 
 
@@ -71,7 +71,7 @@ def _new(here: Site, consent: Consent, agrees: Callable[[Agreement], bool]) -> R
         digest = proposed.digest
     record, agreed = agreement.find(here, digest)
     if here.checkout.published() != agreed.content["commit"]:
-        raise Problem("the repository has changed since the plan was made", f"leave out {PLAN_OPTION}")
+        raise Refusal("the repository has changed since the plan was made", f"leave out {PLAN_OPTION}")
     record.write("consent", plan=digest, server=server)
     return Run(here, record, agreed)
 

@@ -26,10 +26,10 @@ def pots(suite: Suite) -> Suite:
 @pytest.mark.parametrize(
     ("lines", "said"),
     [
-        ((f"{KETTLE}: run",), f"not pinned: {POT}; if this is intended, run make pin"),
+        ((f"{KETTLE}: run",), f"not pinned: {POT}; if this is intended, run `clusterspec report pin`"),
         (
             (f"{KETTLE}: run", f"{POT}: run", "water-gone-3: run"),
-            "pinned, and there is no such scenario: water-gone-3; if this is intended, run make pin",
+            "pinned, and there is no such scenario: water-gone-3; if this is intended, run `clusterspec report pin`",
         ),
         ((f"{KETTLE}: run", "[bootstrap]", f"{POT}: run"), f"pinned in another profile: {POT};"),
     ],
@@ -107,7 +107,7 @@ def test_one_more_unsupported_is_red_and_unsupported_is_listed_by_reason(pots: S
 def test_without_a_pin_file_one_line_says_how_to_make_one(pots: Suite) -> None:
     result = pots.run()
     assert result.ret == 0
-    assert result.stdout.str().count("make pin") == 1
+    assert result.stdout.str().count("report pin") == 1
 
 
 @pytest.mark.parametrize(

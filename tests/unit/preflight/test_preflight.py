@@ -145,7 +145,7 @@ def test_the_command_knows_all_scenarios_and_what_they_use(
             found.append(super().result())
             return found[0]
 
-    monkeypatch.setattr("clusterspec.inventory.__main__.Collecting", Kept)
+    monkeypatch.setattr("clusterspec.cli.preflight.Collecting", Kept)
     assert main(["check", str(cluster[0])]) == 0
     said = capsys.readouterr().out
     assert "left out  the inventory has no" in said

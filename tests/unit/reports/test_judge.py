@@ -58,12 +58,12 @@ RED_RUNS = {
     "one is not pinned": (
         run(HOLDS, OTHER, pins=pins(HOLDS)),
         UNKNOWN,
-        "1 scenario was not pinned: steps/made.py::holds too. Run make pin.",
+        "1 scenario was not pinned: steps/made.py::holds too. Run `clusterspec report pin`.",
     ),
     "one is not pinned in a narrowed run": (
         run(HOLDS, OTHER, selection="-k holds", pins=pins(HOLDS)),
         UNKNOWN,
-        "1 scenario was not pinned: steps/made.py::holds too. Run make pin.",
+        "1 scenario was not pinned: steps/made.py::holds too. Run `clusterspec report pin`.",
     ),
     "one more unsupported": (
         run(HOLDS, scenario("x", UNSUPPORTED), pins=pins(HOLDS, x=pin("run"))),
@@ -83,7 +83,7 @@ RED_RUNS = {
     "a known failure that is none": (
         run(HOLDS, scenario("x"), pins=pins(HOLDS, x=pin("known-failure", "mtu"))),
         UNKNOWN,
-        "steps/made.py::x passes, but is pinned as known-failure mtu: delete its line and run make pin.",
+        "steps/made.py::x passes, but is pinned as known-failure mtu: delete its line and pin again.",
     ),
     "a known failure of another cause": (
         run(HOLDS, scenario("x", FAIL, causes=("quorum",)), pins=pins(HOLDS, x=pin("known-failure", "mtu"))),
@@ -315,19 +315,19 @@ def test_profiles() -> None:
 
 def test_without_pins_it_is_said_once_how_to_make_them() -> None:
     notes = judge(run(HOLDS, OTHER)).attention
-    assert [note for note in notes if "make pin" in note] == [
-        "No scenario is pinned for this target, so a missing one goes unnoticed: run make pin."
+    assert [note for note in notes if "report pin" in note] == [
+        "No scenario is pinned for this target, so a missing one goes unnoticed: run `clusterspec report pin`."
     ]
 
 
 NOTES = {
     "unsupported, and it runs now": (
         run(HOLDS, pins={HOLDS.id: pin("unsupported", "no power")}),
-        "steps/made.py::holds runs, but is pinned as unsupported: run make pin FROM_RUN=1.",
+        "steps/made.py::holds runs, but is pinned as unsupported: run `clusterspec report pin --from-run`.",
     ),
     "planned no more": (
         run(HOLDS, pins={HOLDS.id: pin("planned", profile="planned")}),
-        "steps/made.py::holds is no longer planned, but pinned as planned: run make pin.",
+        "steps/made.py::holds is no longer planned, but pinned as planned: run `clusterspec report pin`.",
     ),
     "another cause": (
         run(HOLDS, scenario("x", FAIL), pins=pins(HOLDS, x=pin("known-failure", "mtu"))),

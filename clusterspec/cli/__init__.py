@@ -1,0 +1,77 @@
+"""The command ``clusterspec``.
+
+Each subcommand is a module with ``add(commands)``, which declares it by ``parsing.command``. All of them are imported
+for ``--help``, so they import the rest of the project only inside the function that runs.
+"""
+
+from __future__ import annotations
+
+import argparse
+import importlib
+import os
+import sys
+from collections.abc import Sequence
+
+from clusterspec import paths
+from clusterspec.cli import answer, parsing
+
+COMMANDS = ("check", "init", "run", "explain", "report", "nightly", "decisions", "rebuild", "faults", "lab")
+"""The modules of the subcommands, in the order of ``--help``."""
+_SHELLS = ("bash", "fish", "zsh")
+
+
+def main(arguments: Sequence[str] | None = None) -> int:
+    """Run one command line; return its exit status, which is a ``Status``."""
+    made = parser()
+    if "_ARGCOMPLETE" in os.environ:
+        import argcomplete
+
+        argcomplete.autocomplete(made, always_complete_options=False)
+    try:
+        given = made.read(sys.argv[1:] if arguments is None else arguments)
+    except SystemExit as ended:
+        return int(ended.code or 0)
+    return answer.answered(given.handler, given)
+
+
+def parser() -> parsing.Parser:
+    """The parser of all subcommands."""
+    made = parsing.Parser(
+        prog="clusterspec",
+        description="The executable specification of a self-hosted Kubernetes platform.\n"
+        "Begin with `clusterspec check`: it needs only your kubeconfig, and changes nothing.",
+        epilog=answer.table(),
+    )
+    made.add_argument("--version", action=_Version, nargs=0, help="print the version")
+    made.add_argument(
+        "--completion",
+        action=_Completion,
+        choices=_SHELLS,
+        help='print the code for completion: eval "$(clusterspec --completion bash)"',
+    )
+    commands = parsing.commands(made)
+    for name in COMMANDS:
+        importlib.import_module(f"{__name__}.{name}").add(commands)
+    return made
+
+
+class _Version(argparse.Action):
+    """argparse's own action needs the version before it is asked for."""
+
+    def __call__(self, parser: argparse.ArgumentParser, *_: object, **__: object) -> None:
+        print(f"clusterspec {paths.version()}")
+        parser.exit()
+
+
+class _Completion(argparse.Action):
+    def __call__(
+        self,
+        parser: argparse.ArgumentParser,
+        namespace: argparse.Namespace,  # noqa: ARG002 - argparse's signature
+        values: object,
+        option_string: str | None = None,  # noqa: ARG002
+    ) -> None:
+        from argcomplete.shell_integration import shellcode
+
+        print(shellcode([parser.prog], shell=str(values)))
+        parser.exit()

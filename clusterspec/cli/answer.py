@@ -1,0 +1,157 @@
+"""How every command ends: its exit status, and its answer as text or as JSON."""
+
+from __future__ import annotations
+
+import argparse
+import contextlib
+import json
+import os
+import sys
+from collections.abc import Callable, Generator, Mapping
+from dataclasses import dataclass, field
+from enum import IntEnum
+
+from clusterspec import extras
+
+
+class Status(IntEnum):
+    """The exit status of every command."""
+
+    OK = 0
+    RED = 1
+    UNKNOWN = 2
+    REFUSED = 3
+    USAGE = 4
+    INTERRUPTED = 130
+
+
+MEANINGS = {
+    Status.OK: "green, or done",
+    Status.RED: "red: something does not hold",
+    Status.UNKNOWN: "unknown: the cluster could not be observed",
+    Status.REFUSED: "refused: consent is missing, it is another cluster, or another run is in progress",
+    Status.USAGE: "the command line or a file is wrong",
+    Status.INTERRUPTED: "interrupted",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Answer:
+    """What a command has found: ``text`` is printed, or with ``--output json`` ``data`` and ``exit_status``."""
+
+    text: str = ""
+    data: Mapping[str, object] = field(default_factory=dict[str, object])
+    status: int = Status.OK
+
+
+class Failure(Exception):
+    """A command cannot go on; the message names the cause and what to do."""
+
+    def __init__(self, message: str, status: Status = Status.USAGE) -> None:
+        super().__init__(message)
+        self.status = status
+
+
+Handler = Callable[[argparse.Namespace], "Answer | int"]
+
+
+def table() -> str:
+    """The exit statuses, for ``--help``."""
+    return "\n".join(["exit status:", *(f"  {status:<4d} {text}" for status, text in MEANINGS.items())])
+
+
+def answered(handler: Handler, given: argparse.Namespace) -> int:
+    """Run a command and print its answer or its error; return the exit status."""
+    return int(_answer(handler, given).status)
+
+
+def _answer(handler: Handler, given: argparse.Namespace) -> Answer:
+    as_json = getattr(given, "output", "") == "json"
+    answer = Answer(status=Status.INTERRUPTED)  # if the pipe breaks before there is one
+    try:
+        with _output_to_stderr() if as_json else contextlib.nullcontext():
+            answer = _tried(handler, given)
+        if as_json:
+            print(document(answer))
+        elif answer.text:
+            print(answer.text.removesuffix("\n"))
+        sys.stdout.flush()
+    except BrokenPipeError:
+        # The reader of our pipe, such as `head`, has ended. The interpreter must not fail when it flushes the rest.
+        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+    return answer
+
+
+def formerly(handler: Handler, given: argparse.Namespace) -> int:
+    """Like ``answered``, with the exit status of a former ``python -m`` entry: 1 after every error."""
+    answer = _answer(handler, given)
+    return 1 if "error" in answer.data and answer.status != Status.INTERRUPTED else int(answer.status)
+
+
+def document(answer: Answer) -> str:
+    """The answer as one JSON object."""
+    return json.dumps({**answer.data, "exit_status": int(answer.status)}, indent=1, default=str)
+
+
+def _tried(handler: Handler, given: argparse.Namespace) -> Answer:
+    try:
+        found = handler(given)
+    except BrokenPipeError:
+        raise
+    except KeyboardInterrupt:
+        return _failed("interrupted", getattr(given, "interrupted", ""), Status.INTERRUPTED)
+    except ImportError as error:
+        if not (missing := extras.explain(error)):
+            raise
+        return _failed("error", missing, Status.USAGE)
+    except Exception as error:
+        if (status := _status_of(error)) is None:
+            raise
+        return _failed("error", _message(error), status)
+    return found if isinstance(found, Answer) else Answer(status=found)
+
+
+def _failed(word: str, message: str, status: Status) -> Answer:
+    print(f"{word}: {message}" if message else word, file=sys.stderr)
+    return Answer(data={"error": message or word}, status=status)
+
+
+def _message(error: Exception) -> str:
+    if isinstance(error, OSError) and error.filename:
+        return f"{error.filename}: {error.strerror}"
+    return str(error)
+
+
+def _status_of(error: Exception) -> Status | None:
+    """The status for an error that a user can act on; None for a defect, whose traceback is wanted."""
+    if isinstance(error, Failure):
+        return error.status
+    from clusterspec.inventory.problem import Problem, Refusal
+    from clusterspec.probes.outcomes import CannotObserve
+
+    if isinstance(error, Refusal):
+        return Status.REFUSED
+    if isinstance(error, CannotObserve) or (
+        isinstance(error, Problem) and isinstance(error.__cause__, CannotObserve)
+    ):
+        return Status.UNKNOWN
+    # A wait that ran out, or a unit of a build that did not become ready, which has a log.
+    if isinstance(error, AssertionError) or (isinstance(error, Problem) and hasattr(error, "log")):
+        return Status.RED
+    return Status.USAGE if isinstance(error, Problem | OSError) else None
+
+
+@contextlib.contextmanager
+def _output_to_stderr() -> Generator[None]:
+    """Keep standard output for the JSON document: progress, also that of child processes, goes to standard error."""
+    sys.stdout.flush()
+    kept = os.dup(1)
+    os.dup2(2, 1)
+    try:
+        # A caller may have replaced sys.stdout by something without a descriptor.
+        with contextlib.redirect_stdout(sys.stdout if sys.stdout is sys.__stdout__ else sys.stderr):
+            yield
+    finally:
+        sys.stdout.flush()
+        os.dup2(kept, 1)
+        os.close(kept)

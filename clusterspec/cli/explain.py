@@ -1,0 +1,43 @@
+"""``clusterspec explain``: a scenario, why it matters and what it needs; or a fault, a cause, the shared steps."""
+
+from __future__ import annotations
+
+import argparse
+
+from clusterspec import suites
+from clusterspec.cli import parsing, run
+from clusterspec.cli.answer import Answer, Failure
+
+
+def add(commands: parsing.Commands) -> None:
+    """Declare the command."""
+    parser = parsing.command(
+        commands,
+        "explain",
+        "print a scenario, why it matters and what it needs",
+        _explain,
+        more="It also explains a fault or a known cause, and lists the scenarios of a chapter or feature.\n"
+        "Without an ID it lists all scenarios.",
+    )
+    what = parser.add_argument("id", nargs="?", metavar="ID", help="as a report shows it")
+    what.completer = lambda **_: suites.names()  # pyright: ignore[reportAttributeAccessIssue]
+    parsing.add(parser, "--inventory", help="also print what its baseline expects")
+    run.add_suite(parser)
+
+
+def _explain(given: argparse.Namespace) -> Answer:
+    from clusterspec.cli import explanations
+
+    file = parsing.inventory_file(given)
+    if file is not None and not file.is_file():
+        raise Failure(f"the inventory {file} does not exist")
+    scenarios = explanations.scenarios(suites.found(given.suite, file))
+    word = (given.id or "").removeprefix("@").removeprefix("id:").partition("[")[0]
+    if word in scenarios:
+        return explanations.scenario(scenarios[word], file)
+    if chosen := [each for each in scenarios.values() if not word or suites.selects(word, each.name)]:
+        return explanations.listed(chosen)
+    others = explanations.others()
+    if word in others:
+        return others[word]()
+    raise Failure(f"no scenario, fault or cause is called {word}{parsing.meant(word, [*scenarios, *others])}")

@@ -1,0 +1,166 @@
+"""The answers of ``clusterspec explain``."""
+
+from __future__ import annotations
+
+import textwrap
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+
+from pytest_bdd import exceptions
+from pytest_bdd.parser import FeatureParser, ScenarioTemplate
+
+from clusterspec import rbac
+from clusterspec.cli.answer import Answer, Failure
+from clusterspec.diagnosis import causes
+from clusterspec.diagnosis.incident import Incident
+from clusterspec.diagnosis.scenario import Name
+from clusterspec.faults import fault
+from clusterspec.suites import Suite
+
+_PROFILES = ("smoke", "readonly", "conformance", "disruptive", "bootstrap", "decision", "planned")
+_WIDTH, _LABEL = 110, 14
+
+
+@dataclass(frozen=True, slots=True)
+class Written:
+    """A scenario as its feature has it."""
+
+    name: Name
+    template: ScenarioTemplate
+    file: Path
+
+    @property
+    def tags(self) -> list[str]:
+        """Its own tags, and those of its feature, rule and tables."""
+        found = self.template
+        holders = (found, found.feature, found.rule, *found.examples)
+        return sorted({tag for each in holders if each is not None for tag in each.tags})
+
+    def tagged(self, prefix: str) -> list[str]:
+        """The arguments of its tags ``@PREFIX:…``."""
+        return [tag.partition(":")[2] for tag in self.tags if tag.startswith(f"{prefix}:")]
+
+
+def scenarios(suites: Iterable[Suite]) -> dict[str, Written]:
+    """All scenarios by id. Raises ``Failure`` for a file that is not Gherkin."""
+    found: dict[str, Written] = {}
+    for suite in suites:
+        for file in sorted(suite.features.rglob("*.feature")):
+            try:
+                feature = FeatureParser(str(file.parent), file.name).parse()
+            except (exceptions.GherkinParseError, KeyError, UnicodeDecodeError) as error:
+                raise Failure(f"{file} cannot be read as Gherkin: {str(error).splitlines()[0]}") from None
+            place = file.relative_to(suite.features).with_suffix("").as_posix()
+            for each in feature.scenarios.values():
+                for tag in filter(lambda tag: tag.startswith("id:"), each.tags):
+                    found[tag[3:]] = Written(Name(place, tag[3:]), each, file)
+    return found
+
+
+def listed(chosen: Sequence[Written]) -> Answer:
+    """A line for each scenario, under its feature."""
+    lines: list[str] = []
+    for number, each in enumerate(chosen):
+        if not number or chosen[number - 1].file != each.file:
+            lines.append(f"{each.name.feature}: {each.template.feature.name}")
+        lines.append(f"  {each.name.id:<40} {each.template.name}")
+    data = [
+        {"id": each.name.id, "feature": each.name.feature, "title": each.template.name} for each in chosen
+    ]
+    return Answer("\n".join(lines), {"scenarios": data})
+
+
+def scenario(written: Written, inventory: Path | None) -> Answer:
+    """A scenario, why it matters, what it needs, and what proves it."""
+    found, name = written.template, written.name
+    whys = (found.description, found.rule.description if found.rule else "", found.feature.description)
+    why = [" ".join(each.split()) for each in whys if each and each.strip()]
+    proofs = [each for each in fault.discover().values() if _turns(each, name)]
+    facts: dict[str, Sequence[str]] = {
+        "Profiles": [each for each in _PROFILES if each in written.tags],
+        "Needs": written.tagged("needs"),
+        "Capabilities": written.tagged("requires"),
+        "Touches": written.tagged("touches"),
+        "Rights": sorted({one for each in rbac.committed().values() for one in each.get(name.id, ())}),
+        "Faults": [each.slug for each in proofs],
+        "Known causes": sorted({each.cause for each in proofs}),
+        "Baseline": list(_pinned(inventory, name.id)),
+    }
+    steps = list(_gherkin(found))
+    parts = [
+        f"{name.id}: {found.name}\n{written.file}:{found.line_number}",
+        "\n".join(f"  {line}" for line in steps),
+        "\n".join([f"Why it matters: {found.feature.name}", *(_wrapped("  ", each) for each in why)]),
+        "\n".join(_pairs({label: ", ".join(values) for label, values in facts.items()})),
+    ]
+    data = {
+        "id": name.id,
+        "title": found.name,
+        "file": written.file,
+        "line": found.line_number,
+        "steps": steps,
+    }
+    keyed = {label.lower().replace(" ", "_"): values for label, values in facts.items()}
+    return Answer("\n\n".join(parts), {**data, "feature": found.feature.name, "why": why, **keyed})
+
+
+def _turns(one: fault.Fault, name: Name) -> bool:
+    """Whether a fault must turn the scenario red, or one of its rows."""
+    return any(name.matches(pattern.partition("[")[0]) for pattern in one.turns_red)
+
+
+def _gherkin(found: ScenarioTemplate) -> Iterator[str]:
+    for step in found.steps:
+        yield f"{step.keyword.strip()} {step.name}"
+        yield from _table(step.datatable.raw() if step.datatable else ())
+    for table in found.examples:
+        yield " ".join(["Examples:", *(f"@{tag}" for tag in sorted(table.tags))])
+        yield from _table([table.example_params, *table.examples])
+
+
+def _table(rows: Sequence[Sequence[object]]) -> Iterator[str]:
+    widths = [max(len(str(cell)) for cell in column) for column in zip(*rows, strict=True)]
+    for row in rows:
+        yield f"  | {' | '.join(str(cell).ljust(width) for cell, width in zip(row, widths, strict=True))} |"
+
+
+def _pinned(inventory: Path | None, wanted: str) -> Iterator[str]:
+    """The lines of the inventory's baseline about a scenario."""
+    file = inventory.with_suffix(".pins") if inventory else None
+    for line in (
+        file.read_text(encoding="utf-8-sig", errors="replace").splitlines() if file and file.is_file() else ()
+    ):
+        if line.startswith((f"{wanted}:", f"{wanted}[")):
+            yield line.removeprefix(wanted).removeprefix(": ").strip()
+
+
+def others() -> dict[str, Callable[[], Answer]]:
+    """What explains each fault and known cause, by its name."""
+    return {
+        **{slug: partial(_cause, each) for slug, each in causes.discover().items()},
+        **{slug: partial(_fault, each) for slug, each in fault.discover().items()},
+    }
+
+
+def _fault(one: fault.Fault) -> Answer:
+    said = {"Effect": one.says, "Cause": one.cause, "Must fail": ", ".join(one.turns_red)}
+    data = {"fault": one.slug, "effect": one.says, "cause": one.cause, "must_fail": one.turns_red}
+    return Answer("\n".join([f"{one.slug}: a fault", *_pairs(said)]), data)
+
+
+def _cause(one: Incident) -> Answer:
+    said = {"Symptom": one.symptom, "Cause": one.cause, "Cure": one.cure, "Reproduce": one.reproduce}
+    data = {"slug": one.slug, **{label.lower(): text for label, text in said.items()}}
+    return Answer("\n".join([f"{one.slug}: a known cause", *_pairs(said)]), data)
+
+
+def _pairs(said: Mapping[str, str]) -> Iterator[str]:
+    return (_wrapped(f"{label}:".ljust(_LABEL), text) for label, text in said.items() if text)
+
+
+def _wrapped(start: str, text: str) -> str:
+    return textwrap.fill(
+        text, _WIDTH, initial_indent=start, subsequent_indent=" " * len(start), break_on_hyphens=False
+    )

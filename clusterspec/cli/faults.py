@@ -1,0 +1,71 @@
+"""``clusterspec faults``: what breaks a platform on purpose, to prove that the scenarios notice."""
+
+from __future__ import annotations
+
+import argparse
+import sys
+
+from clusterspec import paths, suites
+from clusterspec.cli import parsing
+from clusterspec.cli.answer import Answer, Failure, Status
+
+
+def add(commands: parsing.Commands) -> None:
+    """Declare the command."""
+    parser, below = parsing.group(
+        commands, "faults", "list the faults, or revert those that a killed run left"
+    )
+    parser.epilog = "To inject one: clusterspec lab run --fault NAME"
+    parsing.command(below, "list", "list the faults, and the scenarios that fail with each", listed)
+    reverting = parsing.command(
+        below,
+        "revert",
+        "revert the faults that a killed run left",
+        revert,
+        *("--kubeconfig", "--context"),
+        aliases=["mend"],
+    )
+    parsing.add(reverting, "--inventory", help=f"the cluster ({suites.INVENTORY}, or else the lab)")
+
+
+def listed(_given: argparse.Namespace) -> Answer:
+    """All faults."""
+    from clusterspec.faults.fault import discover
+
+    faults = discover().values()
+    lines = [
+        line
+        for one in faults
+        for line in (f"{one.slug}: {one.says}", *(f"    {each}" for each in one.turns_red))
+    ]
+    data = [
+        {"name": one.slug, "effect": one.says, "cause": one.cause, "must_fail": one.turns_red}
+        for one in faults
+    ]
+    return Answer("\n".join(lines), {"faults": data})
+
+
+def revert(given: argparse.Namespace) -> Answer:
+    """Revert what the journal of the cluster has."""
+    from clusterspec.cli import cluster
+    from clusterspec.faults.injection import CannotInject, journal_of, mend_leftovers
+    from clusterspec.provisioning.provider import Options, provider_for
+
+    inventory = cluster.described(given, parsing.inventory_file(given) or paths.LAB_INVENTORY)
+    target = provider_for(inventory, Options()).attach()
+    try:
+        reverted = mend_leftovers(target, journal_of(target), progress=_tell)
+    except CannotInject as problem:
+        raise Failure(str(problem), Status.RED) from problem
+    word = getattr(given, "done", "reverted")
+    return Answer(
+        f"{word}: {', '.join(reverted)}" if reverted else "no fault was left", {"reverted": reverted}
+    )
+
+
+def _tell(expected: str, observed: object, elapsed: float, within: float) -> None:
+    from clusterspec.probes.describe import describe
+
+    print(
+        f"  … {elapsed:.0f} s of {within:.0f} s: {expected}; now: {describe(observed, 120)}", file=sys.stderr
+    )

@@ -1,0 +1,151 @@
+"""``clusterspec init``: an inventory from the running cluster, and a place for your own scenarios."""
+
+from __future__ import annotations
+
+import argparse
+import shlex
+import sys
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from clusterspec import paths, suites
+from clusterspec.cli import parsing
+from clusterspec.cli.answer import Answer, Failure, Status
+
+if TYPE_CHECKING:
+    from clusterspec.discovery.draft import Draft
+
+TEMPLATES = paths.PACKAGE / "cli" / "templates"
+FILES = {
+    "conftest.py": "conftest.py.txt",
+    "features/example.feature": "example.feature.txt",
+    "steps/example.py": "example.py.txt",
+    ".gitignore": "gitignore.txt",
+}
+"""What a suite begins with, and the template of each file."""
+
+
+def add(commands: parsing.Commands) -> None:
+    """Declare the command."""
+    parser = parsing.command(
+        commands,
+        "init",
+        "write an inventory from the running cluster, and a place for your own scenarios",
+        _init,
+        *("--kubeconfig", "--context"),
+        more="It changes nothing in the cluster, reads no value of a Secret, and overwrites no file.",
+    )
+    parser.add_argument(
+        "folder", nargs="?", type=parsing.path, default=Path(), metavar="FOLDER", help="where to write (.)"
+    )
+    parsing.add(parser, "--inventory", help=f"the inventory to write (FOLDER/{suites.INVENTORY})")
+    parser.add_argument("--print", action="store_true", help="only print the inventory")
+    add_sources(parser)
+
+
+def add_sources(parser: argparse.ArgumentParser) -> None:
+    """Declare the options by which more is found."""
+    parser.add_argument(
+        "--repository", type=parsing.path, metavar="FOLDER", help="the checkout of its manifests"
+    )
+    parser.add_argument(
+        "--talosconfig", type=parsing.path, metavar="FILE", help="for what only Talos nodes know"
+    )
+    parser.add_argument("--ssh", default="", metavar="USER@HOST", help="the VPS in front of the cluster")
+
+
+def drafted(given: argparse.Namespace, file: Path) -> Draft:
+    """Draft the inventory that is to be this file. Raises ``Problem`` and ``CannotObserve``."""
+    from clusterspec.discovery.draft import Sources, draft
+    from clusterspec.inventory import VantageSpec
+    from clusterspec.inventory.problem import Problem
+    from clusterspec.probes.vantage import LocalVantage
+    from clusterspec.provisioning import kubeconfig, vantages
+
+    repository, talosconfig, ssh = (
+        getattr(given, name, None) for name in ("repository", "talosconfig", "ssh")
+    )
+    if repository and not repository.is_dir():
+        raise Problem(f"{repository} is not a folder", "name the checkout by --repository")
+    if talosconfig and not talosconfig.is_file():
+        raise Problem(f"the talosconfig {talosconfig} does not exist", "name it by --talosconfig")
+    user, _, host = (ssh or "").rpartition("@")
+    vps = vantages.opened("vps", VantageSpec(kind="ssh", host=host, user=user or None)) if host else None
+    sources = Sources(
+        kubeconfig=kubeconfig.find(given.kubeconfig, given.context).path,
+        workstation=LocalVantage(vantages.SPOKEN["workstation"]),
+        path=file,
+        repository=repository,
+        talosconfig=talosconfig,
+        ssh=ssh or "",
+        vps=vps,
+    )
+    return draft(sources)
+
+
+def remarks(made: Draft) -> list[str]:
+    """What remains to do in a draft."""
+    return [
+        f"{made.found} keys found, of which {made.guessed} are guesses: look for “check this”",
+        *(f"did not answer: {note}" for note in made.notes),
+        *(f"missing: {each}" for each in made.missing),
+    ]
+
+
+def _init(given: argparse.Namespace) -> Answer:
+    folder: Path = given.folder
+    file: Path = given.inventory or folder / suites.INVENTORY
+    if given.print:
+        made = drafted(given, file)
+        print("\n".join(remarks(made)), file=sys.stderr)
+        return Answer(made.text, {"inventory": made.text, "missing": made.missing}, _status(made))
+    contents = _suite(folder)
+    made = None if _exists(file) else drafted(given, file)
+    contents = {file: made.text if made else "", **contents}
+    written = [place for place, text in contents.items() if _create(place, text)]
+    kept = [place for place in contents if place not in written]
+    lines = [f"{'wrote' if place in written else 'kept '}  {place}" for place in contents]
+    lines += remarks(made) if made else []
+    named = [] if file == Path(suites.INVENTORY) else [f"--inventory={file}"]
+    named += [] if suites.beside(file) == folder.absolute() else [f"--suite={folder}"]
+    if not suites.is_own(folder):
+        lines.append(f'to do: add pytest_plugins = ["{suites.PLUGIN}"] to {folder / "conftest.py"}')
+    lines.append(f"next: {shlex.join(['clusterspec', 'run', *named, '--profile', 'readonly'])}")
+    data = {"written": written, "kept": kept, "missing": made.missing if made else ()}
+    return Answer("\n".join(lines), data, _status(made))
+
+
+def _status(made: Draft | None) -> Status:
+    return Status.RED if made and made.missing else Status.OK
+
+
+def _suite(folder: Path) -> dict[Path, str]:
+    """The files of a suite in this folder. Raises ``Failure`` before anything is written."""
+    if suites.is_checkout(folder):
+        raise Failure(
+            "this is the checkout of clusterspec itself\n  to do: name a folder: clusterspec init FOLDER"
+        )
+    for place in (folder, folder / suites.FEATURES, folder / suites.STEPS):
+        if _exists(place) and not place.is_dir():
+            raise Failure(f"{place} is not a folder")
+    # An example that was deleted does not come back.
+    begun = any((folder / suites.FEATURES).rglob("*.feature"))
+    return {
+        folder / name: (TEMPLATES / template).read_text(encoding="utf-8")
+        for name, template in FILES.items()
+        if not (begun and "example" in name and not (folder / name).exists())
+    }
+
+
+def _exists(place: Path) -> bool:
+    return place.exists() or place.is_symlink()
+
+
+def _create(place: Path, text: str) -> bool:
+    """Write a file unless it exists; return whether it was written."""
+    if _exists(place):
+        return False
+    place.parent.mkdir(parents=True, exist_ok=True)
+    with place.open("x", encoding="utf-8") as file:
+        file.write(text)
+    return True

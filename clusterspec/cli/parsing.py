@@ -1,0 +1,176 @@
+"""The grammar that all subcommands share: one spelling for each option, and errors that suggest what was meant."""
+
+from __future__ import annotations
+
+import argparse
+import difflib
+import sys
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from itertools import pairwise
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, NoReturn, TypeAlias
+
+from clusterspec.cli.answer import Answer, Handler, Status, document
+from clusterspec.suites import INVENTORY
+
+if TYPE_CHECKING:
+    Commands: TypeAlias = argparse._SubParsersAction["Parser"]  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001
+else:
+    Commands = Any
+
+
+def path(text: str) -> Path:
+    """A path of the command line. The shell does not expand ``~`` in ``--option=~/file``."""
+    if not text:
+        raise argparse.ArgumentTypeError("the path is empty")
+    try:
+        return Path(text).expanduser()
+    except RuntimeError:
+        raise argparse.ArgumentTypeError(f"there is no home folder for {text.partition('/')[0]}") from None
+
+
+SHARED: Mapping[str, Mapping[str, Any]] = {
+    "--inventory": {"type": path, "metavar": "FILE", "help": f"the description of the cluster ({INVENTORY})"},
+    "--kubeconfig": {"type": path, "metavar": "FILE", "help": "as for kubectl ($KUBECONFIG, ~/.kube/config)"},
+    "--context": {"metavar": "NAME", "help": "the context of the kubeconfig (its current one)"},
+    "--run-dir": {"type": path, "metavar": "FOLDER", "help": "the folder of saved runs (reports/out)"},
+    "--confirm-target": {"metavar": "NAME", "help": "the name of the cluster, as consent to disrupt it"},
+    "--output": {"choices": ("text", "json"), "default": "text", "help": "json: print one JSON object"},
+}
+"""The options that mean the same in every command. All but ``--output`` are None if they are not given."""
+
+
+class Parser(argparse.ArgumentParser):
+    """A parser whose errors are one line with a suggestion, and end with ``Status.USAGE``.
+
+    Attributes:
+        subcommands: the parsers below this one, by name and alias.
+        implied: for the remaining words, the subcommand that is meant if they name none.
+        passes: whether words after ``--`` are kept, as ``passed``, for another program.
+
+    """
+
+    def __init__(self, **settings: Any) -> None:
+        # An abbreviation would be a second spelling, which the next option takes away.
+        super().__init__(
+            **{"allow_abbrev": False, "formatter_class": argparse.RawDescriptionHelpFormatter, **settings}
+        )
+        self.subcommands: Mapping[str, Parser] = {}
+        self.implied: Callable[[Sequence[str]], str | None] = lambda _: None
+        self.passes = False
+        self._as_json = False
+
+    def read(self, arguments: Sequence[str]) -> argparse.Namespace:
+        """Parse a command line, in which shared options may also stand before the subcommand. Raises SystemExit."""
+        words = list(arguments)
+        self._as_json = "--output=json" in words or ("--output", "json") in pairwise(words)
+        if not self.subcommands:
+            return self._read_own(words)
+        ahead: list[str] = []
+        while words and (option := words[0].partition("=")[0]) in SHARED:
+            length = 2 if option == words[0] else 1
+            ahead, words = [*ahead, *words[:length]], words[length:]
+        if words and words[0] in self.subcommands:
+            chosen, words = self.subcommands[words[0]], words[1:]
+        elif implied := self.implied(words):
+            chosen = self.subcommands[implied]
+        else:
+            self._refuse(words)
+        return chosen.read([*ahead, *words])
+
+    def _refuse(self, words: Sequence[str]) -> NoReturn:
+        if not words:
+            self.print_help(sys.stderr)
+            self.exit(Status.USAGE)
+        if words[0].startswith("-"):
+            if words[0].partition("=")[0] in self._option_string_actions:
+                self.parse_args(words)  # prints the help, or the like, and exits
+            self._unknown(words[0])
+        self.error(f"there is no command {words[0]}{meant(words[0], self.subcommands)}")
+
+    def _read_own(self, words: list[str]) -> argparse.Namespace:
+        cut = words.index("--") if self.passes and "--" in words else len(words)
+        takes_all = any(each.nargs == argparse.REMAINDER for each in self._actions)
+        parse = self.parse_known_args if takes_all else self.parse_known_intermixed_args
+        given, rest = parse(words[:cut])
+        if rest:
+            self._unknown(rest[0])
+        given.passed = words[cut + 1 :]
+        return given
+
+    def _unknown(self, word: str) -> NoReturn:
+        if not word.startswith("-"):
+            self.error(f"{word} is one argument too many")
+        name = word.partition("=")[0]
+        shown = [text for text, each in self._option_string_actions.items() if each.help != argparse.SUPPRESS]
+        other = "; options of pytest follow after --" if self.passes else ""
+        self.error(f"there is no option {name}{meant(name, shown) or other}")
+
+    def _check_value(self, action: argparse.Action, value: Any) -> None:
+        if action.choices is not None and value not in action.choices:
+            allowed = [str(each) for each in action.choices]
+            raise argparse.ArgumentError(
+                action, f"{value} is not one of {', '.join(allowed)}{meant(str(value), allowed)}"
+            )
+
+    def error(self, message: str) -> NoReturn:
+        """Print the error without the usage, which would hide it."""
+        if self._as_json:
+            print(document(Answer(data={"error": message}, status=Status.USAGE)))
+        self.exit(Status.USAGE, f"error: {message}\n  see: {self.prog} --help\n")
+
+
+def meant(word: str, known: Iterable[str]) -> str:
+    """The end of a message about an unknown word: "; did you mean …?", or "" if nothing is similar."""
+    names = list(known)
+    near = difflib.get_close_matches(word, names, n=3, cutoff=0.7)
+    near = near or [each for each in names if word.strip("-") and word.strip("-") in each][:3]
+    return f"; did you mean {' or '.join(near)}?" if near else ""
+
+
+def commands(parser: Parser) -> Commands:
+    """Let a parser have subcommands."""
+    made = parser.add_subparsers(title="commands", metavar="COMMAND", parser_class=Parser, prog=parser.prog)
+    parser.subcommands = made.choices
+    return made
+
+
+def group(below: Commands, name: str, about: str) -> tuple[Parser, Commands]:
+    """Declare a command that consists of subcommands."""
+    parser = below.add_parser(name, help=about, description=_sentence(about))
+    return parser, commands(parser)
+
+
+def command(
+    below: Commands,
+    name: str,
+    about: str,
+    handler: Handler,
+    *shared: str,
+    more: str = "",
+    aliases: Sequence[str] = (),
+) -> Parser:
+    """Declare a command, with ``--output`` and these other options of ``SHARED``; return its parser.
+
+    about: one line without a capital and a full stop. more: the rest of its ``--help``.
+    """
+    description = "\n\n".join(filter(None, (_sentence(about), more)))
+    parser = below.add_parser(name, help=about, description=description, aliases=aliases)
+    parser.set_defaults(handler=handler)
+    for option in (*shared, "--output"):
+        add(parser, option)
+    return parser
+
+
+def add(parser: argparse.ArgumentParser, option: str, **changed: Any) -> None:
+    """Add an option of ``SHARED``, with another help or default."""
+    parser.add_argument(option, **{**SHARED[option], **changed})
+
+
+def inventory_file(given: argparse.Namespace) -> Path | None:
+    """The inventory of the command line, or that in the working folder; None if there is neither."""
+    return given.inventory or (Path(INVENTORY) if Path(INVENTORY).is_file() else None)
+
+
+def _sentence(about: str) -> str:
+    return f"{about[0].upper()}{about[1:]}."

@@ -1,0 +1,39 @@
+"""``clusterspec run --preflight``: try all that a run needs, and say what is missing."""
+
+from __future__ import annotations
+
+import argparse
+import time
+
+from clusterspec.cli import cluster
+from clusterspec.cli.answer import Answer, Status
+from clusterspec.preflight import checks, table
+from clusterspec.preflight.specification import Collecting
+from clusterspec.provisioning.provider import Options, provider_for
+from clusterspec.runner.options import find_own_tools
+
+
+def tried(given: argparse.Namespace) -> Answer:
+    """Try the API, the vantage points, programs, credentials and permissions of ``given.inventory``."""
+    inventory = cluster.described(given, given.inventory)
+    if inventory.cluster.provider == "lab":
+        provider_for(inventory, Options()).check()
+        return Answer("the lab can be built here; a run builds all that it needs", {"missing": []})
+    find_own_tools()
+    began = time.monotonic()
+    suite = getattr(given, "suite", None)
+    collecting = Collecting(inventory, given.inventory, *([f"--suite={suite.absolute()}"] if suite else []))
+    results = checks.run(inventory)
+    specification = collecting.result()
+    results = table.needed(results, specification)
+    works = [one.check.name for one in results if not one.wrong]
+    missing = [
+        {"what": one.check.name, "why": one.wrong, "to_do": one.change} for one in results if one.wrong
+    ]
+    every = len(specification.scenarios)
+    text = (
+        f"{table.shown(table.rows(results, specification), works)}\n\n{len(missing)} missing; the inventory supports "
+        f"{every - len(specification.unsupported)} of {every} scenarios; {time.monotonic() - began:.1f} s"
+    )
+    data = {"works": works, "missing": missing, "unsupported": dict(specification.unsupported)}
+    return Answer(text, data, Status.RED if missing else Status.OK)

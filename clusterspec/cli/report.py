@@ -1,0 +1,259 @@
+"""``clusterspec report``: saved runs, their history, and what is derived from them."""
+
+from __future__ import annotations
+
+import argparse
+import contextlib
+import re
+import sys
+from collections.abc import Generator, Sequence
+from dataclasses import replace
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from clusterspec import paths, suites
+from clusterspec.cli import parsing, run
+from clusterspec.cli.answer import Answer, Failure, Status
+
+if TYPE_CHECKING:
+    from clusterspec.reports.model import Run
+
+ROLES = ("readonly", "conformance", "disruptive")
+"""The profiles that have roles of their own."""
+_RUN_ID = re.compile(r"\d{8}T\d{6}Z-[0-9a-f]+")
+
+
+def add(commands: parsing.Commands) -> None:
+    """Declare the command."""
+    parser, below = parsing.group(commands, "report", "judge a saved run again, compare runs, pin a baseline")
+    parser.implied = _implied
+    parser.epilog = "Without a command: judge. `clusterspec report RUN` judges that run."
+    judging = parsing.command(
+        below,
+        "judge",
+        "judge a run again, by today's rules and causes, and write its report",
+        judge,
+        "--run-dir",
+    )
+    judging.add_argument(
+        "run", nargs="?", type=parsing.path, metavar="RUN", help="its id or folder (the newest)"
+    )
+    add_judging(judging)
+
+    comparing = parsing.command(below, "compare", "show what changed between two runs", _compare, "--run-dir")
+    comparing.add_argument("then", nargs="?", metavar="A", help="id or date of a run (the last green one)")
+    comparing.add_argument("now", nargs="?", metavar="B", help="id or date of a later run (the newest)")
+    asking = parsing.command(below, "why", "show since when a scenario is red, and why", _why, "--run-dir")
+    asking.add_argument("scenario", metavar="SCENARIO", help="its id, or words of its name")
+    for each in (comparing, asking):
+        each.add_argument("--cluster", metavar="NAME", help="the cluster (the one that was tested last)")
+    parsing.command(below, "fleet", "write a page with one row for each cluster", _fleet, "--run-dir")
+    parsing.command(
+        below, "import", "take runs that were recorded elsewhere into the history", _import, "--run-dir"
+    ).add_argument(
+        "places", nargs="+", type=parsing.path, metavar="FOLDER", help="a run, or a folder with runs"
+    )
+    _add_pin(below)
+    _add_rights(below)
+
+
+def add_judging(parser: argparse.ArgumentParser) -> None:
+    """Declare the options of ``judge``."""
+    parser.add_argument("--forget-pins", action="store_true", help="do not compare with the pinned scenarios")
+    parser.add_argument("--forget-expected", dest="forget_pins", action="store_true", help=argparse.SUPPRESS)
+    parser.add_argument(
+        "--require-finished",
+        action="store_true",
+        help="write nothing; fail unless the run ended with a green verdict, which a killed one cannot report",
+    )
+
+
+def _add_pin(below: parsing.Commands) -> None:
+    parser = parsing.command(
+        below,
+        "pin",
+        "write the baseline beside the inventory: the expected verdict of every scenario",
+        _pin,
+        *("--inventory", "--run-dir"),
+        more="From then on, a scenario that is missing or newly unsupported makes a run red.",
+    )
+    run.add_suite(parser)
+    parser.add_argument("--from-run", action="store_true", help="add what the newest run found unsupported")
+
+
+def _add_rights(below: parsing.Commands) -> None:
+    parser = parsing.command(
+        below, "rights", "print a service account with the least roles for a profile", rights, "--run-dir"
+    )
+    parsing.add(parser, "--inventory", help=f"permit the Secrets of this inventory ({suites.INVENTORY})")
+    parser.add_argument("--profile", choices=ROLES, default=ROLES[0], help=f"the scenarios ({ROLES[0]})")
+    parser.add_argument("run", nargs="?", type=parsing.path, metavar="RUN", help="by this run, as --from-run")
+    parser.add_argument(
+        "--from-run", action="store_true", help="by what the newest run needed, your own scenarios included"
+    )
+    parser.add_argument("--save", action="store_true", help="in a checkout: update deploy/rbac from the run")
+
+
+def _implied(words: Sequence[str]) -> str | None:
+    """``judge``, unless the words ask for help or begin with what can only be a misspelt command."""
+    first = words[0] if words else "."
+    named = first.startswith(("-", "~")) or "/" in first or _RUN_ID.fullmatch(first) or Path(first).exists()
+    return "judge" if named and first not in {"-h", "--help"} else None
+
+
+def _out(given: argparse.Namespace) -> Path:
+    return getattr(given, "run_dir", None) or paths.runs(Path.cwd())
+
+
+def _saved(given: argparse.Namespace) -> tuple[Path, Run]:
+    """The run that the command line names, or the newest."""
+    from clusterspec.reports import store
+
+    place: Path = given.run or _out(given)
+    if _RUN_ID.fullmatch(str(place)) and not place.exists():
+        place = _out(given) / "runs" / place
+    if given.run is None and not store.saved(place):
+        raise Failure(
+            f"no run is saved in {place}\n  to do: name the folder of runs by --run-dir, or begin a run"
+        )
+    with _asking():
+        folder = store.find(place)
+        return folder, store.load(folder)
+
+
+@contextlib.contextmanager
+def _asking() -> Generator[None]:
+    from clusterspec.reports import commands, store
+
+    try:
+        yield
+    except (commands.NoAnswer, store.UnreadableRun) as problem:
+        raise Failure(str(problem)) from problem
+
+
+def judge(given: argparse.Namespace) -> Answer:
+    """Judge a saved run again, and write its documents."""
+    from clusterspec.cli.verdict import status_of
+    from clusterspec.redaction.redactor import Redactor
+    from clusterspec.reports import publish, results, roots
+    from clusterspec.runner.causes import with_causes
+
+    folder, saved = _saved(given)
+    # A run that was moved elsewhere is its own folder of runs.
+    out = folder.parent.parent if folder.parent.name == "runs" else folder
+    if given.forget_pins:
+        saved = replace(saved, pins={})
+    if given.require_finished:
+        return _finished(out, saved)
+    saved = with_causes(saved, folder)
+    problems, judged = publish.publish(out, folder, saved, Redactor())
+    for problem in problems:
+        print(problem, file=sys.stderr)
+    found = roots.roots(saved, judged)
+    reasons = (*roots.own_reasons(judged, found), *judged.why_red[len(judged.run_reasons) :])
+    lines = [
+        f"{saved.cluster}, {saved.id}: {judged.sentence}",
+        *(f"  red: {reason}" for reason in reasons),
+        *(
+            f"  {len(one.results):>4}  {'' if one.incident else 'no known cause: '}{one.title}"
+            for one in found
+        ),
+        *(f"  note: {note}" for note in judged.attention),
+        str(folder / publish.PAGE),
+    ]
+    data = {**results.results(saved, judged), "report": folder / publish.PAGE}
+    return Answer("\n".join(lines), data, Status.RED if problems else status_of(data))
+
+
+def _finished(out: Path, saved: Run) -> Answer:
+    from clusterspec.cli.verdict import status_of
+    from clusterspec.reports import judge, results, store
+
+    if killed := store.unrecorded(out):
+        raise Failure(f"The run {killed} was killed before it began its record.", Status.UNKNOWN)
+    judged = judge.judge(saved)
+    for reason in judged.why_red:
+        print(f"{saved.cluster}, {saved.id}: {reason}", file=sys.stderr)
+    data = results.results(saved, judged)
+    return Answer(data=data, status=status_of(data))
+
+
+def _compare(given: argparse.Namespace) -> Answer:
+    from clusterspec.reports import commands, terminal
+    from clusterspec.runner.causes import known_causes
+
+    with _asking():
+        then, now = commands.two_runs(_out(given), given.cluster, given.then, given.now)
+    text = terminal.compared(then, now, {each.slug: each for each in known_causes()})
+    return Answer(text, commands.differences(then, now))
+
+
+def _why(given: argparse.Namespace) -> Answer:
+    from clusterspec.reports import commands, terminal
+    from clusterspec.runner.causes import known_causes
+
+    with _asking():
+        name, runs, results = commands.story(_out(given), given.cluster, given.scenario)
+    history = [
+        {
+            "run_id": one.id,
+            "start": one.started,
+            "verdict": one.verdicts[name].value,
+            "cause": one.causes.get(name),
+        }
+        for one in runs
+        if name in one.verdicts
+    ]
+    shown = next((each for each in results["scenarios"] if each["id"] == name), None)
+    text = terminal.explained(name, runs, results, {each.slug: each for each in known_causes()})
+    return Answer(text, {"id": name, "history": history, "run_id": results["run_id"], "scenario": shown})
+
+
+def _fleet(given: argparse.Namespace) -> Answer:
+    from clusterspec.reports import commands
+    from clusterspec.runner.causes import known_causes
+
+    with _asking():
+        page = commands.write_fleet(_out(given), {each.slug: each for each in known_causes()})
+    return Answer(str(page), {"report": page})
+
+
+def _import(given: argparse.Namespace) -> Answer:
+    from clusterspec.reports import commands
+
+    with _asking():
+        text, new, known = commands.imported(_out(given), given.places)
+    return Answer(text, {"imported": new, "known": known})
+
+
+def _pin(given: argparse.Namespace) -> Answer:
+    if parsing.inventory_file(given) is None and suites.is_checkout(Path()):
+        given.inventory = Path("inventories/lab.toml")
+    run.locate(given)
+    from clusterspec.cli import session
+
+    ended = session.run(["-qq", "--pin-from-run" if given.from_run else "--pin", *session.options_of(given)])
+    return Answer(data=ended.pinned, status=ended.status)
+
+
+def rights(given: argparse.Namespace) -> Answer:
+    """The least roles: by the rights that were recorded in the lab, or by those of a saved run."""
+    import yaml
+
+    from clusterspec import rbac
+    from clusterspec.inventory import load
+    from clusterspec.inventory.write import flattened
+
+    if given.save and paths.CHECKOUT is None:
+        raise Failure("--save updates deploy/rbac of a checkout, and this package is installed")
+    if given.run or given.from_run or given.save:
+        _, saved = _saved(given)
+        if given.save:
+            rbac.save(saved)
+            return Answer(str(rbac.FOLDER), {"folder": rbac.FOLDER})
+        recorded, settings = rbac.of_run(saved), saved.settings
+    else:
+        file = parsing.inventory_file(given)
+        recorded, settings = rbac.committed(), flattened(load(file)) if file else {}
+    text = rbac.manifest(rbac.of_profile(recorded, given.profile), rbac.secrets(settings))
+    return Answer(text, {"profile": given.profile, "items": list(yaml.safe_load_all(text))})

@@ -1,0 +1,141 @@
+"""``clusterspec run``: the specification and your own scenarios, against the cluster of an inventory."""
+
+from __future__ import annotations
+
+import argparse
+import re
+from pathlib import Path
+
+from clusterspec import suites
+from clusterspec.cli import parsing
+from clusterspec.cli.answer import Answer, Failure
+
+PROFILES = ("smoke", "readonly", "conformance", "disruptive", "bootstrap", "decision", "all")
+_AROUND_A_FEATURE = r"^(.*/)?(features|steps)/|\.(feature|py)(::.*)?$"
+_MORE = """\
+examples:
+  clusterspec run --profile smoke
+  clusterspec run dns certificates/issuance         a chapter, and a feature
+  clusterspec run features/wiki.feature -- -x -v    a feature of yours, with options of pytest"""
+
+
+def add(commands: parsing.Commands) -> None:
+    """Declare the command."""
+    parser = parsing.command(
+        commands,
+        "run",
+        "run the specification and your own scenarios against the cluster of an inventory",
+        _run,
+        *("--inventory", "--kubeconfig", "--context", "--run-dir", "--confirm-target"),
+        more=_MORE,
+    )
+    add_selection(parser, "conformance")
+    add_suite(parser)
+    parser.add_argument(
+        "--repository", type=parsing.path, metavar="FOLDER", help="the checkout for decisions"
+    )
+    parser.add_argument(
+        "--preflight",
+        action="store_true",
+        help="run no scenario; try all that a run needs, and say what is missing",
+    )
+
+
+def add_suite(parser: parsing.Parser) -> None:
+    """Declare ``--suite``."""
+    parser.add_argument(
+        "--suite",
+        type=parsing.path,
+        metavar="FOLDER",
+        help="your own scenarios (those beside the inventory, or in the working folder)",
+    )
+
+
+def add_selection(parser: parsing.Parser, profile: str) -> None:
+    """Declare the options that ``selection`` reads. profile: the default."""
+    parser.passes = True
+    parser.set_defaults(usual_profile=profile)
+    what = parser.add_argument(
+        "scenarios",
+        nargs="*",
+        metavar="SCENARIOS",
+        help="ids, chapters, features or paths (all of the profile)",
+    )
+    what.completer = lambda **_: suites.names()  # pyright: ignore[reportAttributeAccessIssue]
+    parser.add_argument("--profile", choices=PROFILES, help=f"the kind of scenarios ({profile})")
+    parser.add_argument("-m", dest="marks", metavar="TAGS", help='as in pytest: "smoke and not browser"')
+    parser.add_argument("-k", dest="keywords", metavar="WORDS", help="as in pytest: by words of their names")
+    parser.add_argument(
+        "-n", dest="workers", metavar="NUMBER", help="processes that run scenarios in parallel"
+    )
+    parser.add_argument(
+        "--fault", action="append", default=[], metavar="NAME", help="inject this fault for the whole run"
+    )
+    parser.add_argument(
+        "--without-refresh", action="store_true", help="leave out what waits for a refresh of the DNS zone"
+    )
+    parser.add_argument("--no-report", action="store_true", help="save nothing")
+
+
+def selection(given: argparse.Namespace) -> list[str]:
+    """The options of ``add_selection``, as those of pytest."""
+    profile = given.profile or ("all" if given.marks else given.usual_profile)
+    marks = [each for each in (profile, given.marks) if each and each != "all"]
+    valued = {
+        "-m": " and ".join(f"({each})" if len(marks) > 1 else each for each in marks),
+        "-k": given.keywords,
+        "-n": given.workers,
+    }
+    return [
+        *(word for option, value in valued.items() if value for word in (option, value)),
+        *(f"--fault={each}" for each in given.fault),
+        *(["--without-refresh"] if given.without_refresh else []),
+        *(["--no-report"] if given.no_report else []),
+        *_chosen(given.scenarios),
+        *given.passed,
+    ]
+
+
+def _chosen(words: list[str]) -> list[str]:
+    """Paths for pytest, or the names of scenarios. A folder `dns` of the user's does not hide the chapter."""
+    places = [Path(word.partition("::")[0]) for word in words]
+    folders = {suites.FEATURES, suites.STEPS}
+    files = [
+        each for each in places if each.suffix in {".feature", ".py"} or folders.intersection(each.parts)
+    ]
+    if len(files) == len(words):
+        return words
+    # pytest would collect only the paths, and so miss the other names.
+    return [f"--scenario={re.sub(_AROUND_A_FEATURE, '', word)}" for word in words]
+
+
+def locate(given: argparse.Namespace) -> None:
+    """Set ``inventory`` and ``suite`` from the working folder, if they are not given. Raises ``Failure``."""
+    given.inventory = parsing.inventory_file(given)
+    if given.inventory is None:
+        raise Failure(
+            f"there is no {suites.INVENTORY} in this folder\n"
+            "  to do: name one by --inventory, or write one by `clusterspec init`; "
+            "`clusterspec check` and `clusterspec lab run` need none"
+        )
+    if given.suite is None and suites.beside(given.inventory) is None and suites.is_own(Path()):
+        given.suite = Path()
+
+
+def _run(given: argparse.Namespace) -> Answer:
+    locate(given)
+    if given.preflight:
+        from clusterspec.cli import preflight
+
+        return preflight.tried(given)
+    from clusterspec import paths
+    from clusterspec.cli import session
+
+    cache = (given.run_dir or paths.runs(Path.cwd())).absolute() / ".pytest_cache"
+    arguments = [
+        *("-q", "--no-header"),
+        *(() if given.no_report else ("-p", "cacheprovider", "-o", f"cache_dir={cache}")),
+        *session.options_of(given),
+        *([f"--repository={given.repository}"] if given.repository else []),
+    ]
+    return session.run([*arguments, *selection(given)]).answer

@@ -1,0 +1,104 @@
+"""Runs the specification by pytest in this process, from any folder, and turns its judgement into a ``Status``."""
+
+from __future__ import annotations
+
+import argparse
+import json
+from collections.abc import Generator, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from clusterspec import suites
+from clusterspec.cli.answer import Answer, Failure, Status
+from clusterspec.cli.verdict import status_of
+
+_PASSED = ("inventory", "kubeconfig", "context", "run_dir", "confirm_target", "suite")
+
+
+@dataclass(frozen=True, slots=True)
+class Ended:
+    """A run that has ended.
+
+    folder: where it is saved, if it is. results: its ``results.json``, if it began. pinned: what ``--pin`` wrote.
+    """
+
+    status: Status
+    folder: Path | None = None
+    results: dict[str, Any] = field(default_factory=dict[str, Any])
+    pinned: dict[str, Any] = field(default_factory=dict[str, Any])
+
+    @property
+    def answer(self) -> Answer:
+        """For a command that has nothing to add to pytest's output."""
+        page = {"report": str(self.folder / "index.html")} if self.folder else {}
+        return Answer(data={**self.results, **page}, status=self.status)
+
+
+def options_of(given: argparse.Namespace) -> list[str]:
+    """The shared options of a command line, as those of pytest."""
+    values = {name: getattr(given, name, None) for name in _PASSED}
+    return [f"--{name.replace('_', '-')}={value}" for name, value in values.items() if value is not None]
+
+
+def run(arguments: Sequence[str]) -> Ended:
+    """Run pytest with these options. Configuration files of pytest in the working folder are not read.
+
+    Raises:
+        Failure: the run is refused, or an option or a file is wrong.
+
+    """
+    watcher = _Watcher()
+    code = pytest.main([*suites.pytest_options(), *arguments], plugins=[watcher])
+    return Ended(
+        watcher.status or _status(code, watcher.results), watcher.folder, watcher.results, watcher.pinned
+    )
+
+
+def _status(code: int, results: dict[str, Any]) -> Status:
+    """The status of a run that was neither refused nor interrupted, by pytest's exit code and its judgement."""
+    if code == pytest.ExitCode.OK:
+        return Status.OK
+    if code in {pytest.ExitCode.USAGE_ERROR, pytest.ExitCode.NO_TESTS_COLLECTED}:
+        return Status.USAGE
+    if code == pytest.ExitCode.INTERNAL_ERROR or (code == pytest.ExitCode.TESTS_FAILED and not results):
+        return Status.UNKNOWN
+    # Without scenarios, the specification could not be collected.
+    return (status_of(results) or Status.RED) if results.get("scenarios") else Status.USAGE
+
+
+class _Watcher:
+    """A plugin that keeps what the run has found: with ``--no-report`` its folder is gone when pytest returns."""
+
+    def __init__(self) -> None:
+        self.folder: Path | None = None
+        self.results: dict[str, Any] = {}
+        self.pinned: dict[str, Any] = {}
+        self.status: Status | None = None
+
+    @pytest.hookimpl(wrapper=True)
+    def pytest_cmdline_main(self) -> Generator[None, int, int]:
+        try:
+            return (yield)
+        except pytest.UsageError as error:
+            raise Failure("\n".join(map(str, error.args)).rstrip(), self.status or Status.USAGE) from None
+
+    def pytest_keyboard_interrupt(self, excinfo: pytest.ExceptionInfo[BaseException]) -> None:
+        if excinfo.type is KeyboardInterrupt:  # pytest's own interruptions are subclasses
+            self.status = Status.INTERRUPTED
+
+    @pytest.hookimpl(tryfirst=True)
+    def pytest_unconfigure(self, config: pytest.Config) -> None:
+        from clusterspec.fixtures import pins, target
+        from clusterspec.reports import store
+        from clusterspec.runner import options
+
+        if config.stash.get(target.REFUSED, False):
+            self.status = Status.REFUSED
+        self.pinned = config.stash.get(pins.WRITTEN, {})
+        chosen = config.stash.get(options.SETTINGS, None)
+        if chosen is not None and (file := chosen.folder / store.RESULTS_FILE).is_file():
+            self.results = json.loads(file.read_bytes())
+            self.folder = chosen.folder if chosen.keeps_report else None

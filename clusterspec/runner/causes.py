@@ -1,0 +1,40 @@
+"""Names the causes of red scenarios, in a run and in a saved one."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from pathlib import Path
+
+from clusterspec.diagnosis.causes import Naming, candidates, discover, name_of
+from clusterspec.faults.fault import causes, relation
+from clusterspec.reports import attachments
+from clusterspec.reports.model import Attachment, Incident, Run, Scenario
+
+
+def with_causes(run: Run, folder: Path) -> Run:
+    """The run with the causes of its red scenarios identified again, in the order in which they started."""
+
+    def read(attachment: Attachment) -> str:
+        return (attachments.content(folder, attachment) or b"").decode("utf-8", "replace")
+
+    naming = Naming(relation(), read)
+    order = sorted(
+        (each for each in run.scenarios if each.verdict.red), key=lambda each: (each.started, each.id)
+    )
+    again = {each.id: named(each, naming) for each in order}
+    scenarios = tuple(again.get(each.id, each) for each in run.scenarios)
+    return replace(run, scenarios=scenarios, incidents=known_causes())
+
+
+def named(scenario: Scenario, naming: Naming) -> Scenario:
+    """The red scenario with the causes that its facts identify, or with the one that it is a consequence of."""
+    name, found = name_of(scenario), naming.causes(scenario)
+    root = found[0] if found else naming.root(scenario)
+    return replace(scenario, causes=found, root=root, incidents=candidates(name, causes(name)))
+
+
+def known_causes() -> tuple[Incident, ...]:
+    """All known causes, as in the record of a run."""
+    return tuple(
+        Incident(one.slug, one.symptom, one.cause, one.cure, one.reproduce) for one in discover().values()
+    )

@@ -1,0 +1,182 @@
+"""Lets pytest find the suites of a run from any folder, without a configuration file.
+
+pytest has one root, one base folder for features and one conftest at the top. A run has up to two suites, and neither
+need be below the root. Only this module uses the internals of pytest that make up for that.
+"""
+# pyright: reportPrivateUsage=false
+# ruff: noqa: SLF001
+
+from __future__ import annotations
+
+import glob
+import os
+import sys
+from collections.abc import Iterable, Iterator
+from pathlib import Path
+from types import ModuleType
+from typing import Any
+
+import pytest
+from _pytest.nodeid import NodeId
+from pytest_bdd import exceptions, scenario
+from pytest_bdd.feature import get_feature
+from pytest_bdd.scenario import get_python_name_generator
+
+from clusterspec import paths, suites
+from clusterspec.suites import Suite
+
+SUITES = pytest.StashKey[tuple[Suite, ...]]()
+_SETTINGS = {"strict_markers": True, "truncation_limit_lines": 0, "truncation_limit_chars": 0}
+"""Those of pyproject.toml on which verdicts and their messages depend."""
+
+
+def of(config: pytest.Config) -> tuple[Suite, ...]:
+    """The specification, and the user's suite if there is one. Raises ``pytest.UsageError``."""
+    if SUITES not in config.stash:
+        own = _own(config)
+        specification = Suite(config.rootpath if _in_checkout(config) else paths.ROOT)
+        config.stash[SUITES] = (specification, *([Suite(own.resolve(), own=True)] if own else []))
+    return config.stash[SUITES]
+
+
+def containing(config: pytest.Config, path: Path) -> Suite | None:
+    """The suite of a feature or step module."""
+    return next((each for each in of(config) if each.has(path)), None)
+
+
+def root_of(config: pytest.Config, path: Path) -> Path:
+    """The folder from which messages and records name a feature or step module."""
+    return (containing(config, path) or of(config)[0]).root
+
+
+def usual_inventory(config: pytest.Config) -> Path:
+    """The inventory of a run that names none: that of the user's suite, or else the lab's."""
+    last = of(config)[-1]
+    return last.root / (suites.INVENTORY if last.own else "inventories/lab.toml")
+
+
+def _in_checkout(config: pytest.Config) -> bool:
+    return config.inipath == config.rootpath / "pyproject.toml" and suites.is_checkout(config.rootpath)
+
+
+def _own(config: pytest.Config) -> Path | None:
+    given, inventory = config.getoption("suite"), config.getoption("inventory")
+    if given is not None:
+        if not suites.is_own(given):
+            raise pytest.UsageError(
+                f"--suite: {given} has no conftest.py that names {suites.PLUGIN}; `clusterspec init` writes one"
+            )
+        return given
+    loaded = (Path(str(each.__file__)).parent for each in config.pluginmanager._conftest_plugins)
+    return (inventory and suites.beside(inventory)) or min(filter(suites.is_own, loaded), default=None)
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_configure(config: pytest.Config) -> None:
+    """Supply what a checkout has in pyproject.toml, and turn the paths of the command line into those to collect."""
+    every = of(config)
+    config.option.importmode = "importlib"
+    for suite in every:
+        config.addinivalue_line("python_files", f"{glob.escape(str(suite.steps))}/*.py")
+    if not _in_checkout(config):
+        config._inicache.update(_SETTINGS)
+    if config.args_source is config.ArgsSource.ARGS:
+        config.args = [each for given in config.args for each in _collected_for(config, given)]
+    elif every[-1].own or not _in_checkout(config):
+        config.args = [str(each) for suite in every for each in suite.folders]
+    if every[-1].own:
+        _load_conftest(config, every[-1].root)
+
+
+def _collected_for(config: pytest.Config, given: str) -> Iterable[str]:
+    """What to collect for an argument: for a feature, its step module if it has one."""
+    file, colons, test = given.partition("::")
+    path = (config.invocation_params.dir / os.path.expanduser(file)).resolve()  # noqa: PTH111 - it never fails
+    specification = of(config)[0]
+    if not path.exists():
+        # "steps/dns", and the beginning of an id of pytest, in a folder that is not a checkout.
+        inside = specification.root / file.removeprefix("clusterspec/")
+        path = inside if specification.has(inside) and inside.exists() else path
+    suite = containing(config, path)
+    if suite is None or not path.exists():
+        return [given]
+    if path.is_relative_to(suite.steps):
+        return [given if _in_checkout(config) and not suite.own else f"{path}{colons}{test}"]
+    twin = suite.twin(path) if path.is_file() else suite.steps / path.relative_to(suite.features)
+    alone = suite.own and (path.is_dir() or not twin.exists())
+    return [f"{each}{colons}{test}" for each, wanted in ((path, alone), (twin, twin.exists())) if wanted] or [
+        given
+    ]
+
+
+def _load_conftest(config: pytest.Config, root: Path) -> None:
+    """Load the conftest of the user's suite as one at the top, and let its step modules import their neighbours."""
+    plugins = config.pluginmanager
+    plugins._noconftest = False
+    if plugins._confcutdir is None or root in plugins._confcutdir.parents:
+        plugins._confcutdir = root
+    # Else a conftest that names plugins is refused, once the configuration has begun.
+    plugins._using_pyargs = True
+    if str(root) not in sys.path:
+        sys.path.append(str(root))
+    plugins._loadconftestmodules(root, "importlib", config.rootpath, consider_namespace_packages=False)
+
+
+def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
+    """Shared steps are plugins, not test modules."""
+    return True if collection_path == of(config)[0].steps / "vocabulary" else None
+
+
+def pytest_pycollect_makemodule(module_path: Path, parent: pytest.Collector) -> pytest.Module | None:
+    """A step module, with an id that does not depend on where its suite is."""
+    suite = containing(parent.config, module_path)
+    if suite is None:
+        return None
+    return pytest.Module.from_parent(parent, path=module_path, nodeid=_id(parent.config, suite, module_path))
+
+
+def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Module | None:
+    """A feature of the user's without a step module."""
+    suite = containing(parent.config, file_path)
+    if suite is None or not suite.own or file_path.suffix != ".feature":
+        return None
+    if not file_path.is_relative_to(suite.features) or suite.twin(file_path).is_file():
+        return None
+    return Feature.from_parent(parent, path=file_path, nodeid=_id(parent.config, suite, file_path))
+
+
+def _id(config: pytest.Config, suite: Suite, path: Path) -> NodeId:
+    """Beside another root, the specification has a prefix: both suites may have a module of one name."""
+    prefix = "" if suite.own or suite.root == config.rootpath else "clusterspec/"
+    return NodeId(path=f"{prefix}{path.relative_to(suite.root).as_posix()}")
+
+
+def pytest_collectstart(collector: pytest.Collector) -> None:
+    """Let ``scenarios("dns/zone.feature")`` mean the feature in the suite of the module that is about to be read."""
+    if isinstance(collector, pytest.Module) and (suite := containing(collector.config, collector.path)):
+        collector.config._inicache["bdd_features_base_dir"] = str(suite.features)
+
+
+class Feature(pytest.Module):
+    """A feature that consists of shared steps, as the module that would only bind it."""
+
+    def _getobj(self) -> ModuleType:
+        module = ModuleType(self.path.stem)
+        module.__file__ = str(self.path)
+        for title in self._titles():
+            name = next(each for each in get_python_name_generator(title) if not hasattr(module, each))
+            setattr(module, name, scenario(str(self.path), title)(_test()))
+        return module
+
+    def _titles(self) -> Iterator[str]:
+        try:
+            yield from get_feature(str(self.path.parent), self.path.name).scenarios
+        except (exceptions.GherkinParseError, KeyError, UnicodeDecodeError):
+            return  # the checks of the specification report it, with its place
+
+
+def _test() -> Any:
+    def test() -> None:
+        """pytest-bdd runs the steps."""
+
+    return test

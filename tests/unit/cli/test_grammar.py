@@ -1,0 +1,174 @@
+"""What all subcommands share: spellings, suggestions, exit statuses, JSON, completion."""
+
+import json
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from clusterspec import paths, suites
+from clusterspec.cli import main, parser, parsing
+from clusterspec.cli.answer import Answer, Failure, Status, answered, formerly
+from clusterspec.inventory.problem import Problem, Refusal
+from clusterspec.probes.outcomes import CannotObserve
+
+
+def leaves(below=None):
+    below = below or parser()
+    if not below.subcommands:
+        return [below]
+    return [leaf for each in dict.fromkeys(below.subcommands.values()) for leaf in leaves(each)]
+
+
+@pytest.mark.parametrize(
+    "words",
+    [
+        "faults revert --inventory ~/a.toml",
+        "faults revert --inventory=~/a.toml",
+        "faults --inventory ~/a.toml mend",
+        "--inventory=~/a.toml faults revert",
+        "run dns --inventory ~/a.toml nodes",
+        "report --inventory ~/a.toml pin",
+        "lab --inventory ~/a.toml shell vps ls -l",
+    ],
+)
+def test_a_path_has_both_forms_any_place_and_a_home(words, monkeypatch):
+    monkeypatch.setenv("HOME", "/home/ann")
+    assert parser().read(words.split()).inventory == Path("/home/ann/a.toml")
+
+
+def test_every_command_answers_in_json_and_has_no_other_spelling_of_a_shared_option():
+    for leaf in leaves():
+        options = leaf._option_string_actions
+        assert options["--output"].choices == ("text", "json"), leaf.prog
+        shown = {name for name, each in options.items() if each.help != "==SUPPRESS=="}
+        assert not shown & {"--out", "--config", "--kube-context"}, leaf.prog
+        assert all(each.type is not Path for each in leaf._actions), f"{leaf.prog} does not expand ~"
+
+
+def test_the_words_of_another_program_are_kept_as_they_are():
+    words = ["kubectl", "get", "--output", "json", "--context=x"]
+    given = parser().read(["lab", "shell", "workstation", *words])
+    assert (given.words, given.output) == (words, "text")
+    assert parser().read(["run", "dns", "--", "-x", "--lf"]).passed == ["-x", "--lf"]
+
+
+@pytest.mark.parametrize(
+    ("words", "said"),
+    [
+        ("reprot", "there is no command reprot; did you mean report?"),
+        ("report comapre", "did you mean compare?"),
+        ("run --invntory x", "there is no option --invntory; did you mean --inventory?"),
+        ("run --inv x", "did you mean --inventory?"),
+        ("run --profile smok", "did you mean smoke?"),
+        ("run --lf", "options of pytest follow after --"),
+        ("run --inventory=", "the path is empty"),
+        ("run --inventory=~nobody-has-it/x", "there is no home folder for ~nobody-has-it"),
+        ("faults list extra", "extra is one argument too many"),
+        ("--verison", "did you mean --version?"),
+        ("run", "clusterspec init"),
+        ("report", "no run is saved in"),
+        ("explain axfr-complet", "did you mean axfr-complete"),
+    ],
+)
+def test_a_mistake_is_named_with_what_was_meant(words, said, capsys, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    assert main(words.split()) == Status.USAGE
+    assert said in capsys.readouterr().err
+    assert main(["--output", "json", *words.split()]) == Status.USAGE
+    answer = json.loads(capsys.readouterr().out)
+    assert (said in answer["error"], answer["exit_status"]) == (True, 4)
+    assert list(tmp_path.iterdir()) == []
+
+
+def unreachable():
+    problem = Problem("it does not answer", "")
+    problem.__cause__ = CannotObserve("the API", "here", "refused")
+    return problem
+
+
+@pytest.mark.parametrize(
+    ("error", "status", "former"),
+    [
+        (AssertionError("it never happened"), 1, 1),
+        (CannotObserve("the API", "here", "refused"), 2, 1),
+        (unreachable(), 2, 1),
+        (Refusal("no consent", "give it"), 3, 1),
+        (Problem("a wrong file", "correct it"), 4, 1),
+        (PermissionError(13, "Permission denied", "/x"), 4, 1),
+        (ImportError(name="apprise"), 4, 1),
+        (Failure("red", Status.RED), 1, 1),
+        (KeyboardInterrupt(), 130, 130),
+    ],
+)
+def test_each_kind_of_error_has_one_status(error, status, former):
+    def fails(_given):
+        raise error
+
+    given = parser().read(["faults", "list"])
+    assert (answered(fails, given), formerly(fails, given)) == (status, former)
+
+
+def test_a_defect_keeps_its_traceback():
+    with pytest.raises(ZeroDivisionError):
+        answered(lambda _: 1 // 0, parser().read(["faults", "list"]))
+
+
+def test_with_json_nothing_else_reaches_standard_output(capfd):
+    def talks(_given):
+        sys.stdout.write("progress\n")
+        subprocess.run(["echo", "of a child"], check=True)
+        return Answer("text", {"file": Path("x")}, Status.RED)
+
+    assert answered(talks, parser().read(["faults", "list", "--output=json"])) == 1
+    out, err = capfd.readouterr()
+    assert json.loads(out) == {"file": "x", "exit_status": 1}
+    assert err.split() == ["progress", "of", "a", "child"]
+
+
+def test_help_imports_no_library(tmp_path):
+    code = (
+        "import sys; before = set(sys.modules); from clusterspec.cli import main; main(['--help']);"
+        "print(sorted({n.split('.')[0] for n in set(sys.modules) - before} - sys.stdlib_module_names))"
+    )
+    done = subprocess.run(
+        [*suites.python(), "-c", code], cwd=tmp_path, capture_output=True, text=True, check=True
+    )
+    assert done.stdout.splitlines()[-1] == "['clusterspec']"
+    assert "3    refused" in done.stdout
+
+
+def test_the_version(capsys):
+    assert main(["--version"]) == 0
+    assert capsys.readouterr().out == f"clusterspec {paths.version()}\n"
+
+
+@pytest.mark.parametrize(
+    ("line", "offered"),
+    [
+        ("clusterspec re", {"report", "rebuild"}),
+        ("clusterspec report co", {"compare"}),
+        ("clusterspec run --profile s", {"smoke"}),
+        ("clusterspec explain axfr-com", {"axfr-complete"}),
+    ],
+)
+def test_completion(line, offered, tmp_path):
+    asked = {"_ARGCOMPLETE": "1", "COMP_LINE": line, "COMP_POINT": str(len(line))}
+    asked["_ARGCOMPLETE_STDOUT_FILENAME"] = str(tmp_path / "offered")
+    subprocess.run([*suites.python(), "-m", "clusterspec"], cwd=tmp_path, env=os.environ | asked, check=True)
+    assert set((tmp_path / "offered").read_text().split()) == offered
+
+
+def test_the_code_for_completion_is_valid_bash(capsys):
+    assert main(["--completion", "bash"]) == 0
+    code = f"{capsys.readouterr().out}\ncomplete -p clusterspec"
+    assert (
+        "clusterspec"
+        in subprocess.run(["bash", "-c", code], capture_output=True, text=True, check=True).stdout
+    )
+
+
+def test_nothing_is_suggested_for_what_is_like_nothing():
+    assert parsing.meant("zzz", ["run", "report"]) == ""
