@@ -32,6 +32,9 @@ artifacts: setup-lab ## build the programs and images of the lab (cached by cont
 bench: artifacts ## measure builds and outage three times; print the medians
 	$(RUN) -m bench
 
+# The time left that the artifacts show includes the target that they are built for.
+bootstrap lab-up run: export CLUSTERSPEC_THEN = $(firstword $(MAKECMDGOALS))
+
 bootstrap: artifacts ## build the lab from nothing, run the whole specification, write reports/out/index.html
 	$(RUN) -m pytest $(OPTIONS)
 	$(FINISHED)

@@ -1,7 +1,8 @@
 """Durations of earlier runs: they decide the order of scenarios and the forecast of a run.
 
 Stored beside the lab's artifacts, so that a new checkout has them: ``<cache>/durations/<cluster>.json``, seconds
-by scenario id. All processes of a run use the same values, since all must sort the scenarios in the same way.
+by scenario id. What is not there has the duration that is shipped with the lab.
+All processes of a run use the same values, since all must sort the scenarios in the same way.
 """
 
 from __future__ import annotations
@@ -19,6 +20,8 @@ from urllib.parse import quote
 import pytest
 
 from clusterspec.provisioning.lab.artifacts import cache
+from clusterspec.provisioning.terminal import reference
+from clusterspec.provisioning.terminal.forecast import stretched
 from clusterspec.reports import store
 from clusterspec.reports.model import Run, Verdict
 from clusterspec.runner import options
@@ -28,6 +31,8 @@ BUILD = "the lab is built"
 """The id of the first build of a run."""
 _UNKNOWN = 3.0
 """Seconds that a scenario without a known duration is expected to take."""
+_IDLE = 0.4
+"""The rough share of a scenario that is waiting, which a faster machine does not shorten."""
 _KNOWN = pytest.StashKey[Mapping[str, float]]()
 _OF_WORKERS = "clusterspec_durations"
 
@@ -119,11 +124,11 @@ class Forecast:
         """The number of finished scenarios."""
         return len(self.tasks) - len(self._left)
 
-    def left(self) -> float:
-        """Seconds until the rest is finished."""
+    def left(self, stretch: float = 1.0) -> float:
+        """Expected seconds until the rest is finished, if those that run take ``stretch`` times as long."""
         now = self.clock()
         rest = [
-            replace(task, seconds=max(task.seconds - (now - self._running.get(task.id, now)), 0.0))
+            replace(task, seconds=max(task.seconds - (now - self._running.get(task.id, now)) / stretch, 0.0))
             for task in self.tasks.values()
             if task.id in self._left
         ]
@@ -136,10 +141,10 @@ class Forecast:
 
 
 def known(config: pytest.Config) -> Mapping[str, float]:
-    """Seconds by scenario id, as the owner of this run read them; empty without earlier runs."""
+    """Seconds by scenario id, as the owner of this run read them: of earlier runs, or else the shipped ones."""
     if _KNOWN not in config.stash:
         given = getattr(config, "workerinput", {}).get(_OF_WORKERS)
-        config.stash[_KNOWN] = _read(_file(config)) if given is None else given
+        config.stash[_KNOWN] = {**_shipped(), **_read(_file(config))} if given is None else given
     return config.stash[_KNOWN]
 
 
@@ -179,6 +184,12 @@ def pytest_configure_node(node: Any) -> None:
         node.workerinput[_OF_WORKERS] = dict(known(node.config))
 
 
+def _shipped() -> Mapping[str, float]:
+    """The durations of the reference, as they are expected on this machine."""
+    found, factor = reference.load(), stretched(_IDLE, reference.slowness())
+    return {name: seconds * factor for name, seconds in {BUILD: found.build, **found.scenarios}.items()}
+
+
 def _file(config: pytest.Config) -> Path:
     return (
         cache.default_root() / "durations" / f"{quote(options.inventory(config).cluster.name, safe='')}.json"
@@ -187,7 +198,6 @@ def _file(config: pytest.Config) -> Path:
 
 def _read(file: Path) -> Mapping[str, float]:
     try:
-        found = json.loads(file.read_bytes())
-    except (OSError, ValueError):
+        return {str(name): float(seconds) for name, seconds in json.loads(file.read_bytes()).items()}
+    except (OSError, ValueError, TypeError, AttributeError):
         return {}
-    return {str(name): float(seconds) for name, seconds in found.items()}

@@ -7,13 +7,17 @@ from datetime import UTC, datetime
 
 import pytest
 
-from clusterspec.provisioning.events import PhaseEvent, Silence, Wait
+from clusterspec.provisioning.events import Listener, Outcome, PhaseEvent, Silence, Wait
+from clusterspec.provisioning.terminal import units
 from clusterspec.reports.model import Phase
-from clusterspec.runner.progress import say, waiting
-from clusterspec.text import duration, first_line, timestamp
+from clusterspec.runner import options
+from clusterspec.runner.progress import note, say, waits
+from clusterspec.text import timestamp
 
 SINK = pytest.StashKey[Callable[[Phase], None]]()
 """Records a phase immediately; set in the owner of the run."""
+WATCH = pytest.StashKey[Listener]()
+"""Shows the first build of a run, while it lasts."""
 PENDING = pytest.StashKey[list[Phase]]()
 """Phases of a build that a scenario started in a worker; sent with the scenario's report."""
 
@@ -25,15 +29,20 @@ class BuildListener(Silence):
         self._config = config
 
     def waiting(self, wait: Wait) -> None:
-        """Print what a gate waits for."""
-        unit = f"{wait.layer}/{wait.unit}"
-        say(self._config, waiting(unit, wait.expected, wait.observed, wait.elapsed, wait.within))
+        """Show what a gate waits for."""
+        if WATCH in self._config.stash:
+            self._config.stash[WATCH].waiting(wait)
+        else:
+            waits(self._config, wait.unit, wait.expected, wait.observed, wait.elapsed, wait.within)
 
     def finished(self, event: PhaseEvent) -> None:
-        """Print and record the outcome of a unit."""
-        detail = f": {first_line(event.detail)}" if event.detail else ""
-        unit = f"{event.layer}/{event.unit}"
-        say(self._config, f"  {unit:<44} {event.outcome:<9} {duration(event.seconds):>8}{detail}")
+        """Show and record the outcome of a unit."""
+        if WATCH in self._config.stash:
+            self._config.stash[WATCH].finished(event)
+        elif event.outcome is Outcome.READY and options.inventory(self._config).cluster.provider == "lab":
+            note(self._config, units.line(event))  # the first build has shown each unit
+        else:
+            say(self._config, units.line(event))
         sink = self._config.stash.get(SINK, pending(self._config).append)
         sink(phase(event))
 

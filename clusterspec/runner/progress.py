@@ -1,29 +1,97 @@
-"""Prints lines on the user's terminal from any process, despite pytest's capturing and pytest-xdist."""
+"""Progress for the user from any process of a run, despite pytest's capturing and pytest-xdist.
+
+The owner of the run shows it (``terminal.py``); a worker leaves it for the owner in the run's shared folder.
+"""
 
 from __future__ import annotations
 
 import contextlib
 import os
+from collections.abc import Callable
+from dataclasses import asdict, dataclass, replace
 from typing import Any
 
 import pytest
 
 from clusterspec.probes.describe import describe
 from clusterspec.runner.redactor import redactor
+from clusterspec.runner.shared import Shared
 
+TOPIC = "progress"
+SILENT = -2
+"""The verbosity without any progress: -q still has it, -qq does not."""
 _STDERR = 2
 _LONGEST = 200
 _SHORT = 60
-_HARDLY_ANYTHING = -1  # -q still prints progress; -qq does not
+
+
+@dataclass(frozen=True, slots=True)
+class Message:
+    """A line for the user, or for the details only. Of a wait: who waits, for what, and for how many seconds."""
+
+    line: str
+    is_detail: bool = False
+    what: str = ""
+    awaited: str = ""
+    elapsed: float = 0.0
+
+
+SINK = pytest.StashKey[Callable[[Message], None]]()
 
 
 def say(config: pytest.Config, line: str) -> None:
     """Print a line now, even during a test."""
+    _send(config, Message(line))
+
+
+def note(config: pytest.Config, line: str) -> None:
+    """Add a line to the details of the run, which ``-v`` prints."""
+    _send(config, Message(line, is_detail=True))
+
+
+def waits(
+    config: pytest.Config, what: str, expected: str, observed: object, elapsed: float, within: float
+) -> None:
+    """Show what a scenario, a unit or a fault waits for. Times in seconds."""
+    # Redacted before it is cut, since half a secret may not be recognised.
+    clean = redactor(config).text
+    expected, now = clean(expected), " ".join(clean(describe(observed)).split())
+    awaited = f"{_short(expected)} (at most {within:.0f} s); now: {_short(now, _LONGEST)}"
+    line = _line(clean(what), expected, now, elapsed, within)
+    _send(config, Message(line, is_detail=True, what=what, awaited=awaited, elapsed=elapsed))
+
+
+def waiting(what: str, expected: str, observed: object, elapsed: float, within: float) -> str:
+    """The state of a wait in one line. Times in seconds."""
+    return _line(what, expected, " ".join(describe(observed, _LONGEST).split()), elapsed, within)
+
+
+def send_to_the_owner(config: pytest.Config, meeting: Shared) -> None:
+    """In a worker: leave all messages from now on in the shared folder."""
+
+    def leave(message: Message) -> None:
+        clean = redactor(config).text
+        with contextlib.suppress(OSError):  # progress is optional
+            meeting.add_record(
+                TOPIC, asdict(replace(message, line=clean(message.line), what=clean(message.what)))
+            )
+
+    config.stash[SINK] = leave
+
+
+def _send(config: pytest.Config, message: Message) -> None:
+    verbosity = getattr(config.option, "verbose", 0)
+    if SINK in config.stash:
+        config.stash[SINK](message)
+    elif verbosity > (0 if message.is_detail else SILENT):
+        _print(config, message.line)
+
+
+def _print(config: pytest.Config, line: str) -> None:
+    """Print outside a run of the specification, where there is no display."""
     manager: Any = config.pluginmanager.getplugin("capturemanager")
     with manager.global_and_fixture_disabled() if manager else contextlib.nullcontext():
         reporter: Any = config.pluginmanager.getplugin("terminalreporter")
-        if getattr(config.option, "verbose", 0) < _HARDLY_ANYTHING:
-            return
         if hasattr(config, "workerinput"):
             # pytest-xdist discards a worker's standard output, but not its standard error.
             with contextlib.suppress(OSError):
@@ -39,12 +107,11 @@ def say(config: pytest.Config, line: str) -> None:
                 reporter.flush()
 
 
-def waiting(what: str, expected: str, observed: object, elapsed: float, within: float) -> str:
-    """The state of a wait in one line. Times in seconds."""
-    now = " ".join(describe(observed, _LONGEST).split())
-    line = f"  … {elapsed:4.0f} s of {within:.0f} s, {_short(what)}: {_short(expected)}; now: {now}"
-    return line if len(line) <= _LONGEST else f"{line[: _LONGEST - 2]} …"
+def _line(what: str, expected: str, now: str, elapsed: float, within: float) -> str:
+    return _short(
+        f"  … {elapsed:4.0f} s of {within:.0f} s, {_short(what)}: {_short(expected)}; now: {now}", _LONGEST
+    )
 
 
-def _short(text: str) -> str:
-    return text if len(text) <= _SHORT else f"{text[: _SHORT - 2]} …"
+def _short(text: str, limit: int = _SHORT) -> str:
+    return text if len(text) <= limit else f"{text[: limit - 2]} …"

@@ -7,7 +7,7 @@
     turns/done             a line for each finished scenario, and a line "! reason" that ends all waiting
     turns/alive            locked while the owner lives
     turns/<text>.made      a text that one process computed for all, and when
-    turns/<topic>          records from all processes, a line each (the bootstraps of the run)
+    turns/<topic>          records from all processes, a line each (bootstraps, progress)
     turns/lock             shared by all running scenarios, exclusive for one that touches everything
     turns/lock-<name>      exclusive for a scenario that touches this
 
@@ -97,6 +97,23 @@ class Shared:
     def records(self, topic: str) -> list[dict[str, Any]]:
         """The records of a topic so far."""
         return [json.loads(line) for line in self._lines(topic)]
+
+    def follow(self, topic: str) -> Callable[[], list[dict[str, Any]]]:
+        """A function that returns the records of a topic that were added since its last call."""
+        read = 0
+
+        def news() -> list[dict[str, Any]]:
+            nonlocal read
+            whole = b""
+            with contextlib.suppress(OSError), (self.folder / topic).open("rb") as file:
+                file.seek(read)
+                whole = b"".join(file.read().rpartition(b"\n")[:2])
+            read += len(whole)
+            with contextlib.suppress(ValueError):  # a full disk has cut a line
+                return [json.loads(line) for line in whole.splitlines()]
+            return []
+
+        return news
 
     def cached(self, name: str, make: Callable[[], str], *, seconds: float, after: float = 0.0) -> str:
         """The text that a process computed in the last ``seconds``, and after this Unix time; else compute it."""

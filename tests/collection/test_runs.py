@@ -170,10 +170,12 @@ def test_steps_get_the_bootstraps_of_the_run(suite: Suite) -> None:
     assert suite.built == 2
 
 
-def test_a_long_wait_shows_its_progress(suite: Suite) -> None:
+def test_a_long_wait_is_in_the_file_that_the_last_line_names(suite: Suite) -> None:
     suite.add("water/kettle", steps=WAIT)
+    line = "s of 2 s, It is hot: hot water; now: 20"
     result = suite.run()
-    assert "s of 2 s, It is hot: hot water; now: 20" in result.stdout.str()
+    assert line not in result.stdout.str()
+    assert line in (suite.root / result.stdout.lines[-1].split("details: ")[1].split()[0]).read_text()
 
 
 def test_waits_for_a_refresh_are_announced_and_left_out_by_one_option(suite: Suite) -> None:
@@ -200,14 +202,14 @@ def test_workers_take_turns_and_leave_the_same_record(suite: Suite) -> None:
             f"b/quick{number}", profile("conformance", f"B{number}"), steps.replace("90", f"{99 + number}")
         )
     suite.add("c/first", profile("bootstrap", "A"), steps)
-    result = suite.run_alone("-n", "2")
+    result = suite.run_alone("-n", "2", "-v")
     spread = suite.record()
     order = (suite.root / "order").read_text().split()
     assert result.ret == pytest.ExitCode.TESTS_FAILED
     assert (order[0], order[-1], len(order)) == ("test_a", "test_c", 5)
     assert suite.built == 1
     assert {each["worker"] for each in spread["scenarios"]} == {"gw0", "gw1"}
-    assert "s of 2 s, B: hot water; now: 20" in result.stderr.str(), "progress from a worker"
+    assert "s of 2 s, B: hot water; now: 20" in result.stdout.str(), "progress from a worker"
     for file in suite.root.glob("reports/out/runs/*/run.json"):
         file.rename(suite.root / "spread.json")
     suite.run()

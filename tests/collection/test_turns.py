@@ -154,7 +154,7 @@ def test_durations_are_known_to_the_next_run(suite: Suite) -> None:
     file = suite.root / "cache/clusterspec/durations/fake.json"
     known = json.loads(file.read_text())
     assert list(known) == [BUILD, *(f"water-{name}-3" for name in "abc")]
-    assert "scenarios finished" not in first.stdout.str(), "nothing was known yet"
+    assert "0 of 3 scenarios finished\n" in first.stdout.str(), "nothing was known yet"
     file.write_text(json.dumps({name: 600.0 if "-b-" in name else 1.0 for name in known}))
     second = suite.run("-v")
     assert order(second) == ["test_b_is_hot", "test_a_is_hot", "test_c_is_hot"]

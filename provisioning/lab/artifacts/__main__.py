@@ -8,8 +8,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from clusterspec.inventory.problem import Problem
-from clusterspec.provisioning.lab.artifacts import build, conda
-from clusterspec.provisioning.lab.artifacts.progress import Console
+from clusterspec.provisioning.lab.artifacts import build, conda, watching
 
 _TOOLS = ("kubectl", "kustomize", "helm")
 _EPILOG = """
@@ -41,7 +40,9 @@ def main(arguments: Sequence[str] | None = None) -> int:
         if chosen.list:
             _list()
         elif chosen.only:
-            _say(str(build.only(chosen.only, Console())))
+            with watching.shown(chosen.only) as progress:
+                folder = build.only(chosen.only, progress)
+            _say(str(folder))
         elif chosen.source:
             _say(str(build.laid_out(chosen.source)))
         elif chosen.save:
@@ -51,7 +52,9 @@ def main(arguments: Sequence[str] | None = None) -> int:
         elif chosen.tools:
             _tools(chosen.tools)
         else:
-            _say(f"programs in {build.ensure(Console()).bin}")
+            with watching.shown() as progress:
+                made = build.ensure(progress)
+            _say(f"programs in {made.bin}")
     except Problem as problem:
         sys.stderr.write(f"error: {problem}\n")
         return 1

@@ -1,10 +1,12 @@
-"""The progress of builds, on a terminal or in a CI log."""
+"""The progress of builds: ticks, and lines for a command that has no display."""
 
 from __future__ import annotations
 
+import contextlib
 import sys
+import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Generator
 from dataclasses import dataclass, field
 from enum import Enum
 from typing import TextIO
@@ -64,34 +66,50 @@ class Task:
         self.says(State.WAITING)
 
 
+_redirections: list[Progress] = []
+
+
+@contextlib.contextmanager
+def redirected(to: Progress) -> Generator[None]:
+    """Pass on what any ``Console`` of this process would print, since a display has the terminal."""
+    _redirections.append(to)
+    try:
+        yield
+    finally:
+        _redirections.remove(to)
+
+
 @dataclass(slots=True)
 class Console:
-    """Prints ticks: on a terminal one line, rewritten; elsewhere a line for each change and every 15 s."""
+    """Prints ticks from any thread: on a terminal one line, rewritten; elsewhere each change, and every 15 s."""
 
     stream: TextIO = field(default_factory=lambda: sys.stderr)
     every: float = 15.0
-    _last: Tick | None = None
+    _last: dict[str, Tick] = field(default_factory=dict[str, Tick])
+    _printing: threading.Lock = field(default_factory=threading.Lock)
 
     def __call__(self, tick: Tick) -> None:
         """Print one tick."""
-        terminal = self.stream.isatty()
-        if terminal:
-            self.stream.write("\r\x1b[K" + _line(tick) + ("\n" if tick.state.final else ""))
-        elif self._is_news(tick):
-            self.stream.write(_line(tick) + "\n")
-        else:
+        if _redirections:
+            _redirections[-1](tick)
             return
-        self.stream.flush()
-        self._last = tick
+        with self._printing:
+            if self.stream.isatty():
+                self.stream.write("\r\x1b[K" + line(tick) + ("\n" if tick.state.final else ""))
+            elif self._is_news(tick):
+                self.stream.write(line(tick) + "\n")
+            else:
+                return
+            self.stream.flush()
+            self._last[tick.name] = tick
 
     def _is_news(self, tick: Tick) -> bool:
-        last = self._last
-        if last is None or (last.name, last.state) != (tick.name, tick.state):
-            return True
-        return tick.elapsed - last.elapsed >= self.every
+        last = self._last.get(tick.name)
+        return last is None or last.state is not tick.state or tick.elapsed - last.elapsed >= self.every
 
 
-def _line(tick: Tick) -> str:
+def line(tick: Tick) -> str:
+    """A tick as text."""
     minutes, seconds = divmod(int(tick.elapsed), 60)
-    line = f"[{tick.number}/{tick.total}] {tick.name:<22} {tick.state.value:<9} {minutes}:{seconds:02d}"
-    return f"{line}  {tick.detail}" if tick.detail else line
+    text = f"[{tick.number}/{tick.total}] {tick.name:<22} {tick.state.value:<9} {minutes}:{seconds:02d}"
+    return f"{text}  {tick.detail}" if tick.detail else text

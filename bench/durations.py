@@ -1,0 +1,111 @@
+"""``python -m bench.durations [RUN]``: renew the shipped durations of the lab from a run and the cache.
+
+What was not part of the run, and artifacts that this machine has not built, keep their earlier durations. Run it on
+the machine of the run, while that is idle.
+"""
+
+from __future__ import annotations
+
+import argparse
+import json
+import sys
+from collections.abc import Mapping, Sequence
+from dataclasses import asdict, replace
+from datetime import datetime
+from pathlib import Path
+
+from clusterspec import paths
+from clusterspec.provisioning.lab.artifacts import cache, watching
+from clusterspec.provisioning.terminal import reference
+from clusterspec.provisioning.terminal.reference import Artifact, Machine, Reference
+from clusterspec.reports import store
+from clusterspec.reports.model import Run, Verdict
+
+_FIRST = "bootstrap 1"
+_STARTS = 20.0
+"""Seconds before a record begins, in which the workers start and collect."""
+
+
+def renewed(before: Reference, run: Run, built: Mapping[str, Artifact], machine: Machine) -> Reference:
+    """The reference after a run that has built the lab from nothing."""
+
+    def second(stamp: str) -> float:
+        return (datetime.fromisoformat(stamp) - datetime.fromisoformat(run.started)).total_seconds()
+
+    phases = [each for each in run.phases if each.build == _FIRST]
+    ran = [each for each in run.scenarios if each.started]
+    # The run may have begun by compiling.
+    origin = max(min(second(each.started) for each in phases) - 10, 0)
+    # A unit may run more than once; its first end counts.
+    units = {each.unit: round(second(each.started) + each.seconds - origin, 1) for each in reversed(phases)}
+    # A red scenario waits until its time limit.
+    taken = {
+        each.id: round(each.seconds, 1) for each in ran if not each.verdict.red or "planned" in each.tags
+    }
+    kept = {name: seconds for name, seconds in before.scenarios.items() if name in run.pins}
+    unbroken = not any("disruptive" in each.tags and each.verdict is Verdict.PASS for each in ran)
+    whole = round(second(run.finished) - origin + _STARTS)
+    removal = second(run.finished) - max(second(each.started) + each.seconds for each in ran)
+    build = round(min(second(each.started) for each in ran) - origin, 1)
+    return replace(
+        before,
+        machine=machine,
+        build=build,
+        removal=round(removal, 1) if "--keep" not in run.command else before.removal,
+        commands={**before.commands, "run" if unbroken else "bootstrap": whole, "lab-up": round(build)},
+        artifacts={**before.artifacts, **built},
+        units=units,
+        scenarios={**kept, **taken},
+    )
+
+
+def written(known: Reference) -> str:
+    """The file's text: a line for each entry, so that a change can be read."""
+
+    def table(value: object) -> str:
+        if not isinstance(value, dict):
+            return json.dumps(value)
+        rows = (f"  {json.dumps(name)}: {json.dumps(each)}" for name, each in sorted(value.items()))
+        return "{\n" + ",\n".join(rows) + "\n }" if value else "{}"
+
+    return "{\n" + ",\n".join(f' "{name}": {table(value)}' for name, value in asdict(known).items()) + "\n}\n"
+
+
+def main(arguments: Sequence[str] | None = None) -> int:
+    """Renew the file; return 1 if the run is not suitable."""
+    parser = argparse.ArgumentParser(prog="python -m bench.durations", description=__doc__)
+    parser.add_argument("run", nargs="?", type=Path, default=paths.runs(), help="its folder (the newest)")
+    try:
+        run = store.load(store.find(parser.parse_args(arguments).run))
+    except store.UnreadableRun as problem:
+        sys.stderr.write(f"error: {problem}\n")
+        return 1
+    first = [each.outcome for each in run.phases if each.build == _FIRST]
+    if (
+        set(first) != {"ready"}
+        or not run.finished
+        or run.interrupted
+        or run.faults
+        or "--inventory" in run.command
+    ):
+        sys.stderr.write(
+            f"error: {run.id} is no complete run on a new lab: use `make run` or `make bootstrap`\n"
+        )
+        return 1
+    file = watching.measured(cache.default_root())
+    built = (
+        {name: Artifact(**each) for name, each in json.loads(file.read_bytes()).items()}
+        if file.exists()
+        else {}
+    )
+    known = renewed(reference.load(), run, built, reference.this_machine())
+    reference.FILE.write_text(written(known), encoding="utf-8")
+    sys.stdout.write(
+        f"{reference.FILE}: {len(known.units)} units and {len(known.scenarios)} scenarios, after {run.id}; "
+        f"{len(built)} of {len(known.artifacts)} artifacts from the cache\n"
+    )
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

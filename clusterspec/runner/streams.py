@@ -1,0 +1,93 @@
+"""Shares pytest's terminal with a display that writes from a thread of its own."""
+
+from __future__ import annotations
+
+import contextlib
+import io
+import os
+import time
+from collections.abc import Callable, Generator
+from typing import Any, TextIO, cast
+
+from clusterspec.text import clean
+
+# pytest has no public way to learn or change where its reporter writes, or what it prints for each test.
+# ruff: noqa: SLF001
+
+
+class _Beside:
+    """A stream whose lines do not begin in the middle of one of pytest's."""
+
+    def __init__(self, stream: TextIO, reporter: Any) -> None:
+        self._stream, self._reporter = stream, reporter
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._stream, name)
+
+    def write(self, text: str) -> int:
+        writer = self._reporter._tw
+        if writer.width_of_current_line:
+            writer._current_line, self._reporter.currentfspath = "", None
+            self._stream.write("\n")
+        return self._stream.write(text)
+
+
+class _Lines(io.TextIOBase):
+    """Passes on whole lines."""
+
+    def __init__(self, say: Callable[[str], None]) -> None:
+        self._say, self._begun = say, ""
+
+    def write(self, text: str) -> int:
+        *whole, self._begun = (self._begun + text).split("\n")
+        for line in filter(None, whole):
+            self._say(clean(line.rpartition("\r")[2]))
+        return len(text)
+
+
+@contextlib.contextmanager
+def beside(reporter: Any) -> Generator[TextIO]:
+    """A stream to the reporter's terminal that pytest does not capture. Open it while nothing is captured."""
+    file = reporter._tw._file
+    with contextlib.ExitStack() as opened:
+        opened.enter_context(contextlib.suppress(BrokenPipeError))
+        # A stream in memory has no descriptor, and none that could be captured.
+        with contextlib.suppress(OSError):
+            file.flush()
+            file = opened.enter_context(
+                os.fdopen(os.dup(file.fileno()), "w", encoding=file.encoding, errors="backslashreplace")
+            )
+        yield cast("TextIO", _Beside(file, reporter))
+
+
+@contextlib.contextmanager
+def diverted(reporter: Any, say: Callable[[str], None]) -> Generator[None]:
+    """Give ``say`` the lines that pytest and its plugins print, which would otherwise tear a live display."""
+    writer = reporter._tw
+    if writer.width_of_current_line:
+        reporter.line("")
+    reporter.flush()
+    file, writer._file = writer._file, _Lines(say)
+    try:
+        yield
+    finally:
+        writer._file = file
+
+
+def without_letters(reporter: Any) -> None:
+    """Print no file name and no percentage; the letters themselves come from ``pytest_report_teststatus``."""
+    reporter.showfspath = reporter._show_progress_info = False
+
+
+def end_with(reporter: Any, words: str, begun: float) -> None:
+    """Append words to pytest's last line. It stays the last, since scripts look for the counts there."""
+
+    def summary_stats() -> None:
+        parts, colour = reporter.build_summary_stats_line()
+        line = f"{', '.join(text for text, _ in parts)} in {time.monotonic() - begun:.2f}s; {words}"
+        if reporter.verbosity >= 0:
+            reporter.write_sep("=", line, **{colour: True})
+        elif reporter.verbosity == -1:
+            reporter.write_line(line, **{colour: True})
+
+    reporter.summary_stats = summary_stats

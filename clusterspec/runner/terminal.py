@@ -1,0 +1,212 @@
+"""The display of a run, in the process that owns it: stages, waits, failures as they happen, and the time left."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Generator, Iterator, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+import pytest
+
+from clusterspec.provisioning.terminal import reference, units
+from clusterspec.provisioning.terminal.display import Display
+from clusterspec.provisioning.terminal.forecast import Outlook, Span, Units
+from clusterspec.reports import store
+from clusterspec.runner import durations, listening, options, progress, scenarios, streams
+from clusterspec.runner.durations import BUILD, Forecast, Task
+from clusterspec.runner.progress import Message
+from clusterspec.runner.redactor import redactor
+from clusterspec.runner.shared import Selected, Shared
+from clusterspec.text import first_line
+
+DETAILS = "progress.log"
+"""The file in a run's folder with every line of its progress."""
+_IDLE = {"decision": 0.0, "bootstrap": 0.3, "conformance": 0.4, "disruptive": 0.8}
+"""Rough shares of waiting for timers in each phase. They matter only until the phase itself has been observed."""
+_ENOUGH = 10
+"""So many finished scenarios say how long scenarios without a known duration take."""
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class _Phase:
+    """The scenarios of one phase as a stage."""
+
+    name: str
+    forecast: Forecast
+    expected: float
+    idle: float
+
+    @property
+    def count(self) -> str:
+        return f"{self.forecast.over} of {len(self.forecast.tasks)} scenarios finished"
+
+    def rest(self, elapsed: float, stretch: float) -> float:
+        del elapsed
+        return self.forecast.left(stretch)
+
+
+def phases(tasks: Sequence[Task], workers: int) -> dict[str, _Phase]:
+    """The stage of each phase that has scenarios, in order."""
+    forecasts = {
+        name: Forecast({each.id: each for each in tasks if each.phase == name}, workers)
+        for name in scenarios.PHASES
+    }
+    return {
+        name: _Phase(name, each, each.left(), _IDLE[name]) for name, each in forecasts.items() if each.tasks
+    }
+
+
+class Terminal:
+    """Shows a run from its first line to its last scenario and its clean-up. Its hooks work while it is open."""
+
+    def __init__(self, config: pytest.Config, selected: Sequence[Selected], meeting: Shared) -> None:
+        self._config = config
+        self._selected = {each.scenario.node: each for each in selected}
+        self._phases = phases([_task(config, each) for each in selected], durations.workers(config))
+        self._removal = Span("removing the lab", reference.load().removal)
+        self._news = meeting.follow(progress.TOPIC)
+        self._red: dict[str, str] = {}
+        self._verbosity: int = getattr(config.option, "verbose", 0)
+        self._opened = contextlib.ExitStack()
+        self.details = options.settings(config).folder / DETAILS
+        self.display = self._open()
+
+    def _open(self) -> Display:
+        config, enter = self._config, self._opened.enter_context
+        reporter: Any = config.pluginmanager.getplugin("terminalreporter")
+        prints = reporter is not None and self._verbosity > progress.SILENT
+        outlook = Outlook(self._phases.values())
+        known = sum(each.scenario.id in durations.known(config) for each in self._selected.values())
+        outlook.guessed = known < len(self._selected) / 2
+        self._opened.callback(self._redact_again)
+        display = Display(
+            enter(streams.beside(reporter)) if prints else None,
+            outlook,
+            # What steps print or ask must not be drawn over.
+            live=self._verbosity <= 0 and config.getoption("capture", "no") != "no",
+            colours=getattr(reporter, "hasmarkup", False),
+            details=self.details,
+            redact=redactor(config).text,
+            poll=self._hear_workers,
+        )
+        if prints and self._verbosity <= 0:
+            streams.without_letters(reporter)
+        if display.is_live:
+            enter(streams.diverted(reporter, display.say))
+        config.stash[progress.SINK] = self._hear
+        self._opened.callback(config.stash.__delitem__, progress.SINK)
+        self._opened.callback(
+            config.pluginmanager.unregister, name=config.pluginmanager.register(self, "clusterspec-terminal")
+        )
+        self.display = display
+        return enter(display)
+
+    def close(self) -> None:
+        """Leave the terminal to pytest's summary. It may be called again."""
+        self._opened.close()
+
+    @contextlib.contextmanager
+    def building(self, total: int, *, from_nothing: bool, removed: bool) -> Generator[None]:
+        """Show the build of the lab, of so many units; ``removed``: whether the run ends with its removal."""
+        from clusterspec.provisioning.lab.artifacts import watching  # noqa: PLC0415 - only a lab has artifacts
+
+        stage = Units("using the lab that runs", 0.0, {}, total)
+        if from_nothing:
+            stage = units.stage(total, durations.known(self._config)[BUILD])
+        with self.display.lock:
+            self.display.outlook.ahead += [self._removal] if removed else []
+            self.display.stage(stage)
+        self._config.stash[listening.WATCH] = units.Watch(self.display, stage, verbose=self._verbosity > 0)
+        try:
+            with watching.on(self.display, reference.slowness()):
+                yield
+        finally:
+            del self._config.stash[listening.WATCH]
+
+    def removing(self) -> None:
+        """The removal of the lab begins."""
+        self._removal.count = "after a second Ctrl-C, the next run removes it"
+        with self.display.lock:
+            self.display.outlook.guessed = True
+            self.display.stage(self._removal)
+
+    @pytest.hookimpl(tryfirst=True)
+    def pytest_runtest_logstart(self, nodeid: str) -> None:
+        """A scenario starts, and perhaps a phase."""
+        if (selected := self._selected.get(nodeid)) is None:
+            return
+        phase = self._phases[selected.phase]
+        with self.display.lock:
+            if phase in self.display.outlook.ahead:
+                self.display.stage(phase)
+            phase.forecast.begins(nodeid)
+            self.display.begins(selected.scenario.name)
+
+    def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
+        """Print a failure at once; a scenario ends with its teardown, or with its worker."""
+        if (selected := self._selected.get(report.nodeid)) is None:
+            return
+        self._hear_workers()
+        verdict = getattr(report, "verdict", "unknown")
+        if report.failed:
+            self._red.setdefault(report.nodeid, verdict)
+        if report.when in {"setup", "call"}:
+            return
+        with self.display.lock:
+            self._phases[selected.phase].forecast.ends(report.nodeid)
+            self.display.ends(selected.scenario.name)
+            if sum(each.forecast.over for each in self._phases.values()) >= _ENOUGH:
+                self.display.outlook.guessed = False
+        record = getattr(report, "scenario_record", {"reason": report.longreprtext})
+        verdict = self._red.get(report.nodeid) or record.get("verdict", verdict)
+        reason = first_line(record.get("reason", ""))
+        line = f"{verdict.upper()} {selected.scenario.name} [{selected.scenario.id}]{f': {reason}' if reason else ''}"
+        # Scenarios that are not run share their reason, and the summary has it once.
+        if self._red.get(report.nodeid) in {"fail", "unknown"} and self._verbosity <= 0:
+            self.display.say(line, "bold red")
+        else:
+            self.display.note(line)
+
+    @pytest.hookimpl(wrapper=True)
+    def pytest_report_teststatus(self) -> Iterator[Any]:
+        """Print no letter for each scenario."""
+        category, _letter, word = yield
+        return category, "", word
+
+    def pytest_enter_pdb(self) -> None:
+        """Leave the terminal to the debugger."""
+        self.close()
+
+    def pytest_keyboard_interrupt(self) -> None:
+        """Nothing runs any more but the clean-up."""
+        with self.display.lock:
+            self.display.outlook.guessed = True
+            for each in self.display.status().rows:
+                self.display.ends(each.what)
+            self.display.stage(Span("cleaning up", 0.0))
+
+    def _hear_workers(self) -> None:
+        with self.display.lock:
+            for record in self._news():
+                self._hear(Message(**record))
+
+    def _hear(self, message: Message) -> None:
+        if message.what:
+            self.display.waits(message.what, message.awaited, message.elapsed)
+        if message.is_detail and self._verbosity <= 0:
+            self.display.note(message.line)
+        else:
+            self.display.say(message.line)
+
+    def _redact_again(self) -> None:
+        """Remove the secrets that became known after their line was written; or the file, if one is left."""
+        known = redactor(self._config)
+        with contextlib.suppress(OSError, store.SecretFound):
+            text = self.details.read_text(encoding="utf-8")
+            store.write(self.details, known.text(text), known, lambda: ["the progress of the run"])
+
+
+def _task(config: pytest.Config, each: Selected) -> Task:
+    touches = scenarios.footprint(each.phase, each.scenario.tags)
+    return Task(each.scenario.node, each.phase, touches, durations.expected(config, each.scenario.id))

@@ -1,0 +1,206 @@
+"""The build of the artifacts on a display, and its durations for the reference."""
+
+from __future__ import annotations
+
+import bisect
+import contextlib
+import json
+import os
+import re
+import sys
+import time
+from collections.abc import Callable, Generator, Iterable, Mapping
+from dataclasses import asdict, dataclass, field
+from pathlib import Path
+
+from clusterspec.provisioning.lab.artifacts import build, cache, progress
+from clusterspec.provisioning.lab.artifacts.progress import Progress, State, Tick
+from clusterspec.provisioning.terminal import reference
+from clusterspec.provisioning.terminal.display import Display, minutes
+from clusterspec.provisioning.terminal.forecast import Outlook, Span
+from clusterspec.provisioning.terminal.reference import Artifact
+
+THEN = "CLUSTERSPEC_THEN"
+"""The variable with the make target that follows the artifacts, so that the time left includes it."""
+_PACKAGES = re.compile(r"(\d+) packages")
+_STEPS = 20
+
+
+def measured(root: Path) -> Path:
+    """The file in the cache with the duration of the last build of each artifact."""
+    return root / "logs" / "durations.json"
+
+
+@dataclass(slots=True)
+class _Building:
+    seconds: float = 0.0
+    """Its share of the time so far."""
+    packages: list[tuple[float, int]] = field(default_factory=list[tuple[float, int]])
+
+    def at(self, seconds: float) -> int:
+        """The number of compiled packages at this moment."""
+        return max((number for moment, number in self.packages if moment <= seconds), default=0)
+
+    def done(self, known: Artifact, stretch: float) -> float:
+        """The finished share: by the time, within the bounds that the number of compiled packages sets."""
+        lowest, highest = 0.0, 1.0
+        if known.packages:
+            number, steps = self.packages[-1][1] if self.packages else 0, len(known.packages) - 1
+            lowest = max(bisect.bisect_left(known.packages, number) - 1, 0) / steps
+            highest = bisect.bisect_right(known.packages, number) / steps
+        by_time = self.seconds / stretch / known.seconds if known.seconds else 1.0
+        return min(max(by_time, lowest), highest, 1.0)
+
+
+class Artifacts:
+    """The stage in which artifacts are built. missing: the expected build of each that the cache lacks."""
+
+    name = "building the artifacts"
+    idle = 0.1
+
+    def __init__(self, missing: Mapping[str, Artifact], clock: Callable[[], float] = time.monotonic) -> None:
+        self._missing, self._clock, self._at = dict(missing), clock, clock()
+        self._building: dict[str, _Building] = {}
+        self._ended: set[str] = set()
+        self._total = 0
+
+    @property
+    def expected(self) -> float:
+        """Seconds of all that have to be built."""
+        return sum(each.seconds for each in self._missing.values())
+
+    @property
+    def count(self) -> str:
+        """The artifacts that are there."""
+        return f"{len(self._ended)} of {self._total} ready"
+
+    def rest(self, elapsed: float, stretch: float) -> float:
+        """Seconds of what is not built yet."""
+        del elapsed
+        self._advance()
+        return sum(
+            known.seconds * (1 - (self._building[name].done(known, stretch) if name in self._building else 0))
+            for name, known in self._missing.items()
+            if name not in self._ended
+        )
+
+    def hear(self, tick: Tick) -> Artifact | None:
+        """Take a tick into account; return the measured build of an artifact that it has completed."""
+        self._advance()
+        self._total = tick.total
+        if not tick.state.final:
+            building = self._building.setdefault(tick.name, _Building())
+            if found := _PACKAGES.match(tick.detail):
+                building.packages.append((building.seconds, int(found[1])))
+            return None
+        self._ended.add(tick.name)
+        built = self._building.pop(tick.name, None)
+        if built is None:
+            self._missing.pop(tick.name, None)
+        if built is None or tick.state is not State.BUILT:
+            return None
+        moments = (built.seconds * step / _STEPS for step in range(_STEPS + 1)) if built.packages else ()
+        return Artifact(round(built.seconds, 1), tuple(map(built.at, moments)))
+
+    def _advance(self) -> None:
+        before, self._at = self._at, self._clock()
+        for each in self._building.values():
+            each.seconds += (self._at - before) / len(self._building)
+
+
+class Watch:
+    """Shows ticks, from any thread: a line for each artifact that was built, and none if all are cached."""
+
+    def __init__(self, display: Display, stage: Callable[[], Artifacts], root: Path) -> None:
+        self._display, self._make, self._root = display, stage, root
+        self._cached: list[Tick] = []
+        self._noted: dict[str, float] = {}
+        self.stage: Artifacts | None = None
+        """None until something has to be built."""
+
+    def __call__(self, tick: Tick) -> None:
+        """Show one tick."""
+        display = self._display
+        with display.lock:
+            if self.stage is None and tick.state is State.CACHED:
+                self._cached.append(tick)
+                return
+            built = (self.stage or self._begin(tick)).hear(tick)
+            if tick.state.final:
+                display.ends(tick.name)
+                self._ended(tick)
+            else:
+                if tick.name not in self._noted:
+                    display.begins(tick.name)
+                display.waits(tick.name, tick.detail or tick.state.value)
+                if tick.elapsed >= self._noted.get(tick.name, 0.0):
+                    self._noted[tick.name] = tick.elapsed + 15
+                    display.note(progress.line(tick))
+            if built is not None:
+                _remember(measured(self._root), tick.name, built)
+
+    def _begin(self, first: Tick) -> Artifacts:
+        self.stage = self._make()
+        for each in (*self._cached, first):
+            self.stage.hear(each)
+        outlook = self._display.outlook
+        if outlook.stage is not None:
+            outlook.ahead.insert(0, outlook.stage)  # the build of the lab, which has asked for them
+        self._display.stage(self.stage)
+        return self.stage
+
+    def _ended(self, tick: Tick) -> None:
+        self._display.note(progress.line(tick))
+        line = f"  {tick.name:<30} {tick.state.value:<9} {minutes(tick.elapsed):>6}"
+        if tick.state is State.FAILED:
+            self._display.say(f"{line}  {tick.detail}", "red")
+        elif tick.state is State.BUILT:
+            self._display.say(line)
+
+
+def to_build(cached: Iterable[str], factor: float = 1.0) -> Artifacts:
+    """The stage for all artifacts but these, each ``factor`` times as long as in the reference."""
+    known, there = reference.load().artifacts, set(cached)
+    return Artifacts(
+        {
+            name: Artifact(each.seconds * factor, each.packages)
+            for name, each in known.items()
+            if name not in there
+        }
+    )
+
+
+def on(display: Display, factor: float = 1.0) -> contextlib.AbstractContextManager[None]:
+    """Show on this display the artifacts that a build of the lab obtains by itself."""
+    return progress.redirected(Watch(display, lambda: to_build(_cached(), factor), cache.default_root()))
+
+
+def _cached() -> list[str]:
+    return [each.name for each in build.status() if each.cached]
+
+
+@contextlib.contextmanager
+def shown(only: str | None = None) -> Generator[Progress]:
+    """Show the build of all artifacts, or of one, on the standard error."""
+    root, known = cache.default_root(), reference.load()
+    then = os.environ.get(THEN, "")
+    after = [Span(then, known.commands[then], idle=0.4)] if then in known.commands else []
+    details = root / "logs" / "progress.log"
+    with contextlib.suppress(OSError):
+        details.parent.mkdir(parents=True, exist_ok=True)
+        details.write_text("")
+    display = Display(sys.stderr, Outlook(after, reference.slowness()), details=details)
+    watch = Watch(display, lambda: to_build(known.artifacts.keys() - {only} if only else _cached()), root)
+    with display:
+        yield watch
+    if watch.stage is not None:
+        display.say(f"built in {minutes(display.outlook.elapsed)}; details: {details}")
+
+
+def _remember(file: Path, name: str, built: Artifact) -> None:
+    with contextlib.suppress(OSError):  # durations are optional
+        before: dict[str, object] = {}
+        with contextlib.suppress(FileNotFoundError, ValueError):
+            before = json.loads(file.read_bytes())
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.write_text(json.dumps({**before, name: asdict(built)}))

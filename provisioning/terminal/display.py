@@ -1,0 +1,238 @@
+"""The progress of a command: a live display on a terminal, a line a minute in a log, and everything in a file."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import threading
+import time
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TYPE_CHECKING, Self, TextIO
+
+from clusterspec.provisioning.terminal.forecast import Outlook, Stage, in_words
+
+if TYPE_CHECKING:
+    from clusterspec.provisioning.terminal.live import Screen
+
+EVERY = 60.0
+"""Seconds between two lines about the state in a log."""
+_TICK = 0.5
+_FORECAST = 2.0
+"""Seconds between two forecasts: each simulates the rest of the run."""
+_STALE = 7.0
+"""A wait reports at least every five seconds; after so many without a report it is over."""
+_LONGEST = 200
+
+
+@dataclass(frozen=True, slots=True)
+class Row:
+    """Work in progress, its seconds so far, and what it waits for."""
+
+    what: str
+    seconds: float
+    detail: str
+
+
+@dataclass(frozen=True, slots=True)
+class Status:
+    """The state at one moment. done: from 0 to 1, None if it is not known. rows: the oldest first."""
+
+    stage: str
+    count: str
+    elapsed: float
+    left: str
+    done: float | None
+    rows: tuple[Row, ...]
+
+    def __str__(self) -> str:
+        return f"{self.stage}: {', '.join(filter(None, (self.count, self.left)))}".removesuffix(": ")
+
+
+@dataclass(slots=True)
+class _Work:
+    since: float
+    begun: bool
+    """Whether its end will be reported; otherwise it is only known from its waits."""
+    detail: str = ""
+    reported: float = 0.0
+
+
+def is_watched(stream: TextIO) -> bool:
+    """Whether the stream is a terminal that can be redrawn. Some CI services pretend to be one."""
+    return (
+        stream.isatty()
+        and os.environ.get("TERM", "dumb") not in {"dumb", "unknown"}
+        and not os.environ.get("CI")
+    )
+
+
+def plain(text: str) -> str:
+    """The text with every character escaped that a terminal would obey, except for the ends of lines."""
+    return "".join(each if each.isprintable() or each == "\n" else ascii(each)[1:-1] for each in text)
+
+
+def minutes(seconds: float) -> str:
+    """``12:05``."""
+    return "{}:{:02d}".format(*divmod(int(seconds), 60))
+
+
+class Display:
+    """Shows progress while its ``with`` block runs; safe for several threads, and silent if its reader is gone.
+
+    stream: None prints nothing. live: redraw, if the stream is a terminal. details: the file that gets every line.
+    redact: applied to each text before it is cut, shown or stored. poll: called before each redraw, in a thread.
+    """
+
+    def __init__(
+        self,
+        stream: TextIO | None,
+        outlook: Outlook,
+        *,
+        live: bool = True,
+        colours: bool = True,
+        details: Path | None = None,
+        redact: Callable[[str], str] = str,
+        poll: Callable[[], None] = lambda: None,
+        clock: Callable[[], float] = time.monotonic,
+    ) -> None:
+        self.outlook, self.details = outlook, details
+        self.lock = threading.RLock()
+        """Held by whatever changes the outlook or one of its stages."""
+        self._stream, self._redact, self._poll, self._clock = stream, redact, poll, clock
+        self._begun = self._printed_at = clock()
+        self._left, self._left_at, self._done = 0.0, -_FORECAST, 0.0
+        self._work: dict[str, _Work] = {}
+        self._screen: Screen | None = None
+        self._ended = threading.Event()
+        self._thread = threading.Thread(target=self._run, name="display", daemon=True)
+        if live and stream is not None and is_watched(stream):
+            from clusterspec.provisioning.terminal import live as drawing  # noqa: PLC0415 - a log does not need rich
+
+            self._screen = drawing.Screen(stream, colours=colours)
+
+    def __enter__(self) -> Self:
+        self._thread.start()
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self._ended.set()
+        try:
+            self._thread.join()
+            self._poll()
+        finally:
+            self.stop_drawing()
+
+    @property
+    def is_live(self) -> bool:
+        """Whether it redraws a terminal."""
+        return self._screen is not None
+
+    def stop_drawing(self) -> None:
+        """Leave the terminal to a prompt or to other output, and continue as in a log."""
+        with self.lock, contextlib.suppress(OSError):
+            screen, self._screen = self._screen, None
+            if screen is not None:
+                screen.close()
+
+    def say(self, line: str, style: str = "") -> None:
+        """Print a line that stays. style: as rich names it."""
+        line = plain(self._redact(line))
+        with self.lock:
+            self._store(line)
+            with contextlib.suppress(OSError):
+                if self._screen is not None:
+                    self._screen.print(line, style)
+                elif self._stream is not None:
+                    self._stream.write(f"{line}\n")
+                    self._stream.flush()
+
+    def note(self, line: str) -> None:
+        """Add a line to the details only."""
+        with self.lock:
+            self._store(plain(self._redact(line)))
+
+    def stage(self, stage: Stage) -> None:
+        """Continue with a stage, and say so."""
+        with self.lock:
+            self.outlook.begin(stage)
+            self._left_at, self._printed_at = -_FORECAST, self._clock()
+            self.say(str(self.status()), "bold")
+
+    def begins(self, what: str) -> None:
+        """Show this as in progress until it ``ends``."""
+        with self.lock:
+            self._work[what] = _Work(self._clock(), begun=True)
+
+    def waits(self, what: str, detail: str, elapsed: float = 0.0) -> None:
+        """Show what this waits for now, and has waited for during so many seconds."""
+        detail = self._in_one_line(detail)
+        with self.lock:
+            work = self._work.setdefault(what, _Work(self._clock() - elapsed, begun=False))
+            work.detail, work.reported = detail, self._clock()
+
+    def ends(self, what: str) -> None:
+        """No longer show this."""
+        with self.lock:
+            self._work.pop(what, None)
+
+    def status(self) -> Status:
+        """The state now."""
+        with self.lock:
+            now, outlook = self._clock(), self.outlook
+            elapsed = now - self._begun
+            if elapsed - self._left_at >= _FORECAST:
+                self._left, self._left_at = outlook.left(), elapsed
+                self._done = max(self._done, elapsed / (elapsed + self._left + 1))
+            for what, work in tuple(self._work.items()):
+                if now - work.reported > _STALE:
+                    work.detail = ""
+                    if not work.begun:
+                        del self._work[what]
+            rows = (
+                Row(self._in_one_line(what), now - each.since, each.detail)
+                for what, each in self._work.items()
+            )
+            return Status(
+                outlook.stage.name if outlook.stage else "starting",
+                outlook.stage.count if outlook.stage else "",
+                elapsed,
+                "" if outlook.guessed else in_words(self._left),
+                None if outlook.guessed else self._done,
+                tuple(sorted(rows, key=lambda row: -row.seconds)),
+            )
+
+    def tick(self) -> None:
+        """Redraw, and report the state if a minute has passed."""
+        self._poll()
+        with self.lock:
+            if self.outlook.stage is None:
+                return
+            status = self.status()
+            if self._screen is not None:
+                with contextlib.suppress(OSError):
+                    self._screen.draw(status)
+            if self._clock() - self._printed_at >= EVERY:
+                self._printed_at = self._clock()
+                (self.note if self.is_live else self.say)(_summed_up(status))
+
+    def _run(self) -> None:
+        while not self._ended.wait(_TICK):
+            self.tick()
+
+    def _in_one_line(self, text: str) -> str:
+        return plain(" ".join(self._redact(text).split()))
+
+    def _store(self, line: str) -> None:
+        if self.details is not None:
+            with contextlib.suppress(OSError), self.details.open("a", encoding="utf-8") as file:
+                file.write(f"{minutes(self._clock() - self._begun):>6} {line}\n")
+
+
+def _summed_up(status: Status) -> str:
+    """The state in one line, with the oldest work; rather with work that says what it waits for."""
+    line = f"  … {minutes(status.elapsed)} {status}"
+    if row := min(status.rows, key=lambda each: not each.detail, default=None):
+        line += f"; {row.what} ({minutes(row.seconds)}){f': {row.detail}' if row.detail else ''}"
+    return line if len(line) <= _LONGEST else f"{line[: _LONGEST - 2]} …"

@@ -1,0 +1,145 @@
+"""The time left of a command that passes through stages.
+
+A stage knows how long it is expected to take, and how much of that is still ahead. The time that its finished part
+really took gives the slowness of this machine now, which is applied to everything that is ahead.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass, field
+from typing import Protocol
+
+_TRUST = 20.0
+"""The earlier slowness counts as much as so many seconds of observed computing."""
+_FASTEST, _SLOWEST = 0.1, 20.0
+
+
+class Stage(Protocol):
+    """A part of a command. Its seconds are expected ones, at a slowness of 1."""
+
+    @property
+    def name(self) -> str:
+        """What happens in it: "building the lab"."""
+        ...
+
+    @property
+    def idle(self) -> float:
+        """The share of its time that a faster machine does not shorten: timers, downloads."""
+        ...
+
+    @property
+    def expected(self) -> float:
+        """Seconds of all of it."""
+        ...
+
+    @property
+    def count(self) -> str:
+        """How far it is: "3 of 74 units ready"; or nothing."""
+        ...
+
+    def rest(self, elapsed: float, stretch: float) -> float:
+        """Seconds still ahead, ``elapsed`` real seconds after its start, if work takes ``stretch`` times as long."""
+        ...
+
+
+def stretched(idle: float, slowness: float) -> float:
+    """By which factor work takes longer on a slower machine, if the share ``idle`` of it is waiting."""
+    return idle + (1 - idle) * slowness
+
+
+@dataclass(slots=True, eq=False)
+class Span:
+    """A stage of which only the duration is known."""
+
+    name: str
+    expected: float
+    idle: float = 0.3
+    count: str = ""
+
+    def rest(self, elapsed: float, stretch: float) -> float:
+        """Its duration less the time that has passed."""
+        return max(self.expected - elapsed / stretch, 0.0)
+
+
+@dataclass(slots=True, eq=False)
+class Units:
+    """A build of units. ends: the second at which each was ready in an earlier build, and so its dependencies."""
+
+    name: str
+    expected: float
+    ends: Mapping[str, float]
+    total: int
+    idle: float = 0.3
+    _ready: set[str] = field(default_factory=set[str])
+    _counted: int = 0
+    _counted_at: float = 0.0
+
+    @property
+    def count(self) -> str:
+        """The units that are ready."""
+        return f"{len(self._ready)} of {self.total} units ready" if self.total else ""
+
+    def ready(self, unit: str) -> None:
+        """A unit is ready."""
+        self._ready.add(unit)
+
+    def rest(self, elapsed: float, stretch: float) -> float:
+        """The build is where the earlier one was with as many units ready, in whatever order they came."""
+        marks = [0.0, *sorted(self.ends.values()), self.expected]
+        number = len(self._ready & self.ends.keys())
+        if number != self._counted:
+            self._counted, self._counted_at = number, elapsed
+        reached = min(marks[number] + (elapsed - self._counted_at) / stretch, marks[number + 1])
+        return max(self.expected - reached, 0.0)
+
+
+class Outlook:
+    """The stages of a command, and the seconds left. Not safe for several threads; ``Display`` guards it."""
+
+    def __init__(
+        self, stages: Iterable[Stage] = (), slowness: float = 1.0, clock: Callable[[], float] = time.monotonic
+    ) -> None:
+        self.ahead = list(stages)
+        self.stage: Stage | None = None
+        self.slowness = slowness
+        self.guessed = False
+        """Whether too few durations are known to name a time."""
+        self._clock = clock
+        self._before = slowness
+        self._begun = clock()
+
+    @property
+    def elapsed(self) -> float:
+        """Seconds since the current stage began."""
+        return self._clock() - self._begun
+
+    def begin(self, stage: Stage) -> None:
+        """Continue with this stage. If it was foreseen, those before it are over or left out."""
+        if stage in self.ahead:
+            del self.ahead[: self.ahead.index(stage) + 1]
+        self.stage, self._begun, self._before = stage, self._clock(), self.slowness
+
+    def left(self) -> float:
+        """Seconds until the last stage has ended. Each call improves the estimate of the slowness."""
+        rest = 0.0
+        if (stage := self.stage) is not None:
+            elapsed = self.elapsed
+            rest = stage.rest(elapsed, stretched(stage.idle, self.slowness))
+            if stage.expected:
+                done = max(stage.expected - rest, 0.0)
+                computing = elapsed - done * stage.idle + _TRUST * self._before
+                self.slowness = min(max(computing / (done * (1 - stage.idle) + _TRUST), _FASTEST), _SLOWEST)
+            rest *= stretched(stage.idle, self.slowness)
+        return rest + sum(each.expected * stretched(each.idle, self.slowness) for each in self.ahead)
+
+
+def in_words(left: float) -> str:
+    """The time left, no more exact than it is."""
+    if left >= 150:  # noqa: PLR2004 - below it, rounding to minutes is an error of more than a fifth
+        return f"about {round(left / 60)} min left"
+    if left < 60:  # noqa: PLR2004 - a minute
+        return "less than a minute left"
+    minutes, seconds = divmod(round(left / 30) * 30, 60)
+    return f"about {minutes} min {seconds} s left" if seconds else f"about {minutes} min left"

@@ -1,0 +1,101 @@
+"""Draws the state of a command below its output. All text is drawn as it is, never as markup."""
+
+from __future__ import annotations
+
+import os
+from typing import TextIO
+
+from rich.console import Console, Group, RenderableType
+from rich.live import Live
+from rich.progress_bar import ProgressBar
+from rich.table import Table
+from rich.text import Text
+
+from clusterspec.provisioning.terminal.display import Status, minutes
+
+_ROWS = 6
+_BAR = 8
+"""The narrowest bar that is worth drawing."""
+
+
+class Screen:
+    """The last lines of a terminal. For one thread at a time."""
+
+    def __init__(self, stream: TextIO, *, colours: bool = True) -> None:
+        self._console = Console(
+            file=stream,
+            force_terminal=True,
+            color_system="standard" if colours and not os.environ.get("NO_COLOR") else None,
+            markup=False,
+            emoji=False,
+            highlight=False,
+        )
+        self._live = Live(
+            console=self._console,
+            auto_refresh=False,
+            transient=True,
+            redirect_stdout=False,
+            redirect_stderr=False,
+            vertical_overflow="crop",
+        )
+
+    def draw(self, status: Status) -> None:
+        """Replace what was drawn."""
+        self._measure()
+        if not self._live.is_started:
+            self._live.start()
+            # A command that is killed or suspended could not show the cursor again.
+            self._console.show_cursor()
+        width, height = self._console.size
+        self._live.update(picture(status, width, height), refresh=True)
+
+    def print(self, line: str, style: str = "") -> None:
+        """Print a line above the drawing."""
+        self._console.print(Text(line, style), soft_wrap=True)
+
+    def close(self) -> None:
+        """Remove the drawing."""
+        self._live.stop()
+
+    def _measure(self) -> None:
+        """Follow the size of this terminal; rich would ask the standard streams, which pytest has captured."""
+        try:
+            width, height = os.get_terminal_size(self._console.file.fileno())
+        except (OSError, ValueError):
+            return
+        if width and height:
+            self._console.size = width, height
+
+
+def picture(status: Status, width: int, height: int) -> RenderableType:
+    """The stage, a bar with the time left, and the work in progress; no line is wrapped."""
+    lines: list[RenderableType] = [
+        _line((status.stage, "bold"), f": {status.count}" if status.count else ""),
+        _bar(status, width),
+    ]
+    room = max(min(_ROWS, height - 4), 0)
+    # What waits says more than what only runs.
+    shown = sorted(status.rows, key=lambda row: not row.detail)[:room]
+    for row in (each for each in status.rows if each in shown):
+        what = Text(row.what)
+        if row.detail:
+            what.truncate(max(width * 2 // 5, 10), overflow="ellipsis")
+        lines.append(_line((f"{minutes(row.seconds):>6} ", "dim"), what, (f"  {row.detail}", "cyan")))
+    if room and len(status.rows) > room:
+        lines.append(_line((f"       and {len(status.rows) - room} more", "dim")))
+    return Group(*lines)
+
+
+def _bar(status: Status, width: int) -> RenderableType:
+    times = ", ".join(filter(None, (minutes(status.elapsed), status.left)))
+    length = min(width - len(times) - 1, 50)
+    if status.done is None or length < _BAR:
+        return _line(times)
+    grid = Table.grid(padding=(0, 1))
+    grid.add_column(width=length)
+    grid.add_row(ProgressBar(1.0, status.done, length, style="dim", complete_style="green"), _line(times))
+    return grid
+
+
+def _line(*parts: str | Text | tuple[str, str]) -> Text:
+    return Text.assemble(*parts, no_wrap=True, overflow="ellipsis")

@@ -1,0 +1,87 @@
+"""The durations of the lab on one measured machine, so that a first run has a forecast too.
+
+``python -m bench.durations`` renews the file from the newest run and the cache.
+"""
+
+from __future__ import annotations
+
+import functools
+import hashlib
+import json
+import math
+import os
+import time
+import zlib
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+
+FILE = Path(__file__).with_name("reference.json")
+
+
+@dataclass(frozen=True, slots=True)
+class Machine:
+    """The speed of a machine. probe: processor seconds of a fixed piece of work."""
+
+    processors: int
+    probe: float
+
+    def slowness(self, other: Machine) -> float:
+        """How much longer this machine computes than the other. Not all work spreads over more processors."""
+        return self.probe / other.probe * math.sqrt(other.processors / self.processors)
+
+
+@dataclass(frozen=True, slots=True)
+class Artifact:
+    """The build of one artifact.
+
+    seconds: its share of the time; artifacts that are built side by side share each second.
+    packages: how many Go had compiled at evenly spaced moments, from the start to the end; empty for others.
+    """
+
+    seconds: float
+    packages: Sequence[int] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class Reference:
+    """Seconds on ``machine``.
+
+    units: from the start of the build until each is ready. commands: of what follows the artifacts, by make target.
+    """
+
+    machine: Machine
+    build: float = 0.0
+    removal: float = 0.0
+    commands: Mapping[str, float] = field(default_factory=dict[str, float])
+    artifacts: Mapping[str, Artifact] = field(default_factory=dict[str, Artifact])
+    units: Mapping[str, float] = field(default_factory=dict[str, float])
+    scenarios: Mapping[str, float] = field(default_factory=dict[str, float])
+
+
+@functools.cache
+def load(file: Path = FILE) -> Reference:
+    """The shipped durations."""
+    found = json.loads(file.read_bytes())
+    artifacts = {name: Artifact(**each) for name, each in found.pop("artifacts").items()}
+    return Reference(Machine(**found.pop("machine")), artifacts=artifacts, **found)
+
+
+@functools.cache
+def this_machine() -> Machine:
+    """Measure this machine, in about 50 ms. By zlib, since builds of Python itself differ in speed by half."""
+    text = hashlib.shake_128(b"").hexdigest(50_000).encode()
+
+    def once() -> float:
+        begun = time.thread_time()
+        zlib.compress(zlib.decompress(zlib.compress(text, 9)), 9)
+        return time.thread_time() - begun
+
+    usable = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count()
+    # A coarse clock of processor time may show none at all.
+    return Machine(usable or 1, round(min(once() for _ in range(5)), 5) or load().machine.probe)
+
+
+def slowness() -> float:
+    """How much longer this machine is expected to compute than the measured one, before anything is observed."""
+    return min(max(this_machine().slowness(load().machine), 0.25), 4.0)

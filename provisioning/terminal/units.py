@@ -1,0 +1,67 @@
+"""A build of units on a display."""
+
+from __future__ import annotations
+
+from clusterspec.probes.describe import describe
+from clusterspec.provisioning.events import Outcome, PhaseEvent, Wait
+from clusterspec.provisioning.terminal import reference
+from clusterspec.provisioning.terminal.display import Display
+from clusterspec.provisioning.terminal.forecast import Units
+
+BUILDING = "building the lab"
+
+
+def stage(total: int, seconds: float | None = None) -> Units:
+    """The build of a lab of so many units from nothing, in so many seconds if not in those of the reference."""
+    known = reference.load()
+    seconds = known.build if seconds is None else seconds
+    return Units(
+        BUILDING, seconds, {name: end * seconds / known.build for name, end in known.units.items()}, total
+    )
+
+
+def line(event: PhaseEvent) -> str:
+    """The outcome of a unit."""
+    detail = f": {event.detail.strip().splitlines()[0]}" if event.detail.strip() else ""
+    return f"  {f'{event.layer}/{event.unit}':<50} {event.outcome:<9} {event.seconds:6.1f} s{detail}"
+
+
+def awaited(expected: str, observed: object, within: float) -> str:
+    """What a wait is for."""
+    return f"{expected} (at most {within:.0f} s); now: {describe(observed)}"
+
+
+class Watch:
+    """The listener that shows a build. A unit runs again for each of its resources, but has one line."""
+
+    def __init__(self, display: Display, units: Units, *, verbose: bool = False) -> None:
+        self._display, self._units = display, units
+        self._note = display.say if verbose else display.note
+        self._shown: set[str] = set()
+
+    def waiting(self, wait: Wait) -> None:
+        """Show what a gate waits for."""
+        detail = awaited(wait.expected, wait.observed, wait.within)
+        self._resume()
+        self._display.waits(wait.unit, detail, wait.elapsed)
+        self._note(f"  … {wait.elapsed:4.0f} s, {wait.layer}/{wait.unit}: {detail}")
+
+    def finished(self, event: PhaseEvent) -> None:
+        """Show the outcome of a unit."""
+        with self._display.lock:
+            self._resume()
+            self._display.ends(event.unit)
+            if event.outcome is not Outcome.READY:
+                self._display.say(line(event), "red" if event.outcome is Outcome.FAILED else "dim")
+            elif event.unit in self._shown:
+                self._note(line(event))
+            else:
+                self._shown.add(event.unit)
+                self._units.ready(event.unit)
+                self._display.say(line(event))
+
+    def _resume(self) -> None:
+        """Return to the build, if it had to wait for artifacts."""
+        with self._display.lock:
+            if self._display.outlook.stage is not self._units:
+                self._display.stage(self._units)

@@ -1,0 +1,73 @@
+"""What a run prints while it runs, and the durations that are made of it."""
+
+import json
+
+import pytest
+
+from bench import durations
+from clusterspec.provisioning.terminal import reference
+from tests.collection.conftest import FEATURE, STEPS
+
+LATE = """\
+    from clusterspec.provisioning.secret import Secret
+    from clusterspec.runner.progress import note
+    note(pytestconfig, "it has read hunter2-hunter2")
+    Secret("late", "hunter2-hunter2")
+    assert kettle["degrees"] > 900, "[red]cold[/red] \\x1b[2J hunter2-hunter2"
+"""
+
+
+def test_a_log_has_units_phases_and_failures_but_no_line_for_a_scenario_that_passes(suite):
+    suite.add(
+        "water/kettle",
+        FEATURE.replace("It is hot", "It is cold"),
+        STEPS.replace(
+            'hot(kettle):\n    assert kettle["degrees"] > 90\n', f"hot(kettle, pytestconfig):\n{LATE}"
+        ),
+    )
+    suite.add("water/pot", FEATURE.replace("conformance", "disruptive"))
+    lines = suite.run().stdout.lines
+    begin = lines.index("building the lab: 0 of 3 units ready")
+    assert [" ".join(each.split()) for each in lines[begin + 1 : begin + 8]] == [
+        "00-persistent-auth/keys ready 0.2 s",
+        "01-infrastructure/etcd ready 0.2 s",
+        "02-services/metallb ready 0.2 s",
+        "conformance: 0 of 1 scenarios finished",
+        "FAIL It is cold [water-kettle-3]: [red]cold[/red] [redacted: late]",
+        "disruptive: 0 of 1 scenarios finished",
+        "removing the lab: after a second Ctrl-C, the next run removes it",
+    ]
+    (details,) = suite.root.glob("reports/out/runs/*/progress.log")
+    assert f"; details: {details.relative_to(suite.root)}" in lines[-1]
+    assert "it has read [redacted: late]" in details.read_text()
+    assert "PASS It is hot [water-pot-3]" in details.read_text()
+
+
+def test_a_first_run_has_the_shipped_durations_and_renews_them(suite, monkeypatch):
+    shipped = reference.Reference(reference.this_machine(), 120.0, scenarios={"water-kettle-3": 480.0})
+    file, load = suite.root / "reference.json", reference.load
+    monkeypatch.setattr(reference, "load", lambda: shipped)
+    monkeypatch.setattr(reference, "FILE", file)
+    suite.add("water/kettle")
+    # Durations of other scenarios, as a check of a repository leaves them, must not be taken for all.
+    suite.write("cache/clusterspec/durations/fake.json", json.dumps({"decision-one": 0.1}))
+    suite.write(
+        "cache/clusterspec/logs/durations.json", json.dumps({"etcd": {"seconds": 9, "packages": [0, 7]}})
+    )
+    assert "building the lab: 0 of 3 units ready, about 10 min left" in suite.run().stdout.lines
+    assert durations.main([str(suite.root / "reports/out")]) == 0
+    renewed = load(file)
+    assert renewed.artifacts == {"etcd": reference.Artifact(9, [0, 7])}
+    assert (sorted(renewed.units), sorted(renewed.commands)) == (
+        ["etcd", "keys", "metallb"],
+        ["lab-up", "run"],
+    )
+    assert renewed.scenarios["water-kettle-3"] < 480
+
+
+def test_a_run_without_a_lab_renews_nothing(suite, capsys, monkeypatch):
+    monkeypatch.setattr(reference, "FILE", suite.root / "reference.json")
+    suite.add("water/kettle")
+    assert suite.run("--trouble", "broken").ret == pytest.ExitCode.TESTS_FAILED
+    assert durations.main([str(suite.root / "reports/out")]) == 1
+    assert "is no complete run on a new lab" in capsys.readouterr().err

@@ -1,0 +1,165 @@
+"""What a log, a terminal and the file of details get."""
+
+import io
+import json
+import re
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+
+from clusterspec.provisioning.events import Outcome, PhaseEvent, Wait
+from clusterspec.provisioning.lab.artifacts import progress, watching
+from clusterspec.provisioning.lab.artifacts.progress import Console, State, Tick
+from clusterspec.provisioning.terminal import units
+from clusterspec.provisioning.terminal.display import Display
+from clusterspec.provisioning.terminal.forecast import Outlook, Span, Units
+from tests.unit.terminal.test_forecast import Clock
+
+HOSTILE = "[bold]x[/bold] :smile: \x1b[2J\x1b]0;title\x07\u202e"
+ESCAPED = r"[bold]x[/bold] :smile: \x1b[2J\x1b]0;title\x07\u202e"
+
+
+class Terminal(io.StringIO):
+    def isatty(self):
+        return True
+
+
+@pytest.fixture(autouse=True)
+def _terminal(monkeypatch):
+    monkeypatch.setenv("TERM", "xterm")
+    monkeypatch.setenv("COLUMNS", "120")
+    monkeypatch.setenv("LINES", "24")
+    for name in ("CI", "NO_COLOR"):
+        monkeypatch.delenv(name, raising=False)
+
+
+def started(stream, **more):
+    clock = Clock()
+    display = Display(stream, Outlook(clock=clock), clock=clock, **more)
+    display.stage(Span("boiling", 600.0))
+    return display, clock
+
+
+def frame(display, stream):
+    """The lines of the next drawing, without the codes for the terminal."""
+    stream.seek(0)
+    stream.truncate()
+    display.tick()
+    return (
+        re.sub(r"\x1b\[[0-9;?]*[a-zA-Z]", "", stream.getvalue().rpartition("\x1b[2K")[2])
+        .strip("\r\n")
+        .split("\n")
+    )
+
+
+def test_a_log_has_a_line_for_the_stage_and_one_a_minute_and_the_file_has_all(tmp_path):
+    stream = io.StringIO()
+    display, clock = started(stream, details=tmp_path / "details")
+    for clock.now in range(1, 131):
+        display.waits("the kettle", f"{clock.now} degrees", 2)
+        display.note("still cold")
+        display.tick()
+    assert stream.getvalue().splitlines() == [
+        "boiling: about 10 min left",
+        "  … 1:00 boiling: about 9 min left; the kettle (1:01): 60 degrees",
+        "  … 2:00 boiling: about 8 min left; the kettle (2:01): 120 degrees",
+    ]
+    assert len((tmp_path / "details").read_text().splitlines()) == 133
+
+
+def test_a_terminal_shows_the_stage_a_bar_and_the_waits_until_they_end():
+    stream = Terminal()
+    display, clock = started(stream)
+    display.begins("the pot")
+    clock.now = 300
+    display.waits("the kettle", "90 degrees", 5)
+    stage, bar, *rows = frame(display, stream)
+    assert (stage, rows) == ("boiling", ["  5:00 the pot  ", "  0:05 the kettle  90 degrees"])
+    assert re.fullmatch(r"[━╸╺]+ 5:00, about 5 min left", bar)
+    clock.now = 310
+    display.ends("the pot")
+    assert len(frame(display, stream)) == 2
+
+
+@pytest.mark.parametrize("width", [12, 30, 60])
+def test_a_narrow_terminal_wraps_nothing(monkeypatch, width):
+    monkeypatch.setenv("COLUMNS", str(width))
+    stream = Terminal()
+    display, _ = started(stream)
+    for number in range(9):
+        display.waits(f"{number} 水 " * 20, "long " * 50)
+    lines = frame(display, stream)
+    assert len(lines) == 9
+    assert max(len(line) + line.count("水") for line in lines) <= width
+
+
+@pytest.mark.parametrize("stream", [io.StringIO, Terminal])
+def test_text_stays_text_and_is_redacted_before_it_is_cut(stream, tmp_path):
+    stream, secret = stream(), "s3cret" * 60
+    display, clock = started(stream, details=tmp_path / "d", redact=lambda text: text.replace(secret, "gone"))
+    display.say(f"{HOSTILE} {secret}")
+    clock.now = 60
+    display.waits("kettle", f"{HOSTILE} {secret}")
+    display.tick()
+    for text in (stream.getvalue(), (tmp_path / "d").read_text()):
+        assert text.count(f"{ESCAPED} gone") >= 2
+        assert not any(each in text for each in ("s3cret", "\x1b[2J", "\x07", "\u202e"))
+
+
+def test_no_color_leaves_out_every_style(monkeypatch):
+    monkeypatch.setenv("NO_COLOR", "1")
+    stream = Terminal()
+    display, _ = started(stream)
+    display.say("it failed", "bold red")
+    display.tick()
+    assert "it failed" in stream.getvalue()
+    assert not re.search(r"\x1b\[[0-9;]*m", stream.getvalue())
+
+
+@pytest.mark.parametrize(("name", "value"), [("TERM", "dumb"), ("CI", "true")])
+def test_a_terminal_that_cannot_be_redrawn_is_a_log(monkeypatch, name, value):
+    monkeypatch.setenv(name, value)
+    stream = Terminal()
+    started(stream)[0].tick()
+    assert stream.getvalue() == "boiling: about 10 min left\n"
+
+
+def test_a_reader_that_is_gone_stops_nothing(tmp_path):
+    class Closed(io.StringIO):
+        def write(self, _text):
+            raise BrokenPipeError
+
+    started(Closed(), details=tmp_path / "details")[0].say("mended")
+    assert (tmp_path / "details").read_text().endswith("mended\n")
+
+
+def test_a_unit_has_one_line_however_often_it_runs_and_waits():
+    stream, stage = io.StringIO(), Units("building", 0.0, {}, 2)
+    watch = units.Watch(started(stream)[0], stage)
+    for _ in range(3):
+        watch.waiting(Wait("01", "etcd", "3 members", 2, 7.0, 60.0))
+        watch.finished(PhaseEvent("b", "01", "etcd", 0.0, 1.5, Outcome.READY))
+    watch.finished(PhaseEvent("b", "01", "cni", 0.0, 2.0, Outcome.FAILED, "no route\nat all"))
+    assert [" ".join(each.split()) for each in stream.getvalue().splitlines()[2:]] == [
+        "01/etcd ready 1.5 s",
+        "01/cni failed 2.0 s: no route",
+    ]
+    assert stage.count == "1 of 2 units ready"
+
+
+def test_artifacts_of_many_threads_have_a_line_each_and_are_measured(tmp_path):
+    stream = io.StringIO()
+    watch = watching.Watch(started(stream)[0], lambda: watching.Artifacts({}), tmp_path)
+
+    def build(name):
+        for number in range(50):
+            Console()(Tick(name, 1, 9, State.BUILDING, number, f"{number} packages"))
+        Console()(Tick(name, 1, 9, State.BUILT, 61))
+
+    with progress.redirected(watch), ThreadPoolExecutor(8) as threads:
+        Console()(Tick("old", 1, 9, State.CACHED, 0))
+        assert watch.stage is None
+        list(threads.map(build, "abcdefgh"))
+    lines = sorted(each.split() for each in stream.getvalue().splitlines()[2:])
+    assert lines == [[name, "built", "1:01"] for name in "abcdefgh"]
+    assert sorted(json.loads(watching.measured(tmp_path).read_text())) == list("abcdefgh")

@@ -1,0 +1,119 @@
+"""The time left, on simulated machines that are slower or faster than the measured one."""
+
+import random
+from dataclasses import dataclass
+
+import pytest
+
+from clusterspec.provisioning.lab.artifacts.progress import State, Tick
+from clusterspec.provisioning.lab.artifacts.watching import Artifacts
+from clusterspec.provisioning.terminal.forecast import Outlook, Span, Units, in_words
+from clusterspec.provisioning.terminal.reference import Artifact, Machine
+from clusterspec.runner.durations import Task
+from clusterspec.runner.terminal import phases
+
+
+@dataclass
+class Clock:
+    now: float = 0.0
+
+    def __call__(self):
+        return self.now
+
+
+def errors(outlook, clock, events, until=None):
+    """Play (second, action); return the relative error of each forecast between the first and the last minute."""
+    events = sorted(events, key=lambda each: each[0])
+    end, found = events[-1][0], []
+    for second in range(0, int(until or end - 60), 2):
+        while events[0][0] <= second:
+            clock.now, action = events.pop(0)
+            action()
+        clock.now = second
+        left = outlook.left()
+        if second >= 60:
+            found.append(abs(left / (end - second) - 1))
+    return found
+
+
+def build(outlook, units, begin, factor):
+    chance = random.Random(1)
+    yield begin, lambda: outlook.begin(units)
+    for name, end in units.ends.items():
+        yield begin + end * factor * chance.uniform(0.9, 1.0), lambda name=name: units.ready(name)
+
+
+def scenarios(outlook, phase, begin, factor, clock):
+    """Four workers take the longest first."""
+    chance, free = random.Random(2), [begin] * 4
+    phase.forecast.clock = clock
+    yield begin, lambda: outlook.begin(phase)
+    for task in sorted(phase.forecast.tasks.values(), key=lambda each: -each.seconds):
+        start = free.pop(free.index(min(free)))
+        free.append(start + task.seconds * factor * chance.uniform(0.7, 1.3))
+        yield start, lambda task=task: phase.forecast.begins(task.id)
+        yield free[-1], lambda task=task: phase.forecast.ends(task.id)
+
+
+@pytest.mark.parametrize("factor", [0.6, 1.0, 1.6])
+def test_a_run_is_foreseen_within_30_percent_from_the_first_minute_on(factor):
+    clock = Clock()
+    units = Units("building", 200.0, {str(each): 200 * (each / 40) ** 1.5 for each in range(1, 41)}, 40)
+    tasks = [Task(str(each), "conformance", frozenset(), 2.0 + 90 / each) for each in range(1, 61)]
+    phase = phases(tasks, 4)["conformance"]
+    outlook = Outlook([units, phase], clock=clock)
+    events = [*build(outlook, units, 0, factor), *scenarios(outlook, phase, 200 * factor, factor, clock)]
+    assert max(errors(outlook, clock, events)) < 0.3
+
+
+@pytest.mark.parametrize("factor", [0.6, 1.0, 1.6])
+def test_the_time_left_while_compiling_includes_the_run(factor):
+    clock = Clock()
+    known = Artifact(200.0, tuple(range(0, 1001, 50)))
+    stage, run = Artifacts(dict.fromkeys("abc", known), clock), Span("run", 500.0)
+    outlook = Outlook([run], clock=clock)
+
+    def tick(name, state, detail=""):
+        return lambda: stage.hear(Tick(name, 1, 3, state, 0.0, detail))
+
+    events = [(0, lambda: outlook.begin(stage))]
+    for number, name in enumerate("abc"):
+        events += [
+            ((number * 200 + each) * factor, tick(name, State.BUILDING, f"{each * 5} packages, now x"))
+            for each in range(200)
+        ]
+        events += [((number * 200 + 200) * factor, tick(name, State.BUILT))]
+    events += [(1100 * factor, outlook.left)]
+    assert max(errors(outlook, clock, events, until=600 * factor)) < 0.3
+
+
+def test_artifacts_side_by_side_share_the_time_and_cached_ones_take_none():
+    clock = Clock()
+    stage = Artifacts(dict.fromkeys("abc", Artifact(100.0)), clock)
+    for name in "ab":
+        stage.hear(Tick(name, 1, 3, State.BUILDING, 0.0))
+    stage.hear(Tick("c", 3, 3, State.CACHED, 0.0))
+    clock.now = 60.0
+    assert (stage.expected, stage.rest(60.0, 1.0), stage.count) == (200.0, 140.0, "1 of 3 ready")
+    assert stage.hear(Tick("a", 1, 3, State.BUILT, 60.0)) == Artifact(30.0)
+
+
+def test_a_unit_that_hangs_makes_the_rest_longer_not_shorter():
+    clock, units = Clock(), Units("building", 100.0, {"a": 10.0, "b": 100.0}, 2)
+    outlook = Outlook(clock=clock)
+    outlook.begin(units)
+    clock.now = 90.0
+    assert outlook.left() > 100
+
+
+def test_a_machine_is_slower_by_its_probe_and_by_fewer_processors():
+    assert Machine(2, 0.02).slowness(Machine(2, 0.01)) == 2
+    assert Machine(8, 0.01).slowness(Machine(2, 0.01)) == 0.5
+
+
+@pytest.mark.parametrize(
+    ("seconds", "words"),
+    [(59, "less than a minute"), (70, "about 1 min"), (89, "about 1 min 30 s"), (1000, "about 17 min")],
+)
+def test_the_words_for_the_time_left(seconds, words):
+    assert in_words(seconds) == f"{words} left"
