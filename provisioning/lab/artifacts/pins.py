@@ -120,16 +120,12 @@ class GoModule:
     # Maps files of the product's source to the imports that they lose.
     unimported: Mapping[str, tuple[str, ...]] = field(default_factory=dict[str, tuple[str, ...]])
     beside: tuple[GoModule, ...] = ()  # the other changed modules of the same go.mod
+    copy: str = PRODUCT  # the place of the changed copy below the go.mod folder
 
     @property
     def changes_product(self) -> bool:
         """Whether a changed copy of the product is compiled instead of the one in the module cache."""
         return bool(self.instead or self.edits or self.without or self.unimported)
-
-    @property
-    def copy(self) -> str:
-        """The place of the changed copy below the go.mod folder."""
-        return PRODUCT if self.folder.name == self.name else f"changed/{self.name}"
 
     @property
     def changed(self) -> tuple[GoModule, ...]:
@@ -357,6 +353,7 @@ def _go(entry: Mapping[str, Any], data: Mapping[str, Any], modules: Path) -> GoM
         instead=dict(entry.get("instead", {})),
         edits=tuple(Edit(**edit) for edit in entry.get("edits", ())),
         folders=dict(entry.get("folders", {})),
+        copy=PRODUCT if folder == entry["name"] else f"changed/{entry['name']}",
         without=tuple(entry.get("without", ())),
         unimported={file: tuple(imports) for file, imports in entry.get("unimported", {}).items()},
     )

@@ -3,13 +3,26 @@
 from __future__ import annotations
 
 import contextlib
+import threading
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
-from clusterspec.provisioning.lab.artifacts import build, cache, gobuild, pins, places, source, toolchain
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.lab.artifacts import (
+    build,
+    cache,
+    gobuild,
+    pins,
+    places,
+    processes,
+    source,
+    toolchain,
+)
 from clusterspec.provisioning.lab.artifacts.__main__ import main
-from clusterspec.provisioning.lab.artifacts.progress import State, Task, Tick
+from clusterspec.provisioning.lab.artifacts.lanes import Lanes
+from clusterspec.provisioning.lab.artifacts.progress import State, Task, Tick, silent
 
 KEY = cache.key({"input": b"1"})
 
@@ -71,17 +84,48 @@ def test_an_unchanged_product_is_laid_out_already(tmp_path: Path) -> None:
     assert not list(tmp_path.iterdir())
 
 
-def test_a_changed_product_is_laid_out_anew(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_changed_product_is_laid_out_anew(tmp_path, monkeypatch):
     product = tmp_path / "product"
-    module = pins.load().module("external-secrets")
-    for path in module.instead:
-        (product / path).parent.mkdir(parents=True)
-        (product / path).write_text("every cloud")
+    product.mkdir()
+    (product / "dns.go").write_text("ttl := 60")
+    module = replace(
+        pins.load().module("cert-manager"), edits=(pins.Edit("dns.go", "60", "5"),), unimported={}
+    )
+    monkeypatch.setattr(pins.Pins, "module", lambda *_: module)
     monkeypatch.setattr(toolchain, "find", lambda _: None)
     monkeypatch.setattr(source, "original", lambda *_: product)
     for _ in range(2):
-        folder = build.laid_out("external-secrets", tmp_path)
-        assert (folder / "go.mod").resolve() == module.folder / "go.mod"
-        assert "vault" in (folder / "product/pkg/provider/register/register.go").read_text()
+        folder = build.laid_out("cert-manager", tmp_path)
+        assert (folder / "go.mod").resolve() == (module.folder / "go.mod").resolve()
+        assert (folder / "product/dns.go").read_text() == "ttl := 5"
+        assert not (folder / "go.work").exists()
         (folder / "go.work").touch()
-    assert folder == tmp_path / "source" / "external-secrets"
+    assert folder == tmp_path / "source" / "cert-manager"
+
+
+def test_lanes_run_side_by_side():
+    meeting = threading.Barrier(2, timeout=60)
+    Lanes(silent).run([meeting.wait], [meeting.wait])
+
+
+def test_a_failure_ends_the_other_lanes_and_is_the_only_one_told(place):
+    ticks, begun, never = [], threading.Event(), []
+    lanes = Lanes(ticks.append)
+
+    def endless(_):
+        begun.set()
+        processes.run(["sleep", "600"], log=place.root / "log", tick=lambda: slow.says(State.BUILDING))
+
+    def broken(_):
+        begun.wait(60)
+        raise Problem("no such package", "")
+
+    slow, other = Task(lanes.progress, "etcd", 1, 2), Task(lanes.progress, "gitea", 2, 2)
+    with pytest.raises(Problem, match="no such package"):
+        lanes.run(
+            [lambda: places.obtain("etcd", KEY, endless, place, slow), lambda: never.append(1)],
+            [lambda: places.obtain("gitea", KEY, broken, place, other)],
+        )
+    assert [tick.name for tick in ticks if tick.state.final] == ["gitea"]
+    assert not never
+    assert not place.store.holds("etcd", KEY)

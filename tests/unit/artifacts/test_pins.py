@@ -11,7 +11,10 @@ from pathlib import Path
 
 import pytest
 
+from clusterspec.inventory import load as load_inventory
 from clusterspec.inventory.problem import Problem
+from clusterspec.paths import LAB_INVENTORY
+from clusterspec.provisioning.lab import fixed
 from clusterspec.provisioning.lab.artifacts import gobuild, pins
 from clusterspec.provisioning.lab.artifacts.toolchain import Go
 
@@ -42,25 +45,27 @@ def test_pins_and_folders_agree() -> None:
     assert {module.folder for module in loaded.modules} == set(pins.MODULES.iterdir())
 
 
-def _required(folder: Path) -> dict[str, str]:
-    """The versions that a go.mod requires, by module."""
-    text = re.sub(r"(?ms)^exclude \(.*?^\)", "", (folder / "go.mod").read_text())
-    return dict(re.findall(r"(?m)^\t(\S+) (v\S+)", text))
+def test_client_go_is_compiled_twice_and_no_client_of_a_cloud():
+    required = [(folder / "go.mod").read_text() for folder in pins.MODULES.iterdir()]
+    assert sum("\tk8s.io/client-go v" in text for text in required) == 2
+    clouds = r"(?m)^\t(?:github\.com/aws/|github\.com/Azure/azure-|cloud\.google\.com/|google\.golang\.org/api )\S*"
+    assert [found for text in required for found in re.findall(clouds, text)] == []
 
 
-def test_a_module_with_the_client_go_of_kubernetes_does_not_compile_it_again() -> None:
-    """Go compiles a package again if the version of anything that it imports differs."""
-    imported = ("k8s.io/api", "k8s.io/apimachinery", "k8s.io/kube-openapi", "k8s.io/utils")
-    imported += ("golang.org/x/net", "golang.org/x/sys", "golang.org/x/text", "google.golang.org/protobuf")
-    first = _required(pins.MODULES / "kubernetes")
-    differing = [
-        (folder.name, module)
-        for folder in pins.MODULES.iterdir()
-        if (required := _required(folder)).get("k8s.io/client-go") == first["k8s.io/client-go"]
-        for module in imported
-        if required[module] != first[module]
-    ]
-    assert differing == []
+def test_the_inventory_chooses_among_the_versions_of_kubernetes():
+    loaded = pins.load()
+    assert loaded.conda("kubernetes").version == load_inventory(LAB_INVENTORY).cluster.kubernetes_version
+    versions = {one.name: one.version for one in loaded.installed("v1.30.3")}
+    assert (versions["kubernetes"], versions["gitea"]) == ("v1.30.3", loaded.conda("gitea").version)
+    assert loaded.conda("kubectl").files.items() <= loaded.conda("kubernetes").files.items()
+
+
+def test_a_lab_of_another_version_is_refused_with_those_that_exist():
+    lab = load_inventory(LAB_INVENTORY)
+    with pytest.raises(
+        Problem, match=r"no Kubernetes v1\.36\.3\n.*cluster\.kubernetes_version.*v1\.34\.3.*v1\.30\.3"
+    ):
+        fixed.check(replace(lab, cluster=replace(lab.cluster, kubernetes_version="v1.36.3")))
 
 
 def test_the_common_flags_reach_the_packages_that_are_not_inlined() -> None:
@@ -72,6 +77,7 @@ def test_the_common_flags_reach_the_packages_that_are_not_inlined() -> None:
 
 def test_everything_that_the_lab_starts_is_pinned() -> None:
     binaries = {binary for module in pins.load().modules for binary in module.binaries}
+    binaries |= {program for one in pins.load().installed() for program in one.programs}
     control_plane = {"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"}
     node = {"kubelet", "kube-proxy", "flanneld", "coredns"}
     tools = {"kubeadm", "kubectl", "etcdctl"}
@@ -80,8 +86,8 @@ def test_everything_that_the_lab_starts_is_pinned() -> None:
     others = {"external-dns", "local-path-provisioner", "helm-controller-stand-in"}
     secrets = {"sealed-secrets-controller", "kubeseal", "external-secrets"}
     assert control_plane | node | tools | services | certificates | others | secrets <= binaries
-    assert {"etcdutl", "gitea"} <= binaries
-    assert {program for wheel in pins.load().wheels for program in wheel.programs} == {"bao", "traefik"}
+    assert {"etcdutl", "gitea", "tofu", "traefik"} <= binaries
+    assert {program for wheel in pins.load().wheels for program in wheel.programs} == {"bao"}
     assert {tree.name for tree in pins.load().pythons} == {"synapse"}
     assert {tree.name for tree in pins.load().mavens} == {"keycloak"}
 
@@ -108,33 +114,6 @@ def test_toolchain_and_wheels_are_the_locked_python_packages() -> None:
         assert re.search(line, locked, re.MULTILINE), wanted
 
 
-@pytest.mark.parametrize(
-    ("name", "other"),
-    [
-        ("external-dns", "kubernetes"),
-        ("external-secrets", "metallb"),
-        ("local-path-provisioner", "kubernetes"),
-        ("metrics-server", "kubernetes"),
-        ("sealed-secrets", "kubernetes"),
-    ],
-)
-def test_kubernetes_libraries_are_shared(name: str, other: str) -> None:
-    """In the same version they are compiled once for all, which is what keeps a cold build short."""
-
-    def required(name: str) -> dict[str, str]:
-        required, _, _ = (pins.MODULES / name / "go.mod").read_text().partition("\nexclude ")
-        return dict(re.findall(r"^\t(\S+) (v\S+)", required, re.MULTILINE))
-
-    here, there = required(name), required(other)
-    for library in ("k8s.io/api", "k8s.io/apimachinery", "k8s.io/client-go", "k8s.io/kube-openapi"):
-        assert here[library] == there[library]
-    both = {module for module in here.keys() & there.keys() if not module.startswith("github.com/hashicorp/")}
-    differ = {
-        module for module in both if here[module] != there[module]
-    }  # Kubernetes uses none of HashiCorp's
-    assert not differ, "what is required newer than there must be excluded, or its users are compiled again"
-
-
 def test_no_module_switches_off_checksums() -> None:
     for module in pins.load().modules:
         assert module.settings.environment["GOFLAGS"] == "-mod=readonly"
@@ -151,12 +130,12 @@ def test_no_module_switches_off_checksums() -> None:
         ("pins.toml", 'name = "etcd"', 'name = "coredns"', "artifact 'coredns' is pinned twice"),
         ("pins.toml", 'name = "etcd"', 'name = "etcdd"', "etcdd/go.mod cannot be read"),
         ("pins.toml", "etcdctl =", "kubectl =", "binary 'kubectl' is pinned twice"),
-        ("pins.toml", "ldflags = [\n", "ldflag = [\n", "go 'kubernetes': unknown key 'ldflag'"),
+        ("pins.toml", "ldflags = [\n", "ldflag = [\n", "go 'metrics-server': unknown key 'ldflag'"),
         ("pins.toml", '["etcd", "--version"]', '["etc", "--version"]', "check runs 'etc'"),
-        ("modules/external-secrets/go.sum", "h1:", "h2:", "go 'external-secrets': go_sum is"),
+        ("modules/controllers/go.sum", "h1:", "h2:", "go 'external-secrets': go_sum is"),
         (
             "pins.toml",
-            '"instead/providers.go"',
+            '"instead/external_secrets_providers.go"',
             '"instead/none.go"',
             "instead/none.go, to be used instead of",
         ),
@@ -174,7 +153,7 @@ def test_no_module_switches_off_checksums() -> None:
         ("pins.toml", 'name = "traefik"', 'name = "etcd"', "artifact 'etcd' is pinned twice"),
         ("pins.toml", 'programs = ["traefik"]', 'programs = ["etcd"]', "binary 'etcd' is pinned twice"),
         ("pins.toml", "schema = 1", "schema = ", "cannot be read"),
-        ("pins.toml", 'module = "k8s.io/kubernetes"\n', "", "cannot be read: KeyError: 'module'"),
+        ("pins.toml", 'module = "go.universe.tf/metallb"\n', "", "cannot be read: KeyError: 'module'"),
     ],
 )
 def test_disagreement_is_told(scratch: Path, file: str, old: str, new: str, complaint: str) -> None:
@@ -186,7 +165,7 @@ def test_disagreement_is_told(scratch: Path, file: str, old: str, new: str, comp
 
 def test_all_mistakes_are_told_at_once(scratch: Path) -> None:
     rewrite(scratch / "modules/etcd/go.sum", "h1:", "h2:")
-    rewrite(scratch / "modules/coredns/go.mod", "coredns v1.14.7", "coredns v1.14.6")
+    rewrite(scratch / "modules/controllers/go.mod", "coredns v1.14.7", "coredns v1.14.6")
     with pytest.raises(Problem) as raised:
         load(scratch)
     assert "go 'etcd'" in raised.value.says
@@ -194,7 +173,7 @@ def test_all_mistakes_are_told_at_once(scratch: Path) -> None:
 
 
 def test_unknown_artifact_names_those_that_exist() -> None:
-    with pytest.raises(Problem, match=r"no artifact is called 'nothing'.*\n.*kubernetes, etcd"):
+    with pytest.raises(Problem, match=r"no artifact is called 'nothing'.*\n.*kubernetes, .*etcd"):
         pins.load().module("nothing")
 
 
@@ -210,8 +189,8 @@ def change(text: str) -> Callable[[Path], None]:
     [
         ("flannel", "go.mod"),
         ("flannel", "go.sum"),
-        ("flannel", "absent/tencent-vpc/v20170312/vpc.go"),
-        ("external-secrets", "instead/providers.go"),
+        ("flannel", "coredns/main.go"),
+        ("external-secrets", "instead/external_secrets_providers.go"),
     ],
 )
 def test_key_changes_with_every_file_of_the_folder(scratch: Path, name: str, file: str) -> None:
@@ -224,18 +203,18 @@ def test_key_changes_with_every_file_of_the_folder(scratch: Path, name: str, fil
 @pytest.mark.parametrize(
     ("old", "new"),
     [
-        ("gitMajor=1", "gitMajor=2"),
-        ('kubectl = "k8s.io/kubernetes/cmd/kubectl"\n', ""),
+        ("base/version.gitVersion=", "base/version.gitCommit="),
+        ("provider/zone_type_filter.go", "provider/zone_id_filter.go"),
         ('ldflags = ["-s", "-w"]', 'ldflags = ["-s"]'),
         ('"-trimpath", ', ""),
         ('CGO_ENABLED = "0"', 'CGO_ENABLED = "1"'),
-        ('prints = "Kubernetes v1.36.3"', 'prints = "Kubernetes v1.36"'),
+        ('prints = "v0.9.0"', 'prints = "v0.9"'),
     ],
 )
 def test_key_changes_with_every_setting(scratch: Path, old: str, new: str) -> None:
-    before = gobuild.key(load(scratch).module("kubernetes"), GO)
+    before = gobuild.key(load(scratch).module("metrics-server"), GO)
     rewrite(scratch / "pins.toml", old, new)
-    assert gobuild.key(load(scratch).module("kubernetes"), GO) != before
+    assert gobuild.key(load(scratch).module("metrics-server"), GO) != before
 
 
 def test_key_changes_with_the_toolchain() -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from dataclasses import replace
 from pathlib import Path
 
@@ -52,7 +53,9 @@ def go(tmp_path: Path, product: Path) -> Go:
     """A go that says where the source is and notes how it is called."""
     program = tmp_path / "go"
     answer = json.dumps({"Dir": str(product)})
-    program.write_text(f"#!/bin/sh\necho \"$*\" > {tmp_path}/called\necho '{answer}'\n")
+    program.write_text(
+        f"#!/bin/sh\necho \"$*\" > {tmp_path}/called\ncp $2/go.sum {tmp_path}/sums\necho '{answer}'\n"
+    )
     program.chmod(0o755)
     return Go(program, "go1.27.3", "amd64")
 
@@ -60,7 +63,8 @@ def go(tmp_path: Path, product: Path) -> Go:
 def test_source_is_the_one_of_go_sum(module: GoModule, go: Go, product: Path, tmp_path: Path) -> None:
     assert source.original(module, go, tmp_path / "cache") == product
     called = (tmp_path / "called").read_text()
-    assert called == f"-C {module.folder} mod download -json example.org/product@v1.2.3\n"
+    assert called.endswith(" mod download -json example.org/product@v1.2.3\n")
+    assert (tmp_path / "sums").read_text() == (module.folder / "go.sum").read_text()
 
 
 @pytest.mark.parametrize(
@@ -79,10 +83,50 @@ def test_a_changed_product_is_built_beside_the_pinned_files(
     with gobuild.prepared(module, go, tmp_path / "cache") as folder:
         assert (folder / "product/all/providers.go").read_text() == "package all // one"
         assert (folder / "product/templates/home").read_text() == "hello"
-        (folder / "go.sum").write_text("renewed")
-    assert (module.folder / "go.sum").read_text() == "renewed"
+        assert not (folder / "go.sum").is_symlink(), "another checkout with the same pins uses it too"
     assert "every cloud" in (product / "all" / "providers.go").read_text()
+    assert gobuild.discard(tmp_path / "cache")
     assert not folder.exists()
+
+
+def test_a_module_is_built_with_every_changed_module_of_its_go_mod(module, go, tmp_path):
+    library = replace(module, name="library", copy="changed/library", instead={}, without=("templates/*",))
+    program = replace(module, instead={}, beside=(library,))
+    with gobuild.prepared(program, go, tmp_path / "cache") as folder:
+        assert not (folder / "product").exists()
+        assert (folder / "changed/library/all/providers.go").exists()
+        assert not (folder / "changed/library/templates/home").exists()
+    assert gobuild.key(program, go) != gobuild.key(
+        replace(program, beside=(replace(library, without=("all/*",)),)), go
+    )
+
+
+GO_FILE = 'import (\n\t"fmt"\n\t_ "cloud/a"\n\t"cloud/ab"\n)\ncase a:\ncase b:\ndefault:\n'
+
+
+@pytest.mark.parametrize(
+    ("change", "expected"),
+    [
+        ({"unimported": {"main.go": ("cloud/a",)}}, GO_FILE.replace('\t_ "cloud/a"\n', "")),
+        ({"edits": (Edit("main.go", "case a", until="default"),)}, GO_FILE.replace("case a:\ncase b:\n", "")),
+        (
+            {"edits": (Edit("main.go", "case b", "end", until=""),)},
+            GO_FILE.replace("case b:\ndefault:\n", "end"),
+        ),
+        ({"unimported": {"main.go": ("cloud",)}}, "does not import cloud"),
+        ({"edits": (Edit("main.go", "default", until="case"),)}, "has no 'case' after 'default'"),
+        ({"without": ("*.c",)}, "has no *.c"),
+    ],
+)
+def test_imports_and_ranges_are_cut_or_the_mistake_is_told(module, tmp_path, change, expected):
+    (tmp_path / "original").mkdir()
+    (tmp_path / "original/main.go").write_text(GO_FILE)
+    arguments = (replace(module, instead={}, **change), tmp_path / "original", tmp_path / "changed")
+    if expected.startswith("import"):
+        assert (source.changed(*arguments) / "product/main.go").read_text() == expected
+    else:
+        with pytest.raises(Problem, match=re.escape(expected)):
+            source.changed(*arguments)
 
 
 def test_what_is_not_changed_is_built_where_it_is_pinned(module: GoModule, go: Go, tmp_path: Path) -> None:

@@ -115,7 +115,6 @@ def test_every_pin_that_makes_a_folder_is_found() -> None:
     go = Go(Path("/go/bin/go"), "go1.27.3", "amd64")
     made = trees.of(pins.load(), go, {pythons.INTERPRETER: "3.11.2"})
     assert [(tree.name, tree.version) for tree in made] == [
-        ("gitea-folders", "v1.26.0"),
         ("synapse", "1.163.2"),
         ("keycloak", "26.4.7"),
     ]
