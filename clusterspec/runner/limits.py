@@ -44,7 +44,7 @@ def of_a_target(target: Target) -> tuple[str, ...]:
 
 def _in_the_lab() -> Iterable[tuple[str, str]]:
     found = pins.load()
-    for each in (*found.modules, *found.wheels, *found.pythons, *found.mavens):
+    for each in (*found.installed(), *found.modules, *found.wheels, *found.pythons, *found.mavens):
         yield each.name, each.version.removeprefix("v")
     yield from ((each.package, each.series) for each in found.packages if each.package in _DEBIAN)
 

@@ -8,7 +8,7 @@ import tempfile
 from functools import cache
 from pathlib import Path
 
-from clusterspec.provisioning.lab.artifacts import build, pins, source, toolchain
+from clusterspec.provisioning.lab.artifacts import build, conda, pins, source, toolchain
 from clusterspec.provisioning.lab.artifacts.cache import default_root
 from clusterspec.provisioning.lab.artifacts.pins import GoModule
 from clusterspec.provisioning.lab.artifacts.places import Place
@@ -21,16 +21,16 @@ HERE = Path(__file__).parent
 @cache
 def programs(name: str) -> Path:
     """Return the folder with the programs of a product; the first build takes minutes."""
-    module, go = _module(name)
-    return build.program(module, go, Place(default_root()), Task(silent, name, 1, 1))
+    place, task = Place(default_root()), Task(silent, name, 1, 1)
+    if name in {one.name for one in _pins().condas}:
+        return conda.obtain(_pins().conda(name), place, task)
+    return build.program(*_module(name), place, task)
 
 
 @cache
 def of_the_lab(name: str) -> Path:
     """Return the folder with the programs of a part of the lab, which needs no lab to run."""
-    pinned = pins.load()
-    go = toolchain.find(pinned.toolchain)
-    return build.program(pinned.module(name), go, Place(default_root()), Task(silent, name, 1, 1))
+    return build.only(name)
 
 
 @cache
@@ -86,6 +86,9 @@ def source_of(name: str) -> Path:
     return source.original(*_module(name), Place(default_root()).build_cache)
 
 
+def _pins() -> pins.Pins:
+    return pins.load(HERE / "pins.toml", HERE / "modules")
+
+
 def _module(name: str) -> tuple[GoModule, Go]:
-    pinned = pins.load(HERE / "pins.toml", HERE / "modules")
-    return pinned.module(name), toolchain.find(pinned.toolchain)
+    return _pins().module(name), toolchain.find(_pins().toolchain)

@@ -1,4 +1,4 @@
-"""Gitea 1.24, as the chart 12 installs it: the lab has 1.26, which ends a session in another way."""
+"""Gitea 1.24, as the chart 12 installs it: the lab has a later one."""
 
 from __future__ import annotations
 

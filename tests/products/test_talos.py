@@ -35,7 +35,7 @@ Node = Callable[[str], Path]
 def node(tmp_path: Path, authority: Authority, monkeypatch: pytest.MonkeyPatch) -> Iterator[Node]:
     """``node("well")``: start the API of a node; returns talosctl's configuration."""
     programs = built.programs("talos")
-    monkeypatch.setenv("PATH", str(programs), prepend=os.pathsep)
+    monkeypatch.setenv("PATH", str(built.programs("talosctl")), prepend=os.pathsep)
     with ExitStack() as stack:
 
         def start(mood: str) -> Path:

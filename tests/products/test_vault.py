@@ -108,7 +108,7 @@ def test_a_server_reports_its_state_and_its_peers(start: Callable[[str], Server]
     server = start("first")
     token = drills.initialized(server.client(), HERE, ONE_KEY).reveal()
     active = server.becomes(State.ACTIVE)
-    assert (active.version, active.since is not None) == ("1.14.1", True)
+    assert (active.version, active.since is not None) == ("1.21.4", True)
     (peer,) = _some(vault.peers(server.client(token)))
     assert (peer.id, peer.voter, peer.leader) == ("one", True, True)
     server.call(token, lambda api: api.sys.seal())

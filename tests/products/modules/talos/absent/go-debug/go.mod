@@ -1,3 +1,0 @@
-module github.com/siderolabs/go-debug
-
-go 1.22
