@@ -9,6 +9,7 @@ MARKERS = (
     "browser: drives a browser",
     "conformance: observes, or changes only objects of its own; runs in parallel",
     "decision: checks the owner's repository against an architecture decision; needs no cluster",
+    "destroys: a bootstrap scenario that destroys the platform, and builds it a second time",
     "disruptive: breaks and restores something; runs last, and not beside others that touch the same",
     "planned: an item of the roadmap that is not built yet",
     "readonly: needs only the read-only role of deploy/rbac; its requests to the API server were recorded",

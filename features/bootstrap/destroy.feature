@@ -1,4 +1,4 @@
-@bootstrap @requires:rebuild
+@bootstrap @destroys @requires:rebuild
 Feature: A destroy removes everything but layer 00
   Layer 00-persistent-auth holds what survives a rebuild, such as the sealing key pair.
 
