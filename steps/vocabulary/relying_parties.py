@@ -217,7 +217,7 @@ def expire(inventory: Planned, eventually: Wait) -> Expire:
             lambda _age: True,
             expected=f"the code is older than {lifetime:g} s",
             # A hold and not a deadline, which the proof shortens.
-            patience=Patience(within=1.0, every=5.0, hold=max(0.0, since + lifetime + 1 - SYSTEM.now())),
+            patience=Patience(within=1.0, every=1.0, hold=max(0.0, since + lifetime + 1 - SYSTEM.now())),
         )
 
     return wait
