@@ -1,17 +1,24 @@
-"""What the manifests of the platform's repository spell out, so that a lab's inventory cannot change it."""
+"""What the platform's repository and the pins spell out, so that a lab's inventory cannot change it."""
 
 from __future__ import annotations
 
 from clusterspec.inventory import Inventory, load
 from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.lab.artifacts import pins
 from clusterspec.provisioning.lab.lab import REPOSITORY
 
 DESCRIBED = REPOSITORY.parent / "inventories/lab.toml"
 
 
 def check(inventory: Inventory) -> None:
-    """Raise a Problem that names the keys in which an inventory contradicts the repository."""
+    """Raise a Problem that names the keys in which an inventory contradicts the repository or the pins."""
     given = _fixed(inventory)
+    versions = [one.version for one in pins.load().condas if one.name == "kubernetes"]
+    if inventory.cluster.kubernetes_version not in versions:
+        raise Problem(
+            f"the lab has no Kubernetes {inventory.cluster.kubernetes_version}",
+            f"set cluster.kubernetes_version to one of {', '.join(versions)}",
+        )
     if wrong := [
         f"{key} must be {value}" for key, value in _fixed(load(DESCRIBED)).items() if given.get(key) != value
     ]:

@@ -334,7 +334,11 @@ class LabProvider:
         if verified or self._artifacts is None:
             known = not verified and self._recorded.exists()
             self._artifacts = (
-                artifacts.Artifacts.read(self._recorded) if known else artifacts.ensure(progress.Console())
+                artifacts.Artifacts.read(self._recorded)
+                if known
+                else artifacts.ensure(
+                    progress.Console(), kubernetes=self.inventory.cluster.kubernetes_version
+                )
             )
         lab = Lab(self.name, self.inventory, topology.from_inventory(self.inventory), self._artifacts)
         return replace(lab, forgiven={where: crashes for where, (crashes, _) in lab.crashes().items()})

@@ -1,4 +1,5 @@
-apiVersion: kubeadm.k8s.io/v1beta4
+{% set oldest = inventory.cluster.kubernetes_version.startswith("v1.30.") -%}
+apiVersion: kubeadm.k8s.io/{{ "v1beta3" if oldest else "v1beta4" }}
 kind: InitConfiguration
 localAPIEndpoint:
   advertiseAddress: {{ host.address }}
@@ -7,12 +8,12 @@ nodeRegistration:
   name: {{ host.name }}
   criSocket: unix:///run/containerd/containerd.sock
 ---
-apiVersion: kubeadm.k8s.io/v1beta4
+apiVersion: kubeadm.k8s.io/{{ "v1beta3" if oldest else "v1beta4" }}
 kind: ClusterConfiguration
 clusterName: {{ inventory.cluster.name }}
 kubernetesVersion: {{ inventory.cluster.kubernetes_version }}
 certificatesDir: {{ certificates }}
-encryptionAlgorithm: ECDSA-P256
+{{ "featureGates: {PublicKeysECDSA: true}" if oldest else "encryptionAlgorithm: ECDSA-P256" }}
 controlPlaneEndpoint: "{{ inventory.vips.api }}:6443"
 networking:
   podSubnet: {{ inventory.cluster.pod_network }}

@@ -19,7 +19,6 @@ clusterDNS: [{{ cluster_dns | default(lab.cluster_dns) }}]
 resolvConf: /etc/resolv.conf
 allowedUnsafeSysctls: {{ inventory.node.unsafe_sysctls | list | tojson }}
 # The machine is a set of namespaces, without a cgroup tree of its own for quality of service.
-failCgroupV1: false
 cgroupDriver: cgroupfs
 cgroupsPerQOS: false
 enforceNodeAllocatable: []
