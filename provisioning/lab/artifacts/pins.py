@@ -441,6 +441,11 @@ def _inconsistencies(pins: Pins) -> list[str]:
         ]
     for module in (*pins.modules, *pins.libraries):
         mistakes += [f"go {module.name!r}: {mistake}" for mistake in _against_folder(module)]
+    mistakes += [
+        f"conda {one.name!r}: check runs {one.check.command[0]!r}, which is not among its programs"
+        for one in (*pins.condas, *pins.tools)
+        if one.check.command[0] not in one.programs
+    ]
     for tree in pins.pythons:
         if not tree.lock.is_file():
             mistakes.append(f"python {tree.name!r}: {tree.lock} is missing")

@@ -58,10 +58,10 @@ def test_a_changed_program_is_not_restored(saved, there):
     assert held(there) == ["etcd"]
 
 
-@pytest.mark.parametrize("spoil", [lambda data: data[: len(data) // 2], lambda _: b"", lambda _: b"text"])
-def test_a_damaged_file_is_one_clear_error(saved, there, spoil):
+@pytest.mark.parametrize(("share", "added"), [(0.5, b""), (0, b""), (0, b"text")])
+def test_a_damaged_file_is_one_clear_error(saved, there, share, added):
     file, _ = saved
-    file.write_bytes(spoil(file.read_bytes()))
+    file.write_bytes(file.read_bytes()[: int(file.stat().st_size * share)] + added)
     with pytest.raises(Problem, match="is damaged, or is no saved cache"):
         saving.restore(file, there)
     assert "gitea" not in held(there)
