@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import tomllib
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
@@ -114,7 +115,11 @@ def _given(sources: Sources, known: Known) -> Iterator[Fact]:
     yield Fact("cluster.kubernetes_version", known.reading.version, "the API server")
     yield Fact("cluster.identity", known.reading.identity, "the UID of the namespace kube-system")
     yield Fact("cluster.kubeconfig", _KUBECONFIG)
-    yield Fact(f"credentials.{_KUBECONFIG}.file", str(sources.kubeconfig.absolute()))
+    access = kubeconfig.of(sources.kubeconfig)
+    yield Fact("cluster.context", access.context, "the kubeconfig")
+    yield Fact(
+        f"credentials.{_KUBECONFIG}.file", os.pathsep.join(str(each.absolute()) for each in access.files)
+    )
     yield Fact("vantages.workstation.kind", "local")
     user, _, host = sources.ssh.rpartition("@")
     if host:

@@ -86,9 +86,14 @@ def _default(key: Key) -> Any:
     return adapter(key.hint).dump_python(key.default, mode="json", exclude_none=True)
 
 
-def truth(lab: dict[str, Any], *, identity: str, kubeconfig: Path) -> dict[str, Any]:
+def truth(lab: dict[str, Any], *, identity: str, kubeconfig: Path, context: str = "it") -> dict[str, Any]:
     """The lab's inventory as the owner of an existing cluster would write it, by hand and in full."""
-    lab["cluster"] |= {"provider": "existing", "identity": identity, "kubeconfig": "kubeconfig"}
+    lab["cluster"] |= {
+        "provider": "existing",
+        "identity": identity,
+        "kubeconfig": "kubeconfig",
+        "context": context,
+    }
     there = lab["vantages"]["vps"]
     reached = {"kind": "ssh", "host": "vps.example", "user": "root"}
     lab["vantages"] = {
@@ -108,7 +113,12 @@ def main(file: str) -> None:
     """Compare the draft of a running lab."""
     draft = load(Path(file))
     kubeconfig = draft.credentials["kubeconfig"].file or Path()
-    whole = truth(tomllib.loads(LAB.read_text()), identity=str(draft.cluster.identity), kubeconfig=kubeconfig)
+    whole = truth(
+        tomllib.loads(LAB.read_text()),
+        identity=str(draft.cluster.identity),
+        kubeconfig=kubeconfig,
+        context=str(draft.cluster.context),
+    )
     if draft.probe:
         whole["probe"]["image"] = draft.probe.image  # the inventory has its short name
     for key in ("host", "user"):
