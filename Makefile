@@ -1,4 +1,4 @@
-# `make bootstrap` builds the lab and runs the specification; `make test` runs everything. `make help` lists the targets.
+# `make run` builds the lab, checks it and writes the report; `make test` needs no lab. `make help` lists the targets.
 SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
@@ -21,7 +21,7 @@ PROOF := -k 'not test_kill.py or two_labs' \
 # The tests start hundreds of processes, each of which would compile the project again.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: architecture artifacts bench bootstrap help image lab-down lab-up lint lock pin plan proof proof-all proof-variants quick reference report rights setup setup-image setup-lab setup-test test test-own
+.PHONY: architecture artifacts bench bootstrap help image lab-down lab-up lint lock pin plan proof proof-all proof-variants quick reference report rights run setup setup-image setup-lab setup-test test test-all test-own
 
 architecture: setup ## generate the diagrams in docs/architecture.md from the code
 	$(RUN) -m tests.house.architecture
@@ -35,7 +35,7 @@ bench: artifacts ## measure builds and outage three times; print the medians
 # The time left that the artifacts show includes the target that they are built for.
 bootstrap lab-up run: export CLUSTERSPEC_THEN = $(firstword $(MAKECMDGOALS))
 
-bootstrap: artifacts ## build the lab from nothing, run the whole specification, write reports/out/index.html
+bootstrap: artifacts ## build the lab, destroy and rebuild it, run the whole specification, write reports/out/index.html
 	$(RUN) -m pytest $(OPTIONS)
 	$(FINISHED)
 
@@ -91,6 +91,10 @@ report: ## judge the newest run again and write its report
 rights: setup ## update deploy/rbac from the newest run, or from RUN_DIR: what each scenario needs, and the roles
 	$(RUN) -m reports rights --save $(RUN_DIR)
 
+run: setup-lab ## build the lab once from nothing, check it, write reports/out/index.html; KEEP=1: keep the lab
+	@$(RUN) -m clusterspec lab run $(if $(KEEP),--keep) -- $(OPTIONS)
+	@$(FINISHED)
+
 # For another target, only the environment. By itself, also the packages that this user can install on this machine.
 setup: ## make the Python environment, which needs no root; as root also install the missing Debian packages
 	@./setup.sh $(PYTHON) $(VENV) $(if $(filter setup,$(MAKECMDGOALS)),,python)
@@ -103,7 +107,9 @@ setup-lab: ## check that this machine can run the lab, then install what it need
 
 $(VENV)/.ready: setup
 
-test: setup-lab lint test-own artifacts ## run all checks, the project's own tests, the specification, and the proof
+test: setup-test lint test-own ## run the style and type checks and the project's own tests; needs no lab
+
+test-all: setup-lab test artifacts ## run all checks, the project's own tests, the whole specification, and the proof
 	$(RUN) -m pytest $(WITHOUT_LAB)
 	trap '$(RUN) -m provisioning down' EXIT; \
 	$(RUN) -m pytest $(OPTIONS) --keep; \

@@ -1,27 +1,60 @@
-"""``clusterspec lab cache``: build the programs and images of the lab, or list them."""
+"""``clusterspec lab cache``: the programs and images of the lab."""
 
 from __future__ import annotations
 
 import argparse
 
+from clusterspec import extras
 from clusterspec.cli import parsing
+from clusterspec.cli.answer import Answer, Failure
+
+_MORE = """\
+To raise the version of a Go module: change it in pins.toml and in the go.mod of its folder, put the hash of the new
+version into go.sum, run `go list -mod=mod -deps tool` in the folder that --source lays out, put the sha256 of go.sum
+into pins.toml, and build. For a package of conda-forge, change its version, build and sha256 in pins.toml.
+CLUSTERSPEC_CACHE moves the cache."""
 
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    parser = parsing.command(
-        commands, "cache", "build the programs and images of the lab, or list them", _cache
-    )
+    about = "build the programs and images of the lab; list, save or restore them"
+    parser = parsing.command(commands, "cache", about, _cache, more=_MORE)
     choice = parser.add_mutually_exclusive_group()
     choice.add_argument("--list", action="store_true", help="list the artifacts without building them")
-    choice.add_argument("--only", metavar="NAME", help="build one Go artifact of pins.toml")
+    choice.add_argument("--only", metavar="NAME", help="build or download the programs of one artifact")
+    choice.add_argument("--source", metavar="NAME", help="create the folder in which a Go artifact is built")
     choice.add_argument(
-        "--source", metavar="NAME", help="create the folder in which one Go artifact is built"
+        "--save", metavar="FILE", type=parsing.path, help="write the cache to a file; print its hash"
     )
+    choice.add_argument("--restore", metavar="FILE", type=parsing.path, help="add a saved cache to this one")
+    parser.add_argument("--sha256", metavar="HASH", help="with --restore: the hash that the file must have")
 
 
-def _cache(given: argparse.Namespace) -> int:
-    from clusterspec.provisioning.lab.artifacts.__main__ import main
+def _cache(given: argparse.Namespace) -> Answer:
+    if given.sha256 is not None and not given.restore:
+        raise Failure("--sha256 belongs to --restore")
+    extras.require("lab")
+    from clusterspec.provisioning.lab.artifacts import build, watching
 
-    valued = [f"--{name}={value}" for name in ("only", "source") if (value := getattr(given, name))]
-    return main(["--list"] if given.list else valued)
+    if given.list:
+        rows = build.status()
+        listed = [
+            {"name": row.name, "version": row.version, "cached": row.cached, "folder": row.entry}
+            for row in rows
+        ]
+        return Answer("\n".join(map(str, rows)), {"artifacts": listed})
+    if given.save:
+        sha256 = build.save(given.save)
+        return Answer(f"{sha256}  {given.save}", {"file": given.save, "sha256": sha256})
+    if given.restore:
+        names = build.restore(given.restore, given.sha256)
+        return Answer(f"restored: {', '.join(names)}", {"restored": names})
+    if given.source:
+        folder = build.laid_out(given.source)
+    elif given.only:
+        with watching.shown(given.only) as progress:
+            folder = build.only(given.only, progress)
+    else:
+        with watching.shown() as progress:
+            folder = build.ensure(progress).bin
+    return Answer(str(folder), {"folder": folder})

@@ -1,27 +1,59 @@
-"""``clusterspec lab run``: build the lab, run the specification on it, and write the report."""
+"""``clusterspec lab run``: build the lab once from nothing, check it, and write the report."""
 
 from __future__ import annotations
 
 import argparse
+import os
+import subprocess
+import sys
 
 from clusterspec import extras, paths
 from clusterspec.cli import parsing, run
-from clusterspec.cli.answer import Answer
+from clusterspec.cli.answer import Answer, Status
+
+USUAL = "not disruptive and not destroys"
+"""What one build can be judged by."""
+_WORKERS = "6"  # scenarios mostly wait, so there are more processes than processors
+_MORE = """\
+Without a selection: the bootstrap scenarios that need no destroy, and the conformance.
+`--profile all` adds the destroy, the second build and the disruptive scenarios."""
 
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    parser = parsing.command(
-        commands, "run", "build the lab, run the specification on it, and write the report", _run, "--run-dir"
-    )
+    about = "install what is missing, build the lab from nothing, check it, and write the report"
+    parser = parsing.command(commands, "run", about, _run, "--run-dir", more=_MORE)
     parsing.add(parser, "--inventory", default=paths.LAB_INVENTORY, help="another inventory of the lab")
     run.add_selection(parser, "all")
+    parser.set_defaults(workers=_WORKERS)
     parser.add_argument("--keep", action="store_true", help="keep the lab after the run")
 
 
-def _run(given: argparse.Namespace) -> Answer:
+def selection(given: argparse.Namespace) -> list[str]:
+    """The scenarios of the run, as options of pytest."""
+    usual = not (given.profile or given.marks or given.scenarios)
+    return [*(["-m", USUAL] if usual else []), *run.selection(given), *(["--keep"] if given.keep else [])]
+
+
+def _run(given: argparse.Namespace) -> Answer | Status:
     extras.require("lab")
     from clusterspec.cli import session
+    from clusterspec.inventory import load
+    from clusterspec.inventory.problem import Problem
+    from clusterspec.provisioning.lab import fixed
+    from clusterspec.provisioning.lab.artifacts import build, watching
 
-    keep = ["--keep"] if given.keep else []
-    return session.run([*session.options_of(given), *keep, *run.selection(given)]).answer
+    inventory = load(given.inventory)
+    if inventory.cluster.provider != "lab":
+        raise Problem(f"{given.inventory} does not describe a lab", "run it by `clusterspec run`")
+    fixed.check(inventory)
+    # It checks this machine before it installs anything, and says itself what is wrong.
+    setup = ["bash", str(paths.ROOT / "setup.sh"), sys.executable, "-", "lab"]
+    if subprocess.run(setup, stdout=sys.stderr.fileno(), check=False).returncode:
+        return Status.USAGE
+    os.environ.setdefault(watching.THEN, "run")
+    with watching.shown() as progress:
+        made = build.ensure(progress, kubernetes=inventory.cluster.kubernetes_version)
+    # Scenarios use kubectl, which this machine need not have.
+    os.environ["PATH"] += f"{os.pathsep}{made.bin}"
+    return session.run(["--no-header", *session.options_of(given), *selection(given)]).answer

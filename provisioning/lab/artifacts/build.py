@@ -68,6 +68,9 @@ class Status:
     entry: Path
     cached: bool
 
+    def __str__(self) -> str:
+        return f"{self.name:<24} {self.version:<10} {'cached' if self.cached else 'to build':<9} {self.entry}"
+
 
 def ensure(progress: Progress = silent, root: Path | None = None, kubernetes: str | None = None) -> Artifacts:
     """Return all artifacts, verified if cached, otherwise downloaded and built side by side.
@@ -174,7 +177,7 @@ def save(file: Path, root: Path | None = None) -> str:
     pins, store = pinned.load(), Place(root or cache.default_root()).store
     entries = [row.entry for row in status(root) if row.cached]
     if not entries:
-        raise Problem("the cache has no artifact of these pins", "build them: `make artifacts`")
+        raise Problem("the cache has no artifact of these pins", "build them: `clusterspec lab cache`")
     others = [(one.name, conda.key(one)) for one in (*pins.condas, *pins.tools)]
     entries += [store.entry(name, key) for name, key in others if store.holds(name, key)]
     return saving.save(dict.fromkeys(entries), file)
