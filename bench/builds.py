@@ -13,7 +13,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from bench import outage
-from clusterspec.inventory import Inventory, load
+from clusterspec.inventory import Inventory, Strict, load
 from clusterspec.provisioning.converge import converge
 from clusterspec.provisioning.events import Console, read
 from clusterspec.provisioning.gates import Gate
@@ -82,7 +82,7 @@ def _alone(inventory: Inventory) -> float:
     """Build one etcd, API server and kubelet from nothing, and remove them; returns seconds until the node is Ready."""
     first = inventory.controlplanes[0]
     # The single API server also answers at the VIP.
-    one = replace(inventory, nodes=(first,), vips=replace(inventory.vips, api=first.address))
+    one = Strict.of(replace(inventory, nodes=(first,), vips=replace(inventory.vips, api=first.address)))
     plan = topology.from_inventory(one)
     smaller = replace(plan, hosts=tuple(host for host in plan.hosts if host.role not in OUTSIDE))
     sweep.sweep(ALONE)

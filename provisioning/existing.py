@@ -5,7 +5,7 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import NoReturn
 
-from clusterspec.inventory import Inventory
+from clusterspec.inventory import Inventory, Strict
 from clusterspec.inventory.problem import Problem, Refusal
 from clusterspec.probes.kubernetes import Api, identity
 from clusterspec.probes.outcomes import CannotObserve
@@ -56,7 +56,7 @@ class ExistingProvider:
         return Target(
             name=self.inventory.cluster.name,
             provider="existing",
-            inventory=self.inventory,
+            inventory=Strict.of(self.inventory),
             kubeconfig=access.path,
             identity=verified or self._identified(access, places["workstation"]),
             vantages=places,
@@ -111,7 +111,7 @@ class ExistingProvider:
                 f"{access} leads to the cluster {found}, but the inventory pins {cluster.identity}",
                 "use the right kubeconfig and context; after a rebuild, update cluster.identity",
             )
-        if version != planned:
+        if planned is not None and version != planned:
             raise WrongCluster(
                 f"{cluster.name} runs Kubernetes {version}, but the inventory says {planned}",
                 "use the right kubeconfig; after an upgrade, update cluster.kubernetes_version",

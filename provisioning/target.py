@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Protocol
 
-from clusterspec.inventory import Inventory
+from clusterspec.inventory import Strict
 from clusterspec.probes.vantage import Vantage
 
 
@@ -67,7 +67,7 @@ class Target:
 
     name: str
     provider: str
-    inventory: Inventory
+    inventory: Strict
     kubeconfig: Path
     identity: str
     vantages: Mapping[str, Vantage]

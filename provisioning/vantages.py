@@ -45,7 +45,8 @@ def with_a_client(inventory: Inventory) -> dict[str, Vantage]:
     places, vps = open_all(inventory), inventory.vantages.get("vps")
     if _INTERNET not in places and vps is not None and vps.address is not None:
         websites = [each.host for each in inventory.services.values() if each.host]
-        resolved = _resolved(places["workstation"], next(iter(websites), inventory.cluster.domain))
+        host = next(iter(websites), inventory.cluster.domain)
+        resolved = _resolved(places["workstation"], host) if host else None
         name = "workstation" if resolved in {None, str(vps.address)} else "vps"
         places[_INTERNET] = _opened(
             inventory.vantages[name], f"{SPOKEN[name]} instead of {SPOKEN[_INTERNET]}"

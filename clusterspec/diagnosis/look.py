@@ -21,7 +21,7 @@ from pathlib import Path
 from typing import Any, TypeVar, cast
 
 from clusterspec.diagnosis import chapters
-from clusterspec.inventory import Inventory
+from clusterspec.inventory import Strict
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.kubeobjects import Workload
 from clusterspec.probes.describe import describe
@@ -106,7 +106,7 @@ class Subject:
         absolute one (`/admin/...`); None where the inventory has no provider.
     """
 
-    inventory: Inventory
+    inventory: Strict
     kubeconfig: Path
     vantages: Mapping[str, Vantage]
     in_pod: Callable[[str, str], Vantage]

@@ -9,7 +9,7 @@ from ipaddress import IPv4Address
 from typing import Any, cast
 
 from clusterspec.faults import hosts, reach
-from clusterspec.inventory import Inventory, Pool
+from clusterspec.inventory import Pool, Strict
 from clusterspec.probes.gitops import flux
 from clusterspec.probes.nameservers import powerdns
 from clusterspec.probes.secret_stores import external_secrets, sealed_secrets
@@ -116,7 +116,7 @@ def _backend(target: Target) -> str:
     raise LookupError(f"{where} has no Ingress")
 
 
-def _relative(inventory: Inventory, host: str) -> str:
+def _relative(inventory: Strict, host: str) -> str:
     return host.removesuffix(inventory.cluster.domain).rstrip(".") or "@"
 
 
@@ -125,7 +125,7 @@ def _pods_of(target: Target, node: str) -> str:
     return str(ipaddress.ip_network(found["spec"]["podCIDR"]))
 
 
-def _there(inventory: Inventory, name: str) -> Any:
+def _there(inventory: Strict, name: str) -> Any:
     found: Any = inventory
     for key in name.split("."):
         table: Any = found
@@ -139,7 +139,7 @@ def _there(inventory: Inventory, name: str) -> Any:
     return found
 
 
-def _pool(inventory: Inventory, of: IPv4Address | None = None) -> Pool:
+def _pool(inventory: Strict, of: IPv4Address | None = None) -> Pool:
     """Return the pool with this address; without one, the first that assigns addresses automatically."""
     for pool in inventory.pools:
         if any(of in each for each in pool.addresses) if of else pool.auto_assign:
@@ -147,17 +147,17 @@ def _pool(inventory: Inventory, of: IPv4Address | None = None) -> Pool:
     raise LookupError(f"the inventory has no pool with {of or 'auto_assign'}")
 
 
-def _half(inventory: Inventory) -> str:
+def _half(inventory: Strict) -> str:
     whole = _pool(inventory).addresses[0]
     return f"{whole.first}-{whole.first + (int(whole.last) - int(whole.first)) // 2}"
 
 
-def _beyond(inventory: Inventory) -> str:
+def _beyond(inventory: Strict) -> str:
     end = inventory.routes.advertised.broadcast_address
     return f"{end + 9}-{end + 29}"
 
 
-_DERIVED: Mapping[str, Callable[[Inventory], object]] = {
+_DERIVED: Mapping[str, Callable[[Strict], object]] = {
     "spare": lambda inventory: inventory.cluster.node_network[-2],  # an unused address of the node network
     "prefix": lambda inventory: inventory.cluster.node_network.prefixlen,  # of the node network
     "tailnet gateway": lambda _inventory: GATEWAY_TAILNET,

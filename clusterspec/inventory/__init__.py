@@ -21,7 +21,7 @@ from clusterspec.inventory.kinds import AddressRange
 from clusterspec.inventory.load import load
 from clusterspec.inventory.model import Inventory, LabAddresses
 from clusterspec.inventory.nightly import Bucket, Heartbeat, Issues, Nightly
-from clusterspec.inventory.planned import Planned
+from clusterspec.inventory.planned import Planned, Strict
 from clusterspec.inventory.services import (
     Acme,
     AcmeEnvironment,
@@ -80,6 +80,7 @@ __all__ = [
     "SecretRef",
     "Service",
     "Storage",
+    "Strict",
     "VantageName",
     "VantageSpec",
     "Vault",

@@ -6,19 +6,23 @@ import difflib
 import re
 from collections.abc import Iterator, Mapping
 
+from clusterspec.inventory import timeouts
 from clusterspec.inventory.cluster import (
     CONTROLPLANE,
     Capabilities,
     Cluster,
     Node,
     NodeKind,
+    Pool,
     PowerCommands,
+    Routes,
     VantageName,
     VantageSpec,
+    Vips,
 )
 from clusterspec.inventory.finding import Check, Finding
 from clusterspec.inventory.nightly import LONGEST_WINDOW, Nightly
-from clusterspec.inventory.services import Credential, Service
+from clusterspec.inventory.services import Credential, Dns, Service
 from clusterspec.probes.waiting import Patience
 
 LAB_MACHINES = ("gateway", "internet", "parent", "vps", "workstation")
@@ -27,39 +31,16 @@ LAB_MACHINES = ("gateway", "internet", "parent", "vps", "workstation")
 WAYS = ("namespace", "nameservers", "whole", "host", "user", "identity_file")
 """The keys that describe the way to a vantage point; each kind takes its own."""
 
-PATIENCE = (
-    "address_assigned",
-    "announcement_moves",
-    "certificate_issued",
-    "etcd",
-    "image_pulled",
-    "leader",
-    "metrics",
-    "no_writes",
-    "node_ready",
-    "pod_ready",
-    "record_written",
-    "reload",
-    "restored",
-    "sealed_secret",
-    "secret_synced",
-    "service_answers",
-    "snapshot_taken",
-    "stays_ready",
-    "vault",
-    "volume_mounted",
-    "website_answers",
-    "workload",
-    "zone_transfer",
-)
+PATIENCE = tuple(timeouts.DEFAULTS)
 """The names in [patience] that the specification uses."""
 
 _VARIABLE = re.compile(r"[A-Z_][A-Z0-9_]*")
 
 
-def _control_plane(nodes: tuple[Node, ...]) -> Iterator[Finding]:
+def _control_plane(nodes: tuple[Node, ...], node: NodeKind) -> Iterator[Finding]:
+    """Other distributions may keep their data outside of etcd, or hide their control plane."""
     number = sum(node.role == CONTROLPLANE for node in nodes)
-    if number % 2 == 0:
+    if nodes and node.services and number % 2 == 0:
         yield Finding(
             "nodes",
             f'{number or "no"} nodes with the role "{CONTROLPLANE}"',
@@ -69,7 +50,11 @@ def _control_plane(nodes: tuple[Node, ...]) -> Iterator[Finding]:
 
 def _hosts(cluster: Cluster, services: Mapping[str, Service]) -> Iterator[Finding]:
     for name, service in services.items():
-        if service.host is not None and not f".{service.host}".endswith(f".{cluster.domain}"):
+        if (
+            cluster.domain
+            and service.host is not None
+            and not f".{service.host}".endswith(f".{cluster.domain}")
+        ):
             yield Finding(
                 f"services.{name}.host", f'"{service.host}"', f'"{cluster.domain}" or a name under it'
             )
@@ -120,12 +105,6 @@ _TAKES: Mapping[str, tuple[frozenset[str], frozenset[str]]] = {
 
 
 def _vantages(cluster: Cluster, vantages: Mapping[VantageName, VantageSpec]) -> Iterator[Finding]:
-    if "workstation" not in vantages:
-        yield Finding(
-            "vantages.workstation",
-            "nothing",
-            "a table: it is the default vantage point",
-        )
     for name, vantage in vantages.items():
         key = f"vantages.{name}"
         if cluster.provider == "lab":
@@ -191,10 +170,34 @@ def _lab(
             )
 
 
+def _lab_keys(
+    cluster: Cluster,
+    nodes: tuple[Node, ...],
+    node: NodeKind,
+    vips: Vips,
+    pools: tuple[Pool, ...],
+    routes: Routes,
+) -> Iterator[Finding]:
+    """The lab is built from what another inventory may leave out."""
+    if cluster.provider != "lab":
+        return
+    of_cluster = ("domain", "kubernetes_version", "node_network", "pod_network", "service_network")
+    wanted: dict[str, object] = {
+        **{f"cluster.{key}": getattr(cluster, key) for key in of_cluster},
+        "nodes": nodes,
+        "node.services": node.services,
+        **{f"vips.{key}": getattr(vips, key) for key in vips.__slots__},
+        "pools": pools,
+        "routes.advertised": routes.advertised,
+    }
+    for key in (key for key, value in wanted.items() if not value):
+        yield Finding(key, "nothing", 'a value, which the provider "lab" needs')
+
+
 def _resolvers(
     cluster: Cluster, node: NodeKind, vantages: Mapping[VantageName, VantageSpec]
 ) -> Iterator[Finding]:
-    if not node.resolvers and (cluster.provider == "lab" or "internet" in vantages):
+    if not node.resolvers and (cluster.provider == "lab" or (node.services and "internet" in vantages)):
         allowed = "at least one IPv4 address, because scenarios query it from the public internet"
         yield Finding("node.resolvers", "nothing", allowed)
 
@@ -206,16 +209,16 @@ def _existing(cluster: Cluster) -> Iterator[Finding]:
         )
 
 
-def _patience_names(patience: Mapping[str, Patience]) -> Iterator[Finding]:
-    if not patience:
-        yield Finding("patience", "nothing", f"a table with {', '.join(PATIENCE)}")
-        return
-    for name in (name for name in PATIENCE if name not in patience):
-        near = difflib.get_close_matches(name, patience.keys() - {*PATIENCE}, n=1)
-        found = f'an unknown key (did you mean "{name}"?)' if near else "nothing"
-        yield Finding(
-            f"patience.{near[0] if near else name}", found, f'a duration for "{name}", which steps need'
-        )
+def _patience_names(patience: Mapping[str, Patience], dns: Dns | None) -> Iterator[Finding]:
+    """Other names are for the lab's units and the user's own steps, unless they look like a misspelt one."""
+    usual = timeouts.defaults(dns)
+    for name in (name for name in usual if patience.get(name, usual[name]) is usual[name]):
+        for near in difflib.get_close_matches(name, patience.keys() - {*PATIENCE}, n=1, cutoff=0.75):
+            yield Finding(
+                f"patience.{near}",
+                f'an unknown key (did you mean "{name}"?)',
+                f'a duration for "{name}", which steps need',
+            )
 
 
 def _patience(patience: Mapping[str, Patience]) -> Iterator[Finding]:
@@ -304,13 +307,14 @@ CHECKS = (
     Check(_existing, ("cluster",)),
     Check(_resolvers, ("cluster", "node", "vantages")),
     Check(_kubeconfig, ("cluster", "credentials"), whole=("credentials",)),
-    Check(_control_plane, ("nodes",), whole=("nodes",)),
+    Check(_control_plane, ("nodes", "node"), whole=("nodes",)),
     Check(_hosts, ("cluster", "services")),
     Check(_paths, ("services",)),
     Check(_sources, ("credentials",)),
     Check(_vantages, ("cluster", "vantages"), whole=("vantages",)),
     Check(_lab, ("cluster", "nodes", "vantages"), whole=("vantages",)),
-    Check(_patience_names, ("patience",), whole=("patience",)),
+    Check(_lab_keys, ("cluster", "nodes", "node", "vips", "pools", "routes"), whole=("nodes", "pools")),
+    Check(_patience_names, ("patience", "dns"), whole=("patience",)),
     Check(_patience, ("patience",)),
     Check(_capabilities, ("cluster", "capabilities")),
     Check(_power, ("cluster", "capabilities", "power")),

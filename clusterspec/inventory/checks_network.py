@@ -16,12 +16,12 @@ def _addresses(
     """Every address is unique, and machines on the node network have an address of it."""
     lan: list[tuple[str, IPv4Address]] = [
         *((f"nodes[{node.name}].address", node.address) for node in nodes),
-        *((f"vips.{name}", getattr(vips, name)) for name in vips.__slots__),
+        *((f"vips.{name}", getattr(vips, name)) for name in vips.__slots__ if getattr(vips, name)),
     ]
     if cluster.gateway is not None:
         lan.append(("cluster.gateway", cluster.gateway))
     for key, address in lan:
-        if address not in cluster.node_network:
+        if cluster.node_network and address not in cluster.node_network:
             yield Finding(key, f'"{address}"', f"an address of cluster.node_network, {cluster.node_network}")
     owners: dict[IPv4Address, str] = {}
     for key, address in [*lan, *_vantage_addresses(vantages)]:
@@ -41,7 +41,7 @@ def _vantage_addresses(vantages: Mapping[VantageName, VantageSpec]) -> Iterator[
 def _networks(cluster: Cluster) -> Iterator[Finding]:
     named = {key: getattr(cluster, key) for key in ("node_network", "pod_network", "service_network")}
     for (first, one), (second, two) in combinations(named.items(), 2):
-        if one.overlaps(two):
+        if one and two and one.overlaps(two):
             yield Finding(
                 f"cluster.{second}",
                 f'"{two}", which overlaps cluster.{first} ({one})',
@@ -50,7 +50,7 @@ def _networks(cluster: Cluster) -> Iterator[Finding]:
 
 
 def _route(cluster: Cluster, routes: Routes) -> Iterator[Finding]:
-    if not routes.advertised.subnet_of(cluster.node_network):
+    if routes.advertised and cluster.node_network and not routes.advertised.subnet_of(cluster.node_network):
         yield Finding(
             "routes.advertised",
             f'"{routes.advertised}"',
@@ -61,7 +61,7 @@ def _route(cluster: Cluster, routes: Routes) -> Iterator[Finding]:
 def _pools_in_route(pools: tuple[Pool, ...], routes: Routes) -> Iterator[Finding]:
     for pool in pools:
         for addresses in pool.addresses:
-            if not addresses.within(routes.advertised):
+            if routes.advertised and not addresses.within(routes.advertised):
                 yield Finding(
                     f"pools[{pool.name}].addresses",
                     f'"{addresses}"',
@@ -104,10 +104,11 @@ def _vips_and_pools(vips: Vips, pools: tuple[Pool, ...]) -> Iterator[Finding]:
         return next((pool for pool in pools if any(address in part for part in pool.addresses)), None)
 
     for name in ("ingress", "dns"):
-        address: IPv4Address = getattr(vips, name)
-        if pool_of(address) is None:
+        address: IPv4Address | None = getattr(vips, name)
+        # Without pools, another load balancer assigns them.
+        if address and pools and pool_of(address) is None:
             yield Finding(f"vips.{name}", f'"{address}"', f"an address of one of the pools: {_ranges(pools)}")
-    pool = pool_of(vips.api)
+    pool = pool_of(vips.api) if vips.api else None
     if pool is not None:
         yield Finding(
             "vips.api",
@@ -117,7 +118,7 @@ def _vips_and_pools(vips: Vips, pools: tuple[Pool, ...]) -> Iterator[Finding]:
 
 
 def _ranges(pools: tuple[Pool, ...]) -> str:
-    return ", ".join(str(part) for pool in pools for part in pool.addresses) or "there are none"
+    return ", ".join(str(part) for pool in pools for part in pool.addresses)
 
 
 CHECKS = (

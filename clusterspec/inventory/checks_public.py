@@ -14,7 +14,9 @@ _SECTIONS = ("dns", "ingress", "storage", "acme", "vps")
 def _zone(cluster: Cluster, dns: Dns | None) -> Iterator[Finding]:
     if dns is None:
         return
-    if not cluster.domain.endswith(f".{dns.parent}"):
+    if cluster.domain is None:
+        yield Finding("cluster.domain", "nothing", "the name of the zone, which [dns] needs")
+    elif not cluster.domain.endswith(f".{dns.parent}"):
         yield Finding("dns.parent", f'"{dns.parent}"', f'a name above cluster.domain, "{cluster.domain}"')
     if not dns.nameservers:
         yield Finding("dns.nameservers", "an empty list", "at least one name that the parent delegates to")
@@ -30,7 +32,7 @@ def _zone(cluster: Cluster, dns: Dns | None) -> Iterator[Finding]:
 
 def _own_sites(cluster: Cluster, vps: Vps | None) -> Iterator[Finding]:
     for site in vps.own_sites if vps else ():
-        if f".{site}".endswith(f".{cluster.domain}"):
+        if cluster.domain and f".{site}".endswith(f".{cluster.domain}"):
             yield Finding(
                 "vps.own_sites", f'"{site}"', f'names outside of "{cluster.domain}", which the cluster serves'
             )

@@ -28,18 +28,18 @@ class Cluster(Table):
 
     name: kinds.Label
     """the cluster's name, which `--confirm-target` must repeat before anything is disrupted"""
-    provider: Literal["lab", "existing"]
+    provider: Literal["lab", "existing"] = "existing"
     """`"lab"` builds the lab, `"existing"` attaches to a running cluster"""
-    domain: kinds.Domain
-    """the zone of the cluster's host names"""
-    kubernetes_version: kinds.Version
+    domain: kinds.Domain | None = None
+    """the zone of the cluster's host names; `[dns]` needs it"""
+    kubernetes_version: kinds.Version | None = None
     """the Kubernetes version that the API server reports; the run ends at once if it reports another"""
-    node_network: kinds.Network
+    node_network: kinds.Network | None = None
     """the network of the machines; it contains all nodes, VIPs and pools"""
-    pod_network: kinds.Network
-    """the pod network; overlaps no other"""
-    service_network: kinds.Network
-    """the Service network; overlaps no other"""
+    pod_network: kinds.Network | None = None
+    """the pod network (with dual stack: that of IPv4); overlaps no other"""
+    service_network: kinds.Network | None = None
+    """the Service network (likewise); overlaps no other"""
     gateway: kinds.Address | None = None
     """the router of the node network; the lab needs it"""
     identity: kinds.Uuid | None = None
@@ -60,10 +60,10 @@ class Cluster(Table):
 class Node(Table):
     """One machine of the cluster."""
 
-    name: kinds.Label
+    name: kinds.Domain
     """the node's name in Kubernetes; unique"""
     role: Literal["controlplane", "worker"]
-    """`"controlplane"` or `"worker"`; the number of control-plane nodes is odd"""
+    """`"controlplane"` or `"worker"`; with `node.services`, the number of control-plane nodes is odd"""
     address: kinds.Address
     """the node's only IPv4 address"""
 
@@ -72,12 +72,13 @@ class Node(Table):
 class NodeKind(Table):
     """Settings that all nodes share."""
 
-    services: Literal["s6", "talos"]
-    """what supervises a node's services: `"s6"` (lab) or `"talos"`"""
+    services: Literal["s6", "talos"] | None = None
+    """what supervises a node's services: `"s6"` (lab) or `"talos"`. Leave it out for any other distribution: scenarios
+    about how this platform sets up its nodes and its control plane are then *unsupported*"""
     interface: kinds.Text = "eth0"
     """the network interface with the node's address"""
     resolvers: tuple[kinds.Address, ...] = ()
-    """the DNS resolvers of the nodes themselves; `[vantages.internet]` needs at least one, which scenarios query"""
+    """the DNS resolvers of the nodes themselves; with `services` and `[vantages.internet]`, at least one"""
     unsafe_sysctls: tuple[kinds.Text, ...] = ()
     """the unsafe sysctls that the kubelet allows pods to set (`allowedUnsafeSysctls`)"""
 
@@ -86,11 +87,11 @@ class NodeKind(Table):
 class Vips(Table):
     """The virtual IP addresses."""
 
-    api: kinds.Address
+    api: kinds.Address | None = None
     """the API VIP, held by one of the control-plane nodes; in no pool"""
-    ingress: kinds.Address
+    ingress: kinds.Address | None = None
     """the ingress controller's load balancer address, from one of the pools"""
-    dns: kinds.Address
+    dns: kinds.Address | None = None
     """the DNS server's load balancer address, from one of the pools"""
 
 
@@ -110,7 +111,7 @@ class Pool(Table):
 class Routes(Table):
     """The route that the cluster advertises on the tailnet."""
 
-    advertised: kinds.Network
+    advertised: kinds.Network | None = None
     """the network that the control-plane nodes advertise on the tailnet; by it the VPS reaches the VIPs and pools"""
 
 

@@ -10,6 +10,8 @@ from clusterspec.inventory.problem import Problem
 
 _SECRET = re.compile(r"pass(word|wd|phrase)|token|secret|private_?key|api_?key", re.IGNORECASE)
 _PRIVATE_SECTION = "credentials"
+HAS_NO = "the inventory has no "
+"""How every sentence about something that is left out begins."""
 _LONGEST = 60
 _HUGE = 10**18
 """Python cannot write an integer of more than 4300 digits."""
@@ -44,11 +46,11 @@ class InventoryErrors(Problem):
         return "\n".join([f"{self.says}:", *(f"  {error}" for error in self.errors)])
 
 
-class LeftOut(Exception):
+class LeftOut(LookupError):
     """An optional part that the inventory's file omits was read. what: as "[dns]", or "second worker"."""
 
     def __init__(self, what: str) -> None:
-        super().__init__(f"the inventory has no {what}")
+        super().__init__(f"{HAS_NO}{what}")
 
 
 def looks_secret(key: str) -> bool:

@@ -10,6 +10,7 @@ from typing import Annotated, Literal
 
 from pydantic import Field
 
+from clusterspec.inventory import timeouts
 from clusterspec.inventory.cluster import (
     CONTROLPLANE,
     WORKER,
@@ -33,6 +34,7 @@ from clusterspec.inventory.nightly import Nightly
 from clusterspec.inventory.parts import ControlPlane, Paths, Tables, Workers
 from clusterspec.inventory.rebuild import Rebuild
 from clusterspec.inventory.services import (
+    ASSUMED_BACKUPS,
     Acme,
     Backups,
     Credential,
@@ -72,18 +74,18 @@ class Inventory(Table):
     """the version of this format"""
     cluster: Cluster
     """the cluster as a whole"""
-    nodes: tuple[Node, ...]
+    nodes: tuple[Node, ...] = ()
     """one table for each node"""
-    node: NodeKind
+    node: NodeKind = field(default_factory=NodeKind)
     """settings that all nodes share"""
-    vips: Vips
+    vips: Vips = field(default_factory=Vips)
     """the virtual IP addresses"""
-    pools: tuple[Pool, ...]
+    pools: tuple[Pool, ...] = ()
     """MetalLB's address pools"""
-    routes: Routes
+    routes: Routes = field(default_factory=Routes)
     """the route that the cluster advertises on the tailnet"""
-    vantages: Mapping[VantageName, VantageSpec]
-    """the vantage points"""
+    vantages: Mapping[VantageName, VantageSpec] = field(default_factory=dict[VantageName, VantageSpec])
+    """the vantage points; without `workstation`, that is this machine"""
     dns: Dns | None = None
     """the cluster's DNS zone and its delegation"""
     ingress: Ingress | None = None
@@ -98,8 +100,8 @@ class Inventory(Table):
     """the VPS in front of the cluster"""
     vault: Vault = field(default_factory=Vault)
     """Vault"""
-    backups: Backups = field(default_factory=Backups)
-    """the CronJobs that take snapshots"""
+    backups: Backups = field(default_factory=lambda: ASSUMED_BACKUPS)
+    """the CronJobs that take snapshots; without it, those with the default names, as far as they exist"""
     identity: Identity | None = None
     """the identity provider"""
     relying_parties: Mapping[str, RelyingParty] = field(default_factory=dict[str, RelyingParty])
@@ -117,7 +119,7 @@ class Inventory(Table):
     probe: Probe | None = None
     """the DaemonSet by which the suite runs commands on single nodes"""
     patience: Mapping[str, Patiences] = field(default_factory=dict[str, Waiting])
-    """how long the suite waits for each condition"""
+    """how long the suite waits for each condition; each has a default"""
     capabilities: Capabilities = field(default_factory=Capabilities)
     """what the suite may do to this cluster"""
     power: PowerCommands | None = None
@@ -128,6 +130,11 @@ class Inventory(Table):
     """how the owner builds the cluster"""
 
     def __post_init__(self) -> None:
+        if "workstation" not in self.vantages:
+            object.__setattr__(self, "vantages", {"workstation": VantageSpec("local"), **self.vantages})
+        # A subclass raises for a section that is left out.
+        dns = object.__getattribute__(self, "dns")
+        object.__setattr__(self, "patience", {**timeouts.defaults(dns), **self.patience})
         for section in ("vantages", "relying_parties", "services", "credentials"):
             object.__setattr__(self, section, Tables(section, getattr(self, section)))
 
@@ -152,8 +159,11 @@ class Inventory(Table):
     @property
     def ingress_pool(self) -> Pool:
         """The pool of the ingress VIP, if MetalLB assigns its addresses on request only. Raises LeftOut."""
+        vip = self.vips.ingress
+        if vip is None:
+            raise LeftOut("vips.ingress")
         for pool in self.pools:
-            if not pool.auto_assign and any(self.vips.ingress in each for each in pool.addresses):
+            if not pool.auto_assign and any(vip in each for each in pool.addresses):
                 return pool
         raise LeftOut("[[pools]] with auto_assign = false for vips.ingress")
 
@@ -164,8 +174,15 @@ class Inventory(Table):
 
     @property
     def own_networks(self) -> tuple[IPv4Network, ...]:
-        """The addresses at which only a running cluster answers DNS queries: Services, pods and the DNS VIP."""
-        return (self.cluster.service_network, self.cluster.pod_network, IPv4Network(self.vips.dns))
+        """The addresses at which only a running cluster answers DNS queries: Services, pods and the DNS VIP.
+
+        Raises LeftOut.
+        """
+        return (
+            IPv4Network(self._given(self.cluster.service_network, "cluster.service_network")),
+            IPv4Network(self._given(self.cluster.pod_network, "cluster.pod_network")),
+            IPv4Network(self._given(self.vips.dns, "vips.dns")),
+        )
 
     @property
     def own_site(self) -> str:

@@ -1,18 +1,81 @@
-"""The inventory for readers that require a section."""
+"""The inventory for readers that require what its file may omit: reading that raises ``LeftOut``."""
 
 from __future__ import annotations
 
 import dataclasses
-from typing import TYPE_CHECKING, Any
+from ipaddress import IPv4Address, IPv4Network
+from typing import TYPE_CHECKING, Any, Literal, cast
 
-from clusterspec.inventory.cluster import Probe
+from clusterspec.inventory.cluster import Cluster, NodeKind, Probe, Routes, Vips
 from clusterspec.inventory.errors import LeftOut
 from clusterspec.inventory.model import Inventory
 from clusterspec.inventory.services import Acme, Dns, Gitops, Identity, Ingress, Registry, Storage, Vps
 
 
-class Planned(Inventory):
-    """An inventory that raises ``LeftOut`` when a section is read that its file omits."""
+class _Required:
+    """A table that raises ``LeftOut`` instead of None, for the keys that its class annotates again."""
+
+    __slots__ = ()
+    section = ""
+
+    if not TYPE_CHECKING:  # a type checker would accept every name
+
+        def __getattribute__(self, name: str) -> Any:
+            value = super().__getattribute__(name)
+            if value is None and name in type(self).__annotations__:
+                raise LeftOut(f"{self.section}.{name}")
+            return value
+
+
+class _Cluster(_Required, Cluster):
+    section = "cluster"
+    domain: str
+    kubernetes_version: str
+    node_network: IPv4Network
+    pod_network: IPv4Network
+    service_network: IPv4Network
+
+
+class _NodeKind(_Required, NodeKind):
+    section = "node"
+    services: Literal["s6", "talos"]
+
+
+class _Vips(_Required, Vips):
+    section = "vips"
+    api: IPv4Address
+    ingress: IPv4Address
+    dns: IPv4Address
+
+
+class _Routes(_Required, Routes):
+    section = "routes"
+    advertised: IPv4Network
+
+
+_TABLES = (_Cluster, _NodeKind, _Vips, _Routes)
+
+
+class Strict(Inventory):
+    """An inventory that raises ``LeftOut`` for an omitted key of [cluster], [node], [vips] or [routes].
+
+    Other sections that the file omits are None.
+    """
+
+    cluster: _Cluster
+    node: _NodeKind
+    vips: _Vips
+    routes: _Routes
+
+    @classmethod
+    def of(cls, inventory: Inventory) -> Strict:
+        """The same inventory as this class; itself if it has all of these keys."""
+        tables = _partial_tables(inventory)
+        return cls(**_values(inventory) | tables) if tables else cast("Strict", inventory)
+
+
+class Planned(Strict):
+    """An inventory that also raises ``LeftOut`` when a section is read that its file omits."""
 
     dns: Dns
     ingress: Ingress
@@ -27,12 +90,29 @@ class Planned(Inventory):
     @classmethod
     def of(cls, inventory: Inventory) -> Planned:
         """The same inventory as this class."""
-        return cls(**{each.name: getattr(inventory, each.name) for each in dataclasses.fields(inventory)})
+        return cls(**_values(inventory) | _partial_tables(inventory))
 
-    if not TYPE_CHECKING:  # a type checker would accept every name
+    if not TYPE_CHECKING:
 
         def __getattribute__(self, name: str) -> Any:
             value = super().__getattribute__(name)
             if value is None and name in Planned.__annotations__:
                 raise LeftOut(f"[{name}]")
+            if name in {"nodes", "pools"} and not value:
+                raise LeftOut(f"[[{name}]]")
             return value
+
+
+def _values(table: Any) -> dict[str, Any]:
+    """The fields of a table as its file has them."""
+    return {each.name: object.__getattribute__(table, each.name) for each in dataclasses.fields(table)}
+
+
+def _partial_tables(inventory: Inventory) -> dict[str, Any]:
+    """The tables that omit a key, as classes that raise for it."""
+    found = {kind: _values(getattr(inventory, kind.section)) for kind in _TABLES}
+    return {
+        kind.section: kind(**values)
+        for kind, values in found.items()
+        if any(values[name] is None for name in kind.__annotations__)
+    }

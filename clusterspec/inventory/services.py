@@ -157,6 +157,10 @@ class Backups(Table):
         return namespace, name
 
 
+ASSUMED_BACKUPS = Backups()
+"""The table of an inventory without `[backups]`: the usual names, which need not exist."""
+
+
 @dataclass(frozen=True, slots=True)
 class Identity(Table):
     """The identity provider, and the users that may sign in."""

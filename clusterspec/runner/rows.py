@@ -37,7 +37,9 @@ def _parties(having: Callable[[Application], bool]) -> Kind:
 
 def _pools(inventory: Inventory) -> list[Values]:
     when = {True: "automatically", False: "only on request"}
-    return [{"pool": each.name, "when": when[each.auto_assign]} for each in inventory.pools]
+    found: list[Values] = [{"pool": each.name, "when": when[each.auto_assign]} for each in inventory.pools]
+    # Without a pool there is a row all the same, whose scenario is unsupported.
+    return found or [{"pool": "no pool", "when": when[True]}]
 
 
 def _nth(nodes: Sequence[Node]) -> list[Values]:

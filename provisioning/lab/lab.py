@@ -21,7 +21,7 @@ from clusterspec.provisioning.lab import machine, network, supervisor
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
-    from clusterspec.inventory import Acme, Dns, Ingress, Inventory, Storage, Vps
+    from clusterspec.inventory import Acme, Dns, Ingress, Storage, Strict, Vps
     from clusterspec.probes.vantage import Completed
     from clusterspec.provisioning.lab.artifacts.build import Artifacts
     from clusterspec.provisioning.lab.topology import Host, Topology
@@ -45,7 +45,7 @@ class Lab:
     """One lab on this machine. Everything that it owns is below `state`, or has `name` in its own name."""
 
     name: str
-    inventory: Inventory
+    inventory: Strict
     topology: Topology
     artifacts: Artifacts
     forgiven: Mapping[tuple[str, str], int] = field(default_factory=dict[tuple[str, str], int])

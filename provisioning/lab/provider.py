@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from clusterspec import paths
-from clusterspec.inventory import Credential, Inventory, as_existing, with_roots, write
+from clusterspec.inventory import Credential, Inventory, Strict, as_existing, with_roots, write
 from clusterspec.inventory.problem import Problem, Refusal
 from clusterspec.probes import kubernetes
 from clusterspec.provisioning import vantages
@@ -135,7 +135,7 @@ class LabProvider:
         names = {name: network.namespace(self.name, name) for name in inventory.vantages}
         roots = {name: self.state / "acme" / f"{name}-roots.pem" for name in ("production", "staging")}
         self.inventory = replace(
-            inventory,
+            Strict.of(inventory),
             acme=with_roots(inventory.acme, roots),
             vantages={
                 name: replace(spec, namespace=names[name]) for name, spec in inventory.vantages.items()

@@ -10,6 +10,8 @@ import ipaddress
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from clusterspec.inventory import Strict
+
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
@@ -138,6 +140,7 @@ ETHERNET_MSS = LAN_MTU - 40
 
 def from_inventory(inventory: Inventory) -> Topology:
     """Derive the lab's hosts and networks from the inventory: nodes, gateway, VPS, internet, parent, workstation."""
+    inventory = Strict.of(inventory)
     lan = inventory.cluster.node_network
     gateway = inventory.lab.gateway
     vps_tailnet, vps_public = inventory.lab.vps_tailnet, inventory.lab.vps_public

@@ -69,9 +69,11 @@ def api_is_ready(
 
 
 def _api_addresses(inventory: Planned, where: str) -> tuple[str, ...]:
-    at_vip = (str(inventory.vips.api),)
-    each = tuple(str(node.address) for node in inventory.controlplanes)
-    return {"its VIP": at_vip, "every control-plane node": each}[where]
+    known = {
+        "its VIP": lambda: (str(inventory.vips.api),),
+        "every control-plane node": lambda: tuple(str(node.address) for node in inventory.controlplanes),
+    }
+    return known[where]()
 
 
 @when(parsers.parse("an anonymous client requests {resource} from {endpoint}"), target_fixture="requested")

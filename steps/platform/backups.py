@@ -7,7 +7,8 @@ from typing import NamedTuple
 
 from pytest_bdd import given, parsers, scenarios, then
 
-from clusterspec.inventory import Planned
+from clusterspec.inventory import LeftOut, Planned
+from clusterspec.inventory.services import ASSUMED_BACKUPS
 from clusterspec.probes.cluster import backups
 from clusterspec.probes.cluster.backups import CronJob
 from clusterspec.probes.kubernetes import Api
@@ -28,8 +29,11 @@ class Name(NamedTuple):
 
 
 @given(parsers.parse("the CronJob that takes snapshots of {store}"), target_fixture="job")
-def cron_job_of(inventory: Planned, store: str) -> Name:
-    return Name(*inventory.backups.job(store.lower()))
+def cron_job_of(api: Api, inventory: Planned, store: str) -> Name:
+    job = Name(*inventory.backups.job(store.lower()))
+    if inventory.backups is ASSUMED_BACKUPS and backups.cron_job(api, *job) is None:
+        raise LeftOut("[backups]")
+    return job
 
 
 @then(parsers.parse("it last succeeded within {hours:d} hours and is not suspended"))

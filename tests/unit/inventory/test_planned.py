@@ -2,12 +2,13 @@
 
 import dataclasses
 import types
+from operator import attrgetter
 from pathlib import Path
 from typing import get_args, get_type_hints
 
 import pytest
 
-from clusterspec.inventory import Inventory, LeftOut, Planned, load
+from clusterspec.inventory import Inventory, LeftOut, Planned, Strict, load, write
 from clusterspec.reports.model import Verdict
 from clusterspec.runner import verdicts
 
@@ -35,3 +36,22 @@ def test_only_what_may_be_left_out_is_asked_for() -> None:
     written = get_type_hints(Inventory, include_extras=True)
     for name in Planned.__annotations__:
         assert types.NoneType in get_args(written[name]), name
+
+
+@pytest.mark.parametrize(
+    "key", ["cluster.domain", "cluster.pod_network", "node.services", "vips.api", "routes.advertised"]
+)
+def test_a_key_that_is_left_out_is_none_or_raises(key, tmp_path):
+    file = tmp_path / "mine.toml"
+    file.write_text(
+        'schema = 1\n[cluster]\nname = "a"\nkubeconfig = "k"\n[credentials.k]\nenvironment = "K"\n'
+    )
+    inventory, read = load(file), attrgetter(key)
+    assert read(inventory) is None
+    for view in (Strict.of(inventory), Planned.of(inventory), Planned.of(Strict.of(inventory))):
+        assert (view.cluster.name, view.vantages["workstation"].kind) == ("a", "local")
+        assert view.patience["pod_ready"].within == 120
+        with pytest.raises(LeftOut, match=f"^the inventory has no {key}$"):
+            read(view)
+    file.write_text(write(inventory))
+    assert load(file) == inventory

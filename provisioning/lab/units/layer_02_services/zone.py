@@ -19,7 +19,7 @@ from clusterspec.provisioning.lab.units.layer_02_services.powerdns_api import EX
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
-    from clusterspec.inventory import Inventory
+    from clusterspec.inventory import Strict
     from clusterspec.provisioning.lab.lab import Lab
     from clusterspec.provisioning.lab.units.layer_02_services.powerdns_api import PowerDns
 
@@ -34,7 +34,7 @@ _SERIAL = 2
 """The index of the serial in a SOA record."""
 
 
-def wanted(inventory: Inventory) -> dict[tuple[str, str], tuple[str, ...]]:
+def wanted(inventory: Strict) -> dict[tuple[str, str], tuple[str, ...]]:
     """Return the records that the zone must have, by name and type; all names end with a dot.
 
     The serial is that of a new zone: today's date, so that the secondary considers a rebuilt zone newer.

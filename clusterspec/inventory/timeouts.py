@@ -1,0 +1,48 @@
+"""How long the suite waits for each condition, unless the inventory says otherwise."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from functools import cache
+
+from clusterspec.inventory.cluster import Waiting
+from clusterspec.inventory.services import Dns
+
+DEFAULTS: Mapping[str, Waiting] = {
+    "address_assigned": Waiting(60.0),
+    "announcement_moves": Waiting(60.0, hold=3.0),
+    "certificate_issued": Waiting(600.0, every=10.0),
+    "etcd": Waiting(60.0),
+    "image_pulled": Waiting(300.0),
+    "leader": Waiting(30.0),
+    "metrics": Waiting(90.0),
+    "no_writes": Waiting(30.0, every=1.0, hold=5.0),
+    "node_ready": Waiting(600.0, every=2.0, hold=5.0),
+    "pod_ready": Waiting(120.0),
+    "record_written": Waiting(60.0),
+    "reload": Waiting(180.0),
+    "restored": Waiting(600.0),
+    "sealed_secret": Waiting(60.0),
+    "secret_synced": Waiting(120.0),
+    "service_answers": Waiting(30.0),
+    "snapshot_taken": Waiting(600.0),
+    "stays_ready": Waiting(30.0, every=2.0, hold=20.0),
+    "vault": Waiting(180.0),
+    "volume_mounted": Waiting(300.0),
+    "website_answers": Waiting(60.0, every=1.0, hold=2.0),
+    "workload": Waiting(600.0, every=2.0, hold=5.0),
+    "zone_transfer": Waiting(120.0),
+}
+"""By the names that the specification uses."""
+
+
+def defaults(dns: Dns | None) -> Mapping[str, Waiting]:
+    """Return the timeouts of an inventory that has none. Each is the same object at every call."""
+    return {**DEFAULTS, "certificate_issued": _issued(dns.refresh if dns else 0.0)}
+
+
+@cache
+def _issued(refresh: float) -> Waiting:
+    """The TXT record of a DNS-01 challenge reaches the VPS with the next refresh of the zone."""
+    usual = DEFAULTS["certificate_issued"]
+    return Waiting(usual.within + refresh, usual.every)
