@@ -12,6 +12,10 @@ from clusterspec.inventory.grammar import REQUIRED, adapter, bare, hint_at, is_l
 from clusterspec.inventory.reference import explained
 
 PLACES: Mapping[str, str] = {
+    "cluster.domain": "the zone of your host names",
+    "node.services": "only Talos and the lab have it",
+    "vips": "the addresses of the API, the ingress controller and the DNS server, if they are virtual ones",
+    "routes": "the route that the cluster advertises on a tailnet, if it has one",
     "cluster.gateway": "the default route of a node; --talosconfig finds it",
     "node.resolvers": "the nodes' DNS resolvers; --talosconfig or --repository finds them",
     "vantages.vps.kind": "--ssh=USER@HOST finds it",
@@ -39,7 +43,8 @@ class Document:
     """The text of a draft. refused: why the loader refused a value, by key; it becomes a comment."""
 
     def __init__(self, facts: Mapping[str, Fact], refused: Mapping[str, str]) -> None:
-        self._facts, self._refused = facts, refused
+        self._facts = facts
+        self._refused = {key: one_line(why) for key, why in refused.items()}
 
     def text(self) -> str:
         """Return the whole document, without the part that no cluster knows."""
@@ -58,7 +63,7 @@ class Document:
     def _tables(self, name: str) -> Iterator[str]:
         """Yield a list of tables: the nodes, the pools."""
         if name not in self._facts:
-            yield from (f"# [[{name}]]: not found", "")
+            yield from (f"# [[{name}]]: {self._refused.get(name, 'not found')}", "")
             return
         fact = self._facts[name]
         yield f"# From {fact.source}."
@@ -80,6 +85,8 @@ class Document:
     def _table(self, place: str, hint: Any, *, required: bool) -> list[str]:
         """Return one table; an optional one that is not complete is a comment as a whole."""
         table, known = bare(hint), any(key.startswith(f"{place}.") for key in self._facts)
+        if not known and place in self._refused:
+            return [f"# [{place}]: {self._refused[place]}", ""]
         if not known and not required:
             where = PLACES.get(place)
             return [f"# [{place}]: not found. Where to look: {where}.", ""] if where else []
@@ -120,12 +127,17 @@ def is_default(key: str, value: object) -> bool:
 
 def _line(name: str, fact: Fact) -> list[str]:
     """Return a key with its value and its source; a long line gets the source above it."""
-    source = f"{'check this: ' if fact.guess else ''}{fact.source}"
+    source = f"{'check this: ' if fact.guess else ''}{one_line(fact.source)}"
     line = f"{name} = {inline(fact.value)}"
     if not source:
         return [line]
     whole = f"{line}  # {source}"
     return [whole] if len(whole) <= _LONGEST else [f"# {source}", line]
+
+
+def one_line(text: str) -> str:
+    """Return a text of the cluster so that it cannot end a comment."""
+    return "".join(each if each.isprintable() else " " for each in text)
 
 
 def inline(value: object) -> str:
@@ -135,4 +147,4 @@ def inline(value: object) -> str:
         return f"{{ {', '.join(f'{key} = {inline(each)}' for key, each in items)} }}"
     if isinstance(value, list):
         return f"[{', '.join(map(inline, cast('list[object]', value)))}]"
-    return json.dumps(value, ensure_ascii=False)
+    return json.dumps(value, ensure_ascii=False).replace("\x7f", "\\u007f")  # TOML allows no DEL

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import os
+import re
 import tomllib
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
@@ -75,7 +75,7 @@ class Sources:
 
 @dataclass(frozen=True, slots=True)
 class Draft:
-    """A draft. missing: required keys that were not found; with any, the loader refuses the file.
+    """A draft. missing: what the way to the cluster lacks; only with that, the loader refuses the file.
 
     found, guessed: how many keys it has, and how many of them to check. notes: sources that did not answer.
     """
@@ -115,11 +115,7 @@ def _given(sources: Sources, known: Known) -> Iterator[Fact]:
     yield Fact("cluster.kubernetes_version", known.reading.version, "the API server")
     yield Fact("cluster.identity", known.reading.identity, "the UID of the namespace kube-system")
     yield Fact("cluster.kubeconfig", _KUBECONFIG)
-    access = kubeconfig.of(sources.kubeconfig)
-    yield Fact("cluster.context", access.context, "the kubeconfig")
-    yield Fact(
-        f"credentials.{_KUBECONFIG}.file", os.pathsep.join(str(each.absolute()) for each in access.files)
-    )
+    yield from _access(sources.kubeconfig)
     yield Fact("vantages.workstation.kind", "local")
     user, _, host = sources.ssh.rpartition("@")
     if host:
@@ -127,6 +123,16 @@ def _given(sources: Sources, known: Known) -> Iterator[Fact]:
         yield Fact("vantages.vps.host", host)
     if user:
         yield Fact("vantages.vps.user", user)
+
+
+def _access(path: Path) -> Iterator[Fact]:
+    """The files and the context behind a kubeconfig, which may be a copy in memory."""
+    access = kubeconfig.of(path)
+    yield Fact("cluster.context", access.context, "the kubeconfig")
+    if len(access.files) == 1 and access.files[0].is_file():
+        yield Fact(f"credentials.{_KUBECONFIG}.file", str(access.files[0].absolute()))
+    else:
+        yield Fact(f"credentials.{_KUBECONFIG}.environment", kubeconfig.VARIABLE, "it is not one file")
 
 
 Look = Callable[[], Iterable[Fact]]
@@ -169,16 +175,32 @@ def written(facts: Iterable[Fact], path: Path, notes: Iterable[str] = ()) -> Dra
     chosen |= {fact.key: fact for fact in _unseen(chosen)}
     refused = dict[str, str]()
     while True:
-        text = f"{Document(chosen, refused).text()}\n{_patience()}"
+        text = f"{Document(chosen, refused).text()}\n{_rest()}"
         wrong = _errors(text, path)
-        known = {key: error for key, error in wrong.items() if key in chosen}
-        if not known:
+        # Whole tables go only when no single key is to blame.
+        blamed = {key: why for key, why in wrong.items() if key in chosen} or {
+            table: f"{key}: {why}" for key, why in wrong.items() if (table := _table_of(key, why, chosen))
+        }
+        if not blamed:
             missing = tuple(f"{key}: {why}" for key, why in wrong.items())
             guessed = sum(fact.guess for fact in chosen.values())
             return Draft(text, missing, len(chosen), guessed, tuple(notes))
-        refused |= known
-        for key in known:
-            del chosen[key]
+        refused |= blamed
+        chosen = {key: fact for key, fact in chosen.items() if not any(_within(key, each) for each in blamed)}
+
+
+def _table_of(key: str, why: str, chosen: Iterable[str]) -> str:
+    """Return the optional table without which an error goes: the one that needs the key, or the nearest around it."""
+    words = key.partition("[")[0].split(".")
+    around = (".".join(words[:length]) for length in range(len(words), 0, -1))
+    tables = (*re.findall(r"which \[(\w+)\] needs", why), *around)
+    return next(
+        (one for one in tables if one != "cluster" and any(_within(each, one) for each in chosen)), ""
+    )
+
+
+def _within(key: str, table: str) -> bool:
+    return f"{key}.".startswith(f"{table}.")
 
 
 def _errors(text: str, path: Path) -> dict[str, str]:
@@ -199,7 +221,7 @@ def _unseen(chosen: Mapping[str, Fact]) -> Iterator[Fact]:
             yield Fact("registry.unseen", found, "the example's; not in the registry yet?", guess=True)
 
 
-def _patience() -> str:
-    """The part of the example that no cluster knows: how long to wait, and what the suite may do."""
+def _rest() -> str:
+    """The part of the example that no cluster knows: what the suite may do, and its nights."""
     text = EXAMPLE.read_text(encoding="utf-8")
-    return text[text.index("# How long to wait for each condition.") :]
+    return text[text.index("# What else the suite may do") :]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from ipaddress import IPv4Address, IPv4Network
 from urllib.parse import urlsplit
 
@@ -35,11 +36,11 @@ _USUAL = (24, 16, 12, 8)
 """Usual lengths of a network's prefix."""
 _OPTIONS = {"--cluster-cidr": "pod_network", "--service-cluster-ip-range": "service_network"}
 """Options of the control plane's static pods."""
+_IPV4 = r'"?(?:[0-9a-fA-F:]+/\d+, ?)?(\d+\.[\d./]+)'
+"""A network; with dual stack, that of IPv6 may come first."""
 _PATTERNS = {
-    "pod_network": re.compile(
-        r"(?:podSubnet|clusterCIDR|native-routing-cidr|pool-ipv4-cidr)\"?: \"?([\d./]+)"
-    ),
-    "service_network": re.compile(r"serviceSubnet: \"?([\d./]+)"),
+    "pod_network": re.compile(rf"(?:podSubnet|clusterCIDR|native-routing-cidr|pool-ipv4-cidr)\"?: {_IPV4}"),
+    "service_network": re.compile(f"serviceSubnet: {_IPV4}"),
 }
 """Settings of kubeadm, kube-proxy and Cilium."""
 
@@ -60,12 +61,11 @@ def nodes(known: Known) -> Iterator[Fact]:
         {"name": place(one)[1], "role": CONTROLPLANE if _controls(one) else WORKER, "address": _address(one)}
         for one in found
     ]
-    yield Fact("nodes", tables, "the Node objects")
+    if tables:
+        yield Fact("nodes", tables, "the Node objects")
     system = str(part(found[0], "status", "nodeInfo").get("osImage", "")) if found else ""
     if system.startswith("Talos"):
         yield Fact("node.services", "talos", system)
-    else:
-        yield Fact("node.services", "s6", f"{system}; only Talos and the lab's s6 are supported", guess=True)
     pods = known.reading.of("pods")
     asked = (str(each["name"]) for pod in pods for each in parts(pod, "spec", "securityContext", "sysctls"))
     if unsafe := sorted(set(asked) - _SAFE):
@@ -80,15 +80,16 @@ def nodes(known: Known) -> Iterator[Fact]:
 
 
 def pools(known: Known) -> Iterator[Fact]:
-    """MetalLB's address pools."""
+    """MetalLB's address pools, as far as they have IPv4 addresses."""
     found = sorted(known.reading.of("ipaddresspools"), key=place)
     tables = [
         {
             "name": place(one)[1],
-            "addresses": list(part(one, "spec").get("addresses") or ()),
+            "addresses": addresses,
             "auto_assign": part(one, "spec").get("autoAssign", True),
         }
         for one in found
+        if (addresses := _ranges(one))
     ]
     if tables:
         yield Fact("pools", tables, "the IPAddressPools")
@@ -129,7 +130,7 @@ def ranges(known: Known) -> Iterator[Fact]:
     for item in reading.of("servicecidrs"):
         for each in part(item, "spec").get("cidrs") or ():
             yield from _network("service_network", each, f"the ServiceCIDR {place(item)[1]}")
-    of_nodes = [IPv4Network(cidr) for one in reading.of("nodes") if (cidr := _pod_cidr(one))]
+    of_nodes = [IPv4Network(cidr, strict=False) for one in reading.of("nodes") if (cidr := _pod_cidr(one))]
     if of_nodes:
         ends = [end for one in of_nodes for end in (one[0], one[-1])]
         yield Fact("cluster.pod_network", str(usual(around(ends))), "the nodes' podCIDRs", guess=True)
@@ -173,14 +174,23 @@ def usual(network: IPv4Network) -> IPv4Network:
 def _ends(known: Known) -> Iterator[IPv4Address]:
     """Yield the first and the last address of each part of MetalLB's pools."""
     for pool in known.reading.of("ipaddresspools"):
-        for each in part(pool, "spec").get("addresses") or ():
-            first, _, last = str(each).partition("-")
-            if ":" in first:
-                continue
+        for each in _ranges(pool):
+            first, _, last = each.partition("-")
             if last:
                 yield from (IPv4Address(first.strip()), IPv4Address(last.strip()))
             else:
                 yield from (IPv4Network(first)[0], IPv4Network(first)[-1])
+
+
+def _ranges(pool: JsonObject) -> list[str]:
+    """Return the IPv4 parts of a pool. MetalLB ignores the host bits of a network."""
+    found = list[str]()
+    for each in part(pool, "spec").get("addresses") or ():
+        first, dash, last = (word.strip() for word in str(each).partition("-"))
+        with suppress(ValueError):  # IPv6
+            ends = f"{IPv4Address(first)}-{IPv4Address(last)}" if dash else ""
+            found.append(ends or str(IPv4Network(first, strict=False)))
+    return found
 
 
 def _controls(node: JsonObject) -> bool:

@@ -48,10 +48,7 @@ def pods_say_their_names(greeters: Greeters, in_pod: InPod, seen: Seen) -> None:
 
 @then("every node's only IPv4 InternalIP is the planned one")
 def planned_addresses(api: Api, inventory: Planned, seen: Seen) -> None:
-    addresses = {
-        one.name: tuple(each for each in one.internal_addresses if ":" not in each)
-        for one in kubernetes.nodes(api)
-    }
+    addresses = {one.name: one.ipv4 for one in kubernetes.nodes(api)}
     assert seen("the nodes' addresses", addresses) == {
         one.name: (str(one.address),) for one in inventory.nodes
     }
@@ -122,8 +119,8 @@ def planned_pod_cidrs(api: Api, inventory: Planned, seen: Seen) -> None:
 
 
 def _inside(pod_cidr: str, inventory: Planned) -> bool:
-    """Tell whether a node has a pod CIDR, and whether it is part of the pod network."""
-    return bool(pod_cidr) and inventory.cluster.pod_network.supernet_of(IPv4Network(pod_cidr))
+    """Tell whether a node has a pod CIDR of IPv4, and whether it is part of the pod network."""
+    return "." in pod_cidr and inventory.cluster.pod_network.supernet_of(IPv4Network(pod_cidr))
 
 
 @then("every condition of every node is False, except Ready")

@@ -56,7 +56,7 @@ def _open(look: Look) -> bool:
 
 def _other_addresses(look: Look) -> bool:
     """A node is registered with another address than the planned one."""
-    return any(node.internal_addresses != (str(planned.address),) for planned, node in look.pairs)
+    return any(node.ipv4 != (str(planned.address),) for planned, node in look.pairs)
 
 
 def _second_address(look: Look) -> bool:

@@ -36,6 +36,7 @@ class Node:
 
     ready: the condition Ready is "True"; reason: that condition as text.
     internal_addresses: in the API's order. roles: the names behind `node-role.kubernetes.io/`.
+    pod_cidr: with dual stack, that of IPv4.
     taints: as "KEY=VALUE:EFFECT", sorted. schedulable: not cordoned. balanced: not excluded from load balancing.
     """
 
@@ -50,6 +51,11 @@ class Node:
     taints: tuple[str, ...] = ()
     schedulable: bool = True
     balanced: bool = True
+
+    @property
+    def ipv4(self) -> tuple[str, ...]:
+        """Its internal IPv4 addresses."""
+        return tuple(each for each in self.internal_addresses if ":" not in each)
 
     def __str__(self) -> str:
         state = "Ready" if self.ready else f"not Ready, {self.reason}"
@@ -226,7 +232,7 @@ def _node(item: JsonObject) -> Node:
             key.removeprefix(_ROLE) for key in part(item, "metadata", "labels") if key.startswith(_ROLE)
         ),
         kubelet_version=part(item, "status", "nodeInfo").get("kubeletVersion", ""),
-        pod_cidr=spec.get("podCIDR", ""),
+        pod_cidr=min(spec.get("podCIDRs") or [spec.get("podCIDR", "")], key=lambda cidr: ":" in cidr),
         conditions=conditions,
         taints=tuple(
             sorted(f"{one['key']}={one.get('value', '')}:{one['effect']}" for one in parts(spec, "taints"))

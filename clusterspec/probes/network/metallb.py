@@ -123,5 +123,5 @@ def _ends(written: str) -> tuple[IPv4Address | IPv6Address, IPv4Address | IPv6Ad
     first, dash, last = written.partition("-")
     if dash:
         return ip_address(first.strip()), ip_address(last.strip())
-    network = ip_network(first)
+    network = ip_network(first, strict=False)  # MetalLB ignores host bits
     return network[0], network[-1]

@@ -20,7 +20,7 @@ from clusterspec.inventory.load import checked
 from tests.house.code import ROOT
 
 LAB = ROOT / "inventories/lab.toml"
-CHOSEN = ("patience", "capabilities", "nightly")
+CHOSEN = ("cluster.context", "patience", "capabilities", "nightly")
 """What the owner chooses, and no cluster shows."""
 
 

@@ -12,9 +12,7 @@ from tests.unit.discovery import paper
 from tests.unit.discovery.measure import LAB
 
 
-def test_a_draft_without_an_api_vip_says_what_is_missing(
-    tmp_path: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_a_draft_without_an_api_vip_loads(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     built = paper.built(load(LAB), tmp_path)
     # Without a zone and Ingresses, nothing but the API is asked.
     objects = paper.Objects(
@@ -26,12 +24,9 @@ def test_a_draft_without_an_api_vip_says_what_is_missing(
             f"--kubeconfig={tmp_path / 'kubeconfig'}",
             f"--output={tmp_path / 'mine.toml'}",
         ]
-        assert main(options) == 1
-    assert "missing: vips.api: found nothing; allowed: an IPv4 address" in capsys.readouterr().err
-    assert (
-        "# api = …  # not found; the address in the kubeconfig is not a VIP"
-        in (tmp_path / "mine.toml").read_text()
-    )
+        assert main(options) == 0
+    assert load(tmp_path / "mine.toml").vips.api is None
+    assert "# [vips]: not found. Where to look:" in (tmp_path / "mine.toml").read_text()
     assert main(options) == 2
     assert "exists, and may have your changes" in capsys.readouterr().err
 

@@ -11,6 +11,7 @@ import pytest
 
 from clusterspec.discovery.draft import draft, written
 from clusterspec.discovery.fact import Fact
+from clusterspec.inventory import load
 from clusterspec.inventory.load import checked
 from tests.unit.discovery import paper
 from tests.unit.discovery.measure import measure
@@ -85,4 +86,35 @@ def test_what_is_wrong_or_incomplete_becomes_a_comment(tmp_path: Path) -> None:
     assert "# Not complete: add acme.environment." in made.text
     assert '# issuer = "public"  # the cluster' in made.text
     assert "interface =" not in made.text  # it is the default
-    assert any(each.startswith("vips: found nothing") or "vips.api" in each for each in made.missing)
+    assert [each.partition(":")[0] for each in made.missing] == ["cluster.name"]
+
+
+@pytest.mark.parametrize(
+    ("facts", "comment"),
+    [
+        (
+            {"nodes": [{"name": "six", "role": "worker", "address": ""}]},
+            "# [[nodes]]: nodes[six].address: found",
+        ),
+        (
+            {"pools": [{"name": "a", "addresses": ["10.0.0.9-10.0.0.1"], "auto_assign": True}]},
+            "# [[pools]]: ",
+        ),
+        (
+            {
+                "identity.kind": "keycloak",
+                "identity.issuer": "https://a.example",
+                "identity.allowed_group": "g",
+            },
+            "# [identity]: services.identity: found nothing",
+        ),
+        ({"cluster.domain": "a\n[oops"}, "# domain = …"),
+    ],
+)
+def test_a_draft_loads_whatever_was_found(facts, comment, tmp_path: Path) -> None:
+    way = {"cluster.name": "home", "cluster.kubeconfig": "k", "credentials.k.environment": "KUBECONFIG"}
+    made = written([Fact(*each) for each in (way | facts).items()], tmp_path / "mine.toml")
+    assert made.missing == ()
+    assert comment in made.text
+    (tmp_path / "mine.toml").write_text(made.text)
+    assert load(tmp_path / "mine.toml").cluster.name == "home"
