@@ -23,7 +23,7 @@ PACKAGES = (
 """The packages that were at the top of a checkout."""
 _GROUPED = {
     ("fixtures", "runner"): (
-        "asserted collectors definitions durations judging limits listening log options pictures progress reads "
+        "asserted collectors definitions durations judging limits listening log options pictures progress "
         "redactor refresh rows scenarios shared specification surroundings verdicts"
     ),
     ("probes", "probes.cluster"): (

@@ -34,7 +34,7 @@ _API = "the Kubernetes API"
 class Check:
     """One thing that a run needs. attempt: raises Problem, CannotObserve or OSError if it does not work.
 
-    uses: the fixtures and functions that need it; rights: those that it is about, as recorded.
+    uses: the fixtures and needs that stand for it; rights: those that it is about, as recorded.
     without: the inventory as if it had not named it. after: the name of another check without which this one says
     nothing.
     """
@@ -121,7 +121,7 @@ def _checks(inventory: Inventory) -> Iterator[Check]:
             without=replace(inventory, probe=None),
             after=_API,
         )
-    if power := CommandPower.of(inventory):
+    if inventory.nodes and (power := CommandPower.of(inventory)):
         yield Check(
             "the commands in [power]",
             partial(power.is_on, inventory.nodes[0].name),

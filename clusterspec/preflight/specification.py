@@ -1,6 +1,6 @@
 """What the scenarios need, and which of them become unsupported without something.
 
-The rules are those of a run: `fixtures/foreseen.py` decides, also about an inventory without one of its parts.
+The rules are those of a run: `inventory/needs.py` decides, also about an inventory without one of its parts.
 """
 
 from __future__ import annotations
@@ -16,8 +16,7 @@ from functools import cached_property
 from pathlib import Path
 
 from clusterspec import paths
-from clusterspec.fixtures import foreseen
-from clusterspec.inventory import Inventory, Planned
+from clusterspec.inventory import Inventory, needs
 from clusterspec.inventory.problem import Problem
 from clusterspec.rbac import committed
 
@@ -45,9 +44,9 @@ class Specification:
         return self._unsupported(self.inventory)
 
     def _unsupported(self, inventory: Inventory) -> Mapping[str, str]:
-        planned, capabilities = Planned.of(inventory), inventory.capabilities.granted()
+        capabilities = inventory.capabilities.granted()
         reasons = {
-            name: foreseen.forbidden(capabilities, one.requires) or foreseen.lacks(planned, one.needs)
+            name: needs.forbidden(capabilities, one.requires) or needs.lacking(inventory, one.needs)
             for name, one in self.scenarios.items()
         }
         return {name: reason for name, reason in reasons.items() if reason}
@@ -57,9 +56,13 @@ class Specification:
         return frozenset(self._unsupported(inventory).keys() - self.unsupported.keys())
 
     def using(self, names: Collection[str]) -> frozenset[str]:
-        """Return the supported scenarios that use one of these fixtures or functions."""
+        """Return the supported scenarios that use one of these fixtures, or have one of these needs."""
         supported = self.scenarios.keys() - self.unsupported.keys()
-        return frozenset(name for name in supported if not self.scenarios[name].uses.isdisjoint(names))
+        return frozenset(
+            name
+            for name, one in self.scenarios.items()
+            if name in supported and not {*one.uses, *one.needs}.isdisjoint(names)
+        )
 
     def needing(self, rights: Collection[str]) -> frozenset[str]:
         """Return the supported scenarios that needed one of these rights in the recorded run."""

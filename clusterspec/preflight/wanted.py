@@ -1,6 +1,6 @@
 """The programs that scenarios need, each with what uses it.
 
-A use is a fixture by name, or a function of another room, as `fixtures/needs.py` writes them.
+A use is a fixture by name, or a need such as `program=tcpdump`, as `fixtures/needs.py` writes them.
 """
 
 from __future__ import annotations
@@ -32,10 +32,9 @@ def _program(
     return Program(name, place, package or name, frozenset(uses.split()), when)
 
 
-_IN_PODS = "provisioning.vantages.in_pod provisioning.vantages.on_node probes.node.pod_host"
-_BROWSERS = "workbench.browsers.Browsers"
+_BROWSERS = "_browsers"
 PROGRAMS = (
-    _program("kubectl", "workstation", f"{_IN_PODS} probes.usage.top_nodes"),
+    _program("kubectl", "workstation", "in_pod on_node at_node pod_on program=kubectl"),
     _program(
         "talosctl", "workstation", "services_on", when=lambda inventory: inventory.node.services == "talos"
     ),
@@ -47,8 +46,8 @@ PROGRAMS = (
         "libnss3-tools",
         lambda inventory: inventory.public_roots is not None,
     ),
-    _program("testssl", "internet", "probes.testssl.scan", "testssl.sh"),
-    _program("zonemaster-cli", "internet", "probes.zonemaster.examine"),
-    _program("ip", "vps", "probes.routes.path_to", "iproute2"),
-    _program("tcpdump", "vps", "probes.notify.capture"),
+    _program("testssl", "internet", "program=testssl", "testssl.sh"),
+    _program("zonemaster-cli", "internet", "program=zonemaster-cli"),
+    _program("ip", "vps", "program=ip", "iproute2"),
+    _program("tcpdump", "vps", "program=tcpdump"),
 )

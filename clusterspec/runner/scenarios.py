@@ -9,12 +9,12 @@ from pathlib import Path
 import pytest
 from pytest_bdd import exceptions
 from pytest_bdd.feature import features
-from pytest_bdd.parser import FeatureParser, Scenario, ScenarioTemplate
+from pytest_bdd.parser import Examples, FeatureParser, Scenario, ScenarioTemplate
 from pytest_bdd.scenario import scenario_wrapper_template_registry
 from pytest_bdd.utils import registry_get_safe
 
 from clusterspec.diagnosis.scenario import Name
-from clusterspec.inventory import Inventory
+from clusterspec.inventory import Inventory, needs
 from clusterspec.reports.judge import PLANNED, profiles
 from clusterspec.runner import layout, rows
 
@@ -55,7 +55,7 @@ def promised(folder: Path, inventory: Callable[[], Inventory]) -> dict[str, froz
             tags = each.tags | each.feature.tags | (each.rule.tags if each.rule else set[str]())
             given = min((tag.removeprefix(ID) for tag in each.tags if tag.startswith(ID)), default="")
             for table in each.examples or (None,):
-                whole = frozenset(tags | (table.tags if table is not None else set[str]()))
+                whole = frozenset(tags | (_tags_of(table) if table is not None else set[str]()))
                 for values in table.examples if table is not None else ((),):
                     found[str(Name("", given, ", ".join(values)))] = whole
     return found
@@ -65,11 +65,17 @@ def _expand(outline: ScenarioTemplate, inventory: Callable[[], Inventory]) -> No
     seen: set[tuple[tuple[str, str], ...]] = set()
     for table in outline.examples:
         found = dict.fromkeys(rows.expand(table.tags, table.examples, inventory))
-        table.tags = {tag for tag in table.tags if not tag.startswith(rows.EACH)}
+        # pytest-bdd makes a marker of each tag of a table, without asking a hook.
+        vars(table)[needs.TAG] = {tag for tag in table.tags if tag.startswith(needs.TAG)}
+        table.tags = {tag for tag in table.tags if not tag.startswith((rows.EACH, needs.TAG))}
         table.examples = [
             row for row in found if tuple(zip(table.example_params, row, strict=True)) not in seen
         ]
         seen.update(tuple(zip(table.example_params, row, strict=True)) for row in table.examples)
+
+
+def _tags_of(table: Examples) -> set[str]:
+    return table.tags | vars(table).get(needs.TAG, set[str]())
 
 
 def template(item: pytest.Item) -> ScenarioTemplate | None:
@@ -118,7 +124,7 @@ def tags(item: pytest.Item) -> frozenset[str]:
         return frozenset()
     of_rule = found.rule.tags if found.rule is not None else set[str]()
     of_table = {
-        tag for table in found.examples if dict(row(item)) in table.as_contexts() for tag in table.tags
+        tag for table in found.examples if dict(row(item)) in table.as_contexts() for tag in _tags_of(table)
     }
     return frozenset(found.tags | found.feature.tags | of_rule | of_table)
 

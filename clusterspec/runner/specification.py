@@ -17,6 +17,7 @@ from pytest_bdd import exceptions
 from pytest_bdd.gherkin_parser import ExamplesTable, GherkinDocument, Scenario, Tag, get_gherkin_document
 from pytest_bdd.parser import PARAM_RE
 
+from clusterspec.inventory import needs
 from clusterspec.reports.judge import PLANNED
 from clusterspec.reports.model import Pin
 from clusterspec.runner import rows, scenarios
@@ -138,6 +139,17 @@ def of_sentences(items: Iterable[pytest.Item], definitions: Definitions, root: P
             if complaint not in said:
                 said.add(complaint)
                 yield complaint
+
+
+def of_needs(items: Iterable[pytest.Item], root: Path) -> Iterator[Complaint]:
+    """Tags ``@needs:…`` that name nothing that an inventory can have, each once."""
+    found: dict[Complaint, None] = {}
+    for item in items:
+        try:
+            needs.declared(scenarios.tags(item), scenarios.row(item))
+        except needs.UnknownNeed as unknown:
+            found[Complaint(_place(item, root), str(unknown))] = None
+    yield from found
 
 
 def of_pins(items: Iterable[pytest.Item], pins: Mapping[str, Pin], source: str) -> Iterator[Complaint]:

@@ -1,4 +1,5 @@
 @bootstrap @requires:rebuild
+@needs:credentials.sealing_certificate @needs:credentials.sealing_key @needs:node.services @needs:nodes @needs:probe
 Feature: A second bootstrap changes nothing
   When this fails, the second run has rotated a credential, replaced an object or restarted a service.
   Not covered: memory of containers, leases, events, CronJobs.

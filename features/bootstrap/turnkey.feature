@@ -11,11 +11,13 @@ Feature: One command bootstraps the platform from scratch
     Then the layers 00-persistent-auth, 01-infrastructure, 02-services, 03-configuration completed in this order
 
   @id:units-converge-without-help
+  @needs:nodes
   Scenario: Bootstrap from scratch succeeds
     Then every unit of the plan was ready at the first attempt
     And every node of the inventory is Ready
 
   @id:bootstrap-without-crash
+  @needs:node.services @needs:nodes @needs:probe
   Scenario: Nothing crashes during the bootstrap
     Then no service of a node has died
     And no container has restarted

@@ -1,4 +1,5 @@
 @conformance @readonly
+@needs:nodes
 Feature: The cluster's own certificates do not expire soon
   When this fails, the API rejects its clients, or every object whose webhook has an expired authority.
   Not covered: client certificates of nodes, the service account key.
@@ -7,11 +8,19 @@ Feature: The cluster's own certificates do not expire soon
   Scenario Outline: The certificates of <owner> do not expire soon
     Then the certificates of <owner> are valid for the planned days
 
+    @needs:control-planes=1
     Examples:
       | owner                              |
       | the API servers                    |
+
+    Examples:
+      | owner                              |
       | the kubelets                       |
-      | etcd                               |
       | the operator's kubeconfig          |
       | the client and front-proxy authorities |
       | the webhooks' authorities          |
+
+    @needs:control-planes=1 @needs:node.services
+    Examples:
+      | owner                              |
+      | etcd                               |

@@ -5,30 +5,36 @@ Feature: Every website has a certificate of the chosen ACME environment
   When this fails, browsers reject the websites, and services that call each other fail with "x509".
   Not covered: rate limits, revocation.
 
+  @needs:acme
   Rule: Served certificates
 
     Background:
       Given the websites of the cluster
 
     @id:website-chain-of-environment @readonly @smoke
+    @needs:vips.ingress
     Scenario: Every website serves a chain of the chosen environment
       Then every website's chain verifies with the chosen environment's roots
 
     @id:staging-never-as-production @readonly
+    @needs:vips.ingress
     Scenario: No website serves a chain of the other environment
       Then no website's chain verifies with the other environment's roots
 
     @id:certificate-names-website @readonly @smoke
+    @needs:vips.ingress
     Scenario: Every certificate is valid for its website
       Then every certificate names its host and is valid for the planned days
 
     @id:staging-root-trusted-inside-only @readonly
+    @needs:acme.staging.roots @needs:services.cert-manager
     Scenario: The cluster trusts staging only while it is chosen
       Then the trust bundle of every namespace has a staging root exactly when staging is chosen
 
   Rule: Issuance
 
     @id:certificates-issued @readonly
+    @needs:acme
     Scenario: Every Certificate is issued
       Given the websites of the cluster
       Then every issuer is Ready
@@ -36,15 +42,18 @@ Feature: Every website has a certificate of the chosen ACME environment
       And every website with TLS has a Certificate from the planned issuer
 
     @id:issuer-asks-environment @readonly
+    @needs:acme
     Scenario: The issuer uses the chosen environment
       Then the planned issuer has the chosen environment's directory URL
 
     @id:dns01-only @readonly
+    @needs:cluster.domain @needs:product=cert-manager
     Scenario: Only DNS-01 challenges prove names
       Then every ACME issuer has only DNS-01 solvers, one of them for the domain
       And every recent challenge is DNS-01
 
     @id:wildcard-certificate-issued
+    @needs:acme @needs:dns @needs:ingress @needs:probe @needs:vips.ingress
     Scenario: A wildcard certificate serves a website
       When cert-manager issues a certificate for exactly one wildcard name
       And a website has a host name below it

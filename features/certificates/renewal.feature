@@ -4,11 +4,13 @@ Feature: cert-manager renews certificates before they expire
   Not covered: applications that read certificates only at startup.
 
   @id:renewal-before-expiry @readonly
+  @needs:product=cert-manager
   Scenario: Every renewal is due before expiry, and none is overdue
     Then every Certificate has a renewal time before its expiry
     And no renewal is overdue
 
   @id:due-certificate-renewed
+  @needs:acme @needs:dns @needs:ingress @needs:probe @needs:vips.ingress
   Scenario: A due certificate is renewed and served
     Given an ACME environment without rate limits
     And a website whose certificate is due 30 seconds after issuance

@@ -1,34 +1,45 @@
 @conformance
+@needs:cluster.domain @needs:vips.dns
 Feature: The parent zone delegates the domain to the VPS
   When this fails, some resolvers find no website, and DNS-01 challenges fail.
   Not covered: DNSSEC, IPv6, a second machine.
 
   @id:parent-delegates @readonly
+  @needs:dns.parent_server @needs:services.test-app @needs:vantages.vps.address
   Scenario: The parent delegates with glue
     Then the parent's referral has exactly the planned name servers, with the VPS' address as glue
 
   @id:ns-records-agree @readonly
+  @needs:dns.parent_server @needs:vantages.vps.address
   Scenario: All NS records agree
     Then the parent, the primary and the VPS name exactly the planned name servers
 
   @id:name-servers-have-addresses @readonly
+  @needs:dns @needs:vantages.vps.address
   Scenario: Every name server has an A record
     Then the primary and the VPS have the VPS' address for every planned name server
 
   @id:name-servers-authoritative @readonly @smoke
+  @needs:dns.parent_server @needs:vantages.vps.address
   Scenario Outline: Name servers are authoritative over <protocol>
     Then every planned name server returns an authoritative SOA over <protocol>
 
+    @needs:udp=internet
     Examples:
       | protocol |
       | UDP      |
+
+    Examples:
+      | protocol |
       | TCP      |
 
   @id:soa-mname-exists @readonly
+  @needs:dns @needs:vantages.vps.address
   Scenario: The SOA names an existing name server
     Then the SOA has a planned name server, and a mailbox in the parent's domain
 
   @id:answer-fits-size @readonly
+  @needs:dns @needs:udp=internet @needs:vantages.vps.address
   Scenario Outline: The NS answer fits <size> bytes
     Then the VPS returns all NS records in at most <size> bytes
 
@@ -39,14 +50,17 @@ Feature: The parent zone delegates the domain to the VPS
       | 4096 |
 
   @id:public-names-reachable
+  @needs:services.powerdns
   Scenario: No name has a private address
     Then no record of the zone has a private address
 
   @id:test-website-resolves-from-root @readonly @smoke
+  @needs:node.resolvers @needs:services.test-app @needs:vantages.vps.address
   Scenario: Public resolvers find the test website
     Then a public resolver returns the VPS' address for it
 
   @id:zonemaster-clean @readonly
+  @needs:dns.parent_server @needs:program=zonemaster-cli @needs:vantages.vps.address
   Scenario: Zonemaster reports only known findings
     Then Zonemaster's findings of level WARNING or above are exactly:
       | finding                       | about         | address       | because  |

@@ -1,3 +1,4 @@
+@needs:dns @needs:vantages.vps.address @needs:vips.dns
 Feature: external-dns publishes exactly the hosts of Ingresses
   Each host has an A record with the VPS' address and an ownership TXT record.
 
@@ -5,11 +6,13 @@ Feature: external-dns publishes exactly the hosts of Ingresses
   Not covered: other sources, IPv6, duplicate hosts.
 
   @id:new-ingress-name-at-primary @conformance
+  @needs:ingress @needs:services.powerdns
   Scenario: A new Ingress gets DNS records
     When an Ingress is created
     Then within 60 seconds the primary has its A record and its ownership TXT record
 
   @id:removed-ingress-name-gone @conformance
+  @needs:ingress @needs:services.powerdns
   Scenario: Deleting an Ingress deletes only its records
     Given two Ingresses with A records at the primary and the VPS
     When the first is deleted
@@ -18,6 +21,7 @@ Feature: external-dns publishes exactly the hosts of Ingresses
     And the second keeps its A record at both
 
   @id:ingress-hosts-have-records @conformance
+  @needs:services.powerdns
   Scenario: Every Ingress host has DNS records
     Then the primary has an A record and an ownership TXT record for every Ingress host
 
@@ -26,10 +30,12 @@ Feature: external-dns publishes exactly the hosts of Ingresses
     Then within the refresh interval the VPS serves every Ingress host
 
   @id:no-orphan-records @conformance
+  @needs:services.powerdns
   Scenario: No ownership TXT record outlives its Ingress
     Then every ownership TXT record has the planned owner id and an existing Ingress host
 
   @id:foreign-name-untouched @disruptive @touches:powerdns
+  @needs:ingress @needs:services.powerdns
   Scenario: external-dns leaves records of others unchanged
     Given every workload of the platform has all its pods
     And an Ingress that also requests the first name server's name

@@ -1,4 +1,5 @@
 @conformance
+@needs:cluster.domain @needs:services.powerdns @needs:vantages.vps.address @needs:vips.dns
 Feature: PowerDNS sends no NOTIFY
   The VPS rejects NOTIFY from other addresses than the DNS VIP.
 
@@ -10,6 +11,7 @@ Feature: PowerDNS sends no NOTIFY
     Then PowerDNS has no NOTIFY settings, and the zone's kind is "Native"
 
   @id:no-notify-reaches-vps
+  @needs:dns @needs:ingress @needs:program=tcpdump
   Scenario: No NOTIFY reaches the VPS
     Given a capture of the VPS' DNS packets
     When a new Ingress has its A record at the primary
@@ -17,6 +19,7 @@ Feature: PowerDNS sends no NOTIFY
     Then the capture has DNS packets but no NOTIFY
 
   @id:vps-counts-no-notify
+  @needs:dns @needs:ingress @needs:vps.metrics_port
   Scenario: The VPS counts no NOTIFY
     Given the VPS' DNS counters
     When a new Ingress has its A record at the VPS

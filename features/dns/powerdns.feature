@@ -1,9 +1,11 @@
 @conformance
+@needs:vips.dns
 Feature: PowerDNS is the domain's primary name server
   When this fails, new names and certificates do not appear.
   Not covered: DNSSEC, IPv6, its database.
 
   @id:powerdns-answers-at-vip
+  @needs:cluster.domain @needs:probe @needs:vantages.vps.address
   Scenario Outline: PowerDNS answers <client> over <protocol>
     Then the DNS VIP returns an authoritative SOA to <client> over <protocol>
 
@@ -11,46 +13,61 @@ Feature: PowerDNS is the domain's primary name server
       | client                     | protocol |
       | the operator's workstation | UDP      |
       | the operator's workstation | TCP      |
-      | the VPS                    | UDP      |
       | the VPS                    | TCP      |
 
+    @needs:udp=vps
+    Examples:
+      | client                     | protocol |
+      | the VPS                    | UDP      |
+
     @each:worker
+    @needs:workers=1
     Examples:
       | client                    | protocol |
       | a pod on the <nth> worker | TCP      |
 
   @id:unknown-name-nxdomain @readonly
+  @needs:dns @needs:vantages.vps.address
   Scenario: Unknown names are NXDOMAIN, other zones REFUSED
     Then the DNS VIP answers an unknown name with an authoritative NXDOMAIN and the SOA
     And it answers REFUSED for the parent zone
 
   @id:pods-resolve-owner-names
+  @needs:cluster.domain @needs:probe @needs:services.coredns @needs:services.test-app.host @needs:vantages.vps.address
+  @needs:workers=2
   Scenario: Pods resolve the domain
     Then a pod on the second worker resolves the test website as the primary does
 
   @id:pods-resolve-by-primary
+  @needs:cluster.domain @needs:probe @needs:services.coredns @needs:services.test-app.host @needs:vantages.vps.address
+  @needs:workers=1
   Scenario: Pods resolve the domain without the internet
     Given a copy of the cluster DNS that reaches no public resolver
     Then it resolves the test website, and only the DNS VIP has answered it
 
   @id:dns-vip-on-every-node @readonly
+  @needs:cluster.domain @needs:services.powerdns @needs:vantages.vps.address
   Scenario: The DNS VIP works through every node
     Then its Services have externalTrafficPolicy "Cluster" and port 53 over UDP and TCP
 
   @id:powerdns-mtu-probing
+  @needs:services.powerdns
   Scenario: PowerDNS probes the path MTU
     Then PowerDNS' pod has the sysctl "net.ipv4.tcp_mtu_probing=1"
     And its namespace admits privileged pods
 
   @id:powerdns-not-intercepted @readonly
+  @needs:services.powerdns
   Scenario: Cilium does not intercept PowerDNS
     Then PowerDNS' pod excludes "53/TCP,53/UDP" from Cilium's proxy
 
   @id:axfr-allowed-networks
+  @needs:dns @needs:services.powerdns
   Scenario: AXFR is allowed to planned networks only
     Then PowerDNS allows an AXFR to exactly the planned networks
 
   @id:unsigned-update-refused @readonly
+  @needs:cluster.domain @needs:probe @needs:vantages.vps.address
   Scenario Outline: PowerDNS refuses unsigned updates
     Then PowerDNS refuses <client> an update without a TSIG key
 
@@ -60,6 +77,7 @@ Feature: PowerDNS is the domain's primary name server
       | the VPS                    |
 
   @id:powerdns-api-cluster-only @readonly
+  @needs:cluster.domain @needs:services.powerdns @needs:vantages.vps.address
   Scenario: Only the cluster reaches PowerDNS' API
     Then the API's only Service has type ClusterIP
     And the DNS VIP accepts connections from the VPS on port 53, but not on the API's port

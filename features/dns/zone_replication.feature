@@ -1,3 +1,4 @@
+@needs:cluster.domain @needs:vantages.vps.address @needs:vips.dns
 Feature: The VPS serves the zone as a secondary
   It transfers the zone (AXFR) after each refresh interval.
 
@@ -5,6 +6,7 @@ Feature: The VPS serves the zone as a secondary
   Not covered: IXFR, resolver caches.
 
   @id:axfr-complete @conformance
+  @needs:probe @needs:services.powerdns
   Scenario Outline: AXFR reaches <client>
     When <client> requests an AXFR from the DNS VIP
     Then it receives exactly the records in PowerDNS
@@ -12,41 +14,56 @@ Feature: The VPS serves the zone as a secondary
     Examples:
       | client                    |
       | the VPS                   |
+
+    @needs:workers=1
+    Examples:
+      | client                    |
       | a pod on the first worker |
 
   @id:secondary-within-refresh @conformance @readonly
+  @needs:dns
   Scenario: The VPS follows the primary
     Then within the refresh interval the VPS has the primary's serial
 
   @id:secondary-serves-every-record @conformance
+  @needs:dns @needs:services.powerdns
   Scenario: The VPS serves every record
     When the VPS has the primary's serial
     Then it serves every record in PowerDNS
 
   @id:soa-timers @conformance @readonly
+  @needs:dns
   Scenario: The SOA has the planned timers
     Then the primary and the VPS have the planned refresh and retry
     And the SOA's expire and minimum are within the planned limits
 
   @id:axfr-from-vps-refused @conformance @readonly
+  @needs:probe
   Scenario Outline: The VPS refuses an AXFR to <client>
     Then the VPS refuses an AXFR to <client>
 
+    @needs:vantages.internet
     Examples:
       | client                     |
       | the public internet        |
+
+    Examples:
+      | client                     |
       | the operator's workstation |
 
   @id:primary-unreachable-from-internet @conformance @readonly
+  @needs:vantages.internet
   Scenario: The primary is not public
     Then the public internet reaches the VPS, but not the DNS VIP
 
   @id:new-name-public @conformance
+  @needs:dns @needs:ingress
   Scenario: A new name becomes public
     When a new Ingress has its A record at the primary
     Then within the refresh interval the VPS serves it
 
   @id:axfr-grown-zone @conformance
+  @needs:dns @needs:ingress @needs:probe @needs:services.powerdns
   Scenario: AXFR of a grown zone reaches the VPS
     When 100 new names have A records at the primary
     And the VPS requests an AXFR from the DNS VIP
@@ -54,6 +71,7 @@ Feature: The VPS serves the zone as a secondary
     And within the refresh interval the VPS serves them
 
   @id:axfr-large-zone @disruptive @touches:powerdns
+  @needs:credentials.powerdns-api @needs:dns @needs:probe @needs:services.powerdns @needs:workers=1
   Scenario: AXFR of 10,000 records reaches the VPS
     Given every workload of the platform has all its pods
     And a test zone with 10,000 records in PowerDNS

@@ -1,4 +1,5 @@
 @conformance
+@needs:git-login @needs:gitops.writable
 Feature: Commits reach the cluster
   When this fails, a fix has no effect, or removed software keeps running.
   Not covered: the platform's own branch, to which nothing is pushed.
@@ -16,12 +17,14 @@ Feature: Commits reach the cluster
     Then Flux deletes it within its interval
 
   @id:dependant-waits
+  @needs:probe
   Scenario: A Kustomization waits for its dependency
     Given a Kustomization with a ConfigMap, which depends on one with a slow pod
     When that pod becomes ready
     Then the ConfigMap is created afterwards
 
   @id:push-reported
+  @needs:gitops.webhook
   Scenario: The Git server reports a push
     When a branch is pushed
     Then Flux fetches the platform's source at once

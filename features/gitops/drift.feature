@@ -1,4 +1,5 @@
 @disruptive
+@needs:gitops
 Feature: Flux reverts changes in the cluster
   When this fails, the cluster slowly becomes different from Git.
   Not covered: fields that Git does not have.

@@ -1,4 +1,5 @@
 @conformance
+@needs:gitops
 Feature: Flux applies the platform's Git repository
   When this fails, commits change nothing, or only a part of the platform.
   Not covered: the manifests themselves (decisions/repository).
@@ -11,15 +12,21 @@ Feature: Flux applies the platform's Git repository
       | kind          |
       | source        |
       | Kustomization |
+
+    @needs:gitops.helm
+    Examples:
+      | kind          |
       | HelmRelease   |
 
   @id:latest-commit-applied
+  @needs:git-login
   Scenario: Flux has applied the latest commit
     Given the latest commit on the Git server
     Then the platform's source has fetched it
     And every Kustomization of this source has applied it
 
   @id:history-kept
+  @needs:git-login
   Scenario: No force push has removed an applied commit
     Then every commit that Flux has applied within 2 days is still on its branch
 
@@ -36,5 +43,6 @@ Feature: Flux applies the platform's Git repository
     Then no Alert has failed within the last hour
 
   @id:upgrades-need-commits
+  @needs:gitops.helm
   Scenario: HelmReleases are upgraded only by commits
     Then no HelmRelease was upgraded without a commit

@@ -1,4 +1,5 @@
 @conformance
+@needs:git-login
 Feature: Flux reports mistakes in Git
   When this fails, a mistake looks like success.
   Not covered: HelmReleases.
@@ -14,10 +15,19 @@ Feature: Flux reports mistakes in Git
       | GitRepository | an unknown deploy key | the server refuses the login   |
       | Kustomization | an unknown path       | the path does not exist        |
       | Kustomization | an endless dependency | a dependency is not ready      |
+
+    @needs:gitops.writable
+    Examples:
+      | kind          | mistake               | reason                         |
       | Kustomization | an invalid manifest   | the manifests cannot be built  |
+
+    @needs:gitops.writable @needs:probe
+    Examples:
+      | kind          | mistake               | reason                         |
       | Kustomization | a failing pod         | an object is not ready in time |
 
   @id:mistake-alerts
+  @needs:probe
   Scenario: An Alert reaches its provider
     Given an Alert to a new website
     When a Kustomization with an unknown path fails

@@ -1,4 +1,5 @@
 @conformance
+@needs:gitops
 Feature: Git has every object, and has it once
   When this fails, a rebuilt cluster lacks an object, or two Kustomizations overwrite each other.
   Not covered: objects of the CNI (decisions/cni_is_infrastructure), and programs that use another tool's name.

@@ -1,10 +1,12 @@
 @conformance
+@needs:acme @needs:application=<party> @needs:internet
 Feature: Applications and the identity provider reject forged logins
   When this fails, a leaked code or token opens an account.
   Not covered: tokens with a false issuer or signature; Grafana, which does not check the audience, and Harbor, whose
   error gives no reason; sessions of Vault and Matrix, which are tokens, not cookies.
 
   @id:code-needs-client-secret
+  @needs:client-secret=<party> @needs:credentials.identity-admin
   Scenario Outline: A code for <party> cannot be exchanged without the client secret
     RFC 6749, section 5.2.
 
@@ -31,6 +33,7 @@ Feature: Applications and the identity provider reject forged logins
       | <party> |
 
   @id:forgery-refused
+  @needs:accounts=<party> @needs:credentials.identity-admin
   Scenario Outline: <party> rejects <forgery>
     RFC 6749, sections 4.1.2 and 10.12.
 
@@ -47,6 +50,7 @@ Feature: Applications and the identity provider reject forged logins
       | <party> | a code of another client | the code  |
 
   @id:foreign-audience-refused
+  @needs:accounts=<party> @needs:credentials.identity-admin @needs:identity.foreign_audience
   Scenario Outline: <party> rejects an ID token for another audience
     OpenID Connect Core 1.0, "ID Token Validation".
 

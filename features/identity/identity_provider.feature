@@ -1,4 +1,5 @@
 @conformance
+@needs:acme @needs:identity @needs:internet
 Feature: The identity provider follows OpenID Connect for every relying party
   When this fails, logins fail everywhere, or applications accept forged identities.
   Not covered: consent, refresh tokens, implicit and hybrid flows, encrypted tokens.
@@ -19,6 +20,7 @@ Feature: The identity provider follows OpenID Connect for every relying party
     And the host has a certificate of the configured ACME environment
 
   @id:id-token-signed-asymmetrically
+  @needs:client-secret=<party> @needs:credentials.identity-admin
   Scenario Outline: The ID token for <party> is signed with a published RS256 key
     OpenID Connect Core 1.0, "ID Token Validation"; section 10.1.
 
@@ -34,6 +36,7 @@ Feature: The identity provider follows OpenID Connect for every relying party
       | <party> |
 
   @id:login-state-unchanged
+  @needs:client-secret=<party> @needs:credentials.identity-admin
   Scenario Outline: State and nonce of a login to <party> are returned unchanged
     RFC 6749, section 4.1.2; OpenID Connect Core 1.0, section 2.
 
@@ -48,6 +51,7 @@ Feature: The identity provider follows OpenID Connect for every relying party
       | <party> |
 
   @id:provider-clock
+  @needs:client-secret=<party> @needs:credentials.identity-admin
   Scenario Outline: ID tokens for <party> have the right time
     Given a user in the allowed group
     When the user's code for <party> is exchanged

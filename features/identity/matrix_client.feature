@@ -1,4 +1,5 @@
 @conformance
+@needs:acme @needs:application=matrix @needs:internet
 Feature: Matrix clients sign users in by single sign-on
   When this fails, no Matrix client can sign in.
   Not covered: Element, encryption.
@@ -9,6 +10,7 @@ Feature: Matrix clients sign users in by single sign-on
     Then they include single sign-on by the identity provider
 
   @id:matrix-login-token
+  @needs:credentials.identity-admin
   Scenario: A Matrix login token opens one session
     Given a user in the allowed group
     When the user signs in to Matrix by a client

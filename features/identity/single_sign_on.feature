@@ -1,4 +1,5 @@
 @conformance @browser
+@needs:accounts=<party> @needs:acme @needs:credentials.identity-admin @needs:internet
 Feature: Users sign in to every application at the identity provider
   A real browser on the public internet trusts the ACME environment.
 
@@ -6,6 +7,7 @@ Feature: Users sign in to every application at the identity provider
   Not covered: open sessions after a change of groups; the rights in Harbor's user list; Vault's command line; Element.
 
   @id:sso-admin
+  @needs:admin-group=<party>
   Scenario Outline: <party> SSO login creates an admin user
     Given a new user in the admin group of <party>
     When the user signs in to <party> in a browser
@@ -30,6 +32,7 @@ Feature: Users sign in to every application at the identity provider
       | <party> |
 
   @id:sso-demoted
+  @needs:admin-group=<party>
   Scenario Outline: Leaving the admin group of <party> removes admin rights at the next login
     Given a new user in the admin group of <party>
     And the user has signed in as an administrator
@@ -43,6 +46,7 @@ Feature: Users sign in to every application at the identity provider
       | <party> |
 
   @id:sso-promoted
+  @needs:admin-group=<party>
   Scenario Outline: Joining the admin group of <party> grants admin rights at the next login
     Given a new user of <party>
     And the user has signed in without admin rights

@@ -1,4 +1,5 @@
 @conformance
+@needs:probe
 Feature: Pods reach each other on every node
   When this fails, applications time out between some nodes only.
   Not covered: network policies, egress, IPv6.
@@ -9,6 +10,7 @@ Feature: Pods reach each other on every node
     When <from> sends a request to its IP
     Then that pod answers
 
+    @needs:control-planes=1 @needs:workers=1
     Examples:
       | from                         | to                       |
       | a pod on the first worker    | first worker             |
@@ -16,6 +18,7 @@ Feature: Pods reach each other on every node
       | the first control-plane node | first worker             |
 
     @each:other-worker
+    @needs:control-planes=1 @needs:workers=1
     Examples:
       | from                                  | to           |
       | a pod on the first worker             | <nth> worker |
@@ -24,11 +27,13 @@ Feature: Pods reach each other on every node
       | the API server                        | <nth> worker |
 
     @each:another-control-plane-node
+    @needs:control-planes=1
     Examples:
       | from                                  | to                       |
       | a pod on the first control-plane node | <nth> control-plane node |
 
   @id:pod-to-service
+  @needs:nodes
   Scenario Outline: Every node reaches a Service by <how>
     Given echo pods run on all workers
     When a pod on every node repeatedly calls their Service by <how>
@@ -40,6 +45,7 @@ Feature: Pods reach each other on every node
       | DNS name   |
 
   @id:cluster-dns
+  @needs:services.coredns @needs:workers=1
   Scenario: Cluster DNS resolves Services
     Given an echo pod runs on the first worker
     When a pod on the last worker queries cluster DNS
@@ -47,5 +53,6 @@ Feature: Pods reach each other on every node
     But an unknown Service is answered NXDOMAIN
 
   @id:pods-resolve-public-names
+  @needs:acme @needs:nodes @needs:services.coredns
   Scenario: Cluster DNS resolves public names
     Then cluster DNS resolves the ACME directory's host on every node

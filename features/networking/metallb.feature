@@ -1,3 +1,4 @@
+@needs:pools
 Feature: MetalLB assigns addresses to LoadBalancer Services
   When this fails, a Service has no EXTERNAL-IP, or takes the ingress VIP.
   Not covered: BGP, client source addresses.
@@ -16,18 +17,21 @@ Feature: MetalLB assigns addresses to LoadBalancer Services
       | <pool> | <when> |
 
   @id:services-pool-auto-assigned @conformance
+  @needs:nodes @needs:probe @needs:shared-pool @needs:vantages.vps
   Scenario: A LoadBalancer Service gets a reachable address
     When a LoadBalancer Service is created
     Then it has an address of the auto-assigned pool
     And every pod answers the operator's workstation and the VPS there
 
   @id:reserved-address-on-request @conformance
+  @needs:ingress-pool @needs:nodes @needs:probe @needs:shared-pool
   Scenario: Reserved addresses are assigned on request only
     When a LoadBalancer Service is created
     And another one requests the ingress pool
     Then only Services that requested the ingress pool have its addresses
 
   @id:pool-exhausted @disruptive @touches:services-pool
+  @needs:shared-pool
   Scenario: An exhausted pool causes the event AllocationFailed
     When the auto-assigned pool is exhausted
     Then the next Service has no address and an event AllocationFailed
@@ -35,6 +39,7 @@ Feature: MetalLB assigns addresses to LoadBalancer Services
     Then the next Service gets an address
 
   @id:address-moves @disruptive @requires:power
+  @needs:probe @needs:shared-pool @needs:workers=2
   Scenario: An address moves when its node fails
     Given every node of the inventory is Ready
     And a LoadBalancer Service answers the operator's workstation

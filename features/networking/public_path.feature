@@ -1,9 +1,11 @@
 @conformance
+@needs:internet
 Feature: An Ingress makes a website public
   When this fails, new websites are unreachable.
   Not covered: IPv6, other resolvers' caches.
 
   @id:new-website-public
+  @needs:acme @needs:dns @needs:ingress @needs:probe @needs:vantages.vps.address @needs:vips.dns
   Scenario: A new website becomes public
     When an Ingress for a new host is created
     Then within 60 seconds the primary resolves the host to the VPS
@@ -13,6 +15,7 @@ Feature: An Ingress makes a website public
     And the report has the seconds of each hop
 
   @id:removed-website-gone
+  @needs:acme @needs:dns @needs:ingress @needs:probe @needs:vantages.vps.address @needs:vips.dns
   Scenario: Deleting an Ingress removes only its DNS records
     Given the websites of the cluster
     And the VPS resolves the hosts of two new Ingresses
@@ -22,21 +25,25 @@ Feature: An Ingress makes a website public
     And both servers keep all other records
 
   @id:websites-answer-visitor @readonly @smoke
+  @needs:acme @needs:cluster.domain @needs:node.resolvers @needs:vantages.vps.address @needs:vips.ingress
   Scenario: Every website is public
     Given the websites of the cluster
     Then each answers the public internet itself, with a trusted certificate
     And a public resolver resolves each host to the VPS only
 
   @id:large-uploads-accepted @readonly
+  @needs:acme @needs:uploads
   Scenario: Websites accept large uploads
     Then every host with a planned upload size accepts such a request from the public internet
 
   @id:only-planned-hosts-public
+  @needs:cluster.domain @needs:services.powerdns @needs:vantages.vps.address @needs:vips.dns @needs:vips.ingress
   Scenario: Only planned websites are public
     Given the websites of the cluster
     Then of all Ingress hosts and all names of the zone, only the planned ones answer the public internet
 
   @id:login-where-planned @readonly
+  @needs:logins @needs:vantages.vps.address
   Scenario: Websites require a login, except at public paths
     Given the websites of the cluster
     When an anonymous client requests those that need a login, through the VPS

@@ -1,23 +1,29 @@
 @conformance @readonly
+@needs:vantages.vps
 Feature: Only the VPS reaches the cluster, through the tailnet
   When this fails, public websites are down, or the cluster is open to the internet.
   Not covered: tailnet authentication, route failover.
 
   @id:route-covers-vips
+  @needs:program=ip @needs:routes @needs:vantages.vps.tailnet_address
   Scenario: The tailnet route covers all MetalLB pools
     Then the VPS's routes to all MetalLB pools use the tailnet
 
   @id:vps-route-over-tailnet
+  @needs:program=ip @needs:vantages.internet.address @needs:vantages.vps.address @needs:vantages.vps.tailnet_address
+  @needs:vips.api @needs:vips.dns @needs:vips.ingress
   Scenario: The VPS reaches the VIPs through the tailnet
     Then the VPS's routes to all VIPs use the tailnet
     But its route to the public internet does not
     And the API VIP accepts its connection
 
   @id:api-vip-unreachable-from-internet
+  @needs:vantages.internet @needs:vantages.vps.address @needs:vips.api
   Scenario: The API VIP is not public
     Then the public internet reaches the VPS
     But it does not reach the API VIP
 
   @id:tailnet-mtu
+  @needs:program=ip @needs:vips.api
   Scenario: The tailnet MTU is 1280 bytes
     Then the VPS's route to the API VIP has MTU 1280

@@ -1,39 +1,50 @@
 @conformance
+@needs:internet
 Feature: The VPS forwards TLS by SNI without terminating it
   When this fails, the VPS can read TLS traffic, or forwards unknown hosts.
   Not covered: VPS administration.
 
   @id:vps-same-certificate @readonly
+  @needs:acme @needs:vantages.vps.address @needs:vips.ingress
   Scenario: The VPS presents the cluster's certificates
     Given the websites of the cluster
     Then the VPS and the ingress VIP present identical certificate chains
 
   @id:vps-answers-itself @readonly
+  @needs:vantages.vps.address @needs:vips.ingress
   Scenario Outline: TLS with <sni> ends at the VPS
     When a public client connects to the VPS with <sni>
     Then the answer is not the cluster's
 
+    @needs:vps.own_sites
     Examples:
       | sni                 |
       | a VPS website's SNI |
+
+    Examples:
+      | sni                 |
       | an unknown SNI      |
       | no SNI              |
 
   @id:vps-own-sites @readonly
+  @needs:vantages.vps.address @needs:vips.ingress @needs:vps.own_sites
   Scenario: The VPS serves its own websites
     Then only the VPS presents certificates for its websites
 
   @id:vps-http-not-forwarded
+  @needs:acme @needs:cluster.domain @needs:ingress @needs:probe @needs:vantages.vps.address @needs:vips.ingress
   Scenario: The VPS does not forward plain HTTP
     Given a new website answers plain HTTP at the ingress VIP
     When a public client requests it over HTTP at the VPS
     Then the VPS answers, and not as the ingress VIP does
 
   @id:vps-own-certificates-valid @readonly
+  @needs:acme @needs:vantages.vps.address @needs:vps
   Scenario: The VPS' own certificates do not expire soon
     Then the certificates of the VPS' own websites are valid for the planned days
 
   @id:idle-connection-kept @readonly
+  @needs:acme @needs:services.test-app.host
   Scenario: The VPS keeps idle connections open
     Given the websites of the cluster
     When a public client keeps a connection to the test website idle for 30 seconds

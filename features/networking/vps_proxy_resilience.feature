@@ -1,4 +1,5 @@
 @disruptive
+@needs:acme @needs:cluster.domain @needs:internet @needs:nodes @needs:vips.ingress
 Feature: Websites recover from lost pods, nodes and routes
   When this fails, public websites stay down.
   Not covered: open connections, VPS failure.
@@ -10,12 +11,14 @@ Feature: Websites recover from lost pods, nodes and routes
     And every website answers the public internet
 
   @id:ingress-pod-killed @touches:ingress @touches:registry @touches:vault
+  @needs:services.ingress @needs:worker-per-ingress-replica
   Scenario: Websites recover from a lost ingress pod
     When an ingress pod is killed
     Then within 15 seconds every website answers again
     And all ingress pods run again, each on another node
 
   @id:ingress-node-lost @requires:power
+  @needs:workers=2
   Scenario: Websites recover when the ingress VIP's node fails
     When the node that announces the ingress VIP is powered off
     Then within 90 seconds every website answers again

@@ -4,6 +4,7 @@ Feature: The control plane is complete and rejects anonymous requests
   Not covered: encryption at rest, certificate rotation, audit logs.
 
   @id:etcd-members-healthy @readonly
+  @needs:etcd
   Scenario: etcd is healthy
     Then every control-plane node has a healthy voting etcd member, and all name one leader
 
@@ -11,12 +12,18 @@ Feature: The control plane is complete and rejects anonymous requests
   Scenario Outline: The API is ready at <where>
     Then the API is ready at <where>
 
+    @needs:vips.api
     Examples:
       | where                    |
       | its VIP                  |
+
+    @needs:control-planes=1
+    Examples:
+      | where                    |
       | every control-plane node |
 
   @id:anonymous-request-refused
+  @needs:node.services @needs:nodes @needs:vips.api
   Scenario Outline: An anonymous request to <endpoint> for <resource> is answered 401
     When an anonymous client requests <resource> from <endpoint>
     Then every answer is "401 Unauthorized", but the operator gets "200 OK"
@@ -29,6 +36,7 @@ Feature: The control plane is complete and rejects anonymous requests
       | the kubelet of every node           | its pods              |
 
   @id:component-has-leader @readonly
+  @needs:control-planes=1 @needs:node.services
   Scenario Outline: The <component> has a leader
     Then a control-plane node renews the lease of the <component>
 
@@ -38,6 +46,7 @@ Feature: The control plane is complete and rejects anonymous requests
       | kube-controller-manager |
 
   @id:node-may-change-itself-only
+  @needs:workers=1
   Scenario: A kubelet can change only its own node
     When a worker's kubelet tries to annotate every node
     Then only its own node is allowed; the others are answered "403 Forbidden"
@@ -48,6 +57,7 @@ Feature: The control plane is complete and rejects anonymous requests
     Then the answer is "403 Forbidden", but the operator may list them
 
   @id:kubelet-read-only-port
+  @needs:nodes
   Scenario: Kubelets have no anonymous port
     Then every kubelet refuses connections on port 10255, but answers the API server
 

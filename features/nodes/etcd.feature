@@ -1,4 +1,5 @@
 @conformance @readonly
+@needs:etcd
 Feature: etcd has the planned members and answers only clients with a certificate
   When this fails, etcd loses its quorum earlier than planned, or any client reads every Secret.
   Not covered: peer connections, defragmentation.

@@ -1,4 +1,5 @@
 @disruptive @requires:power
+@needs:nodes
 Feature: The control plane survives the loss of one control-plane node
   When this fails, one broken machine takes the API down.
   Not covered: slow or partitioned nodes, disk failures.
@@ -8,6 +9,7 @@ Feature: The control plane survives the loss of one control-plane node
     And a Lease for test writes
 
   @id:control-plane-node-lost
+  @needs:control-planes=3 @needs:etcd @needs:vips.api
   Scenario Outline: Without the <nth> control-plane node the API accepts writes
     When the <nth> control-plane node is powered off
     Then within 30 seconds each, the API VIP answers and accepts writes
@@ -20,6 +22,7 @@ Feature: The control plane survives the loss of one control-plane node
       | <nth> |
 
   @id:quorum-lost
+  @needs:control-planes=3 @needs:etcd @needs:etcd-members=3 @needs:vips.api
   Scenario: Without a quorum of etcd, writes fail
     When two control-plane nodes are powered off
     Then 1 of 3 etcd members answers, without a leader
@@ -29,6 +32,7 @@ Feature: The control plane survives the loss of one control-plane node
     And all nodes and etcd members are healthy again
 
   @id:worker-lost
+  @needs:workers=1
   Scenario Outline: The <nth> worker is NotReady while off
     When the <nth> worker is powered off
     Then within 90 seconds it alone is NotReady

@@ -1,9 +1,11 @@
 @conformance
+@needs:nodes
 Feature: Nodes have the planned sysctls, clocks and services
   When this fails, zone transfers hang, or certificates are "not yet valid".
   Not covered: kernel version and modules.
 
   @id:node-sysctls
+  @needs:probe
   Scenario: TCP MTU probing is the only unsafe sysctl allowed
     When on every node one pod sets net.ipv4.tcp_mtu_probing=1, and another net.core.somaxconn=1024
     Then the first runs with this value
@@ -15,9 +17,11 @@ Feature: Nodes have the planned sysctls, clocks and services
     Then every node's clock is within 1 second of the operator's workstation
 
   @id:node-services-run
+  @needs:node.services @needs:probe
   Scenario: All services run
     Then containerd, the kubelet and all other services run on every node
 
   @id:node-single-ipv4
+  @needs:probe @needs:vips.api
   Scenario: No node has a second address
     Then the interface of every node has only its planned IPv4 address, besides the API VIP

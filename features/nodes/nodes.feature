@@ -4,31 +4,38 @@ Feature: The cluster consists of the planned nodes
   Not covered: CPU, memory, disks, topology labels.
 
   @id:nodes-ready @readonly
+  @needs:nodes
   Scenario: All planned nodes are Ready
     Then exactly the nodes of the inventory exist and stay Ready
 
   @id:ready-node-starts-pods
+  @needs:nodes @needs:probe
   Scenario: Every Ready node starts pods
     When a pod that says its own name is started on every node of the inventory
     Then every pod says its own name
 
   @id:nodes-have-addresses @readonly
+  @needs:nodes
   Scenario: Every node has its planned address
     Then every node's only IPv4 InternalIP is the planned one
 
   @id:node-card-single-ipv4
+  @needs:nodes @needs:probe @needs:vips.api
   Scenario: Every network card has one IPv4 address
     Then every network card has only its planned address, and one the API VIP too
 
   @id:nodes-have-roles @readonly
+  @needs:node.services @needs:nodes
   Scenario: Only control-plane nodes have a NoSchedule taint
     Then only control-plane nodes have that role and its NoSchedule taint
 
   @id:nodes-have-version @readonly
+  @needs:cluster.kubernetes_version @needs:nodes
   Scenario: Every node runs the planned Kubernetes version
     Then every kubelet and the API have the planned version
 
   @id:nodes-have-pod-network @readonly
+  @needs:cluster.pod_network @needs:nodes
   Scenario: Every node has its own pod CIDR
     Then all pod CIDRs are in the pod network, without overlap
 
@@ -37,13 +44,16 @@ Feature: The cluster consists of the planned nodes
     Then every condition of every node is False, except Ready
 
   @id:workers-announce-addresses @readonly
+  @needs:nodes @needs:product=metallb
   Scenario: Every worker may announce load balancer addresses
     Then no worker has a label that excludes it from load balancing
 
   @id:nodes-resolve-public-names
+  @needs:acme @needs:nodes @needs:probe
   Scenario: Every node resolves public names
     Then every resolver of every node resolves the ACME directory's host
 
   @id:node-resolvers-outside
+  @needs:acme @needs:cluster.pod_network @needs:cluster.service_network @needs:nodes @needs:probe @needs:vips.dns
   Scenario: Nodes start without the cluster's DNS
     Then every node has a resolver outside the cluster

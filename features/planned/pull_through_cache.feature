@@ -1,4 +1,5 @@
 @planned
+@needs:acme @needs:services.harbor.host
 Feature: The registry caches images of every public registry
   When this fails, bootstraps are slow, and public registries answer "429 Too Many Requests".
   Not covered: the cache's hit rate.

@@ -1,4 +1,5 @@
 @planned
+@needs:acme @needs:internet
 Feature: The planned services answer from the public internet
   When this fails, users see an error page or a certificate warning.
   Not covered: sign-in, stored data.

@@ -1,4 +1,5 @@
 @planned
+@needs:probe @needs:workers=2
 Feature: Pods on several nodes share a volume
   When this fails, pods stay in ContainerCreating, or miss each other's files.
   Not covered: speed, snapshots, loss of the file server.

@@ -1,4 +1,5 @@
 @conformance
+@needs:backups @needs:probe
 Feature: etcd and Vault are backed up every night
   When this fails, the loss of two control-plane nodes loses everything outside Git.
   Not covered: off-site copies, snapshots on network storage.

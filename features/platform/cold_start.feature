@@ -1,4 +1,6 @@
 @disruptive @requires:power @requires:blackout
+@needs:acme @needs:credentials.identity-admin @needs:git-login @needs:identity @needs:internet @needs:nodes
+@needs:probe
 Feature: The platform starts by itself after a power cut
   When this fails, two services wait for each other.
   Not covered: the VPS' power, damaged disks, a registry cache without its upstream.
@@ -8,6 +10,7 @@ Feature: The platform starts by itself after a power cut
     And a user in the allowed group
 
   @id:cold-start
+  @needs:application=vault @needs:services.cert-manager @needs:services.vault @needs:workers=1
   Scenario: All nodes lose power
     When all nodes lose power, and it returns
     Then within 10 minutes the user signs in to every application

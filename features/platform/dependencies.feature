@@ -1,4 +1,5 @@
 @conformance @readonly
+@needs:product=vault
 Feature: No workload waits for itself
   When this fails, workloads wait for each other's Secrets after a rebuild.
   Not covered: dependencies at run time, Secrets created by hand.

@@ -1,9 +1,11 @@
 @conformance
+@needs:nodes @needs:probe
 Feature: Nodes pull images through the registry cache
   When this fails, rebuilds are slow, and public registries answer "429 Too Many Requests".
   Not covered: hit rate, retention, push permissions.
 
   @id:new-image-through-cache
+  @needs:acme @needs:registry @needs:workers=1
   Scenario: The cache stores pulled images
     Given an image that neither the cache nor a node has
     When a pod on the first worker uses this image
@@ -11,6 +13,7 @@ Feature: Nodes pull images through the registry cache
     And the cache has the image
 
   @id:mirrors-have-fallback
+  @needs:services.registry.host
   Scenario: Every mirror falls back to the upstream registry
     Then every node has a mirror for each planned registry
     And each mirror tries the cache first and the upstream registry last

@@ -1,4 +1,5 @@
 @disruptive
+@needs:backups @needs:nodes
 Feature: Snapshots of etcd and Vault can be restored
   When this fails, the backups are useless.
   Not covered: recovery of the platform itself.
@@ -17,6 +18,7 @@ Feature: Snapshots of etcd and Vault can be restored
     And it has the original ConfigMap
 
   @id:vault-restore @touches:vault
+  @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
   Scenario: A new Vault server restores a secret from a snapshot
     Given a secret in Vault
     When a snapshot of Vault is taken

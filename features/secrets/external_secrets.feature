@@ -1,4 +1,5 @@
 @conformance
+@needs:product=external-secrets
 Feature: External Secrets copies values from Vault into Secrets
   When this fails, pods wait for missing Secrets, or logins fail after a value changes.
   Not covered: restarts after a change (rotation.feature); templated values; excess permissions of the stores.
@@ -17,11 +18,13 @@ Feature: External Secrets copies values from Vault into Secrets
     Then every ExternalSecret with values from a store has a refresh interval
 
   @id:cluster-has-vault-value
+  @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
   Scenario: Secrets match their values in Vault
     Then every Secret from Vault has the values that Vault had at its last refresh
     And the comparison includes every relying party with a Secret from Vault
 
   @id:missing-vault-secret-not-invented
+  @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
   Scenario: An ExternalSecret for a missing Vault path creates no Secret
     Given an ExternalSecret for a path that Vault does not have
     Then it is not Ready, with the reason "secret does not exist"

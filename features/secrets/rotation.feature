@@ -4,12 +4,14 @@ Feature: Pods restart when their Secret changes
   Not covered: Secrets read only at installation; revocation; logins after a client secret changes.
 
   @id:pods-replaced-on-secret-change
+  @needs:probe
   Scenario: Reloader replaces pods when their Secret changes
     Given a Deployment annotated for Reloader
     When its Secret changes
     Then its pods are replaced and have the new value
 
   @id:vault-change-reaches-pods
+  @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
   Scenario: A change in Vault reaches the pods
     Given a Deployment annotated for Reloader, with a Secret from Vault
     When the value changes in Vault
@@ -17,10 +19,12 @@ Feature: Pods restart when their Secret changes
     And its pods are replaced and have the new value
 
   @id:vault-users-ask-for-restart @readonly
+  @needs:product=reloader
   Scenario: Workloads with Secrets from Vault are annotated for Reloader
     Then every workload with a Secret from Vault is annotated for Reloader
 
   @id:unchanged-pods-left-alone
+  @needs:probe
   Scenario: Pods with an unchanged Secret keep running
     Given a Deployment annotated for Reloader
     And another such Deployment with its own Secret

@@ -4,34 +4,41 @@ Feature: The cluster decrypts SealedSecrets with the layer 00 key pair and no ot
   Not covered: which secrets may be sealed; the strength of the key pair.
 
   @id:controller-has-layer-00-key
+  @needs:credentials.sealing_certificate @needs:credentials.sealing_key @needs:services.sealed-secrets
   Scenario: The cluster has the layer 00 key pair
     Then the sealed-secrets controller holds the certificate and private key of layer 00
 
   @id:controller-serves-layer-00-certificate
+  @needs:credentials.sealing_certificate @needs:credentials.sealing_key @needs:services.sealed-secrets
   Scenario: kubeseal receives the layer 00 certificate
     Then the sealed-secrets controller serves the certificate of layer 00
 
   @id:sealed-secrets-open
+  @needs:product=sealed-secrets
   Scenario: SealedSecrets are decrypted
     Then every SealedSecret is Synced
     And each of their Secrets has exactly the sealed keys
 
   @id:sealed-values-kept
+  @needs:credentials.sealing_key
   Scenario: Secrets keep their sealed values
     Then every Secret of a SealedSecret has the values that the layer 00 key decrypts
 
   @id:sealed-with-layer-00-opens
+  @needs:credentials.sealing_certificate
   Scenario: A value sealed with the layer 00 certificate is decrypted
     When a value is sealed with the layer 00 certificate
     Then its Secret contains that value
 
   @id:sealed-for-other-key-refused
+  @needs:product=sealed-secrets
   Scenario: A SealedSecret for another key is not decrypted
     When a value is sealed with another certificate
     Then its status is "no key could decrypt secret"
     And its Secret does not exist
 
   @id:sealed-for-other-name-refused
+  @needs:credentials.sealing_certificate
   Scenario: A SealedSecret is not decrypted under another name
     When a value that was sealed for another name is applied
     Then its status is "no key could decrypt secret"

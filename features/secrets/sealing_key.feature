@@ -1,4 +1,5 @@
 @conformance @readonly
+@needs:credentials.sealing_certificate @needs:credentials.sealing_key
 Feature: Layer 00 keeps the sealing key pair across rebuilds
   When this fails, a rebuilt cluster cannot decrypt the secrets in Git.
   Not covered: the key pair in the cluster (sealed_secrets.feature).

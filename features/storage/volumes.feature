@@ -4,11 +4,13 @@ Feature: Data outlives its pod and its PersistentVolumeClaim
   Not covered: speed, snapshots, disk failure, shared volumes.
 
   @id:storage-class-default @readonly
+  @needs:storage
   Scenario: The only default StorageClass retains its volumes
     Then the planned StorageClass is the only default
     And its volumes have the reclaim policy Retain
 
   @id:claims-bound-and-rwo @readonly
+  @needs:storage
   Scenario: Every PersistentVolumeClaim is Bound, and the default class has only RWO volumes
     Then every PersistentVolumeClaim is Bound, or waits for its first pod
     And every PersistentVolume of the planned StorageClass is RWO
@@ -23,12 +25,14 @@ Feature: Data outlives its pod and its PersistentVolumeClaim
     Then each of them has the strategy Recreate
 
   @id:volume-keeps-data
+  @needs:probe @needs:storage
   Scenario: A new pod reads what the previous pod wrote
     Given a pod with a PersistentVolumeClaim
     When the pod writes a file and is replaced
     Then the new pod reads the same file
 
   @id:volume-outlives-claim
+  @needs:probe @needs:storage
   Scenario: A volume outlives its PersistentVolumeClaim
     Given a pod with a PersistentVolumeClaim
     When the pod and the claim are deleted

@@ -130,7 +130,7 @@ def test_a_line_that_is_no_pin_is_one_clear_error(pots: Suite, line: str, said: 
 
 def test_pins_are_written_as_far_as_the_inventory_tells_and_hold(pots: Suite) -> None:
     pots.add("water/cold", OFF)
-    pots.add("water/abroad", steps=ABROAD)
+    pots.add("water/abroad", FEATURE.replace("@conformance", "@conformance @needs:probe"), ABROAD)
     pots.add("water/later", FEATURE.replace("@conformance", "@conformance @planned"))
     result = pots.run("--pin")
     assert result.ret == 0, result.stdout.str()
@@ -243,3 +243,39 @@ def test_rows_are_made_from_the_inventory_each_once(suite: Suite) -> None:
     result = suite.run()
     assert result.ret == COLLECTION_FAILED
     assert "“It is cold at <nth>”: @each:kettle is not known" in result.stdout.str()
+
+
+def test_a_tag_declares_what_a_scenario_or_a_table_needs(suite: Suite) -> None:
+    feature = """\
+@conformance
+Feature: Water boils
+
+  @id:kettle @needs:nodes
+  Scenario Outline: It is hot in <place>
+    Given a kettle
+    Then it is hot
+
+    Examples:
+      | place |
+      | town  |
+
+    @needs:services.<place>
+    Examples:
+      | place |
+      | Alps  |
+"""
+    suite.add("water/kettle", feature)
+    assert suite.run("--pin").ret == 0
+    assert suite.pins == [
+        "kettle[Alps]: unsupported the inventory has no [services.alps]",
+        "kettle[town]: run",
+    ]
+    assert suite.run().ret == 0
+    assert suite.verdicts() == {"It is hot in town": "pass", "It is hot in Alps": "unsupported"}
+
+
+def test_an_unknown_need_is_refused_before_anything_is_built(suite: Suite) -> None:
+    suite.add("water/kettle", FEATURE.replace("@conformance", "@conformance @needs:dsn"))
+    done = suite.run()
+    done.stdout.fnmatch_lines(["*the tag @needs:dsn is not known; did you mean @needs:dns?"])
+    assert (done.ret != 0, suite.built) == (True, 0)

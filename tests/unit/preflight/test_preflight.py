@@ -22,12 +22,12 @@ from tests.unit.discovery import paper
 from tests.unit.discovery.measure import LAB
 
 SCENARIOS = {
-    "nodes-ready": Needs("nodes", ("inventory.nodes",), (), frozenset({"api", "probes.kubeobjects.nodes"})),
+    "nodes-ready": Needs("nodes", ("nodes",), (), frozenset({"api", "probes.kubeobjects.nodes"})),
     "node-off": Needs("nodes", (), ("power",), frozenset({"api"})),
-    "seen-from-outside": Needs("dns", ("inventory.vantages['internet']",), (), frozenset({"internet"})),
-    "vps-answers": Needs("dns", ("inventory.vantages['vps']",), (), frozenset({"vps"})),
+    "seen-from-outside": Needs("dns", ("vantages.internet",), (), frozenset({"internet"})),
+    "vps-answers": Needs("dns", ("vantages.vps",), (), frozenset({"vps"})),
     "vault-has-peers": Needs(
-        "secrets", ("inventory.credentials['vault-root']",), (), frozenset({"probes.kubeobjects.pods"})
+        "secrets", ("credentials.vault-root",), (), frozenset({"probes.kubeobjects.pods"})
     ),
 }
 
@@ -150,7 +150,7 @@ def test_the_command_knows_all_scenarios_and_what_they_use(
     said = capsys.readouterr().out
     assert "left out  the inventory has no" in said
     assert "\n0 missing; the inventory supports" in said
-    used = {use for one in found[0].scenarios.values() for use in one.uses}
+    used = {use for one in found[0].scenarios.values() for use in (*one.uses, *one.needs)}
     assert {use for one in PROGRAMS for use in one.uses} - used == set()
 
 

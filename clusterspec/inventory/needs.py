@@ -1,0 +1,263 @@
+"""What a scenario needs of an inventory, as its tags declare it.
+
+``@needs:KEY`` names a section or a key of the inventory, which must be there, and neither false nor empty:
+``@needs:dns``, ``@needs:services.wiki.host``. The other needs are in `NAMED` and `WITH_VALUE`. In an outline,
+``<column>`` stands for the row's value in lower case.
+"""
+
+from __future__ import annotations
+
+import difflib
+import re
+from collections import Counter
+from collections.abc import Callable, Collection, Iterable, Mapping
+from dataclasses import dataclass
+from functools import cache, partial
+from typing import Any, get_args
+
+from clusterspec.applications.catalogue import APPLICATIONS
+from clusterspec.applications.support import lacking as application_lacks
+from clusterspec.inventory.errors import HAS_NO, LeftOut
+from clusterspec.inventory.grammar import bare, is_list, is_named, is_table, keys, names_at
+from clusterspec.inventory.model import Inventory
+from clusterspec.inventory.services import ASSUMED_BACKUPS
+
+TAG = "needs:"
+PROGRAM = "program"
+"""``@needs:program=tcpdump``: no inventory says whether it is installed, so only `preflight` looks at it."""
+_COLUMN = re.compile(r"<([^<>]+)>")
+_MOST_NODES = 1000
+_LISTED = 8
+_OFF = {
+    "gitops.helm": "the cluster has no helm-controller (gitops.helm)",
+    "gitops.webhook": "the Git server reports no push (gitops.webhook)",
+    "gitops.writable": "the inventory allows no push (gitops.writable)",
+}
+"""What it means that a flag is false."""
+_PRODUCTS = (
+    *("cert-manager", "external-secrets", "ingress", "metallb"),
+    *("metrics-server", "reloader", "sealed-secrets", "vault"),
+)
+_SPOKEN = {"internet": "the public internet", "vps": "the VPS"}
+
+Test = Callable[[Inventory], object]
+"""Raises ``LeftOut`` or ``_Lacks`` if the inventory does not meet a need."""
+
+
+class UnknownNeed(ValueError):
+    """A tag names nothing that an inventory can have."""
+
+
+class _Lacks(Exception):
+    """A need is not met, for another reason than that something is left out."""
+
+
+def declared(tags: Iterable[str], row: Mapping[str, str] | None = None) -> tuple[str, ...]:
+    """Return the needs among these tags, the one that explains most first. row: the values of an outline's row.
+
+    Raises:
+        UnknownNeed: with the tag, and what it may have meant.
+
+    """
+    values = row or {}
+    written = (tag.removeprefix(TAG) for tag in tags if tag.startswith(TAG))
+    found = {_COLUMN.sub(lambda column: values.get(column[1], column[0]).lower(), each) for each in written}
+    for each in sorted(found):
+        _test(each)
+    return tuple(sorted(found, key=_rank))
+
+
+def lacking(inventory: Inventory, needs: Iterable[str]) -> str:
+    """Return why the inventory does not meet the first of these needs that it does not meet; "" if it meets all."""
+    try:
+        for each in needs:
+            _test(each)(inventory)
+    except (LeftOut, _Lacks) as why:
+        return str(why)
+    return ""
+
+
+def forbidden(capabilities: Collection[str], required: Iterable[str]) -> str:
+    """Return that the target lacks one of these capabilities; "" if it has all."""
+    return next((f"this target does not allow: {one}" for one in required if one not in capabilities), "")
+
+
+def summed_up(reasons: Iterable[str]) -> list[tuple[str, int]]:
+    """Return the reasons of unsupported scenarios with their numbers; all that is left out is one reason."""
+    counted = Counter(reasons)
+    left_out = [each for each, _ in counted.most_common() if each.startswith(HAS_NO)]
+    if len(left_out) > 1:
+        names = [each.removeprefix(HAS_NO).removesuffix(".") for each in left_out]
+        more = f" and {len(names) - _LISTED} more" if names[_LISTED:] else ""
+        counted[f"{HAS_NO}{', '.join(names[:_LISTED])}{more}."] = sum(map(counted.pop, left_out))
+    return counted.most_common()
+
+
+def _rank(need: str) -> tuple[int, int, str]:
+    """Applications first, in the order of their table; then sections before keys, and last what no key names."""
+    name, equals, _ = need.partition("=")
+    if equals and WITH_VALUE[name].values is APPLICATIONS:
+        return 0, list(WITH_VALUE).index(name), need
+    return 2 if equals or name in NAMED else 1, need.count("."), need
+
+
+@cache
+def _test(need: str) -> Test:
+    name, equals, value = need.partition("=")
+    if name in WITH_VALUE:
+        kind = WITH_VALUE[name]
+        if not kind.accepts(value):
+            raise UnknownNeed(f"the tag @{TAG}{need} is not known; {name}= is followed by {kind.allowed}")
+        return partial(kind.test, value)
+    if not equals and name in NAMED:
+        return NAMED[name]
+    place = tuple(need.split("."))
+    _verify(need, place)
+    return partial(_key, place)
+
+
+def _verify(need: str, place: tuple[str, ...]) -> None:
+    """Raise UnknownNeed unless an inventory can have this key."""
+    hint: Any = Inventory
+    for depth, name in enumerate(place):
+        known = names_at(place[:depth]) if is_table(hint) or is_named(hint) else []
+        free = is_named(hint) and not known and re.fullmatch(r"[\w-]+", name)
+        if not free and name not in known:
+            known += [] if depth else [*NAMED, *(f"{each}=…" for each in WITH_VALUE)]
+            near = difflib.get_close_matches(name, known, n=1)
+            meant = f"did you mean @{TAG}{'.'.join((*place[:depth], *near))}?" if near else ""
+            above = ".".join(place[:depth])
+            listed = f"{above or f'@{TAG}'} is followed by one of {', '.join(known)}" if known else ""
+            raise UnknownNeed(
+                f"the tag @{TAG}{need} is not known; {meant or listed or f'{above} has no such key'}"
+            )
+        hint = keys(bare(hint))[name].hint if is_table(hint) else get_args(bare(hint))[1]
+
+
+def _key(place: tuple[str, ...], inventory: Inventory) -> None:
+    value: Any = inventory
+    hint: Any = Inventory
+    for depth, name in enumerate(place, 1):
+        path = ".".join(place[:depth])
+        if is_named(hint):
+            value, hint = value.get(name), get_args(bare(hint))[1]
+        else:
+            value, hint = getattr(value, name), keys(bare(hint))[name].hint
+        if value is False:
+            raise _Lacks(_OFF.get(path, f"{path} is false in the inventory"))
+        if _is_empty(value, hint) and not (is_named(hint) and place[depth:]):
+            raise LeftOut(_written(place[:depth], hint))
+
+
+def _is_empty(value: Any, hint: Any) -> bool:
+    if value is not None and is_table(hint):
+        return all(getattr(value, name) is None for name in keys(bare(hint)))
+    return value in (None, (), {})
+
+
+def _written(place: tuple[str, ...], hint: Any) -> str:
+    """A key as the file has it."""
+    path = ".".join(place)
+    if is_table(hint) or is_named(hint):
+        return f"[{path}]"
+    if is_list(hint) and is_table(get_args(bare(hint))[0]):
+        return f"[[{path}]]"
+    return f"{place[-1]} in [{'.'.join(place[:-1])}]" if place[2:] else path
+
+
+def _all(inventory: Inventory, *needs: str) -> None:
+    for each in needs:
+        _test(each)(inventory)
+
+
+def _backups(inventory: Inventory) -> None:
+    """On the platform's own nodes, the CronJobs are looked for under their usual names."""
+    if inventory.backups is ASSUMED_BACKUPS and inventory.node.services is None:
+        raise LeftOut("[backups]")
+
+
+def _etcd(inventory: Inventory) -> object:
+    _all(inventory, "control-planes=1")
+    return inventory.etcd_credentials
+
+
+def _git_login(inventory: Inventory) -> None:
+    _all(inventory, "gitops")
+    if "git-token" not in inventory.credentials:
+        _all(inventory, "credentials.git-key", "credentials.git-known-hosts")
+
+
+def _worker_per_replica(inventory: Inventory) -> None:
+    _all(inventory, "ingress", f"workers={inventory.ingress.replicas if inventory.ingress else 1}")
+
+
+NAMED: Mapping[str, Test] = {
+    "backups": _backups,
+    "etcd": _etcd,
+    "git-login": _git_login,
+    "internet": lambda inventory: inventory.vantages.get("internet") or inventory.address_of("vps"),
+    "ingress-pool": lambda inventory: inventory.ingress_pool,
+    "logins": lambda inventory: inventory.logins,
+    "shared-pool": lambda inventory: inventory.auto_assigned,
+    "uploads": lambda inventory: inventory.uploads,
+    "worker-per-ingress-replica": _worker_per_replica,
+}
+"""Needs that no single key decides. CONTRIBUTING.md explains each."""
+
+
+@dataclass(frozen=True, slots=True)
+class WithValue:
+    """A need such as ``workers=2``. values: those that it may have; None: a number of nodes."""
+
+    test: Callable[[str, Inventory], object]
+    values: Collection[str] | None = None
+
+    @property
+    def allowed(self) -> str:
+        """Its values, as the end of a sentence."""
+        return f"one of {', '.join(self.values)}" if self.values else f"a number from 1 to {_MOST_NODES}"
+
+    def accepts(self, value: str) -> bool:
+        """Return whether it may have this value."""
+        if self.values is None:
+            return re.fullmatch(r"[1-9][0-9]{0,3}", value) is not None and int(value) <= _MOST_NODES
+        return value in self.values
+
+
+def _application(name: str, inventory: Inventory, *, client: bool = False, admin_group: bool = False) -> None:
+    if why := application_lacks(name, inventory, client=client, admin_group=admin_group):
+        raise _Lacks(why)
+
+
+def _accounts(name: str, inventory: Inventory) -> None:
+    _application(name, inventory)
+    if credential := APPLICATIONS[name].credential:
+        _all(inventory, f"credentials.{credential}")
+
+
+def _product(name: str, inventory: Inventory) -> None:
+    """A cluster with the platform's own nodes must have its products, even if the inventory does not name them."""
+    if inventory.node.services is None:
+        _all(inventory, f"services.{name}")
+
+
+def _udp(place: str, inventory: Inventory) -> None:
+    """By ssh, a client relays TCP only."""
+    if any(name == place and each.kind == "ssh" for name, each in inventory.vantages.items()):
+        raise _Lacks(f"{_SPOKEN[place]} can send DNS queries over TCP only")
+
+
+WITH_VALUE: Mapping[str, WithValue] = {
+    "admin-group": WithValue(partial(_application, admin_group=True), APPLICATIONS),
+    "application": WithValue(_application, APPLICATIONS),
+    "client-secret": WithValue(partial(_application, client=True), APPLICATIONS),
+    "accounts": WithValue(_accounts, APPLICATIONS),
+    "workers": WithValue(lambda least, inventory: inventory.workers[int(least) - 1]),
+    "control-planes": WithValue(lambda least, inventory: inventory.controlplanes[int(least) - 1]),
+    "etcd-members": WithValue(lambda number, inventory: inventory.controlplanes.exactly(int(number))),
+    "product": WithValue(_product, _PRODUCTS),
+    "udp": WithValue(_udp, tuple(_SPOKEN)),
+    PROGRAM: WithValue(
+        lambda _name, _inventory: None, ("ip", "kubectl", "tcpdump", "testssl", "zonemaster-cli")
+    ),
+}
