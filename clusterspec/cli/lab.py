@@ -91,12 +91,17 @@ def up(given: argparse.Namespace) -> Answer:
     """Build the lab, or converge the running one."""
     extras.require("lab")
     provider, begun = _provider(given), time.monotonic()
-    provider.build()
+    from clusterspec.provisioning.lab import watching
+
+    provider.check()
+    with watching.shown(provider) as details:
+        provider.build()
     seconds = time.monotonic() - begun
     return Answer(
         f"the lab {provider.name} is up after {seconds:.1f} s\n"
         f"  attach to it:  --inventory={provider.attached_inventory}\n"
-        "  use kubectl:   clusterspec lab shell workstation kubectl get nodes",
+        "  use kubectl:   clusterspec lab shell workstation kubectl get nodes\n"
+        f"  details:       {details}",
         {"lab": provider.name, "seconds": seconds, "inventory": provider.attached_inventory},
     )
 

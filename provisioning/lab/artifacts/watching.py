@@ -185,16 +185,23 @@ def shown(only: str | None = None) -> Generator[Progress]:
     root, known = cache.default_root(), reference.load()
     then = os.environ.get(THEN, "")
     after = [Span(then, known.commands[then], idle=0.4)] if then in known.commands else []
-    details = root / "logs" / "progress.log"
-    with contextlib.suppress(OSError):
-        details.parent.mkdir(parents=True, exist_ok=True)
-        details.write_text("")
+    details = emptied("progress.log")
     display = Display(sys.stderr, Outlook(after, reference.slowness()), details=details)
     watch = Watch(display, lambda: to_build(known.artifacts.keys() - {only} if only else _cached()), root)
     with display:
         yield watch
     if watch.stage is not None:
         display.say(f"built in {minutes(display.outlook.elapsed)}; details: {details}")
+
+
+def emptied(name: str) -> Path:
+    """A file for the details of a display, among the logs of the cache."""
+    file = cache.default_root() / "logs" / name
+    with contextlib.suppress(OSError):
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.touch(0o600)
+        file.write_text("")
+    return file
 
 
 def _remember(file: Path, name: str, built: Artifact) -> None:
