@@ -15,7 +15,7 @@ OPTIONS ?= -n 6
 FINISHED = $(RUN) -m reports --require-finished $(patsubst --run-dir=%,%,$(filter --run-dir=%,$(OPTIONS)))
 OWN := -n auto --dist worksteal
 # A running lab would only take processor time from these. The killed builds share a lab name, and so one process.
-WITHOUT_LAB := -n 2 --dist loadfile --no-loadscope-reorder -k 'not two_labs' tests/lab/test_kill.py tests/rebuild
+WITHOUT_LAB := -n 2 --dist loadfile --no-loadscope-reorder -k 'not two_labs' tests/lab/test_kill.py tests/rebuild tests/root
 PROOF := -k 'not test_kill.py or two_labs' \
 	tests/lab tests/proof/test_blinding.py tests/proof/test_matrix.py::test_conformance_notices
 # The tests start hundreds of processes, each of which would compile the project again.

@@ -396,7 +396,7 @@ def test_a_credential_that_the_cluster_refuses_and_repeats(
 ) -> None:
     suite.add("water/kettle")
     conftest = suite.root / "conftest.py"
-    conftest.write_text(conftest.read_text().replace(", 'tests.collection.fake_target'", ""))
+    conftest.write_text(conftest.read_text().replace("'tests.collection.fake_target'", ""))
     suite.write("inventories/lab.toml", SMALL.read_text())
     with echoing() as url:
         monkeypatch.setenv("KUBECONFIG", str(written(suite.root, {"token": TOKEN}, url)))

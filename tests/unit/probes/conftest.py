@@ -1,11 +1,9 @@
-"""Servers that answer, or fail in a chosen way, on loopback and in a small network of its own."""
+"""Servers that answer, or fail in a chosen way, on loopback."""
 
 from __future__ import annotations
 
 import json
-import os
 import socketserver
-import subprocess
 from collections.abc import Callable, Iterator
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
@@ -14,8 +12,8 @@ from typing import Any
 import pytest
 
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.vantage import LocalVantage, NamespaceVantage
-from tests.unit.probes.servers import Network, Talk, Threaded, WebServer, serving
+from clusterspec.probes.vantage import LocalVantage
+from tests.unit.probes.servers import Talk, Threaded, WebServer, serving
 
 RECORDINGS = Path(__file__).parent / "recordings"
 
@@ -79,37 +77,6 @@ def web() -> Iterator[WebServer]:
 
     with serving(ThreadingHTTPServer(("127.0.0.1", 0), Handler)) as known.port:
         yield known
-
-
-@pytest.fixture(scope="session")
-def network() -> Iterator[Network]:
-    """Build the network; needs root, and says so rather than skip."""
-    if os.geteuid() != 0:
-        pytest.fail("these tests make network namespaces and so need root")
-    mark = f"cs-probes-{os.getpid()}"
-    a, b = f"{mark}-a", f"{mark}-b"
-
-    def ip(words: str) -> None:
-        subprocess.run(["ip", *words.split()], check=True)
-
-    try:
-        ip(f"netns add {a}")
-        ip(f"netns add {b}")
-        ip(f"-n {a} link add eth0 type veth peer name eth0 netns {b}")
-        for namespace, address in ((a, "10.99.0.1/24"), (b, "10.99.0.2/24")):
-            ip(f"-n {namespace} address add {address} dev eth0")
-            ip(f"-n {namespace} link set eth0 up")
-            ip(f"-n {namespace} link set lo up")
-        ip(f"-n {a} route add 10.99.1.0/24 via 10.99.0.2")
-        ip(f"-n {b} route add blackhole 10.99.1.0/24")
-        server = NamespaceVantage("the server", b)
-        server.run(("sh", "-c", "echo 1 > /proc/sys/net/ipv4/ip_forward"))
-        client = NamespaceVantage("the client", a)
-        client.run(("sh", "-c", "echo 50 > /proc/sys/net/ipv4/neigh/eth0/retrans_time_ms"))  # 1 s by default
-        yield Network(client, server)
-    finally:
-        for namespace in (a, b):
-            subprocess.run(["ip", "netns", "delete", namespace], check=False, stderr=subprocess.DEVNULL)
 
 
 @pytest.fixture

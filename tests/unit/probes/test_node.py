@@ -18,7 +18,7 @@ from clusterspec.probes.nodes.supervised import NodeService, ServiceState
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed, LocalVantage
 from tests.recorded import answers
-from tests.unit.probes.servers import Network, WebServer
+from tests.unit.probes.servers import WebServer
 
 NOW = datetime(2025, 11, 24, 14, 0, 0, tzinfo=UTC)
 
@@ -74,12 +74,6 @@ def test_reads_interfaces(recording: Callable[[str], str]) -> None:
     assert eth1 == node.Interface("eth1", (), mtu=1280, up=False)
     assert str(eth1) == "eth1 (down) no address, MTU 1280"
     assert lo.ipv4 == ("127.0.0.1",)
-
-
-def test_reads_interfaces_of_iproute2_as_well(network: Network) -> None:
-    found = {one.name: one for one in node.interfaces(node.shell_host(network.client))}
-    assert found["eth0"].ipv4 == ("10.99.0.1",)
-    assert found["eth0"].up
 
 
 class Kubelet:

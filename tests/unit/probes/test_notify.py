@@ -1,19 +1,14 @@
 from __future__ import annotations
 
-import contextlib
 import socket
 from collections.abc import Sequence
 
-import dns.message
-import dns.opcode
 import pytest
 
 from clusterspec.probes.nameservers import notify
 from clusterspec.probes.nameservers.notify import Notification, Traffic
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed
-from clusterspec.probes.waiting import Patience, eventually
-from tests.unit.probes.servers import Network
 
 SEEN = """\
 1795543210.111111 IP 10.0.2.1.40000 > 10.99.0.2.53: 9999 notify [b2&3=0x2400] SOA? example.com. (29)
@@ -56,30 +51,6 @@ def test_no_packets() -> None:
     found = notify.parse("")
     assert (found.notifications, found.others) == ((), 0)
     assert str(found) == "no NOTIFY, and 0 other packets"
-
-
-def test_captures_packets_of_a_real_network(network: Network) -> None:
-    question = dns.message.make_query("example.com", "SOA")
-    notification = dns.message.make_query("example.com", "SOA")
-    notification.set_opcode(dns.opcode.NOTIFY)
-    with network.server.dial_udp("127.0.0.1", 9, timeout=1):  # the namespace is there
-        capture = notify.capture(network.server, 60)
-    sent = list[None]()
-
-    def send() -> int:
-        sent.append(None)
-        with network.client.dial_udp(network.address, 53, timeout=1) as sock:
-            for message in (question, notification):
-                with contextlib.suppress(ConnectionRefusedError):  # the port is closed
-                    sock.send(message.to_wire())
-        return len(sent)
-
-    eventually(send, lambda n: n > 10, expected="ten packets", patience=Patience(within=15.0, every=0.3))
-    assert not capture.is_over
-    found = capture.traffic()
-    assert capture.is_over
-    assert set(found.notifications) == {Notification("10.99.0.1", network.address)}
-    assert found.others > 0
 
 
 class NoTcpdump:

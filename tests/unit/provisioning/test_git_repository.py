@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import os
+import pwd
 import subprocess
 from collections.abc import Iterator
 from contextlib import ExitStack, closing
@@ -23,6 +25,7 @@ from clusterspec.workbench.run import Run
 from tests.unit.faults.made import GOOD
 
 HERE = LocalVantage("here")
+USER = pwd.getpwuid(os.geteuid()).pw_name
 
 
 def _key(file: Path) -> Path:
@@ -51,12 +54,17 @@ def remote(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Remote]:
         "StrictModes": "no",
     }
     (place / "sshd_config").write_text("".join(f"{key} {value}\n" for key, value in settings.items()))
-    Path("/run/sshd").mkdir(exist_ok=True)
+    if os.geteuid() == 0:
+        Path("/run/sshd").mkdir(exist_ok=True)  # only root's sshd separates privileges
     server = subprocess.Popen(
         ["/usr/sbin/sshd", "-D", "-e", "-f", place / "sshd_config"], stderr=subprocess.DEVNULL
     )
     try:
-        found = Remote(f"ssh://root@127.0.0.1:{port}{place}/cluster.git", login, place / "known_hosts")
+        found = Remote(
+            f"ssh://{USER}@127.0.0.1:{port}{place}/cluster.git",
+            login,
+            place / "known_hosts",
+        )
         eventually(
             lambda: git.branches(HERE, found), lambda _: True, expected="it answers", patience=Patience(60.0)
         )

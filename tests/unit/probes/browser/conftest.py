@@ -20,7 +20,7 @@ def authority(tmp_path_factory: pytest.TempPathFactory) -> Authority:
 @pytest.fixture(scope="module")
 def browser(tmp_path_factory: pytest.TempPathFactory, authority: Authority) -> Iterator[Browser]:
     if not (shutil.which("chromium") and shutil.which("certutil")):
-        pytest.skip("chromium and certutil (libnss3-tools) are not installed")
+        pytest.fail("chromium and certutil (libnss3-tools) are not installed: make setup-test")
     folder: Path = tmp_path_factory.mktemp("browser")
     with Browser(folder, authority.file) as browser:
         yield browser

@@ -25,8 +25,6 @@ def state(tmp_path: Path) -> Path:
 
 @pytest.fixture
 def stack() -> Iterator[ExitStack]:
-    if os.geteuid() != 0:
-        pytest.fail("these tests make namespaces, mounts and links and so need root")
     with ExitStack() as undo:
         yield undo
 

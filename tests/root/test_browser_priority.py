@@ -12,7 +12,6 @@ from clusterspec.probes.browser import priority
 from clusterspec.probes.browser.session import Browser
 
 OWN_GROUP = Path("/proc/self/autogroup")
-pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="only root may raise a priority")
 
 
 def test_the_priority_is_raised_only_inside_the_block() -> None:
