@@ -45,8 +45,19 @@ _GROUPED = {
     ("probes", "probes.workloads"): "dependencies registry restarts rollouts workload_images",
     ("reports", "redaction"): "encodings needles packed shapes traces",
 }
+_CHAPTERS = (
+    "bootstrap certificates control_plane decisions dns external_dns gitops identity "
+    "ingress networking nodes platform public_path secrets storage workloads"
+)
 MOVED: Mapping[str, str] = {
     **{f"{old}.{name}": f"{new}.{name}" for (old, new), names in _GROUPED.items() for name in names.split()},
+    **{
+        f"diagnosis.chapters.{name}_incidents": f"diagnosis.chapters.{name}_issues"
+        for name in _CHAPTERS.split()
+    },
+    "diagnosis.incident": "diagnosis.known_issue",
+    "diagnosis.look": "diagnosis.snapshot",
+    "faults.subject": "faults.context",
     "reports.redaction": "redaction.redactor",
     "reports.rights": "rbac",
     "reports.text": "text",

@@ -28,6 +28,11 @@ def formerly(**names: str) -> Callable[[T], T]:
     return decorate
 
 
+def method(implementation: object, name: str, former: str) -> Callable[..., Any]:
+    """Return a method of an object that may implement a protocol by its former names."""
+    return getattr(implementation, former, None) or getattr(implementation, name)
+
+
 def _alias(name: str) -> property:
     return property(lambda self: getattr(self, name), lambda self, value: setattr(self, name, value))
 

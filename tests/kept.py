@@ -162,7 +162,7 @@ class Kept:
         """Run the specification against the lab, with these faults in it for the whole run.
 
         With faults, the patience is short; without, it is the lab's own.
-        ``only``: patterns of scenarios, as in ``Fault.turns_red``; other scenarios are not run.
+        ``only``: patterns of scenarios, as in ``Fault.must_fail``; other scenarios are not run.
         """
         out = out or (
             REPORTS / faults[0] if faults else Path(tempfile.mkdtemp(dir=self.folder, prefix="run-"))

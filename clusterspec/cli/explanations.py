@@ -14,7 +14,7 @@ from pytest_bdd.parser import FeatureParser, ScenarioTemplate
 from clusterspec import rbac
 from clusterspec.cli.answer import Answer, Failure
 from clusterspec.diagnosis import causes
-from clusterspec.diagnosis.incident import Incident
+from clusterspec.diagnosis.known_issue import KnownIssue
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.faults import fault
 from clusterspec.suites import Suite
@@ -108,7 +108,7 @@ def scenario(written: Written, inventory: Path | None) -> Answer:
 
 def _turns(one: fault.Fault, name: Name) -> bool:
     """Whether a fault must turn the scenario red, or one of its rows."""
-    return any(name.matches(pattern.partition("[")[0]) for pattern in one.turns_red)
+    return any(name.matches(pattern.partition("[")[0]) for pattern in one.must_fail)
 
 
 def _gherkin(found: ScenarioTemplate) -> Iterator[str]:
@@ -145,13 +145,13 @@ def others() -> dict[str, Callable[[], Answer]]:
 
 
 def _fault(one: fault.Fault) -> Answer:
-    said = {"Effect": one.says, "Cause": one.cause, "Must fail": ", ".join(one.turns_red)}
-    data = {"fault": one.slug, "effect": one.says, "cause": one.cause, "must_fail": one.turns_red}
+    said = {"Effect": one.says, "Cause": one.cause, "Must fail": ", ".join(one.must_fail)}
+    data = {"fault": one.slug, "effect": one.says, "cause": one.cause, "must_fail": one.must_fail}
     return Answer("\n".join([f"{one.slug}: a fault", *_pairs(said)]), data)
 
 
-def _cause(one: Incident) -> Answer:
-    said = {"Symptom": one.symptom, "Cause": one.cause, "Cure": one.cure, "Reproduce": one.reproduce}
+def _cause(one: KnownIssue) -> Answer:
+    said = {"Symptom": one.symptom, "Cause": one.cause, "Cure": one.remediation, "Reproduce": one.reproduce}
     data = {"slug": one.slug, **{label.lower(): text for label, text in said.items()}}
     return Answer("\n".join([f"{one.slug}: a known cause", *_pairs(said)]), data)
 

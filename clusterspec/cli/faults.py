@@ -36,10 +36,10 @@ def listed(_given: argparse.Namespace) -> Answer:
     lines = [
         line
         for one in faults
-        for line in (f"{one.slug}: {one.says}", *(f"    {each}" for each in one.turns_red))
+        for line in (f"{one.slug}: {one.says}", *(f"    {each}" for each in one.must_fail))
     ]
     data = [
-        {"name": one.slug, "effect": one.says, "cause": one.cause, "must_fail": one.turns_red}
+        {"name": one.slug, "effect": one.says, "cause": one.cause, "must_fail": one.must_fail}
         for one in faults
     ]
     return Answer("\n".join(lines), {"faults": data})
@@ -48,13 +48,13 @@ def listed(_given: argparse.Namespace) -> Answer:
 def revert(given: argparse.Namespace) -> Answer:
     """Revert what the journal of the cluster has."""
     from clusterspec.cli import cluster
-    from clusterspec.faults.injection import CannotInject, journal_of, mend_leftovers
+    from clusterspec.faults.injection import CannotInject, journal_of, revert_leftovers
     from clusterspec.provisioning.provider import Options, provider_for
 
     inventory = cluster.described(given, parsing.inventory_file(given) or paths.LAB_INVENTORY)
     target = provider_for(inventory, Options()).attach()
     try:
-        reverted = mend_leftovers(target, journal_of(target), progress=_tell)
+        reverted = revert_leftovers(target, journal_of(target), progress=_tell)
     except CannotInject as problem:
         raise Failure(str(problem), Status.RED) from problem
     word = getattr(given, "done", "reverted")

@@ -1,6 +1,6 @@
 """All known causes, and those that the record of a run identifies for its red scenarios.
 
-Only the record is read, so that today's incidents can explain an old run.
+Only the record is read, so that today's known issues can explain an old run.
 """
 
 from __future__ import annotations
@@ -16,13 +16,14 @@ from typing import Any, Protocol, cast
 
 from clusterspec.diagnosis import chapters, facts
 from clusterspec.diagnosis.chapters import identity
-from clusterspec.diagnosis.incident import CHAPTER, NONE, Evidence, Finding, Incident, nothing
-from clusterspec.diagnosis.look import Unseen, seen
+from clusterspec.diagnosis.known_issue import CHAPTER, NONE, Evidence, Finding, KnownIssue, nothing
 from clusterspec.diagnosis.scenario import Name
+from clusterspec.diagnosis.snapshot import Unavailable, value_or
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.renamed import formerly
 
 FACTS = ": facts"
-"""The end of the name of an attachment with a chapter's look as JSON."""
+"""The end of the name of an attachment with a chapter's snapshot as JSON."""
 _SIGNS_IN = "identity/*"
 """The features whose scenarios need the identity provider at its public name."""
 
@@ -85,21 +86,21 @@ def text_of(attachment: Any) -> str:
 
 
 @cache
-def tables() -> Mapping[str, tuple[Incident, ...]]:
-    """Return the incidents of every chapter, by the module that holds them."""
+def tables() -> Mapping[str, tuple[KnownIssue, ...]]:
+    """Return the known issues of every chapter, by the module that holds them."""
     found = {
         each.name: importlib.import_module(f"{chapters.__name__}.{each.name}")
         for each in pkgutil.iter_modules(chapters.__path__)
     }
-    return {name: module.INCIDENTS for name, module in found.items() if hasattr(module, "INCIDENTS")}
+    return {name: module.KNOWN_ISSUES for name, module in found.items() if hasattr(module, "KNOWN_ISSUES")}
 
 
 @cache
-def discover() -> Mapping[str, Incident]:
-    """Return all incidents by their slugs; those that can explain any scenario last.
+def discover() -> Mapping[str, KnownIssue]:
+    """Return all known issues by their slugs; those that can explain any scenario last.
 
     Raises:
-        ValueError: two incidents have the same slug.
+        ValueError: two known issues have the same slug.
 
     """
     found = [each for table in tables().values() for each in table]
@@ -109,8 +110,8 @@ def discover() -> Mapping[str, Incident]:
     return known
 
 
-def known(relation: Mapping[str, Iterable[str]]) -> Mapping[str, Incident]:
-    """Return all incidents, each with the scenarios that its faults turn red (`faults.fault.relation`)."""
+def known(relation: Mapping[str, Iterable[str]]) -> Mapping[str, KnownIssue]:
+    """Return all known issues, each with the scenarios that its faults turn red (`faults.fault.relation`)."""
     return {
         slug: replace(each, about=tuple(dict.fromkeys((*each.about, *relation.get(slug, ())))))
         for slug, each in discover().items()
@@ -132,7 +133,7 @@ def identified(evidence: Evidence, relation: Mapping[str, Iterable[str]]) -> boo
 class Naming:
     """Identifies the causes of a run's red scenarios, in the order in which they ended.
 
-    For a scenario without a look of its own, the last look before it counts.
+    For a scenario without a snapshot of its own, the last snapshot before it counts.
     """
 
     def __init__(self, relation: Mapping[str, Iterable[str]], read: Read = text_of) -> None:
@@ -184,12 +185,12 @@ class Naming:
         return self._latest[1]
 
 
-def _completed(looks: Mapping[type, object], earlier: Mapping[type, object]) -> Mapping[type, object]:
-    """Return the looks, with each field that one of them could not observe as an earlier one observed it."""
-    found: dict[type, object] = {**earlier, **looks}
-    for kind in looks.keys() & earlier.keys():
-        new, old = cast("Any", looks[kind]), earlier[kind]
-        unseen = (each.name for each in fields(new) if isinstance(getattr(new, each.name), Unseen))
+def _completed(snapshots: Mapping[type, object], earlier: Mapping[type, object]) -> Mapping[type, object]:
+    """Return the snapshots, with each field that one of them could not observe as an earlier one observed it."""
+    found: dict[type, object] = {**earlier, **snapshots}
+    for kind in snapshots.keys() & earlier.keys():
+        new, old = cast("Any", snapshots[kind]), earlier[kind]
+        unseen = (each.name for each in fields(new) if isinstance(getattr(new, each.name), Unavailable))
         found[kind] = replace(new, **{name: getattr(old, name) for name in unseen})
     return found
 
@@ -199,8 +200,8 @@ def _out_of_reach(evidence: Evidence) -> bool:
 
 
 def _provider(evidence: Evidence) -> str:
-    look = evidence.look(identity.Look)
-    plan = seen(look.plan, None) if look else None
+    snapshot = evidence.snapshot(identity.Snapshot)
+    plan = value_or(snapshot.plan, None) if snapshot else None
     return plan.host if plan else ""
 
 
@@ -215,13 +216,14 @@ def name_of(scenario: Scenario) -> Name:
     return Name(feature, known, row.removesuffix("]"))
 
 
-def evidence_of(scenario: Scenario, looks: Mapping[type, object]) -> Evidence:
-    """Return the recorded facts of a scenario, with these looks."""
+@formerly(looks="snapshots")
+def evidence_of(scenario: Scenario, snapshots: Mapping[type, object]) -> Evidence:
+    """Return the recorded facts of a scenario, with these snapshots."""
     outside = (each.fact for each in scenario.observations if each.fact is not None)
     return Evidence(
         scenario=name_of(scenario),
         observed=(*_observed(scenario.steps), *outside),
-        looks=looks,
+        snapshots=snapshots,
         findings=tuple(scenario.findings),
     )
 
@@ -232,7 +234,7 @@ def _observed(steps: Iterable[Any]) -> tuple[facts.JSON, ...]:
 
 
 def looks_of(scenario: Scenario, read: Read) -> Mapping[type, object]:
-    """Return the looks in a scenario's attachments, by type; those that cannot be decoded are left out."""
+    """Return the snapshots in a scenario's attachments, by type; those that cannot be decoded are left out."""
     kept = [*(each for step in scenario.steps for each in step.attachments), *scenario.attachments]
     found = (_look(read(each)) for each in kept if each.name.endswith(FACTS))
     return {type(each): each for each in found if each is not None}
@@ -240,7 +242,7 @@ def looks_of(scenario: Scenario, read: Read) -> Mapping[type, object]:
 
 @lru_cache(maxsize=64)
 def _look(text: str) -> object | None:
-    """Decode a look once: scenarios that fail together have the same."""
+    """Decode a snapshot once: scenarios that fail together have the same."""
     try:
         return facts.decode(json.loads(text))
     except ValueError:

@@ -32,6 +32,8 @@ JSON = Any
 """Dicts with string keys, lists, strings, numbers, booleans, None."""
 _ROOMS = ("probes", "inventory", "diagnosis")
 _TYPE, _FIELDS = "type", "fields"
+_STORED = {"Snapshot": "Look", "Unavailable": "Unseen"}
+"""Classes of this package by the names that records have for them, and that their modules keep."""
 _DEEP = 24
 """Values that are nested more deeply are encoded as text."""
 _AS_TEXT = (date, IPv4Address, IPv6Address, IPv4Network, IPv6Network, PurePath)
@@ -86,7 +88,11 @@ def _composed(value: object, depth: int) -> JSON:
 
 
 def _typed(kind: type, fields: Mapping[str, JSON]) -> JSON:
-    return {_TYPE: f"{aliases.stored(kind.__module__)}.{kind.__qualname__}", _FIELDS: fields}
+    module, name = aliases.stored(kind.__module__), kind.__qualname__
+    return {
+        _TYPE: f"{module}.{_STORED.get(name, name) if module.startswith('diagnosis.') else name}",
+        _FIELDS: fields,
+    }
 
 
 def _fields(value: Any, depth: int) -> Iterator[tuple[str, JSON]]:

@@ -1,4 +1,4 @@
-"""How scenarios are named by faults, incidents and pins: by ids that outlive every rewording of a title."""
+"""How scenarios are named by faults, known issues and pins: by ids that outlive every rewording of a title."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
-"""The definition of a fault: its effect, the scenarios that must fail, and how it is injected and mended.
+"""The definition of a fault: its effect, the scenarios that must fail, and how it is injected and reverted.
 
 A fault has one of the kinds in `faults.kinds` and is a value in `faults.catalogue`, where `discover` finds it.
-`faults.injection` injects and mends faults, and records each one before it is injected.
+`faults.injection` injects and reverts faults, and records each one before it is injected.
 """
 
 from __future__ import annotations
@@ -15,9 +15,10 @@ from typing import Any, Protocol
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.target import Target
+from clusterspec.renamed import formerly
 
-Memo = Mapping[str, Any]
-"""What ``mend`` needs, as JSON: another process can mend the fault with it alone. Never contains a secret."""
+SavedState = Mapping[str, Any]
+"""What ``revert`` needs, as JSON: another process can revert the fault with it alone. Never contains a secret."""
 
 
 class Kind(Protocol):
@@ -37,8 +38,8 @@ class Kind(Protocol):
         """Return why the fault cannot be injected into this target, or None. Changes nothing."""
         ...
 
-    def before(self, target: Target) -> Memo:
-        """Return what ``mend`` will need. Changes nothing.
+    def before(self, target: Target) -> SavedState:
+        """Return what ``revert`` will need. Changes nothing.
 
         Raises:
             LookupError: the object of the fault does not have the expected state, or would not change.
@@ -46,12 +47,12 @@ class Kind(Protocol):
         """
         ...
 
-    def break_(self, target: Target, memo: Memo) -> None:
+    def inject(self, target: Target, memo: SavedState) -> None:
         """Inject the fault."""
         ...
 
-    def mend(self, target: Target, memo: Memo) -> None:
-        """Mend the fault, even if it was injected only partly.
+    def revert(self, target: Target, memo: SavedState) -> None:
+        """Revert the fault, even if it was injected only partly.
 
         Raises:
             OSError: it failed; a retry may succeed.
@@ -60,11 +61,12 @@ class Kind(Protocol):
         """
         ...
 
-    def mended(self, target: Target, memo: Memo) -> bool:
-        """Return whether the original state is restored. Raises as ``mend``."""
+    def reverted(self, target: Target, memo: SavedState) -> bool:
+        """Return whether the original state is restored. Raises as ``revert``."""
         ...
 
 
+@formerly(turns_red="must_fail", may_turn="may_fail", spares="must_pass")
 @dataclass(frozen=True, slots=True)
 class Fault:
     """One fault.
@@ -73,10 +75,10 @@ class Fault:
     kind: how it is injected.
     says: its effect in one sentence, without a capital and a full stop.
     cause: the slug of the incident that the report must name (`diagnosis.chapters`).
-    turns_red: the scenarios that must fail, as patterns of `diagnosis.scenario.Name.matches`. No other conformance
+    must_fail: the scenarios that must fail, as patterns of `diagnosis.scenario.Name.matches`. No other conformance
         scenario may fail.
-    may_turn: scenarios that may also fail, depending on chance or on the current leader. One named here by its id need
-        not fail, even if ``turns_red`` has its whole feature.
+    may_fail: scenarios that may also fail, depending on chance or on the current leader. One named here by its id need
+        not fail, even if ``must_fail`` has its whole feature.
     shows: the symptom to wait for before scenarios run; None if the effect is immediate.
     alone: its effect is so wide that no other fault can be recognised at the same time.
     harmless: it only adds one object that nothing uses, so that `nightly/` may plant it in an owner's cluster.
@@ -86,21 +88,21 @@ class Fault:
     kind: Kind
     says: str
     cause: str
-    turns_red: tuple[str, ...]
-    may_turn: tuple[str, ...] = ()
+    must_fail: tuple[str, ...]
+    may_fail: tuple[str, ...] = ()
     shows: Gate[Target] | None = None
     alone: bool = False
     harmless: bool = False
 
     def turns(self, scenario: Name) -> bool:
         """Return whether this scenario must fail."""
-        found = [pattern for pattern in self.turns_red if scenario.matches(pattern)]
-        named = any(scenario.matches(pattern) for pattern in self.may_turn if _is_id(pattern))
+        found = [pattern for pattern in self.must_fail if scenario.matches(pattern)]
+        named = any(scenario.matches(pattern) for pattern in self.may_fail if _is_id(pattern))
         return any(map(_is_id, found)) or (bool(found) and not named)
 
-    def spares(self, scenario: Name) -> bool:
+    def must_pass(self, scenario: Name) -> bool:
         """Return whether this scenario must pass."""
-        return not any(map(scenario.matches, (*self.turns_red, *self.may_turn)))
+        return not any(map(scenario.matches, (*self.must_fail, *self.may_fail)))
 
 
 def _is_id(pattern: str) -> bool:
@@ -126,7 +128,7 @@ def relation() -> Mapping[str, tuple[str, ...]]:
     """Return the patterns of scenarios that may fail, by the slug of the cause."""
     found: dict[str, tuple[str, ...]] = {}
     for fault in discover().values():
-        found[fault.cause] = (*found.get(fault.cause, ()), *fault.turns_red, *fault.may_turn)
+        found[fault.cause] = (*found.get(fault.cause, ()), *fault.must_fail, *fault.may_fail)
     return found
 
 
@@ -141,3 +143,7 @@ def _catalogue() -> Iterator[Fault]:
     for module in sorted(pkgutil.iter_modules(catalogue.__path__), key=lambda each: each.name):
         held = vars(importlib.import_module(f"{catalogue.__name__}.{module.name}"))
         yield from (value for value in held.values() if isinstance(value, Fault))
+
+
+# Former names.
+Memo = SavedState

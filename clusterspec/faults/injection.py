@@ -1,4 +1,4 @@
-"""Inject a fault and mend it. The journal records it first, so that a later run can mend it."""
+"""Inject a fault and revert it. The journal records it first, so that a later run can revert it."""
 
 from __future__ import annotations
 
@@ -12,14 +12,15 @@ from typing import TypeVar
 
 from clusterspec.faults import journal as journals
 from clusterspec.faults import reach
-from clusterspec.faults.fault import Fault, Memo, discover
+from clusterspec.faults.fault import Fault, SavedState, discover
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import SILENT, NeverHappened, Patience, Progress, eventually
 from clusterspec.provisioning.target import Target
+from clusterspec.renamed import method
 
 SHOWS = Patience(within=90.0)
 """How long the symptom of a fault may take to appear."""
-MENDS = Patience(within=180.0, hold=1.0)
+REVERTS = Patience(within=180.0, hold=1.0)
 """How long the restoration may take."""
 _BESIDE, _ONCE = Patience(within=30.0, every=1.0), Patience(within=0.0)
 """Beside other faults: one of them may restart the kubelet or the proxy through which this one is injected."""
@@ -35,7 +36,7 @@ class Injected:
     """A fault that is in the target now."""
 
     fault: Fault
-    memo: Memo
+    memo: SavedState
 
 
 def journal_of(target: Target) -> Path:
@@ -61,7 +62,7 @@ def injected(
 
     Raises:
         CannotInject: the fault cannot be injected here, or had no effect; the target is unchanged.
-        NeverHappened: it could not be mended. It remains in the journal, and ``mend_leftovers`` tries again.
+        NeverHappened: it could not be reverted. It remains in the journal, and ``revert_leftovers`` tries again.
         NeverObserved: likewise, because the target could not be observed.
 
     """
@@ -73,12 +74,14 @@ def injected(
             raise CannotInject(f"{fault.slug} is in the target already: see {error.filename2}") from error
         try:
             _step(
-                lambda: fault.kind.break_(target, memo), f"{fault.slug} could only be injected in part", again
+                lambda: method(fault.kind, "inject", "break_")(target, memo),
+                f"{fault.slug} could only be injected in part",
+                again,
             )
             _felt(fault, target, progress)
             yield Injected(fault, memo)
         finally:
-            mend(fault, target, memo, progress=progress)
+            revert(fault, target, memo, progress=progress)
             entry.forget()
 
 
@@ -88,7 +91,7 @@ def all_injected(
 ) -> Generator[None]:
     """Inject faults without a common place for the time of the block, side by side: most of it is waiting.
 
-    progress: for the slug of a fault. Raises as ``injected``; the other faults are mended then.
+    progress: for the slug of a fault. Raises as ``injected``; the other faults are reverted then.
     """
     again = _BESIDE if len(faults) > 1 else _ONCE
     blocks = [
@@ -106,8 +109,8 @@ def all_injected(
                 end.result()
 
 
-def mend(fault: Fault, target: Target, memo: Memo, *, progress: Progress = SILENT) -> None:
-    """Mend a fault; return when the original state is restored and the symptom has gone.
+def revert(fault: Fault, target: Target, memo: SavedState, *, progress: Progress = SILENT) -> None:
+    """Revert a fault; return when the original state is restored and the symptom has gone.
 
     Raises:
         NeverHappened: every attempt failed.
@@ -120,34 +123,34 @@ def mend(fault: Fault, target: Target, memo: Memo, *, progress: Progress = SILEN
         nonlocal undone
         try:
             if not undone:
-                fault.kind.mend(target, memo)
+                method(fault.kind, "revert", "mend")(target, memo)
                 undone = True
-            return fault.kind.mended(target, memo)
+            return method(fault.kind, "reverted", "mended")(target, memo)
         except OSError as error:
             raise CannotObserve(f"the end of {fault.slug}", "this machine", str(error)) from error
 
     eventually(
-        attempt, bool, expected=f"{fault.slug} is mended ({fault.says})", patience=MENDS, progress=progress
+        attempt, bool, expected=f"{fault.slug} is mended ({fault.says})", patience=REVERTS, progress=progress
     )
     if fault.shows is not None:
         eventually(
             lambda: _shows(fault, target),
             lambda shows: not shows,
             expected=f"the symptom has gone: {fault.shows.expected}",
-            patience=MENDS,
+            patience=REVERTS,
             progress=progress,
         )
     reach.forget_deaths(target)
 
 
-def mend_leftovers(target: Target, journal: Path, *, progress: Progress = SILENT) -> tuple[str, ...]:
-    """Mend the faults that killed runs left, the latest first; return their slugs. Faults of running runs remain.
+def revert_leftovers(target: Target, journal: Path, *, progress: Progress = SILENT) -> tuple[str, ...]:
+    """Revert the faults that killed runs left, the latest first; return their slugs. Faults of running runs remain.
 
-    After a rebuild of the lab, its faults are only removed from the journal: mending them would write values of the old
-    cluster into the new one.
+    After a rebuild of the lab, its faults are only removed from the journal: reverting them would write values of the
+    old cluster into the new one.
 
     Raises:
-        CannotInject: the journal names an unknown fault, or one could not be mended; its entry remains.
+        CannotInject: the journal names an unknown fault, or one could not be reverted; its entry remains.
 
     """
     known = discover()
@@ -158,15 +161,15 @@ def mend_leftovers(target: Target, journal: Path, *, progress: Progress = SILENT
                 raise CannotInject(f"{entry.file} names a fault that is not in the catalogue")
             fault = known[entry.fault]
             if entry.identity in {"", target.identity} or fault.kind.outlives_rebuild:
-                _mend_leftover(fault, target, entry, progress)
+                _revert_leftover(fault, target, entry, progress)
                 done.append(entry.fault)
             entry.forget()
     return tuple(done)
 
 
-def _mend_leftover(fault: Fault, target: Target, entry: journals.Entry, progress: Progress) -> None:
+def _revert_leftover(fault: Fault, target: Target, entry: journals.Entry, progress: Progress) -> None:
     try:
-        mend(fault, target, entry.memo, progress=progress)
+        revert(fault, target, entry.memo, progress=progress)
     except (AssertionError, CannotObserve, LookupError, ValueError) as error:
         why = str(error).partition("\n")[0]
         raise CannotInject(
@@ -175,7 +178,7 @@ def _mend_leftover(fault: Fault, target: Target, entry: journals.Entry, progress
         ) from error
 
 
-def _before(fault: Fault, target: Target) -> Memo:
+def _before(fault: Fault, target: Target) -> SavedState:
     if why := fault.kind.available(target):
         raise LookupError(why)
     if fault.shows is not None and _shows(fault, target):
@@ -224,3 +227,9 @@ def _shows(fault: Fault, target: Target) -> bool:
         return fault.shows is not None and fault.shows.holds(target)
     except OSError as error:  # a program failed, as etcdctl does during an election
         raise CannotObserve(f"the symptom of {fault.slug}", "this machine", str(error)) from error
+
+
+# Former names.
+MENDS = REVERTS
+mend = revert
+mend_leftovers = revert_leftovers

@@ -17,7 +17,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
-from clusterspec.faults.fault import Memo
+from clusterspec.faults.fault import SavedState
 
 _SLUG = re.compile(r"[a-z0-9_]+")
 
@@ -31,19 +31,19 @@ class Entry:
 
     file: Path
     fault: str
-    memo: Memo
+    memo: SavedState
     started: str
     identity: str = ""
 
     def forget(self) -> None:
-        """Remove the entry of a mended fault."""
+        """Remove the entry of a reverted fault."""
         self.file.unlink(missing_ok=True)
         with contextlib.suppress(OSError):
             self.file.parent.rmdir()  # fails while it contains other entries
 
 
 @contextlib.contextmanager
-def entry(folder: Path, fault: str, memo: Memo, identity: str = "") -> Generator[Entry]:
+def entry(folder: Path, fault: str, memo: SavedState, identity: str = "") -> Generator[Entry]:
     """Write one entry and hold its lock; the file remains until ``forget``.
 
     Raises:

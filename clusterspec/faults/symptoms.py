@@ -12,7 +12,7 @@ from dataclasses import replace
 from datetime import datetime
 
 from clusterspec.diagnosis.chapters import dns, identity, public_path
-from clusterspec.faults import hosts, reach, subject
+from clusterspec.faults import context, hosts, reach
 from clusterspec.faults.kinds import etcd
 from clusterspec.faults.kinds.kubernetes import get, settled
 from clusterspec.faults.words import filled
@@ -202,14 +202,14 @@ def chain(service: str, by: str) -> Gate[Target]:
 def setting(key: str, value: str) -> Gate[Target]:
     """PowerDNS runs with this value of a setting. key: one of `probes.nameservers.powerdns.SETTINGS`."""
     return _felt(
-        f"PowerDNS has {key} = {value!r}", lambda target: dns.settings(subject.of(target)).get(key) == value
+        f"PowerDNS has {key} = {value!r}", lambda target: dns.settings(context.of(target)).get(key) == value
     )
 
 
 def unprobed() -> Gate[Target]:
     """The kernel of PowerDNS' pod has TCP MTU probing switched off."""
     return _felt(
-        "TCP MTU probing is off in PowerDNS' pod", lambda target: dns.probing(subject.of(target)) == "0"
+        "TCP MTU probing is off in PowerDNS' pod", lambda target: dns.probing(context.of(target)) == "0"
     )
 
 
@@ -217,15 +217,15 @@ def open_to_proxies() -> Gate[Target]:
     """PowerDNS' pod lacks the annotation against proxies."""
     return _felt(
         "PowerDNS' pod lacks the annotation against proxies",
-        lambda target: not dns.pod(subject.of(target)).kept_from_proxies,
+        lambda target: not dns.pod(context.of(target)).kept_from_proxies,
     )
 
 
 def unanswered(which: str) -> Gate[Target]:
-    """A DNS server does not answer the query for the zone's SOA. which: a field of `diagnosis.chapters.dns.Look`."""
+    """A DNS server does not answer the query for the zone's SOA. which: a field of `chapters.dns.Snapshot`."""
     return _felt(
         f"the {which} does not answer",
-        lambda target: serials.soa(dns.soa(subject.of(target), which)) is None,
+        lambda target: serials.soa(dns.soa(context.of(target), which)) is None,
     )
 
 
@@ -247,7 +247,7 @@ def passed_on() -> Gate[Target]:
     """The VPS presents the cluster's certificate for an unknown name."""
     return _felt(
         "the VPS shows for an unknown name what the cluster shows",
-        lambda target: public_path.forwarded(public_path.unknown_sni(subject.of(target))),
+        lambda target: public_path.forwarded(public_path.unknown_sni(context.of(target))),
     )
 
 
@@ -255,7 +255,7 @@ def provider_fails(status: int) -> Gate[Target]:
     """The identity provider answers with this status at its public name."""
 
     def observe(target: Target) -> bool:
-        found = identity.described(subject.of(target)).values()
+        found = identity.described(context.of(target)).values()
         return any(isinstance(each, Response) and each.status == status for each in found)
 
     return _felt(f"the identity provider answers with HTTP {status}", observe)
@@ -265,7 +265,7 @@ def provider_calls_itself(host: str) -> Gate[Target]:
     """At its public name, the identity provider's issuer is this one."""
 
     def observe(target: Target) -> bool:
-        found = identity.described(subject.of(target)).values()
+        found = identity.described(context.of(target)).values()
         named = filled(target, host)
         return any(isinstance(each, identity.Described) and host_of(each.issuer) == named for each in found)
 
@@ -318,7 +318,7 @@ def waits(namespace: str, reason: str) -> Gate[Target]:
     """A container of a namespace is waiting. reason: as in the API."""
 
     def observe(target: Target) -> bool:
-        found, wanted = identity.waiting(subject.of(target)), (filled(target, namespace), reason)
+        found, wanted = identity.waiting(context.of(target)), (filled(target, namespace), reason)
         return any((each.namespace, each.reason) == wanted for each in found)
 
     return _felt(f"a container is waiting with reason {reason}", observe)

@@ -49,7 +49,7 @@ def planned(faults: Iterable[Fault], day: date, green: Judged, target: Target) -
     for fault in (*known[first:], *known[:first]):
         turned = [each.scenario for each in observing if fault.turns(name_of(each.scenario))]
         spared = [
-            each.scenario for each in observing if not fault.alone and fault.spares(name_of(each.scenario))
+            each.scenario for each in observing if not fault.alone and fault.must_pass(name_of(each.scenario))
         ]
         if turned and _possible(fault, target):
             return Plan(fault, tuple(turned[:OBSERVERS]), tuple(spared[:WITNESSES]))

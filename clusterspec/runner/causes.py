@@ -36,5 +36,6 @@ def named(scenario: Scenario, naming: Naming) -> Scenario:
 def known_causes() -> tuple[Incident, ...]:
     """All known causes, as in the record of a run."""
     return tuple(
-        Incident(one.slug, one.symptom, one.cause, one.cure, one.reproduce) for one in discover().values()
+        Incident(one.slug, one.symptom, one.cause, one.remediation, one.reproduce)
+        for one in discover().values()
     )

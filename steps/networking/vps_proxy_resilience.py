@@ -90,7 +90,7 @@ def announcer_on(power: Power, switched: tuple[Node, ...]) -> None:
 
 @when("the VPS loses the tailnet route")
 def lose_route(breaking: Breaking, monitor: Monitor) -> None:
-    breaking.break_(FAULT)
+    breaking.inject(FAULT)
     monitor.restart()
 
 
@@ -107,5 +107,5 @@ def websites_are_down(eventually: Wait, monitor: Monitor) -> None:
 
 @when("the tailnet route is restored")
 def restore_route(breaking: Breaking, monitor: Monitor) -> None:
-    breaking.mend()
+    breaking.revert()
     monitor.restart()

@@ -17,7 +17,7 @@ FAULT = "registry_down"
 
 @when("the cache is down")
 def cache_is_down(breaking: Breaking, eventually: Wait, cache: Cache, image: Image) -> None:
-    breaking.break_(FAULT)
+    breaking.inject(FAULT)
     eventually(
         lambda: cache.images(image.registry),
         lambda found: isinstance(found, NetworkFailure),
@@ -28,7 +28,7 @@ def cache_is_down(breaking: Breaking, eventually: Wait, cache: Cache, image: Ima
 
 @when("the cache is up again")
 def cache_is_up(breaking: Breaking, eventually: Wait, cache: Cache, image: Image) -> None:
-    breaking.mend()
+    breaking.revert()
     eventually(
         lambda: cache.images(image.registry),
         lambda found: not isinstance(found, NetworkFailure),

@@ -1,4 +1,4 @@
-"""Faults that a scenario injects itself; all are mended at its end."""
+"""Faults that a scenario injects itself; all are reverted at its end."""
 
 from __future__ import annotations
 
@@ -7,26 +7,28 @@ from contextlib import ExitStack
 
 import pytest
 
+from clusterspec.renamed import formerly
 from clusterspec.steps.wiring import Inject
 
 
+@formerly(break_="inject", mend="revert")
 class Breaking:
-    """Injects faults of the catalogue in one step, and mends them in another."""
+    """Injects faults of the catalogue in one step, and reverts them in another."""
 
     def __init__(self, inject: Inject, stack: ExitStack) -> None:
         self._inject, self._stack = inject, stack
 
-    def break_(self, fault: str) -> None:
+    def inject(self, fault: str) -> None:
         """Inject a fault, by its slug."""
         self._stack.enter_context(self._inject(fault))
 
-    def mend(self) -> None:
-        """Mend all injected faults."""
+    def revert(self) -> None:
+        """Revert all injected faults."""
         self._stack.close()
 
 
 @pytest.fixture
 def breaking(inject: Inject) -> Iterator[Breaking]:
-    """Inject faults, and mend those that are left at the end of the scenario."""
+    """Inject faults, and revert those that are left at the end of the scenario."""
     with ExitStack() as stack:
         yield Breaking(inject, stack)

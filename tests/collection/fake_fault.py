@@ -41,7 +41,7 @@ FAULT = Fault(
     kind=cast("Any", Cold()),
     says="the kettle is cold",
     cause="issuer-missing",
-    turns_red=("water/kettle",),
+    must_fail=("water/kettle",),
     harmless=True,
 )
 clusterspec.faults.fault._catalogue = lambda: iter((FAULT,))

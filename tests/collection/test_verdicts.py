@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from clusterspec.diagnosis.look import places
+from clusterspec.diagnosis.snapshot import places
 from tests.collection.conftest import FEATURE, STEPS, Suite
 
 HOT = 'assert kettle["degrees"] > 90'

@@ -41,7 +41,7 @@ def test_the_lab_starts_after_both_power_cuts(kept: Kept, blackout: Path) -> Non
 
 @pytest.mark.parametrize(
     ("fault", "scenario"),
-    [(fault, one) for fault in BY_COLD_START for one in BOTH if one in FAULTS[fault].turns_red],
+    [(fault, one) for fault in BY_COLD_START for one in BOTH if one in FAULTS[fault].must_fail],
 )
 def test_a_cold_start_notices(
     kept: Kept, blackout: Path, monkeypatch: pytest.MonkeyPatch, fault: str, scenario: str

@@ -60,5 +60,5 @@ def conflicts(batch: Batch, names: Sequence[Name]) -> Iterator[str]:
             yield f"{one.slug} needs a run of its own"
         for place in one.kind.places & two.kind.places:
             yield f"{one.slug} and {two.slug} both change {place}"
-        for name in itertools.filterfalse(two.spares, turned[one.slug]):
+        for name in itertools.filterfalse(two.must_pass, turned[one.slug]):
             yield f"{two.slug} may turn {name} red, which must notice {one.slug}"

@@ -18,7 +18,7 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any
 
-from clusterspec.diagnosis import chapters, facts, look
+from clusterspec.diagnosis import chapters, facts, snapshot
 from clusterspec.diagnosis.causes import evidence_of, looks_of, name_of, tables
 from clusterspec.faults.fault import Fault, discover
 from clusterspec.reports import attachments, store
@@ -71,9 +71,9 @@ def _scenario(scenario: Scenario) -> dict[str, Any]:
 def _kinds(cause: str) -> Iterator[type]:
     """Return the types of the looks that the module of a cause imports."""
     chapter = next(name for name, table in tables().items() if any(each.slug == cause for each in table))
-    known = {module.Look for module in look.places().values()}
+    known = {module.Snapshot for module in snapshot.places().values()}
     for value in vars(importlib.import_module(f"{chapters.__name__}.{chapter}")).values():
-        kind = getattr(value, "Look", None) if isinstance(value, ModuleType) else value
+        kind = getattr(value, "Snapshot", None) if isinstance(value, ModuleType) else value
         if isinstance(kind, type) and kind in known:
             yield kind
 

@@ -1,4 +1,4 @@
-"""After a run was killed with a fault in the target, the next run mends the fault first."""
+"""After a run was killed with a fault in the target, the next run reverts the fault first."""
 
 from __future__ import annotations
 

@@ -100,7 +100,7 @@ def test_conformance_notices(kept: Kept, batch: Batch) -> None:
     if batch[0].shows is API_SILENT:
         spared = [NAMES[WITHOUT_API]]
     else:
-        spared = [name for name in witnesses if all(fault.spares(name) for fault in batch)]
+        spared = [name for name in witnesses if all(fault.must_pass(name) for fault in batch)]
     _prove(kept, batch, [*turned, *spared], workers=min(len(turned), WORKERS))
 
 
@@ -165,6 +165,6 @@ def _mismatch(outcome: Outcome, known: str, batch: Batch) -> str:
         return f"{verdict}, although it must be red because of {causes}" if causes else verdict
     if causes and causes.isdisjoint(called[:1]):
         return f"red because of {causes}, and called {called}: {scenario['reason']}"
-    if all(fault.spares(name) for fault in batch):
+    if all(fault.must_pass(name) for fault in batch):
         return f"{verdict}, although nothing is wrong with it: {scenario['reason']}"
     return ""

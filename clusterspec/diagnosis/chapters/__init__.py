@@ -1,1 +1,1 @@
-"""What is known of each chapter: its look (`diagnosis.look`), and its incidents (`diagnosis.incident`)."""
+"""What is known of each chapter: its snapshot (`diagnosis.snapshot`) and its issues (`diagnosis.known_issue`)."""

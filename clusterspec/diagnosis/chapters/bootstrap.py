@@ -5,21 +5,26 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from clusterspec.diagnosis.look import Sight, Subject, Unseen
+from clusterspec.diagnosis.snapshot import Collector, Context, Unavailable
 from clusterspec.probes.workloads import dependencies
 from clusterspec.probes.workloads.dependencies import Needs
 
 
 @dataclass(frozen=True, slots=True)
-class Look:
+class Snapshot:
     """The dependencies at one moment."""
 
-    needs: Needs | Unseen
+    needs: Needs | Unavailable
 
 
-def _needs(subject: Subject) -> Needs:
-    places = {name: each.namespace for name, each in subject.inventory.services.items()}
-    return dependencies.needs(subject.api(), places)
+def _needs(context: Context) -> Needs:
+    places = {name: each.namespace for name, each in context.inventory.services.items()}
+    return dependencies.needs(context.api(), places)
 
 
-SIGHTS: Mapping[str, Sight] = {"needs": _needs}
+COLLECTORS: Mapping[str, Collector] = {"needs": _needs}
+
+
+# Former names.
+Look = Snapshot
+SIGHTS = COLLECTORS

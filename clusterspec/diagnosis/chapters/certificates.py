@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import partial
 
-from clusterspec.diagnosis.look import QUICK, Sight, Subject, Unseen
+from clusterspec.diagnosis.snapshot import QUICK, Collector, Context, Unavailable
 from clusterspec.inventory.services import Acme
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import cert_manager, tls
@@ -53,37 +53,37 @@ class Website:
 
 
 @dataclass(frozen=True, slots=True)
-class Look:
+class Snapshot:
     """websites: by host. issuance: with completed requests and orders."""
 
-    plan: Plan | Unseen
-    websites: Mapping[str, Website] | Unseen
-    issuers: tuple[Issuer, ...] | Unseen
-    certificates: tuple[CertificateResource, ...] | Unseen
-    issuance: tuple[IssuanceStep, ...] | Unseen
+    plan: Plan | Unavailable
+    websites: Mapping[str, Website] | Unavailable
+    issuers: tuple[Issuer, ...] | Unavailable
+    certificates: tuple[CertificateResource, ...] | Unavailable
+    issuance: tuple[IssuanceStep, ...] | Unavailable
 
 
-def _acme(subject: Subject) -> Acme:
-    if subject.inventory.acme is None:
+def _acme(context: Context) -> Acme:
+    if context.inventory.acme is None:
         raise LookupError("the inventory has no [acme]")
-    return subject.inventory.acme
+    return context.inventory.acme
 
 
-def _plan(subject: Subject) -> Plan:
-    acme = _acme(subject)
+def _plan(context: Context) -> Plan:
+    acme = _acme(context)
     return Plan(acme.environment, acme.chosen.directory)
 
 
-def _websites(subject: Subject) -> Mapping[str, Website]:
-    hosts = sorted({host for each in subject.ask(ingresses.ingresses) for host in each.tls})
+def _websites(context: Context) -> Mapping[str, Website]:
+    hosts = sorted({host for each in context.ask(ingresses.ingresses) for host in each.tls})
     with ThreadPoolExecutor(max_workers=_PARALLEL) as pool:
-        return dict(zip(hosts, pool.map(partial(_website, subject), hosts), strict=True))
+        return dict(zip(hosts, pool.map(partial(_website, context), hosts), strict=True))
 
 
-def _website(subject: Subject, host: str) -> Website:
-    acme, vip = _acme(subject), str(subject.inventory.vips.ingress)
-    public = str(subject.inventory.vantages["vps"].address)
-    inside, outside = subject.vantages["workstation"], subject.vantages["internet"]
+def _website(context: Context, host: str) -> Website:
+    acme, vip = _acme(context), str(context.inventory.vips.ingress)
+    public = str(context.inventory.vantages["vps"].address)
+    inside, outside = context.vantages["workstation"], context.vantages["internet"]
     environments = {"production": acme.production, "staging": acme.staging}
     return Website(
         shown={
@@ -95,10 +95,15 @@ def _website(subject: Subject, host: str) -> Website:
     )
 
 
-SIGHTS: Mapping[str, Sight] = {
+COLLECTORS: Mapping[str, Collector] = {
     "plan": _plan,
     "websites": _websites,
-    "issuers": lambda subject: subject.ask(cert_manager.issuers),
-    "certificates": lambda subject: subject.ask(cert_manager.certificate_resources),
-    "issuance": lambda subject: subject.ask(cert_manager.issuance_steps),
+    "issuers": lambda context: context.ask(cert_manager.issuers),
+    "certificates": lambda context: context.ask(cert_manager.certificate_resources),
+    "issuance": lambda context: context.ask(cert_manager.issuance_steps),
 }
+
+
+# Former names.
+Look = Snapshot
+SIGHTS = COLLECTORS

@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import TypeVar
 
-from clusterspec.diagnosis.look import QUICK, Sight, Subject, Unseen
+from clusterspec.diagnosis.snapshot import QUICK, Collector, Context, Unavailable
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import leadership
 from clusterspec.probes.cluster.apiserver import ApiHealth
@@ -26,19 +26,19 @@ T = TypeVar("T")
 
 
 @dataclass(frozen=True, slots=True)
-class Look:
+class Snapshot:
     """The control plane at one moment. Tables are by the name of the control-plane node.
 
     vip, servers: the health of the API at its VIP and on each node. anonymous: the answer of each API server to an
     anonymous request for its health. members: connections to etcd. leaders: by component. workloads: of all namespaces.
     """
 
-    vip: ApiHealth | Unseen
-    servers: Mapping[str, ApiHealth] | Unseen
-    anonymous: Mapping[str, Response | NetworkFailure] | Unseen
-    members: Mapping[str, Connected | NetworkFailure] | Unseen
-    leaders: Mapping[str, Leadership | None] | Unseen
-    workloads: tuple[Workload, ...] | Unseen
+    vip: ApiHealth | Unavailable
+    servers: Mapping[str, ApiHealth] | Unavailable
+    anonymous: Mapping[str, Response | NetworkFailure] | Unavailable
+    members: Mapping[str, Connected | NetworkFailure] | Unavailable
+    leaders: Mapping[str, Leadership | None] | Unavailable
+    workloads: tuple[Workload, ...] | Unavailable
 
     @property
     def answers(self) -> bool:
@@ -51,40 +51,45 @@ class Look:
         return isinstance(self.vip, ApiHealth) and not self.vip.answering
 
 
-def _health(subject: Subject, place: str) -> ApiHealth:
+def _health(context: Context, place: str) -> ApiHealth:
     return kubernetes.api_health(
-        subject.vantages["workstation"], subject.kubeconfig, place, timeout=QUICK
+        context.vantages["workstation"], context.kubeconfig, place, timeout=QUICK
     )  # fmt: skip
 
 
-def _each(subject: Subject, ask: Callable[[str], T]) -> Mapping[str, T]:
+def _each(context: Context, ask: Callable[[str], T]) -> Mapping[str, T]:
     """Ask all control-plane nodes by their addresses, at the same time."""
-    addresses = {each.name: str(each.address) for each in subject.inventory.controlplanes}
+    addresses = {each.name: str(each.address) for each in context.inventory.controlplanes}
     return at_once(lambda name: ask(addresses[name]), addresses)
 
 
-def _anonymous(subject: Subject) -> Mapping[str, Response | NetworkFailure]:
-    workstation = subject.vantages["workstation"]
+def _anonymous(context: Context) -> Mapping[str, Response | NetworkFailure]:
+    workstation = context.vantages["workstation"]
     return _each(
-        subject,
+        context,
         lambda place: anonymous.get(workstation, f"https://{place}:{_API}/readyz", timeout=QUICK),
     )
 
 
-def _members(subject: Subject) -> Mapping[str, Connected | NetworkFailure]:
-    workstation = subject.vantages["workstation"]
-    return _each(subject, lambda place: tcp.connect(workstation, place, ETCD_PORT, QUICK))
+def _members(context: Context) -> Mapping[str, Connected | NetworkFailure]:
+    workstation = context.vantages["workstation"]
+    return _each(context, lambda place: tcp.connect(workstation, place, ETCD_PORT, QUICK))
 
 
-def _leaders(subject: Subject) -> Mapping[str, Leadership | None]:
-    return {name: leadership.of(subject.api(), name) for name in COMPONENTS}
+def _leaders(context: Context) -> Mapping[str, Leadership | None]:
+    return {name: leadership.of(context.api(), name) for name in COMPONENTS}
 
 
-SIGHTS: Mapping[str, Sight] = {
-    "vip": lambda subject: _health(subject, str(subject.inventory.vips.api)),
-    "servers": lambda subject: _each(subject, lambda place: _health(subject, place)),
+COLLECTORS: Mapping[str, Collector] = {
+    "vip": lambda context: _health(context, str(context.inventory.vips.api)),
+    "servers": lambda context: _each(context, lambda place: _health(context, place)),
     "anonymous": _anonymous,
     "members": _members,
     "leaders": _leaders,
-    "workloads": lambda subject: subject.ask(kubernetes.workloads),
+    "workloads": lambda context: context.ask(kubernetes.workloads),
 }
+
+
+# Former names.
+Look = Snapshot
+SIGHTS = COLLECTORS

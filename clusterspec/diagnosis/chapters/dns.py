@@ -6,7 +6,15 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from functools import partial
 
-from clusterspec.diagnosis.look import ON_NODE, QUICK, UNRECORDED, Sight, Subject, Unseen, seen
+from clusterspec.diagnosis.snapshot import (
+    ON_NODE,
+    QUICK,
+    UNRECORDED,
+    Collector,
+    Context,
+    Unavailable,
+    value_or,
+)
 from clusterspec.inventory.services import Dns
 from clusterspec.probes.cluster.kubeobjects import Workload
 from clusterspec.probes.nameservers import corefile, dns, powerdns, serials, transfer
@@ -18,6 +26,7 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import cert_manager
 from clusterspec.probes.together import at_once
 from clusterspec.probes.vantage import Limited, Vantage
+from clusterspec.renamed import formerly
 
 PRIMARY, VPS, PARENT = "primary", "VPS", "parent"
 WORKSTATION, INTERNET = "workstation", "the public internet"
@@ -44,7 +53,7 @@ class Plan:
 
 
 @dataclass(frozen=True, slots=True)
-class Look:
+class Snapshot:
     """The name servers, and PowerDNS.
 
     soas: SOA answers of `PRIMARY` and `VPS`, and over other transports and from other clients.
@@ -58,92 +67,93 @@ class Look:
     tsig: the digests of the TSIG keys of "PowerDNS" and "cert-manager", by their names.
     """
 
-    plan: Plan | Unseen
-    soas: Mapping[str, Answer | NetworkFailure] | Unseen
-    name_servers: Mapping[str, Answer | NetworkFailure] | Unseen
-    addresses: Mapping[str, Answer | NetworkFailure] | Unseen
-    transfers: Mapping[str, Transfer] | Unseen
-    settings: Mapping[str, str] | Unseen
-    pod: Pod | Unseen
-    probing: str | Unseen
-    services: tuple[Service, ...] | Unseen
-    kind: str | Unseen
-    kind_at_vps: str | Unseen
-    workloads: tuple[Workload, ...] | Unseen
-    forwarded: str | Unseen
-    chain: Mapping[str, Answer | NetworkFailure] | Unseen = UNRECORDED
-    loops: bool | Unseen = UNRECORDED
-    tsig: Mapping[str, Mapping[str, str]] | Unseen = UNRECORDED
+    plan: Plan | Unavailable
+    soas: Mapping[str, Answer | NetworkFailure] | Unavailable
+    name_servers: Mapping[str, Answer | NetworkFailure] | Unavailable
+    addresses: Mapping[str, Answer | NetworkFailure] | Unavailable
+    transfers: Mapping[str, Transfer] | Unavailable
+    settings: Mapping[str, str] | Unavailable
+    pod: Pod | Unavailable
+    probing: str | Unavailable
+    services: tuple[Service, ...] | Unavailable
+    kind: str | Unavailable
+    kind_at_vps: str | Unavailable
+    workloads: tuple[Workload, ...] | Unavailable
+    forwarded: str | Unavailable
+    chain: Mapping[str, Answer | NetworkFailure] | Unavailable = UNRECORDED
+    loops: bool | Unavailable = UNRECORDED
+    tsig: Mapping[str, Mapping[str, str]] | Unavailable = UNRECORDED
 
     def absent(self, workload: str) -> bool:
         """Whether this workload exists and has no Ready pod."""
-        return any(each.name == workload and each.ready == 0 for each in seen(self.workloads, ()))
+        return any(each.name == workload and each.ready == 0 for each in value_or(self.workloads, ()))
 
     def soa(self, server: str) -> Soa | None:
         """Return the SOA of a name server; None without one."""
-        answer = seen(self.soas, {}).get(server)
+        answer = value_or(self.soas, {}).get(server)
         return None if answer is None else serials.soa(answer)
 
     @property
     def frozen(self) -> bool:
         """The VPS serves the zone and could retrieve it, but is not configured as its secondary."""
-        could = isinstance(seen(self.transfers, {}).get(VPS), Transferred) and self.soa(VPS) is not None
-        return could and seen(self.kind_at_vps, "") in {"Native", *NOTIFYING}
+        could = isinstance(value_or(self.transfers, {}).get(VPS), Transferred) and self.soa(VPS) is not None
+        return could and value_or(self.kind_at_vps, "") in {"Native", *NOTIFYING}
 
 
-def _plan(subject: Subject) -> Plan:
-    planned = _dns(subject)
+def _plan(context: Context) -> Plan:
+    planned = _dns(context)
     clients = frozenset(map(str, planned.transfer_clients))
     limits = planned.expire, planned.minimum
-    return Plan(_zone(subject), planned.nameservers, planned.refresh, clients, _vip(subject), *limits)
+    return Plan(_zone(context), planned.nameservers, planned.refresh, clients, _vip(context), *limits)
 
 
-def _dns(subject: Subject) -> Dns:
-    if subject.inventory.dns is None:
+def _dns(context: Context) -> Dns:
+    if context.inventory.dns is None:
         raise LookupError("the inventory has no [dns]")
-    return subject.inventory.dns
+    return context.inventory.dns
 
 
-def _zone(subject: Subject) -> str:
-    return subject.inventory.cluster.domain
+def _zone(context: Context) -> str:
+    return context.inventory.cluster.domain
 
 
-def _vip(subject: Subject) -> str:
-    return str(subject.inventory.vips.dns)
+def _vip(context: Context) -> str:
+    return str(context.inventory.vips.dns)
 
 
-def _public(subject: Subject) -> str:
-    return str(subject.inventory.vantages["vps"].address)
+def _public(context: Context) -> str:
+    return str(context.inventory.vantages["vps"].address)
 
 
-def _servers(subject: Subject) -> Mapping[str, tuple[str, str, bool]]:
+def _servers(context: Context) -> Mapping[str, tuple[str, str, bool]]:
     """Return (vantage point, address, whether over TCP) of each SOA query."""
     queries = {
-        PRIMARY: ("workstation", _vip(subject), False),
-        f"{PRIMARY} over TCP": ("workstation", _vip(subject), True),
-        f"{PRIMARY} from the VPS": ("vps", _vip(subject), True),
-        VPS: ("internet", _public(subject), False),
-        f"{VPS} over TCP": ("internet", _public(subject), True),
+        PRIMARY: ("workstation", _vip(context), False),
+        f"{PRIMARY} over TCP": ("workstation", _vip(context), True),
+        f"{PRIMARY} from the VPS": ("vps", _vip(context), True),
+        VPS: ("internet", _public(context), False),
+        f"{VPS} over TCP": ("internet", _public(context), True),
     }
-    return {name: each for name, each in queries.items() if each[0] in subject.vantages}
+    return {name: each for name, each in queries.items() if each[0] in context.vantages}
 
 
-def soa(subject: Subject, which: str) -> Answer | NetworkFailure:
+@formerly(subject="context")
+def soa(context: Context, which: str) -> Answer | NetworkFailure:
     """Query one name server for the zone's SOA, without a TCP connection that would refresh its ARP entry."""
-    place, server, over_tcp = _servers(subject)[which]
-    return dns.query(subject.vantages[place], server, _zone(subject), "SOA", tcp=over_tcp, timeout=QUICK)
+    place, server, over_tcp = _servers(context)[which]
+    return dns.query(context.vantages[place], server, _zone(context), "SOA", tcp=over_tcp, timeout=QUICK)
 
 
-def _soas(subject: Subject) -> Mapping[str, Answer | NetworkFailure]:
-    return at_once(partial(soa, subject), _servers(subject))
+def _soas(context: Context) -> Mapping[str, Answer | NetworkFailure]:
+    return at_once(partial(soa, context), _servers(context))
 
 
-def _name_servers(subject: Subject) -> Mapping[str, Answer | NetworkFailure]:
-    parent, zone = _dns(subject).parent_server, _zone(subject)
-    inside, outside = subject.vantages["workstation"], subject.vantages["internet"]
+def _name_servers(context: Context) -> Mapping[str, Answer | NetworkFailure]:
+    parent, zone = _dns(context).parent_server, _zone(context)
+    inside, outside = context.vantages["workstation"], context.vantages["internet"]
     found = {
-        PRIMARY: dns.query(inside, _vip(subject), zone, "NS", timeout=QUICK),
-        VPS: dns.query(outside, _public(subject), zone, "NS", timeout=QUICK),
+        PRIMARY: dns.query(inside, _vip(context), zone, "NS", timeout=QUICK),
+        VPS: dns.query(outside, _public(context), zone, "NS", timeout=QUICK),
     }
     if parent is None:
         return found
@@ -151,76 +161,79 @@ def _name_servers(subject: Subject) -> Mapping[str, Answer | NetworkFailure]:
     return {PARENT: referral, **found}
 
 
-def _addresses(subject: Subject) -> Mapping[str, Answer | NetworkFailure]:
-    inside = subject.vantages["workstation"]
+def _addresses(context: Context) -> Mapping[str, Answer | NetworkFailure]:
+    inside = context.vantages["workstation"]
     return {
-        name: dns.query(inside, _vip(subject), name, "A", timeout=QUICK)
-        for name in _dns(subject).nameservers
+        name: dns.query(inside, _vip(context), name, "A", timeout=QUICK)
+        for name in _dns(context).nameservers
     }  # fmt: skip
 
 
-def _chain(subject: Subject) -> Mapping[str, Answer | NetworkFailure]:
-    parent, zone = _dns(subject).parent_server, _zone(subject)
+def _chain(context: Context) -> Mapping[str, Answer | NetworkFailure]:
+    parent, zone = _dns(context).parent_server, _zone(context)
     if parent is None:
         raise LookupError("the inventory has no server of the parent zone")
-    inside, outside = subject.vantages["workstation"], subject.vantages["internet"]
+    inside, outside = context.vantages["workstation"], context.vantages["internet"]
     return {
         PARENT: dns.query(outside, str(parent), zone, "DS", recurse=False, timeout=QUICK),
-        PRIMARY: dns.query(inside, _vip(subject), zone, "DNSKEY", timeout=QUICK),
+        PRIMARY: dns.query(inside, _vip(context), zone, "DNSKEY", timeout=QUICK),
     }
 
 
-def _transfers(subject: Subject) -> Mapping[str, Transfer]:
+def _transfers(context: Context) -> Mapping[str, Transfer]:
     requests = {
-        VPS: ("vps", _vip(subject)),
-        WORKSTATION: ("workstation", _vip(subject)),
-        INTERNET: ("internet", _public(subject)),
+        VPS: ("vps", _vip(context)),
+        WORKSTATION: ("workstation", _vip(context)),
+        INTERNET: ("internet", _public(context)),
     }
 
     def ask(name: str) -> Transfer:
         place, server = requests[name]
         return transfer.fetch(
-            subject.vantages[place], server, _zone(subject), timeout=QUICK, idle=_SILENT, within=2 * _SILENT
+            context.vantages[place], server, _zone(context), timeout=QUICK, idle=_SILENT, within=2 * _SILENT
         )
 
     return at_once(
-        ask, (name for name, (place, _) in requests.items() if place in subject.inventory.vantages)
+        ask, (name for name, (place, _) in requests.items() if place in context.inventory.vantages)
     )
 
 
-def pod(subject: Subject) -> Pod:
+@formerly(subject="context")
+def pod(context: Context) -> Pod:
     """Return PowerDNS' pod. Raises CannotObserve."""
-    return powerdns.pod(subject.api(), _namespace(subject), _vip(subject))
+    return powerdns.pod(context.api(), _namespace(context), _vip(context))
 
 
-def _namespace(subject: Subject) -> str:
-    return subject.inventory.services["powerdns"].namespace
+def _namespace(context: Context) -> str:
+    return context.inventory.services["powerdns"].namespace
 
 
-def _inside(subject: Subject) -> Vantage:
-    found = pod(subject)
-    return Limited(subject.in_pod(found.namespace, found.name), ON_NODE)
+def _inside(context: Context) -> Vantage:
+    found = pod(context)
+    return Limited(context.in_pod(found.namespace, found.name), ON_NODE)
 
 
-def settings(subject: Subject) -> Mapping[str, str]:
+@formerly(subject="context")
+def settings(context: Context) -> Mapping[str, str]:
     """Return PowerDNS' settings by name. Raises CannotObserve."""
-    return powerdns.settings(_inside(subject))
+    return powerdns.settings(_inside(context))
 
 
-def probing(subject: Subject) -> str:
+@formerly(subject="context")
+def probing(context: Context) -> str:
     """Return the sysctl tcp_mtu_probing of PowerDNS' pod. Raises CannotObserve."""
-    return powerdns.sysctl(_inside(subject), powerdns.PROBING)
+    return powerdns.sysctl(_inside(context), powerdns.PROBING)
 
 
-def _tsig(subject: Subject) -> Mapping[str, Mapping[str, str]]:
-    namespace = subject.inventory.services["cert-manager"].namespace
+def _tsig(context: Context) -> Mapping[str, Mapping[str, str]]:
+    namespace = context.inventory.services["cert-manager"].namespace
     return {
-        "PowerDNS": powerdns.update_keys(_inside(subject)),
-        "cert-manager": cert_manager.update_keys(subject.api(), namespace),
+        "PowerDNS": powerdns.update_keys(_inside(context)),
+        "cert-manager": cert_manager.update_keys(context.api(), namespace),
     }
 
 
-SIGHTS: Mapping[str, Sight] = {
+COLLECTORS: Mapping[str, Collector] = {
     "plan": _plan,
     "soas": _soas,
     "name_servers": _name_servers,
@@ -229,14 +242,19 @@ SIGHTS: Mapping[str, Sight] = {
     "settings": settings,
     "pod": pod,
     "probing": probing,
-    "services": lambda subject: powerdns.services(subject.api(), _namespace(subject)),
-    "kind": lambda subject: powerdns.zone_kind(_inside(subject), _zone(subject)),
-    "kind_at_vps": lambda subject: powerdns.zone_kind(
-        Limited(subject.vantages["vps"], ON_NODE), _zone(subject)
+    "services": lambda context: powerdns.services(context.api(), _namespace(context)),
+    "kind": lambda context: powerdns.zone_kind(_inside(context), _zone(context)),
+    "kind_at_vps": lambda context: powerdns.zone_kind(
+        Limited(context.vantages["vps"], ON_NODE), _zone(context)
     ),
-    "workloads": lambda subject: subject.workloads("powerdns", "external-dns"),
-    "forwarded": lambda subject: corefile.forwarded(subject.api(), _zone(subject)),
+    "workloads": lambda context: context.workloads("powerdns", "external-dns"),
+    "forwarded": lambda context: corefile.forwarded(context.api(), _zone(context)),
     "chain": _chain,
-    "loops": lambda subject: corefile.loops(subject.api()),
+    "loops": lambda context: corefile.loops(context.api()),
     "tsig": _tsig,
 }
+
+
+# Former names.
+Look = Snapshot
+SIGHTS = COLLECTORS

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 
-from clusterspec.diagnosis.look import Sight, Subject, Unseen, seen
+from clusterspec.diagnosis.snapshot import Collector, Context, Unavailable, value_or
 from clusterspec.inventory import Gitops
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.kubeobjects import Workload
@@ -13,57 +13,68 @@ from clusterspec.probes.gitops import flux
 from clusterspec.probes.gitops import flux_troubles as troubles
 from clusterspec.probes.gitops.flux import Alert, HelmRelease, Kustomization, Source
 from clusterspec.probes.workloads.dependencies import Needs
+from clusterspec.renamed import formerly
 
 
 @dataclass(frozen=True, slots=True)
-class Look:
+class Snapshot:
     """The state of Flux. planned: the inventory's table [gitops]. workloads: of the whole cluster."""
 
-    planned: Gitops | Unseen
-    sources: tuple[Source, ...] | Unseen
-    kustomizations: tuple[Kustomization, ...] | Unseen
-    releases: tuple[HelmRelease, ...] | Unseen
-    alerts: tuple[Alert, ...] | Unseen
-    workloads: tuple[Workload, ...] | Unseen
+    planned: Gitops | Unavailable
+    sources: tuple[Source, ...] | Unavailable
+    kustomizations: tuple[Kustomization, ...] | Unavailable
+    releases: tuple[HelmRelease, ...] | Unavailable
+    alerts: tuple[Alert, ...] | Unavailable
+    workloads: tuple[Workload, ...] | Unavailable
 
 
-def _planned(subject: Subject) -> Gitops:
-    if subject.inventory.gitops is None:
+def _planned(context: Context) -> Gitops:
+    if context.inventory.gitops is None:
         raise LookupError("the inventory has no [gitops]")
-    return subject.inventory.gitops
+    return context.inventory.gitops
 
 
-SIGHTS: Mapping[str, Sight] = {
+COLLECTORS: Mapping[str, Collector] = {
     "planned": _planned,
-    "sources": lambda subject: _planned(subject) and subject.ask(flux.sources),
-    "kustomizations": lambda subject: _planned(subject) and subject.ask(flux.kustomizations),
-    "releases": lambda subject: _planned(subject) and subject.ask(flux.helm_releases),
-    "alerts": lambda subject: _planned(subject) and subject.ask(flux.alerts),
-    "workloads": lambda subject: _planned(subject) and subject.ask(kubernetes.workloads),
+    "sources": lambda context: _planned(context) and context.ask(flux.sources),
+    "kustomizations": lambda context: _planned(context) and context.ask(flux.kustomizations),
+    "releases": lambda context: _planned(context) and context.ask(flux.helm_releases),
+    "alerts": lambda context: _planned(context) and context.ask(flux.alerts),
+    "workloads": lambda context: _planned(context) and context.ask(kubernetes.workloads),
 }
 
 
-def troubled(*kinds: str) -> Callable[[Look], bool]:
+def troubled(*kinds: str) -> Callable[[Snapshot], bool]:
     """Return a match: a source or Kustomization is not Ready for one of these reasons (`flux_troubles`)."""
-    return lambda look: any(
-        each.trouble in kinds for each in (*seen(look.sources, ()), *seen(look.kustomizations, ()))
+    return lambda snapshot: any(
+        each.trouble in kinds
+        for each in (*value_or(snapshot.sources, ()), *value_or(snapshot.kustomizations, ()))
     )
 
 
-def has_cycle(look: Look) -> bool:
+@formerly(look="snapshot")
+def has_cycle(snapshot: Snapshot) -> bool:
     """Tell whether the dependencies of the Kustomizations have a cycle."""
-    return bool(Needs({each.key: frozenset(each.needs) for each in seen(look.kustomizations, ())}).cycle)
+    return bool(
+        Needs({each.key: frozenset(each.needs) for each in value_or(snapshot.kustomizations, ())}).cycle
+    )
 
 
-def was_hasty(look: Look) -> bool:
+@formerly(look="snapshot")
+def was_hasty(snapshot: Snapshot) -> bool:
     """Tell whether a health check failed in time, although all workloads of the Kustomization are ready now."""
     ready = {
         flux.object_key(each.kind, "apps", each.namespace, each.name): each.complete
-        for each in seen(look.workloads, ())
+        for each in value_or(snapshot.workloads, ())
     }
-    late = (each.objects & ready.keys() for each in seen(look.kustomizations, ()) if _unhealthy(each))
+    late = (each.objects & ready.keys() for each in value_or(snapshot.kustomizations, ()) if _unhealthy(each))
     return any(found and all(ready[key] for key in found) for found in late)
 
 
 def _unhealthy(one: Kustomization) -> bool:
     return one.trouble == troubles.UNHEALTHY
+
+
+# Former names.
+Look = Snapshot
+SIGHTS = COLLECTORS

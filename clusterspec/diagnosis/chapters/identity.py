@@ -1,4 +1,4 @@
-"""The look at identity: the provider's answers and settings, the start of each login, waiting pods."""
+"""The snapshot at identity: the provider's answers and settings, the start of each login, waiting pods."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from urllib.parse import quote, urlsplit
 
 from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.applications.gitea import api as gitea
-from clusterspec.diagnosis.look import QUICK, Sight, Subject, Unseen, tried
+from clusterspec.diagnosis.snapshot import QUICK, Collector, Context, Unavailable, tried
 from clusterspec.inventory import Identity
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.oidc import codes, discovery, tokens
@@ -28,6 +28,7 @@ from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.workloads import restarts
 from clusterspec.probes.workloads.restarts import Waiting
+from clusterspec.renamed import formerly
 
 T = TypeVar("T")
 DISABLED = "DISABLED"
@@ -72,8 +73,8 @@ class Described:
 class Login:
     """The start of a login at a relying party. arrived: the provider's answer, if it redirects to one."""
 
-    start: Start | Page | NetworkFailure | Unseen
-    arrived: LoginPage | Callback | Denied | NetworkFailure | Unseen | None = None
+    start: Start | Page | NetworkFailure | Unavailable
+    arrived: LoginPage | Callback | Denied | NetworkFailure | Unavailable | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -128,7 +129,7 @@ def _taken(flow: Iterable[Step]) -> Iterator[str]:
 
 
 @dataclass(frozen=True, slots=True)
-class Look:
+class Snapshot:
     """Identity at one moment, from the public internet.
 
     shown: the certificate at the provider's public name. described: by issuer. logins, exchanges: by relying party.
@@ -136,45 +137,46 @@ class Look:
     ahead. gitea_groups: Gitea's admin groups. waiting: waiting pods, without those of scenarios.
     """
 
-    plan: Plan | Unseen
-    shown: Handshake | NetworkFailure | Unseen
-    described: Mapping[str, Described | Response | NetworkFailure | Unseen] | Unseen
-    logins: Mapping[str, Login] | Unseen
-    exchanges: Mapping[str, Tokens | RefusedExchange | NetworkFailure | Unseen] | Unseen
-    realm: Realm | Unseen
-    ahead: float | Unseen
-    gitea_groups: tuple[str, ...] | Unseen
-    waiting: tuple[Waiting, ...] | Unseen
+    plan: Plan | Unavailable
+    shown: Handshake | NetworkFailure | Unavailable
+    described: Mapping[str, Described | Response | NetworkFailure | Unavailable] | Unavailable
+    logins: Mapping[str, Login] | Unavailable
+    exchanges: Mapping[str, Tokens | RefusedExchange | NetworkFailure | Unavailable] | Unavailable
+    realm: Realm | Unavailable
+    ahead: float | Unavailable
+    gitea_groups: tuple[str, ...] | Unavailable
+    waiting: tuple[Waiting, ...] | Unavailable
 
 
-def _identity(subject: Subject) -> Identity:
-    if subject.inventory.identity is None:
+def _identity(context: Context) -> Identity:
+    if context.inventory.identity is None:
         raise LookupError("the inventory has no [identity]")
-    return subject.inventory.identity
+    return context.inventory.identity
 
 
-def _host(subject: Subject) -> str:
-    return host_of(_identity(subject).issuer)
+def _host(context: Context) -> str:
+    return host_of(_identity(context).issuer)
 
 
-def _plan(subject: Subject) -> Plan:
-    groups = {name: party.admin_group or "" for name, party in subject.inventory.relying_parties.items()}
-    return Plan(_host(subject), _identity(subject).code_lifetime, groups)
+def _plan(context: Context) -> Plan:
+    groups = {name: party.admin_group or "" for name, party in context.inventory.relying_parties.items()}
+    return Plan(_host(context), _identity(context).code_lifetime, groups)
 
 
-def _shown(subject: Subject) -> Handshake | NetworkFailure:
-    outside, host = subject.vantages["internet"], _host(subject)
-    return tls.handshake(outside, host, _HTTPS, host, subject.inventory.public_roots, timeout=QUICK)
+def _shown(context: Context) -> Handshake | NetworkFailure:
+    outside, host = context.vantages["internet"], _host(context)
+    return tls.handshake(outside, host, _HTTPS, host, context.inventory.public_roots, timeout=QUICK)
 
 
-def described(subject: Subject) -> Mapping[str, Described | Response | NetworkFailure | Unseen]:
+@formerly(subject="context")
+def described(context: Context) -> Mapping[str, Described | Response | NetworkFailure | Unavailable]:
     """Request the discovery document of each client's issuer at the provider's public name."""
-    identity = _identity(subject)
-    ids = [each.client_id for each in subject.inventory.relying_parties.values()] or [""]
+    identity = _identity(context)
+    ids = [each.client_id for each in context.inventory.relying_parties.values()] or [""]
 
     def ask(issuer: str) -> Described | Response | NetworkFailure:
         # The request has no secret, so the certificate need not be trusted.
-        address, outside = discovery.address_of(issuer), subject.vantages["internet"]
+        address, outside = discovery.address_of(issuer), context.vantages["internet"]
         answer = http.get(outside, address, verify=False, timeout=_SLOW)
         if isinstance(answer, NetworkFailure) or answer.status != _OK:
             return answer
@@ -185,18 +187,18 @@ def described(subject: Subject) -> Mapping[str, Described | Response | NetworkFa
     return _each(ask, sorted({identity.issuer_of(each) for each in ids}))
 
 
-def _logins(subject: Subject) -> Mapping[str, Login]:
-    kind, planned = _identity(subject).kind, subject.inventory.relying_parties
+def _logins(context: Context) -> Mapping[str, Login]:
+    kind, planned = _identity(context).kind, context.inventory.relying_parties
 
     def ask(name: str) -> Login:
-        walker = Walker(subject.vantages["internet"], subject.inventory.public_roots, timeout=_SLOW)
+        walker = Walker(context.vantages["internet"], context.inventory.public_roots, timeout=_SLOW)
         start = tried(lambda: APPLICATIONS[name].api.begin(walker, planned[name]))
         if not isinstance(start, Start):
             return Login(start)
         return Login(start, tried(lambda: codes.arrive(walker, kind, start.location)))
 
     found = _each(ask, planned)
-    return {name: Login(each) if isinstance(each, Unseen) else each for name, each in found.items()}
+    return {name: Login(each) if isinstance(each, Unavailable) else each for name, each in found.items()}
 
 
 @dataclass(frozen=True, slots=True)
@@ -209,10 +211,10 @@ class _Kept:
         return self.value
 
 
-def _exchanges(subject: Subject) -> Mapping[str, Tokens | RefusedExchange | NetworkFailure | Unseen]:
+def _exchanges(context: Context) -> Mapping[str, Tokens | RefusedExchange | NetworkFailure | Unavailable]:
     """Exchange an invalid code: with the right client secret the error is invalid_grant."""
-    identity, planned = _identity(subject), subject.inventory.relying_parties
-    outside, roots = subject.vantages["internet"], subject.inventory.public_roots
+    identity, planned = _identity(context), context.inventory.relying_parties
+    outside, roots = context.vantages["internet"], context.inventory.public_roots
 
     def ask(name: str) -> Tokens | RefusedExchange | NetworkFailure:
         party = planned[name]
@@ -221,36 +223,36 @@ def _exchanges(subject: Subject) -> Mapping[str, Tokens | RefusedExchange | Netw
         place = urlsplit(identity.issuer)
         if urlsplit(endpoint)[:2] != place[:2]:
             raise LookupError(f"its token endpoint is not at {place.netloc}: {found}")
-        client = Client(party.client_id, _kept(subject, name), party.redirect_uri)
+        client = Client(party.client_id, _kept(context, name), party.redirect_uri)
         return tokens.exchange(outside, endpoint, client, "no-code", roots, timeout=_SLOW)
 
     return _each(ask, planned)
 
 
-def _kept(subject: Subject, name: str) -> _Kept:
-    credential = subject.inventory.credentials.get(f"{name}-client")
+def _kept(context: Context, name: str) -> _Kept:
+    credential = context.inventory.credentials.get(f"{name}-client")
     kept = credential.kubernetes_secret if credential else None
     if kept is None:
         raise LookupError(f"the inventory has no [credentials.{name}-client] in the cluster")
     where = f"/api/v1/namespaces/{kept.namespace}/secrets/{kept.name}"
-    value = part(subject.api().get(where, where, optional=True) or {}, "data").get(kept.key)
+    value = part(context.api().get(where, where, optional=True) or {}, "data").get(kept.key)
     if not value:
         raise LookupError(f"there is no {kept.key} in the Secret {kept.namespace}/{kept.name}")
     return _Kept(b64decode(value).decode())
 
 
-def _realm(subject: Subject) -> Realm:
+def _realm(context: Context) -> Realm:
     """Read the realm by Keycloak's admin API; another product is an error."""
-    settings = _administration(subject, "")
-    planned = subject.inventory.relying_parties
+    settings = _administration(context, "")
+    planned = context.inventory.relying_parties
     asked = {scope for party in planned.values() for scope in party.scopes}
-    known = {str(each["clientId"]): each for each in _administration(subject, "/clients")}
+    known = {str(each["clientId"]): each for each in _administration(context, "/clients")}
     clients = {name: known[party.client_id] for name, party in planned.items() if party.client_id in known}
-    scopes = [each for each in _administration(subject, "/client-scopes") if each["name"] in asked]
+    scopes = [each for each in _administration(context, "/client-scopes") if each["name"] in asked]
     mappers = [part(one, "config") for owner in (*scopes, *clients.values()) for one in _mappers(owner)]
     stated = [each for each in mappers if each.get("claim.name") == "groups"]
     flow = quote(str(settings["browserFlow"]), safe="")
-    steps = _administration(subject, f"/authentication/flows/{flow}/executions")
+    steps = _administration(context, f"/authentication/flows/{flow}/executions")
     return Realm(
         code_lifetime=float(settings["accessCodeLifespan"]),
         groups_in=frozenset(
@@ -261,10 +263,10 @@ def _realm(subject: Subject) -> Realm:
     )
 
 
-def _administration(subject: Subject, path: str) -> Any:
-    if subject.administration is None:
+def _administration(context: Context, path: str) -> Any:
+    if context.administration is None:
         raise LookupError("the inventory has no [identity]")
-    return subject.administration(path)
+    return context.administration(path)
 
 
 def _mappers(owner: JsonObject) -> list[JsonObject]:
@@ -284,28 +286,29 @@ def _registered(client: JsonObject) -> Registered:
     )
 
 
-def _ahead(subject: Subject) -> float:
-    time = part(_administration(subject, "/admin/serverinfo"), "systemInfo").get("serverTime", "")
+def _ahead(context: Context) -> float:
+    time = part(_administration(context, "/admin/serverinfo"), "systemInfo").get("serverTime", "")
     there = datetime.strptime(time, _TIME).replace(tzinfo=UTC)
     return round((there - datetime.now(tz=UTC)).total_seconds())
 
 
-def _gitea_groups(subject: Subject) -> tuple[str, ...]:
-    return gitea.admin_groups(subject.api(), subject.inventory.services["gitea"].namespace)
+def _gitea_groups(context: Context) -> tuple[str, ...]:
+    return gitea.admin_groups(context.api(), context.inventory.services["gitea"].namespace)
 
 
-def waiting(subject: Subject) -> tuple[Waiting, ...]:
+@formerly(subject="context")
+def waiting(context: Context) -> tuple[Waiting, ...]:
     """Return the waiting pods, without those in namespaces of scenarios."""
-    found = subject.ask(restarts.waiting)
+    found = context.ask(restarts.waiting)
     return tuple(each for each in found if each.namespace[: len(_SCRATCH)] != _SCRATCH)
 
 
-def _each(ask: Callable[[str], T], names: Iterable[str]) -> dict[str, T | Unseen]:
+def _each(ask: Callable[[str], T], names: Iterable[str]) -> dict[str, T | Unavailable]:
     """Ask all at the same time; the failure of one does not hide the others."""
     return at_once(lambda name: tried(lambda: ask(name)), names)
 
 
-SIGHTS: Mapping[str, Sight] = {
+COLLECTORS: Mapping[str, Collector] = {
     "plan": _plan,
     "shown": _shown,
     "described": described,
@@ -316,3 +319,8 @@ SIGHTS: Mapping[str, Sight] = {
     "gitea_groups": _gitea_groups,
     "waiting": waiting,
 }
+
+
+# Former names.
+Look = Snapshot
+SIGHTS = COLLECTORS

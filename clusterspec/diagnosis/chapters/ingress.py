@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from clusterspec.diagnosis.look import UNRECORDED, Sight, Unseen
+from clusterspec.diagnosis.snapshot import UNRECORDED, Collector, Unavailable
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
 from clusterspec.probes.cluster.kubeobjects import Workload
 from clusterspec.probes.web import ingresses
@@ -13,25 +13,30 @@ from clusterspec.probes.web.ingresses import Ingress, IngressClass
 
 
 @dataclass(frozen=True, slots=True)
-class Look:
+class Snapshot:
     """Ingress at one moment.
 
     controllers: the workloads of the ingress controller.
     without_secret: the hosts whose TLS Secret does not exist, each with that Secret as "NAMESPACE/NAME".
     """
 
-    classes: tuple[IngressClass, ...] | Unseen
-    ingresses: tuple[Ingress, ...] | Unseen
-    controllers: tuple[Workload, ...] | Unseen
-    without_secret: Mapping[str, str] | Unseen = UNRECORDED
+    classes: tuple[IngressClass, ...] | Unavailable
+    ingresses: tuple[Ingress, ...] | Unavailable
+    controllers: tuple[Workload, ...] | Unavailable
+    without_secret: Mapping[str, str] | Unavailable = UNRECORDED
 
 
-SIGHTS: Mapping[str, Sight] = {
-    "classes": lambda subject: subject.ask(ingresses.classes),
-    "ingresses": lambda subject: subject.ask(ingresses.ingresses),
-    "controllers": lambda subject: subject.workloads("ingress"),
+COLLECTORS: Mapping[str, Collector] = {
+    "classes": lambda context: context.ask(ingresses.classes),
+    "ingresses": lambda context: context.ask(ingresses.ingresses),
+    "controllers": lambda context: context.workloads("ingress"),
     # The new website of a scenario has no certificate yet.
-    "without_secret": lambda subject: ingresses.without_secret(
-        subject.api(), ingresses.ingresses(subject.api(), selector=NOT_OURS)
+    "without_secret": lambda context: ingresses.without_secret(
+        context.api(), ingresses.ingresses(context.api(), selector=NOT_OURS)
     ),
 }
+
+
+# Former names.
+Look = Snapshot
+SIGHTS = COLLECTORS

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from ipaddress import IPv4Network
 
 from clusterspec.diagnosis.chapters.nodes import on_each_node, pod_range
-from clusterspec.diagnosis.look import ON_NODE, Sight, Subject, Unseen
+from clusterspec.diagnosis.snapshot import ON_NODE, Collector, Context, Unavailable
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.kubeobjects import Workload
 from clusterspec.probes.network import metallb, routes
@@ -32,22 +32,22 @@ class Plan:
 
 
 @dataclass(frozen=True, slots=True)
-class Look:
+class Snapshot:
     """The networks at one moment.
 
     hops: the first hop from each node to the pods of each other node, by both names, without the nodes that did not
     answer. workloads: the CNI's agents, MetalLB's speakers and cluster DNS.
     """
 
-    plan: Plan | Unseen
-    pools: tuple[AddressPool, ...] | Unseen
-    advertisements: tuple[Advertisement, ...] | Unseen
-    hops: Mapping[str, Mapping[str, Hop | NoRoute]] | Unseen
-    workloads: tuple[Workload, ...] | Unseen
+    plan: Plan | Unavailable
+    pools: tuple[AddressPool, ...] | Unavailable
+    advertisements: tuple[Advertisement, ...] | Unavailable
+    hops: Mapping[str, Mapping[str, Hop | NoRoute]] | Unavailable
+    workloads: tuple[Workload, ...] | Unavailable
 
 
-def _plan(subject: Subject) -> Plan:
-    inventory = subject.inventory
+def _plan(context: Context) -> Plan:
+    inventory = context.inventory
     return Plan(
         pools=tuple(
             AddressPool(each.name, tuple(map(str, each.addresses)), each.auto_assign)
@@ -60,20 +60,25 @@ def _plan(subject: Subject) -> Plan:
     )
 
 
-def _hops(subject: Subject) -> Mapping[str, Mapping[str, Hop | NoRoute]]:
-    ranges = {each.name: pod_range(each) for each in subject.ask(kubernetes.nodes)}
+def _hops(context: Context) -> Mapping[str, Mapping[str, Hop | NoRoute]]:
+    ranges = {each.name: pod_range(each) for each in context.ask(kubernetes.nodes)}
     names = {str(one[1]): name for name, one in ranges.items() if one}
-    hops = on_each_node(subject, lambda name: routes.hops(subject.on_node(name), names, timeout=ON_NODE))
+    hops = on_each_node(context, lambda name: routes.hops(context.on_node(name), names, timeout=ON_NODE))
     return {
         name: {names[address]: hop for address, hop in each.items() if names[address] != name}
         for name, each in hops.items()
     }
 
 
-SIGHTS: Mapping[str, Sight] = {
+COLLECTORS: Mapping[str, Collector] = {
     "plan": _plan,
-    "pools": lambda subject: subject.ask(metallb.address_pools),
-    "advertisements": lambda subject: subject.ask(metallb.advertisements),
+    "pools": lambda context: context.ask(metallb.address_pools),
+    "advertisements": lambda context: context.ask(metallb.advertisements),
     "hops": _hops,
-    "workloads": lambda subject: subject.workloads_called(*SPEAKERS, *DNS, *CNI),
+    "workloads": lambda context: context.workloads_called(*SPEAKERS, *DNS, *CNI),
 }
+
+
+# Former names.
+Look = Snapshot
+SIGHTS = COLLECTORS

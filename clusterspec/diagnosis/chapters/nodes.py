@@ -9,7 +9,7 @@ from functools import partial
 from ipaddress import IPv4Network
 from typing import TypeVar
 
-from clusterspec.diagnosis.look import ON_NODE, QUICK, Sight, Subject, Unseen, seen
+from clusterspec.diagnosis.snapshot import ON_NODE, QUICK, Collector, Context, Unavailable, value_or
 from clusterspec.inventory import Node as Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.kubeobjects import Node
@@ -22,6 +22,7 @@ from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut,
 from clusterspec.probes.together import at_once
 from clusterspec.probes.web import anonymous
 from clusterspec.probes.web.http import Response
+from clusterspec.renamed import formerly
 
 READY, UNKNOWN = "True", "Unknown"
 _KUBELET = 10250
@@ -45,43 +46,43 @@ class Plan:
 
 
 @dataclass(frozen=True, slots=True)
-class Look:
+class Snapshot:
     """The nodes at one moment. Tables are by the node's name, without the nodes that did not answer.
 
     kubelets: the answer to an anonymous request for the pods, without its body; `Connected` where the kubelet accepts a
     connection and does not answer. programs: the services that the node's init supervises.
     """
 
-    plan: Plan | Unseen
-    nodes: tuple[Node, ...] | Unseen
-    kubelets: Mapping[str, Response | Connected | NetworkFailure] | Unseen
-    programs: Mapping[str, tuple[NodeService, ...]] | Unseen
-    interfaces: Mapping[str, tuple[Interface, ...]] | Unseen
-    clocks: Mapping[str, ClockOffset] | Unseen
+    plan: Plan | Unavailable
+    nodes: tuple[Node, ...] | Unavailable
+    kubelets: Mapping[str, Response | Connected | NetworkFailure] | Unavailable
+    programs: Mapping[str, tuple[NodeService, ...]] | Unavailable
+    interfaces: Mapping[str, tuple[Interface, ...]] | Unavailable
+    clocks: Mapping[str, ClockOffset] | Unavailable
 
     @property
     def pairs(self) -> tuple[tuple[Planned, Node], ...]:
         """The planned nodes that exist in the API, each with its object there."""
-        plan = seen(self.plan, None)
-        known = {each.name: each for each in seen(self.nodes, ())}
+        plan = value_or(self.plan, None)
+        known = {each.name: each for each in value_or(self.nodes, ())}
         return tuple((each, known[each.name]) for each in plan.nodes if each.name in known) if plan else ()
 
     @property
     def complete(self) -> bool:
         """The nodes in the API are exactly the planned ones."""
-        plan, names = seen(self.plan, None), {each.name for each in seen(self.nodes, ())}
+        plan, names = value_or(self.plan, None), {each.name for each in value_or(self.nodes, ())}
         return plan is not None and names == {each.name for each in plan.nodes}
 
     @property
     def off(self) -> frozenset[str]:
         """The nodes that are NotReady and have an unreachable address."""
-        kubelets = seen(self.kubelets, {})
-        lost = (each.name for each in seen(self.nodes, ()) if ready(each) != READY)
+        kubelets = value_or(self.kubelets, {})
+        lost = (each.name for each in value_or(self.nodes, ()) if ready(each) != READY)
         return frozenset(name for name in lost if isinstance(kubelets.get(name), TimedOut | Unreachable))
 
     def program(self, host: str, name: str) -> NodeService | None:
         """Return a service of a node by its name; None if it was not seen."""
-        return next((each for each in seen(self.programs, {}).get(host, ()) if each.name == name), None)
+        return next((each for each in value_or(self.programs, {}).get(host, ()) if each.name == name), None)
 
 
 def ready(one: Node) -> str:
@@ -96,7 +97,8 @@ def pod_range(one: Node) -> IPv4Network | None:
     return None
 
 
-def on_each_node(subject: Subject, ask: Callable[[str], T]) -> Mapping[str, T]:
+@formerly(subject="context")
+def on_each_node(context: Context, ask: Callable[[str], T]) -> Mapping[str, T]:
     """Ask all planned nodes at the same time; those that do not answer are left out."""
 
     def tried(name: str) -> tuple[T, ...]:
@@ -104,12 +106,12 @@ def on_each_node(subject: Subject, ask: Callable[[str], T]) -> Mapping[str, T]:
             return (ask(name),)
         return ()
 
-    answers = at_once(tried, [each.name for each in subject.inventory.nodes])
+    answers = at_once(tried, [each.name for each in context.inventory.nodes])
     return {name: answer for name, found in answers.items() for answer in found}
 
 
-def _plan(subject: Subject) -> Plan:
-    inventory = subject.inventory
+def _plan(context: Context) -> Plan:
+    inventory = context.inventory
     return Plan(
         nodes=tuple(inventory.nodes),
         version=inventory.cluster.kubernetes_version,
@@ -120,9 +122,9 @@ def _plan(subject: Subject) -> Plan:
     )
 
 
-def _kubelets(subject: Subject) -> Mapping[str, Kubelet]:
-    workstation = subject.vantages["workstation"]
-    addresses = {each.name: str(each.address) for each in subject.inventory.nodes}
+def _kubelets(context: Context) -> Mapping[str, Kubelet]:
+    workstation = context.vantages["workstation"]
+    addresses = {each.name: str(each.address) for each in context.inventory.nodes}
 
     def ask(name: str) -> Kubelet:
         place = addresses[name]
@@ -135,14 +137,14 @@ def _kubelets(subject: Subject) -> Mapping[str, Kubelet]:
     return at_once(ask, addresses)
 
 
-def _programs(subject: Subject) -> Mapping[str, tuple[NodeService, ...]]:
-    planned = {each.name: str(each.address) for each in subject.inventory.nodes}
-    if subject.programs is not None:
-        return {name: found for name, found in subject.programs().items() if name in planned}
-    configuration = subject.inventory.credentials.get("talosconfig")
+def _programs(context: Context) -> Mapping[str, tuple[NodeService, ...]]:
+    planned = {each.name: str(each.address) for each in context.inventory.nodes}
+    if context.programs is not None:
+        return {name: found for name, found in context.programs().items() if name in planned}
+    configuration = context.inventory.credentials.get("talosconfig")
     if configuration is None or configuration.file is None:
         raise LookupError("the inventory has no file of the credential talosconfig")
-    host = node.shell_host(subject.vantages["workstation"], timeout=ON_NODE)
+    host = node.shell_host(context.vantages["workstation"], timeout=ON_NODE)
 
     def ask(name: str) -> tuple[NodeService, ...]:
         with contextlib.suppress(CannotObserve):
@@ -152,13 +154,18 @@ def _programs(subject: Subject) -> Mapping[str, tuple[NodeService, ...]]:
     return {name: found for name, found in at_once(ask, planned).items() if found}
 
 
-SIGHTS: Mapping[str, Sight] = {
+COLLECTORS: Mapping[str, Collector] = {
     "plan": _plan,
-    "nodes": lambda subject: subject.ask(kubernetes.nodes),
+    "nodes": lambda context: context.ask(kubernetes.nodes),
     "kubelets": _kubelets,
     "programs": _programs,
-    "interfaces": lambda subject: on_each_node(
-        subject, lambda name: node.interfaces(node.shell_host(subject.on_node(name), timeout=ON_NODE))
+    "interfaces": lambda context: on_each_node(
+        context, lambda name: node.interfaces(node.shell_host(context.on_node(name), timeout=ON_NODE))
     ),
-    "clocks": lambda subject: on_each_node(subject, partial(node.rough_clock, subject.api())),
+    "clocks": lambda context: on_each_node(context, partial(node.rough_clock, context.api())),
 }
+
+
+# Former names.
+Look = Snapshot
+SIGHTS = COLLECTORS

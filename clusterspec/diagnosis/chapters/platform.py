@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
-from clusterspec.diagnosis.look import ON_NODE, Sight, Subject, Unseen
+from clusterspec.diagnosis.snapshot import ON_NODE, Collector, Context, Unavailable
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import backups
 from clusterspec.probes.cluster.backups import CronJob
@@ -20,7 +20,7 @@ _STORES = ("etcd", "vault")
 
 
 @dataclass(frozen=True, slots=True)
-class Look:
+class Snapshot:
     """The platform's services at one moment. at: that moment, in UTC.
 
     mirrored: the registries to mirror, as planned. mirrors: of each node. registry: the workloads of the registry
@@ -28,44 +28,49 @@ class Look:
     "vault"); None if it does not exist.
     """
 
-    mirrored: tuple[str, ...] | Unseen
-    mirrors: Mapping[str, tuple[Mirror, ...] | Unseen] | Unseen
-    registry: tuple[Workload, ...] | Unseen
-    pods: tuple[Pod, ...] | Unseen
-    jobs: Mapping[str, CronJob | None] | Unseen
-    at: datetime | Unseen
+    mirrored: tuple[str, ...] | Unavailable
+    mirrors: Mapping[str, tuple[Mirror, ...] | Unavailable] | Unavailable
+    registry: tuple[Workload, ...] | Unavailable
+    pods: tuple[Pod, ...] | Unavailable
+    jobs: Mapping[str, CronJob | None] | Unavailable
+    at: datetime | Unavailable
 
 
-def _mirrored(subject: Subject) -> tuple[str, ...]:
-    if subject.inventory.registry is None:
+def _mirrored(context: Context) -> tuple[str, ...]:
+    if context.inventory.registry is None:
         raise LookupError("the inventory has no [registry]")
-    return subject.inventory.registry.mirrored
+    return context.inventory.registry.mirrored
 
 
-def _mirrors(subject: Subject) -> Mapping[str, tuple[Mirror, ...] | Unseen]:
-    def ask(node: str) -> tuple[Mirror, ...] | Unseen:
+def _mirrors(context: Context) -> Mapping[str, tuple[Mirror, ...] | Unavailable]:
+    def ask(node: str) -> tuple[Mirror, ...] | Unavailable:
         try:
-            return mirrors.mirrors(subject.on_node(node), timeout=ON_NODE)
+            return mirrors.mirrors(context.on_node(node), timeout=ON_NODE)
         except (CannotObserve, LookupError) as error:  # one node that is off does not hide the others
-            return Unseen(str(error))
+            return Unavailable(str(error))
 
-    return at_once(ask, [each.name for each in subject.inventory.nodes])
-
-
-def _pods(subject: Subject) -> tuple[Pod, ...]:
-    return tuple(sorted(subject.ask(kubernetes.pods), key=lambda pod: (pod.ready, pod.namespace, pod.name)))
+    return at_once(ask, [each.name for each in context.inventory.nodes])
 
 
-def _jobs(subject: Subject) -> Mapping[str, CronJob | None]:
-    wanted = subject.inventory.backups
-    return at_once(lambda store: backups.cron_job(subject.api(), *wanted.job(store)), _STORES)
+def _pods(context: Context) -> tuple[Pod, ...]:
+    return tuple(sorted(context.ask(kubernetes.pods), key=lambda pod: (pod.ready, pod.namespace, pod.name)))
 
 
-SIGHTS: Mapping[str, Sight] = {
+def _jobs(context: Context) -> Mapping[str, CronJob | None]:
+    wanted = context.inventory.backups
+    return at_once(lambda store: backups.cron_job(context.api(), *wanted.job(store)), _STORES)
+
+
+COLLECTORS: Mapping[str, Collector] = {
     "mirrored": _mirrored,
     "mirrors": _mirrors,
-    "registry": lambda subject: subject.workloads("registry"),
+    "registry": lambda context: context.workloads("registry"),
     "pods": _pods,
     "jobs": _jobs,
     "at": lambda _: datetime.now(tz=UTC),
 }
+
+
+# Former names.
+Look = Snapshot
+SIGHTS = COLLECTORS

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from clusterspec.diagnosis.look import QUICK, Sight, Subject, Unseen, seen
+from clusterspec.diagnosis.snapshot import QUICK, Collector, Context, Unavailable, value_or
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import ApiHealth
 from clusterspec.probes.network import routes, tcp
@@ -16,6 +16,7 @@ from clusterspec.probes.pki import tls
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.web import http, ingresses
 from clusterspec.probes.web.http import Response
+from clusterspec.renamed import formerly
 
 NAME_SERVER, PROXY, WEB = "name server", "proxy", "web"
 VPS, INGRESS = "VPS", "ingress"
@@ -25,7 +26,7 @@ _UNKNOWN = "unknown.invalid"
 
 
 @dataclass(frozen=True, slots=True)
-class Look:
+class Snapshot:
     """The public path at one moment.
 
     ports: connections from the public internet to the services of the VPS. unknown_sni: TLS handshakes with an unknown
@@ -34,30 +35,31 @@ class Look:
     its VIP. exposed: connections from the public internet to the VIPs, by their names.
     """
 
-    ports: Mapping[str, Connected | NetworkFailure] | Unseen
-    unknown_sni: Mapping[str, Handshake | NetworkFailure] | Unseen
-    plain_http: Response | NetworkFailure | Unseen
-    tailnet: str | Unseen
-    route: NetworkPath | NoRoute | Unseen
-    api: ApiHealth | Unseen
-    exposed: Mapping[str, Connected | NetworkFailure] | Unseen
+    ports: Mapping[str, Connected | NetworkFailure] | Unavailable
+    unknown_sni: Mapping[str, Handshake | NetworkFailure] | Unavailable
+    plain_http: Response | NetworkFailure | Unavailable
+    tailnet: str | Unavailable
+    route: NetworkPath | NoRoute | Unavailable
+    api: ApiHealth | Unavailable
+    exposed: Mapping[str, Connected | NetworkFailure] | Unavailable
 
 
-def _public(subject: Subject) -> str:
-    return str(subject.inventory.vantages["vps"].address)
+def _public(context: Context) -> str:
+    return str(context.inventory.vantages["vps"].address)
 
 
-def _ports(subject: Subject) -> Mapping[str, Connected | NetworkFailure]:
-    outside, public = subject.vantages["internet"], _public(subject)
+def _ports(context: Context) -> Mapping[str, Connected | NetworkFailure]:
+    outside, public = context.vantages["internet"], _public(context)
     return {name: tcp.connect(outside, public, port, QUICK) for name, port in _PORTS.items()}
 
 
-def unknown_sni(subject: Subject) -> Mapping[str, Handshake | NetworkFailure]:
+@formerly(subject="context")
+def unknown_sni(context: Context) -> Mapping[str, Handshake | NetworkFailure]:
     """Shake hands with an unknown SNI, at the VPS and at the ingress VIP."""
-    inside, outside = subject.vantages["workstation"], subject.vantages["internet"]
-    vip = str(subject.inventory.vips.ingress)
+    inside, outside = context.vantages["workstation"], context.vantages["internet"]
+    vip = str(context.inventory.vips.ingress)
     return {
-        VPS: tls.handshake(outside, _public(subject), _HTTPS, _UNKNOWN, timeout=QUICK),
+        VPS: tls.handshake(outside, _public(context), _HTTPS, _UNKNOWN, timeout=QUICK),
         INGRESS: tls.handshake(inside, vip, _HTTPS, _UNKNOWN, timeout=QUICK),
     }
 
@@ -71,41 +73,47 @@ def forwarded(shown: Mapping[str, Handshake | NetworkFailure]) -> bool:
     return at_vps.issuer == at_vip.issuer or at_vps.fingerprints == at_vip.fingerprints
 
 
-def closed(look: Look, service: str) -> bool:
+@formerly(look="snapshot")
+def closed(snapshot: Snapshot, service: str) -> bool:
     """Return whether a service of the VPS accepted no connection."""
-    connection = seen(look.ports, {}).get(service)
+    connection = value_or(snapshot.ports, {}).get(service)
     return connection is not None and not isinstance(connection, Connected)
 
 
-def _plain_http(subject: Subject) -> Response | NetworkFailure:
-    hosts = sorted(host for each in subject.ask(ingresses.ingresses) for host in each.tls)
+def _plain_http(context: Context) -> Response | NetworkFailure:
+    hosts = sorted(host for each in context.ask(ingresses.ingresses) for host in each.tls)
     if not hosts:
         raise LookupError("there is no website")
-    place, headers = f"http://{_public(subject)}/", {"Host": hosts[0]}
-    return http.get(subject.vantages["internet"], place, headers=headers, timeout=QUICK)
+    place, headers = f"http://{_public(context)}/", {"Host": hosts[0]}
+    return http.get(context.vantages["internet"], place, headers=headers, timeout=QUICK)
 
 
-def _route(subject: Subject) -> NetworkPath | NoRoute:
-    return routes.path_to(subject.vantages["vps"], str(subject.inventory.vips.api))
+def _route(context: Context) -> NetworkPath | NoRoute:
+    return routes.path_to(context.vantages["vps"], str(context.inventory.vips.api))
 
 
-def _api(subject: Subject) -> ApiHealth:
-    vip = str(subject.inventory.vips.api)
-    return kubernetes.api_health(subject.vantages["workstation"], subject.kubeconfig, vip, timeout=QUICK)
+def _api(context: Context) -> ApiHealth:
+    vip = str(context.inventory.vips.api)
+    return kubernetes.api_health(context.vantages["workstation"], context.kubeconfig, vip, timeout=QUICK)
 
 
-def _exposed(subject: Subject) -> Mapping[str, Connected | NetworkFailure]:
-    vips, outside = subject.inventory.vips, subject.stranger()
+def _exposed(context: Context) -> Mapping[str, Connected | NetworkFailure]:
+    vips, outside = context.inventory.vips, context.stranger()
     places = {"api": (vips.api, _API), "dns": (vips.dns, _DNS), "ingress": (vips.ingress, _HTTPS)}
     return {name: tcp.connect(outside, str(vip), port, QUICK) for name, (vip, port) in places.items()}
 
 
-SIGHTS: Mapping[str, Sight] = {
+COLLECTORS: Mapping[str, Collector] = {
     "ports": _ports,
     "unknown_sni": unknown_sni,
     "plain_http": _plain_http,
-    "tailnet": lambda subject: str(subject.inventory.vantages["vps"].tailnet_address),
+    "tailnet": lambda context: str(context.inventory.vantages["vps"].tailnet_address),
     "route": _route,
     "api": _api,
     "exposed": _exposed,
 }
+
+
+# Former names.
+Look = Snapshot
+SIGHTS = COLLECTORS

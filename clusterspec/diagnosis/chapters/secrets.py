@@ -8,7 +8,7 @@ from datetime import UTC, datetime
 from functools import partial
 from pathlib import Path
 
-from clusterspec.diagnosis.look import UNRECORDED, Sight, Subject, Unseen
+from clusterspec.diagnosis.snapshot import UNRECORDED, Collector, Context, Unavailable
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
 from clusterspec.probes.cluster.kubeobjects import Workload
 from clusterspec.probes.outcomes import NetworkFailure
@@ -26,7 +26,7 @@ EXTERNAL_SECRETS, RELOADER, SEALED_SECRETS = "external-secrets", "reloader", sea
 
 
 @dataclass(frozen=True, slots=True)
-class Look:
+class Snapshot:
     """The state of all secrets. at: UTC.
 
     servers: of Vault, by pod. external_secrets, sealed: without those of scenarios. keys: of the sealed-secrets
@@ -34,48 +34,53 @@ class Look:
     lacked: the Secrets and ConfigMaps that Vault's pods have lacked within the last hour.
     """
 
-    servers: Mapping[str, SealStatus | NetworkFailure] | Unseen
-    stores: tuple[Store, ...] | Unseen
-    external_secrets: tuple[ExternalSecret, ...] | Unseen
-    sealed: tuple[SealedSecret, ...] | Unseen
-    keys: tuple[Key, ...] | Unseen
-    pair: Pair | Unseen
-    operators: tuple[Workload, ...] | Unseen
-    at: datetime | Unseen
-    lacked: tuple[WaitedFor, ...] | Unseen = UNRECORDED
+    servers: Mapping[str, SealStatus | NetworkFailure] | Unavailable
+    stores: tuple[Store, ...] | Unavailable
+    external_secrets: tuple[ExternalSecret, ...] | Unavailable
+    sealed: tuple[SealedSecret, ...] | Unavailable
+    keys: tuple[Key, ...] | Unavailable
+    pair: Pair | Unavailable
+    operators: tuple[Workload, ...] | Unavailable
+    at: datetime | Unavailable
+    lacked: tuple[WaitedFor, ...] | Unavailable = UNRECORDED
 
 
-def _servers(subject: Subject) -> Mapping[str, SealStatus | NetworkFailure]:
-    planned, namespace = subject.inventory.vault, subject.inventory.services["vault"].namespace
+def _servers(context: Context) -> Mapping[str, SealStatus | NetworkFailure]:
+    planned, namespace = context.inventory.vault, context.inventory.services["vault"].namespace
     names = (f"{planned.workload}-{number}" for number in range(planned.servers))
-    return at_once(partial(seal.status, subject.api(), namespace), names)
+    return at_once(partial(seal.status, context.api(), namespace), names)
 
 
-def _keys(subject: Subject) -> tuple[Key, ...]:
-    return sealed_secrets.keys(subject.api(), subject.inventory.services["sealed-secrets"].namespace)
+def _keys(context: Context) -> tuple[Key, ...]:
+    return sealed_secrets.keys(context.api(), context.inventory.services["sealed-secrets"].namespace)
 
 
-def _pair(subject: Subject) -> Pair:
-    return certificates.pair(_file(subject, "sealing_certificate"), _file(subject, "sealing_key"))
+def _pair(context: Context) -> Pair:
+    return certificates.pair(_file(context, "sealing_certificate"), _file(context, "sealing_key"))
 
 
-def _file(subject: Subject, credential: str) -> Path:
-    reference = subject.inventory.credentials.get(credential)
+def _file(context: Context, credential: str) -> Path:
+    reference = context.inventory.credentials.get(credential)
     if reference is None or reference.file is None:
         raise LookupError(f"the inventory has no file of the credential {credential}")
     return reference.file
 
 
-SIGHTS: Mapping[str, Sight] = {
+COLLECTORS: Mapping[str, Collector] = {
     "servers": _servers,
-    "stores": lambda subject: subject.ask(external_secrets.stores),
-    "external_secrets": lambda subject: external_secrets.external_secrets(subject.api(), selector=NOT_OURS),
-    "sealed": lambda subject: sealed_secrets.sealed_secrets(subject.api(), selector=NOT_OURS),
+    "stores": lambda context: context.ask(external_secrets.stores),
+    "external_secrets": lambda context: external_secrets.external_secrets(context.api(), selector=NOT_OURS),
+    "sealed": lambda context: sealed_secrets.sealed_secrets(context.api(), selector=NOT_OURS),
     "keys": _keys,
     "pair": _pair,
-    "operators": lambda subject: subject.workloads_called(EXTERNAL_SECRETS, RELOADER, SEALED_SECRETS),
+    "operators": lambda context: context.workloads_called(EXTERNAL_SECRETS, RELOADER, SEALED_SECRETS),
     "at": lambda _: datetime.now(tz=UTC),
-    "lacked": lambda subject: restarts.waited_for(
-        subject.api(), subject.inventory.services["vault"].namespace
+    "lacked": lambda context: restarts.waited_for(
+        context.api(), context.inventory.services["vault"].namespace
     ),
 }
+
+
+# Former names.
+Look = Snapshot
+SIGHTS = COLLECTORS

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from clusterspec.diagnosis.look import Sight, Subject, Unseen
+from clusterspec.diagnosis.snapshot import Collector, Context, Unavailable
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import storage
 from clusterspec.probes.cluster.kubeobjects import Pod, Workload
@@ -13,26 +13,31 @@ from clusterspec.probes.cluster.storage import Claim, Deployment, StorageClass, 
 
 
 @dataclass(frozen=True, slots=True)
-class Look:
+class Snapshot:
     """provisioners: the workloads of the inventory's service "storage"; pending: pods."""
 
-    classes: tuple[StorageClass, ...] | Unseen
-    volumes: tuple[Volume, ...] | Unseen
-    claims: tuple[Claim, ...] | Unseen
-    deployments: tuple[Deployment, ...] | Unseen
-    provisioners: tuple[Workload, ...] | Unseen
-    pending: tuple[Pod, ...] | Unseen
+    classes: tuple[StorageClass, ...] | Unavailable
+    volumes: tuple[Volume, ...] | Unavailable
+    claims: tuple[Claim, ...] | Unavailable
+    deployments: tuple[Deployment, ...] | Unavailable
+    provisioners: tuple[Workload, ...] | Unavailable
+    pending: tuple[Pod, ...] | Unavailable
 
 
-def _pending(subject: Subject) -> tuple[Pod, ...]:
-    return tuple(pod for pod in subject.ask(kubernetes.pods) if pod.phase == "Pending")
+def _pending(context: Context) -> tuple[Pod, ...]:
+    return tuple(pod for pod in context.ask(kubernetes.pods) if pod.phase == "Pending")
 
 
-SIGHTS: Mapping[str, Sight] = {
-    "classes": lambda subject: subject.ask(storage.classes),
-    "volumes": lambda subject: subject.ask(storage.volumes),
-    "claims": lambda subject: subject.ask(storage.claims),
-    "deployments": lambda subject: subject.ask(storage.deployments),
-    "provisioners": lambda subject: subject.workloads("storage"),
+COLLECTORS: Mapping[str, Collector] = {
+    "classes": lambda context: context.ask(storage.classes),
+    "volumes": lambda context: context.ask(storage.volumes),
+    "claims": lambda context: context.ask(storage.claims),
+    "deployments": lambda context: context.ask(storage.deployments),
+    "provisioners": lambda context: context.workloads("storage"),
     "pending": _pending,
 }
+
+
+# Former names.
+Look = Snapshot
+SIGHTS = COLLECTORS

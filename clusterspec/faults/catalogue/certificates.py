@@ -20,7 +20,7 @@ STAGING_IN_PRODUCTION = Fault(
     kind=certificates.OtherAuthority("test-app"),
     says="the issuer uses staging, and a website has a certificate from it",
     cause="profile-mixed",
-    turns_red=(
+    must_fail=(
         _CHAIN,
         "staging-never-as-production",
         "staging-root-trusted-inside-only",
@@ -28,7 +28,7 @@ STAGING_IN_PRODUCTION = Fault(
         NEW_WEBSITE,
         _VISITED,
     ),
-    may_turn=OTHERWISE,
+    may_fail=OTHERWISE,
     shows=symptoms.chain("test-app", by="staging"),
 )
 CERTIFICATE_EXPIRED = Fault(
@@ -41,13 +41,13 @@ CERTIFICATE_EXPIRED = Fault(
     ),
     says="cert-manager has no pod, and a website's certificate expired yesterday",
     cause="expired-certificate",
-    turns_red=(
+    must_fail=(
         "certificate-names-website",
         "renewal-before-expiry",
         _TESTSSL,
         _VISITED,
     ),
-    may_turn=(*OTHERWISE, "workloads-have-pods"),
+    may_fail=(*OTHERWISE, "workloads-have-pods"),
     shows=symptoms.chain("test-app", by=""),
 )
 TLS_SECRET_MISSING = Fault(
@@ -62,8 +62,8 @@ TLS_SECRET_MISSING = Fault(
     ),
     says="the Ingress of a website names a TLS Secret that does not exist",
     cause="tls-secret-missing",
-    turns_red=(_CHAIN, "certificate-names-website", _VISITED),
-    may_turn=OTHERWISE,
+    must_fail=(_CHAIN, "certificate-names-website", _VISITED),
+    may_fail=OTHERWISE,
 )
 ISSUER_UNKNOWN = Fault(
     slug="issuer_unknown",
@@ -82,8 +82,8 @@ ISSUER_UNKNOWN = Fault(
     ),
     says="a Certificate names an issuer that does not exist",
     cause="issuer-missing",
-    turns_red=(_ISSUED,),
-    may_turn=("renewal-before-expiry",),
+    must_fail=(_ISSUED,),
+    may_fail=("renewal-before-expiry",),
     harmless=True,
 )
 PROVEN_BY_HTTP = Fault(
@@ -105,17 +105,17 @@ PROVEN_BY_HTTP = Fault(
     ),
     says="an issuer has an HTTP-01 solver, whose port the VPS does not forward",
     cause="http01-unreachable",
-    turns_red=("dns01-only", _ISSUED),
+    must_fail=("dns01-only", _ISSUED),
 )
 DNS01_RECORD_LATE = Fault(
     slug="dns01_record_late",
     kind=zones.ZoneChanged(zones.KIND, ("native",), server=zones.VPS),
     says="the TXT records of DNS-01 challenges do not reach the VPS",
     cause="dns01-record-late",
-    turns_red=(
+    must_fail=(
         "wildcard-certificate-issued",
         "due-certificate-renewed",
         NEW_WEBSITE,
     ),
-    may_turn=OTHERWISE,
+    may_fail=OTHERWISE,
 )

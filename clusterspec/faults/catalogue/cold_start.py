@@ -32,14 +32,14 @@ CACHE_NEEDS_ITSELF = Fault(
     ),
     says="the registry cache pulls an image at each start, and the mirror of every node has no fallback",
     cause="mirror-without-fallback",
-    turns_red=("mirrors-have-fallback", "pulls-without-cache", _COLD),
-    may_turn=(_WITHOUT_INTERNET, "bootstrap/second_run"),
+    must_fail=("mirrors-have-fallback", "pulls-without-cache", _COLD),
+    may_fail=(_WITHOUT_INTERNET, "bootstrap/second_run"),
 )
 RESOLVER_IN_CLUSTER = Fault(
     slug="resolver_in_cluster",
     kind=Together(
         (
-            # A pod keeps the resolvers that its node had at its start, so the mending has to restart these.
+            # A pod keeps the resolvers that its node had at its start, so the reverting has to restart these.
             kubernetes.ObjectChanged(kubernetes.workload("coredns"), _RESTARTED, settles=True),
             files.FileChanged(
                 on="every node",
@@ -50,8 +50,8 @@ RESOLVER_IN_CLUSTER = Fault(
     ),
     says="every node resolves names by the cluster DNS only",
     cause="resolver-in-cluster",
-    turns_red=("node-resolvers-outside", _COLD),
-    may_turn=(
+    must_fail=("node-resolvers-outside", _COLD),
+    may_fail=(
         "nodes-resolve-public-names",
         "pods-resolve-by-primary",
         _WITHOUT_INTERNET,
@@ -67,6 +67,6 @@ UNSEAL_KEY_ONLY_IN_VAULT = Fault(
     ),
     says="Vault's unseal key is no longer in its Secret: only the running servers have it",
     cause="unseal-key-missing",
-    turns_red=(_COLD, _WITHOUT_INTERNET),
-    may_turn=("secrets/vault_resilience", "vault-restore", "nodes/high_availability", "bootstrap/*"),
+    must_fail=(_COLD, _WITHOUT_INTERNET),
+    may_fail=("secrets/vault_resilience", "vault-restore", "nodes/high_availability", "bootstrap/*"),
 )

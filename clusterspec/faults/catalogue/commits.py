@@ -71,8 +71,8 @@ HISTORY_REWRITTEN = Fault(
     kind=_replaced("clusterspec-rewritten", {"kept.yaml": _MAP % "kept"}, {"lost.yaml": _MAP % "lost"}, 2),
     says="a force push has removed a commit that Flux had applied",
     cause="git-history-rewritten",
-    turns_red=("history-kept",),
-    may_turn=("bootstrap/second_run",),
+    must_fail=("history-kept",),
+    may_fail=("bootstrap/second_run",),
     shows=_applied("clusterspec-rewritten", 1),
 )
 CLAIM_PRUNED = Fault(
@@ -80,8 +80,8 @@ CLAIM_PRUNED = Fault(
     kind=_replaced("clusterspec-pruned", {"user.yaml": _USER}, {"claim.yaml": _CLAIM}, 3),
     says="Flux has pruned a PersistentVolumeClaim that a pod uses",
     cause="pruned-in-use",
-    turns_red=("no-object-beside-git",),
-    may_turn=("claims-not-deleted", "history-kept", "bootstrap/second_run"),
+    must_fail=("no-object-beside-git",),
+    may_fail=("claims-not-deleted", "history-kept", "bootstrap/second_run"),
     shows=_applied("clusterspec-pruned", 2),
 )
 VARIABLE_UNSET = Fault(
@@ -96,7 +96,7 @@ VARIABLE_UNSET = Fault(
     ),
     says="a script in a ConfigMap has a variable, which Flux takes for one of its own",
     cause="manifests-not-built",
-    turns_red=("flux-ready[Kustomization]",),
-    may_turn=("bootstrap/second_run",),
+    must_fail=("flux-ready[Kustomization]",),
+    may_fail=("bootstrap/second_run",),
     shows=symptoms.troubled("Kustomization", "clusterspec-unset", flux_troubles.BUILD),
 )

@@ -37,7 +37,7 @@ ETCD_MEMBER_STOPPED = Fault(
     kind=process.ProgramInterrupted("etcd", on="third control-plane node"),
     says="the etcd member of the third control-plane node is down",
     cause="etcd-member-down",
-    turns_red=(
+    must_fail=(
         "etcd-members-healthy",
         "etcd-client-certificate",
         "cluster-certificates-valid[etcd]",
@@ -58,8 +58,8 @@ QUORUM_LOST = Fault(
     says="two of three members of etcd are down",
     cause="etcd-quorum-lost",
     # The last member still lists all three, as planned.
-    turns_red=(*_NEEDS_THE_API, "etcd-client-certificate", "nodes/high_availability"),
-    may_turn=("vps-route-over-tailnet",),
+    must_fail=(*_NEEDS_THE_API, "etcd-client-certificate", "nodes/high_availability"),
+    may_fail=("vps-route-over-tailnet",),
     shows=symptoms.API_SILENT,
     alone=True,
 )
@@ -68,7 +68,7 @@ API_SERVER_STOPPED = Fault(
     kind=process.ProgramInterrupted("kube-apiserver", on="third control-plane node", by="kill"),
     says="the API server of the third control-plane node is down",
     cause="apiserver-down",
-    turns_red=(
+    must_fail=(
         "api-answers[every control-plane node]",
         "anonymous-request-refused[the API at every control-plane node, the cluster's secrets]",
         "anonymous-request-refused[the API at every control-plane node, its own health]",
@@ -76,7 +76,7 @@ API_SERVER_STOPPED = Fault(
         _SERVICES,
     ),
     # A leader on that node loses its API server, and another node takes over.
-    may_turn=("component-has-leader",),
+    may_fail=("component-has-leader",),
     shows=symptoms.silent("third control-plane node"),
     alone=True,
 )
@@ -85,13 +85,13 @@ API_VIP_UNHELD = Fault(
     kind=process.ProgramInterrupted("keepalived", on="every control-plane node"),
     says="no control-plane node holds the API VIP",
     cause="api-vip-unheld",
-    turns_red=(
+    must_fail=(
         *_NEEDS_THE_API,
         "vps-route-over-tailnet",
         "nodes/high_availability",
     ),
     # These scenarios do not need the VIP.
-    may_turn=(
+    may_fail=(
         "etcd-members-healthy",
         "api-answers[every control-plane node]",
         "anonymous-request-refused[the API at every control-plane node, the cluster's secrets]",
@@ -105,7 +105,7 @@ SCHEDULERS_STOPPED = Fault(
     kind=process.ProgramInterrupted("kube-scheduler", on="every control-plane node"),
     says="no scheduler runs",
     cause="leaderless-scheduler",
-    turns_red=("component-has-leader[kube-scheduler]", _SERVICES, *_NEEDS_NEW_PODS),
+    must_fail=("component-has-leader[kube-scheduler]", _SERVICES, *_NEEDS_NEW_PODS),
     alone=True,
 )
 CONTROLLER_MANAGERS_STOPPED = Fault(
@@ -114,8 +114,8 @@ CONTROLLER_MANAGERS_STOPPED = Fault(
     says="no controller manager runs",
     cause="leaderless-controller-manager",
     # A new namespace gets no default service account, without which no pod is created.
-    turns_red=("component-has-leader[kube-controller-manager]", _SERVICES, *_NEEDS_NEW_PODS),
-    may_turn=("no-rights-no-secrets",),
+    must_fail=("component-has-leader[kube-controller-manager]", _SERVICES, *_NEEDS_NEW_PODS),
+    may_fail=("no-rights-no-secrets",),
     alone=True,
 )
 ANONYMOUS_ACCESS_ALLOWED = Fault(
@@ -128,7 +128,7 @@ ANONYMOUS_ACCESS_ALLOWED = Fault(
     ),
     says="the API servers accept anonymous requests",
     cause="anonymous-api",
-    turns_red=(
+    must_fail=(
         "anonymous-request-refused[the API at its VIP, the cluster's secrets]",
         "anonymous-request-refused[the API at every control-plane node, the cluster's secrets]",
         "anonymous-request-refused[the API at every control-plane node, its own health]",
@@ -144,7 +144,7 @@ KUBELET_OPEN = Fault(
     ),
     says="the kubelet of the first worker accepts anonymous requests",
     cause="anonymous-kubelet",
-    turns_red=("anonymous-request-refused[the kubelet of every node, its pods]",),
+    must_fail=("anonymous-request-refused[the kubelet of every node, its pods]",),
 )
 NODE_RESTRICTION_OFF = Fault(
     slug="node_restriction_off",
@@ -156,7 +156,7 @@ NODE_RESTRICTION_OFF = Fault(
     ),
     says="a kubelet can change every node",
     cause="node-restriction-off",
-    turns_red=("node-may-change-itself-only",),
+    must_fail=("node-may-change-itself-only",),
 )
 SECRETS_READABLE_BY_ALL = Fault(
     slug="secrets_readable_by_all",
@@ -174,7 +174,7 @@ SECRETS_READABLE_BY_ALL = Fault(
     ),
     says="every service account can read every Secret",
     cause="secrets-readable-by-all",
-    turns_red=("no-rights-no-secrets",),
+    must_fail=("no-rights-no-secrets",),
 )
 CNI_OWNED_BY_GITOPS = Fault(
     slug="cni_owned_by_gitops",
@@ -184,8 +184,8 @@ CNI_OWNED_BY_GITOPS = Fault(
     ),
     says="Flux owns an object of the CNI",
     cause="flux-manages-cni",
-    turns_red=("cni-not-owned-by-gitops",),
-    may_turn=("no-object-beside-git",),
+    must_fail=("cni-not-owned-by-gitops",),
+    may_fail=("no-object-beside-git",),
 )
 ETCD_OPEN = Fault(
     slug="etcd_open",
@@ -198,7 +198,7 @@ ETCD_OPEN = Fault(
     ),
     says="the etcd member of the third control-plane node answers clients without a certificate",
     cause="etcd-open",
-    turns_red=("etcd-client-certificate",),
+    must_fail=("etcd-client-certificate",),
     shows=symptoms.admits_strangers("third control-plane node", ETCD_PORT),
 )
 ETCD_MEMBER_MISSING = Fault(
@@ -206,8 +206,8 @@ ETCD_MEMBER_MISSING = Fault(
     kind=etcd.MemberAdded(),
     says="etcd has a fourth member, which never started",
     cause="etcd-member-missing",
-    turns_red=("etcd-members-planned",),
-    may_turn=("nodes/high_availability",),
+    must_fail=("etcd-members-planned",),
+    may_fail=("nodes/high_availability",),
 )
 ETCD_SPACE_EXCEEDED = Fault(
     slug="etcd_space_exceeded",
@@ -223,9 +223,9 @@ ETCD_SPACE_EXCEEDED = Fault(
     ),
     says="etcd has the alarm NOSPACE and accepts no writes",
     cause="etcd-no-space",
-    turns_red=("etcd-members-healthy",),
+    must_fail=("etcd-members-healthy",),
     # No lease is renewed, and no object can be created.
-    may_turn=("*",),
+    may_fail=("*",),
     shows=symptoms.alarmed("third control-plane node"),
     alone=True,
 )
@@ -244,15 +244,15 @@ BOOTSTRAP_TOKEN_PERMANENT = Fault(
     ),
     says="a bootstrap token never expires",
     cause="bootstrap-token-permanent",
-    turns_red=("bootstrap-tokens-expire",),
-    may_turn=("bootstrap/second_run",),
+    must_fail=("bootstrap-tokens-expire",),
+    may_fail=("bootstrap/second_run",),
 )
 OPERATOR_CERTIFICATE_ENDING = Fault(
     slug="operator_certificate_ending",
     kind=files.FileMade(files.OPERATOR, "admin.kubeconfig", certificates.ending_in_kubeconfig),
     says="the client certificate in the operator's kubeconfig expires in three days",
     cause="cluster-certificate-ending",
-    turns_red=("cluster-certificates-valid[the operator's kubeconfig]",),
+    must_fail=("cluster-certificates-valid[the operator's kubeconfig]",),
 )
 FRONT_PROXY_AUTHORITY_ENDING = Fault(
     slug="front_proxy_authority_ending",
@@ -263,5 +263,5 @@ FRONT_PROXY_AUTHORITY_ENDING = Fault(
     ),
     says="a front-proxy authority that the API servers publish expires in three days",
     cause="cluster-certificate-ending",
-    turns_red=("cluster-certificates-valid[the client and front-proxy authorities]",),
+    must_fail=("cluster-certificates-valid[the client and front-proxy authorities]",),
 )

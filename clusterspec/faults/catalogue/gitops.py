@@ -85,7 +85,7 @@ GIT_SERVER_UNKNOWN = Fault(
     kind=_source("of-nowhere", url="https://git.invalid/nothing"),
     says="a GitRepository names a server that does not exist",
     cause="git-server-unreachable",
-    turns_red=(_SOURCES_READY,),
+    must_fail=(_SOURCES_READY,),
     shows=symptoms.troubled("GitRepository", "of-nowhere", troubles.UNREACHABLE),
     harmless=True,
 )
@@ -94,9 +94,9 @@ DEPLOY_KEY_REVOKED = Fault(
     kind=SecretOverwritten(_LOGIN, "identity", git.unknown_key),
     says="the Git server does not know the deploy key of Flux",
     cause="git-login-refused",
-    turns_red=(_SOURCES_READY,),
+    must_fail=(_SOURCES_READY,),
     # The suite may have the same key.
-    may_turn=(_LATEST, _APPLIED, *_OWN, _ORDER),
+    may_fail=(_LATEST, _APPLIED, *_OWN, _ORDER),
     shows=symptoms.troubled("GitRepository", "{gitops.source}", troubles.REFUSED),
 )
 GIT_HOST_KEY_CHANGED = Fault(
@@ -104,8 +104,8 @@ GIT_HOST_KEY_CHANGED = Fault(
     kind=SecretOverwritten(_LOGIN, "known_hosts", git.other_host),
     says="Flux does not know the host key of the Git server",
     cause="git-host-key-changed",
-    turns_red=(_SOURCES_READY,),
-    may_turn=(_LATEST, _APPLIED, *_OWN, _ORDER),
+    must_fail=(_SOURCES_READY,),
+    may_fail=(_LATEST, _APPLIED, *_OWN, _ORDER),
     shows=symptoms.troubled("GitRepository", "{gitops.source}", troubles.HOST_KEY),
 )
 BRANCH_WRONG = Fault(
@@ -113,8 +113,8 @@ BRANCH_WRONG = Fault(
     kind=ObjectChanged(f"{_SOURCES}/{{gitops.source}}", {"spec": {"ref": {"branch": "clusterspec-unknown"}}}),
     says="the platform's source names a branch that does not exist",
     cause="git-branch-wrong",
-    turns_red=(_SOURCES_READY, _LATEST),
-    may_turn=("history-kept", _ORDER),
+    must_fail=(_SOURCES_READY, _LATEST),
+    may_fail=("history-kept", _ORDER),
     shows=symptoms.troubled("GitRepository", "{gitops.source}", troubles.NO_BRANCH),
 )
 KUSTOMIZATION_PATH_MISSING = Fault(
@@ -122,7 +122,7 @@ KUSTOMIZATION_PATH_MISSING = Fault(
     kind=_kustomization("of-nothing"),
     says="a Kustomization names a path that the repository does not have",
     cause="kustomization-path-missing",
-    turns_red=(_APPLIED, _LATEST),
+    must_fail=(_APPLIED, _LATEST),
     shows=symptoms.troubled("Kustomization", "of-nothing", troubles.NO_PATH),
     harmless=True,
 )
@@ -131,7 +131,7 @@ DEPENDENCY_MISSPELT = Fault(
     kind=_kustomization("misspelt", dependsOn=[{"name": "clusterspec-unknown"}]),
     says="a Kustomization depends on one that does not exist",
     cause="dep-name-typo",
-    turns_red=(_APPLIED, _LATEST),
+    must_fail=(_APPLIED, _LATEST),
     shows=symptoms.troubled("Kustomization", "misspelt", troubles.NO_DEPENDENCY),
     harmless=True,
 )
@@ -145,8 +145,8 @@ DEPENDENCY_ENDLESS = Fault(
     ),
     says="two Kustomizations depend on each other",
     cause="dependson-cycle",
-    turns_red=(_APPLIED, _LATEST),
-    may_turn=("dependencies-acyclic",),
+    must_fail=(_APPLIED, _LATEST),
+    may_fail=("dependencies-acyclic",),
     shows=symptoms.troubled("Kustomization", "second-of-two", troubles.DEPENDENCY),
 )
 KUSTOMIZATION_SUSPENDED = Fault(
@@ -159,7 +159,7 @@ KUSTOMIZATION_SUSPENDED = Fault(
     ),
     says="a Kustomization is suspended, and another one depends on it",
     cause="kustomization-suspended",
-    turns_red=(_APPLIED, _LATEST),
+    must_fail=(_APPLIED, _LATEST),
     shows=symptoms.troubled("Kustomization", "after-forgotten", troubles.DEPENDENCY),
 )
 _HASTY = "clusterspec-hasty"
@@ -198,8 +198,8 @@ spec:
     ),
     says="the timeout of a Kustomization is shorter than the start of its pod",
     cause="timeout-race",
-    turns_red=(_APPLIED,),
-    may_turn=("workloads-have-pods", _ORDER),
+    must_fail=(_APPLIED,),
+    may_fail=("workloads-have-pods", _ORDER),
     shows=symptoms.both(
         symptoms.troubled("Kustomization", _HASTY, troubles.UNHEALTHY),
         symptoms.pods("Deployment", "{gitops.namespace}", _HASTY, 1),
@@ -227,8 +227,8 @@ metadata: {name: clusterspec-shared, namespace: "{gitops.namespace}"}
     ),
     says="two Kustomizations apply the same ConfigMap",
     cause="duplicate-owner-war",
-    turns_red=("single-owner",),
-    may_turn=(_ORDER,),
+    must_fail=("single-owner",),
+    may_fail=(_ORDER,),
     shows=symptoms.shared(f"ConfigMap {{gitops.namespace}}/{_SHARED}"),
 )
 _ENDLESS_JOB = """
@@ -245,7 +245,7 @@ RELEASE_PENDING = Fault(
     kind=_release("clusterspec-pending", {"spec": {"values": {"extraDeploy": [_ENDLESS_JOB]}}}),
     says="a HelmRelease is stuck in pending-upgrade: it waits for a Job that never gets a pod",
     cause="helm-release-pending",
-    turns_red=(_READY("HelmRelease"),),
+    must_fail=(_READY("HelmRelease"),),
     shows=symptoms.upgraded("clusterspec-pending", "pending-upgrade"),
 )
 RELEASE_FORCED = Fault(
@@ -260,7 +260,7 @@ RELEASE_FORCED = Fault(
     ),
     says="a HelmRelease gains a revision without a commit, as by `flux reconcile helmrelease --force`",
     cause="helm-release-forced",
-    turns_red=("upgrades-need-commits",),
+    must_fail=("upgrades-need-commits",),
     shows=symptoms.upgraded("clusterspec-forced", "deployed"),
 )
 KUSTOMIZE_CONTROLLER_ABSENT = Fault(
@@ -268,31 +268,31 @@ KUSTOMIZE_CONTROLLER_ABSENT = Fault(
     kind=_without_pod("kustomize-controller"),
     says="kustomize-controller is scaled to zero",
     cause="flux-down",
-    turns_red=(
+    must_fail=(
         "flux-running",
         "gitops/commits",
         "gitops/drift",
         "mistake-reported[Kustomization, *]",
         "mistake-alerts",
     ),
-    may_turn=("push-reported", _ORDER, "workloads-have-pods"),
+    may_fail=("push-reported", _ORDER, "workloads-have-pods"),
 )
 SOURCE_CONTROLLER_ABSENT = Fault(
     slug="source_controller_absent",
     kind=_without_pod("source-controller"),
     says="source-controller is scaled to zero",
     cause="flux-down",
-    turns_red=("flux-running", "fetched-manifests-available", "gitops/commits", "mistake-reported"),
-    may_turn=("mistake-alerts", _APPLIED, _LATEST, _ORDER, "workloads-have-pods"),
+    must_fail=("flux-running", "fetched-manifests-available", "gitops/commits", "mistake-reported"),
+    may_fail=("mistake-alerts", _APPLIED, _LATEST, _ORDER, "workloads-have-pods"),
 )
 NOTIFICATION_CONTROLLER_ABSENT = Fault(
     slug="notification_controller_absent",
     kind=_without_pod("notification-controller"),
     says="notification-controller is scaled to zero",
     cause="flux-down",
-    turns_red=("flux-running", "push-reported", "mistake-alerts"),
+    must_fail=("flux-running", "push-reported", "mistake-alerts"),
     # The Receiver is a website.
-    may_turn=(_ORDER, "workloads-have-pods", "networking/public_path", "networking/vps_proxy_resilience"),
+    may_fail=(_ORDER, "workloads-have-pods", "networking/public_path", "networking/vps_proxy_resilience"),
 )
 ARTIFACTS_UNAVAILABLE = Fault(
     slug="artifacts_unavailable",
@@ -301,8 +301,8 @@ ARTIFACTS_UNAVAILABLE = Fault(
     ),
     says="the Service of source-controller selects no pod",
     cause="artifact-gone-still-ready",
-    turns_red=("fetched-manifests-available",),
-    may_turn=(_APPLIED, _LATEST, *_OWN, "gitops/drift", _ORDER),
+    must_fail=("fetched-manifests-available",),
+    may_fail=(_APPLIED, _LATEST, *_OWN, "gitops/drift", _ORDER),
 )
 ALERT_UNDELIVERED = Fault(
     slug="alert_undelivered",
@@ -334,8 +334,8 @@ ALERT_UNDELIVERED = Fault(
     ),
     says="an Alert names a server that does not exist",
     cause="alert-undelivered",
-    turns_red=("alerts-delivered",),
-    may_turn=(_APPLIED, _LATEST),
+    must_fail=("alerts-delivered",),
+    may_fail=(_APPLIED, _LATEST),
     shows=symptoms.undelivered("unheard"),
 )
 OBJECT_BESIDE_GIT = Fault(
@@ -348,7 +348,7 @@ OBJECT_BESIDE_GIT = Fault(
     ),
     says="a ConfigMap exists that was created with kubectl",
     cause="object-not-in-git",
-    turns_red=("no-object-beside-git",),
+    must_fail=("no-object-beside-git",),
     harmless=True,
 )
 OBJECT_EDITED = Fault(
@@ -360,6 +360,6 @@ OBJECT_EDITED = Fault(
     ),
     says="a Kustomization was edited with k9s",
     cause="object-edited",
-    turns_red=("no-edit-beside-git",),
-    may_turn=(_ORDER,),
+    must_fail=("no-edit-beside-git",),
+    may_fail=(_ORDER,),
 )

@@ -58,8 +58,8 @@ IDENTITY_PROVIDER_503 = Fault(
     kind=kubernetes.scaled_down("identity"),
     says="the identity provider has no pod, and its address answers 503",
     cause="authentik-503",
-    turns_red=(*_EVERYWHERE, *_SIGNED_IN),
-    may_turn=("login-requests-unique", _VISITED, "networking/vps_proxy_resilience", "workloads-have-pods"),
+    must_fail=(*_EVERYWHERE, *_SIGNED_IN),
+    may_fail=("login-requests-unique", _VISITED, "networking/vps_proxy_resilience", "workloads-have-pods"),
     shows=symptoms.provider_fails(503),
 )
 CLIENT_SECRET_DIFFERS = Fault(
@@ -67,7 +67,7 @@ CLIENT_SECRET_DIFFERS = Fault(
     kind=identity.ProviderChanged("secret gitea", {"is_kept": False}),
     says="the identity provider has another client secret for Gitea than Vault",
     cause="sso-two-sources",
-    turns_red=(
+    must_fail=(
         "identity/single_sign_on[Gitea]",
         "code-needs-client-secret[Gitea]",
         # The login fails before the code or the token is checked.
@@ -82,19 +82,19 @@ REDIRECT_URI_MISSING = Fault(
     kind=identity.ProviderChanged("client gitea", {"redirectUris": ["https://nowhere.invalid/callback"]}),
     says="the identity provider has another redirect URI for Gitea",
     cause="redirect-uri-missing",
-    turns_red=(
+    must_fail=(
         "login-leads-to-provider[Gitea]",
         *_at("Gitea"),
         *_as_client("Gitea"),
     ),
-    may_turn=(_CODE_OF_ANOTHER,),
+    may_fail=(_CODE_OF_ANOTHER,),
 )
 REDIRECT_URI_OPEN = Fault(
     slug="redirect_uri_open",
     kind=identity.ProviderChanged("client gitea", {"redirectUris": ["*"]}),
     says="the identity provider accepts any redirect URI for Gitea",
     cause="redirect-uri-open",
-    turns_red=("redirect-uri-exact[Gitea]",),
+    must_fail=("redirect-uri-exact[Gitea]",),
 )
 CLIENT_PUBLIC = Fault(
     slug="client_public",
@@ -108,7 +108,7 @@ CLIENT_PUBLIC = Fault(
     ),
     says="Gitea's client at the identity provider is public, so that it needs no secret",
     cause="client-public",
-    turns_red=("code-needs-client-secret[Gitea]",),
+    must_fail=("code-needs-client-secret[Gitea]",),
 )
 GROUPS_CLAIM_ABSENT = Fault(
     slug="groups_claim_absent",
@@ -117,9 +117,9 @@ GROUPS_CLAIM_ABSENT = Fault(
     ),
     says="the identity provider issues no groups claim",
     cause="groups-claim-absent",
-    turns_red=_BY_GROUP,
+    must_fail=_BY_GROUP,
     # Vault may refuse logins without this claim.
-    may_turn=(
+    may_fail=(
         "identity/single_sign_on[Vault]",
         "code-needs-client-secret[Vault]",
         "redirect-uri-exact[Vault]",
@@ -133,9 +133,9 @@ ISSUER_INTERNAL = Fault(
     kind=kubernetes.environment(_KEYCLOAK, {"KC_HOSTNAME": f"http://{_INTERNAL}"}),
     says="the identity provider names an issuer that only the cluster resolves",
     cause="oidc-internal-authorize-url",
-    turns_red=_PROVIDER,
+    must_fail=_PROVIDER,
     # Clients that cached the discovery document still have the public URLs; the login pages have the internal ones.
-    may_turn=(
+    may_fail=(
         "identity/login_start",
         "identity/refusals",
         "identity/forgeries",
@@ -153,14 +153,14 @@ GITEA_BEFORE_ITS_SECRET = Fault(
     ),
     says="Gitea starts before its client secret exists",
     cause="gitea-crashloop-10h",
-    turns_red=(
+    must_fail=(
         "login-leads-to-provider[Gitea]",
         "login-requests-unique[Gitea]",
         *_at("Gitea"),
         *_as_client("Gitea"),
         "nothing-starts-before-its-secrets",
     ),
-    may_turn=(
+    may_fail=(
         _VISITED,
         _NEEDS_VAULT,
         _CODE_OF_ANOTHER,
@@ -180,13 +180,13 @@ SYNAPSE_ROUTE_404 = Fault(
     ),
     says="the Ingress has no path to Synapse's API",
     cause="synapse-route-404",
-    turns_red=(
+    must_fail=(
         "login-leads-to-provider[Matrix]",
         "login-requests-unique[Matrix]",
         *_at("Matrix"),
         "identity/matrix_client",
     ),
-    may_turn=(
+    may_fail=(
         _VISITED,
         _CODE_OF_ANOTHER,
         "code-needs-client-secret[Matrix]",
@@ -209,9 +209,9 @@ PROVIDER_CLOCK_OFF = Fault(
     ),
     says="the identity provider's clock is ten minutes ahead, by libfaketime in its pod",
     cause="provider-clock-off",
-    turns_red=("provider-clock",),
+    must_fail=("provider-clock",),
     # Each application decides whether it accepts a token from the future.
-    may_turn=(*_SIGNED_IN, "identity/forgeries"),
+    may_fail=(*_SIGNED_IN, "identity/forgeries"),
     shows=symptoms.runs(_KEYCLOAK, "FAKETIME"),
 )
 PROVIDER_CERTIFICATE_UNTRUSTED = Fault(
@@ -224,12 +224,12 @@ PROVIDER_CERTIFICATE_UNTRUSTED = Fault(
     ),
     says="the identity provider has a certificate of an unknown authority",
     cause="provider-certificate-untrusted",
-    turns_red=(
+    must_fail=(
         *_EVERYWHERE,
         *_SIGNED_IN,
         "website-chain-of-environment",
     ),
-    may_turn=(
+    may_fail=(
         "certificates/*",
         "networking/*",
         "identity/login_start",
@@ -245,7 +245,7 @@ CODE_LIFETIME_LONG = Fault(
     kind=identity.ProviderChanged("realm", {"accessCodeLifespan": 3600}),
     says="an authorization code is valid for an hour",
     cause="code-lifetime-long",
-    turns_red=(
+    must_fail=(
         "code-short-lived",
         "forgery-refused[*, an expired code, *]",
     ),
@@ -255,7 +255,7 @@ SIGNED_WITH_A_SECRET = Fault(
     kind=identity.ProviderChanged("client vault", {"attributes": {"id.token.signed.response.alg": "HS256"}}),
     says="ID tokens for Vault are signed with HS256, by the client secret",
     cause="hs256-no-signing-key",
-    turns_red=(
+    must_fail=(
         "id-token-signed-asymmetrically[Vault]",
         "identity/single_sign_on[Vault]",
         "code-needs-client-secret[Vault]",
@@ -267,7 +267,7 @@ OUTSIDERS_LET_IN = Fault(
     kind=identity.ProviderChanged("step outsiders", {"requirement": "DISABLED"}),
     says="users outside the allowed group may sign in",
     cause="nonexistent-group",
-    turns_red=(_OUTSIDERS,),
+    must_fail=(_OUTSIDERS,),
 )
 ADMIN_GROUP_FORGOTTEN = Fault(
     slug="admin_group_forgotten",
@@ -282,6 +282,6 @@ ADMIN_GROUP_FORGOTTEN = Fault(
     ),
     says="Gitea has an empty group as its admin group",
     cause="admin-group-forgotten",
-    turns_red=tuple(f"{each}[Gitea]" for each in _BY_GROUP),
+    must_fail=tuple(f"{each}[Gitea]" for each in _BY_GROUP),
     shows=symptoms.runs(_GITEA, "clusterspec/restarted-for"),
 )

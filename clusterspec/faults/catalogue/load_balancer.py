@@ -26,20 +26,20 @@ POOL_CHANGED = Fault(
     kind=kubernetes.ObjectChanged(_SERVICES, {"spec": {"addresses": ["{half of the services}"]}}),
     says="the shared address pool has lost half of its addresses",
     cause="address-pool-drift",
-    turns_red=("pools-as-planned", _FULL),
+    must_fail=("pools-as-planned", _FULL),
 )
 POOL_OUTGROWN = Fault(
     slug="pool_outgrown",
     kind=kubernetes.ObjectChanged(_SERVICES, {"spec": {"addresses": Also(("{beyond the route}",))}}),
     says="the shared address pool has addresses outside the advertised route",
     cause="pool-outside-route",
-    turns_red=(
+    must_fail=(
         "pools-as-planned",
         "route-covers-vips",
         _FULL,
     ),
     # The assigned address may be one that the VPS does not reach.
-    may_turn=(_GIVEN, _RESERVED),
+    may_fail=(_GIVEN, _RESERVED),
 )
 RESERVED_POOLS_GIVEN_AWAY = Fault(
     slug="reserved_pools_given_away",
@@ -52,8 +52,8 @@ RESERVED_POOLS_GIVEN_AWAY = Fault(
     ),
     says="the reserved pools assign their addresses automatically, and the shared one only on request",
     cause="reserved-pool-open",
-    turns_red=("pool-assignment", _GIVEN, _RESERVED, _FULL),
-    may_turn=(_MOVES,),
+    must_fail=("pool-assignment", _GIVEN, _RESERVED, _FULL),
+    may_fail=(_MOVES,),
 )
 ANNOUNCED_ON_NO_CARD = Fault(
     slug="announced_on_no_card",
@@ -63,8 +63,8 @@ ANNOUNCED_ON_NO_CARD = Fault(
     ),
     says="MetalLB announces its addresses on an interface of pods instead of the nodes' interface",
     cause="metallb-announces-lxc",
-    turns_red=(_GIVEN, _MOVES),
-    may_turn=PUBLIC,
+    must_fail=(_GIVEN, _MOVES),
+    may_fail=PUBLIC,
 )
 SPEAKER_ABSENT = Fault(
     slug="speaker_absent",
@@ -74,7 +74,7 @@ SPEAKER_ABSENT = Fault(
     ),
     says="MetalLB has no speaker, so no node announces load balancer addresses",
     cause="announcement-stopped",
-    turns_red=(_GIVEN, _MOVES),
-    may_turn=PUBLIC,
+    must_fail=(_GIVEN, _MOVES),
+    may_fail=PUBLIC,
     shows=symptoms.gone("metallb", "DaemonSet"),
 )

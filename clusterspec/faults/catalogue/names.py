@@ -49,7 +49,7 @@ PRIMARY_ABSENT = Fault(
     kind=kubernetes.scaled_down("powerdns"),
     says="PowerDNS has no pod",
     cause="primary-down",
-    turns_red=(
+    must_fail=(
         "powerdns-answers-at-vip",
         "unknown-name-nxdomain",
         "pods-resolve-owner-names",
@@ -59,7 +59,7 @@ PRIMARY_ABSENT = Fault(
         SERVED,
         NEW_NAME,
     ),
-    may_turn=(*PUBLIC, "workloads-have-pods"),
+    may_fail=(*PUBLIC, "workloads-have-pods"),
     shows=symptoms.gone("powerdns"),
     alone=True,
 )
@@ -71,8 +71,8 @@ DNS_VIP_KEPT_LOCAL = Fault(
     ),
     says="the DNS Service has externalTrafficPolicy Local",
     cause="dns-vip-etp-local",
-    turns_red=("dns-vip-on-every-node",),
-    may_turn=OTHERWISE,
+    must_fail=("dns-vip-on-every-node",),
+    may_fail=OTHERWISE,
 )
 DNS_VIP_UNANNOUNCED = Fault(
     slug="dns_vip_unannounced",
@@ -82,7 +82,7 @@ DNS_VIP_UNANNOUNCED = Fault(
     ),
     says="no L2Advertisement covers the pool of the DNS VIP",
     cause="vip-unannounced",
-    turns_red=(
+    must_fail=(
         "powerdns-answers-at-vip[the operator's workstation, UDP]",
         "powerdns-answers-at-vip[the operator's workstation, TCP]",
         "powerdns-answers-at-vip[the VPS, UDP]",
@@ -90,7 +90,7 @@ DNS_VIP_UNANNOUNCED = Fault(
         "axfr-complete[the VPS]",
         NEW_NAME,
     ),
-    may_turn=(*PUBLIC, "networking/metallb"),
+    may_fail=(*PUBLIC, "networking/metallb"),
     shows=symptoms.dns_vip_unreachable(),
     alone=True,
 )
@@ -107,8 +107,8 @@ PACKETS_BLACKHOLED = Fault(
     ),
     says="ICMP fragmentation-needed is dropped, and PowerDNS' pod has TCP MTU probing off",
     cause="axfr-pmtud-blackhole",
-    turns_red=("powerdns-mtu-probing", GROWN, LARGE),
-    may_turn=OTHERWISE,
+    must_fail=("powerdns-mtu-probing", GROWN, LARGE),
+    may_fail=OTHERWISE,
     shows=symptoms.unprobed(),
 )
 TRANSFERS_INTERCEPTED = Fault(
@@ -129,14 +129,14 @@ TRANSFERS_INTERCEPTED = Fault(
     ),
     says="a proxy intercepts zone transfers to the tailnet, and cuts them 10 s after the opening SOA",
     cause="axfr-cilium-dns-proxy",
-    turns_red=(
+    must_fail=(
         "powerdns-not-intercepted",
         "axfr-complete[the VPS]",
         GROWN,
         LARGE,
         NEW_NAME,
     ),
-    may_turn=OTHERWISE,
+    may_fail=OTHERWISE,
     shows=symptoms.open_to_proxies(),
 )
 TRANSFERS_REFUSED = Fault(
@@ -144,13 +144,13 @@ TRANSFERS_REFUSED = Fault(
     kind=_configured(r"^allow-axfr-ips=.*$", "allow-axfr-ips=127.0.0.0/8"),
     says="PowerDNS allows no zone transfer",
     cause="pdns-chart-config-ignored",
-    turns_red=(
+    must_fail=(
         "axfr-allowed-networks",
         AXFR,
         GROWN,
         NEW_NAME,
     ),
-    may_turn=OTHERWISE,
+    may_fail=OTHERWISE,
     shows=symptoms.setting("allow-axfr-ips", "127.0.0.0/8"),
 )
 FORWARD_TO_RETIRED_VIP = Fault(
@@ -162,8 +162,8 @@ FORWARD_TO_RETIRED_VIP = Fault(
     ),
     says="the cluster DNS forwards the domain to the DNS VIP of before a renumbering",
     cause="forward-wrong-vip-after-renumber",
-    turns_red=("pods-resolve-owner-names", BY_PRIMARY),
-    may_turn=PUBLIC,
+    must_fail=("pods-resolve-owner-names", BY_PRIMARY),
+    may_fail=PUBLIC,
 )
 FORWARD_MISSING = Fault(
     slug="forward_missing",
@@ -174,8 +174,8 @@ FORWARD_MISSING = Fault(
     ),
     says="the cluster DNS does not forward the domain: pods resolve it by a public resolver",
     cause="forward-missing",
-    turns_red=(BY_PRIMARY,),
-    may_turn=OTHERWISE,
+    must_fail=(BY_PRIMARY,),
+    may_fail=OTHERWISE,
 )
 NOTIFY_SENT = Fault(
     slug="notify_sent",
@@ -187,12 +187,12 @@ NOTIFY_SENT = Fault(
     ),
     says="PowerDNS sends NOTIFY to the VPS, from the address of its node",
     cause="notify-source-rejected",
-    turns_red=(
+    must_fail=(
         "notify-off-in-powerdns",
         NO_NOTIFY,
         "vps-counts-no-notify",
     ),
-    may_turn=OTHERWISE,
+    may_fail=OTHERWISE,
     shows=symptoms.setting("primary", "yes"),
 )
 ZONE_OPEN_TO_UPDATES = Fault(
@@ -200,7 +200,7 @@ ZONE_OPEN_TO_UPDATES = Fault(
     kind=zones.ZoneChanged("TSIG-ALLOW-DNSUPDATE"),
     says="PowerDNS accepts dynamic updates without a TSIG key",
     cause="zone-open-to-updates",
-    turns_red=("unsigned-update-refused",),
+    must_fail=("unsigned-update-refused",),
 )
 POWERDNS_API_EXPOSED = Fault(
     slug="powerdns_api_exposed",
@@ -209,15 +209,15 @@ POWERDNS_API_EXPOSED = Fault(
     ),
     says="the Service of PowerDNS' API has the type LoadBalancer",
     cause="powerdns-api-exposed",
-    turns_red=("powerdns-api-cluster-only",),
-    may_turn=("networking/metallb",),
+    must_fail=("powerdns-api-cluster-only",),
+    may_fail=("networking/metallb",),
 )
 SECONDARY_STOPPED = Fault(
     slug="secondary_stopped",
     kind=process.ProgramInterrupted("{vps.name_server}", on="vps"),
     says="the name server on the VPS is stopped",
     cause="secondary-down",
-    turns_red=(
+    must_fail=(
         BEHIND,
         SERVED,
         NEW_NAME,
@@ -226,15 +226,15 @@ SECONDARY_STOPPED = Fault(
         "test-website-resolves-from-root",
         "vps-counts-no-notify",
     ),
-    may_turn=PUBLIC,
+    may_fail=PUBLIC,
 )
 SECONDARY_FROZEN = Fault(
     slug="secondary_frozen",
     kind=zones.ZoneChanged(zones.KIND, ("native",), server=zones.VPS),
     says="the name server on the VPS serves its zone and no longer retrieves it",
     cause="axfr-vps-bridge-network",
-    turns_red=(NEW_NAME, GROWN),
-    may_turn=OTHERWISE,
+    must_fail=(NEW_NAME, GROWN),
+    may_fail=OTHERWISE,
 )
 SECONDARY_OPEN = Fault(
     slug="secondary_open",
@@ -246,15 +246,15 @@ SECONDARY_OPEN = Fault(
     ),
     says="the VPS allows zone transfers to every client",
     cause="zone-transfer-public",
-    turns_red=("axfr-from-vps-refused",),
+    must_fail=("axfr-from-vps-refused",),
 )
 REFRESH_OF_THREE_HOURS = Fault(
     slug="refresh_of_three_hours",
     kind=zones.ZoneChanged("@ SOA", changes=((r"^(\S+ \S+ \d+) \d+", r"\g<1> 10800"),)),
     says="the SOA has a refresh interval of three hours",
     cause="soa-refresh-3h",
-    turns_red=("soa-timers",),
-    may_turn=("bootstrap/second_run",),
+    must_fail=("soa-timers",),
+    may_fail=("bootstrap/second_run",),
 )
 GLUE_MISSING = Fault(
     slug="glue_missing",
@@ -266,12 +266,12 @@ GLUE_MISSING = Fault(
     ),
     says="the parent delegates the zone without glue",
     cause="glue-missing",
-    turns_red=(
+    must_fail=(
         "parent-delegates",
         "test-website-resolves-from-root",
         ZONEMASTER,
     ),
-    may_turn=PUBLIC,
+    may_fail=PUBLIC,
 )
 DS_LEFT_AT_PARENT = Fault(
     slug="ds_left_at_parent",
@@ -283,40 +283,40 @@ DS_LEFT_AT_PARENT = Fault(
     ),
     says="the parent has a DS record for the zone, which is not signed",
     cause="ds-left-at-parent",
-    turns_red=(ZONEMASTER,),
-    may_turn=OTHERWISE,
+    must_fail=(ZONEMASTER,),
+    may_fail=OTHERWISE,
 )
 NAME_SERVER_WITHOUT_ADDRESS = Fault(
     slug="name_server_without_address",
     kind=zones.ZoneChanged("{name server} A"),
     says="a name server of the zone has no A record",
     cause="glue-missing",
-    turns_red=("name-servers-have-addresses",),
-    may_turn=OTHERWISE,
+    must_fail=("name-servers-have-addresses",),
+    may_fail=OTHERWISE,
 )
 NAME_SERVERS_ELSEWHERE = Fault(
     slug="name_servers_elsewhere",
     kind=zones.ZoneChanged("@ NS", ("ns9.{cluster.domain}.",)),
     says="the NS records of the zone and of the parent differ",
     cause="ns-points-elsewhere",
-    turns_red=("ns-records-agree",),
-    may_turn=OTHERWISE,
+    must_fail=("ns-records-agree",),
+    may_fail=OTHERWISE,
 )
 SOA_MNAME_UNKNOWN = Fault(
     slug="soa_mname_unknown",
     kind=zones.ZoneChanged("@ SOA", changes=((r"^\S+", "a.misconfigured.dns.server.invalid."),)),
     says="the SOA names a name server that does not exist",
     cause="soa-mname-unknown",
-    turns_red=("soa-mname-exists",),
-    may_turn=("dns/*",),
+    must_fail=("soa-mname-exists",),
+    may_fail=("dns/*",),
 )
 PRIVATE_ADDRESS_PUBLISHED = Fault(
     slug="private_address_published",
     kind=zones.ZoneChanged("inside A", ("{vips.ingress}",)),
     says="a public name has a private address",
     cause="external-dns-private-target",
-    turns_red=("public-names-reachable",),
-    may_turn=("dns/*",),
+    must_fail=("public-names-reachable",),
+    may_fail=("dns/*",),
 )
 EXTERNAL_DNS_ABSENT = Fault(
     slug="external_dns_absent",
@@ -329,7 +329,7 @@ EXTERNAL_DNS_ABSENT = Fault(
     ),
     says="external-dns has no pod; an ownership TXT record is orphaned, and one Ingress host has no A record",
     cause="external-dns-down",
-    turns_red=(
+    must_fail=(
         NEW_INGRESS,
         "removed-ingress-name-gone",
         "ingress-hosts-have-records",
@@ -339,7 +339,7 @@ EXTERNAL_DNS_ABSENT = Fault(
         NEW_WEBSITE,
         "removed-website-gone",
     ),
-    may_turn=(*OTHERWISE, "workloads-have-pods"),
+    may_fail=(*OTHERWISE, "workloads-have-pods"),
     shows=symptoms.gone("external-dns"),
 )
 OWNER_ID_CHANGED = Fault(
@@ -347,23 +347,23 @@ OWNER_ID_CHANGED = Fault(
     kind=zones.ZoneChanged("a-gone TXT", (_ORPHAN % "an-earlier-id",)),
     says="an ownership TXT record has an earlier owner id of external-dns, which never deletes it",
     cause="external-dns-owner-changed",
-    turns_red=("no-orphan-records",),
+    must_fail=("no-orphan-records",),
 )
 SOA_EXPIRES_SOON = Fault(
     slug="soa_expires_soon",
     kind=zones.ZoneChanged("@ SOA", changes=((r"\d+( \d+)$", r"600\1"),)),
     says="the SOA's expire is 10 minutes",
     cause="soa-expire-short",
-    turns_red=("soa-timers",),
-    may_turn=("bootstrap/second_run",),
+    must_fail=("soa-timers",),
+    may_fail=("bootstrap/second_run",),
 )
 SERIAL_BACKWARDS = Fault(
     slug="serial_backwards",
     kind=zones.SerialReset(),
     says="the primary's serial is lower than that of the VPS",
     cause="serial-backwards",
-    turns_red=(BEHIND, NEW_NAME, GROWN, NEW_WEBSITE),
-    may_turn=OTHERWISE,
+    must_fail=(BEHIND, NEW_NAME, GROWN, NEW_WEBSITE),
+    may_fail=OTHERWISE,
 )
 TSIG_KEY_RENAMED = Fault(
     slug="tsig_key_renamed",
@@ -373,6 +373,6 @@ TSIG_KEY_RENAMED = Fault(
     ),
     says="cert-manager signs its updates with a TSIG key that PowerDNS does not have",
     cause="tsig-key-differs",
-    turns_red=("wildcard-certificate-issued", "due-certificate-renewed", NEW_WEBSITE),
-    may_turn=OTHERWISE,
+    must_fail=("wildcard-certificate-issued", "due-certificate-renewed", NEW_WEBSITE),
+    may_fail=OTHERWISE,
 )

@@ -28,12 +28,12 @@ POD_ROUTE_MISSING = Fault(
     kind=_unreachable("first worker", "second worker"),
     says="the first worker has no route to the pods of the second worker",
     cause="pod-route-missing",
-    turns_red=(
+    must_fail=(
         "pod-to-pod[a pod on the first worker, second worker]",
         "pod-to-pod[the first worker, second worker]",
         _CALLED_EVERYWHERE,
     ),
-    may_turn=_LOAD_BALANCED,
+    may_fail=_LOAD_BALANCED,
 )
 CONTROLLER_WITHOUT_POD_ROUTES = Fault(
     slug="controller_without_pod_routes",
@@ -46,7 +46,7 @@ CONTROLLER_WITHOUT_POD_ROUTES = Fault(
     ),
     says="the first control-plane node has no route to the pods of any other node",
     cause="pod-route-missing",
-    turns_red=(
+    must_fail=(
         "pod-to-pod[a pod on the first worker, first control-plane node]",
         "pod-to-pod[a pod on the first control-plane node, second worker]",
         "pod-to-pod[a pod on the first control-plane node, second control-plane node]",
@@ -54,7 +54,7 @@ CONTROLLER_WITHOUT_POD_ROUTES = Fault(
         _CALLED_EVERYWHERE,
     ),
     # The API VIP may be on the first control-plane node, whose API server then reaches no pods.
-    may_turn=(
+    may_fail=(
         *_LOAD_BALANCED,
         "pod-to-pod[the API server, second worker]",
         "networking/metallb",
@@ -69,8 +69,8 @@ PODS_OF_A_NODE_ISOLATED = Fault(
     ),
     says="pods of the first worker do not reach each other",
     cause="pods-filtered",
-    turns_red=("pod-to-pod[a pod on the first worker, first worker]", _CALLED_EVERYWHERE),
-    may_turn=_LOAD_BALANCED,
+    must_fail=("pod-to-pod[a pod on the first worker, first worker]", _CALLED_EVERYWHERE),
+    may_fail=_LOAD_BALANCED,
 )
 PODS_CLOSED_TO_THE_API = Fault(
     slug="pods_closed_to_the_api",
@@ -83,19 +83,19 @@ PODS_CLOSED_TO_THE_API = Fault(
     ),
     says="no control-plane node has a route to the pods of the second worker",
     cause="apiserver-to-pod-blocked",
-    turns_red=(
+    must_fail=(
         "pod-to-pod[the API server, second worker]",
         "pod-to-pod[a pod on the first control-plane node, second worker]",
         _CALLED_EVERYWHERE,
     ),
-    may_turn=(*_LOAD_BALANCED, "networking/metallb", "observability/metrics_server"),
+    may_fail=(*_LOAD_BALANCED, "networking/metallb", "observability/metrics_server"),
 )
 COREDNS_ABSENT = Fault(
     slug="coredns_absent",
     kind=kubernetes.scaled_down("coredns"),
     says="cluster DNS has no pod",
     cause="coredns-down",
-    turns_red=(
+    must_fail=(
         "pod-to-service[DNS name]",
         "cluster-dns",
         "pods-resolve-public-names",
@@ -104,7 +104,7 @@ COREDNS_ABSENT = Fault(
         "bootstrap/second_run",  # it repairs this
     ),
     # Pods find PowerDNS, Vault, the identity provider and the Git server by their names.
-    may_turn=(*PUBLIC, "gitops/*", "secrets/*", "workloads-have-pods"),
+    may_fail=(*PUBLIC, "gitops/*", "secrets/*", "workloads-have-pods"),
     shows=symptoms.gone("coredns"),
 )
 METRICS_SERVER_ABSENT = Fault(
@@ -112,8 +112,8 @@ METRICS_SERVER_ABSENT = Fault(
     kind=kubernetes.scaled_down("metrics-server"),
     says="metrics-server has no pod",
     cause="metrics-api-down",
-    turns_red=("observability/metrics_server",),
-    may_turn=("workloads-have-pods",),
+    must_fail=("observability/metrics_server",),
+    may_fail=("workloads-have-pods",),
     shows=symptoms.gone("metrics-server"),
 )
 ADVERTISED_ROUTE_MISSING = Fault(
@@ -121,7 +121,7 @@ ADVERTISED_ROUTE_MISSING = Fault(
     kind=network.NetworkChanged("vps", _ADVERTISED, value=None),
     says="the VPS has lost the route that the control-plane nodes advertise",
     cause="tailscale-bad-cidr",
-    turns_red=(
+    must_fail=(
         "vps-route-over-tailnet",
         "route-covers-vips",
         "tailnet-mtu",
@@ -134,7 +134,7 @@ ADVERTISED_ROUTE_MISSING = Fault(
         "ingress-answers-at-vip[the VPS]",
     ),
     # No client on the internet reaches the cluster: single sign-on fails, too.
-    may_turn=PUBLIC,
+    may_fail=PUBLIC,
     alone=True,
 )
 TAILNET_WITH_LARGE_PACKETS = Fault(
@@ -142,7 +142,7 @@ TAILNET_WITH_LARGE_PACKETS = Fault(
     kind=network.NetworkChanged("vps", "mtu tailnet0", value=1500),
     says="the VPS' tailnet interface has an MTU of 1500 bytes",
     cause="axfr-pmtud-blackhole",
-    turns_red=("tailnet-mtu",),
+    must_fail=("tailnet-mtu",),
 )
 OPEN_TO_THE_WORLD = Fault(
     slug="open_to_the_world",
@@ -155,7 +155,7 @@ OPEN_TO_THE_WORLD = Fault(
     ),
     says="the VPS forwards packets from the public internet to the cluster",
     cause="open-to-the-world",
-    turns_red=(
+    must_fail=(
         "api-vip-unreachable-from-internet",
         "primary-unreachable-from-internet",
     ),
@@ -169,8 +169,8 @@ CLUSTER_DNS_ASKS_ITSELF = Fault(
     ),
     says="cluster DNS forwards public names to itself",
     cause="dns-forward-loop",
-    turns_red=("pods-resolve-public-names",),
+    must_fail=("pods-resolve-public-names",),
     # No pod finds the ACME authority.
-    may_turn=(*OTHERWISE, "identity/*", "platform/*"),
+    may_fail=(*OTHERWISE, "identity/*", "platform/*"),
     alone=True,
 )

@@ -65,7 +65,7 @@ WORKER_POWERED_OFF = Fault(
     kind=process.PoweredOff(on="second worker"),
     says="the second worker is powered off",
     cause="node-powered-off",
-    turns_red=(
+    must_fail=(
         "nodes-ready",
         _CONDITIONS,
         "nodes-have-roles",  # a NotReady node is tainted
@@ -80,7 +80,7 @@ KUBELET_PAUSED = Fault(
     kind=process.ProgramInterrupted("kubelet", on="second worker", by="pause"),
     says="the kubelet of the second worker hangs",
     cause="kubelet-hangs",
-    turns_red=(
+    must_fail=(
         "nodes-ready",
         _CONDITIONS,
         "nodes-have-roles",
@@ -99,7 +99,7 @@ KUBELET_UNDEAD = Fault(
     ),
     says="the kubelet of the second worker is down, but its lease is renewed: the node stays Ready",
     cause="zombie-kubelet",
-    turns_red=_LOST_NODE,
+    must_fail=_LOST_NODE,
     shows=symptoms.unmeasured("second worker"),
     alone=True,
 )
@@ -108,7 +108,7 @@ EXTRA_ADDRESS_ON_INTERFACE = Fault(
     kind=_second_address("first worker"),
     says="the network card of the first worker has a second address",
     cause="worker-dual-ip",
-    turns_red=(
+    must_fail=(
         "node-single-ipv4",
         "node-card-single-ipv4",
     ),
@@ -124,12 +124,12 @@ NODE_ADDRESS_CHANGED = Fault(
     says="the second worker registers another address than the planned one",
     cause="static-ip-lost",
     # The API server then connects to the kubelet by an address that is not in its certificate.
-    turns_red=(
+    must_fail=(
         "nodes-have-addresses",
         "node-card-single-ipv4",
         "node-single-ipv4",
     ),
-    may_turn=("nodes/*", "networking/*", "observability/*"),
+    may_fail=("nodes/*", "networking/*", "observability/*"),
     alone=True,
 )
 NODE_CORDONED = Fault(
@@ -137,9 +137,9 @@ NODE_CORDONED = Fault(
     kind=kubernetes.ObjectChanged(_NODE, {"spec": {"unschedulable": True}}, on="second worker"),
     says="the second worker is cordoned",
     cause="node-cordoned",
-    turns_red=("nodes-have-roles",),
+    must_fail=("nodes-have-roles",),
     # Scenarios that start a pod there through the scheduler.
-    may_turn=("nodes/kernel", "networking/cni", "networking/metallb", "storage/volumes"),
+    may_fail=("nodes/kernel", "networking/cni", "networking/metallb", "storage/volumes"),
 )
 NODE_ROLE_MISSING = Fault(
     slug="node_role_missing",
@@ -150,7 +150,7 @@ NODE_ROLE_MISSING = Fault(
     ),
     says="the third control-plane node lacks the label of its role",
     cause="node-role-missing",
-    turns_red=("nodes-have-roles",),
+    must_fail=("nodes-have-roles",),
 )
 KUBELET_OF_ANOTHER_VERSION = Fault(
     slug="kubelet_of_another_version",
@@ -162,7 +162,7 @@ KUBELET_OF_ANOTHER_VERSION = Fault(
     ),
     says="the kubelet of the first worker is of an older version",
     cause="kubelet-version-skew",
-    turns_red=("nodes-have-version",),
+    must_fail=("nodes-have-version",),
 )
 POD_RANGE_OUTSIDE = Fault(
     slug="pod_range_outside",
@@ -174,9 +174,9 @@ POD_RANGE_OUTSIDE = Fault(
     ),
     says="the third control-plane node is registered with a pod CIDR outside the pod network",
     cause="pod-range-outside",
-    turns_red=("nodes-have-pod-network",),
+    must_fail=("nodes-have-pod-network",),
     # Its pods keep their addresses, to which the other nodes now have no route.
-    may_turn=(
+    may_fail=(
         "pod-to-service",
         "observability/metrics_server",
     ),
@@ -191,7 +191,7 @@ UNSAFE_SYSCTL_NOT_ALLOWED = Fault(
     ),
     says="the kubelet of the second worker refuses the sysctl net.ipv4.tcp_mtu_probing",
     cause="unsafe-sysctl-not-allowed",
-    turns_red=("node-sysctls",),
+    must_fail=("node-sysctls",),
 )
 EVERY_SYSCTL_ALLOWED = Fault(
     slug="every_sysctl_allowed",
@@ -203,26 +203,26 @@ EVERY_SYSCTL_ALLOWED = Fault(
     ),
     says="the kubelet of the second worker allows every net.* sysctl",
     cause="every-sysctl-allowed",
-    turns_red=("node-sysctls",),
+    must_fail=("node-sysctls",),
 )
 KUBE_PROXY_STOPPED = Fault(
     slug="kube_proxy_stopped",
     kind=process.ProgramInterrupted("kube-proxy", on="second worker"),
     says="kube-proxy is down on the second worker",
     cause="kubeproxy-replacement-off",
-    turns_red=(
+    must_fail=(
         "node-services-run",
         "pod-to-service",
     ),
     # Only if the second worker announces the address.
-    may_turn=("services-pool-auto-assigned",),
+    may_fail=("services-pool-auto-assigned",),
 )
 PROGRAM_CRASHED = Fault(
     slug="program_crashed",
     kind=process.ProgramInterrupted("kube-proxy", on="first worker", by="crash"),
     says="kube-proxy on the first worker has crashed and was started again",
     cause="program-crashed",
-    turns_red=("bootstrap-without-crash",),
+    must_fail=("bootstrap-without-crash",),
 )
 NODE_EXCLUDED = Fault(
     slug="node_excluded",
@@ -233,9 +233,9 @@ NODE_EXCLUDED = Fault(
     ),
     says="a label excludes the first worker from load balancing",
     cause="node-excluded",
-    turns_red=("workers-announce-addresses",),
+    must_fail=("workers-announce-addresses",),
     # Another node announces the addresses now.
-    may_turn=("networking/*",),
+    may_fail=("networking/*",),
 )
 NODE_UNDER_PRESSURE = Fault(
     slug="node_under_pressure",
@@ -247,8 +247,8 @@ NODE_UNDER_PRESSURE = Fault(
     ),
     says="the second worker reports DiskPressure",
     cause="node-under-pressure",
-    turns_red=(_CONDITIONS, "nodes-have-roles", "ready-node-starts-pods"),
-    may_turn=("nodes/*", "networking/*", "storage/volumes", "observability/*", "platform/*"),
+    must_fail=(_CONDITIONS, "nodes-have-roles", "ready-node-starts-pods"),
+    may_fail=("nodes/*", "networking/*", "storage/volumes", "observability/*", "platform/*"),
     shows=symptoms.reports("second worker", "DiskPressure"),
     alone=True,
 )
@@ -262,7 +262,7 @@ KUBELET_PORT_OPEN = Fault(
     ),
     says="the kubelet of the first worker answers anonymous clients on its read-only port",
     cause="kubelet-read-only-port",
-    turns_red=("kubelet-read-only-port",),
+    must_fail=("kubelet-read-only-port",),
 )
 NODE_WITHOUT_RESOLVER = Fault(
     slug="node_without_resolver",
@@ -273,8 +273,8 @@ NODE_WITHOUT_RESOLVER = Fault(
     ),
     says="the first worker has a resolver that does not exist",
     cause="node-without-resolver",
-    turns_red=("nodes-resolve-public-names",),
-    may_turn=("platform/*",),
+    must_fail=("nodes-resolve-public-names",),
+    may_fail=("platform/*",),
 )
 KUBELET_CERTIFICATE_ENDING = Fault(
     slug="kubelet_certificate_ending",
@@ -283,5 +283,5 @@ KUBELET_CERTIFICATE_ENDING = Fault(
     ),
     says="the certificate of the first worker's kubelet expires in three days",
     cause="cluster-certificate-ending",
-    turns_red=("cluster-certificates-valid[the kubelets]",),
+    must_fail=("cluster-certificates-valid[the kubelets]",),
 )

@@ -51,15 +51,15 @@ SEALING_KEY_REPLACED = Fault(
     kind=FileMade(LAYER_00, _KEY, _another_key),
     says="the sealing key of layer 00 does not belong to its certificate",
     cause="sealedsecret-wrong-keypair",
-    turns_red=("sealing-key-strong",),
-    may_turn=("controller-has-layer-00-key",),
+    must_fail=("sealing-key-strong",),
+    may_fail=("controller-has-layer-00-key",),
 )
 SEALING_CERTIFICATE_ENDING = Fault(
     slug="sealing_certificate_ending",
     kind=FileMade(LAYER_00, _CERTIFICATE, _ends_soon),
     says=f"the sealing certificate of layer 00 expires in {_DAYS_LEFT} days",
     cause="sealing-certificate-ending",
-    turns_red=("sealing-certificate-valid",),
+    must_fail=("sealing-certificate-valid",),
     # The new certificate has another serial number.
-    may_turn=("controller-has-layer-00-key", "controller-serves-layer-00-certificate"),
+    may_fail=("controller-has-layer-00-key", "controller-serves-layer-00-certificate"),
 )

@@ -30,8 +30,8 @@ REGISTRY_DOWN = Fault(
     kind=kubernetes.scaled_down("registry"),
     says="the registry cache has no pod",
     cause="registry-down",
-    turns_red=(_THROUGH,),
-    may_turn=(
+    must_fail=(_THROUGH,),
+    may_fail=(
         "websites-answer-visitor",
         "networking/vps_proxy_resilience",
         "bootstrap/second_run",
@@ -46,14 +46,14 @@ REGISTRY_MIRROR_SKIPPED = Fault(
     kind=files.FileChanged(on="first worker", paths=(_HOSTS,), changes=((r"(?s)\[host\..*", ""),)),
     says="the first worker pulls from the upstream registry, not from the cache",
     cause="mirror-skipped",
-    turns_red=(_THROUGH, _FALLBACK),
+    must_fail=(_THROUGH, _FALLBACK),
 )
 MIRROR_WITHOUT_UPSTREAM = Fault(
     slug="mirror_without_upstream",
     kind=without_fallback("second worker"),
     says="the second worker's mirror falls back to the cache itself",
     cause="mirror-without-fallback",
-    turns_red=(_FALLBACK, "pulls-without-cache"),
+    must_fail=(_FALLBACK, "pulls-without-cache"),
 )
 BACKUPS_OVERDUE = Fault(
     slug="backups_overdue",
@@ -61,8 +61,8 @@ BACKUPS_OVERDUE = Fault(
     kind=Together(tuple(kubernetes.ObjectChanged(job, _SUSPENDED) for job in _SNAPSHOTS)),
     says="the CronJobs that take snapshots are suspended",
     cause="backup-overdue",
-    turns_red=("platform/backups",),
-    may_turn=("bootstrap/second_run",),
+    must_fail=("platform/backups",),
+    may_fail=("bootstrap/second_run",),
 )
 SNAPSHOTS_EMPTY = Fault(
     slug="snapshots_empty",
@@ -74,8 +74,8 @@ SNAPSHOTS_EMPTY = Fault(
     ),
     says="the snapshots are empty files",
     cause="backup-useless",
-    turns_red=("platform/restore_drill",),
-    may_turn=("bootstrap/second_run",),
+    must_fail=("platform/restore_drill",),
+    may_fail=("bootstrap/second_run",),
 )
 NEEDS_ITSELF = Fault(
     slug="needs_itself",
@@ -108,8 +108,8 @@ NEEDS_ITSELF = Fault(
     ),
     says="the External Secrets operator needs a Secret that it creates itself",
     cause="dependson-cycle",
-    turns_red=("dependencies-acyclic",),
-    may_turn=("decisions/*", "workloads-have-pods"),
+    must_fail=("dependencies-acyclic",),
+    may_fail=("decisions/*", "workloads-have-pods"),
 )
 BACKUPS_RARE = Fault(
     slug="backups_rare",
@@ -118,6 +118,6 @@ BACKUPS_RARE = Fault(
     ),
     says="the CronJobs take a snapshot once a year",
     cause="backup-schedule-rare",
-    turns_red=("platform/backups",),
-    may_turn=("bootstrap/second_run",),
+    must_fail=("platform/backups",),
+    may_fail=("bootstrap/second_run",),
 )

@@ -48,15 +48,15 @@ SNI_TERMINATED_AT_VPS = Fault(
     kind=_proxy((r"\.{cluster.domain} cluster;", ".{cluster.domain} own_sites;")),
     says="the VPS terminates the TLS of the cluster's websites",
     cause="sni-terminated-at-vps",
-    turns_red=(_SAME, _VISITED, NEW_WEBSITE, VAULT_UI),
-    may_turn=PUBLIC,
+    must_fail=(_SAME, _VISITED, NEW_WEBSITE, VAULT_UI),
+    may_fail=PUBLIC,
 )
 UNKNOWN_NAMES_PASSED_ON = Fault(
     slug="unknown_names_passed_on",
     kind=_proxy((r"default own_sites;", "default cluster;")),
     says="the VPS forwards unknown names to the cluster",
     cause="unknown-sni-leaks",
-    turns_red=("vps-answers-itself", _OWN_SITES),
+    must_fail=("vps-answers-itself", _OWN_SITES),
     shows=symptoms.passed_on(),
 )
 VPS_PROXY_STOPPED = Fault(
@@ -64,7 +64,7 @@ VPS_PROXY_STOPPED = Fault(
     kind=process.ProgramInterrupted("{vps.proxy}", on="vps"),
     says="the proxy on the VPS is stopped",
     cause="vps-proxy-down",
-    turns_red=(
+    must_fail=(
         _VISITED,
         _SAME,
         _OWN_SITES,
@@ -72,7 +72,7 @@ VPS_PROXY_STOPPED = Fault(
         NEW_WEBSITE,
         "networking/vps_proxy_resilience",
     ),
-    may_turn=PUBLIC,
+    may_fail=PUBLIC,
 )
 HTTP_PASSED_ON = Fault(
     slug="http_passed_on",
@@ -84,14 +84,14 @@ HTTP_PASSED_ON = Fault(
     ),
     says="the VPS forwards plain HTTP to the cluster",
     cause="http-passed-on",
-    turns_red=("vps-http-not-forwarded",),
+    must_fail=("vps-http-not-forwarded",),
 )
 INGRESS_ABSENT = Fault(
     slug="ingress_absent",
     kind=kubernetes.scaled_down("ingress"),
     says="the ingress controller has no pod",
     cause="ingress-down",
-    turns_red=(
+    must_fail=(
         "ingress-replicas-spread",
         "ingress-answers-at-vip",
         "ingress-unknown-host",
@@ -100,7 +100,7 @@ INGRESS_ABSENT = Fault(
         _SAME,
         NEW_WEBSITE,
     ),
-    may_turn=(*PUBLIC, "workloads-have-pods"),
+    may_fail=(*PUBLIC, "workloads-have-pods"),
     shows=symptoms.gone("ingress"),
 )
 INGRESS_CLASS_NOT_DEFAULT = Fault(
@@ -111,16 +111,16 @@ INGRESS_CLASS_NOT_DEFAULT = Fault(
     ),
     says="no IngressClass is the default",
     cause="ingress-class-not-default",
-    turns_red=("ingress-class-default",),
+    must_fail=("ingress-class-default",),
 )
 WEBSITE_WITHOUT_TLS = Fault(
     slug="website_without_tls",
     kind=kubernetes.ObjectChanged(_INGRESSES, {"spec": {"tls": None}}),
     says="the Ingress of the test website has no TLS",
     cause="ingress-without-tls",
-    turns_red=("ingress-for-every-website", "ingress-unknown-host", _VISITED),
+    must_fail=("ingress-for-every-website", "ingress-unknown-host", _VISITED),
     # cert-manager deletes the website's Certificate.
-    may_turn=(*OTHERWISE, "networking/vps_proxy_resilience"),
+    may_fail=(*OTHERWISE, "networking/vps_proxy_resilience"),
     shows=symptoms.chain("test-app", by=""),
 )
 WEBSITE_WITHOUT_ROOT = Fault(
@@ -137,8 +137,8 @@ WEBSITE_WITHOUT_ROOT = Fault(
     ),
     says='the Ingress of the test website does not have the path "/"',
     cause="ingress-without-root",
-    turns_red=(_VISITED,),
-    may_turn=("bootstrap/*", "networking/vps_proxy_resilience"),
+    must_fail=(_VISITED,),
+    may_fail=("bootstrap/*", "networking/vps_proxy_resilience"),
 )
 CLIENTS_FILTERED = Fault(
     slug="clients_filtered",
@@ -148,8 +148,8 @@ CLIENTS_FILTERED = Fault(
     ),
     says="an Ingress accepts addresses of the node network only, which every client of the VPS has",
     cause="client-addresses-hidden",
-    turns_red=("ingress-without-address-filter",),
-    may_turn=("bootstrap/second_run",),
+    must_fail=("ingress-without-address-filter",),
+    may_fail=("bootstrap/second_run",),
 )
 UPLOADS_LIMITED = Fault(
     slug="uploads_limited",
@@ -164,24 +164,24 @@ UPLOADS_LIMITED = Fault(
     ),
     says="Gitea's Ingress accepts requests of up to 1 MB",
     cause="upload-limit",
-    turns_red=("large-uploads-accepted",),
-    may_turn=("bootstrap/second_run",),
+    must_fail=("large-uploads-accepted",),
+    may_fail=("bootstrap/second_run",),
 )
 SAME_PATH_TWICE = Fault(
     slug="same_path_twice",
     kind=_ingress("the-same-again", "{services.test-app.host}"),
     says="two Ingresses have the same host and path",
     cause="ingress-path-twice",
-    turns_red=("ingress-paths-unique",),
-    may_turn=("bootstrap/second_run",),
+    must_fail=("ingress-paths-unique",),
+    may_fail=("bootstrap/second_run",),
 )
 UNPLANNED_HOST_PUBLIC = Fault(
     slug="unplanned_host_public",
     kind=_ingress("inside", "inside.{cluster.domain}", **{"cert-manager.io/cluster-issuer": "{acme.issuer}"}),
     says="an Ingress makes a host public that the inventory does not plan",
     cause="host-unplanned",
-    turns_red=("only-planned-hosts-public",),
-    may_turn=("bootstrap/second_run",),
+    must_fail=("only-planned-hosts-public",),
+    may_fail=("bootstrap/second_run",),
     shows=symptoms.public("inside.{cluster.domain}"),
 )
 LOGIN_MISSING = Fault(
@@ -189,8 +189,8 @@ LOGIN_MISSING = Fault(
     kind=kubernetes.ObjectChanged(_INGRESSES, {"metadata": {"annotations": {f"{_NGINX}/auth-url": None}}}),
     says="an Ingress has lost its forward authentication",
     cause="login-missing",
-    turns_red=(_LOGIN,),
-    may_turn=("bootstrap/second_run",),
+    must_fail=(_LOGIN,),
+    may_fail=("bootstrap/second_run",),
     shows=symptoms.served("{services.test-app.host}", "{login path}"),
 )
 PUBLIC_PATH_TOO_WIDE = Fault(
@@ -198,8 +198,8 @@ PUBLIC_PATH_TOO_WIDE = Fault(
     kind=_ingress("reports", "{services.test-app.host}", "{login path}/reports"),
     says="an Ingress without forward authentication has a path below one that needs a login",
     cause="public-path-too-wide",
-    turns_red=(_LOGIN,),
-    may_turn=("bootstrap/second_run",),
+    must_fail=(_LOGIN,),
+    may_fail=("bootstrap/second_run",),
     shows=symptoms.served("{services.test-app.host}", "{login path}/reports"),
 )
 IDLE_CONNECTIONS_CUT = Fault(
@@ -207,16 +207,16 @@ IDLE_CONNECTIONS_CUT = Fault(
     kind=_proxy((r"proxy_timeout 10m;", "proxy_timeout 5s;")),
     says="the VPS closes connections that are idle for 5 seconds",
     cause="idle-connections-cut",
-    turns_red=("idle-connection-kept",),
-    may_turn=("identity/*",),
+    must_fail=("idle-connection-kept",),
+    may_fail=("identity/*",),
 )
 PROXY_HEADER_SENT = Fault(
     slug="proxy_header_sent",
     kind=_proxy((r"ssl_preread on;", "ssl_preread on; proxy_protocol on;")),
     says="the VPS sends a PROXY header, which the ingress controller does not expect",
     cause="proxy-header-unexpected",
-    turns_red=(_VISITED, _SAME, _OWN_SITES, NEW_WEBSITE),
-    may_turn=(*PUBLIC, "networking/vps_proxy_resilience"),
+    must_fail=(_VISITED, _SAME, _OWN_SITES, NEW_WEBSITE),
+    may_fail=(*PUBLIC, "networking/vps_proxy_resilience"),
 )
 VPS_CERTIFICATE_ENDING = Fault(
     slug="vps_certificate_ending",
@@ -225,5 +225,5 @@ VPS_CERTIFICATE_ENDING = Fault(
     ),
     says="the certificate of the VPS' own websites expires in three days",
     cause="vps-certificate-ending",
-    turns_red=("vps-own-certificates-valid",),
+    must_fail=("vps-own-certificates-valid",),
 )

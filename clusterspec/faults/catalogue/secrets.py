@@ -36,15 +36,15 @@ VAULT_SERVER_SEALED = Fault(
     kind=secrets.VaultSealed(1),
     says="one of Vault's servers is sealed",
     cause="vault-sealed",
-    turns_red=("vault-unsealed", "secrets/vault_resilience"),
-    may_turn=("secrets/vault", _STORES, _SYNCED, _VAULT_CHANGE, "identity/*", _ORDER),
+    must_fail=("vault-unsealed", "secrets/vault_resilience"),
+    may_fail=("secrets/vault", _STORES, _SYNCED, _VAULT_CHANGE, "identity/*", _ORDER),
 )
 VAULT_SEALED = Fault(
     slug="vault_sealed",
     kind=secrets.VaultSealed(2),
     says="two of Vault's three servers are sealed, and the third has no quorum",
     cause="vault-sealed",
-    turns_red=(
+    must_fail=(
         "secrets/vault",
         "secrets/vault_resilience",
         _STORES,
@@ -58,7 +58,7 @@ VAULT_SEALED = Fault(
         "vault-restore",
     ),
     # The third server stays Ready as a standby, and serves the static pages of the UI.
-    may_turn=(VAULT_UI, "identity/*", "networking/public_path", "certificates/*", _ORDER),
+    may_fail=(VAULT_UI, "identity/*", "networking/public_path", "certificates/*", _ORDER),
     shows=symptoms.unsynced("{secret store}", ready=False),
 )
 STORE_UNAUTHENTICATED = Fault(
@@ -69,14 +69,14 @@ STORE_UNAUTHENTICATED = Fault(
     ),
     says="the secret store uses a role that Vault does not have",
     cause="store-unauthenticated",
-    turns_red=(
+    must_fail=(
         _STORES,
         _SYNCED,
         "missing-vault-secret-not-invented",
         "vault-auth-method[kubernetes]",
         _VAULT_CHANGE,
     ),
-    may_turn=(_ORDER,),
+    may_fail=(_ORDER,),
     shows=symptoms.unsynced("{secret store}", ready=False),
 )
 STORE_OF_KV_VERSION_1 = Fault(
@@ -87,8 +87,8 @@ STORE_OF_KV_VERSION_1 = Fault(
     ),
     says="the secret store reads Vault's secrets engine as KV version 1",
     cause="store-kv-version",
-    turns_red=(_SYNCED, _VAULT_CHANGE),
-    may_turn=("secrets/external_secrets", _ORDER),
+    must_fail=(_SYNCED, _VAULT_CHANGE),
+    may_fail=("secrets/external_secrets", _ORDER),
     shows=symptoms.unsynced("{secret store}", ready=True, version="v1"),
 )
 SECRET_NOT_IN_VAULT = Fault(
@@ -101,7 +101,7 @@ SECRET_NOT_IN_VAULT = Fault(
     ),
     says="an ExternalSecret refers to a path that Vault does not have",
     cause="secret-not-synced",
-    turns_red=(_SYNCED,),
+    must_fail=(_SYNCED,),
     harmless=True,
 )
 EXTERNAL_SECRETS_ABSENT = Fault(
@@ -114,13 +114,13 @@ EXTERNAL_SECRETS_ABSENT = Fault(
     ),
     says="the External Secrets operator is scaled to zero, and a Secret from Vault was changed by hand",
     cause="external-secrets-down",
-    turns_red=(
+    must_fail=(
         "cluster-has-vault-value",
         "missing-vault-secret-not-invented",
         _VAULT_CHANGE,
     ),
     # A refresh is overdue after two minutes.
-    may_turn=(_SYNCED, _ORDER, "workloads-have-pods"),
+    may_fail=(_SYNCED, _ORDER, "workloads-have-pods"),
     shows=symptoms.gone("external-secrets"),
 )
 GENERATOR_ROTATES = Fault(
@@ -180,11 +180,11 @@ GENERATOR_ROTATES = Fault(
     ),
     says="a generator replaces a password every few seconds, and its pod keeps the first one",
     cause="eso-generator-rotates",
-    turns_red=(
+    must_fail=(
         "generated-secrets-stable",
         "no-outdated-generated-secret",
     ),
-    may_turn=("platform/dependencies", "decisions/*", _ORDER),
+    may_fail=("platform/dependencies", "decisions/*", _ORDER),
     shows=symptoms.drawn("{services.gitea.namespace}", "regenerated", seconds=15),
 )
 RESTARTER_ABSENT = Fault(
@@ -192,12 +192,12 @@ RESTARTER_ABSENT = Fault(
     kind=kubernetes.scaled_down("reloader"),
     says="Reloader is scaled to zero",
     cause="rotation-restarter-down",
-    turns_red=(
+    must_fail=(
         "pods-replaced-on-secret-change",
         _VAULT_CHANGE,
         "unchanged-pods-left-alone",
     ),
-    may_turn=(_ORDER, "workloads-have-pods"),
+    may_fail=(_ORDER, "workloads-have-pods"),
     shows=symptoms.gone("reloader"),
 )
 RESTART_NOT_ASKED = Fault(
@@ -208,28 +208,28 @@ RESTART_NOT_ASKED = Fault(
     ),
     says="an application with a Secret from Vault is not annotated for Reloader",
     cause="secret-change-unheard",
-    turns_red=("vault-users-ask-for-restart",),
-    may_turn=(_ORDER,),
+    must_fail=("vault-users-ask-for-restart",),
+    may_fail=(_ORDER,),
 )
 SEALING_KEY_RENEWED = Fault(
     slug="sealing_key_renewed",
     kind=secrets.SealingKeyAdded(instead=False),
     says="the sealed-secrets controller has a newer key pair besides that of layer 00",
     cause="sealing-key-renewed",
-    turns_red=("controller-serves-layer-00-certificate",),
-    may_turn=(_ORDER,),
+    must_fail=("controller-serves-layer-00-certificate",),
+    may_fail=(_ORDER,),
 )
 CLUSTER_SEALING_KEY_REPLACED = Fault(
     slug="cluster_sealing_key_replaced",
     kind=secrets.SealingKeyAdded(instead=True),
     says="the cluster has another sealing key pair than layer 00",
     cause="sealedsecret-wrong-keypair",
-    turns_red=(
+    must_fail=(
         "controller-has-layer-00-key",
         "controller-serves-layer-00-certificate",
         "sealed-with-layer-00-opens",
     ),
-    may_turn=("secrets/sealed_secrets", _ORDER),
+    may_fail=("secrets/sealed_secrets", _ORDER),
     # The controller reads its key pairs only when it starts.
     shows=symptoms.runs(_CONTROLLER, secrets.YOUNGER),
 )
@@ -246,8 +246,8 @@ SEALED_FOR_ANOTHER = Fault(
     ),
     says="a SealedSecret was sealed for another cluster",
     cause="sealedsecret-wrong-keypair",
-    turns_red=("sealed-secrets-open",),
-    may_turn=("sealed-values-kept",),  # it reports the same object, where the suite has the key of layer 00
+    must_fail=("sealed-secrets-open",),
+    may_fail=("sealed-values-kept",),  # it reports the same object, where the suite has the key of layer 00
     harmless=True,
 )
 SEALED_SECRETS_ABSENT = Fault(
@@ -255,13 +255,13 @@ SEALED_SECRETS_ABSENT = Fault(
     kind=kubernetes.scaled_down("sealed-secrets"),
     says="the sealed-secrets controller is scaled to zero",
     cause="sealed-secrets-down",
-    turns_red=(
+    must_fail=(
         "controller-serves-layer-00-certificate",
         "sealed-with-layer-00-opens",
         "sealed-for-other-key-refused",
         "sealed-for-other-name-refused",
     ),
-    may_turn=(_ORDER, "workloads-have-pods"),
+    may_fail=(_ORDER, "workloads-have-pods"),
     shows=symptoms.gone("sealed-secrets"),
 )
 SECRET_IN_THE_CLEAR = Fault(
@@ -298,8 +298,8 @@ SECRET_IN_THE_CLEAR = Fault(
     ),
     says="a ConfigMap and an environment variable contain passwords in plain text",
     cause="secret-in-git",
-    turns_red=("secrets/no_literals",),
-    may_turn=("decisions/*", "workloads-have-pods"),
+    must_fail=("secrets/no_literals",),
+    may_fail=("decisions/*", "workloads-have-pods"),
 )
 SECRET_NEVER_REFRESHED = Fault(
     slug="secret_never_refreshed",
@@ -311,14 +311,14 @@ SECRET_NEVER_REFRESHED = Fault(
     ),
     says="an ExternalSecret has the refresh interval 0: it copies the value once",
     cause="secret-never-refreshed",
-    turns_red=("external-secrets-refreshed",),
-    may_turn=(_ORDER,),
+    must_fail=("external-secrets-refreshed",),
+    may_fail=(_ORDER,),
 )
 SEALED_VALUE_CHANGED = Fault(
     slug="sealed_value_changed",
     kind=secrets.SecretOverwritten("{sealed secret}"),
     says="a Secret was changed by hand and differs from its SealedSecret",
     cause="sealed-value-changed",
-    turns_red=("sealed-values-kept", "sealed-secrets-open"),
-    may_turn=(_ORDER,),
+    must_fail=("sealed-values-kept", "sealed-secrets-open"),
+    may_fail=(_ORDER,),
 )

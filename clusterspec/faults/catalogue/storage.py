@@ -91,9 +91,9 @@ SECOND_DEFAULT_CLASS = Fault(
     ),
     says="a second StorageClass is the default, with the reclaim policy Delete",
     cause="second-default-class",
-    turns_red=("storage-class-default",),
+    must_fail=("storage-class-default",),
     # A claim gets the newer one of two defaults.
-    may_turn=(
+    may_fail=(
         "volume-keeps-data",
         "volume-outlives-claim",
     ),
@@ -109,12 +109,12 @@ PROVISIONER_ABSENT = Fault(
     ),
     says="the storage provisioner has no pod, and a pod waits for its PersistentVolumeClaim",
     cause="provisioner-down",
-    turns_red=(
+    must_fail=(
         "claims-bound-and-rwo",
         "volume-keeps-data",
         "volume-outlives-claim",
     ),
-    may_turn=("bootstrap/second_run", "workloads-have-pods"),
+    may_fail=("bootstrap/second_run", "workloads-have-pods"),
     shows=symptoms.gone("storage"),
 )
 RWO_ROLLED = Fault(
@@ -122,8 +122,8 @@ RWO_ROLLED = Fault(
     kind=Together(_held("held")),
     says="a single-replica Deployment with a ReadWriteOncePod volume has the strategy RollingUpdate",
     cause="rwo-rolling-deadlock",
-    turns_red=("rwo-recreate", "rollouts-finished"),
-    may_turn=("bootstrap/second_run",),
+    must_fail=("rwo-recreate", "rollouts-finished"),
+    may_fail=("bootstrap/second_run",),
     shows=symptoms.unscheduled("{services.storage.namespace}", "held"),
 )
 CLAIM_DELETED_IN_USE = Fault(
@@ -137,6 +137,6 @@ CLAIM_DELETED_IN_USE = Fault(
     ),
     says="a PersistentVolumeClaim is deleted as soon as its pod ends",
     cause="claim-deleted-in-use",
-    turns_red=("claims-not-deleted",),
-    may_turn=("bootstrap/second_run",),
+    must_fail=("claims-not-deleted",),
+    may_fail=("bootstrap/second_run",),
 )

@@ -51,16 +51,16 @@ ROLLOUT_STUCK = Fault(
     ),
     says="the new pod of a Deployment never runs, and the old one serves on",
     cause="rollout-stuck",
-    turns_red=("rollouts-finished",),
-    may_turn=(_ORDER,),
+    must_fail=("rollouts-finished",),
+    may_fail=(_ORDER,),
 )
 ROLLOUT_PAUSED = Fault(
     slug="rollout_paused",
     kind=kubernetes.ObjectChanged(kubernetes.workload("reloader"), {"spec": {"paused": True}}),
     says="a Deployment is paused",
     cause="rollout-paused",
-    turns_red=("rollouts-finished",),
-    may_turn=(_ORDER,),
+    must_fail=("rollouts-finished",),
+    may_fail=(_ORDER,),
 )
 WORKLOAD_IDLE = Fault(
     slug="workload_idle",
@@ -69,8 +69,8 @@ WORKLOAD_IDLE = Fault(
     ),
     says="a Deployment is scaled to 0",
     cause="workload-scaled-to-zero",
-    turns_red=("workloads-have-pods",),
-    may_turn=(_ORDER,),
+    must_fail=("workloads-have-pods",),
+    may_fail=(_ORDER,),
     harmless=True,
 )
 QUOTA_EXHAUSTED = Fault(
@@ -86,8 +86,8 @@ QUOTA_EXHAUSTED = Fault(
     ),
     says="a ResourceQuota allows no further pod in a namespace",
     cause="quota-exhausted",
-    turns_red=(_ADMITTED,),
-    may_turn=(_ORDER,),
+    must_fail=(_ADMITTED,),
+    may_fail=(_ORDER,),
 )
 ADMISSION_WEBHOOK_DEAD = Fault(
     slug="admission_webhook_dead",
@@ -99,8 +99,8 @@ ADMISSION_WEBHOOK_DEAD = Fault(
     ),
     says="an admission webhook for pods does not answer",
     cause="admission-webhook-dead",
-    turns_red=(_ADMITTED,),
-    may_turn=(_ORDER,),
+    must_fail=(_ADMITTED,),
+    may_fail=(_ORDER,),
 )
 BUDGET_TOO_STRICT = Fault(
     slug="budget_too_strict",
@@ -115,8 +115,8 @@ BUDGET_TOO_STRICT = Fault(
     ),
     says="a PodDisruptionBudget allows no eviction",
     cause="budget-blocks-drain",
-    turns_red=("budgets-allow-eviction",),
-    may_turn=(_ORDER,),
+    must_fail=("budgets-allow-eviction",),
+    may_fail=(_ORDER,),
 )
 AGGREGATED_API_DEAD = Fault(
     slug="aggregated_api_dead",
@@ -138,9 +138,9 @@ AGGREGATED_API_DEAD = Fault(
     ),
     says="an aggregated API has no server",
     cause="aggregated-api-dead",
-    turns_red=("aggregated-apis-available",),
+    must_fail=("aggregated-apis-available",),
     # The namespace controller cannot list what is in a deleted namespace, and keeps it.
-    may_turn=("*",),
+    may_fail=("*",),
     alone=True,
 )
 WEBHOOK_AUTHORITY_ENDING = Fault(
@@ -160,8 +160,8 @@ WEBHOOK_AUTHORITY_ENDING = Fault(
     ),
     says="the authority of a webhook expires in three days",
     cause="cluster-certificate-ending",
-    turns_red=("cluster-certificates-valid[the webhooks' authorities]",),
-    may_turn=(_ORDER,),
+    must_fail=("cluster-certificates-valid[the webhooks' authorities]",),
+    may_fail=(_ORDER,),
     harmless=True,
 )
 MEMORY_LIMIT_REACHED = Fault(
@@ -194,7 +194,7 @@ MEMORY_LIMIT_REACHED = Fault(
     ),
     says="a container has reached its memory limit, and runs again",
     cause="out-of-memory",
-    turns_red=("none-out-of-memory",),
-    may_turn=("bootstrap/*",),
+    must_fail=("none-out-of-memory",),
+    may_fail=("bootstrap/*",),
     shows=symptoms.out_of_memory("hungry"),
 )

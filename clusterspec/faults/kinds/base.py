@@ -11,11 +11,13 @@ from collections.abc import Iterable
 from typing import Any
 
 from clusterspec.faults import reach
-from clusterspec.faults.fault import Memo
+from clusterspec.faults.fault import SavedState
 from clusterspec.provisioning.target import Target
+from clusterspec.renamed import formerly
 
 
-class Harm(ABC):
+@formerly(break_="inject", mend="revert", mended="reverted")
+class FaultKind(ABC):
     """A change of one or more places. By default it needs a lab."""
 
     __slots__ = ()
@@ -41,7 +43,7 @@ class Harm(ABC):
         """Likewise. Raises LookupError if the target lacks the object of the fault."""
         return None if reach.lab_of(target) else reach.NO_MACHINES
 
-    def before(self, target: Target) -> Memo:
+    def before(self, target: Target) -> SavedState:
         """Return the memo: the state of each place, and the reconcilers to suspend."""
         was = {at: self._look(target, at) for at in self._where(target)}
         if not was:
@@ -49,21 +51,21 @@ class Harm(ABC):
         reconcilers = [found for at in was for found in self._reconcilers(target, at)]
         return {"was": was, "held": reconcilers}
 
-    def break_(self, target: Target, memo: Memo) -> None:
+    def inject(self, target: Target, memo: SavedState) -> None:
         """Suspend the reconcilers, then change each place."""
         for reconciler in memo["held"]:
             self._hold_off(target, reconciler)
         for at, was in memo["was"].items():
             self._harm(target, at, was)
 
-    def mend(self, target: Target, memo: Memo) -> None:
+    def revert(self, target: Target, memo: SavedState) -> None:
         """Restore each place, then resume the reconcilers."""
         for at, was in memo["was"].items():
             self._undo(target, at, was)
         for reconciler in memo["held"]:
             self._release(target, reconciler)
 
-    def mended(self, target: Target, memo: Memo) -> bool:
+    def reverted(self, target: Target, memo: SavedState) -> bool:
         """Return whether every place has its original state."""
         return all(self._undone(target, at, was) for at, was in memo["was"].items())
 
@@ -97,7 +99,7 @@ class Harm(ABC):
         """Resume the reconciler; idempotent."""
 
 
-class Change(Harm):
+class Change(FaultKind):
     """A value that is replaced, and written back afterwards."""
 
     __slots__ = ()
@@ -135,3 +137,7 @@ class Change(Harm):
 
     def _undone(self, target: Target, at: str, was: Any, /) -> bool:
         return self._same(self._read(target, at), was) and self._settled(target, at)
+
+
+# Former names.
+Harm = FaultKind

@@ -17,7 +17,7 @@ from cryptography.hazmat.primitives.asymmetric.types import CertificateIssuerPri
 from cryptography.x509.oid import NameOID
 
 from clusterspec.faults import reach
-from clusterspec.faults.kinds.base import Change, Harm
+from clusterspec.faults.kinds.base import Change, FaultKind
 from clusterspec.faults.kinds.kubernetes import NOT_FOUND, OfCluster, beside, get, secret_path, send
 from clusterspec.faults.words import filled
 from clusterspec.inventory import Acme
@@ -79,7 +79,7 @@ class OtherAuthority(OfCluster, Change):
 
 
 @dataclass(frozen=True, slots=True)
-class UntrustedCertificate(Harm):
+class UntrustedCertificate(FaultKind):
     """A website's Secret contains a valid certificate for its name, from an untrusted authority.
 
     service: the website's, in the inventory.

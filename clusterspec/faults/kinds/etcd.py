@@ -6,14 +6,14 @@ import json
 from dataclasses import dataclass
 
 from clusterspec.faults import reach
-from clusterspec.faults.kinds.base import Harm
+from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.faults.words import filled
 from clusterspec.probes.cluster.etcd import endpoint
 from clusterspec.provisioning.target import Target
 
 
 @dataclass(frozen=True, slots=True)
-class MemberAdded(Harm):
+class MemberAdded(FaultKind):
     """etcd has one more member, which never starts: a quorum needs one member more."""
 
     def _harm(self, target: Target, _at: str, _was: None) -> None:
@@ -29,8 +29,8 @@ class MemberAdded(Harm):
 
 
 @dataclass(frozen=True, slots=True)
-class AlarmsDisarmed(Harm):
-    """Changes nothing; its mending ends the alarms that another part of the fault has raised."""
+class AlarmsDisarmed(FaultKind):
+    """Changes nothing; its reverting ends the alarms that another part of the fault has raised."""
 
     def _harm(self, target: Target, _at: str, _was: None) -> None:
         pass

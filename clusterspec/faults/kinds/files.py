@@ -1,6 +1,6 @@
 """Changed files of a lab's machines, or of its layer 00.
 
-The original is kept beside the file until everything is restored. So the memo contains no content, and mending can be
+The original is kept beside the file until everything is restored. So the memo contains no content, and reverting can be
 interrupted at any point.
 """
 
@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 from clusterspec.faults import hosts, reach
-from clusterspec.faults.kinds.base import Harm
+from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.faults.words import filled
 from clusterspec.probes.kubernetes import api_health
 from clusterspec.probes.waiting import Patience, eventually
@@ -29,7 +29,7 @@ Pairs = tuple[tuple[str, str], ...]
 
 
 @dataclass(frozen=True, slots=True)
-class FileChanged(Harm):
+class FileChanged(FaultKind):
     """Files of a machine are edited, and the program that reads them is restarted if necessary.
 
     on: which hosts, in the words of `faults.hosts`. paths: absolute, as on the machine; except the first, those in
@@ -93,7 +93,7 @@ def command_line(on: str, program: str, *changes: tuple[str, str], api: bool = F
 
 
 @dataclass(frozen=True, slots=True)
-class FileMade(Harm):
+class FileMade(FaultKind):
     """A file is replaced, or exists although it should not.
 
     on: a host, in the words of `faults.hosts`, `LAYER_00` or `OPERATOR`. path: from its root. make: writes the given
@@ -154,7 +154,7 @@ def put_back(target: Target, host: str, program: str, files: Iterable[Path], *, 
         restore(file)
     if changed:
         _restart(target, host, program, api=api)
-    # After the restart: an interrupted mending is repeated as long as an original exists.
+    # After the restart: an interrupted reverting is repeated as long as an original exists.
     for file in changed:
         forget(file)
 

@@ -7,7 +7,7 @@ from contextlib import ExitStack
 from dataclasses import dataclass
 
 from clusterspec.faults import reach
-from clusterspec.faults.kinds.base import Harm
+from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.faults.words import filled
 from clusterspec.inventory import LeftOut
 from clusterspec.probes.gitops import git
@@ -20,7 +20,7 @@ _APPLIED = Patience(within=90.0, every=1.0)
 
 
 @dataclass(frozen=True, slots=True)
-class BranchPushed(Harm):
+class BranchPushed(FaultKind):
     """The repository has another branch. files: path and text, with names in braces (`faults.words`).
 
     after: what the push waits for, if it replaces the commit of an earlier part of the fault.

@@ -12,7 +12,7 @@ from pathlib import Path
 
 from clusterspec.faults import reach
 from clusterspec.faults.doubles import intercepting_proxy
-from clusterspec.faults.kinds.base import Harm
+from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.provisioning.lab import machine, network
 from clusterspec.provisioning.lab.topology import GATEWAY_TAILNET
 from clusterspec.provisioning.target import Target
@@ -21,7 +21,7 @@ _HOST = "gateway"
 
 
 @dataclass(frozen=True, slots=True)
-class ProxyStarted(Harm):
+class ProxyStarted(FaultKind):
     """A proxy on the gateway intercepts connections to the DNS VIP and forwards only one message of an answer.
 
     port: its port, at the gateway's address on the tailnet. linger: seconds until it closes a connection that it has

@@ -12,7 +12,7 @@ from typing import Any
 from urllib.parse import quote
 
 from clusterspec.faults import hosts, reach
-from clusterspec.faults.kinds.base import Harm
+from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.faults.kinds.patches import EACH, Also, Json, holds, inverse, merged, resolved
 from clusterspec.faults.words import filled, filled_in
 from clusterspec.probes.cluster.kubeapi import refusal
@@ -33,7 +33,7 @@ _HELD = f"kustomize.{flux.GROUP}/reconcile"
 """The annotation by which Flux leaves an object alone."""
 
 
-class OfCluster(Harm):
+class OfCluster(FaultKind):
     """A change of objects, whose places are their paths in the API. Flux, which would revert it, leaves them alone."""
 
     __slots__ = ()
@@ -131,7 +131,7 @@ class ObjectChanged(OfCluster):
 
 
 @dataclass(frozen=True, slots=True)
-class ObjectAdded(Harm):
+class ObjectAdded(FaultKind):
     """An object exists that was not declared.
 
     collection: its path in the API, without the object's name. then: a merge patch, sent when the workload runs. Names
@@ -230,7 +230,7 @@ def environment(path: str, variables: Mapping[str, str]) -> ObjectChanged:
 
 
 @dataclass(frozen=True, slots=True)
-class DeletionRequested(Harm):
+class DeletionRequested(FaultKind):
     """An object that is in use is deleted: it remains, with a deletion timestamp, until its user ends.
 
     path: in the API, with names in braces (`faults.words`). Another part of the fault has created it.

@@ -1,6 +1,6 @@
 """Changed addresses, routes, firewall rules and settings in the network namespace of a lab's host.
 
-A power cut removes the namespace and so the fault; mending then has nothing to do.
+A power cut removes the namespace and so the fault; reverting then has nothing to do.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ class NetworkChanged(Change):
         return frozenset({self.what}) if self.what.startswith("route ") else frozenset()
 
     def _where(self, target: Target) -> Iterable[str]:
-        # Names from the API are replaced here, once: mending must not need the API.
+        # Names from the API are replaced here, once: reverting must not need the API.
         what = filled(target, self.what)
         return [f"{host} {what}" for host in hosts.select(target, self.on)]
 

@@ -10,14 +10,14 @@ from pathlib import Path
 from typing import Literal
 
 from clusterspec.faults import hosts, reach
-from clusterspec.faults.kinds.base import Change, Harm
+from clusterspec.faults.kinds.base import Change, FaultKind
 from clusterspec.faults.words import filled
 from clusterspec.provisioning.lab import supervisor
 from clusterspec.provisioning.target import Power, Processes, Target
 
 
 @dataclass(frozen=True, slots=True)
-class ProgramInterrupted(Harm):
+class ProgramInterrupted(FaultKind):
     """A program of a machine does not work, or has crashed.
 
     program: its name; names in braces are replaced (`faults.words`). on: which hosts, in the words of `faults.hosts`.
@@ -65,7 +65,7 @@ class ProgramInterrupted(Harm):
 
 
 @dataclass(frozen=True, slots=True)
-class ProgramAdded(Harm):
+class ProgramAdded(FaultKind):
     """An unexpected program runs on a lab's machine. script: for /bin/sh on the machine."""
 
     program: str

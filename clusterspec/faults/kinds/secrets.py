@@ -15,7 +15,7 @@ from typing import Any
 from cryptography.hazmat.primitives.asymmetric.rsa import generate_private_key
 
 from clusterspec.faults import reach
-from clusterspec.faults.kinds.base import Harm
+from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.faults.kinds.certificates import signed
 from clusterspec.faults.kinds.kubernetes import (
     CONFLICT,
@@ -46,7 +46,7 @@ YOUNGER = "sealed-secrets-key-younger"
 
 
 @dataclass(frozen=True, slots=True)
-class VaultSealed(Harm):
+class VaultSealed(FaultKind):
     """So many of Vault's servers are sealed, each while it is active. A restarted server unseals itself.
 
     With two of three sealed, the third has no quorum, and there is no active server. External Secrets retries after
@@ -123,7 +123,7 @@ class SecretOverwritten(ExistingObject):
 
 
 @dataclass(frozen=True, slots=True)
-class SealingKeyAdded(Harm):
+class SealingKeyAdded(FaultKind):
     """The sealed-secrets controller has a generated key pair, in addition to its own ones or instead of them.
 
     instead: its own ones are renamed, in the same namespace, so that the controller does not read them.

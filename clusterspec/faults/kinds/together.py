@@ -5,13 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from clusterspec.faults.fault import Kind, Memo
+from clusterspec.faults.fault import Kind, SavedState
 from clusterspec.provisioning.target import Target
+from clusterspec.renamed import formerly, method
 
 
+@formerly(break_="inject", mend="revert", mended="reverted")
 @dataclass(frozen=True, slots=True)
 class Together:
-    """Injects its parts in this order and mends them in reverse."""
+    """Injects its parts in this order and reverts them in reverse."""
 
     parts: tuple[Kind, ...]
 
@@ -29,23 +31,23 @@ class Together:
         """Return why the first impossible part cannot be injected, or None."""
         return next((why for part in self.parts if (why := part.available(target))), None)
 
-    def before(self, target: Target) -> Memo:
+    def before(self, target: Target) -> SavedState:
         """Return the memos of the parts."""
         return {"parts": [dict(part.before(target)) for part in self.parts]}
 
-    def break_(self, target: Target, memo: Memo) -> None:
+    def inject(self, target: Target, memo: SavedState) -> None:
         """Inject the parts in order."""
         for part, own in self._with(memo):
-            part.break_(target, own)
+            method(part, "inject", "break_")(target, own)
 
-    def mend(self, target: Target, memo: Memo) -> None:
-        """Mend the parts in reverse order."""
+    def revert(self, target: Target, memo: SavedState) -> None:
+        """Revert the parts in reverse order."""
         for part, own in reversed(list(self._with(memo))):
-            part.mend(target, own)
+            method(part, "revert", "mend")(target, own)
 
-    def mended(self, target: Target, memo: Memo) -> bool:
-        """Return whether all parts are mended."""
-        return all(part.mended(target, own) for part, own in self._with(memo))
+    def reverted(self, target: Target, memo: SavedState) -> bool:
+        """Return whether all parts are reverted."""
+        return all(method(part, "reverted", "mended")(target, own) for part, own in self._with(memo))
 
-    def _with(self, memo: Memo) -> Iterator[tuple[Kind, Memo]]:
+    def _with(self, memo: SavedState) -> Iterator[tuple[Kind, SavedState]]:
         return zip(self.parts, memo["parts"], strict=True)

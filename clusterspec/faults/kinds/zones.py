@@ -39,8 +39,8 @@ class ZoneChanged(Change):
     values: the new values; none: it is deleted. changes: instead of ``values``, pairs (regular expression, replacement)
     for each existing value. Names in braces are replaced in all of them (`faults.words`).
     server: `CLUSTER` or `VPS`, for a kind.
-    restarts: the VPS' program that is restarted after the mending, to reset its counters.
-    returns: another program restores the original after the mending, and must do so itself.
+    restarts: the VPS' program that is restarted after the reverting, to reset its counters.
+    returns: another program restores the original after the reverting, and must do so itself.
     """
 
     what: str

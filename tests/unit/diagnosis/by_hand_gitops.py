@@ -7,7 +7,7 @@ from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
 from clusterspec.diagnosis.chapters import gitops
-from clusterspec.diagnosis.look import Unseen
+from clusterspec.diagnosis.snapshot import Unavailable
 from clusterspec.inventory import Gitops
 from clusterspec.probes.cluster.kubeobjects import Workload
 from clusterspec.probes.gitops import flux_troubles as troubles
@@ -44,7 +44,7 @@ CONTROLLERS = tuple(
     Workload("Deployment", SPACE, f"{name}-controller", 1, 1, 1) for name in ("kustomize", "source")
 )
 RELOADER = Workload("Deployment", "core", "reloader", 1, 1, 1)
-LOOK = gitops.Look(
+LOOK = gitops.Snapshot(
     planned=Gitops("main"),
     sources=(SOURCE,),
     kustomizations=(ROOT, CORE),
@@ -56,18 +56,18 @@ HEALTHY: Sequence[object] = (LOOK,)
 HEALTHY_FACTS: Sequence[object] = (Download("flux-system/flux-system"), Holdings(900))
 
 
-def _source(trouble: str) -> gitops.Look:
+def _source(trouble: str) -> gitops.Snapshot:
     """The platform with another source, which is not Ready."""
     return replace(LOOK, sources=(SOURCE, replace(SOURCE, name="other", ready=False, trouble=trouble)))
 
 
-def _kustomization(trouble: str, *needs: str, **changes: object) -> gitops.Look:
+def _kustomization(trouble: str, *needs: str, **changes: object) -> gitops.Snapshot:
     """The platform with another Kustomization, which is not Ready."""
     other = replace(ROOT, name="other", ready=False, trouble=trouble, needs=needs, objects=frozenset())
     return replace(LOOK, kustomizations=(ROOT, CORE, replace(other, **changes)))
 
 
-def _without(name: str) -> gitops.Look:
+def _without(name: str) -> gitops.Snapshot:
     """The platform with a Deployment of Flux that has no pod."""
     workloads = (
         replace(each, desired=0, ready=0, updated=0) if each.name == name else each for each in CONTROLLERS
@@ -97,7 +97,7 @@ LOOKS: Mapping[str, Sequence[object]] = {
     "source_controller_absent": (_without("source-controller"),),
     "timeout_too_short": (_kustomization(troubles.UNHEALTHY, objects=CORE.objects),),
 }
-"""By fault: the looks that the incidents of its chapter match on."""
+"""By fault: the snapshots that the known issues of its chapter match on."""
 FACTS: Mapping[str, Sequence[object]] = {
     "artifacts_unavailable": (Download("flux-system/flux-system", "error (503): no endpoints available"),),
     "object_beside_git": (
@@ -114,7 +114,7 @@ OTHER_SIGNS: Mapping[str, Sequence[object]] = {
     "git-branch-wrong": (replace(LOOK, sources=(replace(SOURCE, branch="test"),)),),
     "git-login-refused": (_source(troubles.NO_LOGIN),),
     "kustomization-suspended": (
-        replace(LOOK, sources=(replace(SOURCE, suspended=True),), releases=Unseen("no API")),
+        replace(LOOK, sources=(replace(SOURCE, suspended=True),), releases=Unavailable("no API")),
     ),
 }
 """By cause: looks by which it is recognised as well."""

@@ -13,13 +13,13 @@ from clusterspec.diagnosis.chapters.identity import (
     USERINFO,
     Described,
     Login,
-    Look,
     Plan,
     Realm,
     Registered,
+    Snapshot,
     Step,
 )
-from clusterspec.diagnosis.look import Unseen
+from clusterspec.diagnosis.snapshot import Unavailable
 from clusterspec.probes.oidc.relying_party import Start
 from clusterspec.probes.oidc.signin import CREDENTIALS, FORBIDDEN, REDIRECT_URI, Denied, LoginPage
 from clusterspec.probes.oidc.tokens import RefusedExchange
@@ -53,7 +53,7 @@ SIGN_IN = LoginPage(Page("", 200))
 UNAVAILABLE, NO_CODE = Response(503), RefusedExchange(400, "invalid_grant")
 KNOWN_BY_ANOTHER_SECRET = RefusedExchange(401, "unauthorized_client")
 UNTRUSTED = Untrusted("unable to get local issuer certificate")
-NO_DOCUMENT = Unseen(f"LookupError: its token endpoint is not at {HOST}")
+NO_DOCUMENT = Unavailable(f"LookupError: its token endpoint is not at {HOST}")
 REGISTERED = Registered(("https://gitea.example.org/callback",), public=False, signature="")
 LACKING = Missing("Secret", "gitea-oauth-client-secret")
 HELD_BACK = Waiting("gitea", "gitea-6", "configure-gitea", "CreateContainerConfigError", LACKING)
@@ -80,7 +80,7 @@ REALM = Realm(
     flow=_flow(),
     clients={"gitea": REGISTERED, "vault": replace(REGISTERED, signature="RS256")},
 )
-LOOK = Look(
+LOOK = Snapshot(
     plan=Plan(HOST, 20.0, {"gitea": "gitea-admins", "matrix": ""}),
     shown=TRUSTED,
     described={ISSUER: Described(ISSUER, ISSUER, frozenset({HOST}))},
@@ -93,20 +93,20 @@ LOOK = Look(
 )
 
 
-def _with(**fields: Any) -> Sequence[Look]:
+def _with(**fields: Any) -> Sequence[Snapshot]:
     return (replace(LOOK, **fields),)
 
 
-def _realm(**fields: Any) -> Sequence[Look]:
+def _realm(**fields: Any) -> Sequence[Snapshot]:
     return _with(realm=replace(REALM, **fields))
 
 
-def _gitea(**fields: Any) -> Sequence[Look]:
+def _gitea(**fields: Any) -> Sequence[Snapshot]:
     return _realm(clients={**REALM.clients, "gitea": replace(REGISTERED, **fields)})
 
 
 def _login(name: str, *came: Any) -> Mapping[str, Login]:
-    assert not isinstance(LOOK.logins, Unseen)
+    assert not isinstance(LOOK.logins, Unavailable)
     return {**LOOK.logins, name: Login(*came)}
 
 
@@ -131,19 +131,19 @@ LOOKS: Mapping[str, Sequence[object]] = {
     "gitea_before_its_secret": _with(
         waiting=(*ELSEWHERE, HELD_BACK),
         logins=_login("gitea", Page("", 503)),
-        exchanges={"gitea": Unseen("LookupError: there is no secret"), "vault": NO_CODE},
+        exchanges={"gitea": Unavailable("LookupError: there is no secret"), "vault": NO_CODE},
     ),
     "groups_claim_absent": _realm(groups_in=frozenset()),
     "identity_provider_503": _with(
         described=_described(UNAVAILABLE),
         logins=_login("gitea", _start("gitea"), Denied("", 503, "503 Service Temporarily Unavailable")),
         exchanges={"gitea": NO_DOCUMENT, "vault": NO_DOCUMENT},
-        realm=Unseen("OSError: Keycloak rejects the login of 'admin': HTTP 503"),
-        ahead=Unseen("OSError: Keycloak rejects the login of 'admin': HTTP 503"),
+        realm=Unavailable("OSError: Keycloak rejects the login of 'admin': HTTP 503"),
+        ahead=Unavailable("OSError: Keycloak rejects the login of 'admin': HTTP 503"),
     ),
     "issuer_internal": _with(
         described=_described(Described(ISSUER, f"http://{INTERNAL}/realms/platform", frozenset({INTERNAL}))),
-        logins=_login("matrix", _start("matrix", INTERNAL), Unseen("CannotObserve: no such name")),
+        logins=_login("matrix", _start("matrix", INTERNAL), Unavailable("CannotObserve: no such name")),
         exchanges={"gitea": NO_DOCUMENT, "vault": NO_DOCUMENT},
     ),
     "one-variable-two-meanings": _with(logins=_login("matrix", _start("matrix", INTERNAL))),
@@ -152,7 +152,7 @@ LOOKS: Mapping[str, Sequence[object]] = {
         shown=replace(TRUSTED, verified=False, why_not=UNTRUSTED.reason),
         logins=_login("gitea", _start("gitea"), UNTRUSTED),
         exchanges={"gitea": NO_DOCUMENT, "vault": NO_DOCUMENT},
-        realm=Unseen("ConnectionError: certificate not trusted"),
+        realm=Unavailable("ConnectionError: certificate not trusted"),
     ),
     "provider_clock_off": _with(ahead=600.0),
     "redirect_uri_missing": _with(logins=_login("gitea", _start("gitea"), REFUSED)),
@@ -161,7 +161,7 @@ LOOKS: Mapping[str, Sequence[object]] = {
     "synapse_route_404": _with(logins=_login("matrix", Page("", 404))),
     "vault-oidc-silently-skipped": (),
 }
-"""By fault, or by a cause without one: the look that the incidents match on."""
+"""By fault, or by a cause without one: the snapshot that the known issues match on."""
 FACTS: Mapping[str, Sequence[object]] = {
     "vault-oidc-silently-skipped": (Logins({"kubernetes/": "kubernetes", "token/": "token"}),),
 }
@@ -179,4 +179,4 @@ OBSERVED: Mapping[str, object] = {
     "gitea-crashloop-10h": WaitedFor("gitea-6", LACKING, "Error: secret not found"),
     "redirect-uri-missing": REFUSED,
 }
-"""By cause: what a scenario observed by which it is recognised without a look."""
+"""By cause: what a scenario observed by which it is recognised without a snapshot."""

@@ -9,7 +9,7 @@ from typing import Any
 
 from clusterspec.diagnosis.chapters import certificates, dns, ingress, public_path
 from clusterspec.diagnosis.chapters.certificates import Website
-from clusterspec.diagnosis.look import Unseen
+from clusterspec.diagnosis.snapshot import Unavailable
 from clusterspec.probes.cluster.apiserver import ApiHealth, HttpStatus
 from clusterspec.probes.cluster.kubeobjects import Workload
 from clusterspec.probes.nameservers.dns import Answer
@@ -29,7 +29,7 @@ ZONE, SITE, PUBLIC = "example.org", "test.example.org", "203.0.113.5"
 FIRST, SECOND = "ns1.example.org", "ns2.example.org"
 NOW = datetime(2026, 11, 30, 22, 44, tzinfo=UTC)
 SILENT, REFUSED = TimedOut(3.0), Refused()
-NO_POD = Unseen("CannotObserve: cannot observe PowerDNS' pod from workstation: of 0 pods none is ready")
+NO_POD = Unavailable("CannotObserve: cannot observe PowerDNS' pod from workstation: of 0 pods none is ready")
 
 
 def _answer(name: str, kind: str, *data: str) -> Answer:
@@ -85,7 +85,7 @@ ELSEWHERE = _answer(ZONE, "NS", "ns9.example.org.")
 DNS_SERVICE = Service("powerdns-dns", "LoadBalancer", "Cluster", ("53/TCP", "53/UDP"), ("10.0.3.3",))
 API = Service("powerdns-api", "ClusterIP", "", ("8081/TCP",), ())
 EXTERNAL_DNS, POWERDNS = _workload("external-dns", "external-dns"), _workload("dns-system", "powerdns")
-NAMES = dns.Look(
+NAMES = dns.Snapshot(
     plan=dns.Plan(
         zone=ZONE,
         nameservers=(FIRST, SECOND),
@@ -126,7 +126,7 @@ BY_HTTP = replace(
 RESOURCE = CertificateResource(
     "test-app", "test", "test", (SITE,), "ClusterIssuer/letsencrypt-prod", ready=True, revision=1
 )
-CERTIFICATES = certificates.Look(
+CERTIFICATES = certificates.Snapshot(
     plan=certificates.Plan("production", "https://acme.example/dir"),
     websites={SITE: WEBSITE},
     issuers=(INTERNAL, ISSUER),
@@ -134,7 +134,7 @@ CERTIFICATES = certificates.Look(
     issuance=(),
 )
 OPEN = Connected()
-PATH = public_path.Look(
+PATH = public_path.Snapshot(
     ports=dict.fromkeys((public_path.NAME_SERVER, public_path.PROXY, public_path.WEB), OPEN),
     unknown_sni={public_path.VPS: VPS_OWN, public_path.INGRESS: DEFAULT},
     plain_http=Response(404),
@@ -149,7 +149,7 @@ OF_SITE = Ingress(
 OF_MEMBERS = replace(
     OF_SITE, name="members", paths=(f"{SITE}/members",), rootless=(SITE,), authenticated=True
 )
-INGRESS = ingress.Look(
+INGRESS = ingress.Snapshot(
     classes=(IngressClass("nginx", "k8s.io/ingress-nginx", default=True),),
     ingresses=(OF_SITE,),
     controllers=(_workload("ingress-system", "ingress-nginx-controller", 2),),
@@ -157,12 +157,12 @@ INGRESS = ingress.Look(
 )
 
 
-def _with(look: Any, **fields: Any) -> Any:
-    """The look with other fields, and of those that are tables with some other entries."""
+def _with(snapshot: Any, **fields: Any) -> Any:
+    """The snapshot with other fields, and of those that are tables with some other entries."""
     tables = {
-        name: {**getattr(look, name), **each} for name, each in fields.items() if isinstance(each, dict)
+        name: {**getattr(snapshot, name), **each} for name, each in fields.items() if isinstance(each, dict)
     }
-    return replace(look, **{**fields, **tables})
+    return replace(snapshot, **{**fields, **tables})
 
 
 def _names(**fields: Any) -> Any:
@@ -276,7 +276,7 @@ LOOKS: Mapping[str, Sequence[object]] = {
     "website_without_tls": (INGRESS,),
     "zone_open_to_updates": (NAMES,),
 }
-"""By fault: the looks that the incidents of its chapter match on."""
+"""By fault: the snapshots that the known issues of its chapter match on."""
 FACTS: Mapping[str, Sequence[object]] = {
     "clients_filtered": (replace(OF_SITE, filtered=True),),
     "idle_connections_cut": (Idle(closed=True),),

@@ -9,7 +9,7 @@ from ipaddress import IPv4Address, IPv4Network
 from typing import Any
 
 from clusterspec.diagnosis.chapters import control_plane, networking, nodes
-from clusterspec.diagnosis.look import Unseen
+from clusterspec.diagnosis.snapshot import Unavailable
 from clusterspec.inventory import Node as Planned
 from clusterspec.probes.cluster.access import Allowed, BootstrapToken, Identity
 from clusterspec.probes.cluster.apiserver import ApiHealth, HttpStatus
@@ -42,7 +42,7 @@ LEADING = ("etcd", "keepalived", "kube-apiserver", "kube-controller-manager", "k
 SILENT, REFUSED, GONE = TimedOut(3.0), Refused(), Unreachable("No route to host")
 OPEN, UNAUTHORIZED = Connected(), Response(401)
 MTU, QUEUE, FORBIDDEN = "net.ipv4.tcp_mtu_probing", "net.core.somaxconn", "SysctlForbidden"
-NO_API = Unseen("CannotObserve: cannot observe the nodes from workstation: no answer within 3.0 s")
+NO_API = Unavailable("CannotObserve: cannot observe the nodes from workstation: no answer within 3.0 s")
 
 
 def _ready(status: str) -> tuple[Condition, ...]:
@@ -74,7 +74,7 @@ def _running(*names: str) -> tuple[NodeService, ...]:
     return tuple(NodeService(each, ServiceState.RUNNING, restarts=0) for each in names)
 
 
-NODES = nodes.Look(
+NODES = nodes.Snapshot(
     plan=nodes.Plan(
         nodes=tuple(
             Planned(name, "controlplane" if name in CONTROL else "worker", IPv4Address(address))
@@ -101,7 +101,7 @@ DNS = Workload("Deployment", "kube-system", "coredns", 2, 2, 2)
 SPEAKERS = Workload("DaemonSet", "metallb-system", "speaker", 5, 5, 5)
 METRICS = Workload("Deployment", "kube-system", "metrics-server", 1, 1, 1)
 LEADER = Leadership("controlplane2_1", datetime(2026, 11, 30, 22, 44, tzinfo=UTC))
-CONTROL_PLANE = control_plane.Look(
+CONTROL_PLANE = control_plane.Snapshot(
     vip=READY,
     servers=dict.fromkeys(CONTROL, READY),
     anonymous=dict.fromkeys(CONTROL, UNAUTHORIZED),
@@ -115,7 +115,7 @@ HOPS = {
     name: {other: Hop("eth0", address) for other, address in ADDRESSES.items() if other != name}
     for name in ADDRESSES
 }
-NETWORKS = networking.Look(
+NETWORKS = networking.Snapshot(
     plan=networking.Plan(
         pools=(ON_REQUEST, COMMON),
         route=IPv4Network("10.0.3.0/27"),
@@ -310,7 +310,7 @@ LOOKS: Mapping[str, Sequence[object]] = {
     ),
     "worker_powered_off": (_lost(LAST, SILENT, programs={LAST: ()}),),
 }
-"""By fault, or by a cause that no fault shows: the looks that the incidents of its chapter match on."""
+"""By fault, or by a cause that no fault shows: the snapshots that the known issues of its chapter match on."""
 FACTS: Mapping[str, Sequence[object]] = {
     "bootstrap_token_permanent": ((BootstrapToken("bootstrap-token-fault0"),),),
     "etcd_member_missing": ((MEMBER, Member("9d", "", ("https://10.0.255.254:2380",), ())),),

@@ -8,7 +8,7 @@ from datetime import UTC, datetime, timedelta
 from typing import Any
 
 from clusterspec.diagnosis.chapters import bootstrap, platform, secrets
-from clusterspec.diagnosis.look import Unseen
+from clusterspec.diagnosis.snapshot import Unavailable
 from clusterspec.probes.cluster.backups import CronJob, Revision, Snapshot
 from clusterspec.probes.cluster.kubeobjects import Pod, Workload
 from clusterspec.probes.cluster.storage import Claim
@@ -58,7 +58,7 @@ CLOSED = replace(OPEN, decrypted=False, reason="no key could decrypt secret (tok
 OPERATOR = _deployment("external-secrets-system", "external-secrets")
 RELOADER = _deployment("kube-system", "reloader")
 CONTROLLER = _deployment("kube-system", "sealed-secrets-controller")
-SECRETS = secrets.Look(
+SECRETS = secrets.Snapshot(
     servers={f"instance-{number}": UNSEALED for number in range(3)},
     stores=(STORE,),
     external_secrets=(ASKED, DRAWN),
@@ -72,12 +72,12 @@ CACHE, WORLD = "https://registry.example.org/docker-hub-proxy", "https://registr
 UPSTREAM = "registry-upstream.example"
 MIRROR = Mirror(UPSTREAM, (CACHE, WORLD))
 RUNS = CronJob("1 3 * * *", suspended=False, last=NOW - timedelta(hours=20))
-PLATFORM = platform.Look(
+PLATFORM = platform.Snapshot(
     mirrored=(UPSTREAM,),
     mirrors={
         "worker0": (MIRROR,),
         "worker1": (MIRROR,),
-        "worker2": Unseen("no probe pod is ready on worker2"),
+        "worker2": Unavailable("no probe pod is ready on worker2"),
     },
     registry=(_deployment("registry", "registry"),),
     pods=(Pod("registry-1", "registry", "worker0", "Running", ready=True),),
@@ -94,7 +94,7 @@ IN_A_CIRCLE = {
     "Deployment external-secrets-system/external-secrets": frozenset({"Secret external-secrets-system/own"}),
     "Secret external-secrets-system/own": frozenset({"ExternalSecret gitea/oauth"}),
 }
-BOOTSTRAP = bootstrap.Look(Needs(NEEDS))
+BOOTSTRAP = bootstrap.Snapshot(Needs(NEEDS))
 HEARD = Consumer("Deployment", "gitea", "gitea", frozenset({"oauth"}))
 SNAPSHOT = Snapshot("/snapshots/etcd-20261124T210000Z.db", 40960, NOW)
 ROLLOUT = Rollout("Deployment", "gitea", "gitea", 1)
@@ -113,16 +113,16 @@ HEALTHY_FACTS: Sequence[object] = (
 )
 
 
-def _without(absent: Workload) -> secrets.Look:
+def _without(absent: Workload) -> secrets.Snapshot:
     running = tuple(each for each in (OPERATOR, RELOADER, CONTROLLER) if each != absent)
     return replace(SECRETS, operators=(*running, replace(absent, ready=0)))
 
 
-def _at_worker1(*endpoints: str) -> platform.Look:
+def _at_worker1(*endpoints: str) -> platform.Snapshot:
     return replace(PLATFORM, mirrors={"worker0": (MIRROR,), "worker1": (Mirror(UPSTREAM, endpoints),)})
 
 
-def job(**changes: Any) -> platform.Look:
+def job(**changes: Any) -> platform.Snapshot:
     """The platform with another CronJob of Vault."""
     return replace(PLATFORM, jobs={"etcd": RUNS, "vault": replace(RUNS, **changes)})
 
@@ -149,7 +149,7 @@ LOOKS: Mapping[str, Sequence[object]] = {
         replace(SECRETS, external_secrets=(ASKED, replace(DRAWN, refresh=timedelta(seconds=5)))),
     ),
     "mirror_without_upstream": (_at_worker1(CACHE, f"{CACHE}/"),),
-    "needs_itself": (bootstrap.Look(Needs(IN_A_CIRCLE)),),
+    "needs_itself": (bootstrap.Snapshot(Needs(IN_A_CIRCLE)),),
     "registry_down": (replace(PLATFORM, registry=(_deployment("registry", "registry", 0),)),),
     "registry_mirror_skipped": (_at_worker1(WORLD),),
     "restart_not_asked": HEALTHY,
@@ -175,7 +175,7 @@ LOOKS: Mapping[str, Sequence[object]] = {
         replace(SECRETS, servers={"instance-0": UNSEALED, "instance-1": UNSEALED, "instance-2": SEALED}),
     ),
 }
-"""By fault: the looks that the incidents of its chapter match on."""
+"""By fault: the snapshots that the known issues of its chapter match on."""
 FACTS: Mapping[str, Sequence[object]] = {
     "admission_webhook_dead": (replace(ACCEPTED, refused="no endpoints", webhook="pods.example.org"),),
     "aggregated_api_dead": (METRICS, replace(METRICS, available=False)),

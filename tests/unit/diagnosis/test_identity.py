@@ -1,4 +1,4 @@
-"""What the look at identity is made of: typed, of the platform only, and without a client's secret."""
+"""What the snapshot at identity is made of: typed, of the platform only, and without a client's secret."""
 
 from __future__ import annotations
 
@@ -14,10 +14,10 @@ import pytest
 from clusterspec.diagnosis import facts
 from clusterspec.diagnosis.causes import discover
 from clusterspec.diagnosis.chapters import identity
-from clusterspec.diagnosis.incident import Evidence
-from clusterspec.diagnosis.look import Subject, Unseen
+from clusterspec.diagnosis.known_issue import Evidence
 from clusterspec.diagnosis.scenario import Name
-from clusterspec.faults import subject
+from clusterspec.diagnosis.snapshot import Context, Unavailable
+from clusterspec.faults import context
 from clusterspec.probes.oidc.discovery import Discovery
 from clusterspec.probes.oidc.tokens import Client, RefusedExchange
 from clusterspec.probes.outcomes import Refused
@@ -70,14 +70,14 @@ REALM: dict[str, Any] = {
 }
 
 
-def _subject(answers: Any = REALM) -> Subject:
-    once: Any = lambda key, ask: CLUSTER if key is Subject.api else ask()  # noqa: E731 - instead of `Once`
-    made = replace(subject.of(target()), administration=answers.__getitem__, once=once)
+def _subject(answers: Any = REALM) -> Context:
+    once: Any = lambda key, ask: CLUSTER if key is Context.api else ask()  # noqa: E731 - instead of `Once`
+    made = replace(context.of(target()), administration=answers.__getitem__, once=once)
     return replace(made, vantages={"internet": SimpleNamespace(name="the internet")})
 
 
-def _seen(sight: str, one: Subject) -> Any:
-    return identity.SIGHTS[sight](one)
+def _seen(collector: str, one: Context) -> Any:
+    return identity.COLLECTORS[collector](one)
 
 
 def test_a_realm_is_read_without_its_secrets() -> None:
@@ -150,7 +150,7 @@ def test_no_secret_is_sent_anywhere_else_than_to_the_provider(
 ) -> None:
     found, sent = _exchanged(monkeypatch, endpoint)
     assert sent == []
-    assert {type(each) for each in found.values()} == {Unseen}
+    assert {type(each) for each in found.values()} == {Unavailable}
 
 
 @pytest.mark.parametrize(

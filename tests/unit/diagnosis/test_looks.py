@@ -12,12 +12,12 @@ from typing import Any
 
 import pytest
 
-from clusterspec.diagnosis import causes, facts, look
+from clusterspec.diagnosis import causes, facts, snapshot
 from clusterspec.diagnosis.causes import FACTS, Naming
 from clusterspec.diagnosis.chapters import storage
-from clusterspec.diagnosis.incident import Incident
-from clusterspec.diagnosis.look import Sight, Subject, Unseen, seen
-from clusterspec.faults import subject
+from clusterspec.diagnosis.known_issue import KnownIssue
+from clusterspec.diagnosis.snapshot import Collector, Context, Unavailable, value_or
+from clusterspec.faults import context
 from clusterspec.faults.fault import discover, relation
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.cluster.storage import StorageClass
@@ -30,47 +30,53 @@ SECOND = (StorageClass("fast", "x", default=True), StorageClass("slow", "x", def
 
 
 @dataclass(frozen=True)
-class Look:
-    one: int | Unseen
-    two: int | Unseen
-    three: int | Unseen
+class Snapshot:
+    one: int | Unavailable
+    two: int | Unavailable
+    three: int | Unavailable
 
 
-def _broken(_subject: Subject) -> int:
+def _broken(_subject: Context) -> int:
     raise LookupError("it is not there")
 
 
 def test_a_look_has_what_was_seen_and_why_the_rest_was_not() -> None:
     never = threading.Event()
-    sights: Mapping[str, Sight] = {"one": lambda _: 1, "two": _broken, "three": lambda _: never.wait()}
-    found = look._looks(subject.of(target()), {"a": (Look, sights)}, within=0.2)
+    collectors: Mapping[str, Collector] = {
+        "one": lambda _: 1,
+        "two": _broken,
+        "three": lambda _: never.wait(),
+    }
+    found = snapshot._snapshots(context.of(target()), {"a": (Snapshot, collectors)}, within=0.2)
     never.set()
-    assert found["a"] == Look(1, Unseen("LookupError: it is not there"), Unseen("it took more than 0.2 s"))
-    assert look.described(found["a"]).splitlines()[:2] == ["== one", "1"]
+    assert found["a"] == Snapshot(
+        1, Unavailable("LookupError: it is not there"), Unavailable("it took more than 0.2 s")
+    )
+    assert snapshot.described(found["a"]).splitlines()[:2] == ["== one", "1"]
 
 
 def test_a_look_sends_each_get_once(monkeypatch: pytest.MonkeyPatch) -> None:
     sent: list[str] = []
     monkeypatch.setattr(Api, "__init__", lambda *_: None)
     monkeypatch.setattr(Api, "request", lambda _, method, path, **__: sent.append(f"{method} {path}"))
-    api = look._AskedOnce()
+    api = snapshot._AskedOnce()
     for method, path in (("GET", "/a"), ("GET", "/b"), ("POST", "/a")) * 2:
         api.request(method, path, what=str(len(sent)))
     assert sent == ["GET /a", "GET /b", "POST /a", "POST /a"]
 
 
-@pytest.mark.parametrize("chapter", look.places())
+@pytest.mark.parametrize("chapter", snapshot.places())
 def test_every_field_of_a_look_has_its_sight(chapter: str) -> None:
-    module: Any = look.places()[chapter]
-    assert {each.name for each in dataclasses.fields(module.Look)} == set(module.SIGHTS)
-    unseen = module.Look(**dict.fromkeys(module.SIGHTS, Unseen("no API")))
+    module: Any = snapshot.places()[chapter]
+    assert {each.name for each in dataclasses.fields(module.Snapshot)} == set(module.COLLECTORS)
+    unseen = module.Snapshot(**dict.fromkeys(module.COLLECTORS, Unavailable("no API")))
     assert facts.decode(json.loads(json.dumps(facts.encode(unseen)))) == unseen
 
 
 def test_a_value_that_was_not_seen_is_replaced() -> None:
-    assert seen(Unseen("x"), 7) == 7
-    assert seen(None, 7) == 7
-    assert seen(0, 7) == 0
+    assert value_or(Unavailable("x"), 7) == 7
+    assert value_or(None, 7) == 7
+    assert value_or(0, 7) == 0
 
 
 def _red(*attachments: Attachment, fact: object = None) -> Scenario:
@@ -86,8 +92,8 @@ def _red(*attachments: Attachment, fact: object = None) -> Scenario:
     )
 
 
-def _attached(classes: tuple[StorageClass, ...] | Unseen) -> Attachment:
-    empty = storage.Look(**dict.fromkeys(storage.SIGHTS, ()))
+def _attached(classes: tuple[StorageClass, ...] | Unavailable) -> Attachment:
+    empty = storage.Snapshot(**dict.fromkeys(storage.COLLECTORS, ()))
     text = json.dumps(facts.encode(dataclasses.replace(empty, classes=classes)))
     return Attachment(f"storage{FACTS}", "application/json", text=text)
 
@@ -118,7 +124,7 @@ def test_without_a_look_of_its_own_the_last_one_counts() -> None:
 def test_what_a_look_could_not_observe_counts_as_the_last_one_observed_it() -> None:
     naming = Naming(relation())
     naming.causes(_red(_attached(SECOND)))
-    assert naming.causes(_red(_attached(Unseen("no answer")))) == ("second-default-class",)
+    assert naming.causes(_red(_attached(Unavailable("no answer")))) == ("second-default-class",)
     assert naming.causes(_red(_attached(SECOND[:1]))) == ()
 
 
@@ -126,7 +132,7 @@ def test_what_a_look_could_not_observe_counts_as_the_last_one_observed_it() -> N
 def test_a_cause_of_the_very_scenario_stands_before_one_of_its_chapter_unless_that_underlies_it(
     monkeypatch: pytest.MonkeyPatch, order: tuple[str, ...], *, underlies: bool
 ) -> None:
-    wide, close = (Incident(slug, "", "", "", matches=lambda _: True) for slug in ("a", "b"))
+    wide, close = (KnownIssue(slug, "", "", "", matches=lambda _: True) for slug in ("a", "b"))
     monkeypatch.setattr(
         causes, "discover", lambda: {"a": dataclasses.replace(wide, underlies=underlies), "b": close}
     )

@@ -8,8 +8,8 @@ from dataclasses import replace
 import pytest
 
 from clusterspec.diagnosis.chapters import nodes
-from clusterspec.diagnosis.look import Subject
-from clusterspec.faults import subject
+from clusterspec.diagnosis.snapshot import Context
+from clusterspec.faults import context
 from clusterspec.probes.network import tcp
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.nodes.supervised import NodeService, ServiceState
@@ -23,7 +23,7 @@ SILENT = TimedOut(3.0)
 KUBELET = NodeService("kubelet", ServiceState.RUNNING)
 
 
-def _subject(programs: Mapping[str, tuple[NodeService, ...]] | None = None) -> Subject:
+def _subject(programs: Mapping[str, tuple[NodeService, ...]] | None = None) -> Context:
     def place(name: str) -> Vantage:
         if name == "worker0":
             raise LookupError("no probe pod is ready on worker0")
@@ -32,7 +32,7 @@ def _subject(programs: Mapping[str, tuple[NodeService, ...]] | None = None) -> S
         return LocalVantage(name)
 
     given = None if programs is None else lambda: programs
-    made = subject.of(target())
+    made = context.of(target())
     return replace(made, on_node=place, programs=given, vantages={"workstation": LocalVantage("here")})
 
 
@@ -58,15 +58,15 @@ def test_the_body_of_a_kubelets_answer_is_not_kept(
 ) -> None:
     monkeypatch.setattr(anonymous, "get", lambda *_, **__: reply)
     monkeypatch.setattr(tcp, "connect", lambda *_: connection)
-    found = nodes.SIGHTS["kubelets"](_subject())
+    found = nodes.COLLECTORS["kubelets"](_subject())
     assert found == dict.fromkeys((each.name for each in target().inventory.nodes), kept)
 
 
 def test_services_of_other_machines_are_left_out() -> None:
     given = {"worker0": (KUBELET,), "vps": (KUBELET,)}
-    assert nodes.SIGHTS["programs"](_subject(given)) == {"worker0": (KUBELET,)}
+    assert nodes.COLLECTORS["programs"](_subject(given)) == {"worker0": (KUBELET,)}
 
 
 def test_without_a_supervisor_the_services_are_unseen() -> None:
     with pytest.raises(LookupError):
-        nodes.SIGHTS["programs"](_subject())
+        nodes.COLLECTORS["programs"](_subject())

@@ -1,4 +1,4 @@
-"""The looks at Secrets, the platform's services and dependencies, and the causes that these tell apart."""
+"""The snapshots at Secrets, the platform's services and dependencies, and the causes that these tell apart."""
 
 from __future__ import annotations
 
@@ -13,8 +13,8 @@ import pytest
 
 from clusterspec.diagnosis.causes import discover
 from clusterspec.diagnosis.chapters import bootstrap, platform, secrets
-from clusterspec.diagnosis.look import Subject, Unseen
-from clusterspec.faults import subject
+from clusterspec.diagnosis.snapshot import Context, Unavailable
+from clusterspec.faults import context
 from clusterspec.inventory.services import Credential
 from clusterspec.probes.cluster.backups import CronJob, NotRestored, Revision
 from clusterspec.probes.outcomes import CannotObserve, TimedOut
@@ -40,7 +40,7 @@ def test_a_backup_is_overdue_when_its_job_has_not_succeeded_for_a_day(
 
 
 def test_without_an_observation_no_backup_is_overdue() -> None:
-    unseen = replace(PLATFORM, jobs=Unseen("no API"))
+    unseen = replace(PLATFORM, jobs=Unavailable("no API"))
     assert not discover()["backup-overdue"].matches(made([unseen], [CronJob("* * * * *", suspended=True)]))
 
 
@@ -85,9 +85,9 @@ class Answers:
         return SimpleNamespace(status=200, data=self.known.get(path, b"{}"))
 
 
-def _subject(known: Mapping[str, Any], **changes: Any) -> Subject:
-    made = replace(subject.of(target()), **changes)
-    made.once(Subject.api, lambda: cast("Any", Answers(known)))
+def _subject(known: Mapping[str, Any], **changes: Any) -> Context:
+    made = replace(context.of(target()), **changes)
+    made.once(Context.api, lambda: cast("Any", Answers(known)))
     return made
 
 
@@ -103,11 +103,11 @@ def test_looks_at_every_server_of_vault_and_at_the_operators() -> None:
         "/apis/apps/v1/deployments": [_named("kube-system", "reloader"), _named("gitea", "gitea")],
     }
     one = _subject(known)
-    servers = cast("Mapping[str, Any]", secrets.SIGHTS["servers"](one))
+    servers = cast("Mapping[str, Any]", secrets.COLLECTORS["servers"](one))
     assert list(servers) == ["instance-0", "instance-1", "instance-2"]
     assert list(servers.values())[:2] == [SealStatus(sealed=False), SealStatus(sealed=True)]
     assert not isinstance(servers["instance-2"], SealStatus)
-    assert [str(each) for each in cast("Any", secrets.SIGHTS["operators"](one))] == [
+    assert [str(each) for each in cast("Any", secrets.COLLECTORS["operators"](one))] == [
         "Deployment kube-system/reloader: 0 of 1 ready, 0 up to date"
     ]
 
@@ -115,10 +115,10 @@ def test_looks_at_every_server_of_vault_and_at_the_operators() -> None:
 def test_a_sealing_pair_that_no_file_has_is_unseen(tmp_path: Path) -> None:
     one = _subject({})
     with pytest.raises(LookupError, match="no file of the credential sealing_certificate"):
-        secrets.SIGHTS["pair"](one)
+        secrets.COLLECTORS["pair"](one)
     files = {name: Credential(file=tmp_path / name) for name in ("sealing_certificate", "sealing_key")}
     with pytest.raises(FileNotFoundError):
-        secrets.SIGHTS["pair"](replace(one, inventory=replace(one.inventory, credentials=files)))
+        secrets.COLLECTORS["pair"](replace(one, inventory=replace(one.inventory, credentials=files)))
 
 
 def test_a_node_that_is_off_does_not_hide_the_mirrors_of_others() -> None:
@@ -127,8 +127,8 @@ def test_a_node_that_is_off_does_not_hide_the_mirrors_of_others() -> None:
             raise LookupError("no probe pod is ready on worker0")
         return SimpleNamespace(name=node, run=lambda *_, **__: Completed((), 0, HOSTS, ""))
 
-    found = cast("Mapping[str, Any]", platform.SIGHTS["mirrors"](_subject({}, on_node=on_node)))
-    assert found["worker0"] == Unseen("no probe pod is ready on worker0")
+    found = cast("Mapping[str, Any]", platform.COLLECTORS["mirrors"](_subject({}, on_node=on_node)))
+    assert found["worker0"] == Unavailable("no probe pod is ready on worker0")
     assert [str(each) for each in found["worker1"]] == [
         "docker.io by https://registry.example.org, then https://docker.io"
     ]
@@ -137,7 +137,7 @@ def test_a_node_that_is_off_does_not_hide_the_mirrors_of_others() -> None:
 def test_looks_at_the_cron_jobs_for_snapshots() -> None:
     job_of_etcd = {"spec": {"schedule": "1 3 * * *", "suspend": True}}
     known = {"/apis/batch/v1/namespaces/kube-system/cronjobs/etcd-snapshot": job_of_etcd}
-    found = platform.SIGHTS["jobs"](_subject(known))
+    found = platform.COLLECTORS["jobs"](_subject(known))
     assert found == {"etcd": CronJob("1 3 * * *", suspended=True), "vault": None}
 
 
@@ -146,5 +146,5 @@ def test_looks_at_dependencies() -> None:
     known = {
         "/apis/apps/v1/deployments": [_named("gitea", "gitea", spec={"template": {"spec": pods}})],
     }
-    found = cast("Any", bootstrap.SIGHTS["needs"](_subject(known)))
+    found = cast("Any", bootstrap.COLLECTORS["needs"](_subject(known)))
     assert found.of == {"Deployment gitea/gitea": {"Secret gitea/oauth"}}

@@ -12,7 +12,7 @@ import pytest
 
 from clusterspec.diagnosis import facts
 from clusterspec.diagnosis.causes import discover, tables
-from clusterspec.diagnosis.incident import Evidence, Incident, contradicted, never
+from clusterspec.diagnosis.known_issue import Evidence, KnownIssue, contradicted, never
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.faults import fault
 from clusterspec.reports.model import Finding
@@ -28,7 +28,7 @@ PLACE = Path(__file__).parent / "recordings"
 HAND = (by_hand_gitops, by_hand_identity, by_hand_names, by_hand_nodes, by_hand_platform)
 HEALTHY = "healthy"
 FAULTS = fault.discover()
-INCIDENTS = [each for table in tables().values() for each in table]
+KNOWN_ISSUES = [each for table in tables().values() for each in table]
 ALIKE: set[tuple[str, str]] = {
     ("api-vip-unheld", "vip-waits-for-cni"),
     ("pod-route-missing", "pods_closed_to_the_api"),
@@ -66,14 +66,14 @@ def evidence(recording: str) -> list[Evidence]:
 
 
 def looks_of(documents: Sequence[Any]) -> dict[type, object]:
-    looks = [facts.decode(each) for each in documents]
-    assert None not in looks, "a look cannot be read any more: record it again"
-    return {type(each): each for each in looks}
+    snapshots = [facts.decode(each) for each in documents]
+    assert None not in snapshots, "a look cannot be read any more: record it again"
+    return {type(each): each for each in snapshots}
 
 
-def made(looks: Sequence[object], observed: Sequence[object] = ()) -> Evidence:
+def made(snapshots: Sequence[object], observed: Sequence[object] = ()) -> Evidence:
     """The evidence of values that were written by hand, as a record would have them."""
-    documents = [json.loads(json.dumps(facts.encode(each))) for each in (looks, observed)]
+    documents = [json.loads(json.dumps(facts.encode(each))) for each in (snapshots, observed)]
     return Evidence(Name("dns/delegation", "x"), tuple(documents[1]), looks_of(documents[0]))
 
 
@@ -98,13 +98,13 @@ RECORDED: dict[str, dict[str, Any]] = {
     (HEALTHY if path.stem == HEALTHY else f"{path.stem}{RUN}"): json.loads(path.read_text())
     for path in PLACE.glob("*.json")
 }
-BY_HAND = {name: looks for each in HAND for name, looks in each.LOOKS.items()}
+BY_HAND = {name: snapshots for each in HAND for name, snapshots in each.LOOKS.items()}
 FACTS = {name: observed for each in HAND for name, observed in each.FACTS.items()}
-OTHER_SIGNS = [(cause, looks) for each in HAND for cause, looks in each.OTHER_SIGNS.items()]
+OTHER_SIGNS = [(cause, snapshots) for each in HAND for cause, snapshots in each.OTHER_SIGNS.items()]
 RECORDINGS = sorted(RECORDED.keys() - {HEALTHY} | BY_HAND.keys())
 
 
-def _matched(one: Incident, recording: str) -> bool:
+def _matched(one: KnownIssue, recording: str) -> bool:
     return any(map(one.matches, evidence(recording)))
 
 
@@ -124,8 +124,8 @@ def test_a_recording_is_matched_by_no_other_cause_of_its_chapter(recording: str)
     assert others - beside == alike | ALSO.get(recording, set())
 
 
-@pytest.mark.parametrize("one", INCIDENTS, ids=lambda one: one.slug)
-def test_no_cause_is_recognised_on_a_healthy_cluster(one: Incident) -> None:
+@pytest.mark.parametrize("one", KNOWN_ISSUES, ids=lambda one: one.slug)
+def test_no_cause_is_recognised_on_a_healthy_cluster(one: KnownIssue) -> None:
     assert not _matched(one, HEALTHY)
     assert not any(one.matches(made(each.HEALTHY, each.HEALTHY_FACTS)) for each in HAND)
 
@@ -135,9 +135,9 @@ def test_the_programs_of_a_node_that_is_off_are_no_cause(cause: str) -> None:
     assert not _matched(discover()[cause], f"worker_powered_off{RUN}")
 
 
-@pytest.mark.parametrize(("cause", "looks"), OTHER_SIGNS)
-def test_a_cause_is_recognised_by_its_other_sign(cause: str, looks: Sequence[object]) -> None:
-    assert discover()[cause].matches(made(looks))
+@pytest.mark.parametrize(("cause", "snapshots"), OTHER_SIGNS)
+def test_a_cause_is_recognised_by_its_other_sign(cause: str, snapshots: Sequence[object]) -> None:
+    assert discover()[cause].matches(made(snapshots))
 
 
 @pytest.mark.parametrize(("cause", "aspect"), ASPECTS.items())
@@ -149,17 +149,17 @@ def test_a_cause_in_the_repository_is_told_by_the_requirement(cause: str, aspect
     assert not one.matches(Evidence(name, findings=(replace(finding, waived="known"),)))
 
 
-@pytest.mark.parametrize("one", INCIDENTS, ids=lambda one: one.slug)
-def test_no_cause_is_recognised_where_nothing_was_seen(one: Incident) -> None:
+@pytest.mark.parametrize("one", KNOWN_ISSUES, ids=lambda one: one.slug)
+def test_no_cause_is_recognised_where_nothing_was_seen(one: KnownIssue) -> None:
     assert not one.matches(Evidence(Name("dns/delegation", "x")))
 
 
 def test_every_fault_of_a_converted_cause_has_a_recording() -> None:
-    causes = {one.slug for one in INCIDENTS}
+    causes = {one.slug for one in KNOWN_ISSUES}
     shown = {slug for slug, each in FAULTS.items() if each.cause in causes}
     alone = {
         one.slug
-        for one in INCIDENTS
+        for one in KNOWN_ISSUES
         if one.unproven and one.matches is not never and one.matches is not contradicted
     }
     assert set(map(fault_of, RECORDINGS)) == shown | (alone - ASPECTS.keys())
@@ -171,7 +171,7 @@ def test_every_fault_is_recorded_from_a_real_run() -> None:
 
 
 def test_every_cause_without_a_fault_says_why() -> None:
-    assert [one.slug for one in INCIDENTS if bool(one.unproven) is bool(one.reproduce)] == []
+    assert [one.slug for one in KNOWN_ISSUES if bool(one.unproven) is bool(one.reproduce)] == []
 
 
 def test_what_no_fault_shows_is_recorded_by_hand() -> None:

@@ -49,20 +49,20 @@ class Recording:
         self.done.append("before")
         return self.memo
 
-    def break_(self, _target: Target, memo: Mapping[str, Any]) -> None:
+    def inject(self, _target: Target, memo: Mapping[str, Any]) -> None:
         self.done.append(f"break {memo['was']}")
         self.broken = True
         if self.break_fails:
             raise OSError("half way")
 
-    def mend(self, _target: Target, memo: Mapping[str, Any]) -> None:
+    def revert(self, _target: Target, memo: Mapping[str, Any]) -> None:
         self.done.append(f"mend {memo['was']}")
         if self.mend_fails:
             self.mend_fails -= 1
             raise OSError("not now")
         self.broken = False
 
-    def mended(self, _target: Target, _memo: Mapping[str, Any]) -> bool:
+    def reverted(self, _target: Target, _memo: Mapping[str, Any]) -> bool:
         return not self.broken
 
 
@@ -77,6 +77,6 @@ def fault(kind: Recording, symptom: Gate[Target] | None = None) -> Fault:
         kind=cast("Any", kind),
         says="something is broken",
         cause="nothing-known",
-        turns_red=("nodes/nodes",),
+        must_fail=("nodes/nodes",),
         shows=symptom,
     )

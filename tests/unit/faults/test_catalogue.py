@@ -14,7 +14,7 @@ from pytest_bdd.gherkin_parser import Scenario, get_gherkin_document
 
 from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.diagnosis import causes
-from clusterspec.diagnosis.incident import never
+from clusterspec.diagnosis.known_issue import never
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.faults import reach, symptoms
 from clusterspec.faults.fault import Fault, discover, relation
@@ -133,7 +133,7 @@ SCENARIOS = dict(scenarios())
 
 @pytest.mark.parametrize("fault", FAULTS.values(), ids=FAULTS.keys())
 def test_every_scenario_that_a_fault_names_exists(fault: Fault) -> None:
-    assert _lost((*fault.turns_red, *fault.may_turn)) == []
+    assert _lost((*fault.must_fail, *fault.may_fail)) == []
 
 
 @pytest.mark.parametrize("fault", FAULTS.values(), ids=FAULTS.keys())
@@ -151,7 +151,7 @@ def test_every_scenario_is_turned_red_by_some_fault() -> None:
     promised = {name for name, scenario in SCENARIOS.items() if not {"decision", "planned"} & scenario.tags}
     proven = {name for name in promised if any(fault.turns(name) for fault in FAULTS.values())}
     # An application without a fault of its own has the same scenarios as the others.
-    patterns = {pattern for fault in FAULTS.values() for pattern in fault.turns_red}
+    patterns = {pattern for fault in FAULTS.values() for pattern in fault.must_fail}
     broken = {party for pattern in patterns for party in PARTIES.findall(pattern)}
     elsewhere = {_of_any_party(name) for name in proven}
     excused = {
@@ -192,7 +192,7 @@ def test_an_incident_can_be_reproduced_if_it_can_be_had(slug: str) -> None:
     faults = {each.slug for each in FAULTS.values() if each.cause == slug}
     assert bool(incident.reproduce) is bool(faults)
     assert not faults or incident.reproduce.rpartition(" ")[2] in faults
-    assert all((incident.symptom, incident.cause, incident.cure))
+    assert all((incident.symptom, incident.cause, incident.remediation))
 
 
 def test_every_pattern_of_an_incident_means_some_scenario() -> None:
@@ -203,7 +203,7 @@ def test_every_pattern_of_an_incident_means_some_scenario() -> None:
 @pytest.mark.parametrize("slug", INCIDENTS)
 def test_what_a_fault_turns_red_is_not_written_again_as_what_its_cause_explains(slug: str) -> None:
     """An incident has `unproven` exactly if no fault has it as cause."""
-    red = {pattern for fault in FAULTS.values() if fault.cause == slug for pattern in fault.turns_red}
+    red = {pattern for fault in FAULTS.values() if fault.cause == slug for pattern in fault.must_fail}
     assert red & set(INCIDENTS[slug].about) == set()
 
 
@@ -225,7 +225,7 @@ def test_nothing_of_a_secret_is_written_down(fault: Fault) -> None:
 
 @pytest.mark.parametrize("fault", FAULTS.values(), ids=FAULTS.keys())
 def test_no_status_is_expected_to_be_as_before(fault: Fault) -> None:
-    """A controller writes the status: it would differ after the mending, which would never succeed."""
+    """A controller writes the status: it would differ after the reverting, which would never succeed."""
     assert [path for path in _patched(fault) if path.endswith("/status")] == []
 
 

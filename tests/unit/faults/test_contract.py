@@ -28,7 +28,7 @@ from clusterspec.faults.kinds import (
     secrets,
     zones,
 )
-from clusterspec.faults.kinds.base import Change, Harm
+from clusterspec.faults.kinds.base import Change, FaultKind
 from clusterspec.faults.kinds.patches import EACH, TextReplaced, merged
 from clusterspec.faults.kinds.together import Together
 from clusterspec.inventory import Planned
@@ -499,28 +499,28 @@ def test_looking_changes_nothing_and_what_is_unbroken_is_mended(world: World, ki
     assert kind.available(target()) is None
     memo = said(kind)
     assert world.state() == was
-    assert kind.mended(target(), memo)
+    assert kind.reverted(target(), memo)
 
 
 @every_kind
 def test_what_is_broken_is_not_mended_and_comes_back(world: World, kind: Kind) -> None:
     was, memo = world.state(), said(kind)
-    kind.break_(target(), memo)
-    assert not kind.mended(target(), memo)
-    kind.mend(target(), memo)
-    assert kind.mended(target(), memo)
+    kind.inject(target(), memo)
+    assert not kind.reverted(target(), memo)
+    kind.revert(target(), memo)
+    assert kind.reverted(target(), memo)
     assert same(world, was)
-    kind.mend(target(), memo)
+    kind.revert(target(), memo)
     assert same(world, was)
 
 
 @every_kind
 def test_to_break_twice_is_to_break_once(world: World, kind: Kind) -> None:
     was, memo = world.state(), said(kind)
-    kind.break_(target(), memo)
-    kind.break_(target(), memo)
-    kind.mend(target(), memo)
-    assert kind.mended(target(), memo)
+    kind.inject(target(), memo)
+    kind.inject(target(), memo)
+    kind.revert(target(), memo)
+    assert kind.reverted(target(), memo)
     assert same(world, was)
 
 
@@ -530,12 +530,12 @@ def test_half_a_harm_is_mended(world: World, kind: Kind, done: int) -> None:
     was, memo = world.state(), said(kind)
     world.limit = done
     try:
-        kind.break_(target(), memo)
+        kind.inject(target(), memo)
     except OSError as error:
         assert str(error) == "interrupted"  # noqa: PT017 - those of few changes are not interrupted
     world.limit = 1000
-    kind.mend(target(), memo)
-    assert kind.mended(target(), memo)
+    kind.revert(target(), memo)
+    assert kind.reverted(target(), memo)
     assert same(world, was)
 
 
@@ -589,8 +589,8 @@ def test_what_the_kernel_does_already_is_no_obstacle(world: World) -> None:
     world.network["forwards"] = "1"
     kind = network.NetworkChanged("vps", "sysctl net.ipv4.ip_forward", value="1")
     memo = said(kind)
-    kind.break_(target(), memo)
-    kind.mend(target(), memo)
+    kind.inject(target(), memo)
+    kind.revert(target(), memo)
     assert world.network["forwards"] == "1"
 
 
@@ -625,18 +625,18 @@ def test_what_reconciles_is_held_off_first_released_last_and_written_down() -> N
     memo = said(kind)
     assert memo == {"was": {"": 1}, "held": ["gitops"]}
     assert kind.done == []
-    kind.break_(target(), memo)
-    kind.mend(target(), memo)
+    kind.inject(target(), memo)
+    kind.revert(target(), memo)
     assert kind.done == ["hold off gitops", "write 2", "write 1", "release gitops"]
 
 
 def test_external_secrets_reads_again_when_vault_is_unsealed(world: World) -> None:
     kind = secrets.VaultSealed(2)
     memo = said(kind)
-    kind.break_(target(), memo)
+    kind.inject(target(), memo)
     assert not world.has_vault()
     assert world.objects[STORE]["status"] == world.objects[f"{ASKED}/read"]["status"] == synced(ready=False)
-    kind.mend(target(), memo)
+    kind.revert(target(), memo)
     assert world.objects[STORE]["status"] == world.objects[f"{ASKED}/read"]["status"] == synced(ready=True)
     prompted = {at for at, each in world.objects.items() if PROMPTED in json.dumps(each)}
     assert prompted == {STORE, f"{ASKED}/read"}  # not the one with generators only
@@ -650,10 +650,10 @@ def test_flux_leaves_a_changed_object_alone_until_it_is_mended(world: World, *, 
     kind = kubernetes.ObjectChanged(f"{APPS}/app", {"spec": {"paused": True}}, anew=anew)
     memo = said(kind)
     assert memo["held"] == [f"{APPS}/app"]
-    kind.break_(target(), memo)
+    kind.inject(target(), memo)
     held = world.objects[f"{APPS}/app"]["metadata"]["annotations"]
     assert held == {"kustomize.toolkit.fluxcd.io/reconcile": "disabled"}
-    kind.mend(target(), memo)
+    kind.revert(target(), memo)
     assert same(world, was)
 
 
@@ -668,7 +668,7 @@ def test_every_kind_is_tried_here() -> None:
         each
         for module in modules
         for each in vars(module).values()
-        if isinstance(each, type) and issubclass(each, Harm) and not isabstract(each)
+        if isinstance(each, type) and issubclass(each, FaultKind) and not isabstract(each)
     }
     tried = [
         part for kind in KINDS.values() for part in (kind.parts if isinstance(kind, Together) else (kind,))

@@ -1,4 +1,4 @@
-"""A fault is recorded before its injection, mended at every exit, and found by the next run."""
+"""A fault is recorded before its injection, reverted at every exit, and found by the next run."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from clusterspec.faults import injection, journal
-from clusterspec.faults.injection import CannotInject, injected, mend_leftovers
+from clusterspec.faults.injection import CannotInject, injected, revert_leftovers
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import Patience
 from clusterspec.provisioning.target import Target
@@ -24,7 +24,7 @@ ROOT = Path(__file__).parents[3]
 @pytest.fixture(autouse=True)
 def _impatient(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(injection, "SHOWS", Patience(within=1.0, every=0.01))
-    monkeypatch.setattr(injection, "MENDS", Patience(within=1.0, every=0.01))
+    monkeypatch.setattr(injection, "REVERTS", Patience(within=1.0, every=0.01))
 
 
 def test_the_journal_has_the_fault_for_as_long_as_it_is_there(tmp_path: Path) -> None:
@@ -135,7 +135,7 @@ def test_the_same_fault_twice_is_refused(tmp_path: Path) -> None:
 
 
 def _leave(folder: Path, slug: str, killed_by: int = signal.SIGKILL, identity: str = "") -> None:
-    """Have another process write an entry and die without mending."""
+    """Have another process write an entry and die without reverting."""
     script = (
         "import os, sys; from pathlib import Path; from faults import journal\n"
         f"with journal.entry(Path({str(folder)!r}), {slug!r}, {{'was': 7}}, {identity!r}):\n"
@@ -151,9 +151,9 @@ def test_what_a_killed_run_left_is_mended_by_the_next(
     _leave(tmp_path, "something_broken")
     kind = Recording(broken=True)
     monkeypatch.setattr(injection, "discover", lambda: {"something_broken": fault(kind)})
-    assert mend_leftovers(target(), tmp_path) == ("something_broken",)
+    assert revert_leftovers(target(), tmp_path) == ("something_broken",)
     assert kind.done == ["mend 7"]
-    assert mend_leftovers(target(), tmp_path) == ()
+    assert revert_leftovers(target(), tmp_path) == ()
 
 
 @pytest.mark.parametrize("lasting", [False, True])
@@ -163,7 +163,7 @@ def test_of_a_target_that_was_built_anew_only_layer_00_is_mended(
     _leave(tmp_path, "something_broken", identity="of the one before")
     kind = Recording(broken=True, outlives_rebuild=lasting)
     monkeypatch.setattr(injection, "discover", lambda: {"something_broken": fault(kind)})
-    assert mend_leftovers(target(), tmp_path) == (("something_broken",) if lasting else ())
+    assert revert_leftovers(target(), tmp_path) == (("something_broken",) if lasting else ())
     assert kind.done == (["mend 7"] if lasting else [])
     assert list(tmp_path.glob("*.json")) == []
 
@@ -175,7 +175,7 @@ def test_a_leftover_that_cannot_be_mended_is_said_in_words_and_kept(
     kind = Recording(broken=True, mend_fails=1000)
     monkeypatch.setattr(injection, "discover", lambda: {"something_broken": fault(kind)})
     with pytest.raises(CannotInject, match=r"could not be mended[\s\S]*make lab-down"):
-        mend_leftovers(target(), tmp_path)
+        revert_leftovers(target(), tmp_path)
     assert (tmp_path / "something_broken.json").exists()
 
 
@@ -183,14 +183,14 @@ def test_what_somebody_looks_after_is_left_alone(tmp_path: Path, monkeypatch: py
     kind = Recording()
     monkeypatch.setattr(injection, "discover", lambda: {"something_broken": fault(kind)})
     with injected(fault(kind), target(), tmp_path):
-        assert mend_leftovers(target(), tmp_path) == ()
+        assert revert_leftovers(target(), tmp_path) == ()
         assert kind.broken
 
 
 def test_a_fault_that_nobody_knows_is_said_and_kept(tmp_path: Path) -> None:
     _leave(tmp_path, "of_another_checkout")
     with pytest.raises(CannotInject, match=r"of_another_checkout\.json"):
-        mend_leftovers(target(), tmp_path)
+        revert_leftovers(target(), tmp_path)
     assert (tmp_path / "of_another_checkout.json").exists()
 
 

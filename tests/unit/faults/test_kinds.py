@@ -126,10 +126,10 @@ def test_parts_are_mended_in_the_reverse_order() -> None:
     parts = tuple(Recording(memo={"was": number}, done=log) for number in (1, 2))
     both = Together(cast("Any", parts))
     memo = both.before(target())
-    both.break_(target(), memo)
-    both.mend(target(), memo)
+    both.inject(target(), memo)
+    both.revert(target(), memo)
     assert log == ["before", "before", "break 1", "break 2", "mend 2", "mend 1"]
-    assert both.mended(target(), memo)
+    assert both.reverted(target(), memo)
 
 
 @pytest.mark.parametrize(

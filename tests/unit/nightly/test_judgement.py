@@ -146,7 +146,7 @@ def test_a_harmless_fault_only_adds_an_object() -> None:
     for each in harmless:
         assert type(each.kind).__name__ == "ObjectAdded", each.slug
         assert not each.alone, each.slug
-        assert "*" not in each.may_turn, each.slug
+        assert "*" not in each.may_fail, each.slug
 
 
 @pytest.mark.parametrize(

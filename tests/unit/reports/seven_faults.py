@@ -17,7 +17,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from clusterspec.diagnosis import facts, look
+from clusterspec.diagnosis import facts, snapshot
 from clusterspec.diagnosis.causes import FACTS
 from clusterspec.diagnosis.chapters import dns
 from clusterspec.probes.nameservers.dns import Answer
@@ -136,7 +136,7 @@ def _evidence(folder: Path) -> Iterator[Attachment]:
     )
     found = {"events": log}
     for name, each in _looks().items():
-        found |= {name: look.described(each), f"{name}{FACTS}": json.dumps(facts.encode(each))}
+        found |= {name: snapshot.described(each), f"{name}{FACTS}": json.dumps(facts.encode(each))}
     for name, content in found.items():
         kind = "application/json" if name.endswith(FACTS) else "text/plain"
         path = Path("evidence") / f"{name.replace(': ', '-')}.{'json' if 'json' in kind else 'txt'}"

@@ -1,4 +1,4 @@
-"""Create the subject of `diagnosis` from a target."""
+"""Create the context of `diagnosis` from a target."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping
 from functools import cache, partial
 from typing import Any
 
-from clusterspec.diagnosis.look import API_SECONDS, Once, Subject
+from clusterspec.diagnosis.snapshot import API_SECONDS, Context, Once
 from clusterspec.faults import reach
 from clusterspec.faults.kinds.identity import keycloak
 from clusterspec.probes.nodes.supervised import NodeService, ServiceState
@@ -17,10 +17,10 @@ from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.target import Target
 
 
-def of(target: Target) -> Subject:
-    """Return the target as subject of `diagnosis`, with all its vantage points."""
+def of(target: Target) -> Context:
+    """Return the target as context of `diagnosis`, with all its vantage points."""
     lab = reach.lab_of(target)
-    return Subject(
+    return Context(
         inventory=target.inventory,
         kubeconfig=target.kubeconfig,
         vantages=target.vantages,

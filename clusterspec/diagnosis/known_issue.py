@@ -8,6 +8,7 @@ from typing import Protocol, TypeVar, cast
 
 from clusterspec.diagnosis import facts
 from clusterspec.diagnosis.scenario import Name
+from clusterspec.renamed import formerly
 
 T = TypeVar("T")
 CHAPTER, NONE = 2, 4
@@ -42,27 +43,28 @@ class Finding(Protocol):
         ...
 
 
+@formerly(looks="snapshots", look="snapshot")
 @dataclass(frozen=True, slots=True)
 class Evidence:
     """The evidence of one failed scenario.
 
     observed: the facts of its observations, and the last observation of a failed wait (`diagnosis.facts`).
-    looks: the look of each chapter after the failure, by type.
+    snapshots: the snapshot of each chapter after the failure, by type.
     findings: the violations of the scenario's decision in the owner's repository.
     """
 
     scenario: Name
     observed: tuple[facts.JSON, ...] = ()
-    looks: Mapping[type, object] = field(default_factory=dict[type, object])
+    snapshots: Mapping[type, object] = field(default_factory=dict[type, object])
     findings: tuple[Finding, ...] = ()
 
     def facts(self, kind: type[T]) -> tuple[T, ...]:
         """Return the observed values of a probe's type, in order."""
         return tuple(facts.facts(list(self.observed), kind))
 
-    def look(self, kind: type[T]) -> T | None:
-        """Return the look of a chapter; None without one."""
-        return cast("T | None", self.looks.get(kind))
+    def snapshot(self, kind: type[T]) -> T | None:
+        """Return the snapshot of a chapter; None without one."""
+        return cast("T | None", self.snapshots.get(kind))
 
 
 def never(_evidence: Evidence) -> bool:
@@ -88,10 +90,10 @@ def contradicted_in(aspect: str) -> Callable[[Evidence], bool]:
 
 
 def on(kind: type[T], match: Callable[[T], bool]) -> Callable[[Evidence], bool]:
-    """Return a match on a chapter's look; without a look it is false."""
+    """Return a match on a chapter's snapshot; without a snapshot it is false."""
 
     def matches(evidence: Evidence) -> bool:
-        found = evidence.look(kind)
+        found = evidence.snapshot(kind)
         return found is not None and match(found)
 
     return matches
@@ -102,8 +104,9 @@ def either(*matches: Callable[[Evidence], bool]) -> Callable[[Evidence], bool]:
     return lambda evidence: any(each(evidence) for each in matches)
 
 
+@formerly(cure="remediation")
 @dataclass(frozen=True, slots=True)
-class Incident:
+class KnownIssue:
     """One known cause.
 
     matches: tells from typed facts whether this is the cause; false when they were not observed.
@@ -117,7 +120,7 @@ class Incident:
     slug: str
     symptom: str
     cause: str
-    cure: str
+    remediation: str
     matches: Callable[[Evidence], bool] = never
     about: tuple[str, ...] = ()
     closes: Callable[[Evidence], frozenset[str]] = nothing
@@ -143,4 +146,8 @@ def _breadth(pattern: str) -> int:
     return 3 if place == "*" else CHAPTER if place.endswith("*") else int("/" in place)
 
 
-Table = tuple[Incident, ...]
+Table = tuple[KnownIssue, ...]
+
+
+# Former names.
+Incident = KnownIssue

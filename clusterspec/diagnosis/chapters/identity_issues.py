@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from clusterspec.diagnosis.chapters.identity import ID_TOKEN, USERINFO, Described, Login, Look, Registered
-from clusterspec.diagnosis.incident import Evidence, Incident, contradicted, either, on
-from clusterspec.diagnosis.look import seen
+from clusterspec.diagnosis.chapters.identity import ID_TOKEN, USERINFO, Described, Login, Registered, Snapshot
+from clusterspec.diagnosis.known_issue import Evidence, KnownIssue, contradicted, either, on
+from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.probes.oidc.relying_party import NOT_FOUND, Start
 from clusterspec.probes.oidc.signin import REDIRECT_URI, Denied
 from clusterspec.probes.oidc.tokens import RefusedExchange
@@ -27,81 +27,85 @@ _ALTERED = "redirect-uri-exact"
 """The scenario that alters redirect URIs: a refusal is its expected result."""
 
 
-def _logins(look: Look) -> list[Login]:
-    return list(seen(look.logins, {}).values())
+def _logins(snapshot: Snapshot) -> list[Login]:
+    return list(value_or(snapshot.logins, {}).values())
 
 
-def _clients(look: Look) -> list[Registered]:
-    realm = seen(look.realm, None)
+def _clients(snapshot: Snapshot) -> list[Registered]:
+    realm = value_or(snapshot.realm, None)
     return [] if realm is None else list(realm.clients.values())
 
 
-def _another_group(look: Look) -> bool:
+def _another_group(snapshot: Snapshot) -> bool:
     """Gitea has another admin group than the inventory."""
-    plan = seen(look.plan, None)
+    plan = value_or(snapshot.plan, None)
     wanted = plan.administrators.get("gitea") if plan else None
-    return bool(wanted) and bool(set(seen(look.gitea_groups, ())) - {wanted})
+    return bool(wanted) and bool(set(value_or(snapshot.gitea_groups, ())) - {wanted})
 
 
-def _unavailable(look: Look) -> bool:
+def _unavailable(snapshot: Snapshot) -> bool:
     """A discovery document is answered with 5xx."""
-    answers = seen(look.described, {}).values()
+    answers = value_or(snapshot.described, {}).values()
     return any(isinstance(each, Response) and each.status in _SERVER_ERRORS for each in answers)
 
 
-def _codes_live_long(look: Look) -> bool:
-    plan, realm = seen(look.plan, None), seen(look.realm, None)
+def _codes_live_long(snapshot: Snapshot) -> bool:
+    plan, realm = value_or(snapshot.plan, None), value_or(snapshot.realm, None)
     return plan is not None and realm is not None and realm.code_lifetime > plan.code_lifetime
 
 
 def _lacks_a_secret(evidence: Evidence) -> bool:
     """A container waits, or waited, for a missing Secret."""
-    look = evidence.look(Look)
-    held = [each for each in (seen(look.waiting, ()) if look else ()) if each.reason == _NOT_STARTED]
+    snapshot = evidence.snapshot(Snapshot)
+    held = [
+        each for each in (value_or(snapshot.waiting, ()) if snapshot else ()) if each.reason == _NOT_STARTED
+    ]
     lacked = [*evidence.facts(Missing), *(each.missing for each in held if each.missing)]
     return any(each.of == "Secret" for each in lacked)
 
 
-def _groups_missing(look: Look) -> bool:
+def _groups_missing(snapshot: Snapshot) -> bool:
     """The realm lacks the groups claim in the ID token or in userinfo."""
-    realm = seen(look.realm, None)
+    realm = value_or(snapshot.realm, None)
     return realm is not None and realm.groups_in < {ID_TOKEN, USERINFO}
 
 
-def _allows_everyone(look: Look) -> bool:
+def _allows_everyone(snapshot: Snapshot) -> bool:
     """No step of the flow refuses users outside the allowed group."""
-    realm = seen(look.realm, None)
+    realm = value_or(snapshot.realm, None)
     return realm is not None and realm.taken.isdisjoint({_DENIES})
 
 
-def _named_otherwise(look: Look) -> bool:
+def _named_otherwise(snapshot: Snapshot) -> bool:
     """A discovery document at the public name has another issuer or host."""
-    return any(isinstance(each, Described) and not each.own for each in seen(look.described, {}).values())
+    return any(
+        isinstance(each, Described) and not each.own for each in value_or(snapshot.described, {}).values()
+    )
 
 
-def _sent_elsewhere(look: Look) -> bool:
+def _sent_elsewhere(snapshot: Snapshot) -> bool:
     """An application redirects to another host, while the discovery documents are right."""
-    plan = seen(look.plan, None)
-    starts = [each.start for each in _logins(look)]
+    plan = value_or(snapshot.plan, None)
+    starts = [each.start for each in _logins(snapshot)]
     elsewhere = [each for each in starts if isinstance(each, Start) and plan and each.host != plan.host]
-    return bool(elsewhere) and not _named_otherwise(look)
+    return bool(elsewhere) and not _named_otherwise(snapshot)
 
 
-def _untrusted(look: Look) -> bool:
-    return isinstance(look.shown, Handshake) and not look.shown.verified
+def _untrusted(snapshot: Snapshot) -> bool:
+    return isinstance(snapshot.shown, Handshake) and not snapshot.shown.verified
 
 
 def _refused_for_its_redirect_uri(evidence: Evidence) -> bool:
     """The provider refuses an application's own request because of the redirect URI."""
-    look = evidence.look(Look)
+    snapshot = evidence.snapshot(Snapshot)
     observed = () if evidence.scenario.id == _ALTERED else evidence.facts(Denied)
-    arrived = [each.arrived for each in _logins(look)] if look else []
+    arrived = [each.arrived for each in _logins(snapshot)] if snapshot else []
     return any(isinstance(each, Denied) and each.why == REDIRECT_URI for each in (*observed, *arrived))
 
 
-def _unknown_client(look: Look) -> bool:
+def _unknown_client(snapshot: Snapshot) -> bool:
     """The provider rejects an application's client secret."""
-    answers = seen(look.exchanges, {}).values()
+    answers = value_or(snapshot.exchanges, {}).values()
     return any(isinstance(each, RefusedExchange) and each.error in _UNKNOWN_CLIENT for each in answers)
 
 
@@ -110,54 +114,54 @@ def _no_oidc_mount(evidence: Evidence) -> bool:
     return any(set(each.kinds.values()).isdisjoint(_BY_A_PROVIDER) for each in evidence.facts(Logins))
 
 
-def _no_homeserver(look: Look) -> bool:
+def _no_homeserver(snapshot: Snapshot) -> bool:
     """The start of a login to Matrix is answered with 404."""
-    matrix = seen(look.logins, {}).get("matrix")
+    matrix = value_or(snapshot.logins, {}).get("matrix")
     return matrix is not None and isinstance(matrix.start, Page) and matrix.start.status == NOT_FOUND
 
 
-INCIDENTS = (
-    Incident(
+KNOWN_ISSUES = (
+    KnownIssue(
         slug="admin-group-forgotten",
         symptom="Logins succeed, but Gitea has no administrators, or the wrong ones.",
         cause="Gitea's login source names another admin group than the identity provider has.",
-        cure="Configure the same group in both.",
-        matches=on(Look, _another_group),
+        remediation="Configure the same group in both.",
+        matches=on(Snapshot, _another_group),
         about=("identity/*",),
         reproduce="pytest -m conformance --fault admin_group_forgotten",
     ),
-    Incident(
+    KnownIssue(
         slug="authentik-503",
         symptom='Every login ends with "503 Service Unavailable", and so does the configuration of the provider.',
         cause="The identity provider has no ready pod: it is starting (30 s and more), crashed, or is scaled to zero.",
-        cure="Wait until it is ready before it is configured; read its log.",
-        matches=on(Look, _unavailable),
+        remediation="Wait until it is ready before it is configured; read its log.",
+        matches=on(Snapshot, _unavailable),
         about=("identity/*", "networking/*", "secrets/*"),
         reproduce="pytest -m conformance --fault identity_provider_503",
     ),
-    Incident(
+    KnownIssue(
         slug="client-public",
         symptom="No visible symptom; a leaked code can be exchanged for tokens.",
         cause="The client is public, perhaps because its secret did not match.",
-        cure="Make the client confidential, with the secret that Vault keeps for it.",
-        matches=on(Look, lambda look: any(each.public for each in _clients(look))),
+        remediation="Make the client confidential, with the secret that Vault keeps for it.",
+        matches=on(Snapshot, lambda snapshot: any(each.public for each in _clients(snapshot))),
         about=("identity/*",),
         reproduce="pytest -m conformance --fault client_public",
     ),
-    Incident(
+    KnownIssue(
         slug="code-lifetime-long",
         symptom="No visible symptom; a code from a log or a history opens an account.",
         cause="The code lifetime was raised, perhaps because of clock skew.",
-        cure="Set it to a minute, ten at most; synchronise the clocks.",
-        matches=on(Look, _codes_live_long),
+        remediation="Set it to a minute, ten at most; synchronise the clocks.",
+        matches=on(Snapshot, _codes_live_long),
         about=("identity/*",),
         reproduce="pytest -m conformance --fault code_lifetime_long",
     ),
-    Incident(
+    KnownIssue(
         slug="gitea-crashloop-10h",
         symptom="The pod waits with CreateContainerConfigError, or restarts for hours.",
         cause="The step that creates the Secret depends on the application, or runs after it.",
-        cure="Order the steps: Vault, External Secrets, the client at the provider, then the application.",
+        remediation="Order the steps: Vault, External Secrets, the client at the provider, then the application.",
         matches=_lacks_a_secret,
         about=(
             "identity/*",
@@ -168,45 +172,45 @@ INCIDENTS = (
         ),
         reproduce="pytest -m conformance --fault gitea_before_its_secret",
     ),
-    Incident(
+    KnownIssue(
         slug="groups-claim-absent",
         symptom="Logins succeed, but there are no administrators; Vault may refuse all users.",
         cause="The groups scope is not requested, or its mapper does not add the claim to ID token and userinfo.",
-        cure="Add the mapper to the scope, and the scope to the application's request.",
-        matches=on(Look, _groups_missing),
+        remediation="Add the mapper to the scope, and the scope to the application's request.",
+        matches=on(Snapshot, _groups_missing),
         about=("identity/*",),
         reproduce="pytest -m conformance --fault groups_claim_absent",
     ),
-    Incident(
+    KnownIssue(
         slug="hs256-no-signing-key",
         symptom="Some applications reject every login; others accept tokens that they could have signed themselves.",
         cause="The client has no signing key, so the provider signs with HS256 and the client secret.",
-        cure="Configure a signing key, and RS256 for the client.",
-        matches=on(Look, lambda look: any(each.signature in _HMAC for each in _clients(look))),
+        remediation="Configure a signing key, and RS256 for the client.",
+        matches=on(Snapshot, lambda snapshot: any(each.signature in _HMAC for each in _clients(snapshot))),
         about=("identity/*", "id-token-signed-asymmetrically"),
         reproduce="pytest -m conformance --fault signed_with_a_secret",
     ),
-    Incident(
+    KnownIssue(
         slug="nonexistent-group",
         symptom="Either no user may sign in, or every user may.",
         cause="The group that access is bound to does not exist, or the binding is missing.",
-        cure="Create the group, and bind access to it.",
-        matches=on(Look, _allows_everyone),
+        remediation="Create the group, and bind access to it.",
+        matches=on(Snapshot, _allows_everyone),
         about=("identity/*",),
         reproduce="pytest -m conformance --fault outsiders_let_in",
     ),
-    Incident(
+    KnownIssue(
         slug="oidc-internal-authorize-url",
         symptom="Browsers are redirected to a name of the cluster, or applications reject the issuer.",
         cause=(
             "The provider was configured with its internal address as its own, or an application derives "
             "public addresses from an internal one."
         ),
-        cure=(
+        remediation=(
             "Configure the provider with its public name, and give applications that; keep internal addresses "
             "for the API."
         ),
-        matches=on(Look, _named_otherwise),
+        matches=on(Snapshot, _named_otherwise),
         about=(
             "identity/*",
             "networking/*",
@@ -215,65 +219,65 @@ INCIDENTS = (
         ),
         reproduce="pytest -m conformance --fault issuer_internal",
     ),
-    Incident(
+    KnownIssue(
         slug="one-variable-two-meanings",
         symptom="The login of one application redirects to an internal name; the others work.",
         cause="One variable is used both for the API and for the browser's URL.",
-        cure="Use two variables: the public name for browsers, the internal one for the API.",
-        matches=on(Look, _sent_elsewhere),
+        remediation="Use two variables: the public name for browsers, the internal one for the API.",
+        matches=on(Snapshot, _sent_elsewhere),
         about=("identity/*", "login-leads-to-provider"),
         unproven="The lab's applications have one address of the provider, and no variable with two meanings.",
     ),
-    Incident(
+    KnownIssue(
         slug="provider-certificate-untrusted",
         symptom="Browsers warn, and applications fail with an x509 error at the first login; all at once.",
         cause="The provider's certificate is of another authority (as staging), or the ingress controller's default.",
-        cure="Reissue it by the environment's issuer; check its Certificate and Secret.",
-        matches=on(Look, _untrusted),
+        remediation="Reissue it by the environment's issuer; check its Certificate and Secret.",
+        matches=on(Snapshot, _untrusted),
         about=("identity/*",),
         reproduce="pytest -m conformance --fault provider_certificate_untrusted",
     ),
-    Incident(
+    KnownIssue(
         slug="provider-clock-off",
         symptom='Applications reject every login: "issued in the future", or "expired".',
         cause="The clock of the provider's node is wrong: no time service runs there.",
-        cure="Start the node's time service.",
-        matches=on(Look, lambda look: abs(seen(look.ahead, 0.0)) > _MINUTE),
+        remediation="Start the node's time service.",
+        matches=on(Snapshot, lambda snapshot: abs(value_or(snapshot.ahead, 0.0)) > _MINUTE),
         about=("identity/*",),
         reproduce="pytest -m conformance --fault provider_clock_off",
     ),
-    Incident(
+    KnownIssue(
         slug="redirect-uri-missing",
         symptom='The identity provider shows "Invalid parameter: redirect_uri" instead of its sign-in page.',
         cause="The client does not list the application's redirect URI: another host, path or source name.",
-        cure="Register exactly the URI that the application sends.",
+        remediation="Register exactly the URI that the application sends.",
         matches=_refused_for_its_redirect_uri,
         about=("identity/*",),
         reproduce="pytest -m conformance --fault redirect_uri_missing",
     ),
-    Incident(
+    KnownIssue(
         slug="redirect-uri-open",
         symptom="No visible symptom; an attacker can collect codes.",
         cause="A client's redirect URI has a wildcard.",
-        cure="Register exactly the URI that the application sends.",
-        matches=on(Look, lambda look: any(each.open for each in _clients(look))),
+        remediation="Register exactly the URI that the application sends.",
+        matches=on(Snapshot, lambda snapshot: any(each.open for each in _clients(snapshot))),
         about=("identity/*",),
         reproduce="pytest -m conformance --fault redirect_uri_open",
     ),
-    Incident(
+    KnownIssue(
         slug="sso-two-sources",
         symptom="Every single sign-on ends with invalid_client.",
         cause="The provider and the application have the client secret from two sources.",
-        cure="Read both from the same path in Vault.",
-        matches=either(contradicted, on(Look, _unknown_client)),
+        remediation="Read both from the same path in Vault.",
+        matches=either(contradicted, on(Snapshot, _unknown_client)),
         about=("decision-sso-one-source", "identity/*", "cluster-has-vault-value"),
         reproduce="pytest -m conformance --fault client_secret_differs",
     ),
-    Incident(
+    KnownIssue(
         slug="synapse-discovery-before-provider",
         symptom="Synapse does not start, or offers no single sign-on until it is restarted.",
         cause="Synapse reads the discovery document at its start or first login, and the provider answered 503.",
-        cure="Start it after the provider, and restart it when it fails.",
+        remediation="Start it after the provider, and restart it when it fails.",
         about=(
             "identity/*",
             "matrix-offers-sso",
@@ -282,22 +286,26 @@ INCIDENTS = (
         ),
         unproven="The lab starts Synapse after the provider; its requests at the start are not visible from outside.",
     ),
-    Incident(
+    KnownIssue(
         slug="synapse-route-404",
         symptom="Clients find no homeserver, although its page may work.",
         cause="The Ingress lacks the paths /_matrix and /_synapse, or the well-known file names another host.",
-        cure="Route both paths to Synapse.",
-        matches=on(Look, _no_homeserver),
+        remediation="Route both paths to Synapse.",
+        matches=on(Snapshot, _no_homeserver),
         about=("identity/*", "networking/public_path"),
         reproduce="pytest -m conformance --fault synapse_route_404",
     ),
-    Incident(
+    KnownIssue(
         slug="vault-oidc-silently-skipped",
         symptom="The bootstrap succeeds, but Vault has no auth mount oidc/.",
         cause="Its configuration was skipped without an error because the provider did not answer.",
-        cure="Let the step fail; check that the mount exists.",
+        remediation="Let the step fail; check that the mount exists.",
         matches=_no_oidc_mount,
         about=("secrets/vault", "identity/*", "vault-auth-method"),
         unproven="The lab's bootstrap fails where the mount cannot be made, and no fault takes it away.",
     ),
 )
+
+
+# Former names.
+INCIDENTS = KNOWN_ISSUES

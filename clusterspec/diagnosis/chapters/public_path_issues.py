@@ -5,9 +5,9 @@ from __future__ import annotations
 from datetime import timedelta
 
 from clusterspec.diagnosis.chapters import certificates
-from clusterspec.diagnosis.chapters.public_path import PROXY, Look, closed, forwarded
-from clusterspec.diagnosis.incident import Evidence, Incident, on
-from clusterspec.diagnosis.look import seen
+from clusterspec.diagnosis.chapters.public_path import PROXY, Snapshot, closed, forwarded
+from clusterspec.diagnosis.known_issue import Evidence, KnownIssue, on
+from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.probes.network.routes import NetworkPath
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import Reset, TlsFailed, Truncated
@@ -22,9 +22,9 @@ _ERRORS, _NOT_FOUND = 400, 404
 """The VPS' own answer to every plain HTTP request."""
 
 
-def _terminated_at_vps(look: certificates.Look) -> bool:
+def _terminated_at_vps(snapshot: certificates.Snapshot) -> bool:
     """The VPS presents another certificate for a website than the ingress VIP, whose certificate is trusted."""
-    trusted = [each for each in seen(look.websites, {}).values() if each.authorities]
+    trusted = [each for each in value_or(snapshot.websites, {}).values() if each.authorities]
     return any(
         each.own is not None
         and isinstance(each.at_vps, Handshake)
@@ -33,36 +33,36 @@ def _terminated_at_vps(look: certificates.Look) -> bool:
     )
 
 
-def _http_forwarded(look: Look) -> bool:
+def _http_forwarded(snapshot: Snapshot) -> bool:
     """The VPS does not answer plain HTTP itself."""
-    return isinstance(look.plain_http, Response) and look.plain_http.status != _NOT_FOUND
+    return isinstance(snapshot.plain_http, Response) and snapshot.plain_http.status != _NOT_FOUND
 
 
-def _exposed(look: Look) -> bool:
+def _exposed(snapshot: Snapshot) -> bool:
     """A VIP accepts connections from the public internet."""
-    return any(isinstance(each, Connected) for each in seen(look.exposed, {}).values())
+    return any(isinstance(each, Connected) for each in value_or(snapshot.exposed, {}).values())
 
 
-def _no_route(look: Look) -> bool:
+def _no_route(snapshot: Snapshot) -> bool:
     """The VPS has no tailnet route to the API VIP, which answers at home."""
-    route, health = seen(look.route, None), seen(look.api, None)
-    through = isinstance(route, NetworkPath) and route.source == seen(look.tailnet, "")
+    route, health = value_or(snapshot.route, None), value_or(snapshot.api, None)
+    through = isinstance(route, NetworkPath) and route.source == value_or(snapshot.tailnet, "")
     return route is not None and not through and health is not None and health.answering
 
 
 def _garbled(evidence: Evidence) -> bool:
     """The VPS accepts connections, the ingress VIP has trusted certificates, and no website shakes hands at the VPS."""
-    path, look = evidence.look(Look), evidence.look(certificates.Look)
-    if path is None or look is None or closed(path, PROXY) or _no_route(path):
+    path, snapshot = evidence.snapshot(Snapshot), evidence.snapshot(certificates.Snapshot)
+    if path is None or snapshot is None or closed(path, PROXY) or _no_route(path):
         return False
-    trusted = [each for each in seen(look.websites, {}).values() if each.authorities]
+    trusted = [each for each in value_or(snapshot.websites, {}).values() if each.authorities]
     return bool(trusted) and all(isinstance(each.at_vps, Reset | TlsFailed | Truncated) for each in trusted)
 
 
 def _expiring(evidence: Evidence) -> bool:
     """A certificate that the VPS presented for its own websites expires soon."""
-    look = evidence.look(certificates.Look)
-    times = [each.at for each in seen(look.websites, {}).values()] if look else []
+    snapshot = evidence.snapshot(certificates.Snapshot)
+    times = [each.at for each in value_or(snapshot.websites, {}).values()] if snapshot else []
     return any(each.not_after - at < _SOON for each in evidence.facts(Handshake) for at in times)
 
 
@@ -80,119 +80,124 @@ def _without_login(evidence: Evidence, *, covered: bool) -> bool:
     )
 
 
-INCIDENTS = (
-    Incident(
+KNOWN_ISSUES = (
+    KnownIssue(
         slug="axfr-route-primary-dead",
         symptom="The VPS reaches none of the VIPs.",
         cause="The tailnet's primary subnet router is offline, and no other one took over its route.",
-        cure="Keep a second subnet router active, and test the failover.",
+        remediation="Keep a second subnet router active, and test the failover.",
         about=("vps-route-over-tailnet", "services-pool-auto-assigned", "powerdns-answers-at-vip"),
         unproven="The lab's tailnet has one router, and no failover to another one.",
     ),
-    Incident(
+    KnownIssue(
         slug="http-passed-on",
         symptom="A website of the cluster answers on port 80 of the VPS.",
         cause="The VPS forwards port 80 to the cluster.",
-        cure="Let the VPS itself answer port 80.",
-        matches=on(Look, _http_forwarded),
+        remediation="Let the VPS itself answer port 80.",
+        matches=on(Snapshot, _http_forwarded),
         reproduce="pytest -m conformance --fault http_passed_on",
     ),
-    Incident(
+    KnownIssue(
         slug="open-to-the-world",
         symptom="The API VIP answers the public internet.",
         cause="The VPS forwards packets of the public internet into the tailnet, and masquerades their source.",
-        cure="Turn off IP forwarding on the VPS, or filter the traffic into the tailnet.",
-        matches=on(Look, _exposed),
+        remediation="Turn off IP forwarding on the VPS, or filter the traffic into the tailnet.",
+        matches=on(Snapshot, _exposed),
         reproduce="pytest -m conformance --fault open_to_the_world",
     ),
-    Incident(
+    KnownIssue(
         slug="sni-terminated-at-vps",
         symptom="A public website presents a certificate that is not the cluster's.",
         cause="The host is missing in the VPS' map of forwarded names.",
-        cure="Forward the cluster's domain and all its subdomains to the ingress VIP.",
-        matches=on(certificates.Look, _terminated_at_vps),
+        remediation="Forward the cluster's domain and all its subdomains to the ingress VIP.",
+        matches=on(certificates.Snapshot, _terminated_at_vps),
         reproduce="pytest -m conformance --fault sni_terminated_at_vps",
     ),
-    Incident(
+    KnownIssue(
         slug="tailscale-bad-cidr",
         symptom="Every public website is down, but answers at home: the VPS has lost its route.",
         cause="No node advertises the route, or the tailnet rejects it for its host bits (10.0.3.4/28).",
-        cure="Advertise one network without host bits that covers all VIPs, such as 10.0.3.0/27.",
-        matches=on(Look, _no_route),
+        remediation="Advertise one network without host bits that covers all VIPs, such as 10.0.3.0/27.",
+        matches=on(Snapshot, _no_route),
         about=("decision-routes-cover-pools", "tailnet-route-restored"),
         reproduce="pytest -m conformance --fault advertised_route_missing",
     ),
-    Incident(
+    KnownIssue(
         slug="unknown-sni-leaks",
         symptom="A website of the VPS is down; scanners reach the ingress controller with any SNI.",
         cause="The VPS forwards unknown names by default.",
-        cure="Make the VPS' own server the default of the map.",
-        matches=on(Look, lambda look: forwarded(seen(look.unknown_sni, {}))),
+        remediation="Make the VPS' own server the default of the map.",
+        matches=on(Snapshot, lambda snapshot: forwarded(value_or(snapshot.unknown_sni, {}))),
         about=("networking/vps_proxy",),
         reproduce="pytest -m conformance --fault unknown_names_passed_on",
     ),
-    Incident(
+    KnownIssue(
         slug="vps-accept-routes-off",
         symptom="The VPS cannot reach the VIPs, although the control-plane nodes advertise them.",
         cause="The tailnet client of the VPS runs without accept-routes.",
-        cure="Run `tailscale set --accept-routes` on the VPS.",
+        remediation="Run `tailscale set --accept-routes` on the VPS.",
         about=("vps-route-over-tailnet", "services-pool-auto-assigned"),
         unproven="The lab configures the VPS' route by hand, and has no client that could refuse it.",
     ),
-    Incident(
+    KnownIssue(
         slug="vps-proxy-down",
         symptom="Every public website is down, but the cluster and its DNS records are healthy.",
         cause="nginx is not running on the VPS: its configuration is invalid, or its port is in use.",
-        cure="Run `nginx -t`, and read nginx's log.",
-        matches=on(Look, lambda look: closed(look, PROXY)),
+        remediation="Run `nginx -t`, and read nginx's log.",
+        matches=on(Snapshot, lambda snapshot: closed(snapshot, PROXY)),
         reproduce="pytest -m conformance --fault vps_proxy_stopped",
     ),
-    Incident(
+    KnownIssue(
         slug="proxy-header-unexpected",
         symptom="Every public website resets the connection, while the VPS and the ingress VIP are healthy.",
         cause="The VPS sends a PROXY header that the ingress controller does not expect, or uses a port without TLS.",
-        cure="Set proxy_protocol on both sides or on neither.",
+        remediation="Set proxy_protocol on both sides or on neither.",
         matches=_garbled,
         reproduce="pytest -m conformance --fault proxy_header_sent",
     ),
-    Incident(
+    KnownIssue(
         slug="idle-connections-cut",
         symptom="Long polls, clones and web sockets end after some seconds without data.",
         cause="The VPS' proxy closes idle connections early.",
-        cure="Raise proxy_timeout on the VPS.",
+        remediation="Raise proxy_timeout on the VPS.",
         matches=lambda evidence: any(each.closed for each in evidence.facts(Idle)),
         reproduce="pytest -m conformance --fault idle_connections_cut",
     ),
-    Incident(
+    KnownIssue(
         slug="vps-certificate-ending",
         symptom="The VPS' own websites will soon have an expired certificate, while the cluster's are renewed.",
         cause="The renewal on the VPS fails, or its proxy was not reloaded after it.",
-        cure="Renew it, and reload the proxy.",
+        remediation="Renew it, and reload the proxy.",
         matches=_expiring,
         reproduce="pytest -m conformance --fault vps_certificate_ending",
     ),
-    Incident(
+    KnownIssue(
         slug="host-unplanned",
         symptom="An internal application answers the public internet.",
         cause="An Ingress or a wildcard publishes its host, which the inventory does not plan.",
-        cure="Remove the Ingress, or add the host to the inventory.",
+        remediation="Remove the Ingress, or add the host to the inventory.",
         matches=_unplanned,
         reproduce="pytest -m conformance --fault unplanned_host_public",
     ),
-    Incident(
+    KnownIssue(
         slug="login-missing",
         symptom="An application that must be behind a login serves anyone.",
         cause="Its Ingress has lost the annotation for forward authentication.",
-        cure="Restore the annotation (auth-url), or list the path in public_paths of the service in the inventory.",
+        remediation="Restore the annotation (auth-url), or list the path in public_paths of the service in the "
+        "inventory.",
         matches=lambda evidence: _without_login(evidence, covered=False),
         reproduce="pytest -m conformance --fault login_missing",
     ),
-    Incident(
+    KnownIssue(
         slug="public-path-too-wide",
         symptom="Pages beside a public path, such as that of a webhook, need no login either.",
         cause="The Ingress or the rule that exempts the public path has a shorter prefix.",
-        cure="Give it the whole path, or list the prefix in public_paths of the service in the inventory.",
+        remediation="Give it the whole path, or list the prefix in public_paths of the service in the inventory.",
         matches=lambda evidence: _without_login(evidence, covered=True),
         reproduce="pytest -m conformance --fault public_path_too_wide",
     ),
 )
+
+
+# Former names.
+INCIDENTS = KNOWN_ISSUES

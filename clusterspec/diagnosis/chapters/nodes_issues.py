@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from clusterspec.diagnosis.chapters.nodes import READY, Look, ready
-from clusterspec.diagnosis.incident import Evidence, Incident, contradicted, either, on
-from clusterspec.diagnosis.look import seen
+from clusterspec.diagnosis.chapters.nodes import READY, Snapshot, ready
+from clusterspec.diagnosis.known_issue import Evidence, KnownIssue, contradicted, either, on
+from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.inventory.cluster import CONTROLPLANE
 from clusterspec.probes.cluster.kubeobjects import Pod
 from clusterspec.probes.nameservers.resolvers import Resolver
@@ -24,91 +24,99 @@ FORBIDDEN = "SysctlForbidden"
 MINUTE = 60
 
 
-def _not_ready(look: Look) -> set[str]:
-    return {each.name for each in seen(look.nodes, ()) if ready(each) != READY}
+def _not_ready(snapshot: Snapshot) -> set[str]:
+    return {each.name for each in value_or(snapshot.nodes, ()) if ready(each) != READY}
 
 
-def _hangs(look: Look) -> bool:
+def _hangs(snapshot: Snapshot) -> bool:
     """The kubelet of a NotReady node accepts connections and does not answer."""
-    kubelets = seen(look.kubelets, {})
-    return any(isinstance(kubelets.get(name), Connected) for name in _not_ready(look))
+    kubelets = value_or(snapshot.kubelets, {})
+    return any(isinstance(kubelets.get(name), Connected) for name in _not_ready(snapshot))
 
 
-def _undead(look: Look) -> bool:
+def _undead(snapshot: Snapshot) -> bool:
     """The kubelet of a Ready node refuses connections or does not run."""
-    kubelets = seen(look.kubelets, {})
+    kubelets = value_or(snapshot.kubelets, {})
 
     def gone(name: str) -> bool:
-        program = look.program(name, "kubelet")
+        program = snapshot.program(name, "kubelet")
         stopped = program is not None and program.state is not ServiceState.RUNNING
         return stopped or isinstance(kubelets.get(name), Refused)
 
-    return any(ready(each) == READY and gone(each.name) for each in seen(look.nodes, ()))
+    return any(ready(each) == READY and gone(each.name) for each in value_or(snapshot.nodes, ()))
 
 
-def _open(look: Look) -> bool:
+def _open(snapshot: Snapshot) -> bool:
     """A kubelet answers an anonymous request, and not with 401."""
     return any(
         isinstance(each, Response) and each.status != UNAUTHORIZED
-        for each in seen(look.kubelets, {}).values()
+        for each in value_or(snapshot.kubelets, {}).values()
     )
 
 
-def _other_addresses(look: Look) -> bool:
+def _other_addresses(snapshot: Snapshot) -> bool:
     """A node is registered with another address than the planned one."""
-    return any(node.ipv4 != (str(planned.address),) for planned, node in look.pairs)
+    return any(node.ipv4 != (str(planned.address),) for planned, node in snapshot.pairs)
 
 
-def _second_address(look: Look) -> bool:
+def _second_address(snapshot: Snapshot) -> bool:
     """An interface has two IPv4 addresses besides the API VIP. Of lo, Talos' DNS cache has one."""
-    vip = {plan.vip} if (plan := seen(look.plan, None)) else set[str]()
-    interfaces = (each for found in seen(look.interfaces, {}).values() for each in found if each.name != "lo")
+    vip = {plan.vip} if (plan := value_or(snapshot.plan, None)) else set[str]()
+    interfaces = (
+        each for found in value_or(snapshot.interfaces, {}).values() for each in found if each.name != "lo"
+    )
     return any(len({*each.ipv4} - vip) > 1 for each in interfaces)
 
 
-def _without_role(look: Look) -> bool:
+def _without_role(snapshot: Snapshot) -> bool:
     """The role or the taint of a node is not the planned one, and all nodes are Ready."""
-    if _not_ready(look):
+    if _not_ready(snapshot):
         return False  # a NotReady node has other taints
     return any(
         (ROLE in node.roles) is not leads or bool({*node.taints} - PASSING) is not leads
-        for planned, node in look.pairs
+        for planned, node in snapshot.pairs
         for leads in [planned.role == CONTROLPLANE]
     )
 
 
-def _cordoned(look: Look) -> bool:
+def _cordoned(snapshot: Snapshot) -> bool:
     """A Ready node accepts no new pods."""
-    return any(ready(each) == READY and not each.schedulable for each in seen(look.nodes, ()))
+    return any(ready(each) == READY and not each.schedulable for each in value_or(snapshot.nodes, ()))
 
 
-def _other_version(look: Look) -> bool:
+def _other_version(snapshot: Snapshot) -> bool:
     """A kubelet has another version than the planned one."""
-    plan = seen(look.plan, None)
-    return plan is not None and any(each.kubelet_version != plan.version for each in seen(look.nodes, ()))
+    plan = value_or(snapshot.plan, None)
+    return plan is not None and any(
+        each.kubelet_version != plan.version for each in value_or(snapshot.nodes, ())
+    )
 
 
-def _other_names(look: Look) -> bool:
+def _other_names(snapshot: Snapshot) -> bool:
     """The nodes are not the planned ones."""
-    return bool(seen(look.nodes, ())) and seen(look.plan, None) is not None and not look.complete
+    return (
+        bool(value_or(snapshot.nodes, ()))
+        and value_or(snapshot.plan, None) is not None
+        and not snapshot.complete
+    )
 
 
-def _counted_as_ready(look: Look) -> bool:
+def _counted_as_ready(snapshot: Snapshot) -> bool:
     """The nodes are the planned ones, and the condition Ready of one is "False"."""
-    return look.complete and any(ready(each) == "False" for each in seen(look.nodes, ()))
+    return snapshot.complete and any(ready(each) == "False" for each in value_or(snapshot.nodes, ()))
 
 
-def _clock_off(look: Look) -> bool:
+def _clock_off(snapshot: Snapshot) -> bool:
     """The clock of a node is more than a minute off."""
     return any(
-        abs(each.seconds) - each.uncertainty > MINUTE for each in seen(look.clocks, {}).values()
+        abs(each.seconds) - each.uncertainty > MINUTE for each in value_or(snapshot.clocks, {}).values()
     )  # fmt: skip
 
 
 def _refused_sysctl(evidence: Evidence) -> bool:
     """A pod with planned sysctls only failed with SysctlForbidden."""
-    look = evidence.look(Look)
-    plan = seen(look.plan, None) if look else None
+    snapshot = evidence.snapshot(Snapshot)
+    plan = value_or(snapshot.plan, None) if snapshot else None
     return plan is not None and any(
         {FORBIDDEN} == {each.reason} and {*each.sysctls} <= plan.sysctls
         for each in evidence.facts(Pod)
@@ -118,8 +126,8 @@ def _refused_sysctl(evidence: Evidence) -> bool:
 
 def _allowed_sysctl(evidence: Evidence) -> bool:
     """A pod runs with a sysctl that is not planned."""
-    look = evidence.look(Look)
-    plan = seen(look.plan, None) if look else None
+    snapshot = evidence.snapshot(Snapshot)
+    plan = value_or(snapshot.plan, None) if snapshot else None
     return plan is not None and any(
         each.ready and not {*each.sysctls} <= plan.sysctls for each in evidence.facts(Pod)
     )
@@ -131,11 +139,11 @@ def _crashed(evidence: Evidence) -> bool:
     return any(each.restarts for each in programs) and all(each.well for each in programs)
 
 
-def _pressure(look: Look) -> bool:
+def _pressure(snapshot: Snapshot) -> bool:
     """A Ready node reports a problem by another condition."""
     return any(
         ready(each) == READY and any(one.type != "Ready" and one.status == "True" for one in each.conditions)
-        for each in seen(look.nodes, ())
+        for each in value_or(snapshot.nodes, ())
     )
 
 
@@ -146,155 +154,155 @@ def _read_only_port(evidence: Evidence) -> bool:
 
 def _resolves_by_itself(evidence: Evidence) -> bool:
     """A resolver of a node is a Service or a pod of the cluster."""
-    look = evidence.look(Look)
-    plan = seen(look.plan, None) if look else None
+    snapshot = evidence.snapshot(Snapshot)
+    plan = value_or(snapshot.plan, None) if snapshot else None
     return plan is not None and any(each.is_in(plan.own) for each in evidence.facts(Resolver))
 
 
-INCIDENTS = (
-    Incident(
+KNOWN_ISSUES = (
+    KnownIssue(
         slug="node-powered-off",
         symptom="A node is NotReady and does not answer; its pods are gone.",
         cause="The machine has no power, or its kernel crashed.",
-        cure="Power it on, and find out why it went off.",
-        matches=on(Look, lambda look: bool(look.off)),
+        remediation="Power it on, and find out why it went off.",
+        matches=on(Snapshot, lambda snapshot: bool(snapshot.off)),
         about=("*", "ingress-node-lost"),
         underlies=True,
         reproduce="pytest -m conformance --fault worker_powered_off",
     ),
-    Incident(
+    KnownIssue(
         slug="kubelet-hangs",
         symptom="A node is NotReady although its pods run; no pod starts there, and kubectl exec hangs.",
         cause="The kubelet hangs (a deadlock, a failed disk, a paused process).",
-        cure="Restart the kubelet, or the machine.",
-        matches=on(Look, _hangs),
+        remediation="Restart the kubelet, or the machine.",
+        matches=on(Snapshot, _hangs),
         about=("*",),
         underlies=True,
         reproduce="pytest -m conformance --fault kubelet_paused",
     ),
-    Incident(
+    KnownIssue(
         slug="zombie-kubelet",
         symptom="A node is Ready, but new pods on it stay Pending or in ContainerCreating.",
         cause="containerd crashed; an orphaned kubelet renews the node's lease, and the kubelet's service has failed.",
-        cure="Reboot the node. Trust a node only when a new pod starts on it.",
-        matches=on(Look, _undead),
+        remediation="Reboot the node. Trust a node only when a new pod starts on it.",
+        matches=on(Snapshot, _undead),
         about=("*",),
         reproduce="pytest -m conformance --fault kubelet_undead",
     ),
-    Incident(
+    KnownIssue(
         slug="anonymous-kubelet",
         symptom="Any client in the network can list a node's pods, read their logs and execute commands in them.",
         cause="The kubelet allows anonymous authentication, and its authorization may be off.",
-        cure="Set authentication.anonymous.enabled: false and authorization.mode: Webhook.",
-        matches=on(Look, _open),
+        remediation="Set authentication.anonymous.enabled: false and authorization.mode: Webhook.",
+        matches=on(Snapshot, _open),
         reproduce="pytest -m conformance --fault kubelet_open",
     ),
-    Incident(
+    KnownIssue(
         slug="worker-dual-ip",
         symptom="A node has two IPv4 addresses on its network card, and is sometimes reached by the wrong one.",
         cause="The card has a static address and one by DHCP, or an old address was never removed.",
-        cure="Remove the unplanned address, and disable DHCP on the card.",
-        matches=either(contradicted, on(Look, _second_address)),
+        remediation="Remove the unplanned address, and disable DHCP on the card.",
+        matches=either(contradicted, on(Snapshot, _second_address)),
         about=("decision-workers-without-dhcp",),
         reproduce="pytest -m conformance --fault extra_address_on_interface",
     ),
-    Incident(
+    KnownIssue(
         slug="static-ip-lost",
         symptom="A node is registered with an unplanned address, which its certificates and routes do not have.",
         cause="The static configuration was lost (META key 10 is missing), and the node uses DHCP.",
-        cure="Restore the static configuration of the node, and reboot it.",
-        matches=on(Look, _other_addresses),
+        remediation="Restore the static configuration of the node, and reboot it.",
+        matches=on(Snapshot, _other_addresses),
         reproduce="pytest -m conformance --fault node_address_changed",
     ),
-    Incident(
+    KnownIssue(
         slug="node-cordoned",
         symptom="New pods stay Pending although their node is Ready; running pods are not affected.",
         cause="A node is cordoned (spec.unschedulable): an administrator or an interrupted drain did it.",
-        cure="Run `kubectl uncordon` for the node once its maintenance is finished.",
-        matches=on(Look, _cordoned),
+        remediation="Run `kubectl uncordon` for the node once its maintenance is finished.",
+        matches=on(Snapshot, _cordoned),
         reproduce="pytest -m conformance --fault node_cordoned",
     ),
-    Incident(
+    KnownIssue(
         slug="node-role-missing",
         symptom="A control-plane node lacks its role or runs ordinary workloads, or a worker has a NoSchedule taint.",
         cause="The label or the taint was removed, or the node was registered again without it.",
-        cure="Run the bootstrap again: it labels the nodes.",
-        matches=on(Look, _without_role),
+        remediation="Run the bootstrap again: it labels the nodes.",
+        matches=on(Snapshot, _without_role),
         reproduce="pytest -m conformance --fault node_role_missing",
     ),
-    Incident(
+    KnownIssue(
         slug="kubelet-version-skew",
         symptom="One node runs another version of Kubernetes than the others.",
         cause="An upgrade stopped half way, or a node booted an older image.",
-        cure="Drain the node and upgrade it.",
-        matches=on(Look, _other_version),
+        remediation="Drain the node and upgrade it.",
+        matches=on(Snapshot, _other_version),
         reproduce="pytest -m conformance --fault kubelet_of_another_version",
     ),
-    Incident(
+    KnownIssue(
         slug="node-count-mismatch",
         symptom="The cluster has more or fewer nodes than planned, and a gate waits for a missing one.",
         cause="The expected number is hard-coded, or a machine was added or lost.",
-        cure="Derive the number from the plan, and join or remove the node.",
-        matches=either(contradicted, on(Look, _other_names)),
+        remediation="Derive the number from the plan, and join or remove the node.",
+        matches=either(contradicted, on(Snapshot, _other_names)),
         about=("nodes/*", "decision-gates-count-nodes", "nodes-ready"),
         unproven="No fault adds a machine to the lab, or removes one from the API.",
     ),
-    Incident(
+    KnownIssue(
         slug="notready-counts-as-ready",
         symptom="The bootstrap reports success while a node is NotReady.",
         cause='The gate counts lines that contain "Ready".',
-        cure='Compare the status of the condition Ready with "True", for exactly the planned nodes.',
-        matches=on(Look, _counted_as_ready),
+        remediation='Compare the status of the condition Ready with "True", for exactly the planned nodes.',
+        matches=on(Snapshot, _counted_as_ready),
         about=("bootstrap/turnkey", "nodes-ready", "units-converge-without-help"),
         unproven="The lab's gates read the condition, and no fault makes them count lines.",
     ),
-    Incident(
+    KnownIssue(
         slug="node-clock-off",
         symptom="On one node, certificates are expired or not yet valid, leases are lost, and tokens are refused.",
         cause="Its time service is down, or cannot reach its servers.",
-        cure="Start the time service; `talosctl time` shows the offset.",
-        matches=on(Look, _clock_off),
+        remediation="Start the time service; `talosctl time` shows the offset.",
+        matches=on(Snapshot, _clock_off),
         about=("identity/*", "nodes/*", "certificates/*"),
         unproven="The machines of the lab share the clock of the computer that it runs on.",
     ),
-    Incident(
+    KnownIssue(
         slug="unsafe-sysctl-not-allowed",
         symptom="Pods that enable TCP MTU probing fail with SysctlForbidden on a node, or large zone transfers hang.",
         cause="The kubelet's allowedUnsafeSysctls does not have net.ipv4.tcp_mtu_probing.",
-        cure="Add it to the configuration of every kubelet.",
+        remediation="Add it to the configuration of every kubelet.",
         matches=_refused_sysctl,
         about=("powerdns-mtu-probing",),
         reproduce="pytest -m conformance --fault unsafe_sysctl_not_allowed",
     ),
-    Incident(
+    KnownIssue(
         slug="every-sysctl-allowed",
         symptom="A pod can set unsafe sysctls that are not planned.",
         cause='allowedUnsafeSysctls has a pattern such as "net.*".',
-        cure="List the planned sysctls by name.",
+        remediation="List the planned sysctls by name.",
         matches=_allowed_sysctl,
         reproduce="pytest -m conformance --fault every_sysctl_allowed",
     ),
-    Incident(
+    KnownIssue(
         slug="program-crashed",
         symptom="All services run, but one has been restarted.",
         cause="It crashed, and its supervisor started it again.",
-        cure="Read its log from before the crash.",
+        remediation="Read its log from before the crash.",
         matches=_crashed,
         reproduce="pytest -m bootstrap --fault program_crashed",
     ),
-    Incident(
+    KnownIssue(
         slug="kubelet-volume-wait",
         symptom="A worker is NotReady and waits for /var/lib/kubelet.",
         cause="The kubelet's volume was not mounted in time.",
-        cure="Reboot the node, and wait until all nodes are Ready.",
+        remediation="Reboot the node, and wait until all nodes are Ready.",
         about=("nodes/*", "nodes-ready"),
         unproven="The lab's machines have no Talos volumes, and their init does not report what it waits for.",
     ),
-    Incident(
+    KnownIssue(
         slug="talos-mount-race",
         symptom="The kubelets of the workers crash minutes after a configuration change.",
         cause="A change at run time restarts the kubelet, which races with its own mounts.",
-        cure="Apply all configuration before the bootstrap, and patch nothing at run time.",
+        remediation="Apply all configuration before the bootstrap, and patch nothing at run time.",
         matches=contradicted,
         about=(
             "bootstrap/*",
@@ -304,46 +312,52 @@ INCIDENTS = (
         ),
         unproven="Only the owner's repository shows it; the fixtures of its rule prove it.",
     ),
-    Incident(
+    KnownIssue(
         slug="node-under-pressure",
         symptom="Pods are evicted from one node, and no new pod starts there.",
         cause="The node lacks memory, disk space or process IDs, as its conditions say.",
-        cure="Free the resource: remove unused images and logs, or move a workload.",
-        matches=on(Look, _pressure),
+        remediation="Free the resource: remove unused images and logs, or move a workload.",
+        matches=on(Snapshot, _pressure),
         about=("nodes/*",),
         reproduce="pytest -m conformance --fault node_under_pressure",
     ),
-    Incident(
+    KnownIssue(
         slug="node-excluded",
         symptom="A load balancer address moves although its node is healthy, or no node announces it.",
         cause="The node has the label node.kubernetes.io/exclude-from-external-load-balancers.",
-        cure="Remove the label from the worker.",
-        matches=on(Look, lambda look: any(not each.balanced for each in seen(look.nodes, ()))),
+        remediation="Remove the label from the worker.",
+        matches=on(
+            Snapshot, lambda snapshot: any(not each.balanced for each in value_or(snapshot.nodes, ()))
+        ),
         reproduce="pytest -m conformance --fault node_excluded",
     ),
-    Incident(
+    KnownIssue(
         slug="kubelet-read-only-port",
         symptom="Any client in the network can list the pods of a node, with their environment.",
         cause="The kubelet has a readOnlyPort.",
-        cure="Set readOnlyPort: 0.",
+        remediation="Set readOnlyPort: 0.",
         matches=_read_only_port,
         reproduce="pytest -m conformance --fault kubelet_port_open",
     ),
-    Incident(
+    KnownIssue(
         slug="node-without-resolver",
         symptom="Image pulls fail on one node with 'no such host', while its pods resolve every name.",
         cause="A resolver in the node's own configuration is wrong or down.",
-        cure="Correct the node's resolvers.",
+        remediation="Correct the node's resolvers.",
         matches=lambda evidence: any(not each.works for each in evidence.facts(Resolver)),
         reproduce="pytest -m conformance --fault node_without_resolver",
     ),
-    Incident(
+    KnownIssue(
         slug="resolver-in-cluster",
         symptom="After a power cut no public name resolves; Flux and image pulls fail with 'no such host'.",
         cause="The nodes use the cluster's own DNS, which forwards to the resolvers of its node: itself.",
-        cure="Give every node a resolver outside the cluster, and restart the pods of the cluster DNS.",
+        remediation="Give every node a resolver outside the cluster, and restart the pods of the cluster DNS.",
         matches=_resolves_by_itself,
         underlies=True,
         reproduce="pytest -m conformance --fault resolver_in_cluster",
     ),
 )
+
+
+# Former names.
+INCIDENTS = KNOWN_ISSUES

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from clusterspec.diagnosis.chapters.storage_incidents import rolled
-from clusterspec.diagnosis.incident import Evidence, Incident
+from clusterspec.diagnosis.chapters.storage_issues import rolled
+from clusterspec.diagnosis.known_issue import Evidence, KnownIssue
 from clusterspec.probes.workloads.restarts import Container
 from clusterspec.probes.workloads.rollouts import ApiService, Budget, NextPod, Rollout
 
@@ -13,69 +13,73 @@ def _stuck(evidence: Evidence) -> bool:
     return any(each.old and not each.paused for each in evidence.facts(Rollout)) and not rolled(evidence)
 
 
-INCIDENTS = (
-    Incident(
+KNOWN_ISSUES = (
+    KnownIssue(
         slug="rollout-stuck",
         symptom="An application works, but in an earlier version than its Deployment says.",
         cause="The new pods never become Ready, so that the old ones remain.",
-        cure="Read the events and the log of the new pod; then correct the Deployment, or undo the rollout.",
+        remediation="Read the events and the log of the new pod; then correct the Deployment, or undo the rollout.",
         matches=_stuck,
         reproduce="pytest -m conformance --fault rollout_stuck",
     ),
-    Incident(
+    KnownIssue(
         slug="rollout-paused",
         symptom="A new version of a Deployment is applied, and no pod changes.",
         cause="The Deployment is paused.",
-        cure="Run `kubectl rollout resume`.",
+        remediation="Run `kubectl rollout resume`.",
         matches=lambda evidence: any(each.paused for each in evidence.facts(Rollout)),
         reproduce="pytest -m conformance --fault rollout_paused",
     ),
-    Incident(
+    KnownIssue(
         slug="workload-scaled-to-zero",
         symptom="A component does nothing, and no pod of it fails.",
         cause="Its Deployment or StatefulSet was scaled to 0 and forgotten.",
-        cure="Scale it up, or list it in cluster.idle_workloads.",
+        remediation="Scale it up, or list it in cluster.idle_workloads.",
         matches=lambda evidence: any(each.idle for each in evidence.facts(Rollout)),
         reproduce="pytest -m conformance --fault workload_idle",
     ),
-    Incident(
+    KnownIssue(
         slug="quota-exhausted",
         symptom="Running pods are healthy, but a lost pod of a namespace is not replaced.",
         cause="A ResourceQuota allows no further pod, or not its requests.",
-        cure="Raise the quota, or remove unused pods.",
+        remediation="Raise the quota, or remove unused pods.",
         matches=lambda evidence: any(each.quota for each in evidence.facts(NextPod)),
         reproduce="pytest -m conformance --fault quota_exhausted",
     ),
-    Incident(
+    KnownIssue(
         slug="admission-webhook-dead",
         symptom="Running pods are healthy, but no new one is created.",
         cause="An admission webhook rejects the pods or does not answer, and its failurePolicy is Fail.",
-        cure="Repair the webhook's Service, or delete its configuration.",
+        remediation="Repair the webhook's Service, or delete its configuration.",
         matches=lambda evidence: any(each.webhook for each in evidence.facts(NextPod)),
         reproduce="pytest -m conformance --fault admission_webhook_dead",
     ),
-    Incident(
+    KnownIssue(
         slug="budget-blocks-drain",
         symptom="`kubectl drain` waits for ever, and upgrades of nodes stop.",
         cause="A PodDisruptionBudget requires all pods that it selects.",
-        cure="Lower minAvailable, or raise the number of replicas.",
+        remediation="Lower minAvailable, or raise the number of replicas.",
         matches=lambda evidence: any(each.blocks for each in evidence.facts(Budget)),
         reproduce="pytest -m conformance --fault budget_too_strict",
     ),
-    Incident(
+    KnownIssue(
         slug="aggregated-api-dead",
         symptom="Deleted namespaces stay Terminating, and kubectl prints errors of an API group.",
         cause="An APIService has no server: its Service or pods were removed.",
-        cure="Restore the Service, or delete the APIService.",
+        remediation="Restore the Service, or delete the APIService.",
         matches=lambda evidence: any(not each.available for each in evidence.facts(ApiService)),
         reproduce="pytest -m conformance --fault aggregated_api_dead",
     ),
-    Incident(
+    KnownIssue(
         slug="out-of-memory",
         symptom="A pod is Ready most of the time, and its work stalls: source-controller with a large Helm index.",
         cause="A container reaches its memory limit again and again.",
-        cure="Raise the limit, or find the input that has grown.",
+        remediation="Raise the limit, or find the input that has grown.",
         matches=lambda evidence: any(each.out_of_memory for each in evidence.facts(Container)),
         reproduce="pytest -m conformance --fault memory_limit_reached",
     ),
 )
+
+
+# Former names.
+INCIDENTS = KNOWN_ISSUES

@@ -1,8 +1,8 @@
 """Looks at the platform after a failure: one frozen dataclass of probe values per chapter.
 
-A chapter is a module of `diagnosis.chapters` with a dataclass ``Look`` and a table ``SIGHTS``, which has for each field
-the function of a `Subject` that observes it. Each field is of type ``T | Unseen``: an exception becomes ``Unseen``. A
-look changes nothing and contains no secret.
+A chapter is a module of `diagnosis.chapters` with a dataclass ``Snapshot`` and a table ``COLLECTORS``, which has for
+each field the function of a `Context` that observes it. Each field is of type ``T | Unavailable``: an exception becomes
+``Unavailable``. A snapshot changes nothing and contains no secret.
 """
 
 from __future__ import annotations
@@ -29,10 +29,11 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nodes.supervised import NodeService
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import SYSTEM
+from clusterspec.renamed import formerly
 
 T = TypeVar("T")
 SECONDS = 30.0
-"""The time limit of all looks together."""
+"""The time limit of all snapshots together."""
 QUICK = 3.0
 """Time limit of one request, in seconds."""
 API_SECONDS = 10.0
@@ -43,7 +44,7 @@ _AT_ONCE = 24
 
 
 @dataclass(frozen=True, slots=True)
-class Unseen:
+class Unavailable:
     """A value that could not be observed."""
 
     because: str
@@ -52,17 +53,17 @@ class Unseen:
         return f"unseen: {self.because}"
 
 
-UNRECORDED = Unseen("it was not recorded")
+UNRECORDED = Unavailable("it was not recorded")
 """The value of a field that an older record does not have."""
 
 
-def seen(value: T | Unseen | None, otherwise: T) -> T:
-    """Return the value of a look's field, or `otherwise` if it was not observed."""
-    return otherwise if value is None or isinstance(value, Unseen) else value
+def value_or(value: T | Unavailable | None, otherwise: T) -> T:
+    """Return the value of a snapshot's field, or `otherwise` if it was not observed."""
+    return otherwise if value is None or isinstance(value, Unavailable) else value
 
 
 class Once:
-    """Caches the answers of one look, by the function that asks."""
+    """Caches the answers of one snapshot, by the function that asks."""
 
     def __init__(self) -> None:
         self._lock = threading.Lock()
@@ -84,7 +85,7 @@ class Once:
 
 
 class _AskedOnce(Api):
-    """The API of one look: a GET that several chapters send reaches the server once."""
+    """The API of one snapshot: a GET that several chapters send reaches the server once."""
 
     def __init__(self, *given: Any, **named: Any) -> None:
         super().__init__(*given, **named)
@@ -96,7 +97,7 @@ class _AskedOnce(Api):
 
 
 @dataclass(frozen=True, slots=True)
-class Subject:
+class Context:
     """The observed platform.
 
     vantages: by their names in the inventory; another one may have the place of the public internet.
@@ -116,7 +117,7 @@ class Subject:
     once: Once = field(default_factory=Once, repr=False, compare=False)
 
     def ask(self, question: Callable[[Api], T]) -> T:
-        """Return the result of a function for the API; it is called once per look."""
+        """Return the result of a function for the API; it is called once per snapshot."""
         return self.once(question, lambda: question(self.api()))
 
     def workloads(self, *services: str) -> tuple[Workload, ...]:
@@ -135,7 +136,7 @@ class Subject:
 
     def api(self) -> Api:
         """Return the API at its VIP, or else on the first control-plane node that answers."""
-        return self.once(Subject.api, self._api)
+        return self.once(Context.api, self._api)
 
     def _api(self) -> Api:
         workstation = self.vantages["workstation"]
@@ -145,42 +146,43 @@ class Subject:
         return _AskedOnce(self.kubeconfig, workstation, timeout=QUICK)
 
 
-Sight = Callable[[Subject], object]
+Collector = Callable[[Context], object]
 
 
 @cache
 def places() -> Mapping[str, Any]:
-    """Return the modules of the chapters with a look, by the chapter's name."""
+    """Return the modules of the chapters with a snapshot, by the chapter's name."""
     found = (
         (each.name, importlib.import_module(f"{chapters.__name__}.{each.name}"))
         for each in pkgutil.iter_modules(chapters.__path__)
     )
-    return {name: module for name, module in found if hasattr(module, "SIGHTS")}
+    return {name: module for name, module in found if hasattr(module, "COLLECTORS")}
 
 
-def looks(subject: Subject) -> Mapping[str, Any]:
-    """Return the looks by the chapters' names, after ``SECONDS`` at most. Never raises."""
-    return _looks(subject, {name: (each.Look, each.SIGHTS) for name, each in places().items()})
+@formerly(subject="context")
+def snapshots(context: Context) -> Mapping[str, Any]:
+    """Return the snapshots by the chapters' names, after ``SECONDS`` at most. Never raises."""
+    return _snapshots(context, {name: (each.Snapshot, each.COLLECTORS) for name, each in places().items()})
 
 
-def _looks(
-    subject: Subject, wanted: Mapping[str, tuple[type[Any], Mapping[str, Sight]]], within: float = SECONDS
+def _snapshots(
+    context: Context, wanted: Mapping[str, tuple[type[Any], Mapping[str, Collector]]], within: float = SECONDS
 ) -> Mapping[str, Any]:
-    late = Unseen(f"it took more than {within:g} s")
-    values = {(chapter, name): late for chapter, (_, sights) in wanted.items() for name in sights}
+    late = Unavailable(f"it took more than {within:g} s")
+    values = {(chapter, name): late for chapter, (_, collectors) in wanted.items() for name in collectors}
     found: dict[tuple[str, str], object] = {**values}
-    asked: queue.SimpleQueue[tuple[tuple[str, str], Sight]] = queue.SimpleQueue()
+    asked: queue.SimpleQueue[tuple[tuple[str, str], Collector]] = queue.SimpleQueue()
     for chapter, name in values:
         asked.put(((chapter, name), wanted[chapter][1][name]))
 
     def work() -> None:
         with contextlib.suppress(queue.Empty):
             while True:
-                place, sight = asked.get_nowait()
-                found[place] = tried(partial(sight, subject))
+                place, collector = asked.get_nowait()
+                found[place] = tried(partial(collector, context))
 
     # Daemon threads, because one that hangs must not keep the process alive.
-    workers = [threading.Thread(target=work, name="look", daemon=True) for _ in range(_AT_ONCE)]
+    workers = [threading.Thread(target=work, name="snapshot", daemon=True) for _ in range(_AT_ONCE)]
     for worker in workers:
         worker.start()
     deadline = SYSTEM.now() + within
@@ -188,23 +190,26 @@ def _looks(
         worker.join(max(deadline - SYSTEM.now(), 0.0))
     now = dict(found)
     return {
-        chapter: kind(**{name: now[chapter, name] for name in sights})
-        for chapter, (kind, sights) in wanted.items()
+        chapter: kind(**{name: now[chapter, name] for name in collectors})
+        for chapter, (kind, collectors) in wanted.items()
     }
 
 
-def tried(ask: Callable[[], T]) -> T | Unseen:
-    """Return the observation; an exception becomes `Unseen`."""
+def tried(ask: Callable[[], T]) -> T | Unavailable:
+    """Return the observation; an exception becomes `Unavailable`."""
     try:
         return ask()
     except Exception as error:  # noqa: BLE001 - recorded as unseen
-        return Unseen(f"{type(error).__name__}: {error}")
+        return Unavailable(f"{type(error).__name__}: {error}")
 
 
-def described(look: Any) -> str:
-    """Return a look as text, with one value per line below each field."""
+@formerly(look="snapshot")
+def described(snapshot: Any) -> str:
+    """Return a snapshot as text, with one value per line below each field."""
     return "\n".join(
-        line for each in dataclasses.fields(look) for line in _lines(each.name, getattr(look, each.name))
+        line
+        for each in dataclasses.fields(snapshot)
+        for line in _lines(each.name, getattr(snapshot, each.name))
     )
 
 
@@ -217,3 +222,11 @@ def _lines(name: str, value: object) -> Iterator[str]:
         yield from map(str, cast("frozenset[object]", value))
     else:
         yield str(value)
+
+
+# Former names.
+Unseen = Unavailable
+Subject = Context
+Sight = Collector
+looks = snapshots
+seen = value_or

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from clusterspec.diagnosis.chapters.dns import Look
-from clusterspec.diagnosis.incident import Evidence, Incident, on
-from clusterspec.diagnosis.look import seen
+from clusterspec.diagnosis.chapters.dns import Snapshot
+from clusterspec.diagnosis.known_issue import Evidence, KnownIssue, on
+from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.probes.nameservers.published import ownership_records
 from clusterspec.probes.nameservers.transfer import Record, Transferred
 from clusterspec.probes.nameservers.zone import private
@@ -12,52 +12,56 @@ from clusterspec.probes.nameservers.zone import private
 
 def _private_targets(evidence: Evidence) -> frozenset[str]:
     """Return the names of the zone with a private address."""
-    look = evidence.look(Look)
-    transfers = seen(look.transfers, {}).values() if look else ()
+    snapshot = evidence.snapshot(Snapshot)
+    transfers = value_or(snapshot.transfers, {}).values() if snapshot else ()
     records = (record for each in transfers if isinstance(each, Transferred) for record in each.records)
     return frozenset(each.name.rstrip(".") for each in private((*records, *evidence.facts(Record))))
 
 
-def _earlier_owner(look: Look) -> bool:
+def _earlier_owner(snapshot: Snapshot) -> bool:
     """The zone has ownership TXT records of several owner ids."""
-    transfers = (each for each in seen(look.transfers, {}).values() if isinstance(each, Transferred))
+    transfers = (each for each in value_or(snapshot.transfers, {}).values() if isinstance(each, Transferred))
     return any(len({one.owner for one in ownership_records(each.records)}) > 1 for each in transfers)
 
 
-INCIDENTS = (
-    Incident(
+KNOWN_ISSUES = (
+    KnownIssue(
         slug="external-dns-down",
         symptom="A new Ingress gets no DNS records, and those of a deleted one stay.",
         cause="external-dns has no Ready pod: it crashes on an unknown flag, or was scaled to zero.",
-        cure="Read its log; check its arguments.",
-        matches=on(Look, lambda look: look.absent("external-dns")),
+        remediation="Read its log; check its arguments.",
+        matches=on(Snapshot, lambda snapshot: snapshot.absent("external-dns")),
         reproduce="pytest -m conformance --fault external_dns_absent",
     ),
-    Incident(
+    KnownIssue(
         slug="external-dns-owner-changed",
         symptom="Records of deleted Ingresses stay, and external-dns does not change existing ones.",
         cause="They belong to an earlier --txt-owner-id of external-dns.",
-        cure="Restore the owner id, or delete the ownership TXT records with the earlier one.",
-        matches=on(Look, _earlier_owner),
+        remediation="Restore the owner id, or delete the ownership TXT records with the earlier one.",
+        matches=on(Snapshot, _earlier_owner),
         about=("ingress-hosts-have-records",),
         reproduce="pytest -m conformance --fault owner_id_changed",
     ),
-    Incident(
+    KnownIssue(
         slug="external-dns-private-target",
         symptom="A website resolves but is unreachable from the public internet.",
         cause="external-dns published the Ingress' address instead of its default target.",
-        cure="Set --default-targets and --force-default-targets to the VPS' address.",
+        remediation="Set --default-targets and --force-default-targets to the VPS' address.",
         matches=lambda evidence: bool(_private_targets(evidence)),
         closes=_private_targets,
         about=("ingress-hosts-have-records",),
         reproduce="pytest -m conformance --fault private_address_published",
     ),
-    Incident(
+    KnownIssue(
         slug="external-dns-takes-over",
         symptom="external-dns changes or deletes a record written by hand.",
         cause="external-dns runs without a registry, or with another owner id.",
-        cure="Use the TXT registry and the planned owner id.",
+        remediation="Use the TXT registry and the planned owner id.",
         about=("foreign-name-untouched",),
         unproven="No fault runs external-dns without a registry, or with another owner id.",
     ),
 )
+
+
+# Former names.
+INCIDENTS = KNOWN_ISSUES

@@ -3,35 +3,35 @@
 from __future__ import annotations
 
 from clusterspec.diagnosis.chapters import certificates
-from clusterspec.diagnosis.chapters.ingress import Look
-from clusterspec.diagnosis.incident import Evidence, Incident
-from clusterspec.diagnosis.look import seen
+from clusterspec.diagnosis.chapters.ingress import Snapshot
+from clusterspec.diagnosis.known_issue import Evidence, KnownIssue
+from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.probes.web.ingresses import Ingress, IngressClass
 from clusterspec.probes.web.sessions import Announced
 
 
 def _no_default(evidence: Evidence) -> bool:
-    look = evidence.look(Look)
-    classes = evidence.facts(IngressClass) or (seen(look.classes, ()) if look else ())
+    snapshot = evidence.snapshot(Snapshot)
+    classes = evidence.facts(IngressClass) or (value_or(snapshot.classes, ()) if snapshot else ())
     return bool(classes) and not any(each.default for each in classes)
 
 
 def _no_controller(evidence: Evidence) -> bool:
-    look = evidence.look(Look)
-    return look is not None and any(
-        each.kind == "Deployment" and each.ready == 0 for each in seen(look.controllers, ())
+    snapshot = evidence.snapshot(Snapshot)
+    return snapshot is not None and any(
+        each.kind == "Deployment" and each.ready == 0 for each in value_or(snapshot.controllers, ())
     )
 
 
 def _without_secret(evidence: Evidence) -> frozenset[str]:
     """Return the hosts whose TLS Secret does not exist, and is of no Certificate."""
-    look, issued = evidence.look(Look), evidence.look(certificates.Look)
+    snapshot, issued = evidence.snapshot(Snapshot), evidence.snapshot(certificates.Snapshot)
     made = (
-        {f"{each.namespace}/{each.secret}" for each in seen(issued.certificates, ())}
+        {f"{each.namespace}/{each.secret}" for each in value_or(issued.certificates, ())}
         if issued
         else set[str]()
     )
-    missing = seen(look.without_secret, dict[str, str]()) if look else dict[str, str]()
+    missing = value_or(snapshot.without_secret, dict[str, str]()) if snapshot else dict[str, str]()
     return frozenset(host for host, secret in missing.items() if secret not in made)
 
 
@@ -54,71 +54,75 @@ def _twice(evidence: Evidence) -> bool:
     return len(paths) > len(set(paths))
 
 
-INCIDENTS = (
-    Incident(
+KNOWN_ISSUES = (
+    KnownIssue(
         slug="ingress-down",
         symptom="Every website is down; the ingress VIP refuses connections.",
         cause="The ingress controller has no ready pod.",
-        cure="Scale it up, and read its log.",
+        remediation="Scale it up, and read its log.",
         matches=_no_controller,
         about=("networking/vps_proxy_resilience", "ingress-pod-killed"),
         reproduce="pytest -m conformance --fault ingress_absent",
     ),
-    Incident(
+    KnownIssue(
         slug="tls-secret-missing",
         symptom="Browsers reject one website: it has the ingress controller's default certificate.",
         cause="The Ingress names a TLS Secret that does not exist, and no Certificate creates it.",
-        cure="Correct secretName in spec.tls of the Ingress, or create a Certificate for that Secret.",
+        remediation="Correct secretName in spec.tls of the Ingress, or create a Certificate for that Secret.",
         matches=lambda evidence: bool(_without_secret(evidence)),
         closes=_without_secret,
         reproduce="pytest -m conformance --fault tls_secret_missing",
     ),
-    Incident(
+    KnownIssue(
         slug="ingress-class-not-default",
         symptom="A new Ingress without a class never gets an address.",
         cause="No IngressClass is annotated as the default.",
-        cure='Annotate the class with ingressclass.kubernetes.io/is-default-class: "true".',
+        remediation='Annotate the class with ingressclass.kubernetes.io/is-default-class: "true".',
         matches=_no_default,
         reproduce="pytest -m conformance --fault ingress_class_not_default",
     ),
-    Incident(
+    KnownIssue(
         slug="ingress-without-tls",
         symptom="A website presents the ingress controller's default certificate.",
         cause="Its Ingress has no `tls`, or not for this host.",
-        cure="Name the host and the Secret of its certificate in spec.tls.",
+        remediation="Name the host and the Secret of its certificate in spec.tls.",
         matches=_without_tls,
         reproduce="pytest -m conformance --fault website_without_tls",
     ),
-    Incident(
+    KnownIssue(
         slug="ingress-without-root",
         symptom="A website presents its certificate, but answers 404 as an unknown host does.",
         cause='None of its Ingresses has the path "/".',
-        cure='Add the path "/" to the rule of its host.',
+        remediation='Add the path "/" to the rule of its host.',
         matches=_without_root,
         reproduce="pytest -m conformance --fault website_without_root",
     ),
-    Incident(
+    KnownIssue(
         slug="ingress-path-twice",
         symptom="A website sometimes answers as another application, or ignores changes of its Ingress.",
         cause="Two Ingresses have the same host and path, and only one of them is used.",
-        cure="Delete one of them.",
+        remediation="Delete one of them.",
         matches=_twice,
         reproduce="pytest -m conformance --fault same_path_twice",
     ),
-    Incident(
+    KnownIssue(
         slug="client-addresses-hidden",
         symptom="A list of allowed clients admits every visitor, or none.",
         cause="The VPS forwards connections, so that every client has the address of the VPS or of a node.",
-        cure="Remove the list, and protect the website by a login.",
+        remediation="Remove the list, and protect the website by a login.",
         matches=lambda evidence: any(each.filtered for each in evidence.facts(Ingress)),
         reproduce="pytest -m conformance --fault clients_filtered",
     ),
-    Incident(
+    KnownIssue(
         slug="upload-limit",
         symptom="`git push` and image uploads fail with 413 above a certain size.",
         cause="The ingress controller limits the size of requests.",
-        cure="Raise nginx.ingress.kubernetes.io/proxy-body-size on the Ingress.",
+        remediation="Raise nginx.ingress.kubernetes.io/proxy-body-size on the Ingress.",
         matches=lambda evidence: any(each.too_large for each in evidence.facts(Announced)),
         reproduce="pytest -m conformance --fault uploads_limited",
     ),
 )
+
+
+# Former names.
+INCIDENTS = KNOWN_ISSUES

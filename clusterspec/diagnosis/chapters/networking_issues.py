@@ -3,53 +3,53 @@
 from __future__ import annotations
 
 from clusterspec.diagnosis.chapters import dns, nodes
-from clusterspec.diagnosis.chapters.networking import CNI, DNS, SPEAKERS, Look
-from clusterspec.diagnosis.incident import Evidence, Incident, contradicted, contradicted_in, either, on
-from clusterspec.diagnosis.look import seen
+from clusterspec.diagnosis.chapters.networking import CNI, DNS, SPEAKERS, Snapshot
+from clusterspec.diagnosis.known_issue import Evidence, KnownIssue, contradicted, contradicted_in, either, on
+from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.probes.cluster.objects import Object
 from clusterspec.probes.network.routes import Hop, NoRoute
 from clusterspec.probes.nodes.supervised import NodeService, ServiceState
 from clusterspec.probes.outcomes import TimedOut
 
 PROXY = "kube-proxy"
-_loops = on(dns.Look, lambda look: seen(look.loops, otherwise=False))
+_loops = on(dns.Snapshot, lambda snapshot: value_or(snapshot.loops, otherwise=False))
 
 
-def _hops(look: Look) -> list[Hop | NoRoute]:
-    return [hop for found in seen(look.hops, {}).values() for hop in found.values()]
+def _hops(snapshot: Snapshot) -> list[Hop | NoRoute]:
+    return [hop for found in value_or(snapshot.hops, {}).values() for hop in found.values()]
 
 
-def _no_hop(look: Look) -> bool:
+def _no_hop(snapshot: Snapshot) -> bool:
     """A node has no route to the pods of another one."""
-    return any(isinstance(each, NoRoute) for each in _hops(look))
+    return any(isinstance(each, NoRoute) for each in _hops(snapshot))
 
 
-def _unreachable_for_apiserver(look: Look) -> bool:
+def _unreachable_for_apiserver(snapshot: Snapshot) -> bool:
     """No control-plane node has a route to the pods of some worker."""
-    plan = seen(look.plan, None)
+    plan = value_or(snapshot.plan, None)
     if plan is None:
         return False
-    asked = [found for name, found in seen(look.hops, {}).items() if name in plan.controlplanes]
+    asked = [found for name, found in value_or(snapshot.hops, {}).items() if name in plan.controlplanes]
     return bool(asked) and any(
         all(isinstance(found.get(worker), NoRoute) for found in asked) for worker in plan.workers
     )
 
 
 def _programs(evidence: Evidence) -> list[NodeService]:
-    """The services of the nodes that are on, from the look and from the scenario's observations."""
-    machines = evidence.look(nodes.Look)
+    """The services of the nodes that are on, from the snapshot and from the scenario's observations."""
+    machines = evidence.snapshot(nodes.Snapshot)
     if machines is None:
         return [*evidence.facts(NodeService)]
-    found = (own for name, own in seen(machines.programs, {}).items() if name not in machines.off)
+    found = (own for name, own in value_or(machines.programs, {}).items() if name not in machines.off)
     observed = () if machines.off else evidence.facts(NodeService)
     return [*observed, *(each for one in found for each in one)]
 
 
 def _agent_down(evidence: Evidence) -> bool:
     """An agent of the CNI is down on some node that is on."""
-    look, machines = evidence.look(Look), evidence.look(nodes.Look)
+    snapshot, machines = evidence.snapshot(Snapshot), evidence.snapshot(nodes.Snapshot)
     off = len(machines.off) if machines else 0
-    workloads = (each for each in (seen(look.workloads, ()) if look else ()) if each.name in CNI)
+    workloads = (each for each in (value_or(snapshot.workloads, ()) if snapshot else ()) if each.name in CNI)
     programs = (each for each in _programs(evidence) if each.name in CNI)
     return any(each.ready + off < each.desired for each in workloads) or any(
         not each.well for each in programs
@@ -61,62 +61,66 @@ def _no_proxy(evidence: Evidence) -> bool:
     return any(each.name == PROXY and each.state is not ServiceState.RUNNING for each in _programs(evidence))
 
 
-def _no_dns(look: Look) -> bool:
+def _no_dns(snapshot: Snapshot) -> bool:
     """The Deployment of cluster DNS has no ready pod."""
-    return any(each.name in DNS and each.ready == 0 for each in seen(look.workloads, ()))
+    return any(each.name in DNS and each.ready == 0 for each in value_or(snapshot.workloads, ()))
 
 
-def _no_speaker(look: Look) -> bool:
+def _no_speaker(snapshot: Snapshot) -> bool:
     """No speaker of MetalLB is ready."""
-    return any(each.name in SPEAKERS and each.ready == 0 for each in seen(look.workloads, ()))
+    return any(each.name in SPEAKERS and each.ready == 0 for each in value_or(snapshot.workloads, ()))
 
 
-def _wrong_interface(look: Look) -> bool:
+def _wrong_interface(snapshot: Snapshot) -> bool:
     """An L2Advertisement names interfaces, but not that of the nodes."""
-    plan = seen(look.plan, None)
+    plan = value_or(snapshot.plan, None)
     return plan is not None and any(
-        each.interfaces and plan.interface not in each.interfaces for each in seen(look.advertisements, ())
+        each.interfaces and plan.interface not in each.interfaces
+        for each in value_or(snapshot.advertisements, ())
     )
 
 
 def _filtered(evidence: Evidence) -> bool:
     """A request timed out although all pod routes exist, and all that Services need is running."""
-    look = evidence.look(Look)
-    if look is None or not evidence.facts(TimedOut):
+    snapshot = evidence.snapshot(Snapshot)
+    if snapshot is None or not evidence.facts(TimedOut):
         return False
-    hops = _hops(look)
+    hops = _hops(snapshot)
     routed = bool(hops) and all(isinstance(each, Hop) for each in hops)
-    by_a_service = _no_proxy(evidence) or _no_dns(look) or _no_speaker(look) or _wrong_interface(look)
+    by_a_service = (
+        _no_proxy(evidence) or _no_dns(snapshot) or _no_speaker(snapshot) or _wrong_interface(snapshot)
+    )
     return routed and not by_a_service and not _loops(evidence)
 
 
-def _outside_route(look: Look) -> bool:
+def _outside_route(snapshot: Snapshot) -> bool:
     """A pool has an address outside the advertised route."""
-    plan = seen(look.plan, None)
-    ranges = (ends for each in seen(look.pools, ()) for ends in each.ranges)
+    plan = value_or(snapshot.plan, None)
+    ranges = (ends for each in value_or(snapshot.pools, ()) for ends in each.ranges)
     return plan is not None and any(end not in plan.route for ends in ranges for end in ends)
 
 
-def _drifted(look: Look) -> bool:
+def _drifted(snapshot: Snapshot) -> bool:
     """The pools or their ranges are not as planned, but inside the advertised route."""
-    plan, pools = seen(look.plan, None), seen(look.pools, ())
-    if plan is None or not pools or _outside_route(look):
+    plan, pools = value_or(snapshot.plan, None), value_or(snapshot.pools, ())
+    if plan is None or not pools or _outside_route(snapshot):
         return False
     return {each.name: each.ranges for each in pools} != {each.name: each.ranges for each in plan.pools}
 
 
-def _wrong_assignment(look: Look) -> bool:
+def _wrong_assignment(snapshot: Snapshot) -> bool:
     """The auto-assignment of a pool is not as planned."""
-    plan = seen(look.plan, None)
+    plan = value_or(snapshot.plan, None)
     planned = {each.name: each.auto_assign for each in plan.pools} if plan else {}
     return any(
-        each.auto_assign is not planned.get(each.name, each.auto_assign) for each in seen(look.pools, ())
+        each.auto_assign is not planned.get(each.name, each.auto_assign)
+        for each in value_or(snapshot.pools, ())
     )
 
 
-def _pod_cidr_outside(look: nodes.Look) -> bool:
+def _pod_cidr_outside(snapshot: nodes.Snapshot) -> bool:
     """The pod CIDR of a node is outside the pod network."""
-    plan, ranges = seen(look.plan, None), map(nodes.pod_range, seen(look.nodes, ()))
+    plan, ranges = value_or(snapshot.plan, None), map(nodes.pod_range, value_or(snapshot.nodes, ()))
     return plan is not None and any(one and not one.subnet_of(plan.pod_network) for one in ranges)
 
 
@@ -125,33 +129,33 @@ def _gitops(evidence: Evidence) -> bool:
     return any(each.gitops for each in evidence.facts(Object))
 
 
-INCIDENTS = (
-    Incident(
+KNOWN_ISSUES = (
+    KnownIssue(
         slug="pod-route-missing",
         symptom="Applications time out between some nodes only.",
         cause="A pod route is missing: the CNI's agent is down, or something else deleted the route.",
-        cure="Restart the CNI's agent on the node that has no route.",
-        matches=on(Look, _no_hop),
+        remediation="Restart the CNI's agent on the node that has no route.",
+        matches=on(Snapshot, _no_hop),
         about=("networking/cni",),
         reproduce="pytest -m conformance --fault pod_route_missing",
     ),
-    Incident(
+    KnownIssue(
         slug="apiserver-to-pod-blocked",
         symptom="Webhooks time out and aggregated APIs are unavailable, although pods reach each other.",
         cause="The control-plane nodes have no route into the pod network.",
-        cure="Route host traffic to pods; in Cilium by hostLegacyRouting, endpointRoutes and socketLB.",
-        matches=on(Look, _unreachable_for_apiserver),
+        remediation="Route host traffic to pods; in Cilium by hostLegacyRouting, endpointRoutes and socketLB.",
+        matches=on(Snapshot, _unreachable_for_apiserver),
         about=(
             "pod-to-pod[a pod on the first control-plane node, second control-plane node]",
             "pod-to-pod",
         ),
         reproduce="pytest -m conformance --fault pods_closed_to_the_api",
     ),
-    Incident(
+    KnownIssue(
         slug="pods-filtered",
         symptom="Connections between some pods time out.",
         cause="A packet filter on a node drops traffic between pods: a network policy, or a stale rule.",
-        cure="Read the packet counters of the node's rules (iptables, nft, the CNI's policies).",
+        remediation="Read the packet counters of the node's rules (iptables, nft, the CNI's policies).",
         matches=_filtered,
         about=(
             "pod-to-pod[a pod on the first worker, second worker]",
@@ -161,106 +165,110 @@ INCIDENTS = (
         ),
         reproduce="pytest -m conformance --fault pods_of_a_node_isolated",
     ),
-    Incident(
+    KnownIssue(
         slug="pod-range-outside",
         symptom="The pods of one node reach nothing, and nothing reaches them.",
         cause="The node was registered with a pod CIDR outside the pod network, by an old configuration or by hand.",
-        cure="Delete the Node object, and let the node register again.",
-        matches=on(nodes.Look, _pod_cidr_outside),
+        remediation="Delete the Node object, and let the node register again.",
+        matches=on(nodes.Snapshot, _pod_cidr_outside),
         about=("networking/cni",),
         reproduce="pytest -m conformance --fault pod_range_outside",
     ),
-    Incident(
+    KnownIssue(
         slug="cilium-bad-value-crash",
         symptom="On some nodes pods have no network, and the CNI's agent is in CrashLoopBackOff.",
         cause="The agent rejects a configuration value, such as a NodePort range or native routing without a CIDR.",
-        cure="Correct the value, and test it with the same version before the rollout.",
+        remediation="Correct the value, and test it with the same version before the rollout.",
         matches=_agent_down,
         about=("networking/cni", "pod-to-pod"),
         unproven="The lab's CNI is flannel, which has none of these values, and no fault stops its agent.",
     ),
-    Incident(
+    KnownIssue(
         slug="kubeproxy-replacement-off",
         symptom="Cluster IPs and NodePorts do not work on a node, although pod IPs do.",
         cause="Neither kube-proxy nor the CNI's replacement for it runs on the node.",
-        cure="Run kube-proxy, or the CNI's replacement, on every node.",
+        remediation="Run kube-proxy, or the CNI's replacement, on every node.",
         matches=_no_proxy,
         reproduce="pytest -m conformance --fault kube_proxy_stopped",
     ),
-    Incident(
+    KnownIssue(
         slug="flux-manages-cni",
         symptom="After a reconciliation workers stay NotReady, and image pulls fail.",
         cause="A GitOps tool manages the CNI's objects, and replaced or pruned them.",
-        cure="Remove them from Git: layer 01 installs the CNI.",
+        remediation="Remove them from Git: layer 01 installs the CNI.",
         matches=either(contradicted, _gitops),
         about=("decision-cni-by-terraform",),
         reproduce="pytest -m conformance --fault cni_owned_by_gitops",
     ),
-    Incident(
+    KnownIssue(
         slug="cni-worker-readiness-deadlock",
         symptom="The health check before the CNI waits for workers, which wait for the CNI.",
         cause="The gate requires all nodes to be Ready.",
-        cure="Check only the control-plane nodes before the CNI is installed.",
+        remediation="Check only the control-plane nodes before the CNI is installed.",
         about=("bootstrap/*", "layers-complete-in-order"),
         unproven="The lab's gates before the CNI check the control-plane nodes only.",
     ),
-    Incident(
+    KnownIssue(
         slug="coredns-down",
         symptom="Pods resolve no names, but reach addresses.",
         cause="No pod of cluster DNS is ready: it is scaled to zero, crashes, or cannot be scheduled.",
-        cure="Scale the Deployment up, and read the events and logs of its pods.",
-        matches=on(Look, _no_dns),
+        remediation="Scale the Deployment up, and read the events and logs of its pods.",
+        matches=on(Snapshot, _no_dns),
         reproduce="pytest -m conformance --fault coredns_absent",
     ),
-    Incident(
+    KnownIssue(
         slug="announcement-stopped",
         symptom="A Service has an EXTERNAL-IP that does not answer ARP.",
         cause="MetalLB's speakers are not running.",
-        cure="Check the speakers' DaemonSet: its node selector, and the admission of its pods.",
-        matches=on(Look, _no_speaker),
+        remediation="Check the speakers' DaemonSet: its node selector, and the admission of its pods.",
+        matches=on(Snapshot, _no_speaker),
         reproduce="pytest -m conformance --fault speaker_absent",
     ),
-    Incident(
+    KnownIssue(
         slug="metallb-announces-lxc",
         symptom="A Service has an EXTERNAL-IP that answers inside the cluster only.",
         cause="MetalLB announces it on the interfaces of pods (lxc*) instead of the nodes' interface.",
-        cure="Name the nodes' interface in the L2Advertisement.",
-        matches=on(Look, _wrong_interface),
+        remediation="Name the nodes' interface in the L2Advertisement.",
+        matches=on(Snapshot, _wrong_interface),
         reproduce="pytest -m conformance --fault announced_on_no_card",
     ),
-    Incident(
+    KnownIssue(
         slug="address-pool-drift",
         symptom="Services wait for an address although some are free, or get an unplanned one.",
         cause="An address pool of MetalLB was changed by hand.",
-        cure="Run the bootstrap again: it applies the planned pools.",
-        matches=either(contradicted_in("ranges"), on(Look, _drifted)),
+        remediation="Run the bootstrap again: it applies the planned pools.",
+        matches=either(contradicted_in("ranges"), on(Snapshot, _drifted)),
         about=("decision-pools-exact",),
         reproduce="pytest -m conformance --fault pool_changed",
     ),
-    Incident(
+    KnownIssue(
         slug="pool-outside-route",
         symptom="A Service answers at home, but not from the VPS.",
         cause="An address pool was enlarged beyond the advertised route.",
-        cure="Advertise a network that covers all pools, or shrink the pool.",
-        matches=either(contradicted, on(Look, _outside_route)),
+        remediation="Advertise a network that covers all pools, or shrink the pool.",
+        matches=either(contradicted, on(Snapshot, _outside_route)),
         about=("decision-routes-cover-pools",),
         reproduce="pytest -m conformance --fault pool_outgrown",
     ),
-    Incident(
+    KnownIssue(
         slug="reserved-pool-open",
         symptom="Another Service has taken the address of the ingress controller, and every website is down.",
         cause="A reserved pool assigns its addresses automatically, or the shared one does not.",
-        cure="Set autoAssign as planned: false for the reserved pools, true for the shared one.",
-        matches=either(contradicted_in("auto-assign"), on(Look, _wrong_assignment)),
+        remediation="Set autoAssign as planned: false for the reserved pools, true for the shared one.",
+        matches=either(contradicted_in("auto-assign"), on(Snapshot, _wrong_assignment)),
         about=("decision-pools-exact",),
         reproduce="pytest -m conformance --fault reserved_pools_given_away",
     ),
-    Incident(
+    KnownIssue(
         slug="dns-forward-loop",
         symptom="Pods resolve Services, but no public name.",
         cause="Cluster DNS forwards public names to itself, as by a loopback address in the node's resolv.conf.",
-        cure="Forward to a resolver outside the cluster.",
+        remediation="Forward to a resolver outside the cluster.",
         matches=_loops,
         reproduce="pytest -m conformance --fault cluster_dns_asks_itself",
     ),
 )
+
+
+# Former names.
+INCIDENTS = KNOWN_ISSUES
