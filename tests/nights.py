@@ -9,6 +9,7 @@ import sys
 from pathlib import Path
 
 from clusterspec.nightly.__main__ import main
+from tests import warm
 from tests.collection.conftest import FEATURE, INVENTORY, ROOT, STEPS, checkout, with_ids
 
 KETTLE = STEPS.replace(
@@ -39,7 +40,7 @@ def written(root: Path, cluster: str, nightly: str = "", steps: str = KETTLE) ->
 def night(root: Path, *arguments: str, **environment: str) -> subprocess.CompletedProcess[str]:
     """Run a night of such a checkout, in a process of its own."""
     inventory = f"--inventory={root / 'inventories/lab.toml'}"
-    command = [sys.executable, "-m", "tests.nights", str(root), inventory, *arguments]
+    command = ["tests.nights", str(root), inventory, *arguments]
     surroundings = {
         **os.environ,
         "CLUSTERSPEC_CACHE": str(root / "cache"),
@@ -48,11 +49,11 @@ def night(root: Path, *arguments: str, **environment: str) -> subprocess.Complet
         "XDG_STATE_HOME": str(root / "state"),
         **environment,
     }
-    return subprocess.run(command, env=surroundings, cwd=root, capture_output=True, text=True, check=False)
+    return warm.run(command, env=surroundings, cwd=root)
 
 
 if __name__ == "__main__":
-    # Not imported above: pytest must rewrite the first one, and the second replaces the catalogue of faults.
+    # Not imported above: the second one replaces the catalogue of faults.
     fake = importlib.import_module("tests.collection.fake_target")
     importlib.import_module("tests.collection.fake_fault")
     here = Path(sys.argv[1])

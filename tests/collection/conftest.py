@@ -3,14 +3,18 @@
 from __future__ import annotations
 
 import json
+import os
 import re
 import shutil
+import sys
 import textwrap
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
 import pytest
+
+from tests import warm
 
 ROOT = Path(__file__).parents[2]
 INVENTORY = (Path(__file__).parent / "inventory.toml").read_text()
@@ -94,10 +98,10 @@ class Suite:
         return self.pytester.runpytest_inprocess(*arguments)
 
     def run_alone(self, *arguments: str) -> pytest.RunResult:
-        with pytest.MonkeyPatch.context() as patch:
-            for name, value in self.environment.items():
-                patch.setenv(name, value)
-            return self.pytester.runpytest_subprocess(*arguments)
+        """In a process of its own."""
+        done = warm.run(["pytest", *arguments], cwd=self.root, env=os.environ | self.environment)
+        sys.stdout.write(done.stdout + done.stderr)  # pytest shows it if the test fails
+        return pytest.RunResult(done.returncode, done.stdout.splitlines(), done.stderr.splitlines(), 0.0)
 
     def record(self) -> dict[str, Any]:
         """The record of the only run."""

@@ -1,4 +1,4 @@
-"""The only fault of the fake target: it lets the kettle become cold."""
+"""The only fault of the fake target: it lets the kettle become cold. PYTEST_DONT_REWRITE"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A target without a cluster: what the suite does around a target is tried on this one."""
+"""A target without a cluster: what the suite does around a target is tried on this one. PYTEST_DONT_REWRITE"""
 
 from __future__ import annotations
 

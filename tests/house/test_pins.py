@@ -3,16 +3,15 @@
 from __future__ import annotations
 
 import shutil
-import subprocess
-import sys
 from pathlib import Path
 
+from tests import warm
 from tests.house.code import ROOT
 
 
 def test_make_pin_changes_nothing(tmp_path: Path) -> None:
     for name in ("lab.toml", "lab.pins"):
         shutil.copy(ROOT / "inventories" / name, tmp_path)
-    pin = ("-m", "pytest", "-p", "no:cacheprovider", "--pin", f"--inventory={tmp_path / 'lab.toml'}")
-    subprocess.run([sys.executable, *pin], cwd=ROOT, capture_output=True, check=True)
+    pin = ("pytest", "-p", "no:cacheprovider", "--pin", f"--inventory={tmp_path / 'lab.toml'}")
+    warm.run(pin, cwd=ROOT).check_returncode()
     assert (tmp_path / "lab.pins").read_text() == (ROOT / "inventories/lab.pins").read_text()

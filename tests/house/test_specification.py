@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-import subprocess
-import sys
 from pathlib import Path
 
 import pytest
 from pytest_bdd.parser import FeatureParser
 
+from tests import warm
 from tests.house.code import ROOT, features
 
 FEATURES = {path.relative_to(ROOT).as_posix(): path for path in features()}
@@ -28,6 +27,5 @@ def test_a_feature_has_short_scenarios_and_describes_failure_and_limits(name: st
 
 
 def test_the_specification_is_collected_without_errors() -> None:
-    collect = [sys.executable, "-m", "pytest", "--collect-only", "-q"]
-    done = subprocess.run(collect, cwd=ROOT, capture_output=True, text=True, check=False)
+    done = warm.run(["pytest", "--collect-only", "-q"], cwd=ROOT)
     assert done.returncode == 0, done.stdout[-4000:] + done.stderr[-2000:]
