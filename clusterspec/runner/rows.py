@@ -39,7 +39,7 @@ def _pools(inventory: Inventory) -> list[Values]:
     when = {True: "automatically", False: "only on request"}
     found: list[Values] = [{"pool": each.name, "when": when[each.auto_assign]} for each in inventory.pools]
     # Without a pool there is a row all the same, whose scenario is unsupported.
-    return found or [{"pool": "no pool", "when": when[True]}]
+    return found or [{"pool": "first-pool", "when": when[True]}]
 
 
 def _nth(nodes: Sequence[Node]) -> list[Values]:
