@@ -55,6 +55,12 @@ class Observed(Protocol):
     def __call__(self, what: str, value: object, vantage: str | Vantage = ...) -> None: ...
 
 
+class Attach(Protocol):
+    """Keeps evidence that is longer than a line."""
+
+    def __call__(self, name: str, content: str | bytes, media_type: str = ...) -> None: ...
+
+
 class Target(Protocol):
     """The running cluster."""
 

@@ -19,6 +19,8 @@ from clusterspec.renamed import formerly
 
 SavedState = Mapping[str, Any]
 """What ``revert`` needs, as JSON: another process can revert the fault with it alone. Never contains a secret."""
+_ANY_POD = "workloads-available"
+"""The scenario that fails whenever a pod does. It names that pod's own reason, so faults do not list it."""
 
 
 class Kind(Protocol):
@@ -102,7 +104,8 @@ class Fault:
 
     def must_pass(self, scenario: Name) -> bool:
         """Return whether this scenario must pass."""
-        return not any(map(scenario.matches, (*self.must_fail, *self.may_fail)))
+        beside = () if self.harmless else (_ANY_POD,)
+        return not any(map(scenario.matches, (*self.must_fail, *self.may_fail, *beside)))
 
 
 def _is_id(pattern: str) -> bool:

@@ -34,7 +34,7 @@ Feature: Flux applies the platform's Git repository
   Scenario: Fetched manifests are available
     Then what every source has fetched can be downloaded
 
-  @id:flux-running @readonly
+  @id:flux-running @readonly @health
   Scenario: Flux runs
     Then every Deployment of Flux is ready
 

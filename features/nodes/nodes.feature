@@ -3,7 +3,7 @@ Feature: The cluster consists of the planned nodes
   When this fails, pods stay Pending, or run on control-plane nodes.
   Not covered: CPU, memory, disks, topology labels.
 
-  @id:nodes-ready @readonly
+  @id:nodes-ready @readonly @health
   @needs:nodes
   Scenario: All planned nodes are Ready
     Then exactly the nodes of the inventory exist and stay Ready
@@ -39,9 +39,9 @@ Feature: The cluster consists of the planned nodes
   Scenario: Every node has its own pod CIDR
     Then all pod CIDRs are in the pod network, without overlap
 
-  @id:nodes-without-pressure @readonly
+  @id:nodes-without-pressure @readonly @health
   Scenario: No node reports a problem
-    Then every condition of every node is False, except Ready
+    Then no node has a condition that reports a problem
 
   @id:workers-announce-addresses @readonly
   @needs:nodes @needs:product=metallb

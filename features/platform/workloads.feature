@@ -1,7 +1,11 @@
 @conformance
-Feature: Every workload can be rolled out and moved
-  When this fails, the next update, drain or lost node takes an application down.
-  Not covered: whether new pods become Ready; node capacity.
+Feature: Every workload runs, and can be rolled out and moved
+  When this fails, an application is down, or the next update, drain or lost node takes it down.
+  Not covered: what a Ready pod answers; Jobs that have failed; node capacity.
+
+  @id:workloads-available @readonly @health
+  Scenario: Every workload is available
+    Then every Deployment, StatefulSet and DaemonSet has its ready pods, and no pod is stuck
 
   @id:rollouts-finished @readonly
   Scenario: No rollout is stuck or paused
@@ -20,10 +24,10 @@ Feature: Every workload can be rolled out and moved
   Scenario: Every node can be drained
     Then every PodDisruptionBudget allows an eviction while all its pods are healthy
 
-  @id:aggregated-apis-available @readonly
+  @id:aggregated-apis-available @readonly @health
   Scenario: Every aggregated API is Available
     Then every APIService with a Service is Available
 
-  @id:none-out-of-memory @readonly
+  @id:none-out-of-memory @readonly @health
   Scenario: No container runs out of memory
     Then no container's last restart had the reason OOMKilled

@@ -15,7 +15,7 @@ Feature: Data outlives its pod and its PersistentVolumeClaim
     Then every PersistentVolumeClaim is Bound, or waits for its first pod
     And every PersistentVolume of the planned StorageClass is RWO
 
-  @id:claims-not-deleted @readonly
+  @id:claims-not-deleted @readonly @health
   Scenario: No PersistentVolumeClaim in use is being deleted
     Then no PersistentVolumeClaim waits for its pod to end, to be deleted
 

@@ -15,7 +15,7 @@ from clusterspec.probes.kubernetes import Api, Condition
 from clusterspec.probes.nameservers import resolvers
 from clusterspec.probes.nodes import node
 from clusterspec.steps.vocabulary.pods import Greeters
-from clusterspec.steps.vocabulary.seen import Seen, existing
+from clusterspec.steps.vocabulary.seen import Seen, Some, existing
 from clusterspec.steps.wiring import At, InPod, OnNode, Wait
 
 scenarios("nodes/nodes.feature")
@@ -23,6 +23,8 @@ scenarios("nodes/nodes.feature")
 Resolvers = Mapping[str, tuple[resolvers.Resolver, ...]]
 """By the node's name."""
 CONTROL_PLANE = "control-plane"
+NEUTRAL = frozenset({"EtcdIsVoter", "SysctlChanged"})
+"""Conditions that are true of a healthy node: of k3s and RKE2, and of GKE."""
 TAINT = "node-role.kubernetes.io/control-plane=:NoSchedule"
 
 
@@ -123,15 +125,16 @@ def _inside(pod_cidr: str, inventory: Planned) -> bool:
     return "." in pod_cidr and inventory.cluster.pod_network.supernet_of(IPv4Network(pod_cidr))
 
 
-@then("every condition of every node is False, except Ready")
-def nodes_report_no_problem(api: Api, seen: Seen) -> None:
-    found = seen("the nodes", kubernetes.nodes(api))
-    problems = {one.name: [str(each) for each in one.conditions if _is_problem(each)] for one in found}
-    assert problems == {name: [] for name in existing("node", problems)}
+@then("no node has a condition that reports a problem")
+def nodes_report_no_problem(api: Api, seen: Seen, some: Some) -> None:
+    found = some("node", seen("the nodes", kubernetes.nodes(api)))
+    assert [f"Node {one.name}: {each}" for one in found for each in one.conditions if _is_problem(each)] == []
 
 
 def _is_problem(condition: Condition) -> bool:
-    return condition.type != "Ready" and condition.status != "False"
+    if condition.type in NEUTRAL:
+        return False
+    return condition.status != ("True" if condition.type.endswith(("Ready", "Healthy")) else "False")
 
 
 @then("no worker has a label that excludes it from load balancing")

@@ -1,4 +1,4 @@
-"""Every workload can be rolled out and moved."""
+"""Every workload runs, and can be rolled out and moved."""
 
 from __future__ import annotations
 
@@ -7,11 +7,31 @@ from pytest_bdd import scenarios, then
 from clusterspec.inventory import Planned
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
 from clusterspec.probes.kubernetes import Api
-from clusterspec.probes.workloads import restarts, rollouts
-from clusterspec.steps.vocabulary.seen import Seen, existing
-from clusterspec.steps.wiring import Wait
+from clusterspec.probes.waiting import NeverHappened
+from clusterspec.probes.workloads import availability, restarts, rollouts
+from clusterspec.steps.vocabulary.seen import Seen, Some, existing
+from clusterspec.steps.wiring import Attach, Wait
 
 scenarios("platform/workloads.feature")
+
+
+@then("every Deployment, StatefulSet and DaemonSet has its ready pods, and no pod is stuck")
+def workloads_are_available(eventually: Wait, api: Api, some: Some, attach: Attach) -> None:
+    try:
+        eventually(
+            lambda: some("workload or pod", availability.availability(api)),
+            lambda found: not found.unavailable,
+            expected="every workload has its ready pods, and no pod is stuck",
+            patience="workload",
+        )
+    except NeverHappened as failure:
+        # The message has room for a few only.
+        attach("what is not available", _lines(failure.history[-1].value))
+        raise
+
+
+def _lines(found: object) -> str:
+    return "\n".join(map(str, found.unavailable if isinstance(found, availability.Availability) else ()))
 
 
 @then("every pod has the latest version of its workload")
@@ -44,22 +64,22 @@ def next_pods_are_admitted(api: Api, seen: Seen) -> None:
 
 
 @then("every PodDisruptionBudget allows an eviction while all its pods are healthy")
-def budgets_allow_evictions(api: Api, seen: Seen) -> None:
-    found = existing("PodDisruptionBudget", seen("the PodDisruptionBudgets", rollouts.budgets(api, NOT_OURS)))
+def budgets_allow_evictions(api: Api, seen: Seen, some: Some) -> None:
+    found = some("PodDisruptionBudget", seen("the PodDisruptionBudgets", rollouts.budgets(api, NOT_OURS)))
     assert [str(one) for one in found if one.blocks] == []
 
 
 @then("every APIService with a Service is Available")
-def apis_are_available(eventually: Wait, api: Api) -> None:
+def apis_are_available(eventually: Wait, api: Api, some: Some) -> None:
     eventually(
-        lambda: rollouts.api_services(api),
-        lambda found: bool(found) and all(one.available for one in found),
-        expected="at least one aggregated API exists, and all are Available",
+        lambda: [one for one in some("aggregated API", rollouts.api_services(api)) if not one.available],
+        lambda unavailable: not unavailable,
+        expected="every aggregated API is Available",
         patience="service_answers",
     )
 
 
 @then("no container's last restart had the reason OOMKilled")
-def none_is_out_of_memory(api: Api, seen: Seen) -> None:
-    restarted = [one for one in existing("container", restarts.containers(api)) if one.restarts]
+def none_is_out_of_memory(api: Api, seen: Seen, some: Some) -> None:
+    restarted = [one for one in some("container", restarts.containers(api)) if one.restarts]
     assert [str(one) for one in seen("the restarted containers", restarted) if one.out_of_memory] == []

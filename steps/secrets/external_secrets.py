@@ -17,7 +17,7 @@ from clusterspec.probes.secret_stores import external_secrets, secrets, vault
 from clusterspec.probes.secret_stores.external_secrets import ExternalSecret, Source
 from clusterspec.probes.secret_stores.secrets import SecretDigests, SecretUse
 from clusterspec.probes.secret_stores.vault import KvSecret, VaultClient
-from clusterspec.steps.vocabulary.seen import Seen, existing
+from clusterspec.steps.vocabulary.seen import Seen, Some, existing
 from clusterspec.steps.vocabulary.stores import FromVault
 from clusterspec.steps.vocabulary.vault import VaultServers
 from clusterspec.steps.wiring import Scratch, Wait
@@ -34,11 +34,11 @@ def _of_the_platform(api: Api) -> tuple[ExternalSecret, ...]:
 
 
 @then("every SecretStore and ClusterSecretStore is Ready")
-def stores_are_ready(api: Api, eventually: Wait) -> None:
+def stores_are_ready(api: Api, eventually: Wait, some: Some) -> None:
     eventually(
-        lambda: external_secrets.stores(api),
-        lambda found: bool(found) and all(store.ready for store in found),
-        expected="at least one store exists, and all are Ready",
+        lambda: some("secret store", external_secrets.stores(api)),
+        lambda found: all(store.ready for store in found),
+        expected="every store is Ready",
         patience="secret_synced",
     )
 

@@ -14,7 +14,7 @@ from clusterspec.probes.cluster import storage
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
 from clusterspec.probes.cluster.storage import Claim, Deployment, Volume
 from clusterspec.probes.kubernetes import Api
-from clusterspec.steps.vocabulary.seen import Seen, existing
+from clusterspec.steps.vocabulary.seen import Seen, Some, existing
 from clusterspec.steps.wiring import InPod, Scratch, Wait
 
 scenarios("storage/volumes.feature")
@@ -89,8 +89,8 @@ def volumes_are_retained(api: Api, default: storage.StorageClass, seen: Seen) ->
 
 
 @then("every PersistentVolumeClaim is Bound, or waits for its first pod")
-def claims_are_bound(api: Api, eventually: Wait, seen: Seen) -> None:
-    assert seen("the claims", storage.claims(api, selector=NOT_OURS)), "there is no PersistentVolumeClaim"
+def claims_are_bound(api: Api, eventually: Wait, seen: Seen, some: Some) -> None:
+    some("PersistentVolumeClaim", seen("the claims", storage.claims(api, selector=NOT_OURS)))
     eventually(
         lambda: storage.unbound(api, NOT_OURS),
         lambda found: not found,
@@ -111,8 +111,8 @@ def _of_class(api: Api, name: str) -> list[Volume]:
 
 
 @given("the single-replica Deployments with an RWO volume", target_fixture="deployments")
-def single_replica_deployments(api: Api, seen: Seen) -> tuple[Deployment, ...]:
-    return existing("such Deployment", seen("the Deployments", _single_replica(api)))
+def single_replica_deployments(api: Api, seen: Seen, some: Some) -> tuple[Deployment, ...]:
+    return some("single-replica Deployment with an RWO volume", seen("the Deployments", _single_replica(api)))
 
 
 def _single_replica(api: Api) -> tuple[Deployment, ...]:
@@ -170,10 +170,14 @@ def volume_is_retained(eventually: Wait, api: Api, volume: str) -> None:
 
 
 @then("no PersistentVolumeClaim waits for its pod to end, to be deleted")
-def claims_are_not_deleted(api: Api, eventually: Wait) -> None:
+def claims_are_not_deleted(api: Api, eventually: Wait, some: Some) -> None:
     eventually(
-        lambda: storage.claims(api, selector=NOT_OURS),
-        lambda found: bool(found) and not any(one.deleting for one in found),
-        expected="at least one PersistentVolumeClaim exists, and none is being deleted",
+        lambda: [
+            one
+            for one in some("PersistentVolumeClaim", storage.claims(api, selector=NOT_OURS))
+            if one.deleting
+        ],
+        lambda deleting: not deleting,
+        expected="no PersistentVolumeClaim is being deleted",
         patience="service_answers",
     )

@@ -6,8 +6,10 @@ from typing import Protocol, TypeVar
 
 import pytest
 
+from clusterspec.inventory import Planned
+from clusterspec.inventory.needs import lacking
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.wiring import Observed
+from clusterspec.steps.wiring import Observed, SayUnsupported
 
 T = TypeVar("T")
 WORKSTATION = "the operator's workstation"
@@ -17,6 +19,26 @@ def existing(kind: str, found: T) -> T:
     """Return the objects of a kind; fail if there are none, of which any condition would be true."""
     assert found, f"there is no {kind}"
     return found
+
+
+class Some(Protocol):
+    """Like `existing`, for objects that this platform has and another cluster need not have."""
+
+    def __call__(self, kind: str, found: T) -> T:
+        """Return `found`. Without any, the scenario fails on this platform, and is unsupported elsewhere."""
+        ...
+
+
+@pytest.fixture
+def some(inventory: Planned, unsupported: SayUnsupported) -> Some:
+    """``some("PodDisruptionBudget", found)``: the positive witness of a scenario that holds on any cluster."""
+
+    def witness(kind: str, found: T) -> T:
+        if not found and lacking(inventory, ["node.services"]):
+            unsupported(f"there is no {kind}")
+        return existing(kind, found)
+
+    return witness
 
 
 class Seen(Protocol):

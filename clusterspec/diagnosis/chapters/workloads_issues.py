@@ -1,16 +1,32 @@
-"""Known causes that only the next pod, rollout or drain meets."""
+"""Known causes of workloads that do not run, and those that only the next pod, rollout or drain meets."""
 
 from __future__ import annotations
 
 from clusterspec.diagnosis.chapters.storage_issues import rolled
 from clusterspec.diagnosis.known_issue import Evidence, KnownIssue
+from clusterspec.probes.workloads.availability import Kind, Trouble, Unavailable
 from clusterspec.probes.workloads.restarts import Container
 from clusterspec.probes.workloads.rollouts import ApiService, Budget, NextPod, Rollout
 
 
 def _stuck(evidence: Evidence) -> bool:
     """A workload keeps pods of an earlier version, and no volume is the reason."""
-    return any(each.old and not each.paused for each in evidence.facts(Rollout)) and not rolled(evidence)
+    old = any(each.old and not each.paused for each in evidence.facts(Rollout))
+    serves_on = any(each.rolling and each.ready >= each.desired for each in evidence.facts(Unavailable))
+    return (old and not rolled(evidence)) or serves_on
+
+
+def _of_a_pod(slug: str, kind: Kind, *, symptom: str, cause: str, remediation: str) -> KnownIssue:
+    """A cause that Kubernetes states itself; the scenario's observation has the objects."""
+    return KnownIssue(
+        slug=slug,
+        symptom=symptom,
+        cause=cause,
+        remediation=remediation,
+        matches=lambda evidence: any(each.kind == kind for each in evidence.facts(Trouble)),
+        about=("workloads-available",),
+        unproven="tests/apiserver shows it with a real API server and the status that a kubelet writes",
+    )
 
 
 KNOWN_ISSUES = (
@@ -77,6 +93,41 @@ KNOWN_ISSUES = (
         remediation="Raise the limit, or find the input that has grown.",
         matches=lambda evidence: any(each.out_of_memory for each in evidence.facts(Container)),
         reproduce="pytest -m conformance --fault memory_limit_reached",
+    ),
+    _of_a_pod(
+        "workload-crashes",
+        "crash",
+        symptom="A pod is in CrashLoopBackOff.",
+        cause="Its container ends soon after each start.",
+        remediation="Read the log of its last start: `kubectl logs --previous`. After OOMKilled, raise its memory limit.",
+    ),
+    _of_a_pod(
+        "workload-image-missing",
+        "image",
+        symptom="A pod is in ImagePullBackOff.",
+        cause="Its node cannot pull the image.",
+        remediation="Check the image's name and tag, the pod's imagePullSecrets, and that the node reaches the registry.",
+    ),
+    _of_a_pod(
+        "workload-lacks-configuration",
+        "configuration",
+        symptom="A pod is in CreateContainerConfigError, or stays in ContainerCreating.",
+        cause="A Secret, a ConfigMap or a key that it names does not exist, or its security context cannot be met.",
+        remediation="Provide what the kubelet's message names, or correct the pod's specification.",
+    ),
+    _of_a_pod(
+        "workload-not-ready",
+        "other",
+        symptom="A workload has fewer ready pods than it wants, and none of them crashes.",
+        cause="A pod fails its readiness probe or cannot be created.",
+        remediation="Follow the message of Kubernetes; `kubectl describe` shows more of the object.",
+    ),
+    _of_a_pod(
+        "workload-unschedulable",
+        "scheduling",
+        symptom="A pod stays Pending.",
+        cause="No node fits it.",
+        remediation="Change what the scheduler's message names: requests, node selectors, tolerations or volume claims.",
     ),
 )
 

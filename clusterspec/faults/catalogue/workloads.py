@@ -51,7 +51,7 @@ ROLLOUT_STUCK = Fault(
     ),
     says="the new pod of a Deployment never runs, and the old one serves on",
     cause="rollout-stuck",
-    must_fail=("rollouts-finished",),
+    must_fail=("rollouts-finished", "workloads-available"),
     may_fail=(_ORDER,),
 )
 ROLLOUT_PAUSED = Fault(

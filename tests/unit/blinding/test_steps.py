@@ -78,6 +78,8 @@ FIXTURES: Mapping[str, object] = {
     "inventory": LAB,
     "namespaces_of": lambda *names: {name: LAB.services[name].namespace for name in names},
     "seen": lambda _what, value, _vantage=None: value,
+    "some": lambda kind, found: found or _unsupported(kind),
+    "attach": lambda _name, _content: None,
     "unsupported": _unsupported,
     "vps": NOTHING,
     "workstation": NOTHING,
