@@ -2,7 +2,7 @@
 
 builds (the default) builds and removes labs, and measures the API outage after a power cut; transfers needs PowerDNS;
 decisions needs --repository; logins and websites need --inventory, the inventory of a running lab. first-login builds a
-lab unless it gets one. fleet simulates many clusters from a recorded run.
+lab unless it gets one. fleet simulates many clusters from a recorded run. check starts an API server of its own.
 """
 
 from __future__ import annotations
@@ -14,12 +14,13 @@ import sys
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 
-from bench import builds, decisions, fleet, logins, transfers, websites
+from bench import builds, check, decisions, fleet, logins, transfers, websites
 from clusterspec.inventory import InventoryErrors
 from clusterspec.inventory.problem import Problem
 
 PARTS: Mapping[str, Callable[[argparse.Namespace], Iterator[Mapping[str, float]]]] = {
     "builds": builds.measure,
+    "check": check.measure,
     "decisions": decisions.measure,
     "fleet": fleet.measure,
     "first-login": logins.first,

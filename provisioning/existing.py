@@ -7,6 +7,7 @@ from typing import NoReturn
 
 from clusterspec.inventory import Inventory, Strict
 from clusterspec.inventory.problem import Problem, Refusal
+from clusterspec.probes.cluster.kubeapi import is_forbidden
 from clusterspec.probes.kubernetes import Api, identity
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
@@ -95,7 +96,8 @@ class ExistingProvider:
         planned = cluster.kubernetes_version
         try:
             api = Api(access.path, workstation)
-            found, version = identity(api), _version(api)
+            found = _identity(api, needed=bool(self._verified or cluster.identity))
+            version = _version(api)
         except CannotObserve as error:
             raise Problem(
                 str(error),
@@ -117,6 +119,16 @@ class ExistingProvider:
                 "use the right kubeconfig; after an upgrade, update cluster.kubernetes_version",
             )
         return found
+
+
+def _identity(api: Api, *, needed: bool) -> str:
+    """Return "" for a user who may not read it, unless it is to be compared. Nothing is disrupted without it."""
+    try:
+        return identity(api)
+    except CannotObserve as error:
+        if needed or not is_forbidden(error):
+            raise
+        return ""
 
 
 def _version(api: Api) -> str:

@@ -26,7 +26,7 @@ from clusterspec.discovery import (
 from clusterspec.discovery.document import Document, is_default
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import Known
-from clusterspec.discovery.reading import read
+from clusterspec.discovery.reading import Reading, read
 from clusterspec.inventory import InventoryErrors
 from clusterspec.inventory.load import checked
 from clusterspec.probes.cluster.kubeapi import Api
@@ -96,24 +96,30 @@ def draft(sources: Sources) -> Draft:
 
     """
     kubeconfig.learn(sources.kubeconfig)
-    reading = read(Api(sources.kubeconfig, sources.workstation))
+    notes = list[str]()
+    facts = facts_of(sources, read(Api(sources.kubeconfig, sources.workstation)), notes)
+    return written(facts, sources.path, notes)
+
+
+def facts_of(sources: Sources, reading: Reading, notes: list[str]) -> list[Fact]:
+    """Return the facts of all sources, and add to the notes those that did not answer."""
     known = Known.of(reading)
-    notes = [f"not readable: {kind} ({why})" for kind, why in reading.unread.items()]
-    facts = [*_given(sources, known)]
+    notes += [f"not readable: {kind} ({why})" for kind, why in reading.unread.items()]
+    facts = [*given(sources, reading)]
     others = at_once(_collected, _looks(sources, known))
     for found, note in others.values():
         facts += found
         notes += note
-    facts += [fact for finder in _FIXED for fact in finder(known)]
-    return written(facts, sources.path, notes)
+    return [*facts, *(fact for finder in _FIXED for fact in finder(known))]
 
 
-def _given(sources: Sources, known: Known) -> Iterator[Fact]:
+def given(sources: Sources, reading: Reading) -> Iterator[Fact]:
     """What the options and the kubeconfig say."""
     yield Fact("cluster.name", kubeconfig.cluster_name(sources.kubeconfig), "the kubeconfig")
     yield Fact("cluster.provider", "existing")
-    yield Fact("cluster.kubernetes_version", known.reading.version, "the API server")
-    yield Fact("cluster.identity", known.reading.identity, "the UID of the namespace kube-system")
+    yield Fact("cluster.kubernetes_version", reading.version, "the API server")
+    if reading.identity:
+        yield Fact("cluster.identity", reading.identity, "the UID of the namespace kube-system")
     yield Fact("cluster.kubeconfig", _KUBECONFIG)
     yield from _access(sources.kubeconfig)
     yield Fact("vantages.workstation.kind", "local")

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from functools import partial
 
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import objects
-from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.cluster.kubeapi import Api, is_forbidden
 from clusterspec.probes.jsonobjects import JsonObject, part
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.secret_stores import secrets
@@ -75,20 +75,22 @@ def place(item: JsonObject) -> tuple[str, str]:
     return str(metadata.get("namespace") or ""), str(metadata.get("name") or "")
 
 
-def read(api: Api) -> Reading:
+def read(api: Api, kinds: Iterable[str] = KINDS, *, secrets: bool = True) -> Reading:
     """Read the cluster, all kinds in parallel. What is forbidden, or does not exist, is left out.
+
+    secrets: also their names and keys.
 
     Raises:
         CannotObserve: the API does not answer, or does not know the user.
 
     """
     version = str((api.get("the API server's version", "/version") or {}).get("gitVersion", ""))
-    identity = kubernetes.identity(api)
+    identity = _identity(api)
     groups = objects.versions(api)
-    known = [kind for kind, group in KINDS.items() if group in groups]
-    found = at_once(partial(_objects, api, groups), [*known, "secrets"])
+    known = [kind for kind in kinds if KINDS[kind] in groups]
+    found = at_once(partial(_objects, api, groups), [*known, "secrets"] if secrets else known)
     unread = {kind: result for kind, result in found.items() if isinstance(result, str)}
-    keys = found.pop("secrets")
+    keys = found.pop("secrets", None)
     return Reading(
         server=api.server,
         version=version,
@@ -97,6 +99,16 @@ def read(api: Api) -> Reading:
         secrets=keys if isinstance(keys, Mapping) else {},
         unread=unread,
     )
+
+
+def _identity(api: Api) -> str:
+    """Return "" for a user who may not read it."""
+    try:
+        return kubernetes.identity(api)
+    except CannotObserve as error:
+        if not is_forbidden(error):
+            raise
+        return ""
 
 
 def _objects(

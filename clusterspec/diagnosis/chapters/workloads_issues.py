@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from clusterspec.diagnosis.chapters.storage_issues import rolled
 from clusterspec.diagnosis.known_issue import Evidence, KnownIssue
-from clusterspec.probes.workloads.availability import Kind, Trouble, Unavailable
+from clusterspec.probes.workloads.availability import Kind, Trouble, Unhealthy
 from clusterspec.probes.workloads.restarts import Container
 from clusterspec.probes.workloads.rollouts import ApiService, Budget, NextPod, Rollout
 
@@ -12,7 +12,7 @@ from clusterspec.probes.workloads.rollouts import ApiService, Budget, NextPod, R
 def _stuck(evidence: Evidence) -> bool:
     """A workload keeps pods of an earlier version, and no volume is the reason."""
     old = any(each.old and not each.paused for each in evidence.facts(Rollout))
-    serves_on = any(each.rolling and each.ready >= each.desired for each in evidence.facts(Unavailable))
+    serves_on = any(each.rolling and each.ready >= each.desired for each in evidence.facts(Unhealthy))
     return (old and not rolled(evidence)) or serves_on
 
 
@@ -99,14 +99,14 @@ KNOWN_ISSUES = (
         "crash",
         symptom="A pod is in CrashLoopBackOff.",
         cause="Its container ends soon after each start.",
-        remediation="Read the log of its last start: `kubectl logs --previous`. After OOMKilled, raise its memory limit.",
+        remediation="Read its last log: `kubectl logs --previous`. After OOMKilled, raise its memory limit.",
     ),
     _of_a_pod(
         "workload-image-missing",
         "image",
         symptom="A pod is in ImagePullBackOff.",
         cause="Its node cannot pull the image.",
-        remediation="Check the image's name and tag, the pod's imagePullSecrets, and that the node reaches the registry.",
+        remediation="Check the image's name and tag, imagePullSecrets, and that the node reaches the registry.",
     ),
     _of_a_pod(
         "workload-lacks-configuration",
@@ -127,7 +127,7 @@ KNOWN_ISSUES = (
         "scheduling",
         symptom="A pod stays Pending.",
         cause="No node fits it.",
-        remediation="Change what the scheduler's message names: requests, node selectors, tolerations or volume claims.",
+        remediation="Change what the scheduler's message names: requests, node selectors, tolerations or claims.",
     ),
 )
 

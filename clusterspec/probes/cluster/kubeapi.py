@@ -246,6 +246,11 @@ def refusal(reply: urllib3.BaseHTTPResponse) -> str:
     return f"{_WORDS.get(reply.status, 'error')} ({reply.status})" + (f": {words}" if words else "")
 
 
+def is_forbidden(error: CannotObserve) -> bool:
+    """Whether the API server knows the user, and has denied the request."""
+    return error.because.startswith(_WORDS[HTTPStatus.FORBIDDEN])
+
+
 def _status(data: bytes) -> JsonObject:
     found = parsed(data) or {}
     return found if found.get("kind") == "Status" else {}

@@ -64,7 +64,7 @@ class Trouble:
 
 
 @dataclass(frozen=True, slots=True)
-class Unavailable:
+class Unhealthy:
     """A workload, or a pod without one, that does not work.
 
     ready, desired: its pods. troubles: one for each reason and container. rolling: it has pods of two versions.
@@ -93,7 +93,7 @@ class Availability:
     """objects: how many workloads and pods were looked at; not compared."""
 
     objects: int = field(compare=False)
-    unavailable: tuple[Unavailable, ...] = ()
+    unavailable: tuple[Unhealthy, ...] = ()
 
     def __bool__(self) -> bool:
         return self.objects > 0
@@ -133,7 +133,7 @@ def availability(api: Api) -> Availability:
     for key in short:
         troubles[key] += _of_workload(key, workloads[key], events, explained=bool(troubles[key]))
     unavailable = (
-        replace(judged.get(key) or Unavailable(*key), troubles=_distinct(found))
+        replace(judged.get(key) or Unhealthy(*key), troubles=_distinct(found))
         for key, found in sorted(troubles.items(), key=lambda each: (each[0][1:], each[0]))
     )
     return Availability(len(workloads) + len(pods), tuple(unavailable))
@@ -158,7 +158,7 @@ def _is_alive(pod: JsonObject) -> bool:
     return not ended and "deletionTimestamp" not in part(pod, "metadata")
 
 
-def _counted(key: Key, item: JsonObject) -> Unavailable:
+def _counted(key: Key, item: JsonObject) -> Unhealthy:
     status = part(item, "status")
     if key[0] == "DaemonSet":
         desired, ready = status.get("desiredNumberScheduled", 0), status.get("numberReady", 0)
@@ -167,7 +167,7 @@ def _counted(key: Key, item: JsonObject) -> Unavailable:
         desired = part(item, "spec").get("replicas", 1)
         ready = max(status.get("readyReplicas", 0), status.get("availableReplicas", 0))
         existing, updated = status.get("replicas", 0), status.get("updatedReplicas", 0)
-    return Unavailable(*key, ready, desired, rolling=0 < updated < existing)
+    return Unhealthy(*key, ready, desired, rolling=0 < updated < existing)
 
 
 def _controller(pod: JsonObject) -> JsonObject:

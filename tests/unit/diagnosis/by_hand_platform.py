@@ -20,7 +20,7 @@ from clusterspec.probes.secret_stores.literals import Literal, Search
 from clusterspec.probes.secret_stores.seal import SealStatus
 from clusterspec.probes.secret_stores.sealed_secrets import Key, SealedSecret
 from clusterspec.probes.secret_stores.secrets import Consumer, SecretDigests
-from clusterspec.probes.workloads.availability import Trouble, Unavailable
+from clusterspec.probes.workloads.availability import Trouble, Unhealthy
 from clusterspec.probes.workloads.dependencies import Needs
 from clusterspec.probes.workloads.rollouts import ApiService, Budget, NextPod, Rollout
 
@@ -186,9 +186,7 @@ LOOKS: Mapping[str, Sequence[object]] = {
 }
 """By fault: the snapshots that the known issues of its chapter match on."""
 FACTS: Mapping[str, Sequence[object]] = {
-    **{
-        slug: (Unavailable("StatefulSet", "wiki", "wiki", troubles=(one,)),) for slug, one in TROUBLES.items()
-    },
+    **{slug: (Unhealthy("StatefulSet", "wiki", "wiki", troubles=(one,)),) for slug, one in TROUBLES.items()},
     "admission_webhook_dead": (replace(ACCEPTED, refused="no endpoints", webhook="pods.example.org"),),
     "aggregated_api_dead": (METRICS, replace(METRICS, available=False)),
     "backups_rare": (replace(RUNS, schedule="0 0 1 1 *"),),

@@ -1,0 +1,91 @@
+"""`clusterspec check` on a real API server with 500 and with 5,000 pods: its time and its memory."""
+
+from __future__ import annotations
+
+import argparse
+import os
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+from typing import Any
+
+import requests
+
+from clusterspec import paths
+from clusterspec.inventory.problem import Problem
+from tests.apiserver import objects
+from tests.apiserver.server import ADMIN, ApiServer, started
+
+SIZES = (500, 5000)
+_REPLICAS, _WORKLOADS = 10, 10
+"""Pods of a Deployment, and Deployments of a namespace."""
+_CONTAINER = {
+    "name": "app",
+    "image": "example.org/app:1",
+    "env": [{"name": f"SETTING_{number}", "value": "a value of usual length"} for number in range(30)],
+}
+"""With it a pod has 5 KB, as usual ones have."""
+
+
+class _Quick(ApiServer):
+    """The same server over one connection: a handshake for each request would take most of the time."""
+
+    session: requests.Session
+
+    def request(
+        self, method: str, path: str, body: Any = None, *, content_type: str = "application/json"
+    ) -> Any:
+        headers = {"Authorization": f"Bearer {self.tokens[ADMIN]}", "Content-Type": content_type}
+        answer = self.session.request(
+            method, self.url + path, json=body, headers=headers, verify=str(self.authority), timeout=60
+        )
+        answer.raise_for_status()
+        return answer.json()
+
+
+def measure(given: argparse.Namespace) -> Iterator[Mapping[str, float]]:
+    """Yield the figures of a healthy cluster of each size, and of the largest with a crash loop."""
+    runs = [dict[str, float]() for _ in range(given.runs)]
+    with tempfile.TemporaryDirectory() as name, started(Path(name)) as server, requests.Session() as session:
+        session.trust_env = False
+        quick = _Quick(server.folder, server.port, server.tokens)
+        quick.session = session
+        objects.k3s_node(quick)
+        for before, size in zip((0, *SIZES), SIZES, strict=False):
+            _fill(quick, before, size)
+            for run in runs:
+                run.update(_checked(server, f"{size:,} pods", status=0))
+        objects.Namespace(quick, "broken").workload("wiki", objects.crashing())
+        for run in runs:
+            run.update(_checked(server, f"{SIZES[-1]:,} pods and a crash loop", status=1))
+    yield from runs
+
+
+def _fill(server: ApiServer, before: int, size: int) -> None:
+    for first in range(before, size, _REPLICAS * _WORKLOADS):
+        space = objects.Namespace(server, f"team-{first}", _CONTAINER)
+        for number in range(_WORKLOADS):
+            space.workload(f"app{number}", *[objects.READY] * _REPLICAS)
+
+
+def _checked(server: ApiServer, what: str, *, status: int) -> dict[str, float]:
+    command = [sys.executable, "-m", "clusterspec", "check", f"--kubeconfig={server.kubeconfig}"]
+    environment = {**os.environ, "PYTHONPATH": str(paths.ROOT), "PYTHONDONTWRITEBYTECODE": ""}
+    log, began = server.folder / "check.log", time.monotonic()
+    with (
+        log.open("wb") as output,
+        subprocess.Popen(
+            command, cwd=server.folder, env=environment, stdout=output, stderr=output
+        ) as process,
+    ):
+        _, ended, used = os.wait4(process.pid, 0)
+    if os.waitstatus_to_exitcode(ended) != status:
+        raise Problem(f"the check of {what} has the wrong verdict", log.read_text(encoding="utf-8"))
+    return {
+        f"{what}: seconds": time.monotonic() - began,
+        f"{what}: seconds of processor": used.ru_utime + used.ru_stime,
+        f"{what}: peak memory, MiB": used.ru_maxrss / 1024,
+    }

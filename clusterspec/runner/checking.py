@@ -1,0 +1,79 @@
+"""The run of ``clusterspec check``, on a cluster of which nothing is known and by a user who may see only a part of it.
+
+What lies outside ``--namespace``, or what the user may not list, makes its scenario *unsupported*. No evidence is
+collected beyond what the scenarios observed: that would read logs and Secrets, and run commands in pods.
+"""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from clusterspec.probes.cluster.kubeapi import Api, is_forbidden
+from clusterspec.probes.jsonobjects import JsonObject, parts
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Vantage
+from clusterspec.runner.verdicts import Unsupported
+
+_COLLECTION = re.compile(
+    r"(?P<group>/api/v1|/apis/[^/]+/[^/]+)(?:/namespaces/(?P<namespace>[^/]+))?/(?P<plural>[^/]+)"
+)
+_ESSENTIAL = frozenset({"daemonsets", "deployments", "events", "pods", "statefulsets"})
+"""Without these a green check would say nothing; their probes decide what a refusal means."""
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    """Declare the option."""
+    parser.getgroup("clusterspec").addoption(
+        "--as-check",
+        nargs="?",
+        const="",
+        metavar="NAMESPACE",
+        help="run as `clusterspec check` does, in all namespaces or, by --as-check=NAMESPACE, in one",
+    )
+
+
+def is_check(config: pytest.Config) -> bool:
+    """Whether this is the run of ``clusterspec check``."""
+    return config.getoption("as_check") is not None
+
+
+def api(config: pytest.Config, kubeconfig: Path, vantage: Vantage) -> Api:
+    """Return the API as this run sees it."""
+    if not is_check(config):
+        return Api(kubeconfig, vantage)
+    return Narrowed(kubeconfig, vantage, str(config.getoption("as_check")))
+
+
+class Narrowed(Api):
+    """An API whose lists keep to a namespace ("": to none), and raise ``Unsupported`` for what cannot be seen."""
+
+    def __init__(self, kubeconfig: Path, vantage: Vantage, namespace: str) -> None:
+        super().__init__(kubeconfig, vantage)
+        self._only = namespace
+
+    def list(self, what: str, path: str, **how: Any) -> list[JsonObject]:
+        """Return the objects of a collection. Raises ``Unsupported``, or as `Api.list`."""
+        asked = _COLLECTION.fullmatch(path)
+        if asked is None:
+            return super().list(what, path, **how)
+        group, plural = asked["group"], asked["plural"]
+        if self._only:
+            if asked["namespace"] not in {None, self._only} or not self._is_namespaced(group, plural):
+                raise Unsupported(f"it looks beyond the namespace {self._only}")
+            path = f"{group}/namespaces/{self._only}/{plural}"
+        try:
+            return super().list(what, path, **how)
+        except CannotObserve as error:
+            if plural in _ESSENTIAL or not is_forbidden(error):
+                raise
+            raise Unsupported(f"the user may not list {plural}") from None
+
+    def _is_namespaced(self, group: str, plural: str) -> bool:
+        if plural in _ESSENTIAL:
+            return True
+        kinds = parts(self.get(f"the kinds of {group}", group) or {}, "resources")
+        return any(one.get("name") == plural and one.get("namespaced") for one in kinds)

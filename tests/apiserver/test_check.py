@@ -1,0 +1,141 @@
+"""`clusterspec check` gives a true verdict on a plain cluster, only reads, and asks only the API server."""
+
+import json
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from clusterspec.cli import main
+from clusterspec.discovery.draft import Sources, draft
+from clusterspec.inventory import load
+from clusterspec.probes.vantage import LocalVantage
+from tests.apiserver.objects import READY, Namespace, condition, crashing, k3s_node, let_read, waiting
+from tests.apiserver.server import started
+from tests.house.code import ROOT
+
+SECRET = "canary-of-the-check"
+
+
+def check(server, user, folder, *options):
+    """Run it, and require of every run what it promises. Returns the process, and the paths that it requested."""
+    before, watched = len(server.audited()), folder / "watched.json"
+    command = [
+        sys.executable,
+        Path(__file__).with_name("watched.py"),
+        watched,
+        str(server.port),
+        "check",
+        *options,
+    ]
+    environment = {
+        **os.environ,
+        "PYTHONPATH": str(ROOT),
+        "PYTHONDONTWRITEBYTECODE": "",
+        "KUBECONFIG": str(server.kubeconfig_of(user)),
+        "CLUSTERSPEC_CACHE": str(folder / "cache"),
+    }
+    done = subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True, check=False)
+    assert watched.exists(), done.stdout + done.stderr
+    seen = json.loads(watched.read_text())
+    assert seen["addresses"] == [f"127.0.0.1:{server.port}"]
+    assert set(seen["programs"]) <= {"git", "uname"}  # for the versions in the record
+    asked = [event for event in server.audited()[before:] if event["user"]["username"] == user]
+    assert {event["verb"] for event in asked} == {"get", "list"}
+    assert [event for event in asked if "secrets" in event["requestURI"].partition("?")[0].split("/")] == []
+    assert [event for event in asked if event.get("objectRef", {}).get("subresource")] == []
+    return done, [event["requestURI"].partition("?")[0] for event in asked]
+
+
+@pytest.fixture(scope="module")
+def plain(tmp_path_factory):
+    """One node of k3s, and none of the platform's products."""
+    with started(tmp_path_factory.mktemp("plain")) as server:
+        k3s_node(server)
+        yield server
+
+
+def test_a_plain_cluster_is_green_until_an_application_breaks(plain, tmp_path):
+    shop = Namespace(plain, "shop")
+    shop.workload("web", READY)
+    shop.workload("agent", READY, kind="DaemonSet")
+    shop.workload("idle", desired=0)
+    shop.create("secrets", {"metadata": {"name": "login"}, "stringData": {"password": SECRET}})
+    let_read(plain, "alice", ["*"])
+    done, _ = check(plain, "alice", tmp_path)
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert "green: 4 of 4 scenarios passed on loopback" in done.stdout
+
+    shop.workload("wiki", crashing())
+    shop.workload(
+        "database", waiting("CreateContainerConfigError", 'secret "db\x1b[2J" not found'), kind="StatefulSet"
+    )
+    pressure = [condition("DiskPressure", "True", "KubeletHasDiskPressure"), condition("Ready", "True")]
+    plain.set_status("/api/v1/nodes/nuc.home.example.org", {"conditions": pressure})
+    done, _ = check(plain, "admin", tmp_path)
+    assert done.returncode == 1, done.stdout + done.stderr
+    pytest.LineMatcher(done.stdout.splitlines()).fnmatch_lines(
+        [
+            "  Node nuc.home.example.org: DiskPressure=True (KubeletHasDiskPressure)",
+            "FAIL     Every workload is available (workloads-available)",
+            "  StatefulSet shop/database: 0 of 1 ready",
+            '    pod database-0, container app: CreateContainerConfigError: secret "db*" not found',
+            "  Deployment shop/wiki: 0 of 1 ready",
+            "    pod wiki-0, container app: CrashLoopBackOff: last ended by Error, exit code 1, 7 restarts*",
+            "red: 2 of 4 scenarios passed on loopback*",
+        ]
+    )
+    assert "\x1b" not in done.stdout
+    assert "shop/web" not in done.stdout
+    page = tmp_path / done.stdout.rpartition("report: ")[2].strip()
+    assert "Deployment shop/wiki" in page.read_text()
+    results = json.loads(page.with_name("results.json").read_text())
+    causes = {cause for each in results["scenarios"] for cause in each["causes"]}
+    assert causes - {"node-under-pressure"} == {"workload-crashes", "workload-lacks-configuration"}
+    assert not any(b"canary" in file.read_bytes() for file in tmp_path.rglob("*") if file.is_file())
+
+
+def test_a_user_of_one_namespace_gets_its_verdict_as_json(apiserver, tmp_path):
+    own, other = Namespace(apiserver, "checked-own"), Namespace(apiserver, "checked-other")
+    own.workload("web", waiting("ImagePullBackOff", 'Back-off pulling image "example.org/app:1"'))
+    other.workload("web", crashing())
+    let_read(apiserver, "bob", ["pods", "deployments", "statefulsets", "daemonsets"], own.name)
+    done, asked = check(apiserver, "bob", tmp_path, "--namespace", own.name, "--output", "json")
+    answer = json.loads(done.stdout)
+    assert (done.returncode, answer["exit_status"], answer["namespace"]) == (1, 1, own.name), done.stderr
+    assert [(one["namespace"], one["troubles"][0]["reason"]) for one in answer["unavailable"]] == [
+        (own.name, "ImagePullBackOff")
+    ]
+    assert (answer["counts"]["fail"], answer["counts"]["unknown"]) == (1, 0)
+    assert Path(answer["report"]).is_file()
+    assert {path for path in asked if path.endswith("/pods")} == {f"/api/v1/namespaces/{own.name}/pods"}
+
+
+@pytest.mark.parametrize(
+    ("user", "options", "status", "said"),
+    [
+        ("admin", ["--namespace=typo"], 4, "the cluster has no namespace typo"),
+        ("admin", ["--namespace=../secrets"], 4, "is not a name of lower-case letters"),
+        ("admin", ["--namespace=shop", "--network"], 4, "--network is about the whole cluster"),
+        ("bob", [], 2, "name a namespace that the user may read by --namespace"),
+    ],
+)
+def test_what_cannot_be_checked_is_one_error(
+    plain, user, options, status, said, capsys, tmp_path, monkeypatch
+):
+    monkeypatch.chdir(tmp_path)
+    assert main(["check", f"--kubeconfig={plain.kubeconfig_of(user)}", *options]) == status
+    assert said in capsys.readouterr().err
+    assert list(tmp_path.iterdir()) == []
+
+
+def test_the_draft_of_a_plain_cluster_loads(plain, tmp_path):
+    file = tmp_path / "mine.toml"
+    file.write_text(draft(Sources(plain.kubeconfig, LocalVantage("here"), file)).text)
+    inventory = load(file)
+    assert [(one.name, str(one.address)) for one in inventory.nodes] == [
+        ("nuc.home.example.org", "192.0.2.10")
+    ]
+    assert (str(inventory.cluster.pod_network), inventory.node.services) == ("10.42.0.0/24", None)
