@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import subprocess
 import tempfile
 from functools import cache
@@ -45,40 +44,6 @@ def debian(*packages: str) -> Path:
                 subprocess.run(["dpkg-deb", "--extract", file, f"{made}/root"], check=True)
             Path(made, "root").rename(folder)
     return folder / "usr/bin"
-
-
-_PROJECT = """
-<project xmlns="http://maven.apache.org/POM/4.0.0">
-  <modelVersion>4.0.0</modelVersion><groupId>clusterspec</groupId><artifactId>product</artifactId><version>1</version>
-  <dependencies><dependency>
-    <groupId>{group}</groupId><artifactId>{name}</artifactId><version>{version}</version>
-  </dependency></dependencies>
-</project>
-"""
-_COPY = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies"
-
-
-@cache
-def java(artifact: str, sha256: str) -> Path:
-    """Return the folder with an artifact of Maven's repositories ("group:name:version") and all that it needs.
-
-    sha256: of the output of `sha256sum *.jar`.
-    """
-    group, name, version = artifact.split(":")
-    folder = default_root() / "java" / f"{name}-{version}"
-    if not folder.exists():
-        folder.parent.mkdir(parents=True, exist_ok=True)
-        with tempfile.TemporaryDirectory(dir=folder.parent) as made:
-            Path(made, "pom.xml").write_text(_PROJECT.format(group=group, name=name, version=version))
-            maven = ["mvn", "--quiet", "--batch-mode", f"-Dmaven.repo.local={made}/repository", _COPY]
-            options = ["-DincludeScope=runtime", f"-DoutputDirectory={made}/jars"]
-            subprocess.run([*maven, *options], cwd=made, check=True, capture_output=True)
-            Path(made, "jars").rename(folder)
-    files = [
-        f"{hashlib.sha256(file.read_bytes()).hexdigest()}  {file.name}\n" for file in sorted(folder.iterdir())
-    ]
-    assert hashlib.sha256("".join(files).encode()).hexdigest() == sha256, f"{folder} is not what was pinned"
-    return folder
 
 
 def source_of(name: str) -> Path:

@@ -8,6 +8,9 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
 
+from clusterspec.probes.vantage import LocalVantage
+from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.web import http
 from tests.lab.conftest import kept, pytest_sessionfinish
 from tests.unit.probes.browser.conftest import authority, browser
 from tests.unit.probes.servers import Authority
@@ -27,6 +30,16 @@ def certificate(made_by: Authority, *names: str) -> Path:
     made_by.server(*names)
     (file,) = set(made_by.folder.iterdir()) - before
     return file
+
+
+def await_page(url: str) -> None:
+    """Wait until a server that has just started answers with 200."""
+    eventually(
+        lambda: http.get(LocalVantage("this machine"), url),
+        lambda answer: isinstance(answer, http.Response) and answer.status == 200,
+        expected=f"{url} answers",
+        patience=Patience(within=300.0, every=0.5),
+    )
 
 
 @contextmanager

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
-import socket
+import json
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, cast
@@ -15,46 +15,46 @@ from minio import Minio
 from clusterspec.inventory import Bucket, Credential, Nightly, load
 from clusterspec.nightly import bucket, reporting
 from clusterspec.nightly.order import Order
-from clusterspec.probes.waiting import Patience, eventually
 from clusterspec.reports import publish
+from tests.apiserver.server import free_ports
 from tests.products import built
-from tests.products.conftest import free_port, running
+from tests.products.conftest import await_page, free_port, running
 from tests.unit.nightly.test_judgement import published
 
 LAB = Path(__file__).parents[2] / "inventories/lab.toml"
-S3PROXY = "org.gaul:s3proxy:3.0.0"
-FILES = "315af1ec8aa5e5df112c6a1601897306c276fd42530266e06e88e162687160bf"
-SETTINGS = """
-s3proxy.endpoint=http://127.0.0.1:{port}
-s3proxy.authorization=aws-v2-or-v4
-s3proxy.identity=nights
-s3proxy.credential=made-up-for-this-test
-jclouds.provider=filesystem
-jclouds.filesystem.basedir={folder}
-"""
+IDENTITIES = [
+    {
+        "name": name,
+        "credentials": [{"accessKey": name, "secretKey": "made-up-for-this-test"}],
+        "actions": actions,
+    }
+    for name, actions in {"admin": ["Admin"], "nights": ["Read:reports", "Write:reports"]}.items()
+]
 
 
 @pytest.fixture(scope="module")
 def url(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
-    """The address of S3Proxy, which has the bucket `reports`."""
-    folder, port = tmp_path_factory.mktemp("s3"), free_port()
-    (folder / "buckets/reports").mkdir(parents=True)
-    (folder / "settings").write_text(SETTINGS.format(port=port, folder=folder / "buckets"))
-    classes = f"{built.java(S3PROXY, FILES)}/*"
-    argv = ("/usr/bin/java", "-cp", classes, "org.gaul.s3proxy.Main", "--properties", folder / "settings")
+    """The address of SeaweedFS, which has the bucket `reports`."""
+    folder = tmp_path_factory.mktemp("s3")
+    names = [f"{part}.port{kind}" for part in ("s3", "master", "volume", "filer") for kind in ("", ".grpc")]
+    ports = dict(zip(names, free_ports(len(names)), strict=True))
+    (folder / "s3.json").write_text(json.dumps({"identities": IDENTITIES}))
+    argv = (
+        *(built.programs("seaweedfs") / "weed", "server", "-dir=.", "-ip=127.0.0.1", "-ip.bind=127.0.0.1"),
+        *(
+            "-s3",
+            "-s3.config=s3.json",
+            "-s3.port.iceberg=0",
+            "-master.volumeSizeLimitMB=16",
+            "-volume.max=20",
+        ),
+        *("-master.telemetry=false", *(f"-{name}={port}" for name, port in ports.items())),
+    )
+    address = f"127.0.0.1:{ports['s3.port']}"
     with running(folder, *argv, environment={}):
-        eventually(
-            lambda: _listens(port),
-            bool,
-            expected="S3Proxy listens",
-            patience=Patience(within=300.0, every=0.5),
-        )
-        yield f"http://127.0.0.1:{port}"
-
-
-def _listens(port: int) -> bool:
-    with socket.socket() as sock:
-        return sock.connect_ex(("127.0.0.1", port)) == 0
+        await_page(f"http://{address}/status")
+        Minio(address, "admin", "made-up-for-this-test", secure=False).make_bucket("reports")
+        yield f"http://{address}"
 
 
 def order(out: Path, url: str, name: str = "reports") -> Order:
@@ -88,7 +88,7 @@ def test_what_the_server_refuses_is_reported(
 ) -> None:
     run = published(tmp_path)
     assert [*bucket.copied(order(tmp_path, url, "none"), run)] == [
-        "The bucket failed: the answer is NoSuchBucket."
+        "The bucket failed: the answer is AccessDenied."
     ]
     monkeypatch.setenv("SECRET", "another")
     assert [*bucket.copied(order(tmp_path, url), run)] == [

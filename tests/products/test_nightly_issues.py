@@ -1,0 +1,117 @@
+"""The tests of issues against a real Gitea, and what its Markdown makes of text from the cluster."""
+
+import os
+import secrets
+import subprocess
+from dataclasses import replace
+
+import pytest
+import requests
+
+from clusterspec.inventory import Issues
+from clusterspec.nightly.sending import NotDelivered
+from clusterspec.provisioning.lab.artifacts import conda
+from clusterspec.provisioning.secret import Secret
+from tests.products.conftest import await_page, free_port, running
+from tests.unit.nightly.test_channels import GREEN, RED
+from tests.unit.nightly.test_issues import (
+    Forge,
+    test_a_green_night_closes_the_issues_of_the_profiles_that_it_covers,
+    test_a_token_that_only_reads_fails_the_test_and_none_leaves_an_issue,
+    test_red_nights_keep_one_issue_open_until_one_is_green,
+    test_the_issue_is_found_behind_a_page_of_others,
+    test_what_the_cluster_says_is_a_block_of_code,
+)
+
+__all__ = [
+    "test_a_green_night_closes_the_issues_of_the_profiles_that_it_covers",
+    "test_a_token_that_only_reads_fails_the_test_and_none_leaves_an_issue",
+    "test_red_nights_keep_one_issue_open_until_one_is_green",
+    "test_the_issue_is_found_behind_a_page_of_others",
+    "test_what_the_cluster_says_is_a_block_of_code",
+]
+
+PASSWORD = secrets.token_hex()
+SETTINGS = """
+I_AM_BEING_UNSAFE_RUNNING_AS_ROOT = true
+[server]
+HTTP_ADDR = 127.0.0.1
+HTTP_PORT = {port}
+ROOT_URL = http://127.0.0.1:{port}/
+DISABLE_SSH = true
+OFFLINE_MODE = true
+[database]
+DB_TYPE = sqlite3
+SQLITE_JOURNAL_MODE = WAL
+[security]
+INSTALL_LOCK = true
+[cron.update_checker]
+ENABLED = false
+"""
+
+
+@pytest.fixture(scope="module")
+def url(tmp_path_factory):
+    """A Gitea with the user ops."""
+    folder, port = tmp_path_factory.mktemp("gitea"), free_port()
+    (folder / "app.ini").write_text(SETTINGS.format(port=port))
+    environment = {"PATH": os.environ["PATH"], "GITEA_WORK_DIR": str(folder), "HOME": str(folder)}
+    gitea = (conda.programs("gitea") / "gitea", "--config", folder / "app.ini")
+    ops = (
+        "--username=ops",
+        f"--password={PASSWORD}",
+        "--email=ops@example.org",
+        "--must-change-password=false",
+    )
+    for command in (["migrate"], ["admin", "user", "create", *ops]):
+        done = subprocess.run(
+            [*gitea, *command], env=environment, capture_output=True, text=True, check=False
+        )
+        assert done.returncode == 0, done.stdout + done.stderr
+    with running(folder, *gitea, "web", environment=environment):
+        await_page(f"http://127.0.0.1:{port}/api/healthz")
+        yield f"http://127.0.0.1:{port}"
+
+
+def as_ops(method, url, **body):
+    answer = requests.request(method, url, json=body, auth=("ops", PASSWORD), timeout=120)
+    assert answer.ok, answer.text
+    return answer.json()
+
+
+@pytest.fixture(scope="module")
+def tokens(url):
+    scopes = ("write:issue", "read:issue")
+    made = [as_ops("POST", f"{url}/api/v1/users/ops/tokens", name=each, scopes=[each]) for each in scopes]
+    return [Secret("issues", each["sha1"]) for each in made]
+
+
+@pytest.fixture
+def forge(url, tokens):
+    made = as_ops("POST", f"{url}/api/v1/user/repos", name=secrets.token_hex(4))
+    return Forge(Issues(url, made["full_name"], "issues"), *tokens)
+
+
+def test_text_from_the_cluster_mentions_nobody_and_links_nothing(forge, url):
+    said = "got <nil> from @ops, see #1 and https://example.org/\n```\n@ops"
+    forge.ask("POST", title="another")
+    forge.hears(replace(RED, reasons=(said,)))
+
+    def rendered(body):
+        asked = {"Text": body, "Mode": "comment", "Context": f"/{forge.tracker.repository}"}
+        return requests.post(f"{url}/api/v1/markup", json=asked, auth=("ops", PASSWORD), timeout=120).text
+
+    page = rendered(forge.ask("GET", "/2")["body"])
+    assert "&lt;nil&gt;" in page
+    assert "<a " not in page
+    assert "<a " in rendered(said), "as Markdown, the same text has links"
+    assert not forge.ask("GET", "/1/timeline")
+    forge.hears(GREEN)
+    assert [each["body"] for each in forge.ask("GET", "/2/comments")] == [GREEN.text]
+
+
+def test_a_repository_that_was_renamed_swallows_no_issue(forge, url):
+    name = as_ops("PATCH", f"{url}/api/v1/repos/{forge.tracker.repository}", name="renamed")["full_name"]
+    with pytest.raises(NotDelivered, match="a redirect"):
+        forge.hears(RED)
+    assert replace(forge, tracker=replace(forge.tracker, repository=name)).states() == []
