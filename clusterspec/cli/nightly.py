@@ -3,50 +3,239 @@
 from __future__ import annotations
 
 import argparse
+import datetime as dt
+import os
+import re
+from collections.abc import Iterator
+from pathlib import Path
+from typing import TYPE_CHECKING
 
-from clusterspec import extras
+from clusterspec import suites
 from clusterspec.cli import parsing, run
+from clusterspec.cli.answer import Answer, Failure, Status
+from clusterspec.nightly.profiles import PROFILES
+
+if TYPE_CHECKING:
+    from clusterspec.nightly.install.cronjob import CronJob
+    from clusterspec.nightly.install.plan import Plan
+
+_INSTALL = """\
+It writes a service and a timer of systemd, or applies a CronJob to the cluster. The service or a pod must then
+reach the cluster and every channel, and send a first heartbeat; only after that are nights scheduled."""
 
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    parser = parsing.command(
-        commands,
-        "nightly",
-        "run the specification without a person, and report the outcome",
-        _night,
-        *("--run-dir", "--confirm-target"),
+    about = "run the specification without a person, and report the outcome"
+    parser, below = parsing.group(commands, "nightly", about)
+    parser.implied = lambda words: "run" if not words or re.match("--(?!help$)", words[0]) else None
+    _add_run(
+        parsing.command(
+            below, "run", "run a night now (the default)", _night, "--run-dir", "--confirm-target"
+        )
     )
+    shared = ("--inventory", "--confirm-target")
+    _add_install(
+        parsing.command(
+            below,
+            "install",
+            "schedule nights, and wait for a first heartbeat",
+            _install,
+            *shared,
+            more=_INSTALL,
+        )
+    )
+
+
+def _add_scenarios(parser: parsing.Parser) -> None:
+    run.add_suite(parser)
+    parser.add_argument(
+        "--profile", "--tier", choices=PROFILES, default="conformance", help="the scenarios (conformance)"
+    )
+
+
+def _add_run(parser: parsing.Parser) -> None:
     parsing.add(parser, "--inventory", action="append")
-    parser.add_argument(
-        "--profile", "--tier", choices=("smoke", "conformance", "all"), help="the scenarios (conformance)"
-    )
-    parser.add_argument("--gate", choices=("before", "after"), help="run before and after an upgrade")
-    parser.add_argument("--shard", metavar="I/N@NIGHT", help="run one of N parts of the scenarios")
-    parser.add_argument(
+    _add_scenarios(parser)
+    instead = parser.add_mutually_exclusive_group()
+    instead.add_argument("--gate", choices=("before", "after"), help="run before and after an upgrade")
+    instead.add_argument(
         "--test-channels", action="store_true", help="only send a test message by each channel"
     )
-
-
-def _night(given: argparse.Namespace) -> int:
-    extras.require("nightly")
-    from clusterspec.nightly.__main__ import main
-
-    if given.inventory is None:
-        given.suite = None
-        run.locate(given)
-        given.inventory = [given.inventory]
-    valued = {
-        "--tier": given.profile,
-        "--run-dir": given.run_dir,
-        "--confirm-target": given.confirm_target,
-        "--gate": given.gate,
-        "--shard": given.shard,
-    }
-    return main(
-        [
-            *(f"--inventory={each}" for each in given.inventory),
-            *(f"{option}={value}" for option, value in valued.items() if value),
-            *(["--test-channels"] if given.test_channels else []),
-        ]
+    instead.add_argument(
+        "--first-heartbeat",
+        action="store_true",
+        help="only try the cluster and each channel, and send a heartbeat",
     )
+    parser.add_argument(
+        "--shard", metavar="I/N@NIGHT", help="run one of N parts of the scenarios; 0 ends the night"
+    )
+
+
+def _add_install(parser: parsing.Parser) -> None:
+    _add_scenarios(parser)
+    parser.add_argument("--scheduler", choices=("systemd", "kubernetes"), default="systemd", help="(systemd)")
+    parser.add_argument(
+        "--at", type=_time, default="01:00", metavar="HH:MM", help="when a night begins (01:00)"
+    )
+    parser.add_argument("--time-zone", metavar="ZONE", help="of --at (the machine's; for a CronJob UTC)")
+    parser.add_argument(
+        "--wait",
+        type=_seconds,
+        default=600,
+        metavar="SECONDS",
+        help="how long to wait for the heartbeat (600)",
+    )
+    parser.add_argument(
+        "--write-to",
+        type=parsing.path,
+        metavar="FOLDER",
+        help="only write the units or manifests to this folder",
+    )
+    parser.add_argument("--name", help="systemd: the name of the units (the cluster's)")
+    parser.add_argument("--image", help="kubernetes: the image of clusterspec")
+    parser.add_argument(
+        "--shards", type=int, metavar="N", help="kubernetes: divide a night among N more pods (0)"
+    )
+    parser.add_argument(
+        "--wide-rights",
+        action="store_true",
+        help="kubernetes: let the pods read every Secret, and enter every pod",
+    )
+
+
+def _time(text: str) -> dt.time:
+    if found := re.fullmatch(r"([01]?\d|2[0-3]):([0-5]\d)", text):
+        return dt.time(int(found[1]), int(found[2]))
+    raise argparse.ArgumentTypeError(f"{text} is not a time from 00:00 to 23:59")
+
+
+def _seconds(text: str) -> int:
+    if re.fullmatch(r"[1-9]\d{0,4}", text):
+        return int(text)
+    raise argparse.ArgumentTypeError(f"{text} is not a number from 1 to 99999")
+
+
+def _default_inventory() -> Path:
+    if not Path(suites.INVENTORY).is_file():
+        raise Failure(
+            f"there is no {suites.INVENTORY} in this folder\n"
+            "  to do: name one by --inventory, or write one by `clusterspec init`"
+        )
+    return Path(suites.INVENTORY)
+
+
+def _suite(given: argparse.Namespace, file: Path) -> Path | None:
+    """The user's own scenarios, as `clusterspec run` finds them."""
+    if given.suite and not suites.is_own(given.suite):
+        raise Failure(f"--suite: {given.suite} has no conftest.py that names {suites.PLUGIN}")
+    return next((each.root for each in suites.found(given.suite, file) if each.own), None)
+
+
+def _night(given: argparse.Namespace) -> Answer:
+    from clusterspec import extras, paths
+
+    extras.require("nightly")
+    from clusterspec.inventory import load
+    from clusterspec.nightly import command
+    from clusterspec.nightly.order import Order
+    from clusterspec.provisioning.provider import Options, provider_for
+
+    try:
+        index = command.shard(given.shard) if given.shard else None
+        file, shard, out = command.chosen(
+            given.inventory or [_default_inventory()], index, given.run_dir or paths.runs()
+        )
+    except ValueError as wrong:
+        raise Failure(str(wrong)) from None
+    command.prepare()
+    inventory = load(file)
+    provider = provider_for(inventory, Options())
+    order = Order(
+        inventory=inventory,
+        file=file.absolute(),
+        tier=given.profile,
+        out=out.absolute(),
+        root=paths.ROOT,
+        provider=provider,
+        confirmed=given.confirm_target,
+        shard=shard,
+        suite=_suite(given, file),
+    )
+    result = command.run(order, step=given.gate, test=given.test_channels, first=given.first_heartbeat)
+    return Answer(data=result.data, status=result.status)
+
+
+def _install(given: argparse.Namespace) -> Answer:
+    from clusterspec import extras
+
+    extras.require("nightly")
+    from clusterspec.nightly.install import cronjob, systemd
+    from clusterspec.nightly.install.plan import NoHeartbeat
+
+    in_cluster = given.scheduler == "kubernetes"
+    own = {"--image": given.image, "--shards": given.shards, "--wide-rights": given.wide_rights}
+    if others := [
+        option for option, value in ({"--name": given.name} if in_cluster else own).items() if value
+    ]:
+        raise Failure(f"{others[0]} needs --scheduler={'systemd' if in_cluster else 'kubernetes'}")
+    plan = _plan(given)
+    if in_cluster:
+        nights = cronjob.CronJob(plan, given.image or "", given.shards or 0, given.wide_rights)
+        nights.check()
+        steps = _applied(nights)
+    else:
+        nights = systemd.Service(plan)
+        steps = systemd.install(nights)
+    if given.write_to:
+        written = _written(nights.files(), given.write_to)
+        lines = [*(f"wrote {each}" for each in written), *nights.by_hand(), plan.advice]
+        return Answer("\n".join(lines), {"installed": False, "files": written})
+    try:
+        for step in steps:
+            print(step, flush=True)
+    except NoHeartbeat as missing:
+        raise Failure(str(missing), Status.RED) from None
+    return Answer(plan.advice, {"installed": True, "scheduler": given.scheduler})
+
+
+def _plan(given: argparse.Namespace) -> Plan:
+    from clusterspec.inventory import load
+    from clusterspec.nightly.install import systemd
+    from clusterspec.nightly.install.plan import Plan
+
+    file = Path(os.path.normpath((given.inventory or _default_inventory()).absolute()))
+    if given.scheduler == "systemd":
+        systemd.take_home_of_owner(file)
+    inventory = load(file)
+    name = given.name or (file.stem if file.parent == systemd.CONFIGURATION else inventory.cluster.name)
+    plan = Plan(
+        inventory=inventory,
+        file=file,
+        name=name,
+        profile=given.profile,
+        confirmed=given.confirm_target,
+        at=given.at,
+        zone=given.time_zone,
+        within=given.wait,
+        suite=_suite(given, file),
+    )
+    plan.check()
+    return plan
+
+
+def _applied(nights: CronJob) -> Iterator[str]:
+    from clusterspec.nightly.install import kubernetes
+    from clusterspec.probes.cluster.kubeapi import Api
+    from clusterspec.provisioning.provider import Options, provider_for
+
+    target = provider_for(nights.plan.inventory, Options()).attach()
+    yield f"installing in {target.name}, whose identity is {target.identity}"
+    yield from kubernetes.install(nights, Api(target.kubeconfig, target.vantages["workstation"]))
+
+
+def _written(files: dict[str, str], folder: Path) -> list[Path]:
+    folder.mkdir(parents=True, exist_ok=True)
+    for name, text in files.items():
+        (folder / name).write_text(text, encoding="utf-8")
+    return [folder / name for name in files]

@@ -17,7 +17,7 @@ STEPS = ("before", "after")
 
 
 def before(order: Order) -> tuple[Outcome, str]:
-    """Run the tier and remember the run. Scenarios may be red, but they must have been observed."""
+    """Run the profile and remember the run. Scenarios may be red, but they must have been observed."""
     missing = order.preflight()
     found = specification(order, order.inventory.nightly.deadline)
     if found.run is None or not found.run.finished or found.run.interrupted:
@@ -28,7 +28,7 @@ def before(order: Order) -> tuple[Outcome, str]:
 
 
 def after(order: Order) -> tuple[Outcome, str]:
-    """Run the tier again, and compare it with the remembered run."""
+    """Run the profile again, and compare it with the remembered run."""
     name = memory.read(order.memory).gate
     try:
         then = history.summary(store.run_folder(order.out, name))

@@ -62,7 +62,7 @@ class Shelf:
 def specification(
     order: Order, within: float, selection: Sequence[str] | None = None, how: Sequence[str] = ()
 ) -> Judgement:
-    """Run the scenarios of the tier once, for so many seconds at most, and judge the record.
+    """Run the scenarios of the profile once, for so many seconds at most, and judge the record.
 
     selection: the options that select other scenarios. how: options that select none.
     """
@@ -70,7 +70,7 @@ def specification(
     number = order.inventory.nightly.workers
     workers = [f"--numprocesses={number}"] if number > 1 else []
     arguments = [*order.arguments(order.out), *workers, *selected, *how]
-    ended = session.run(arguments, order.root, within)
+    ended = session.run(arguments, order.folder, within)
     return judged(ended, shelf, " ".join(selected))
 
 

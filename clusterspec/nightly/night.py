@@ -118,7 +118,7 @@ def _blind(order: Order, found: Judgement, within: float) -> tuple[str, tuple[st
     shelf = Shelf.now(order.out / PLANTED)
     # Without workers: one that attaches after the fault might find no cluster.
     arguments = [*order.arguments(shelf.out), f"--fault={plan.fault.slug}", *plan.tests]
-    ended = session.run(arguments, order.root, within)
+    ended = session.run(arguments, order.folder, within)
     try:
         seen = planting.unseen(plan, shelf.added())
     except store.UnreadableRun as problem:

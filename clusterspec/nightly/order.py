@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import NoReturn
 
+from clusterspec import suites
 from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import Problem
 from clusterspec.nightly.profiles import PROFILES
@@ -50,9 +51,10 @@ class Shard:
 
 @dataclass(frozen=True, slots=True)
 class Order:
-    """One night: its inventory and the file of it, the tier, the folder of saved runs, and the checkout.
+    """One night: its inventory and the file of it, the profile, the folder of saved runs, and the project.
 
     confirmed: the name of the cluster that may be disrupted. shard: this process, if several share the night.
+    suite: the user's own scenarios, if they are not beside the inventory.
     """
 
     inventory: Inventory
@@ -63,6 +65,12 @@ class Order:
     provider: Provider
     confirmed: str | None = None
     shard: Shard | None = None
+    suite: Path | None = None
+
+    @property
+    def folder(self) -> Path:
+        """Where pytest runs: the ids of the user's own scenarios are relative to their suite."""
+        return self.suite or suites.beside(self.file) or self.root
 
     @property
     def is_lab(self) -> bool:
@@ -76,7 +84,7 @@ class Order:
 
     @property
     def memory(self) -> Path:
-        """The file by which nights of this inventory and tier remember each other."""
+        """The file by which nights of this inventory and profile remember each other."""
         return self.out / "nights" / f"{self.file.stem}-{self.tier}.json"
 
     def key(self, name: str) -> Secret:
@@ -88,6 +96,7 @@ class Order:
         return [
             f"--inventory={self.file}",
             f"--run-dir={out}",
+            *([f"--suite={self.suite}"] if self.suite else []),
             *([f"{OPTION}={self.confirmed}"] if self.confirmed else []),
             # A fault is planted in the lab that the scenarios have found green.
             *(["--keep"] if self.is_lab else []),

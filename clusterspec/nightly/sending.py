@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 import ssl
 import threading
-import time
 from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import Future, wait
 from io import BytesIO
@@ -18,6 +17,7 @@ import urllib3
 from urllib3.util import Retry
 
 from clusterspec.inventory.problem import Problem
+from clusterspec.probes.waiting import SYSTEM
 
 T = TypeVar("T")
 
@@ -93,7 +93,7 @@ def bounded(action: Callable[[], T]) -> T:
 
 def retried(attempt: Callable[[], T]) -> T:
     """Return the result of the first attempt that is not ``Busy``, within ``DEADLINE``. Raises ``NotDelivered``."""
-    again, ends = Retry.from_int(AGAIN), time.monotonic() + DEADLINE
+    again, ends = Retry.from_int(AGAIN), SYSTEM.now() + DEADLINE
 
     def attempts() -> T:
         for number in range(again.total or 0):
@@ -101,9 +101,9 @@ def retried(attempt: Callable[[], T]) -> T:
                 return attempt()
             except Busy as busy:
                 pause = max(busy.pause, again.backoff_factor * 2**number)
-                if time.monotonic() + pause >= ends:
+                if SYSTEM.now() + pause >= ends:
                     raise
-                time.sleep(pause)
+                SYSTEM.sleep(pause)
         return attempt()
 
     return bounded(attempts)

@@ -11,7 +11,7 @@ from collections.abc import Generator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from clusterspec import text
+from clusterspec import paths, suites, text
 
 GRACE = 900.0
 """Seconds that a run has after its deadline, to restore what it broke and to write its report."""
@@ -46,8 +46,15 @@ class Ended:
 
 
 def run(arguments: Sequence[str], root: Path, within: float) -> Ended:
-    """Run pytest in a checkout for so many seconds at most. Its output goes to that of this process."""
-    command = [sys.executable, "-m", "pytest", "-p", "no:cacheprovider", *arguments]
+    """Run pytest for so many seconds at most. Its output goes to that of this process.
+
+    root: a checkout, the installed package, or the user's suite.
+    """
+    configured = root != paths.PACKAGE and not suites.is_own(root)
+    pytest = (
+        [sys.executable, "-m", "pytest", "-p", "no:cacheprovider"] if configured else suites.pytest_command()
+    )
+    command = [*pytest, *arguments]
     environment = {name: value for name, value in os.environ.items() if name not in _NARROWING}
     with _own_group(subprocess.Popen(command, cwd=root, env=environment, start_new_session=True)) as process:
         try:

@@ -2,12 +2,8 @@
 
 from __future__ import annotations
 
-import subprocess
-import sysconfig
 import tomllib
 from collections.abc import Iterator
-from contextlib import suppress
-from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
@@ -15,10 +11,9 @@ import tomli_w
 
 from clusterspec.probes.waiting import Patience, eventually
 from tests.house.code import ROOT
+from tests.products.machine import Machine, booted
 
-BOOT = Path(__file__).with_name("boot.sh")
 UNIT = "clusterspec-nightly@core"
-NAMESPACES = ("--mount", "--pid", "--net", "--uts", "--ipc", "--cgroup", "--fork", "--kill-child")
 KUBECONFIG = """
 apiVersion: v1
 kind: Config
@@ -35,68 +30,10 @@ FILES = {
 }
 
 
-@dataclass(frozen=True)
-class Machine:
-    """A machine that runs systemd, which is this process here."""
-
-    pid: int
-
-    def run(self, *argv: str, given: str = "") -> str:
-        """Run a command there; return its output."""
-        command = ["nsenter", f"--target={self.pid}", "--all", *argv]
-        done = subprocess.run(command, input=given, capture_output=True, text=True, check=False)
-        return done.stdout + done.stderr
-
-    def write(self, name: str, text: str) -> None:
-        """Write a file below /etc."""
-        self.run("install", "-D", "-m", "600", "/dev/stdin", f"/etc/{name}", given=text)
-
-
 @pytest.fixture
 def machine(tmp_path: Path) -> Iterator[Machine]:
-    mounted = subprocess.run(
-        ["findmnt", "-nfo", "TARGET", "-t", "cgroup2"], capture_output=True, text=True, check=True
-    )
-    group = Path(mounted.stdout.strip()) / "clusterspec-timer"
-    group.mkdir()
-    (tmp_path / "memory").mkdir()
-    arguments = (str(tmp_path / "memory"), str(ROOT), sysconfig.get_path("purelib"))
-    join = f'echo $$ >{group}/cgroup.procs && exec unshare {" ".join(NAMESPACES)} sh "$0" "$@"'
-    with (tmp_path / "output").open("wb") as output:
-        process = subprocess.Popen(["sh", "-c", join, BOOT, *arguments], stdout=output, stderr=output)
-    try:
-        children = Path(f"/proc/{process.pid}/task/{process.pid}/children")
-        eventually(
-            lambda: (
-                children.read_text().split()
-                if process.poll() is None
-                else [(tmp_path / "output").read_text()]
-            ),
-            lambda pids: len(pids) == 1 and _is_systemd(pids[0]),
-            expected="systemd runs",
-            patience=Patience(within=60.0, every=0.2),
-        )
-        yield Machine(int(children.read_text()))
-    finally:
-        process.kill()
-        process.wait()
-        eventually(
-            lambda: _removed(group), bool, expected="no process is left", patience=Patience(within=30.0)
-        )
-
-
-def _is_systemd(pid: str) -> bool:
-    with suppress(OSError):
-        return Path(f"/proc/{pid}/comm").read_text() == "systemd\n"
-    return False
-
-
-def _removed(group: Path) -> bool:
-    """Remove the control groups from the innermost on; fails while they contain a process."""
-    with suppress(OSError):
-        for each in sorted((*group.rglob("*/"), group), reverse=True):
-            each.rmdir()
-    return not group.exists()
+    with booted(tmp_path) as made:
+        yield made
 
 
 def inventory() -> str:

@@ -1,12 +1,12 @@
 # Copy this folder, put these files beside this one, and fill in the name of your image. docs/nightly.md explains it.
 #   cluster.toml  the inventory      cluster.pins  its pins      known_hosts  the ssh keys of its vantage points
-#   rights.yaml   python -m inventory rights cluster.toml > rights.yaml
+#   rights.yaml   clusterspec report rights --inventory=cluster.toml --profile=conformance > rights.yaml
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
 - ../base
 - rights.yaml
-# Read it, and then enable it or add --tier=smoke to the CronJob. With neither, every night is unknown.
+# Read it, and then enable it or add --profile=smoke to the CronJob. With neither, every night is unknown.
 # - wide-rights.yaml
 configMapGenerator:
 - name: clusterspec-inventory

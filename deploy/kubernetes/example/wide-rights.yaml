@@ -1,4 +1,4 @@
-# The tier conformance needs these roles, and smoke does not. They read every Secret, and can become root on a node.
+# The profile conformance needs these roles, and smoke does not. They read every Secret, and can become root on a node.
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -14,7 +14,7 @@ import pytest
 import yaml
 
 from clusterspec.inventory.nightly import Budgets
-from clusterspec.nightly import __main__, memory, metrics, session
+from clusterspec.nightly import __main__, command, memory, metrics, session
 from clusterspec.nightly.order import TIERS
 from clusterspec.nightly.outcome import Outcome
 from tests.house.code import ROOT
@@ -67,8 +67,8 @@ def test_the_service_is_confined(units: Path) -> None:
 
 def test_the_service_starts_a_command_that_exists(units: Path) -> None:
     text = (units / "clusterspec-nightly@.service").read_text()
-    (command,) = re.findall(r"^ExecStart=(.*) \$OPTIONS$", text, re.MULTILINE)
-    program, _, module, *arguments = shlex.split(command)
+    (line,) = re.findall(r"^ExecStart=(.*) \$OPTIONS$", text, re.MULTILINE)
+    program, _, module, *arguments = shlex.split(line)
     assert os.access(program, os.X_OK)
     assert module == "nightly"
     given = __main__._parser(ROOT).parse_args([*arguments, "--tier=all", "--confirm-target=core"])
@@ -139,11 +139,11 @@ def test_an_index_without_one_inventory_is_refused(
 def test_a_secret_as_a_volume_gives_the_variables(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     data = tmp_path / "..2026_12_22"
     data.mkdir()
-    for name, text in {"MADE_UP_TOKEN": "a\n", "MADE_UP_CONFIG": "b", "id_ed25519": "c"}.items():
+    for name, text in {"MADE_UP_TOKEN": "\ufeffa\r\n", "MADE_UP_CONFIG": "b", "id_ed25519": "c"}.items():
         (data / name).write_text(text)
         (tmp_path / name).symlink_to(data / name)
     monkeypatch.setattr(os, "environ", {"CREDENTIALS_DIRECTORY": str(tmp_path)})
-    __main__._take_credentials()
+    command.take_credentials()
     config = str(tmp_path / "MADE_UP_CONFIG")
     assert os.environ == {
         "CREDENTIALS_DIRECTORY": str(tmp_path),
@@ -154,9 +154,9 @@ def test_a_secret_as_a_volume_gives_the_variables(tmp_path: Path, monkeypatch: p
 
 def test_the_recipe_of_the_lab_starts_a_command_that_exists() -> None:
     steps = yaml.safe_load((CI / "lab.yaml").read_text())["jobs"]["lab"]["steps"]
-    (command,) = (step["run"] for step in steps if step.get("name") == "Run the specification")
-    assert command.startswith(".venv/bin/python -m nightly ")
-    assert __main__._parser(ROOT).parse_args(shlex.split(command)[3:]).tier == "all"
+    (line,) = (step["run"] for step in steps if step.get("name") == "Run the specification")
+    assert line.startswith(".venv/bin/python -m nightly ")
+    assert __main__._parser(ROOT).parse_args(shlex.split(line)[3:]).tier == "all"
 
 
 def test_the_recipes_check_a_repository_and_annotate_its_lines(tmp_path: Path) -> None:
@@ -167,12 +167,12 @@ def test_the_recipes_check_a_repository_and_annotate_its_lines(tmp_path: Path) -
     commands = {
         step["run"] for job in recipes for step in job["steps"] if step.get("name") == "Check the decisions"
     }
-    (command,) = commands
+    (line,) = commands
     shutil.copytree(ROOT / "tests/repository/obeys", tmp_path / "cluster")
     (tmp_path / "cluster/k8s/broken.yaml").write_text("a: [\n")
     (tmp_path / "clusterspec").symlink_to(ROOT)
     environment = {**os.environ, "RUNNER_TEMP": str(tmp_path)}
-    argv, at = ["bash", "-e", "-c", command], tmp_path / "cluster"
+    argv, at = ["bash", "-e", "-c", line], tmp_path / "cluster"
     done = subprocess.run(argv, cwd=at, env=environment, capture_output=True, text=True, check=False)
     assert done.returncode == 1, done.stdout + done.stderr
     assert "file=k8s/broken.yaml,line=" in done.stdout

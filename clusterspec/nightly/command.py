@@ -1,0 +1,160 @@
+"""What ``clusterspec nightly`` and ``python -m nightly`` do with their options."""
+
+# ruff: noqa: T201 - a command prints
+
+from __future__ import annotations
+
+import dataclasses
+import os
+import re
+import signal
+import sys
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+from types import FrameType
+
+from clusterspec import text, userfiles
+from clusterspec.inventory.problem import Problem
+from clusterspec.nightly import gate, night, reporting, shards
+from clusterspec.nightly.order import Order, Refused, Shard
+from clusterspec.nightly.outcome import Outcome
+from clusterspec.runner.options import find_own_tools
+
+INTERRUPTED = 128 + signal.SIGTERM
+"""The exit status of a shard or gate that was ended from outside: it has no outcome, and may be run again."""
+
+
+@dataclass(frozen=True, slots=True)
+class Result:
+    """The exit status of a command, and what it has printed as data."""
+
+    status: int
+    data: Mapping[str, object] = field(default_factory=dict[str, object])
+
+
+def shard(written: str) -> Shard:
+    """The shard that is written as I/N@NIGHT. Raises ValueError."""
+    found = re.fullmatch(r"(\d{1,4})/(\d{1,4})@([\w-]{1,200})", written)
+    if found is None or not int(found[2]):
+        raise ValueError(f"--shard: {written} is not I/N@NIGHT, such as 1/3@monday")
+    return Shard(int(found[1]), int(found[2]), found[3])
+
+
+def chosen(files: Sequence[Path], index: Shard | None, out: Path) -> tuple[Path, Shard | None, Path]:
+    """The one inventory, shard and folder of saved runs that this process has by its index. Raises ValueError."""
+    which, own = 0, index
+    if index:
+        which, number = divmod(index.number, index.of + 1)
+        own = replace(index, number=number)
+        if which >= len(files):
+            raise ValueError(
+                f"--shard: the last index is {len(files) * (index.of + 1) - 1}, not {index.number}"
+            )
+    elif len(files) > 1:
+        raise ValueError("--inventory: several need --shard, whose index chooses one")
+    if len({each.stem for each in files}) < len(files):
+        raise ValueError("--inventory: two files have the same name, and would share their saved runs")
+    return files[which], own, out / files[which].stem if len(files) > 1 else out
+
+
+def prepare() -> None:
+    """Make this process ready for a night, before its inventory is read."""
+    signal.signal(signal.SIGTERM, _interrupt)
+    if files := os.environ.get("KUBECONFIG"):  # pytest runs in another folder
+        listed = (Path(each).expanduser().absolute() for each in files.split(os.pathsep) if each)
+        os.environ["KUBECONFIG"] = os.pathsep.join(map(str, listed))
+    take_credentials()
+    find_own_tools()
+
+
+def take_credentials() -> None:
+    """Set a variable for each credential with a name in capitals. One named …CONFIG is the path of its file.
+
+    The folder is that of systemd, or a Secret as a volume, which also has folders of its own.
+    """
+    folder = Path(os.environ.get("CREDENTIALS_DIRECTORY", os.devnull))
+    for file in folder.iterdir() if folder.is_dir() else ():
+        name = file.name.rpartition("clusterspec_")[2]
+        if not name.isupper():
+            continue
+        try:
+            os.environ.setdefault(
+                name, str(file) if name.endswith("CONFIG") else userfiles.text(file).rstrip("\n")
+            )
+        except (OSError, ValueError):
+            # The night goes on: the other channels report what then fails.
+            print(f"problem: The credential {name} cannot be read as text.", file=sys.stderr)
+
+
+def run(order: Order, *, step: str | None = None, test: bool = False, first: bool = False) -> Result:
+    """Run a night, a shard or a step of the gate, or only test the channels or send the first heartbeat."""
+    try:
+        if test or first:
+            return _first_heartbeat(order) if first else _channels(reporting.test(order))
+        if order.shard and order.shard.number:
+            return _shard(order, order.shard)
+        with order.alone():
+            return _gate(order, step) if step else _night(order)
+    except Refused as refused:
+        return _failed("refused", refused, Outcome.REFUSED)
+    except (Problem, OSError) as problem:
+        return _failed("error", problem, Outcome.UNKNOWN)
+    except KeyboardInterrupt:
+        return _failed("interrupted", "there is no outcome", INTERRUPTED)
+
+
+def _failed(word: str, why: object, status: int) -> Result:
+    print(f"{word}: {why}", file=sys.stderr)
+    return Result(status, {"error": str(why)})
+
+
+def _shard(order: Order, own: Shard) -> Result:
+    found = shards.run(order, own)
+    print(f"{own} is {found.outcome.word}", *map(text.clean, found.reasons), sep="\n- ")
+    return Result(found.outcome, {"outcome": found.outcome.word, "reasons": found.reasons})
+
+
+def _night(order: Order) -> Result:
+    problems = _printed(reporting.begin(order))
+    ended = night.run(order)
+    print(text.clean(ended.text), flush=True)
+    problems += _printed(reporting.end(order, ended))
+    about = {
+        each.name: getattr(ended, each.name) for each in dataclasses.fields(ended) if each.name != "tier"
+    }
+    data = {**about, "profile": ended.tier, "outcome": ended.outcome.word, "problems": problems}
+    return Result(ended.outcome, data)
+
+
+def _printed(report: Iterable[str]) -> list[str]:
+    problems = [*report]
+    for problem in problems:
+        print(f"problem: {problem}", file=sys.stderr)
+    return problems
+
+
+def _gate(order: Order, step: str) -> Result:
+    outcome, reason = gate.before(order) if step == "before" else gate.after(order)
+    print(f"{order.inventory.cluster.name}: {text.clean(reason)}")
+    return Result(outcome, {"outcome": outcome.word, "reasons": [reason]})
+
+
+def _first_heartbeat(order: Order) -> Result:
+    if silent := order.admit():
+        return _failed("error", silent[0], Outcome.UNKNOWN)
+    order.out.mkdir(parents=True, exist_ok=True)
+    return _channels(reporting.first_heartbeat(order))
+
+
+def _channels(found: Mapping[str, str]) -> Result:
+    for channel, result in found.items():
+        print(f"{channel}: {result}")
+    if not found:
+        print("the inventory has no channel: see [nightly] in inventories/README.md")
+    well = found and all(each == reporting.WORKS or each.startswith("not tried") for each in found.values())
+    return Result(Outcome.GREEN if well else Outcome.RED, {"channels": found})
+
+
+def _interrupt(_number: int, _frame: FrameType | None) -> None:
+    raise KeyboardInterrupt("SIGTERM")

@@ -1,0 +1,175 @@
+"""The objects of nights in Kubernetes: those of ``deploy/kubernetes``, for one inventory and one image."""
+
+from __future__ import annotations
+
+import copy
+import re
+from base64 import b64encode
+from collections.abc import Mapping
+from dataclasses import dataclass
+from functools import cached_property
+from typing import Any
+
+import yaml
+
+from clusterspec import paths, rbac
+from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.write import flattened
+from clusterspec.nightly.install import pod
+from clusterspec.nightly.install.plan import FIRST_HEARTBEAT, Plan
+
+NAMESPACE = "clusterspec"
+SECRET = "clusterspec-credentials"  # noqa: S105 - its name
+MOST_SHARDS = 20
+Object = dict[str, Any]
+
+
+@dataclass(frozen=True)
+class CronJob:
+    """The nights of a plan in its own cluster. shards: 0 for one pod. wide: with the roles that are as good as root."""
+
+    plan: Plan
+    image: str
+    shards: int = 0
+    wide: bool = False
+
+    def check(self) -> None:
+        """Raise ``Problem`` for the first reason why these nights cannot be green."""
+        plan = self.plan
+        if plan.inventory.cluster.provider == "lab" or plan.profile == "all":
+            raise Problem(
+                "nights that build or disrupt a cluster would stop their own pods", "use a timer of systemd"
+            )
+        if not re.fullmatch(r"[a-z0-9][\w.:/@-]*", self.image, re.ASCII):
+            raise Problem(
+                "the pods need an image", "push one as docs/nightly.md explains, and name it by --image"
+            )
+        if not 0 <= self.shards <= MOST_SHARDS:
+            raise Problem(f"a night cannot have {self.shards} shards", f"choose from 0 to {MOST_SHARDS}")
+        if plan.profile == "conformance" and not self.wide:
+            raise Problem(
+                "the profile conformance needs roles that read every Secret, and can become root on a node",
+                "add --wide-rights, or --profile=smoke",
+            )
+
+    @cached_property
+    def contents(self) -> pod.Contents:
+        """What the pods mount."""
+        return pod.contents(self.plan)
+
+    def surroundings(self) -> list[Object]:
+        """All that the pods need but the Secret, in the order in which it can be applied."""
+        needed = rbac.of_profile(rbac.committed(), "conformance")
+        roles = rbac.manifest(needed, rbac.secrets(flattened(self.plan.inventory)))
+        (volume,) = _template("base/volume.yaml")
+        volume["spec"]["accessModes"] = ["ReadWriteMany" if self.shards else "ReadWriteOnce"]
+        base = paths.DEPLOY / "kubernetes/base"
+        client = {name: (base / name).read_bytes() for name in ("kubeconfig", "ssh.conf")}
+        files = {self._keys[name]: content for name, content in self.contents.files.items()}
+        return [
+            *yaml.safe_load_all(roles),
+            *(wide_rights() if self.wide else []),
+            _in_namespace(volume),
+            _config_map("clusterspec-client", client),
+            _config_map("clusterspec-inventory", files),
+        ]
+
+    def schedule(self) -> Object:
+        """The CronJob itself."""
+        plan = self.plan
+        (made,) = _template("base/cronjob.yaml")
+        made["spec"] |= {"schedule": f"{plan.at.minute} {plan.at.hour} * * *", "suspend": False}
+        made["spec"] |= {"timeZone": plan.zone} if plan.zone else {}
+        job, pods = made["spec"]["jobTemplate"]["spec"], self.shards + 1
+        job |= {"completions": pods, "parallelism": pods, "activeDeadlineSeconds": plan.longest}
+        (container,) = job["template"]["spec"]["containers"]
+        shard = [f"--shard=$(JOB_COMPLETION_INDEX)/{self.shards}@$(NIGHT)"] if self.shards else []
+        container |= {"image": self.image, "args": [*_unsharded(container), *plan.options, *shard]}
+        for volume in job["template"]["spec"]["volumes"]:
+            if volume["name"] == "inventory":
+                volume["configMap"]["items"] = [
+                    {"key": key, "path": name} for name, key in self._keys.items()
+                ]
+        return _in_namespace(made)
+
+    def trial(self) -> Object:
+        """A Job whose one pod is that of a night, and only sends the first heartbeat."""
+        template = copy.deepcopy(self.schedule()["spec"]["jobTemplate"]["spec"]["template"])
+        (container,) = template["spec"]["containers"]
+        container["args"] = [*_unsharded(container), FIRST_HEARTBEAT]
+        container["terminationMessagePolicy"] = "FallbackToLogsOnError"
+        template["spec"]["terminationGracePeriodSeconds"] = 10
+        # By these limits, the cluster removes the Job of an installation that was killed.
+        limits = {"activeDeadlineSeconds": max(round(self.plan.within), 1), "ttlSecondsAfterFinished": 600}
+        return {
+            "apiVersion": "batch/v1",
+            "kind": "Job",
+            "metadata": {"generateName": "clusterspec-heartbeat-", "namespace": NAMESPACE},
+            "spec": {"backoffLimit": 0, **limits, "template": template},
+        }
+
+    def files(self) -> dict[str, str]:
+        """The manifests by their names, for a repository. None has a secret."""
+        objects = {"clusterspec-nightly.yaml": [*self.surroundings(), self.schedule()]}
+        return {
+            name: yaml.dump_all(each, Dumper=_Readable, sort_keys=False) for name, each in objects.items()
+        }
+
+    def by_hand(self) -> list[str]:
+        """What remains to do after the manifests were only written."""
+        sources = {
+            **{key: f"${name}" for key, name in self.contents.variables.items()},
+            **self.contents.named,
+        }
+        return [
+            f"Nothing is applied, and no heartbeat was sent. The pods need the Secret {NAMESPACE}/{SECRET} with:",
+            *(f"  {key}: {source}" for key, source in sources.items()),
+        ]
+
+    @cached_property
+    def _keys(self) -> Mapping[str, str]:
+        """The key in the ConfigMap of each file, which cannot have a slash."""
+        return {
+            name: f"{number}-{re.sub(r'[^A-Za-z0-9_.-]', '-', name)[-200:]}" if "/" in name else name
+            for number, name in enumerate(self.contents.files)
+        }
+
+
+def wide_rights() -> list[Object]:
+    """The bindings that the profile conformance needs."""
+    return _template("example/wide-rights.yaml")
+
+
+def _template(name: str) -> list[Object]:
+    return list(yaml.safe_load_all((paths.DEPLOY / "kubernetes" / name).read_text(encoding="utf-8")))
+
+
+def _in_namespace(made: Object) -> Object:
+    return {**made, "metadata": {**made["metadata"], "namespace": NAMESPACE}}
+
+
+def _unsharded(container: Object) -> list[str]:
+    return [each for each in container["args"] if not each.startswith("--shard=")]
+
+
+def _config_map(name: str, files: Mapping[str, bytes]) -> Object:
+    made = _in_namespace({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}})
+    for key, content in files.items():
+        try:
+            text = content.decode()
+        except UnicodeDecodeError:
+            made.setdefault("binaryData", {})[key] = b64encode(content).decode()
+        else:
+            made.setdefault("data", {})[key] = text
+    return made
+
+
+class _Readable(yaml.SafeDumper):
+    """Writes a text of several lines as a block."""
+
+
+def _text(dumper: yaml.SafeDumper, text: str) -> yaml.ScalarNode:
+    return yaml.ScalarNode(dumper.DEFAULT_SCALAR_TAG, text, style="|" if "\n" in text else None)
+
+
+_Readable.add_representer(str, _text)

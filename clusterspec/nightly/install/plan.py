@@ -1,0 +1,106 @@
+"""What is to be installed, and whether such nights can ever be green and be heard of."""
+
+from __future__ import annotations
+
+import re
+import zoneinfo
+from dataclasses import dataclass
+from datetime import time
+from pathlib import Path
+
+from clusterspec.inventory import Heartbeat, Inventory
+from clusterspec.inventory.problem import Problem
+from clusterspec.nightly import heartbeat
+from clusterspec.nightly.profiles import PROFILES
+
+FIRST_HEARTBEAT = "--first-heartbeat"
+"""The option by which the installed command tries the cluster and the channels, and runs no scenario."""
+STATE = Path("/var/lib/clusterspec-nightly")
+_AFTER_THE_DEADLINE = 2 * 3600
+
+
+class NoHeartbeat(Problem):
+    """The first heartbeat has not arrived, and no night was scheduled."""
+
+
+@dataclass(frozen=True, slots=True)
+class Plan:
+    """The nights of one inventory.
+
+    name: of the units. confirmed: the cluster that may be disrupted. at: the time of day, in ``zone`` or else in the
+    scheduler's own. within: the seconds to wait for the first heartbeat. suite: the user's own scenarios.
+    """
+
+    inventory: Inventory
+    file: Path
+    name: str
+    profile: str = "conformance"
+    confirmed: str | None = None
+    at: time = time(1)
+    zone: str | None = None
+    within: float = 600.0
+    suite: Path | None = None
+
+    @property
+    def options(self) -> tuple[str, ...]:
+        """Those of a night, beside its inventory and its folder."""
+        return (
+            f"--profile={self.profile}",
+            *([f"--confirm-target={self.confirmed}"] if self.confirmed else []),
+        )
+
+    @property
+    def pins(self) -> Path:
+        """The file of the pins."""
+        return self.file.with_suffix(".pins")
+
+    @property
+    def longest(self) -> int:
+        """The seconds after which the scheduler ends a night that its own deadline has not ended."""
+        return round(self.inventory.nightly.deadline) + _AFTER_THE_DEADLINE
+
+    @property
+    def advice(self) -> str:
+        """What to set at the endpoint of the heartbeat."""
+        return heartbeat.advice(self._heartbeat(), self.inventory.nightly.deadline)
+
+    def variables(self, *, needed: bool) -> list[str]:
+        """The environment variables of the credentials without which no night is reported, or of the others."""
+        inventory = self.inventory
+        reporting = {*inventory.nightly.credentials.values(), inventory.cluster.kubeconfig}
+        found = {
+            each.environment
+            for name, each in inventory.credentials.items()
+            if each.environment and (name in reporting) == needed
+        }
+        return sorted(found)
+
+    def check(self) -> None:
+        """Raise ``Problem`` for the first reason why these nights would be of no use."""
+        cluster = self.inventory.cluster
+        self._heartbeat()
+        if self.profile not in PROFILES:
+            raise Problem(f"there is no profile {self.profile!r}", f"choose one of {', '.join(PROFILES)}")
+        if not re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9_.-]{0,62}", self.name):
+            raise Problem(f"{self.name!r} cannot name a unit", "give --name letters, digits and hyphens")
+        if self.zone and self.zone not in zoneinfo.available_timezones():
+            raise Problem(f"there is no time zone {self.zone!r}", "name one such as Europe/Berlin")
+        if not self.pins.is_file():
+            raise Problem(
+                f"{self.pins} does not exist, and without pins every night is unknown",
+                f"clusterspec report pin --inventory={self.file}",
+            )
+        disrupts = self.profile == "all" or self.inventory.nightly.plant_faults
+        if cluster.provider != "lab" and (disrupts or self.confirmed) and self.confirmed != cluster.name:
+            raise Problem(
+                f"nights may disrupt {cluster.name} only with consent that names it",
+                f"add --confirm-target={cluster.name}",
+            )
+
+    def _heartbeat(self) -> Heartbeat:
+        if (found := self.inventory.nightly.heartbeat) is None:
+            raise Problem(
+                f"{self.file} has no heartbeat, so nobody would notice that the nights have stopped",
+                "add [nightly.heartbeat] with a check of Healthchecks or an endpoint of Gatus: docs/nightly.md",
+            )
+        return found

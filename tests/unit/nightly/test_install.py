@@ -1,0 +1,154 @@
+"""What `clusterspec nightly install` writes, and what it refuses. No test here may leave out --write-to."""
+
+import json
+import os
+import shlex
+import subprocess
+import tomllib
+
+import pytest
+import tomli_w
+import yaml
+
+from clusterspec import cli, paths
+from clusterspec.inventory import load
+from tests.unit.nightly.test_deploy import EXPOSED, analyze
+
+UNIT = "clusterspec-nightly@core"
+IN_CLUSTER = ("--scheduler=kubernetes", "--image=registry.example/clusterspec:1", "--profile=smoke")
+IDENTITY = "11111111-2222-4333-8444-555555555555"
+
+
+def described(folder, **changes):
+    """Write the lab as an existing cluster with a heartbeat, and its pins; return the inventory's path."""
+    document = tomllib.loads(paths.LAB_INVENTORY.read_text())
+    document["cluster"] |= {
+        "name": "core",
+        "provider": "existing",
+        "kubeconfig": "kubeconfig",
+        "identity": IDENTITY,
+    }
+    document["cluster"] |= changes.pop("cluster", {})
+    document |= {"vantages": {"workstation": {"kind": "local"}}, "capabilities": {}}
+    document.pop("repository", None)
+    document["credentials"] = {
+        "kubeconfig": {"file": "kubeconfig"},
+        "beat": {"environment": "BEAT"},
+        "vault-root": {"file": "root-token"},
+    }
+    beat = {"kind": "healthchecks", "url": "https://127.0.0.1:1", "credential": "beat"}
+    document["nightly"] = {"deadline": "40h", "heartbeat": beat, "metrics": "."}
+    folder.mkdir(exist_ok=True)
+    (folder / "kubeconfig").touch()
+    (folder / "root-token").write_text("made-up-root-token")
+    (folder / "mine.toml").write_text(tomli_w.dumps({**document, **changes}))
+    (folder / "mine.pins").write_text(paths.LAB_INVENTORY.with_suffix(".pins").read_text())
+    return folder / "mine.toml"
+
+
+@pytest.fixture
+def write(tmp_path, monkeypatch, capsys):
+    """Run the command; returns its exit status and what it has printed."""
+    monkeypatch.setattr(
+        os, "environ", {"PATH": os.environ["PATH"], "HOME": str(tmp_path), "BEAT": "made-up-check"}
+    )
+    monkeypatch.chdir(tmp_path)
+
+    def run(file, *options):
+        status = cli.main(["nightly", "install", f"--inventory={file}", "--write-to=out", *options])
+        return status, "".join(capsys.readouterr())
+
+    return run
+
+
+def test_systemd_accepts_the_units_and_they_start_this_package(write, tmp_path):
+    file = described(tmp_path / 'my "100%" $cluster')
+    status, said = write(
+        file, "--at=3:30", "--time-zone=Europe/Berlin", "--tier=all", "--confirm-target=core"
+    )
+    assert status == 0, said
+    assert "no heartbeat was sent" in said
+    assert "grace time to 41 hours" in said
+    service, timer = (tmp_path / f"out/{UNIT}.{kind}" for kind in ("service", "timer"))
+    assert "clusterspec" not in analyze("verify", "--man=no", service, timer)
+    assert "Overall exposure" in analyze("security", "--offline=true", f"--threshold={EXPOSED + 5}", service)
+    assert "OnCalendar=*-*-* 03:30:00 Europe/Berlin\n" in timer.read_text()
+    settings = dict(line.split("=", 1) for line in service.read_text().splitlines() if "=" in line)
+    assert settings["TimeoutStartSec"] == f"{42 * 3600}s"
+    words = [each.replace("%%", "%").replace("$$", "$") for each in shlex.split(settings["ExecStart"])[:-1]]
+    given = cli.parser().read(words[3:])
+    assert (given.inventory, given.profile, given.confirm_target) == ([file], "all", "core")
+    version = subprocess.run(
+        [*words[:3], "--version"], cwd=settings["WorkingDirectory"], capture_output=True, check=True
+    )
+    assert version.stdout.startswith(b"clusterspec ")
+
+
+@pytest.mark.parametrize(
+    ("changes", "options", "error"),
+    [
+        ({"nightly": {}}, (), "has no heartbeat"),
+        ({}, ("--profile=all",), "add --confirm-target=core"),
+        ({}, ("--confirm-target=other",), "add --confirm-target=core"),
+        ({}, ("--at=25:00",), "not a time"),
+        ({}, ("--time-zone=Mars/Olympus",), "no time zone"),
+        ({}, ("--name=../a",), "cannot name a unit"),
+        ({}, ("--suite=.",), "has no conftest.py"),
+        ({}, ("--image=a",), "--image needs --scheduler=kubernetes"),
+        ({}, ("--scheduler=kubernetes", "--profile=smoke"), "need an image"),
+        ({}, IN_CLUSTER[:2], "add --wide-rights"),
+        ({}, (*IN_CLUSTER, "--shards=-1"), "cannot have -1 shards"),
+        ({}, (*IN_CLUSTER, "--profile=all", "--confirm-target=core"), "stop their own pods"),
+        ({"repository": {"path": "."}}, IN_CLUSTER, "cannot read the folder of repository.path"),
+    ],
+)
+def test_nights_that_would_be_of_no_use_are_refused(write, tmp_path, changes, options, error):
+    status, said = write(described(tmp_path, **changes), *options)
+    assert (status, error in said) == (4, True), said
+    assert not (tmp_path / "out").exists()
+
+
+def test_nights_without_pins_are_refused(write, tmp_path):
+    file = described(tmp_path)
+    file.with_suffix(".pins").unlink()
+    assert write(file)[1].startswith(f"error: {tmp_path}/mine.pins does not exist")
+
+
+def test_the_pods_get_an_inventory_that_loads_the_users_suite_and_no_secret(write, tmp_path):
+    file = described(tmp_path / "mine")
+    own = {
+        "conftest.py": 'pytest_plugins = ["clusterspec.plugin"]\n',
+        "features/shop/öffnen.feature": "Feature: a\n",
+    }
+    for name, text in {**own, "steps/__pycache__/a.pyc": ""}.items():
+        (file.parent / name).parent.mkdir(parents=True, exist_ok=True)
+        (file.parent / name).write_text(text)
+    status, said = write(file, *IN_CLUSTER, "--shards=2", "--output=json")
+    assert (status, json.loads(said)["files"]) == (0, ["out/clusterspec-nightly.yaml"])
+    manifests = (tmp_path / "out/clusterspec-nightly.yaml").read_text()
+    assert "made-up" not in manifests
+    objects = {(each["kind"], each["metadata"]["name"]): each for each in yaml.safe_load_all(manifests)}
+    assert ("ClusterRoleBinding", "clusterspec-exec") not in objects
+    job = objects["CronJob", "clusterspec-nightly"]["spec"]["jobTemplate"]["spec"]
+    pod = job["template"]["spec"]
+    assert (job["completions"], pod["containers"][0]["args"][-1]) == (
+        3,
+        "--shard=$(JOB_COMPLETION_INDEX)/2@$(NIGHT)",
+    )
+    (items,) = (each["configMap"]["items"] for each in pod["volumes"] if each["name"] == "inventory")
+    mounted = {
+        each["path"]: objects["ConfigMap", "clusterspec-inventory"]["data"][each["key"]] for each in items
+    }
+    assert mounted.keys() == {"cluster.toml", "cluster.pins", "known_hosts", *own}
+    assert "[the operator's kubeconfig]: unsupported" in mounted["cluster.pins"]
+
+    (tmp_path / "credentials.vault-root.file").touch()
+    text = (
+        mounted["cluster.toml"]
+        .replace("/run/secrets/credentials", ".")
+        .replace("/var/lib/clusterspec-nightly", ".")
+    )
+    (tmp_path / "cluster.toml").write_text(text)
+    inventory = load(tmp_path / "cluster.toml")
+    assert inventory.credentials["vault-root"].file == tmp_path / "credentials.vault-root.file"
+    assert inventory.credentials[str(inventory.cluster.kubeconfig)].environment == "KUBECONFIG"
