@@ -75,10 +75,6 @@ spec:
             - --entrypoints.traefik.address=:8080
             - --entrypoints.web.address=:8000
             - --entrypoints.websecure.address=:8443
-            # As ingress-nginx does: X_Auth_User is not X-Auth-User.
-            - --entrypoints.traefik.http.aliasheadersstrategy=delete
-            - --entrypoints.web.http.aliasheadersstrategy=delete
-            - --entrypoints.websecure.http.aliasheadersstrategy=delete
             # After SIGTERM it is not ready, but serves until no client is sent to it any more.
             - --entrypoints.web.transport.lifecycle.requestacceptgracetimeout=5s
             - --entrypoints.web.transport.lifecycle.gracetimeout=10s

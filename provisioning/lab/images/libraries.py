@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import functools
+import re
 import subprocess
 from pathlib import Path
 
 from clusterspec.inventory.problem import Problem
 
 _ELF = b"\x7fELF"
+_HEAD = 8192  # bytes; the name of the loader follows the headers
+_LOADER = re.compile(rb"/lib\w*/ld-linux[\w.-]+")
 _STATIC = ("statically linked", "not a dynamic executable")
 
 
@@ -19,11 +22,14 @@ def of(program: Path) -> tuple[Path, ...]:
     Plug-ins that a program loads while it runs are not included. Problem if a library is missing.
     """
     with program.open("rb") as file:
-        if file.read(len(_ELF)) != _ELF:
-            return ()
+        head = file.read(_HEAD)
+    if not head.startswith(_ELF):
+        return ()
     answer = subprocess.run(["ldd", str(program)], capture_output=True, text=True, timeout=30, check=False)
     if any(word in answer.stdout + answer.stderr for word in _STATIC):
-        return ()
+        # ldd says so too of a position-independent program that has no library, but is started by the loader.
+        loader = _LOADER.search(head)
+        return (Path(loader[0].decode()),) if loader else ()
     if answer.returncode or "not found" in answer.stdout:
         raise Problem(
             f"the libraries of {program} cannot be determined:\n{answer.stdout}{answer.stderr}".rstrip(),

@@ -10,6 +10,7 @@ from pathlib import Path, PurePosixPath
 import pytest
 
 from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.lab.artifacts import conda
 from clusterspec.provisioning.lab.images import definitions, layout, libraries, plant, planting, staging
 from clusterspec.provisioning.lab.images.staging import Made
 
@@ -169,6 +170,10 @@ def test_a_tree_that_nobody_makes_or_that_leads_nowhere_is_told(
 def test_what_is_static_or_no_program_has_no_libraries(tmp_path: Path) -> None:
     (tmp_path / "script").write_text("#!/bin/sh\n")
     assert libraries.of(tmp_path / "script") == libraries.of(Path("/bin/busybox")) == ()
+
+
+def test_a_program_without_libraries_can_need_the_loader():
+    assert libraries.of(conda.programs("kustomize") / "kustomize") == (Path("/lib64/ld-linux-x86-64.so.2"),)
 
 
 def test_a_library_that_is_missing_is_told(tmp_path: Path) -> None:
