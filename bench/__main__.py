@@ -8,7 +8,9 @@ lab unless it gets one. fleet simulates many clusters from a recorded run. check
 from __future__ import annotations
 
 import argparse
+import json
 import os
+import platform
 import statistics
 import sys
 from collections.abc import Callable, Iterator, Mapping
@@ -40,6 +42,14 @@ def main() -> int:
     parser.add_argument("--recorded", type=Path, help="recorded run for fleet (the newest)")
     parser.add_argument("--clusters", type=int, default=1000, help="clusters of fleet (1000)")
     parser.add_argument("--nights", type=int, default=90, help="nights of fleet (90)")
+    parser.add_argument("--json", type=Path, help="also write the figures to this file")
+    parser.add_argument(
+        "--skip",
+        action="append",
+        choices=builds.OPTIONAL,
+        default=[],
+        help="leave out a part of builds (repeatable)",
+    )
     given = parser.parse_args()
     # kubectl of this environment is found as if the environment were activated.
     os.environ["PATH"] = f"{os.environ.get('PATH', '')}{os.pathsep}{Path(sys.executable).parent}"
@@ -48,9 +58,15 @@ def main() -> int:
     except (Problem, InventoryErrors, OSError) as problem:
         print(f"error: {problem}", file=sys.stderr)
         return 1
+    medians = {name: statistics.median(run[name] for run in runs) for name in runs[0]}
     print(f"{given.part}: medians of {len(runs)}")
-    for name in runs[0]:
-        print(f"  {name:<64} {statistics.median(run[name] for run in runs):9.2f}")
+    for name, median in medians.items():
+        print(f"  {name:<64} {median:9.2f}")
+    if given.json:
+        machine = {"system": platform.platform(), "processors": os.cpu_count()}
+        document = {"schema": 1, "machine": machine, "medians": medians, "runs": runs}
+        given.json.parent.mkdir(parents=True, exist_ok=True)
+        given.json.write_text(json.dumps(document, indent=1) + "\n")
     return 0
 
 

@@ -35,12 +35,16 @@ OUTSIDE = ("vps", "internet", "parent")
 """Roles of the machines that no node needs to become Ready."""
 NEEDED = ("network_segments", "machines", "pki", "etcd", "apiserver", "containerd")
 """Units that a single node needs to become Ready, beside its kubelet."""
+OPTIONAL = ("alone", "conformance", "outage")
+"""What `--skip` accepts. A run of the specification (`conformance`) is never part of this measurement."""
+_OUTAGE = "API outage after a power cut of the VIP's holder, s"
 
 
 def measure(given: argparse.Namespace) -> Iterator[Mapping[str, float]]:
     """Build both labs from nothing, one after the other."""
+    skipped = getattr(given, "skip", ())
     for _ in range(given.runs):
-        one = _alone(load(INVENTORY))
+        one = 0.0 if "alone" in skipped else _alone(load(INVENTORY))
         with whole() as (provider, target):
             phases = read(provider.state / "phases.jsonl")
             build = json.loads((provider.state / "builds.jsonl").read_text().splitlines()[-1])
@@ -53,8 +57,8 @@ def measure(given: argparse.Namespace) -> Iterator[Mapping[str, float]]:
             }
             yield {
                 "five nodes Ready from nothing, s": five,
-                "one etcd, API server and kubelet Ready alone, s": one,
-                "the first as a multiple of the second (aim: at most 2.5)": five / one,
+                **({"one etcd, API server and kubelet Ready alone, s": one} if one else {}),
+                **({"the first as a multiple of the second (aim: at most 2.5)": five / one} if one else {}),
                 "full bootstrap, s": build["seconds"],
                 **{
                     f"{layer}, s": max(each.started + each.seconds for each in own)
@@ -62,7 +66,7 @@ def measure(given: argparse.Namespace) -> Iterator[Mapping[str, float]]:
                     for layer, own in layers.items()
                 },
                 "peak memory, MiB (aim: under 4096)": build["peak_memory_bytes"] / 2**20,
-                "API outage after a power cut of the VIP's holder, s": outage.measure(target),
+                **({} if "outage" in skipped else {_OUTAGE: outage.measure(target)}),
             }
 
 

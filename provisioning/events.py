@@ -11,7 +11,11 @@ from enum import StrEnum
 from pathlib import Path
 from typing import Protocol, TextIO
 
+from clusterspec import formats
+from clusterspec.inventory.problem import readable
 from clusterspec.probes.describe import describe
+
+SCHEMA = 1
 
 
 class Outcome(StrEnum):
@@ -97,7 +101,7 @@ class PhaseLog(Silence):
         """Append one line with a single write."""
         self.path.parent.mkdir(parents=True, exist_ok=True)
         with self.path.open("a", encoding="utf-8") as file:
-            file.write(json.dumps(dataclasses.asdict(event)) + "\n")
+            file.write(json.dumps({formats.KEY: SCHEMA, **dataclasses.asdict(event)}) + "\n")
 
 
 class Console(Silence):
@@ -125,10 +129,14 @@ class Console(Silence):
 def read(path: Path) -> tuple[PhaseEvent, ...]:
     """The events of a file that ``PhaseLog`` wrote; none if the file does not exist.
 
-    An incomplete last line, which a kill during a write leaves, is ignored.
+    An incomplete last line, which a kill during a write leaves, is ignored. Raises Problem for a newer format.
     """
     if not path.exists():
         return ()
     complete = path.read_text(encoding="utf-8").rpartition("\n")[0]
-    events = (PhaseEvent(**json.loads(line)) for line in complete.splitlines())
+    lines = [json.loads(line) for line in complete.splitlines()]
+    for line in lines:
+        readable(path, line, SCHEMA)
+        line.pop(formats.KEY, None)
+    events = (PhaseEvent(**line) for line in lines)
     return tuple(dataclasses.replace(event, outcome=Outcome(event.outcome)) for event in events)

@@ -13,6 +13,7 @@ from typing import Any, TypeVar
 
 from pydantic import TypeAdapter, ValidationError
 
+from clusterspec import formats
 from clusterspec.reports.model import SCHEMA, Run
 
 T = TypeVar("T")
@@ -49,12 +50,26 @@ def from_json(kind: type[T], data: object) -> T:
     try:
         result: T = _adapter(kind).validate_json(document, strict=True)
     except ValidationError as error:
+        if kind is Run:
+            _require_version(document)
         first = error.errors(include_url=False)[0]
         place = ".".join(map(str, (kind.__name__, *first["loc"])))
         raise Malformed(f"{place}: {first['msg']}") from None
     if isinstance(result, Run) and result.schema > SCHEMA:
-        raise Malformed(f"the run has schema {result.schema}; this version reads up to {SCHEMA}")
+        _require_version(document)
     return result
+
+
+def _require_version(document: str | bytes) -> None:
+    """Raise Malformed for a newer run, whose other differences would only hide that cause."""
+    try:
+        version = json.loads(document)[formats.KEY]
+        if type(version) is int:
+            formats.require({formats.KEY: version}, SCHEMA)
+    except formats.Unknown as error:
+        raise Malformed(str(error)) from None
+    except (ValueError, LookupError, TypeError):
+        return
 
 
 def _document(data: object) -> str:

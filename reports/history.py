@@ -1,7 +1,7 @@
 """The index of the saved runs, ``out/history.sqlite``: one row for each ``results.json``.
 
-It holds nothing that those files do not have. If it is deleted, broken or of another version, it is made anew; if it
-cannot be written, it is made in memory.
+It holds nothing that those files do not have. If it is deleted, broken or of an older version, it is made anew; if it
+cannot be written or is of a newer version, it is made in memory.
 """
 
 from __future__ import annotations
@@ -15,15 +15,15 @@ from functools import cache
 from pathlib import Path
 from typing import Any, TypeVar, cast
 
-from clusterspec import text
-from clusterspec.reports import results, store
+from clusterspec import formats, text
+from clusterspec.reports import former, results, store
 from clusterspec.reports.judge import judge
 from clusterspec.reports.model import Verdict
 from clusterspec.reports.past import Past, past
 
 T = TypeVar("T")
 FILE = "history.sqlite"
-_VERSION = 1
+_VERSION = 2
 _LAST = "~"
 """Sorts after every id of a run."""
 _BUSY = 10.0
@@ -57,7 +57,7 @@ def consult(out: Path, question: Callable[[History], T], *, before: str = _LAST)
     if (out / "runs").is_dir():
         try:
             return _answer(History(out, str(file)), question, before)
-        except sqlite3.OperationalError:  # locked, read-only or full
+        except sqlite3.OperationalError:  # locked, read-only, full or newer
             pass
         except (
             sqlite3.DatabaseError,
@@ -234,7 +234,12 @@ def document(folder: Path) -> Mapping[str, Any]:
             raise store.UnreadableRun(f"{file} cannot be read: {problem}") from problem
         if not isinstance(found, dict):
             raise store.UnreadableRun(f"{file} holds no results.")
-        return cast("dict[str, Any]", found)
+        found = cast("dict[str, Any]", found)
+        try:
+            formats.require(found, results.VERSION)
+        except formats.Unknown as problem:
+            raise store.UnreadableRun(f"{file} cannot be read: {problem}") from None
+        return found if "roots" in found else former.results(found)
     run = store.load(folder)
     return results.results(run, judge(run))
 
@@ -263,7 +268,10 @@ def _prepared(file: str) -> sqlite3.Connection:
         rows.row_factory = sqlite3.Row
         with rows:
             rows.execute("begin immediate")
-            if rows.execute("pragma user_version").fetchone()[0] != _VERSION:
+            version = rows.execute("pragma user_version").fetchone()[0]
+            if version > _VERSION:
+                raise sqlite3.OperationalError("the index is that of a newer release")  # noqa: TRY301
+            if version != _VERSION:
                 for name in ("runs", "texts"):
                     rows.execute(f"drop table if exists {name}")
                 for statement in _TABLES.split(";"):

@@ -300,3 +300,5 @@ class Run:
     scenarios: tuple[Scenario, ...] = ()
     decisions: tuple[Decision, ...] = ()
     graphs: tuple[Graph, ...] = ()
+    expected: Mapping[str, int] = field(default_factory=dict[str, int])
+    """Only in a run from before there were pins: the least number of scenarios of each profile."""

@@ -66,9 +66,11 @@ def past(results: Mapping[str, Any]) -> Past:
         names={name: str(each["name"]) for name, each in scenarios.items()},
         chapters={name: str(each["chapter"]) for name, each in scenarios.items()},
         durations={name: round(float(each["seconds"]), 1) for name, each in scenarios.items()},
-        causes={
+        causes={name: str(each["causes"][0]) for name, each in scenarios.items() if each.get("causes")}
+        if "roots" not in results
+        else {
             str(name): str(root["slug"])
-            for root in results.get("roots", ())
+            for root in results["roots"]
             for name in (*root["shown"], *root["consequences"])
             if root["slug"]
         },

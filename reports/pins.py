@@ -15,7 +15,7 @@ RUN, PLANNED, UNSUPPORTED, KNOWN_FAILURE = "run", "planned", "unsupported", "kno
 
 def pinned(run: Run) -> dict[str, int]:
     """The number of pinned scenarios that the run must contain, by profile."""
-    return dict(Counter(pin.profile for pin in run.pins.values() if _expects(run, pin)))
+    return dict(run.expected) or dict(Counter(pin.profile for pin in run.pins.values() if _expects(run, pin)))
 
 
 def _expects(run: Run, pin: Pin) -> bool:
@@ -25,6 +25,8 @@ def _expects(run: Run, pin: Pin) -> bool:
 
 def compare(run: Run, results: Sequence[Result]) -> tuple[list[str], list[str]]:
     """Sentences about scenarios that differ from their pins: reasons why the run is red, and notes."""
+    if run.expected:
+        return _too_few(run, results), []
     if not run.pins:
         note = "No scenario is pinned for this target, so a missing one goes unnoticed: run `clusterspec report pin`."
         return [], [note] if results else []
@@ -43,6 +45,17 @@ def compare(run: Run, results: Sequence[Result]) -> tuple[list[str], list[str]]:
             reasons += [text.sentence(line) for line in _regressions(each, pin)]
             notes += [text.sentence(line) for line in _notes(each, pin)]
     return reasons, notes
+
+
+def _too_few(run: Run, results: Sequence[Result]) -> list[str]:
+    """The same for a run that has only numbers. A planned scenario counts only as that."""
+    tags = [each.scenario.tags for each in results]
+    found = Counter(tag for each in tags for tag in ((PLANNED,) if PLANNED in each else each))
+    return [
+        f"Only {found[profile]} of the {number} pinned {profile} scenarios were recorded."
+        for profile, number in run.expected.items()
+        if found[profile] < number and run.selection in {"", f"-m {profile}"}
+    ]
 
 
 def _regressions(found: Result, pin: Pin) -> Iterable[str]:

@@ -18,6 +18,8 @@ from clusterspec.reports.past import Past
 Renderer = Callable[[Run, Judged, Path, Redactor], str]
 
 PAGE = "index.html"
+_FORMER = "cucumber.json"
+"""A document that is no longer written. That of an earlier run must not lie beside the results of this one."""
 DOCUMENTS: dict[str, Renderer] = {
     PAGE: html.render,
     store.RESULTS_FILE: results.render,
@@ -37,6 +39,9 @@ def publish(out: Path, folder: Path, run: Run, redactor: Redactor) -> tuple[tupl
     newer = any(each.name > folder.name for each in store.folders(out))
     places = [folder] if newer or out == folder else [folder, out]
     problems: list[str] = []
+    if out in places[1:]:
+        with contextlib.suppress(OSError):
+            (out / _FORMER).unlink()
     for name, render in DOCUMENTS.items():
         try:
             document = render(run, judged, folder, redactor)

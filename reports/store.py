@@ -25,7 +25,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 from clusterspec.redaction.redactor import Redactor, SecretFound
-from clusterspec.reports import codec
+from clusterspec.reports import codec, former
 from clusterspec.reports.model import Run
 
 RUN_FILE = "run.json"
@@ -82,7 +82,7 @@ def load(folder: Path) -> Run:
     """The run saved in this folder. Raises ``UnreadableRun``."""
     path = folder / RUN_FILE
     try:
-        return codec.from_json(Run, path.read_bytes())
+        return former.run(codec.from_json(Run, path.read_bytes()))
     except FileNotFoundError:
         raise UnreadableRun(f"{folder} contains no {RUN_FILE}.") from None
     except (OSError, ValueError, RecursionError) as problem:

@@ -6,13 +6,16 @@ import contextlib
 import os
 from collections.abc import Callable, Generator, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import TypeVar
 
+from clusterspec.faults import former, reach
 from clusterspec.faults import journal as journals
-from clusterspec.faults import reach
 from clusterspec.faults.fault import Fault, SavedState, discover
+from clusterspec.faults.kinds.base import FaultKind
+from clusterspec.faults.kinds.together import Together
+from clusterspec.inventory.problem import Problem
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import SILENT, NeverHappened, Patience, Progress, eventually
 from clusterspec.provisioning.target import Target
@@ -155,11 +158,15 @@ def revert_leftovers(target: Target, journal: Path, *, progress: Progress = SILE
     """
     known = discover()
     done: list[str] = []
-    with journals.abandoned(journal) as entries:
+    with contextlib.ExitStack() as stack:
+        try:
+            entries = stack.enter_context(journals.abandoned(journal))
+        except Problem as problem:
+            raise CannotInject(str(problem)) from None
         for entry in entries:
-            if entry.fault not in known:
+            fault = known.get(former.SLUGS.get(entry.fault, entry.fault))
+            if fault is None:
                 raise CannotInject(f"{entry.file} names a fault that is not in the catalogue")
-            fault = known[entry.fault]
             if entry.identity in {"", target.identity} or fault.kind.outlives_rebuild:
                 _revert_leftover(fault, target, entry, progress)
                 done.append(entry.fault)
@@ -168,8 +175,17 @@ def revert_leftovers(target: Target, journal: Path, *, progress: Progress = SILE
 
 
 def _revert_leftover(fault: Fault, target: Target, entry: journals.Entry, progress: Progress) -> None:
+    memo = entry.memo
+    if isinstance(fault.kind, FaultKind | Together) and former.is_former(memo):
+        found = former.translated(memo)
+        if found is None:
+            raise CannotInject(
+                f"{fault.slug} was left in the target by an earlier release, in a form that only that one can revert\n"
+                f"to do: run its `python -m faults mend`, or restore what {entry.file} lists and delete it"
+            )
+        fault, memo = replace(fault, kind=found[0]), found[1]
     try:
-        revert(fault, target, entry.memo, progress=progress)
+        revert(fault, target, memo, progress=progress)
     except (AssertionError, CannotObserve, LookupError, ValueError) as error:
         why = str(error).partition("\n")[0]
         raise CannotInject(

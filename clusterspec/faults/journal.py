@@ -17,8 +17,11 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
+from clusterspec import formats
 from clusterspec.faults.fault import SavedState
+from clusterspec.inventory.problem import readable
 
+SCHEMA = 1
 _SLUG = re.compile(r"[a-z0-9_]+")
 
 
@@ -55,7 +58,13 @@ def entry(folder: Path, fault: str, memo: SavedState, identity: str = "") -> Gen
     folder.mkdir(parents=True, exist_ok=True, mode=0o700)
     now = datetime.now(UTC).isoformat(timespec="seconds")
     made = Entry(folder / f"{fault}.json", fault, memo, now, identity)
-    said = {"fault": made.fault, "started": made.started, "identity": identity, "memo": memo}
+    said = {
+        formats.KEY: SCHEMA,
+        "fault": made.fault,
+        "started": made.started,
+        "identity": identity,
+        "memo": memo,
+    }
     text = json.dumps(said, indent=1)
     # Written and locked under a temporary name: no process sees a partial entry, or one without a lock.
     fresh = folder / f".{fault}.{os.getpid()}"
@@ -73,7 +82,7 @@ def entry(folder: Path, fault: str, memo: SavedState, identity: str = "") -> Gen
 
 @contextlib.contextmanager
 def abandoned(folder: Path) -> Generator[tuple[Entry, ...]]:
-    """Lock the entries without an owner, the latest first, until the end of the block."""
+    """Lock the entries without an owner, the latest first, until the end of the block. Raises Problem."""
     with contextlib.ExitStack() as held:
         taken = [found for file in sorted(folder.glob("*.json")) if (found := _take(held, file))]
         yield tuple(sorted(taken, key=lambda each: each.started, reverse=True))
@@ -89,5 +98,6 @@ def _take(held: contextlib.ExitStack, file: Path) -> Entry | None:
         if not file.exists():
             return None
         data: dict[str, Any] = json.load(handle)
+        readable(file, data, SCHEMA)
         held.push(mine.pop_all())
         return Entry(file, data["fault"], data["memo"], data["started"], data.get("identity", ""))

@@ -12,6 +12,7 @@ MARKERS = (
     "destroys: a bootstrap scenario that destroys the platform, and builds it a second time",
     "disruptive: breaks and restores something; runs last, and not beside others that touch the same",
     "health: holds on any healthy cluster, and asks only its API server; `clusterspec check` runs these",
+    "incident(slug): a known cause that this scenario may reveal",
     "planned: an item of the roadmap that is not built yet",
     "readonly: needs only the read-only role of deploy/rbac; its requests to the API server were recorded",
     "requires(capability): a capability that the target must have",

@@ -9,8 +9,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, cast
 
+from clusterspec import formats
 from clusterspec.inventory import Inventory
-from clusterspec.inventory.problem import Problem, Refusal
+from clusterspec.inventory.problem import Problem, Refusal, readable
 from clusterspec.provisioning.consent import OPTION, PLAN_OPTION
 from clusterspec.provisioning.rebuild import gate, sentinels, watch
 from clusterspec.provisioning.rebuild.gate import Deletion
@@ -19,6 +20,7 @@ from clusterspec.provisioning.rebuild.site import Site
 from clusterspec.provisioning.rebuild.states import Layer
 from clusterspec.provisioning.rebuild.tool import sealed
 
+SCHEMA = 1
 _FILE = "agreement.json"
 
 
@@ -90,6 +92,7 @@ def propose(site: Site, identity: str) -> Agreement:
         raise Problem("no ephemeral layer has resources", "run your procedure: there is nothing to destroy")
     site.intact(kept)
     content = {
+        formats.KEY: SCHEMA,
         "cluster": site.name,
         "identity": identity,
         "commit": site.checkout.published(),
@@ -111,6 +114,7 @@ def find(site: Site, digest: str) -> tuple[Journal, Agreement]:
         data = file.read_bytes() if file.exists() else b""
         if data and hashlib.sha256(data).hexdigest() == digest:
             content = cast("Mapping[str, Any]", json.loads(data))
+            readable(file, content, SCHEMA)
             built = (journal.last("built") or content)["identity"]
             if content["cluster"] != site.name:
                 break
@@ -129,8 +133,9 @@ def successor(inventory: Inventory) -> str | None:
     identity = inventory.cluster.identity
     for journal in Journal.all(inventory.cluster.name):
         built, file = journal.last("built"), journal.folder / _FILE
-        if built and file.exists() and json.loads(file.read_bytes())["identity"] == identity:
-            identity = built["identity"]
+        if built and file.exists():
+            readable(file, content := json.loads(file.read_bytes()), SCHEMA)
+            identity = built["identity"] if content["identity"] == identity else identity
     return identity
 
 

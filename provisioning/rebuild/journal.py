@@ -12,11 +12,14 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any, cast
 
-from clusterspec.inventory.problem import Problem
+from clusterspec import formats
+from clusterspec.inventory.problem import Problem, readable
 from clusterspec.provisioning.rebuild import watch
 
 Entry = Mapping[str, Any]
 _PRIVATE_FOLDER = 0o700
+SCHEMA = 1
+"""The version of the journal, in its first entry."""
 COMPLETE = "complete"
 APPLIES = "applies "
 """Begins the entry before a destroy plan is applied; the layer's name follows."""
@@ -58,7 +61,12 @@ class Journal:
     def _read(cls, folder: Path) -> Journal:
         # A killed process may leave an incomplete last line.
         complete = (folder / "journal.jsonl").read_text(encoding="utf-8").rpartition("\n")[0]
-        return cls(folder, [cast("Entry", json.loads(line)) for line in complete.splitlines()])
+        entries: list[Entry] = []
+        for line in complete.splitlines():
+            with contextlib.suppress(json.JSONDecodeError):  # the same, and a later process has written on
+                entries.append(cast("Entry", json.loads(line)))
+        readable(folder / "journal.jsonl", entries[0] if entries else {}, SCHEMA)
+        return cls(folder, entries)
 
     @property
     def phases(self) -> Path:
@@ -73,7 +81,8 @@ class Journal:
 
     def write(self, what: str, **more: Any) -> None:
         """Append an entry; it is on disk when this returns."""
-        entry = {"what": what, "at": datetime.now(UTC).isoformat(), **more}
+        version = {} if self.entries else {formats.KEY: SCHEMA}
+        entry = {**version, "what": what, "at": datetime.now(UTC).isoformat(), **more}
         path = self.folder / "journal.jsonl"
         torn = path.exists() and not path.read_bytes().endswith(b"\n")
         with watch.private(path) as file:

@@ -1,0 +1,37 @@
+"""Former names of faults, and the former memos of changed objects, which a journal may still contain."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from clusterspec.faults.fault import Kind, SavedState
+from clusterspec.faults.kinds.kubernetes import ObjectAdded, ObjectChanged
+from clusterspec.faults.kinds.together import Together
+
+SLUGS: Mapping[str, str] = {"soa_of_nobody": "soa_mname_unknown"}
+
+
+def is_former(memo: SavedState) -> bool:
+    """Whether no kind of today has written this memo."""
+    return any(map(is_former, memo["parts"])) if "parts" in memo else "was" not in memo
+
+
+def translated(memo: SavedState) -> tuple[Kind, SavedState] | None:
+    """Return a kind and a memo that undo what a former memo describes; None if that is more than objects of the API."""
+    match memo:
+        case {"parts": former}:
+            parts = [found for each in former if (found := translated(each))]
+            if len(parts) == len(former):
+                return Together(tuple(kind for kind, _ in parts)), {"parts": [each for _, each in parts]}
+        case {"path": str(path), "restore": restore}:
+            return ObjectChanged(path, {}), {"was": {path: {"restore": restore}}, "held": []}
+        case {"path": str(path), "original": original}:
+            restore = {key: value for key, value in original.items() if key != "status"}
+            was = {"restore": restore, "original": original}
+            return ObjectChanged(path, {}, anew=True), {"was": {path: was}, "held": []}
+        case {"path": str(path)} if path.startswith(("/api/", "/apis/")) and "/secrets/" not in path:
+            # For a Secret, the same memo stands for one that was overwritten.
+            return ObjectAdded(path.rpartition("/")[0], {}), {"was": {path: None}, "held": []}
+        case _:
+            pass
+    return None
