@@ -142,7 +142,7 @@ def judge(given: argparse.Namespace) -> Answer:
     # A run that was moved elsewhere is its own folder of runs.
     out = folder.parent.parent if folder.parent.name == "runs" else folder
     if given.forget_pins:
-        saved = replace(saved, pins={})
+        saved = replace(saved, pins={}, expected={})
     if given.require_finished:
         return _finished(out, saved)
     saved = with_causes(saved, folder)

@@ -126,7 +126,7 @@ class VantageSpec(Table):
     """its name under `/run/netns`; `namespace` needs it, except in the lab, which creates its own"""
     host: kinds.Domain | None = None
     """for `ssh`, which needs it: the host"""
-    user: kinds.Label | None = None
+    user: kinds.User | None = None
     """for `ssh`: the user; default: as in your ssh configuration"""
     identity_file: kinds.File | None = None
     """for `ssh`: the private key, without a passphrase; default: as in your ssh configuration"""

@@ -28,9 +28,11 @@ from pydantic_core import PydanticCustomError
 
 _LABEL = r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?"
 _LONGEST_NAME = 253  # RFC 1035, without the root's dot
-_DURATION = re.compile(r"(\d+(?:\.\d+)?)(ms|s|m|h)")
-_UNIT_SECONDS = {"ms": 0.001, "s": 1.0, "m": 60.0, "h": 3600.0}
-_MONTH = 31 * 24 * 3600.0
+_UNIT_SECONDS = {"ms": Decimal("0.001"), "s": 1, "m": 60, "h": 3600, "d": 86400, "w": 604800}
+_PART = re.compile(rf"([0-9]{{1,20}}(?:\.[0-9]{{1,30}})?)({'|'.join(_UNIT_SECONDS)})")
+_DURATION = re.compile(rf"(?:{_PART.pattern}){{1,{len(_UNIT_SECONDS)}}}")
+_MONTH = 31 * 86400
+_DECADE = 3653 * 86400
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,14 +105,31 @@ def _uuid(text: str) -> str:
     return text
 
 
-def _duration(raw: object) -> float:
-    match = _DURATION.fullmatch(_text(raw))
-    if match is None:
+def _seconds(raw: object) -> float:
+    """As Go and Kubernetes write a duration, and with the days and weeks of Prometheus and of zone files."""
+    text = _text(raw).strip()
+    if not _DURATION.fullmatch(text):
         raise ValueError
-    seconds = float(match[1]) * _UNIT_SECONDS[match[2]]
-    if seconds > _MONTH:
+    return float(sum(Decimal(number) * _UNIT_SECONDS[unit] for number, unit in _PART.findall(text)))
+
+
+def _duration(raw: object) -> float:
+    if (seconds := _seconds(raw)) > _MONTH:
         raise _wrong(allowed='at most a month, "744h"')
     return seconds
+
+
+def _age(raw: object) -> float:
+    if (seconds := _seconds(raw)) > _DECADE:
+        raise _wrong(allowed='at most ten years, "3653d"')
+    return seconds
+
+
+def _relative(name: str) -> str:
+    """Without the dot of the root, with which dig prints a name."""
+    if len(name := name.removesuffix(".")) > _LONGEST_NAME:
+        raise ValueError
+    return name
 
 
 def _above_zero(seconds: float) -> float:
@@ -165,13 +184,19 @@ Port = Annotated[int, Field(strict=True, ge=1, le=65535, description="a port, fr
 _LABELS = "a lower-case name of letters, digits and hyphens"
 Label = Annotated[str, Field(strict=True, pattern=f"^{_LABEL}$", description=_LABELS)]
 _NAME = 'a lower-case DNS name, for example "git.example.org"'
-_NAMES = rf"^{_LABEL}(\.{_LABEL})*$"
-Domain = Annotated[str, Field(strict=True, pattern=_NAMES, max_length=_LONGEST_NAME, description=_NAME)]
+_NAMES = rf"^{_LABEL}(\.{_LABEL})*\.?$"
+Domain = Annotated[
+    str,
+    Field(strict=True, pattern=_NAMES, max_length=_LONGEST_NAME + 1, description=_NAME),
+    AfterValidator(_relative),
+]
+_USER = 'the name of a user, for example "first.last"'
+User = Annotated[str, Field(strict=True, pattern=r"^[A-Za-z0-9_][A-Za-z0-9._-]*$", description=_USER)]
 _PAIR = 'a namespace and a name in it, for example "kube-system/etcd-snapshot"'
 Namespaced = Annotated[str, Field(strict=True, pattern=f"^{_LABEL}/{_LABEL}$", description=_PAIR)]
 _PLACE = 'a path that begins with "/", without a query'
 UrlPath = Annotated[str, Field(strict=True, pattern=r"^/[^\s?#]*$", description=_PLACE)]
-_VERSION = r"^v\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?$"
+_VERSION = r"^v\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?(\+[0-9A-Za-z.-]+)?$"
 _RELEASE = 'a Kubernetes version, for example "v1.36.3"'
 Version = Annotated[str, Field(strict=True, pattern=_VERSION, description=_RELEASE)]
 Address = Annotated[
@@ -188,6 +213,14 @@ Range = Annotated[
 ]
 _ABOVE_ZERO = 'a duration above zero, such as "500ms", "30s", "2m" or "1h"'
 Duration = Annotated[float, _SECONDS, AfterValidator(_above_zero), _WRITTEN, Field(description=_ABOVE_ZERO)]
+_LONG = 'a duration above zero, such as "26h", "7d" or "2w"'
+LongDuration = Annotated[
+    float,
+    PlainValidator(_age, json_schema_input_type=str),
+    AfterValidator(_above_zero),
+    _WRITTEN,
+    Field(description=_LONG),
+]
 DurationOrNone = Annotated[
     float, _SECONDS, _WRITTEN, Field(description='a duration such as "0s", "500ms" or "30s"')
 ]

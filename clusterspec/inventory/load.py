@@ -2,64 +2,72 @@
 
 from __future__ import annotations
 
-import codecs
 import difflib
-import tomllib
+import functools
+import sys
+from collections.abc import Callable
 from pathlib import Path
 
-from clusterspec.inventory import checks
+from clusterspec import formats, userfiles
+from clusterspec.inventory import checks, spellings
 from clusterspec.inventory.errors import InventoryError, InventoryErrors
+from clusterspec.inventory.finding import Finding
 from clusterspec.inventory.grammar import keys
 from clusterspec.inventory.kinds import Origin
 from clusterspec.inventory.model import Inventory
 from clusterspec.inventory.read import read
 
+SCHEMA = 1
 _ALLOWED = "an inventory: a TOML file in UTF-8"
-_BYTE_ORDER_MARKS = (codecs.BOM_UTF8, codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
+_EXPECTED = "[expected] is ignored, since pins name each scenario: delete it, and run `clusterspec run --pin`"
 
 
-def load(path: Path, *, destroyed: bool = False) -> Inventory:
+@functools.cache
+def _tell(note: str) -> None:
+    """Print a note once, however often the file is read."""
+    sys.stderr.write(f"note: {note}\n")
+
+
+def load(path: Path, *, destroyed: bool = False, note: Callable[[str], object] = _tell) -> Inventory:
     """Read one inventory. Relative paths in it start at its own folder.
 
     destroyed: a rebuild may have removed files that it names, such as the kubeconfig.
+    note: receives a sentence about what is accepted but has no effect any more; by default, standard error does.
 
     Raises:
         InventoryErrors: all errors at once, in the order of the sections in ``inventories/README.md``.
 
     """
-    try:
-        return checked(_toml(path), path, destroyed=destroyed)
-    except RecursionError:
-        raise InventoryErrors(
-            [InventoryError(str(path), "", "tables or lists that are nested too deeply", _ALLOWED)]
-        ) from None
+    document = _toml(path)
+    if spellings.EXPECTED in document:
+        note(f"{path}: {_EXPECTED}")
+    return checked(document, path, destroyed=destroyed)
 
 
 def checked(document: dict[str, object], path: Path, *, destroyed: bool = False) -> Inventory:
     """Return the inventory of a parsed document that is, or will be, at this path. Raises as `load`."""
-    sections, findings = read(document, Origin(path.absolute().parent, destroyed))
-    findings += checks.run(sections, findings)
+    version = document.get(formats.KEY)
+    if type(version) is int and SCHEMA < version < sys.maxsize:
+        # Its other differences would only hide this cause.
+        allowed = f"{SCHEMA}; a newer inventory needs a newer clusterspec"
+        raise InventoryErrors([InventoryError(str(path), formats.KEY, str(version), allowed)])
+    fields, twice = spellings.as_fields({formats.KEY: SCHEMA, **document})
+    sections, findings = read(fields, Origin(path.absolute().parent, destroyed))
+    findings += [*twice, *checks.run(sections, findings)]
     if not findings:
         return Inventory(**sections)
     order = list(keys(Inventory))
     findings.sort(key=lambda each: order.index(each.section) if each.section in order else -1)
-    raise InventoryErrors(InventoryError(str(path), *each) for each in findings)
+    written: list[Finding] = [spellings.as_written(each, document) for each in findings]
+    raise InventoryErrors(InventoryError(str(path), *each) for each in written)
 
 
 def _toml(path: Path) -> dict[str, object]:
     allowed = _ALLOWED
     try:
-        content = path.read_bytes()
-        if content.startswith(_BYTE_ORDER_MARKS):
-            found, allowed = "a byte order mark at its start", f"{_ALLOWED}, without a byte order mark"
-        else:
-            return tomllib.loads(content.decode())
-    except tomllib.TOMLDecodeError as error:
-        found = f"text that is not TOML ({error})"
-    except UnicodeDecodeError:
-        found = "text that is not UTF-8"
-    except ValueError:  # of int()
-        found = "a number with too many digits"
+        return userfiles.toml(path)
+    except userfiles.Unreadable as error:
+        found = str(error)
     except IsADirectoryError:
         found = "a folder"
     except FileNotFoundError:

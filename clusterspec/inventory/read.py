@@ -32,8 +32,11 @@ from clusterspec.inventory.grammar import (
 )
 from clusterspec.inventory.kinds import Origin
 from clusterspec.inventory.model import Inventory
+from clusterspec.inventory.spellings import TIMEOUTS
 
 _REFERENCE = "a reference in [credentials]: file, environment or kubernetes_secret"
+MOST = 100
+"""Errors that are explained."""
 _UNKNOWN = "unexpected_keyword_argument"
 _NAME = "[key]"
 """The end of pydantic's location for a table whose name is not allowed."""
@@ -47,6 +50,10 @@ def read(document: Mapping[str, Any], origin: Origin) -> tuple[dict[str, Any], l
         faults = error.errors(include_url=False)
     else:
         return {name: getattr(inventory, name) for name in keys(Inventory)}, [*_same_names(document)]
+    if len(faults) > MOST:
+        # To explain each would take minutes, and the checks between sections would only add to them.
+        more = Finding("", f"{len(faults) - MOST} more errors", "an inventory")
+        return {}, [*_explained(document, faults[:MOST])[1], more]
     broken, findings = _explained(document, faults)
     return _sections(_without(document, broken), origin), [*findings, *_same_names(document)]
 
@@ -77,7 +84,7 @@ def _explained(document: Mapping[str, Any], faults: list[ErrorDetails]) -> tuple
             findings.append(_wrong(document, fault))
             continue
         name, allowed = str(place[-1]), names_at(place[:-1])
-        near = difflib.get_close_matches(name, allowed, n=1)
+        near = difflib.get_close_matches(name[:100], allowed if place[1:] else [*allowed, TIMEOUTS], n=1)
         secret = looks_secret(name) and isinstance(_at(document, place), str)
         # A key that resembles no other does not invalidate the rest of its table.
         broken |= {place, *([item(place[:-1])] if place[1:] and (secret or near) else [])}
@@ -109,10 +116,10 @@ def _literal(key: str) -> Finding:
 
 def _same_names(document: Mapping[str, Any]) -> Iterator[Finding]:
     for section in ("nodes", "pools"):
-        names = _names(document.get(section))
-        for number, name in enumerate(names):
-            if name and name in names[:number]:
-                first = f"{section}[{names.index(name)}]"
+        firsts: dict[str, int] = {}
+        for number, name in enumerate(_names(document.get(section))):
+            if name and firsts.setdefault(name, number) != number:
+                first = f"{section}[{firsts[name]}]"
                 yield Finding(
                     f"{section}[{number}].name", f'"{name}", which {first} has too', "a name of its own"
                 )

@@ -91,11 +91,11 @@ class Rebuild(Table):
     """the maximum duration of each destroy, and of the procedure"""
     silence: kinds.Duration = 900.0
     """a command that prints nothing for this time has stopped working"""
-    backup_age: kinds.Duration = 26 * 3600.0
+    backup_age: kinds.LongDuration = 26 * 3600.0
     """the maximum age of the newest snapshots that `[backups]` names"""
     restore_drill: kinds.File | None = None
     """a file that your restore drill writes when it succeeds"""
-    drill_age: kinds.Duration = 31 * 24 * 3600.0
+    drill_age: kinds.LongDuration = 31 * 24 * 3600.0
     """the maximum age of that file"""
     residue: Mapping[str, tuple[kinds.Text, ...]] = field(default_factory=dict[str, tuple[str, ...]])
     """commands by what they look for (`machines`, `volumes`, `tokens`, `tailnet`): after the destroy, each must succeed

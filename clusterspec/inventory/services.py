@@ -26,7 +26,7 @@ class Dns(Table):
     """the only networks from which the primary accepts zone transfers (AXFR)"""
     parent_server: kinds.Address | None = None
     """the address of a name server of the parent zone; the lab builds this server and needs the address"""
-    expire: kinds.Duration = 604800.0
+    expire: kinds.LongDuration = 604800.0
     """the minimum SOA expire: for this time the VPS serves the zone while the primary is down"""
     minimum: kinds.Duration = 3600.0
     """the maximum SOA minimum: for this time resolvers remember that a name does not exist"""

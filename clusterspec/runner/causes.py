@@ -23,14 +23,26 @@ def with_causes(run: Run, folder: Path) -> Run:
     )
     again = {each.id: named(each, naming) for each in order}
     scenarios = tuple(again.get(each.id, each) for each in run.scenarios)
-    return replace(run, scenarios=scenarios, incidents=known_causes())
+    known = {each.slug: each for each in known_causes()}
+    named_still = {slug for each in scenarios for slug in each.causes} - known.keys()
+    former = (each for each in run.incidents if each.slug in named_still)
+    return replace(run, scenarios=scenarios, incidents=(*known.values(), *former))
 
 
 def named(scenario: Scenario, naming: Naming) -> Scenario:
     """The red scenario with the causes that its facts identify, or with the one that it is a consequence of."""
     name, found = name_of(scenario), naming.causes(scenario)
+    if scenario.causes and not found and not _has_facts(scenario):
+        return scenario  # recorded before observations were kept as data
     root = found[0] if found else naming.root(scenario)
-    return replace(scenario, causes=found, root=root, incidents=candidates(name, causes(name)))
+    tagged = (tag.partition(":")[2] for tag in scenario.tags if tag.startswith("incident:"))
+    possible = tuple(dict.fromkeys((*candidates(name, causes(name)), *tagged)))
+    return replace(scenario, causes=found, root=root, incidents=possible)
+
+
+def _has_facts(scenario: Scenario) -> bool:
+    observations = (*scenario.observations, *(each for step in scenario.steps for each in step.observations))
+    return any(each.fact is not None for each in (*scenario.steps, *observations))
 
 
 def known_causes() -> tuple[Incident, ...]:

@@ -158,6 +158,8 @@ class Log:
             self._change(observations=seen, attachments=kept, vantage=vantage)
 
 
+INCIDENT = "incident"
+"""``@incident:SLUG`` names a possible cause beside those that faults imply."""
 LOG = pytest.StashKey[Log]()
 
 
@@ -185,6 +187,7 @@ def skeleton(item: pytest.Item) -> Scenario:
         tags=tags,
         line=found.line_number,
         steps=tuple(map(_step, found.steps)),
+        incidents=tuple(tag.partition(":")[2] for tag in tags if tag.startswith(f"{INCIDENT}:")),
     )
 
 

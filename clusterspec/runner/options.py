@@ -272,7 +272,9 @@ def inventory(config: pytest.Config) -> Inventory:
     if INVENTORY not in config.stash:
         chosen = settings(config)
         try:
-            read = load(chosen.inventory)
+            read = (
+                load(chosen.inventory) if chosen.owns_the_run else load(chosen.inventory, note=lambda _: None)
+            )
         except InventoryErrors as wrong:
             raise pytest.UsageError(str(wrong)) from None
         if chosen.provider:
