@@ -145,7 +145,7 @@ def _check_patience(units: Iterable[Unit[Any]], table: Mapping[str, Patience]) -
             meant = f" (did you mean '{near[0]}'?)" if near else ""
             problems.append(
                 f"unit '{unit.name}' needs the patience '{unit.gate.patience}', "
-                f"which is missing in [patience] of the inventory{meant}"
+                f"which is missing in [timeouts] of the inventory{meant}"
             )
     if problems:
         raise PlanError(problems)

@@ -19,7 +19,7 @@ class Gate(Generic[C]):
     observe: makes one observation; it is repeated after ``CannotObserve`` too.
     expected: the condition in words ("5 of 5 nodes Ready"), for progress and for the failure.
     until: the condition on that observation; by default that it is empty, such as a list of problems.
-    patience: a name from the inventory's ``[patience]``; "" where the caller sets it.
+    patience: a name from the inventory's ``[timeouts]``; "" where the caller sets it.
     hopeless: returns why waiting longer is pointless, or None.
     """
 

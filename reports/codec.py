@@ -67,7 +67,7 @@ def _require_version(document: str | bytes) -> None:
         if type(version) is int:
             formats.require({formats.KEY: version}, SCHEMA)
     except formats.Unknown as error:
-        raise Malformed(str(error)) from None
+        raise Malformed(f"the run{str(error).removeprefix('it')}") from None
     except (ValueError, LookupError, TypeError):
         return
 

@@ -32,7 +32,7 @@ WAYS = ("namespace", "nameservers", "whole", "host", "user", "identity_file")
 """The keys that describe the way to a vantage point; each kind takes its own."""
 
 PATIENCE = tuple(timeouts.DEFAULTS)
-"""The names in [patience] that the specification uses."""
+"""The names in [timeouts] that the specification uses."""
 
 _VARIABLE = re.compile(r"[A-Z_][A-Z0-9_]*")
 

@@ -78,6 +78,9 @@ def _pools_apart(pools: tuple[Pool, ...]) -> Iterator[Finding]:
                 f'"{two}", which overlaps "{one}" of pools[{first}]',
                 "addresses of its own",
             )
+
+
+def _pools_filled(pools: tuple[Pool, ...]) -> Iterator[Finding]:
     for pool in pools:
         if not pool.addresses:
             yield Finding(f"pools[{pool.name}].addresses", "an empty list", "at least one network or range")
@@ -126,6 +129,7 @@ CHECKS = (
     Check(_addresses, ("cluster", "nodes", "vips", "vantages")),
     Check(_vips_and_pools, ("vips", "pools"), whole=("pools",)),
     Check(_pools_apart, ("pools",)),
+    Check(_pools_filled, ("pools",), whole=("pools",)),
     Check(_pools_and_nodes, ("cluster", "nodes", "pools")),
     Check(_pools_in_route, ("pools", "routes")),
     Check(_route, ("cluster", "routes")),

@@ -156,7 +156,7 @@ class Probe(Table):
 
 @dataclass(frozen=True, slots=True)
 class Waiting(Patience, Table):
-    """One entry of `[patience]`."""
+    """One entry of `[timeouts]`."""
 
     within: kinds.Duration
     """the condition must hold after this time at the latest"""

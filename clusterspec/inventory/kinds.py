@@ -29,7 +29,7 @@ from pydantic_core import PydanticCustomError
 _LABEL = r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?"
 _LONGEST_NAME = 253  # RFC 1035, without the root's dot
 _UNIT_SECONDS = {"ms": Decimal("0.001"), "s": 1, "m": 60, "h": 3600, "d": 86400, "w": 604800}
-_PART = re.compile(rf"([0-9]{{1,20}}(?:\.[0-9]{{1,30}})?)({'|'.join(_UNIT_SECONDS)})")
+_PART = re.compile(rf"([0-9]{{1,1000}}(?:\.[0-9]{{1,1000}})?)({'|'.join(_UNIT_SECONDS)})")
 _DURATION = re.compile(rf"(?:{_PART.pattern}){{1,{len(_UNIT_SECONDS)}}}")
 _MONTH = 31 * 86400
 _DECADE = 3653 * 86400
@@ -81,6 +81,8 @@ def _network(raw: object) -> IPv4Network:
 
 def _range(raw: object) -> AddressRange:
     first, dash, last = _text(raw).partition("-")
+    if not dash and "/" not in first:
+        raise _wrong(allowed=f'a network or a range; for this one address: "{IPv4Address(first)}/32"')
     if not dash:
         network = _network(raw)
         return AddressRange(network[0], network[-1], str(network))

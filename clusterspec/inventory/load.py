@@ -15,11 +15,13 @@ from clusterspec.inventory.finding import Finding
 from clusterspec.inventory.grammar import keys
 from clusterspec.inventory.kinds import Origin
 from clusterspec.inventory.model import Inventory
-from clusterspec.inventory.read import read
+from clusterspec.inventory.read import MOST, read
 
 SCHEMA = 1
 _ALLOWED = "an inventory: a TOML file in UTF-8"
-_EXPECTED = "[expected] is ignored, since pins name each scenario: delete it, and run `clusterspec run --pin`"
+_EXPECTED = (
+    "[expected] is ignored, since pins name each scenario: delete it, and run `clusterspec report pin`"
+)
 
 
 @functools.cache
@@ -58,8 +60,11 @@ def checked(document: dict[str, object], path: Path, *, destroyed: bool = False)
         return Inventory(**sections)
     order = list(keys(Inventory))
     findings.sort(key=lambda each: order.index(each.section) if each.section in order else -1)
-    written: list[Finding] = [spellings.as_written(each, document) for each in findings]
-    raise InventoryErrors(InventoryError(str(path), *each) for each in written)
+    if len(findings) > MOST:
+        findings[MOST:] = [Finding("", f"more than these {MOST} errors", "an inventory")]
+    raise InventoryErrors(
+        InventoryError(str(path), *spellings.as_written(each, document)) for each in findings
+    )
 
 
 def _toml(path: Path) -> dict[str, object]:

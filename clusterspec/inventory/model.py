@@ -139,6 +139,11 @@ class Inventory(Table):
             object.__setattr__(self, section, Tables(section, getattr(self, section)))
 
     @property
+    def timeouts(self) -> Mapping[str, Patiences]:
+        """`patience`, by the name of its section."""
+        return self.patience
+
+    @property
     def controlplanes(self) -> ControlPlane:
         """The control-plane nodes, in the file's order. A missing one raises LeftOut."""
         return ControlPlane(node for node in self.nodes if node.role == CONTROLPLANE)

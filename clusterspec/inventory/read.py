@@ -52,8 +52,7 @@ def read(document: Mapping[str, Any], origin: Origin) -> tuple[dict[str, Any], l
         return {name: getattr(inventory, name) for name in keys(Inventory)}, [*_same_names(document)]
     if len(faults) > MOST:
         # To explain each would take minutes, and the checks between sections would only add to them.
-        more = Finding("", f"{len(faults) - MOST} more errors", "an inventory")
-        return {}, [*_explained(document, faults[:MOST])[1], more]
+        return {}, _explained(document, faults[: MOST + 1])[1]
     broken, findings = _explained(document, faults)
     return _sections(_without(document, broken), origin), [*findings, *_same_names(document)]
 

@@ -29,6 +29,7 @@ from clusterspec.inventory.grammar import (
     keys,
 )
 from clusterspec.inventory.model import Inventory
+from clusterspec.inventory.spellings import FIELD, TIMEOUTS
 
 FOLDER = paths.INVENTORIES
 _BLOCK = re.compile(r"(<!-- keys of (\w+), by `make reference` -->\n).*?(<!-- end -->)", re.DOTALL)
@@ -68,9 +69,11 @@ def rows(table: type[Any]) -> str:
     said = explained(table)
     lines = ["| key | | allowed | meaning |", "|---|---|---|---|"]
     for name, key in keys(table).items():
+        written = TIMEOUTS if (table, name) == (Inventory, FIELD) else name
         mark = "●" if key.default is REQUIRED else f"`{default}`" if (default := _default(key)) else ""
+        mark = "`1`" if name == "schema" else mark
         allowed = "" if is_table(key.hint) or is_named(key.hint) else describe(key.hint)
-        lines.append(f"| `{name}` | {mark} | {allowed} | {said[name]} |")
+        lines.append(f"| `{written}` | {mark} | {allowed} | {said[name]} |")
     return "\n".join(lines)
 
 
@@ -114,6 +117,8 @@ def schema() -> dict[str, Any]:
             about = f"{explained(table)[name]}.{allowed}{default}"
             part["properties"][name].pop("title", None)
             part["properties"][name]["description"] = about
+    made["properties"][TIMEOUTS] = made["properties"][FIELD]
+    made["required"].remove("schema")
     return {"$schema": _Schema.schema_dialect, **made}
 
 

@@ -30,11 +30,6 @@ def as_fields(document: Mapping[str, Any]) -> tuple[dict[str, Any], list[Finding
     return {**fields, FIELD: old | new}, twice
 
 
-def as_file(fields: Mapping[str, Any]) -> dict[str, Any]:
-    """Return a document by the fields of `Inventory` with the names of a file."""
-    return {TIMEOUTS if name == FIELD else name: value for name, value in fields.items()}
-
-
 def as_written(finding: Finding, document: Mapping[str, Any]) -> Finding:
     """Return an error with the name that this file has, or should have, for the section."""
     if FIELD in document and TIMEOUTS not in document:

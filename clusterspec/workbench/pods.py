@@ -18,7 +18,7 @@ from clusterspec.workbench import objects
 from clusterspec.workbench.namespaces import Scratch
 
 READY = "pod_ready"
-"""The name in `[patience]` for a pod that becomes ready."""
+"""The name in `[timeouts]` for a pod that becomes ready."""
 _DEFAULT = Patience(within=60.0)
 _IDLE = "idle"
 

@@ -57,7 +57,7 @@ ENDS = {
     "expects_to_fail": End("unknown", SKIPPED, "errors", given("pytest.xfail(chr(63))")),
     "has_no_such_patience": End(
         "unknown",
-        "LookupError: [patience] of the inventory does not name 'quik'; did you mean 'quick'?",
+        "LookupError: [timeouts] of the inventory does not name 'quik'; did you mean 'quick'?",
         "errors",
         then(WAIT.replace("quick", "quik")),
     ),

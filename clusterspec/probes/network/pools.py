@@ -18,7 +18,7 @@ import urllib3
 from urllib3.connection import HTTPConnection, HTTPSConnection
 from urllib3.connectionpool import HTTPConnectionPool, HTTPSConnectionPool
 from urllib3.exceptions import ConnectTimeoutError, NameResolutionError, NewConnectionError
-from urllib3.util import create_urllib3_context
+from urllib3.util import create_urllib3_context, resolve_cert_reqs
 
 from clusterspec.probes import memory, sent
 
@@ -73,7 +73,7 @@ def dial_from(pools: urllib3.PoolManager, vantage: Vantage, *, reuse: bool) -> N
 
 def _secure(conn: Any) -> None:
     """Give a connection a kept context. urllib3 would load the files, or the system's authorities, for each one."""
-    verify = conn.cert_reqs != "CERT_NONE"
+    verify = resolve_cert_reqs(conn.cert_reqs) != ssl.CERT_NONE
     if not verify or ((conn.ca_certs or conn.cert_file) and conn.assert_hostname is None):
         files = (conn.ca_certs if verify else None, conn.cert_file, conn.key_file)
         conn.ssl_context = _trusting(*map(_version, files), verify=verify)

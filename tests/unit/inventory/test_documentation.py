@@ -37,7 +37,7 @@ def test_an_inventory_needs_exactly_the_patience_that_steps_use() -> None:
 def test_every_patience_of_the_bootstrap_is_in_the_lab_s_inventory() -> None:
     used = patience_used_in("provisioning/lab/units")
     assert used
-    assert used - set(tomllib.loads((INVENTORIES / "lab.toml").read_text())["patience"]) == set()
+    assert used - set(tomllib.loads((INVENTORIES / "lab.toml").read_text())["timeouts"]) == set()
 
 
 def test_lab_and_example_wait_by_the_same_names() -> None:
@@ -45,4 +45,4 @@ def test_lab_and_example_wait_by_the_same_names() -> None:
     lab, live = (
         tomllib.loads((INVENTORIES / name).read_text()) for name in ("lab.toml", "example-live.toml")
     )
-    assert set(live["patience"]) <= set(lab["patience"])
+    assert set(live["timeouts"]) <= set(lab["timeouts"])

@@ -33,7 +33,7 @@ def test_a_duration_is_a_number_and_a_unit(raw: str, seconds: float) -> None:
 
 
 @pytest.mark.parametrize(
-    "raw", ["", "5", "s", "-1s", "1 s", "1m30s", "0s", "1e3s", "5S", 5, 5.0, True, None], ids=repr
+    "raw", ["", "5", "s", "-1s", "1 s", "1m30", "0s", "1e3s", "5S", 5, 5.0, True, None], ids=repr
 )
 def test_anything_else_is_no_duration(raw: object) -> None:
     refused(kinds.Duration, raw)
@@ -109,7 +109,7 @@ def test_a_domain(raw: str) -> None:
 
 
 @pytest.mark.parametrize(
-    "raw", ["", "example.org.", "a..b", "Git.example.org", ".".join(["x" * 63] * 4)], ids=len
+    "raw", ["", "example.org..", "a..b", "Git.example.org", ".".join(["x" * 63] * 4)], ids=len
 )
 def test_no_domain(raw: str) -> None:
     refused(kinds.Domain, raw)

@@ -1,6 +1,5 @@
 """Valid and invalid inventories: the values, and every error."""
 
-import codecs
 import dataclasses
 from pathlib import Path
 
@@ -14,6 +13,7 @@ BAD = sorted((HERE / "bad").glob("*.toml"))
 GOOD = [*sorted((HERE / "good").glob("*.toml")), *sorted((ROOT / "inventories").glob("*.toml"))]
 # Pinned: with an empty glob every test below would pass.
 BAD_FILES, GOOD_FILES = 72, 4
+TOO_DEEP = "tables or lists that are nested too deeply (more than 32 levels)"
 
 
 def test_no_case_is_lost() -> None:
@@ -74,14 +74,14 @@ def test_text_in_another_encoding_is_no_inventory(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("content", "found"),
     [
-        (codecs.BOM_UTF8 + b"schema = 1", "a byte order mark at its start"),
-        ("schema = 1".encode("utf-16"), "a byte order mark at its start"),
+        (b"#" * (2**20 + 1), "a file of 1.0 MiB, above the limit of 1 MiB"),
+        (b"schema = 1\n# caf\xe9", "text that is not UTF-8 (at line 2)"),
         (b"schema = " + b"1" * 5000, "a number with too many digits"),
-        (b"schema = " + b"[" * 5000 + b"]" * 5000, "tables or lists that are nested too deeply"),
-        (b"schema" + b".a" * 5000 + b" = 1", "a table"),
+        (b"schema = " + b"[" * 5000 + b"]" * 5000, TOO_DEEP),
+        (b"schema" + b".a" * 5000 + b" = 1", TOO_DEEP),
         (b"schema = 0x" + b"f" * 5000, "a huge number"),
     ],
-    ids=["utf-8", "utf-16", "digits", "lists", "tables", "hexadecimal"],
+    ids=["size", "latin-1", "digits", "lists", "tables", "hexadecimal"],
 )
 def test_what_no_parser_takes_is_one_sentence(tmp_path: Path, content: bytes, found: str) -> None:
     path = tmp_path / "odd.toml"

@@ -30,6 +30,7 @@ class Cluster:
     first: list[tuple[int, dict[str, str], dict[str, Any]]] = field(default_factory=list)
     answers: dict[str, Any] = field(default_factory=dict)
     asked: list[tuple[str, Message]] = field(default_factory=list)
+    certificates: list[Any] = field(default_factory=list)
 
     @property
     def entry(self) -> dict[str, Any]:
@@ -51,6 +52,7 @@ def running(folder: Path, name: str) -> Iterator[Cluster]:
             # Some builds of kubectl ask for the version first.
             if not self.path.startswith("/version?"):
                 made.asked.append((self.path, self.headers))
+            made.certificates.append(self.connection.getpeercert())
             usual = made.answers.get(self.path.partition("?")[0])
             status, headers, body = made.first.pop(0) if made.first else (200 if usual else 404, {}, usual)
             data = json.dumps(body).encode()
@@ -65,6 +67,8 @@ def running(folder: Path, name: str) -> Iterator[Cluster]:
 
     server = ThreadingHTTPServer(("127.0.0.1", 0), Page)
     context: ssl.SSLContext = made.authority.server("127.0.0.1")
+    context.load_verify_locations(made.authority.file)
+    context.verify_mode = ssl.CERT_OPTIONAL
     server.socket = context.wrap_socket(server.socket, server_side=True)
     with serving(server) as port:
         made.url = f"https://127.0.0.1:{port}"

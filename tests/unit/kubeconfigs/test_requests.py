@@ -10,14 +10,19 @@ import shutil
 import socket
 import socketserver
 import sys
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from datetime import UTC, datetime, timedelta
 
 import pytest
+from cryptography import x509
+from cryptography.hazmat.primitives import hashes, serialization
+from cryptography.hazmat.primitives.asymmetric import ec
 
 from clusterspec.probes.cluster import kubeapi, kubeauth
 from clusterspec.probes.kubernetes import Api, identity
 from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.pki import expiry
 from clusterspec.probes.vantage import ExecVantage, LocalVantage
 from clusterspec.provisioning import kubeconfig
 from tests.unit.kubeconfigs.clusters import SYSTEM, write
@@ -103,6 +108,38 @@ def test_a_plugin_that_never_answers_is_ended(home, staging, monkeypatch):
     monkeypatch.setattr(kubeauth, "PLUGIN_SECONDS", 0.1)
     with pytest.raises(CannotObserve, match=r"had not ended after 0\.1 s"):
         Api(write(home / "config", staging, user=plugin(home, "sleep 600")), HERE)
+
+
+def signed(authority, name):
+    """A client certificate and its key."""
+    issuer = x509.load_pem_x509_certificate(authority.file.read_bytes()).subject
+    key, now, pem = ec.generate_private_key(ec.SECP256R1()), datetime.now(UTC), serialization.Encoding.PEM
+    times = now - timedelta(hours=1), now + timedelta(hours=1)
+    made = x509.CertificateBuilder(
+        issuer, x509.Name.from_rfc4514_string(f"CN={name}"), key.public_key(), 7, *times
+    )
+    private = key.private_bytes(pem, serialization.PrivateFormat.PKCS8, serialization.NoEncryption())
+    return made.sign(authority.key, hashes.SHA256()).public_bytes(pem), private
+
+
+@pytest.mark.usefixtures("system")
+@pytest.mark.parametrize("source", ["data", "plugin", "unverified"])
+def test_a_client_certificate_is_presented(home, staging, source):
+    certificate, key = signed(staging.authority, "carol")
+    user = {
+        "client-certificate-data": base64.b64encode(certificate).decode(),
+        "client-key-data": base64.b64encode(key).decode(),
+    }
+    if source == "plugin":
+        status = {"clientCertificateData": certificate.decode(), "clientKeyData": key.decode()}
+        (home / "answer").write_text(json.dumps({"status": status}))
+        user = plugin(home, f"cat {home}/answer")
+    file = write(home / "config", staging, user=user, insecure_skip_tls_verify=source == "unverified")
+    api = Api(kubeconfig.find(file).path, HERE)
+    with ThreadPoolExecutor(4) as pool:
+        assert set(pool.map(identity, [api] * 4)) == {"staging"}
+    assert {each["subject"] for each in staging.certificates} == {((("commonName", "carol"),),)}
+    assert len(expiry.of_the_operator(api)) == 1
 
 
 def test_a_token_file_is_trimmed_and_read_again(home, staging):

@@ -1,0 +1,134 @@
+"""Inventories and pins as people write and save them."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+
+import pytest
+
+from clusterspec import userfiles
+from clusterspec.fixtures import pins
+from clusterspec.inventory import InventoryErrors, load
+from clusterspec.workbench import living
+
+TEXT = """\
+[cluster]
+name = "home"
+context = "Zürich"
+domain = "home.example.org"
+kubernetes_version = "v1.32.1"
+[[nodes]]
+name = "worker0"
+role = "worker"
+address = "192.0.2.21"
+[timeouts]
+etcd = "90s"
+"""
+
+
+@pytest.fixture
+def read(tmp_path):
+    def loaded(text=TEXT, encoding="utf-8", newline="\n"):
+        (tmp_path / "home.toml").write_text(text, encoding=encoding, newline=newline)
+        return load(tmp_path / "home.toml")
+
+    return loaded
+
+
+def errors(read, text):
+    with pytest.raises(InventoryErrors) as raised:
+        read(text)
+    return raised.value.errors
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32"])
+@pytest.mark.parametrize("newline", ["\r\n", "\r"], ids=repr)
+def test_any_unicode_is_the_same_inventory(read, encoding, newline):
+    assert read(TEXT, encoding, newline) == read()
+
+
+@pytest.mark.parametrize(
+    ("written", "seconds"),
+    [
+        ("1m30s", 90),
+        ("2h30m", 9000),
+        ("3h0m0s", 10800),
+        ("7d", 604800),
+        ("1w1d", 691200),
+        ("1m0.5s", 60.5),
+        ("1s700ms", 1.7),
+    ],
+)
+def test_durations_have_several_parts(read, written, seconds):
+    assert read(TEXT.replace("90s", written)).timeouts["etcd"].within == seconds
+
+
+@pytest.mark.parametrize("written", ["1M", "1h30", "h", "-1s", "1,5h", "32d", "0h0m"])
+def test_what_is_no_timeout_is_refused_under_the_name_in_the_file(read, written):
+    text = TEXT.replace("90s", written)
+    assert [each.key for each in errors(read, text)] == ["timeouts.etcd.within"]
+    assert [each.key for each in errors(read, text.replace("timeouts", "patience"))] == [
+        "patience.etcd.within"
+    ]
+
+
+def test_patience_is_another_name_for_timeouts(read):
+    assert read(TEXT.replace("timeouts", "patience")) == read()
+    assert read(TEXT + '[patience]\nvault = "7s"').timeouts["vault"].within == 7
+    assert "in both" in errors(read, TEXT + '[patience]\netcd = "7s"')[0].found
+    assert 'did you mean "timeouts"' in errors(read, TEXT.replace("timeouts", "timeout"))[0].found
+
+
+def test_names_and_versions_as_programs_print_them(read):
+    text = (
+        TEXT.replace("example.org", "example.org.")
+        .replace("1.32.1", "1.32.1+k3s1")
+        .replace("worker0", "w.example.org")
+    )
+    found = read(text)
+    assert (found.cluster.domain, found.cluster.kubernetes_version) == ("home.example.org", "v1.32.1+k3s1")
+    assert found.nodes[0].name == "w.example.org"
+
+
+def test_a_zone_may_expire_after_more_than_a_month(tmp_path):
+    text = (Path(__file__).parents[3] / "inventories/example-live.toml").read_text()
+    (tmp_path / "home.toml").write_text(text.replace('expire = "168h"', 'expire = "1000h"'))
+    assert load(tmp_path / "home.toml").dns.expire == 3_600_000
+
+
+def test_a_bare_address_in_a_pool_is_one_error(read):
+    (error,) = errors(read, TEXT + '[[pools]]\nname = "a"\naddresses = ["10.0.3.2"]\nauto_assign = true')
+    assert error.allowed.endswith('"10.0.3.2/32"')
+
+
+def test_only_the_first_errors_are_listed(read):
+    found = errors(read, "".join(f"key{number} = 1\n" for number in range(5000)) + TEXT)
+    assert (len(found), found[-1].found) == (101, "more than these 100 errors")
+
+
+def test_dots_in_strings_and_comments_are_no_depth(tmp_path):
+    dots = "a." * 50
+    (tmp_path / "it").write_text(
+        f"# {dots}\n'{dots}' = \"\\\"{dots}\"\nb = '''\n'{dots}'''\nc = \"\"\"\n{dots}\"\"\"\nd = {[1.5] * 50}"
+    )
+    assert list(userfiles.toml(tmp_path / "it").values()) == [f'"{dots}', f"'{dots}", dots, [1.5] * 50]
+
+
+def test_spaces_in_pins_do_not_count():
+    plain = "[conformance]\na[x y]: run\nb: unsupported no VPS\n"
+    assert pins.parse(
+        "\ufeff# mine\n [conformance] \r\n\ta[x y] : run \nb:  unsupported  no VPS\t\n"
+    ) == pins.parse(plain)
+
+
+def test_each_user_has_folders_of_their_own(tmp_path, monkeypatch):
+    monkeypatch.setattr(living.tempfile, "tempdir", str(tmp_path))
+    with living.folder("trial", "abc123") as first:
+        assert first.parent.stat().st_mode & 0o777 == 0o700
+        # For this other user, the folder of their name belongs to somebody else.
+        monkeypatch.setattr(os, "getuid", lambda: 54321)
+        (living.place("trial") / "planted-1").mkdir(parents=True)
+        with living.folder("trial", "abc123") as second:
+            assert second.parent == tmp_path
+        assert living.dead("trial") == ()
