@@ -19,6 +19,8 @@ FEATURES, STEPS = "features", "steps"
 INVENTORY = "inventory.toml"
 """The inventory that ``clusterspec init`` writes."""
 PLUGIN = "clusterspec.plugin"
+NO_CACHE = ("-p", "no:cacheprovider")
+"""Options without which pytest would leave a cache in the working folder."""
 _ID = re.compile(r"@id:([a-z0-9-]+)")
 _OUR_PROJECT = re.compile(r'^name = "clusterspec"$', re.MULTILINE)
 
@@ -118,13 +120,13 @@ def pytest_options() -> list[str]:
     """
     return [
         *("-c", os.devnull, "--rootdir=.", f"--confcutdir={paths.ROOT}", "--noconftest"),
-        *("-p", PLUGIN, "-p", "no:hypothesispytest", "-p", "no:cacheprovider"),
+        *("-p", PLUGIN, "-p", "no:hypothesispytest"),
     ]
 
 
 def pytest_command() -> list[str]:
     """The beginning of the command that runs the suites in another process. It may start in any folder."""
-    return [*python(), "-m", "pytest", *pytest_options()]
+    return [*python(), "-m", "pytest", *pytest_options(), *NO_CACHE]
 
 
 def python() -> list[str]:

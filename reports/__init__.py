@@ -2,7 +2,7 @@
 
 ``recorder`` writes events to ``out/runs/<run id>/run.json``. Everything else is computed from that folder:
 ``judge`` decides the verdict, ``html``, ``results`` and ``junit`` render it, ``publish`` writes the documents.
-``python -m reports`` judges and renders a saved run again.
+``clusterspec report`` judges and renders a saved run again.
 """
 
 from clusterspec import aliases

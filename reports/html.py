@@ -13,6 +13,7 @@ from clusterspec.reports.model import Run, Verdict
 from clusterspec.reports.past import past
 from clusterspec.reports.pins import pinned
 
+PYTEST_PAGE = "pytest.html"
 _SHOWN_ORDER = (
     Verdict.PASS,
     Verdict.FAIL,
@@ -49,6 +50,7 @@ def render(run: Run, judged: Judged, folder: Path, redactor: Redactor) -> str:
         facts=view.facts(run),
         not_covered=view.not_covered(shown),
         scenario_of=names,
+        pytest_page=PYTEST_PAGE if (folder / PYTEST_PAGE).is_file() else "",
         verdicts=_SHOWN_ORDER,
         style=pages.file("shared.css") + pages.file("style.css"),
         script=pages.file("script.js"),

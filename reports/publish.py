@@ -20,6 +20,7 @@ Renderer = Callable[[Run, Judged, Path, Redactor], str]
 PAGE = "index.html"
 _FORMER = "cucumber.json"
 """A document that is no longer written. That of an earlier run must not lie beside the results of this one."""
+PYTEST_PAGE = html.PYTEST_PAGE
 DOCUMENTS: dict[str, Renderer] = {
     PAGE: html.render,
     store.RESULTS_FILE: results.render,
@@ -46,7 +47,14 @@ def publish(out: Path, folder: Path, run: Run, redactor: Redactor) -> tuple[tupl
         try:
             document = render(run, judged, folder, redactor)
             for place in places:
-                store.write(place / name, document, redactor, lambda: _sources(run, folder, redactor))
+                # The page of pytest stays in the folder of its run, beside the evidence.
+                way = "" if place == folder else f"runs/{folder.name}/"
+                placed = (
+                    document.replace(f'href="{PYTEST_PAGE}"', f'href="{way}{PYTEST_PAGE}"')
+                    if name == PAGE
+                    else document
+                )
+                store.write(place / name, placed, redactor, lambda: _sources(run, folder, redactor))
         except Exception as problem:  # noqa: BLE001 - one broken document must not prevent the others
             problems.append(redactor.text(_message(name, problem)))
             for place in places:

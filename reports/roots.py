@@ -118,5 +118,12 @@ def _unseen(fact: Any) -> tuple[str, str] | None:
 
 
 def _again(run: Run, scenario: Scenario) -> str:
+    if run.command.startswith(("clusterspec check", "clusterspec decisions")):
+        return run.command  # they have no inventory that could be named
+    if run.target == "repository":
+        return shlex.join(["clusterspec", "decisions"])
     inventory = () if run.target == "lab" or not run.inventory else (f"--inventory={run.inventory}",)
-    return shlex.join(["pytest", *inventory, scenario.node or scenario.id])
+    profile = [] if "conformance" in scenario.tags or not inventory else ["--profile=all"]
+    return shlex.join(
+        ["clusterspec", *(() if inventory else ("lab",)), "run", *inventory, *profile, scenario.id]
+    )

@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager
 from datetime import datetime
 from pathlib import Path
-from typing import NoReturn, Protocol, TypeAlias, TypeVar
+from typing import Any, NoReturn, Protocol, TypeAlias, TypeVar
 
 from testinfra.host import Host
 
@@ -86,7 +86,7 @@ class Router(Protocol):
 
 
 class Scratch(Protocol):
-    """The scenario's own namespace. `apply` takes the name of a template in `steps/manifests/`.
+    """The scenario's own namespace. `apply` takes the name of a template in `steps/manifests/`, `create` an object.
 
     host_label: the end of the host names of its Ingresses, before the domain.
     """
@@ -95,6 +95,7 @@ class Scratch(Protocol):
     host_label: str
 
     def apply(self, manifest: str, **values: object) -> None: ...
+    def create(self, document: dict[str, Any]) -> None: ...
     def delete(self, kind: str, name: str) -> None: ...
 
 

@@ -21,6 +21,7 @@ def add(commands: parsing.Commands) -> None:
     )
     what = parser.add_argument("id", nargs="?", metavar="ID", help="as a report shows it")
     what.completer = lambda **_: suites.names()  # pyright: ignore[reportAttributeAccessIssue]
+    parser.add_argument("--steps", action="store_true", help="list the shared steps for your own features")
     parsing.add(parser, "--inventory", help="also print what its baseline expects")
     run.add_suite(parser)
 
@@ -28,6 +29,8 @@ def add(commands: parsing.Commands) -> None:
 def _explain(given: argparse.Namespace) -> Answer:
     from clusterspec.cli import explanations
 
+    if given.steps:
+        return explanations.steps()
     file = parsing.inventory_file(given)
     if file is not None and not file.is_file():
         raise Failure(f"the inventory {file} does not exist")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import inspect
 import textwrap
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -134,6 +135,26 @@ def _pinned(inventory: Path | None, wanted: str) -> Iterator[str]:
     ):
         if line.startswith((f"{wanted}:", f"{wanted}[")):
             yield line.removeprefix(wanted).removeprefix(": ").strip()
+
+
+def steps() -> Answer:
+    """Examples of the sentences for any application, from the docstrings of their steps."""
+    from clusterspec.steps.vocabulary import any_object, any_website, sentences
+
+    values = (each for module in (any_object, any_website, sentences) for each in vars(module).values())
+    lines = (
+        line.strip()
+        for each in values
+        if inspect.isfunction(each)
+        for line in (each.__doc__ or "").splitlines()
+    )
+    examples = [line.removesuffix(".") for line in lines if line.startswith(("Given ", "Then "))]
+    notes = (
+        "Every Then may end in `within 30 seconds` or `within 5 minutes`.",
+        f"Before that, one about a URL, name or certificate may have `from` and: {', '.join(sentences.PLACES)}.",
+        "In quotation marks, {KEY} is a value of the inventory: {cluster.domain}, {extra.wiki.host}.",
+    )
+    return Answer("\n".join([*examples, "", *notes]), {"examples": examples, "notes": notes})
 
 
 def others() -> dict[str, Callable[[], Answer]]:

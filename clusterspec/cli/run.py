@@ -134,8 +134,7 @@ def _run(given: argparse.Namespace) -> Answer:
     cache = (given.run_dir or paths.runs(Path.cwd())).absolute() / ".pytest_cache"
     arguments = [
         *("-q", "--no-header"),
-        *(() if given.no_report else ("-p", "cacheprovider", "-o", f"cache_dir={cache}")),
         *session.options_of(given),
         *([f"--repository={given.repository}"] if given.repository else []),
     ]
-    return session.run([*arguments, *selection(given)]).answer
+    return session.run([*arguments, *selection(given)], cache=None if given.no_report else cache).answer

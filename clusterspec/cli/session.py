@@ -43,15 +43,18 @@ def options_of(given: argparse.Namespace) -> list[str]:
     return [f"--{name.replace('_', '-')}={value}" for name, value in values.items() if value is not None]
 
 
-def run(arguments: Sequence[str]) -> Ended:
+def run(arguments: Sequence[str], *, cache: Path | None = None) -> Ended:
     """Run pytest with these options. Configuration files of pytest in the working folder are not read.
+
+    cache: where pytest may remember what failed, for its option ``--lf``.
 
     Raises:
         Failure: the run is refused, or an option or a file is wrong.
 
     """
     watcher = _Watcher()
-    code = pytest.main([*suites.pytest_options(), *arguments], plugins=[watcher])
+    caching = ("-o", f"cache_dir={cache}") if cache else suites.NO_CACHE
+    code = pytest.main([*suites.pytest_options(), *caching, *arguments], plugins=[watcher])
     return Ended(
         watcher.status or _status(code, watcher.results), watcher.folder, watcher.results, watcher.pinned
     )

@@ -35,7 +35,7 @@ PLACES: Mapping[str, str] = {
 """Where to look for what the cluster does not say; without an entry, the explanation of the key."""
 _LONGEST = 118
 _HEAD = """\
-# Drafted from the running cluster by `python -m inventory discover`. Nothing proves the values with "check this".
+# Drafted from the running cluster by `clusterspec init`. Nothing proves the values with "check this".
 # inventories/README.md explains every key."""
 
 

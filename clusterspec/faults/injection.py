@@ -190,7 +190,7 @@ def _revert_leftover(fault: Fault, target: Target, entry: journals.Entry, progre
         why = str(error).partition("\n")[0]
         raise CannotInject(
             f"{fault.slug}, which an earlier run left in the target, could not be mended: {why}\n"
-            f"to do: see {entry.file}; for a lab, `make lab-down` removes it together with its faults"
+            f"to do: see {entry.file}; for a lab, `clusterspec lab down` removes it together with its faults"
         ) from error
 
 

@@ -10,6 +10,7 @@ from typing import Any
 
 from clusterspec.inventory import (
     checks_access,
+    checks_extra,
     checks_identity,
     checks_network,
     checks_public,
@@ -23,6 +24,7 @@ CHECKS = (
     *checks_public.CHECKS,
     *checks_identity.CHECKS,
     *checks_rebuild.CHECKS,
+    *checks_extra.CHECKS,
 )
 
 

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from ipaddress import IPv4Address, IPv4Network
 from pathlib import Path
-from typing import Annotated, Literal
+from typing import Annotated, Any, Literal
 
 from pydantic import Field
 
@@ -128,6 +128,8 @@ class Inventory(Table):
     """runs that a timer starts"""
     rebuild: Rebuild | None = None
     """how the owner builds the cluster"""
+    extra: Mapping[str, Any] = field(default_factory=dict[str, Any])
+    """any keys and tables for [your own scenarios](../docs/your-scenarios.md), but no secret"""
 
     def __post_init__(self) -> None:
         if "workstation" not in self.vantages:
@@ -135,7 +137,7 @@ class Inventory(Table):
         # A subclass raises for a section that is left out.
         dns = object.__getattribute__(self, "dns")
         object.__setattr__(self, "patience", {**timeouts.defaults(dns), **self.patience})
-        for section in ("vantages", "relying_parties", "services", "credentials"):
+        for section in ("vantages", "relying_parties", "services", "credentials", "extra"):
             object.__setattr__(self, section, Tables(section, getattr(self, section)))
 
     @property

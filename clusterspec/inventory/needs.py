@@ -13,7 +13,7 @@ from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass
 from functools import cache, partial
-from typing import Any, get_args
+from typing import Any, cast, get_args
 
 from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.applications.support import lacking as application_lacks
@@ -120,6 +120,8 @@ def _verify(need: str, place: tuple[str, ...]) -> None:
     """Raise UnknownNeed unless an inventory can have this key."""
     hint: Any = Inventory
     for depth, name in enumerate(place):
+        if hint is Any:  # below [extra]
+            return
         known = names_at(place[:depth]) if is_table(hint) or is_named(hint) else []
         free = is_named(hint) and not known and re.fullmatch(r"[\w-]+", name)
         if not free and name not in known:
@@ -139,7 +141,9 @@ def _key(place: tuple[str, ...], inventory: Inventory) -> None:
     hint: Any = Inventory
     for depth, name in enumerate(place, 1):
         path = ".".join(place[:depth])
-        if is_named(hint):
+        if hint is Any:
+            value = cast("Any", value).get(name) if isinstance(value, dict) else None
+        elif is_named(hint):
             value, hint = value.get(name), get_args(bare(hint))[1]
         else:
             value, hint = getattr(value, name), keys(bare(hint))[name].hint

@@ -103,6 +103,13 @@ class Planned(Strict):
             return value
 
 
+def as_written(inventory: Inventory) -> Inventory:
+    """The same inventory with None for all that its file omits, also if it is one that raises."""
+    values = _values(inventory)
+    tables = {kind.section: kind.__bases__[-1](**_values(values[kind.section])) for kind in _TABLES}
+    return Inventory(**values | tables)
+
+
 def _values(table: Any) -> dict[str, Any]:
     """The fields of a table as its file has them."""
     return {each.name: object.__getattribute__(table, each.name) for each in dataclasses.fields(table)}

@@ -36,7 +36,7 @@ def _flat(value: Any, place: str = "") -> Iterator[tuple[str, str]]:
         case dict():
             for key, each in cast("dict[str, Any]", value).items():
                 yield from _flat(each, f"{place}.{key}".lstrip("."))
-        case [{"name": _}, *_]:
+        case [{"name": _}, *_] if not place.startswith("extra."):
             for each in cast("list[dict[str, Any]]", value):
                 yield from _flat(each, f"{place}.{each['name']}")
         case _:

@@ -17,6 +17,7 @@ from types import ModuleType
 from typing import Any
 
 import pytest
+from _pytest.config import ConftestImportFailure
 from _pytest.nodeid import NodeId
 from pytest_bdd import exceptions, scenario
 from pytest_bdd.feature import get_feature
@@ -113,13 +114,17 @@ def _load_conftest(config: pytest.Config, root: Path) -> None:
     """Load the conftest of the user's suite as one at the top, and let its step modules import their neighbours."""
     plugins = config.pluginmanager
     plugins._noconftest = False
-    if plugins._confcutdir is None or root in plugins._confcutdir.parents:
-        plugins._confcutdir = root
+    # pytest would also read the folders, and load the conftests, that lie between the suites.
+    tops = [*(each.root for each in of(config)), *filter(None, [plugins._confcutdir])]
+    plugins._is_in_confcutdir = lambda path: any(map(path.is_relative_to, tops))
     # Else a conftest that names plugins is refused, once the configuration has begun.
     plugins._using_pyargs = True
     if str(root) not in sys.path:
         sys.path.append(str(root))
-    plugins._loadconftestmodules(root, "importlib", config.rootpath, consider_namespace_packages=False)
+    try:
+        plugins._loadconftestmodules(root, "importlib", config.rootpath, consider_namespace_packages=False)
+    except ConftestImportFailure as failure:
+        raise pytest.UsageError(f"a conftest cannot be imported: {failure}") from None
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:

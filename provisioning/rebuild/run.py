@@ -87,7 +87,7 @@ class Run:
         if waiting := [phase.name for phase in after if not self.journal.done(phase.name)]:
             raise Problem(
                 f"the destroy is not complete: {waiting[0]}",
-                f"use `python -m provisioning.rebuild --resume {PLAN_OPTION}={self.agreement.digest} …`",
+                f"use `clusterspec rebuild --resume {PLAN_OPTION}={self.agreement.digest} …`",
             )
         for phase in phases:
             if not self.journal.done(phase.name):

@@ -317,7 +317,9 @@ def outputs(suite: Suite, result: pytest.RunResult, *more: Path) -> dict[str, by
     """Everything that the run wrote or printed."""
     files = [each for each in (suite.root / "reports/out").rglob("*") if each.is_file()]
     kept = {str(each.relative_to(suite.root)): each.read_bytes() for each in (*files, *more)}
-    assert {"index.html", "results.json", "junit.xml", "run.json"} <= {each.name for each in files}
+    assert {"index.html", "pytest.html", "results.json", "junit.xml", "run.json"} <= {
+        each.name for each in files
+    }
     return {
         **kept,
         "its output": result.stdout.str().encode(),

@@ -24,7 +24,7 @@ KNOWN_ISSUES = (
             contradicted_in("cycle"), on(Snapshot, _circle), on(gitops.Snapshot, gitops.has_cycle)
         ),
         about=("bootstrap/order", "units-start-after-their-needs", "decision-dependencies-acyclic"),
-        reproduce="pytest -m conformance --fault needs_itself",
+        reproduce="clusterspec lab run --profile conformance --fault needs_itself",
     ),
     KnownIssue(
         slug="gate-wrong-names",
@@ -42,7 +42,7 @@ KNOWN_ISSUES = (
         remediation="Wait longer, and fail early only on a definite error.",
         matches=either(contradicted, on(gitops.Snapshot, gitops.was_hasty)),
         about=("bootstrap/*", "units-converge-without-help", "decision-timeouts-nest"),
-        reproduce="pytest -m conformance --fault timeout_too_short",
+        reproduce="clusterspec lab run --profile conformance --fault timeout_too_short",
     ),
     KnownIssue(
         slug="cleanup-after-api-gone",

@@ -44,7 +44,7 @@ KNOWN_ISSUES = (
         cause="The VPS does not retrieve the zone, or too rarely.",
         remediation="Find out why zone transfers to the VPS fail.",
         matches=on(dns.Snapshot, lambda snapshot: snapshot.frozen),
-        reproduce="pytest -m conformance --fault dns01_record_late",
+        reproduce="clusterspec lab run --profile conformance --fault dns01_record_late",
     ),
     KnownIssue(
         slug="expired-certificate",
@@ -52,7 +52,7 @@ KNOWN_ISSUES = (
         cause="cert-manager is down, or its challenges have failed for a month.",
         remediation="Start cert-manager; read the status of its Challenges.",
         matches=on(Snapshot, _expired),
-        reproduce="pytest -m conformance --fault certificate_expired",
+        reproduce="clusterspec lab run --profile conformance --fault certificate_expired",
     ),
     KnownIssue(
         slug="http01-unreachable",
@@ -65,7 +65,7 @@ KNOWN_ISSUES = (
             "decisions/repository/certificates",
             "decision-dns01-only",
         ),
-        reproduce="pytest -m conformance --fault proven_by_http",
+        reproduce="clusterspec lab run --profile conformance --fault proven_by_http",
     ),
     KnownIssue(
         slug="issuer-missing",
@@ -78,7 +78,7 @@ KNOWN_ISSUES = (
             "decisions/repository/certificates",
             "decision-issuers-exist",
         ),
-        reproduce="pytest -m conformance --fault issuer_unknown",
+        reproduce="clusterspec lab run --profile conformance --fault issuer_unknown",
     ),
     KnownIssue(
         slug="le-rate-limit",
@@ -101,7 +101,7 @@ KNOWN_ISSUES = (
             "decisions/repository/certificates",
             "decision-one-acme-switch",
         ),
-        reproduce="pytest -m conformance --fault staging_in_production",
+        reproduce="clusterspec lab run --profile conformance --fault staging_in_production",
     ),
     KnownIssue(
         slug="staging-ca-untrusted",

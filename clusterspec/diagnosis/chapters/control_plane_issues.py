@@ -138,7 +138,7 @@ KNOWN_ISSUES = (
         matches=on(Snapshot, _unheld),
         about=("*",),
         underlies=True,
-        reproduce="pytest -m conformance --fault api_vip_unheld",
+        reproduce="clusterspec lab run --profile conformance --fault api_vip_unheld",
     ),
     KnownIssue(
         slug="vip-waits-for-cni",
@@ -155,7 +155,7 @@ KNOWN_ISSUES = (
         cause="The API server of that node does not run.",
         remediation="Read its log; check its certificates and its connection to etcd.",
         matches=_server_down,
-        reproduce="pytest -m conformance --fault api_server_stopped",
+        reproduce="clusterspec lab run --profile conformance --fault api_server_stopped",
     ),
     KnownIssue(
         slug="apiserver-ipv6-bind",
@@ -179,7 +179,7 @@ KNOWN_ISSUES = (
         remediation="Start the member, or replace it if its data is lost.",
         matches=_member_down,
         about=("nodes/high_availability",),
-        reproduce="pytest -m conformance --fault etcd_member_stopped",
+        reproduce="clusterspec lab run --profile conformance --fault etcd_member_stopped",
     ),
     KnownIssue(
         slug="etcd-quorum-lost",
@@ -189,7 +189,7 @@ KNOWN_ISSUES = (
         matches=on(Snapshot, _quorum_lost),
         about=("*",),
         underlies=True,
-        reproduce="pytest -m conformance --fault quorum_lost",
+        reproduce="clusterspec lab run --profile conformance --fault quorum_lost",
     ),
     KnownIssue(
         slug="leaderless-scheduler",
@@ -198,7 +198,7 @@ KNOWN_ISSUES = (
         remediation="Start the schedulers, and check their connection to the API.",
         matches=on(nodes.Snapshot, _nowhere("kube-scheduler")),
         about=("*",),
-        reproduce="pytest -m conformance --fault schedulers_stopped",
+        reproduce="clusterspec lab run --profile conformance --fault schedulers_stopped",
     ),
     KnownIssue(
         slug="leaderless-controller-manager",
@@ -207,7 +207,7 @@ KNOWN_ISSUES = (
         remediation="Start the controller managers, and check their connection to the API.",
         matches=on(nodes.Snapshot, _nowhere("kube-controller-manager")),
         about=("*",),
-        reproduce="pytest -m conformance --fault controller_managers_stopped",
+        reproduce="clusterspec lab run --profile conformance --fault controller_managers_stopped",
     ),
     KnownIssue(
         slug="anonymous-api",
@@ -215,7 +215,7 @@ KNOWN_ISSUES = (
         cause="An API server allows anonymous authentication.",
         remediation="Set --anonymous-auth=false on every control-plane node.",
         matches=on(Snapshot, _open),
-        reproduce="pytest -m conformance --fault anonymous_access_allowed",
+        reproduce="clusterspec lab run --profile conformance --fault anonymous_access_allowed",
     ),
     KnownIssue(
         slug="node-restriction-off",
@@ -223,7 +223,7 @@ KNOWN_ISSUES = (
         cause="The admission plugin NodeRestriction is disabled.",
         remediation="Enable it on every API server.",
         matches=_changes_others,
-        reproduce="pytest -m conformance --fault node_restriction_off",
+        reproduce="clusterspec lab run --profile conformance --fault node_restriction_off",
     ),
     KnownIssue(
         slug="secrets-readable-by-all",
@@ -231,7 +231,7 @@ KNOWN_ISSUES = (
         cause="A role that can read Secrets is bound to a group with all accounts.",
         remediation="Remove the binding; look for others of system:authenticated or system:serviceaccounts.",
         matches=_reads_secrets,
-        reproduce="pytest -m conformance --fault secrets_readable_by_all",
+        reproduce="clusterspec lab run --profile conformance --fault secrets_readable_by_all",
     ),
     KnownIssue(
         slug="metrics-api-down",
@@ -239,7 +239,7 @@ KNOWN_ISSUES = (
         cause="No pod of metrics-server is ready, or it cannot reach the kubelets.",
         remediation="Scale it up, and check its log for untrusted certificates.",
         matches=on(Snapshot, _metrics_absent),
-        reproduce="pytest -m conformance --fault metrics_server_absent",
+        reproduce="clusterspec lab run --profile conformance --fault metrics_server_absent",
     ),
     KnownIssue(
         slug="etcd-open",
@@ -249,7 +249,7 @@ KNOWN_ISSUES = (
         matches=lambda evidence: any(
             each.status == _OK and each.port == ETCD_PORT for each in evidence.facts(Response)
         ),
-        reproduce="pytest -m conformance --fault etcd_open",
+        reproduce="clusterspec lab run --profile conformance --fault etcd_open",
     ),
     KnownIssue(
         slug="etcd-member-missing",
@@ -257,7 +257,7 @@ KNOWN_ISSUES = (
         cause="The member list has a member that never started: a node was replaced or joined only partly.",
         remediation="Remove it by `etcdctl member remove`, or start it.",
         matches=_member_missing,
-        reproduce="pytest -m conformance --fault etcd_member_missing",
+        reproduce="clusterspec lab run --profile conformance --fault etcd_member_missing",
     ),
     KnownIssue(
         slug="etcd-no-space",
@@ -265,7 +265,7 @@ KNOWN_ISSUES = (
         cause="The database of a member has reached its quota, and etcd has raised the alarm NOSPACE.",
         remediation="Compact and defragment etcd, then run `etcdctl alarm disarm`.",
         matches=_no_space,
-        reproduce="pytest -m conformance --fault etcd_space_exceeded",
+        reproduce="clusterspec lab run --profile conformance --fault etcd_space_exceeded",
     ),
     KnownIssue(
         slug="bootstrap-token-permanent",
@@ -273,7 +273,7 @@ KNOWN_ISSUES = (
         cause="The token was created without a ttl.",
         remediation="Delete its Secret in kube-system, and create tokens with a ttl.",
         matches=lambda evidence: any(each.ends is None for each in evidence.facts(BootstrapToken)),
-        reproduce="pytest -m conformance --fault bootstrap_token_permanent",
+        reproduce="clusterspec lab run --profile conformance --fault bootstrap_token_permanent",
     ),
     KnownIssue(
         slug="cluster-certificate-ending",
@@ -281,7 +281,7 @@ KNOWN_ISSUES = (
         cause="A certificate or authority is not renewed: its rotation is off, or it was created by hand.",
         remediation="Renew it (kubeadm certs renew, talosctl, cert-manager), and restart what uses it.",
         matches=_ending,
-        reproduce="pytest -m conformance --fault kubelet_certificate_ending",
+        reproduce="clusterspec lab run --profile conformance --fault kubelet_certificate_ending",
     ),
 )
 

@@ -44,7 +44,7 @@ KNOWN_ISSUES = (
         remediation="Correct the name.",
         matches=either(contradicted_in("missing"), on(Snapshot, troubled(troubles.NO_DEPENDENCY))),
         about=("decision-dependencies-acyclic",),
-        reproduce="pytest -m conformance --fault dependency_misspelt",
+        reproduce="clusterspec lab run --profile conformance --fault dependency_misspelt",
     ),
     KnownIssue(
         slug="document-of-something-gone",
@@ -62,7 +62,7 @@ KNOWN_ISSUES = (
         remediation="Remove it from one of them.",
         matches=either(contradicted, lambda evidence: bool(evidence.facts(Shared))),
         about=("decision-one-owner", "upgrades-need-commits"),
-        reproduce="pytest -m conformance --fault owners_fighting",
+        reproduce="clusterspec lab run --profile conformance --fault owners_fighting",
     ),
     KnownIssue(
         slug="health-check-of-nothing",

@@ -200,7 +200,7 @@ KNOWN_ISSUES = (
             "decision-axfr-requirements",
             "axfr-complete",
         ),
-        reproduce="pytest -m conformance --fault transfers_intercepted",
+        reproduce="clusterspec lab run --profile conformance --fault transfers_intercepted",
     ),
     KnownIssue(
         slug="axfr-pmtud-blackhole",
@@ -216,7 +216,7 @@ KNOWN_ISSUES = (
             "node-sysctls",
             "axfr-complete",
         ),
-        reproduce="pytest -m conformance --fault packets_blackholed",
+        reproduce="clusterspec lab run --profile conformance --fault packets_blackholed",
     ),
     KnownIssue(
         slug="axfr-vps-bridge-network",
@@ -229,7 +229,7 @@ KNOWN_ISSUES = (
             "secondary-within-refresh",
             "secondary-serves-every-record",
         ),
-        reproduce="pytest -m conformance --fault secondary_frozen",
+        reproduce="clusterspec lab run --profile conformance --fault secondary_frozen",
     ),
     KnownIssue(
         slug="dns-vip-etp-local",
@@ -242,7 +242,7 @@ KNOWN_ISSUES = (
             "decision-axfr-requirements",
             "powerdns-answers-at-vip",
         ),
-        reproduce="pytest -m conformance --fault dns_vip_kept_local",
+        reproduce="clusterspec lab run --profile conformance --fault dns_vip_kept_local",
     ),
     KnownIssue(
         slug="ds-left-at-parent",
@@ -250,7 +250,7 @@ KNOWN_ISSUES = (
         cause="The parent zone still has a DS record, and the zone is no longer signed.",
         remediation="Remove the DS record at the registrar, or sign the zone again with its key.",
         matches=on(Snapshot, _signed_at_parent),
-        reproduce="pytest -m conformance --fault ds_left_at_parent",
+        reproduce="clusterspec lab run --profile conformance --fault ds_left_at_parent",
     ),
     KnownIssue(
         slug="forward-missing",
@@ -259,7 +259,7 @@ KNOWN_ISSUES = (
         remediation="Add a block to the Corefile that forwards the domain to the DNS VIP.",
         matches=on(Snapshot, lambda snapshot: snapshot.forwarded == ""),
         about=("pods-resolve-owner-names",),
-        reproduce="pytest -m conformance --fault forward_missing",
+        reproduce="clusterspec lab run --profile conformance --fault forward_missing",
     ),
     KnownIssue(
         slug="forward-wrong-vip-after-renumber",
@@ -273,7 +273,7 @@ KNOWN_ISSUES = (
             "decision-documents-real-addresses",
             "route-covers-vips",
         ),
-        reproduce="pytest -m conformance --fault forward_to_retired_vip",
+        reproduce="clusterspec lab run --profile conformance --fault forward_to_retired_vip",
     ),
     KnownIssue(
         slug="glue-missing",
@@ -281,7 +281,7 @@ KNOWN_ISSUES = (
         cause="The name servers are in the zone itself, and their A records or glue are missing.",
         remediation="Create both A records, and the glue at the parent.",
         matches=on(Snapshot, _without_addresses),
-        reproduce="pytest -m conformance --fault glue_missing",
+        reproduce="clusterspec lab run --profile conformance --fault glue_missing",
     ),
     KnownIssue(
         slug="notify-source-rejected",
@@ -293,7 +293,7 @@ KNOWN_ISSUES = (
             "decisions/repository/names",
             "decision-notify-off",
         ),
-        reproduce="pytest -m conformance --fault notify_sent",
+        reproduce="clusterspec lab run --profile conformance --fault notify_sent",
     ),
     KnownIssue(
         slug="ns-points-elsewhere",
@@ -306,7 +306,7 @@ KNOWN_ISSUES = (
             "soa-mname-exists",
             "zonemaster-clean",
         ),
-        reproduce="pytest -m conformance --fault name_servers_elsewhere",
+        reproduce="clusterspec lab run --profile conformance --fault name_servers_elsewhere",
     ),
     KnownIssue(
         slug="pdns-chart-config-ignored",
@@ -314,7 +314,7 @@ KNOWN_ISSUES = (
         cause="allow-axfr-ips is missing from PowerDNS' configuration, or has other networks.",
         remediation="Compare `pdns_control current-config` with the values; set allow-axfr-ips.",
         matches=on(Snapshot, _other_clients),
-        reproduce="pytest -m conformance --fault transfers_refused",
+        reproduce="clusterspec lab run --profile conformance --fault transfers_refused",
     ),
     KnownIssue(
         slug="powerdns-api-exposed",
@@ -322,7 +322,7 @@ KNOWN_ISSUES = (
         cause="The API's Service has the type LoadBalancer.",
         remediation="Set its type to ClusterIP.",
         matches=on(Snapshot, _api_exposed),
-        reproduce="pytest -m conformance --fault powerdns_api_exposed",
+        reproduce="clusterspec lab run --profile conformance --fault powerdns_api_exposed",
     ),
     KnownIssue(
         slug="primary-down",
@@ -330,7 +330,7 @@ KNOWN_ISSUES = (
         cause="PowerDNS has no Ready pod: it waits for its database, crashes, or was scaled to zero.",
         remediation="Read the logs of the pod and of the database; scale it up.",
         matches=on(Snapshot, lambda snapshot: snapshot.absent("powerdns")),
-        reproduce="pytest -m conformance --fault primary_absent",
+        reproduce="clusterspec lab run --profile conformance --fault primary_absent",
     ),
     KnownIssue(
         slug="secondary-down",
@@ -338,7 +338,7 @@ KNOWN_ISSUES = (
         cause="PowerDNS on the VPS is stopped, or listens on another address.",
         remediation="Start it; read its log.",
         matches=_silent_secondary,
-        reproduce="pytest -m conformance --fault secondary_stopped",
+        reproduce="clusterspec lab run --profile conformance --fault secondary_stopped",
     ),
     KnownIssue(
         slug="soa-mname-unknown",
@@ -346,7 +346,7 @@ KNOWN_ISSUES = (
         cause="The zone was created with PowerDNS' default-soa-content.",
         remediation="Set default-soa-content, and correct the zone's SOA.",
         matches=on(Snapshot, _wrong_mname),
-        reproduce="pytest -m conformance --fault soa_mname_unknown",
+        reproduce="clusterspec lab run --profile conformance --fault soa_mname_unknown",
     ),
     KnownIssue(
         slug="soa-refresh-3h",
@@ -363,7 +363,7 @@ KNOWN_ISSUES = (
             "planned-vps-direct-updates",
             "planned-parent-answers",
         ),
-        reproduce="pytest -m conformance --fault refresh_of_three_hours",
+        reproduce="clusterspec lab run --profile conformance --fault refresh_of_three_hours",
     ),
     KnownIssue(
         slug="vip-unannounced",
@@ -371,7 +371,7 @@ KNOWN_ISSUES = (
         cause="No L2Advertisement covers the address pool, or no speaker may announce it.",
         remediation="Add the pool to the L2Advertisement; read the speakers' logs.",
         matches=on(Snapshot, _unannounced),
-        reproduce="pytest -m conformance --fault dns_vip_unannounced",
+        reproduce="clusterspec lab run --profile conformance --fault dns_vip_unannounced",
     ),
     KnownIssue(
         slug="zone-transfer-public",
@@ -379,7 +379,7 @@ KNOWN_ISSUES = (
         cause="allow-axfr-ips on the VPS is open.",
         remediation="Allow no network: the VPS has no secondaries.",
         matches=on(Snapshot, _public_transfer),
-        reproduce="pytest -m conformance --fault secondary_open",
+        reproduce="clusterspec lab run --profile conformance --fault secondary_open",
     ),
     KnownIssue(
         slug="zone-open-to-updates",
@@ -387,7 +387,7 @@ KNOWN_ISSUES = (
         cause="PowerDNS accepts dynamic updates from a network without a TSIG key.",
         remediation="Set the zone's TSIG-ALLOW-DNSUPDATE to cert-manager's key.",
         matches=_open_to_updates,
-        reproduce="pytest -m conformance --fault zone_open_to_updates",
+        reproduce="clusterspec lab run --profile conformance --fault zone_open_to_updates",
     ),
     KnownIssue(
         slug="soa-expire-short",
@@ -395,7 +395,7 @@ KNOWN_ISSUES = (
         cause="The SOA's expire is too short, or its minimum too long.",
         remediation="Set expire to at least a week and minimum to at most an hour.",
         matches=on(Snapshot, _short_expire),
-        reproduce="pytest -m conformance --fault soa_expires_soon",
+        reproduce="clusterspec lab run --profile conformance --fault soa_expires_soon",
     ),
     KnownIssue(
         slug="serial-backwards",
@@ -403,7 +403,7 @@ KNOWN_ISSUES = (
         cause="The primary's serial is lower than that of the VPS, as after the restore of a database.",
         remediation="Raise the serial of the primary above that of the VPS.",
         matches=on(Snapshot, _backwards),
-        reproduce="pytest -m conformance --fault serial_backwards",
+        reproduce="clusterspec lab run --profile conformance --fault serial_backwards",
     ),
     KnownIssue(
         slug="tsig-key-differs",
@@ -411,7 +411,7 @@ KNOWN_ISSUES = (
         cause="cert-manager's TSIG key has another name or value than that of PowerDNS.",
         remediation="Write the same key on both sides.",
         matches=on(Snapshot, _other_tsig),
-        reproduce="pytest -m conformance --fault tsig_key_renamed",
+        reproduce="clusterspec lab run --profile conformance --fault tsig_key_renamed",
     ),
 )
 

@@ -31,7 +31,7 @@ KNOWN_ISSUES = (
         cause="external-dns has no Ready pod: it crashes on an unknown flag, or was scaled to zero.",
         remediation="Read its log; check its arguments.",
         matches=on(Snapshot, lambda snapshot: snapshot.absent("external-dns")),
-        reproduce="pytest -m conformance --fault external_dns_absent",
+        reproduce="clusterspec lab run --profile conformance --fault external_dns_absent",
     ),
     KnownIssue(
         slug="external-dns-owner-changed",
@@ -40,7 +40,7 @@ KNOWN_ISSUES = (
         remediation="Restore the owner id, or delete the ownership TXT records with the earlier one.",
         matches=on(Snapshot, _earlier_owner),
         about=("ingress-hosts-have-records",),
-        reproduce="pytest -m conformance --fault owner_id_changed",
+        reproduce="clusterspec lab run --profile conformance --fault owner_id_changed",
     ),
     KnownIssue(
         slug="external-dns-private-target",
@@ -50,7 +50,7 @@ KNOWN_ISSUES = (
         matches=lambda evidence: bool(_private_targets(evidence)),
         closes=_private_targets,
         about=("ingress-hosts-have-records",),
-        reproduce="pytest -m conformance --fault private_address_published",
+        reproduce="clusterspec lab run --profile conformance --fault private_address_published",
     ),
     KnownIssue(
         slug="external-dns-takes-over",

@@ -64,7 +64,7 @@ KNOWN_ISSUES = (
         remediation="Correct spec.url, or check cluster DNS and the way to the server from a pod.",
         matches=on(Snapshot, troubled(troubles.UNREACHABLE)),
         about=("latest-commit-applied", "gitops/commits", "gitops/mistakes"),
-        reproduce="pytest -m conformance --fault git_server_unknown",
+        reproduce="clusterspec lab run --profile conformance --fault git_server_unknown",
     ),
     KnownIssue(
         slug="git-login-refused",
@@ -73,7 +73,7 @@ KNOWN_ISSUES = (
         remediation="Create a new deploy key, and write it to the Secret of the GitRepository.",
         matches=on(Snapshot, troubled(troubles.REFUSED, troubles.NO_LOGIN)),
         about=("gitops/*",),
-        reproduce="pytest -m conformance --fault deploy_key_revoked",
+        reproduce="clusterspec lab run --profile conformance --fault deploy_key_revoked",
     ),
     KnownIssue(
         slug="git-host-key-changed",
@@ -82,7 +82,7 @@ KNOWN_ISSUES = (
         remediation="Verify the new host key, and write it to known_hosts in the Secret of the GitRepository.",
         matches=on(Snapshot, troubled(troubles.HOST_KEY)),
         about=("gitops/*",),
-        reproduce="pytest -m conformance --fault git_host_key_changed",
+        reproduce="clusterspec lab run --profile conformance --fault git_host_key_changed",
     ),
     KnownIssue(
         slug="git-branch-wrong",
@@ -90,7 +90,7 @@ KNOWN_ISSUES = (
         cause="The GitRepository follows another branch, or the branch was renamed or deleted.",
         remediation="Correct spec.ref.branch.",
         matches=on(Snapshot, _wrong_branch),
-        reproduce="pytest -m conformance --fault branch_wrong",
+        reproduce="clusterspec lab run --profile conformance --fault branch_wrong",
     ),
     KnownIssue(
         slug="git-history-rewritten",
@@ -98,7 +98,7 @@ KNOWN_ISSUES = (
         cause="The branch was force-pushed, and lacks commits that it had.",
         remediation="Push the lost commits again (`git reflog`), and protect the branch.",
         matches=lambda evidence: any(not each.kept for each in evidence.facts(AppliedCommit)),
-        reproduce="pytest -m conformance --fault history_rewritten",
+        reproduce="clusterspec lab run --profile conformance --fault history_rewritten",
     ),
     KnownIssue(
         slug="pruned-in-use",
@@ -107,7 +107,7 @@ KNOWN_ISSUES = (
         remediation="Save its data before a pod ends. Annotate such objects `kustomize.toolkit.fluxcd.io/prune: "
         "disabled`.",
         matches=lambda evidence: any(one.pruned for each in evidence.facts(Holdings) for one in each.unowned),
-        reproduce="pytest -m conformance --fault claim_pruned",
+        reproduce="clusterspec lab run --profile conformance --fault claim_pruned",
     ),
     KnownIssue(
         slug="kustomization-path-missing",
@@ -115,7 +115,7 @@ KNOWN_ISSUES = (
         cause="The folder of its Kustomization was moved or removed.",
         remediation="Correct spec.path, or remove the Kustomization.",
         matches=on(Snapshot, troubled(troubles.NO_PATH)),
-        reproduce="pytest -m conformance --fault kustomization_path_missing",
+        reproduce="clusterspec lab run --profile conformance --fault kustomization_path_missing",
     ),
     KnownIssue(
         slug="manifests-not-built",
@@ -123,7 +123,7 @@ KNOWN_ISSUES = (
         cause="A manifest is invalid, or has a variable that postBuild does not set, as scripts in ConfigMaps do.",
         remediation="Read the condition's message. Write `$${NAME}` for a variable that is not one of Flux.",
         matches=on(Snapshot, troubled(troubles.BUILD)),
-        reproduce="pytest -m conformance --fault variable_unset",
+        reproduce="clusterspec lab run --profile conformance --fault variable_unset",
     ),
     KnownIssue(
         slug="kustomization-suspended",
@@ -131,7 +131,7 @@ KNOWN_ISSUES = (
         cause="It was suspended for a repair (`flux suspend`), and not resumed.",
         remediation="Compare the cluster with Git (`flux diff`), then run `flux resume`.",
         matches=on(Snapshot, _suspended),
-        reproduce="pytest -m conformance --fault kustomization_suspended",
+        reproduce="clusterspec lab run --profile conformance --fault kustomization_suspended",
     ),
     KnownIssue(
         slug="flux-down",
@@ -140,7 +140,7 @@ KNOWN_ISSUES = (
         remediation="Scale it up, and read its events and its log: often its memory limit is too low.",
         matches=on(Snapshot, _down),
         about=("gitops/*",),
-        reproduce="pytest -m conformance --fault kustomize_controller_absent",
+        reproduce="clusterspec lab run --profile conformance --fault kustomize_controller_absent",
     ),
     KnownIssue(
         slug="artifact-gone-still-ready",
@@ -148,7 +148,7 @@ KNOWN_ISSUES = (
         cause="source-controller has lost its files in a restart, or its Service or a NetworkPolicy is wrong.",
         remediation="Check the Service's endpoints, then run `flux reconcile source git`.",
         matches=_unavailable,
-        reproduce="pytest -m conformance --fault artifacts_unavailable",
+        reproduce="clusterspec lab run --profile conformance --fault artifacts_unavailable",
     ),
     KnownIssue(
         slug="receiver-path-changed",
@@ -165,7 +165,7 @@ KNOWN_ISSUES = (
         remediation="Correct the address or the token in the Provider.",
         matches=on(Snapshot, lambda snapshot: any(each.failed for each in value_or(snapshot.alerts, ()))),
         about=("mistake-alerts",),
-        reproduce="pytest -m conformance --fault alert_undelivered",
+        reproduce="clusterspec lab run --profile conformance --fault alert_undelivered",
     ),
     KnownIssue(
         slug="object-not-in-git",
@@ -175,7 +175,7 @@ KNOWN_ISSUES = (
         matches=lambda evidence: any(
             not one.pruned for each in evidence.facts(Holdings) for one in each.unowned
         ),
-        reproduce="pytest -m conformance --fault object_beside_git",
+        reproduce="clusterspec lab run --profile conformance --fault object_beside_git",
     ),
     KnownIssue(
         slug="object-edited",
@@ -183,7 +183,7 @@ KNOWN_ISSUES = (
         cause="It was repaired in the cluster and not in Git.",
         remediation="Commit the change, or remove it from the object.",
         matches=lambda evidence: any(each.edited for each in evidence.facts(Holdings)),
-        reproduce="pytest -m conformance --fault object_edited",
+        reproduce="clusterspec lab run --profile conformance --fault object_edited",
     ),
     KnownIssue(
         slug="helm-release-pending",
@@ -191,7 +191,7 @@ KNOWN_ISSUES = (
         cause="Helm waits for an object that never gets ready, or helm-controller was stopped during an upgrade.",
         remediation="Correct that object in Git; or run `helm rollback`, then `flux reconcile helmrelease --force`.",
         matches=on(Snapshot, _pending),
-        reproduce="pytest -m conformance --fault release_pending",
+        reproduce="clusterspec lab run --profile conformance --fault release_pending",
     ),
     KnownIssue(
         slug="helm-release-forced",
@@ -200,7 +200,7 @@ KNOWN_ISSUES = (
         remediation="Find the client that sets its annotation reconcile.fluxcd.io/forceAt, and change releases "
         "only in Git.",
         matches=lambda evidence: any(each.repeated for each in evidence.facts(HelmRelease)),
-        reproduce="pytest -m conformance --fault release_forced",
+        reproduce="clusterspec lab run --profile conformance --fault release_forced",
     ),
 )
 

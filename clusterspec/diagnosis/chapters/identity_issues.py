@@ -128,7 +128,7 @@ KNOWN_ISSUES = (
         remediation="Configure the same group in both.",
         matches=on(Snapshot, _another_group),
         about=("identity/*",),
-        reproduce="pytest -m conformance --fault admin_group_forgotten",
+        reproduce="clusterspec lab run --profile conformance --fault admin_group_forgotten",
     ),
     KnownIssue(
         slug="authentik-503",
@@ -137,7 +137,7 @@ KNOWN_ISSUES = (
         remediation="Wait until it is ready before it is configured; read its log.",
         matches=on(Snapshot, _unavailable),
         about=("identity/*", "networking/*", "secrets/*"),
-        reproduce="pytest -m conformance --fault identity_provider_503",
+        reproduce="clusterspec lab run --profile conformance --fault identity_provider_503",
     ),
     KnownIssue(
         slug="client-public",
@@ -146,7 +146,7 @@ KNOWN_ISSUES = (
         remediation="Make the client confidential, with the secret that Vault keeps for it.",
         matches=on(Snapshot, lambda snapshot: any(each.public for each in _clients(snapshot))),
         about=("identity/*",),
-        reproduce="pytest -m conformance --fault client_public",
+        reproduce="clusterspec lab run --profile conformance --fault client_public",
     ),
     KnownIssue(
         slug="code-lifetime-long",
@@ -155,7 +155,7 @@ KNOWN_ISSUES = (
         remediation="Set it to a minute, ten at most; synchronise the clocks.",
         matches=on(Snapshot, _codes_live_long),
         about=("identity/*",),
-        reproduce="pytest -m conformance --fault code_lifetime_long",
+        reproduce="clusterspec lab run --profile conformance --fault code_lifetime_long",
     ),
     KnownIssue(
         slug="gitea-crashloop-10h",
@@ -170,7 +170,7 @@ KNOWN_ISSUES = (
             "networking/public_path",
             "secrets-before-identity-before-applications",
         ),
-        reproduce="pytest -m conformance --fault gitea_before_its_secret",
+        reproduce="clusterspec lab run --profile conformance --fault gitea_before_its_secret",
     ),
     KnownIssue(
         slug="groups-claim-absent",
@@ -179,7 +179,7 @@ KNOWN_ISSUES = (
         remediation="Add the mapper to the scope, and the scope to the application's request.",
         matches=on(Snapshot, _groups_missing),
         about=("identity/*",),
-        reproduce="pytest -m conformance --fault groups_claim_absent",
+        reproduce="clusterspec lab run --profile conformance --fault groups_claim_absent",
     ),
     KnownIssue(
         slug="hs256-no-signing-key",
@@ -188,7 +188,7 @@ KNOWN_ISSUES = (
         remediation="Configure a signing key, and RS256 for the client.",
         matches=on(Snapshot, lambda snapshot: any(each.signature in _HMAC for each in _clients(snapshot))),
         about=("identity/*", "id-token-signed-asymmetrically"),
-        reproduce="pytest -m conformance --fault signed_with_a_secret",
+        reproduce="clusterspec lab run --profile conformance --fault signed_with_a_secret",
     ),
     KnownIssue(
         slug="nonexistent-group",
@@ -197,7 +197,7 @@ KNOWN_ISSUES = (
         remediation="Create the group, and bind access to it.",
         matches=on(Snapshot, _allows_everyone),
         about=("identity/*",),
-        reproduce="pytest -m conformance --fault outsiders_let_in",
+        reproduce="clusterspec lab run --profile conformance --fault outsiders_let_in",
     ),
     KnownIssue(
         slug="oidc-internal-authorize-url",
@@ -217,7 +217,7 @@ KNOWN_ISSUES = (
             "identity/single_sign_on[Harbor]",
             "login-leads-to-provider",
         ),
-        reproduce="pytest -m conformance --fault issuer_internal",
+        reproduce="clusterspec lab run --profile conformance --fault issuer_internal",
     ),
     KnownIssue(
         slug="one-variable-two-meanings",
@@ -235,7 +235,7 @@ KNOWN_ISSUES = (
         remediation="Reissue it by the environment's issuer; check its Certificate and Secret.",
         matches=on(Snapshot, _untrusted),
         about=("identity/*",),
-        reproduce="pytest -m conformance --fault provider_certificate_untrusted",
+        reproduce="clusterspec lab run --profile conformance --fault provider_certificate_untrusted",
     ),
     KnownIssue(
         slug="provider-clock-off",
@@ -244,7 +244,7 @@ KNOWN_ISSUES = (
         remediation="Start the node's time service.",
         matches=on(Snapshot, lambda snapshot: abs(value_or(snapshot.ahead, 0.0)) > _MINUTE),
         about=("identity/*",),
-        reproduce="pytest -m conformance --fault provider_clock_off",
+        reproduce="clusterspec lab run --profile conformance --fault provider_clock_off",
     ),
     KnownIssue(
         slug="redirect-uri-missing",
@@ -253,7 +253,7 @@ KNOWN_ISSUES = (
         remediation="Register exactly the URI that the application sends.",
         matches=_refused_for_its_redirect_uri,
         about=("identity/*",),
-        reproduce="pytest -m conformance --fault redirect_uri_missing",
+        reproduce="clusterspec lab run --profile conformance --fault redirect_uri_missing",
     ),
     KnownIssue(
         slug="redirect-uri-open",
@@ -262,7 +262,7 @@ KNOWN_ISSUES = (
         remediation="Register exactly the URI that the application sends.",
         matches=on(Snapshot, lambda snapshot: any(each.open for each in _clients(snapshot))),
         about=("identity/*",),
-        reproduce="pytest -m conformance --fault redirect_uri_open",
+        reproduce="clusterspec lab run --profile conformance --fault redirect_uri_open",
     ),
     KnownIssue(
         slug="sso-two-sources",
@@ -271,7 +271,7 @@ KNOWN_ISSUES = (
         remediation="Read both from the same path in Vault.",
         matches=either(contradicted, on(Snapshot, _unknown_client)),
         about=("decision-sso-one-source", "identity/*", "cluster-has-vault-value"),
-        reproduce="pytest -m conformance --fault client_secret_differs",
+        reproduce="clusterspec lab run --profile conformance --fault client_secret_differs",
     ),
     KnownIssue(
         slug="synapse-discovery-before-provider",
@@ -293,7 +293,7 @@ KNOWN_ISSUES = (
         remediation="Route both paths to Synapse.",
         matches=on(Snapshot, _no_homeserver),
         about=("identity/*", "networking/public_path"),
-        reproduce="pytest -m conformance --fault synapse_route_404",
+        reproduce="clusterspec lab run --profile conformance --fault synapse_route_404",
     ),
     KnownIssue(
         slug="vault-oidc-silently-skipped",

@@ -62,7 +62,7 @@ KNOWN_ISSUES = (
         remediation="Scale it up, and read its log.",
         matches=_no_controller,
         about=("networking/vps_proxy_resilience", "ingress-pod-killed"),
-        reproduce="pytest -m conformance --fault ingress_absent",
+        reproduce="clusterspec lab run --profile conformance --fault ingress_absent",
     ),
     KnownIssue(
         slug="tls-secret-missing",
@@ -71,7 +71,7 @@ KNOWN_ISSUES = (
         remediation="Correct secretName in spec.tls of the Ingress, or create a Certificate for that Secret.",
         matches=lambda evidence: bool(_without_secret(evidence)),
         closes=_without_secret,
-        reproduce="pytest -m conformance --fault tls_secret_missing",
+        reproduce="clusterspec lab run --profile conformance --fault tls_secret_missing",
     ),
     KnownIssue(
         slug="ingress-class-not-default",
@@ -79,7 +79,7 @@ KNOWN_ISSUES = (
         cause="No IngressClass is annotated as the default.",
         remediation='Annotate the class with ingressclass.kubernetes.io/is-default-class: "true".',
         matches=_no_default,
-        reproduce="pytest -m conformance --fault ingress_class_not_default",
+        reproduce="clusterspec lab run --profile conformance --fault ingress_class_not_default",
     ),
     KnownIssue(
         slug="ingress-without-tls",
@@ -87,7 +87,7 @@ KNOWN_ISSUES = (
         cause="Its Ingress has no `tls`, or not for this host.",
         remediation="Name the host and the Secret of its certificate in spec.tls.",
         matches=_without_tls,
-        reproduce="pytest -m conformance --fault website_without_tls",
+        reproduce="clusterspec lab run --profile conformance --fault website_without_tls",
     ),
     KnownIssue(
         slug="ingress-without-root",
@@ -95,7 +95,7 @@ KNOWN_ISSUES = (
         cause='None of its Ingresses has the path "/".',
         remediation='Add the path "/" to the rule of its host.',
         matches=_without_root,
-        reproduce="pytest -m conformance --fault website_without_root",
+        reproduce="clusterspec lab run --profile conformance --fault website_without_root",
     ),
     KnownIssue(
         slug="ingress-path-twice",
@@ -103,7 +103,7 @@ KNOWN_ISSUES = (
         cause="Two Ingresses have the same host and path, and only one of them is used.",
         remediation="Delete one of them.",
         matches=_twice,
-        reproduce="pytest -m conformance --fault same_path_twice",
+        reproduce="clusterspec lab run --profile conformance --fault same_path_twice",
     ),
     KnownIssue(
         slug="client-addresses-hidden",
@@ -111,7 +111,7 @@ KNOWN_ISSUES = (
         cause="The VPS forwards connections, so that every client has the address of the VPS or of a node.",
         remediation="Remove the list, and protect the website by a login.",
         matches=lambda evidence: any(each.filtered for each in evidence.facts(Ingress)),
-        reproduce="pytest -m conformance --fault clients_filtered",
+        reproduce="clusterspec lab run --profile conformance --fault clients_filtered",
     ),
     KnownIssue(
         slug="upload-limit",
@@ -119,7 +119,7 @@ KNOWN_ISSUES = (
         cause="The ingress controller limits the size of requests.",
         remediation="Raise nginx.ingress.kubernetes.io/proxy-body-size on the Ingress.",
         matches=lambda evidence: any(each.too_large for each in evidence.facts(Announced)),
-        reproduce="pytest -m conformance --fault uploads_limited",
+        reproduce="clusterspec lab run --profile conformance --fault uploads_limited",
     ),
 )
 

@@ -137,7 +137,7 @@ KNOWN_ISSUES = (
         remediation="Restart the CNI's agent on the node that has no route.",
         matches=on(Snapshot, _no_hop),
         about=("networking/cni",),
-        reproduce="pytest -m conformance --fault pod_route_missing",
+        reproduce="clusterspec lab run --profile conformance --fault pod_route_missing",
     ),
     KnownIssue(
         slug="apiserver-to-pod-blocked",
@@ -149,7 +149,7 @@ KNOWN_ISSUES = (
             "pod-to-pod[a pod on the first control-plane node, second control-plane node]",
             "pod-to-pod",
         ),
-        reproduce="pytest -m conformance --fault pods_closed_to_the_api",
+        reproduce="clusterspec lab run --profile conformance --fault pods_closed_to_the_api",
     ),
     KnownIssue(
         slug="pods-filtered",
@@ -163,7 +163,7 @@ KNOWN_ISSUES = (
             "pod-to-pod[a pod on the first control-plane node, second worker]",
             "pod-to-pod[a pod on the first control-plane node, second control-plane node]",
         ),
-        reproduce="pytest -m conformance --fault pods_of_a_node_isolated",
+        reproduce="clusterspec lab run --profile conformance --fault pods_of_a_node_isolated",
     ),
     KnownIssue(
         slug="pod-range-outside",
@@ -172,7 +172,7 @@ KNOWN_ISSUES = (
         remediation="Delete the Node object, and let the node register again.",
         matches=on(nodes.Snapshot, _pod_cidr_outside),
         about=("networking/cni",),
-        reproduce="pytest -m conformance --fault pod_range_outside",
+        reproduce="clusterspec lab run --profile conformance --fault pod_range_outside",
     ),
     KnownIssue(
         slug="cilium-bad-value-crash",
@@ -189,7 +189,7 @@ KNOWN_ISSUES = (
         cause="Neither kube-proxy nor the CNI's replacement for it runs on the node.",
         remediation="Run kube-proxy, or the CNI's replacement, on every node.",
         matches=_no_proxy,
-        reproduce="pytest -m conformance --fault kube_proxy_stopped",
+        reproduce="clusterspec lab run --profile conformance --fault kube_proxy_stopped",
     ),
     KnownIssue(
         slug="flux-manages-cni",
@@ -198,7 +198,7 @@ KNOWN_ISSUES = (
         remediation="Remove them from Git: layer 01 installs the CNI.",
         matches=either(contradicted, _gitops),
         about=("decision-cni-by-terraform",),
-        reproduce="pytest -m conformance --fault cni_owned_by_gitops",
+        reproduce="clusterspec lab run --profile conformance --fault cni_owned_by_gitops",
     ),
     KnownIssue(
         slug="cni-worker-readiness-deadlock",
@@ -214,7 +214,7 @@ KNOWN_ISSUES = (
         cause="No pod of cluster DNS is ready: it is scaled to zero, crashes, or cannot be scheduled.",
         remediation="Scale the Deployment up, and read the events and logs of its pods.",
         matches=on(Snapshot, _no_dns),
-        reproduce="pytest -m conformance --fault coredns_absent",
+        reproduce="clusterspec lab run --profile conformance --fault coredns_absent",
     ),
     KnownIssue(
         slug="announcement-stopped",
@@ -222,7 +222,7 @@ KNOWN_ISSUES = (
         cause="MetalLB's speakers are not running.",
         remediation="Check the speakers' DaemonSet: its node selector, and the admission of its pods.",
         matches=on(Snapshot, _no_speaker),
-        reproduce="pytest -m conformance --fault speaker_absent",
+        reproduce="clusterspec lab run --profile conformance --fault speaker_absent",
     ),
     KnownIssue(
         slug="metallb-announces-lxc",
@@ -230,7 +230,7 @@ KNOWN_ISSUES = (
         cause="MetalLB announces it on the interfaces of pods (lxc*) instead of the nodes' interface.",
         remediation="Name the nodes' interface in the L2Advertisement.",
         matches=on(Snapshot, _wrong_interface),
-        reproduce="pytest -m conformance --fault announced_on_no_card",
+        reproduce="clusterspec lab run --profile conformance --fault announced_on_no_card",
     ),
     KnownIssue(
         slug="address-pool-drift",
@@ -239,7 +239,7 @@ KNOWN_ISSUES = (
         remediation="Run the bootstrap again: it applies the planned pools.",
         matches=either(contradicted_in("ranges"), on(Snapshot, _drifted)),
         about=("decision-pools-exact",),
-        reproduce="pytest -m conformance --fault pool_changed",
+        reproduce="clusterspec lab run --profile conformance --fault pool_changed",
     ),
     KnownIssue(
         slug="pool-outside-route",
@@ -248,7 +248,7 @@ KNOWN_ISSUES = (
         remediation="Advertise a network that covers all pools, or shrink the pool.",
         matches=either(contradicted, on(Snapshot, _outside_route)),
         about=("decision-routes-cover-pools",),
-        reproduce="pytest -m conformance --fault pool_outgrown",
+        reproduce="clusterspec lab run --profile conformance --fault pool_outgrown",
     ),
     KnownIssue(
         slug="reserved-pool-open",
@@ -257,7 +257,7 @@ KNOWN_ISSUES = (
         remediation="Set autoAssign as planned: false for the reserved pools, true for the shared one.",
         matches=either(contradicted_in("auto-assign"), on(Snapshot, _wrong_assignment)),
         about=("decision-pools-exact",),
-        reproduce="pytest -m conformance --fault reserved_pools_given_away",
+        reproduce="clusterspec lab run --profile conformance --fault reserved_pools_given_away",
     ),
     KnownIssue(
         slug="dns-forward-loop",
@@ -265,7 +265,7 @@ KNOWN_ISSUES = (
         cause="Cluster DNS forwards public names to itself, as by a loopback address in the node's resolv.conf.",
         remediation="Forward to a resolver outside the cluster.",
         matches=_loops,
-        reproduce="pytest -m conformance --fault cluster_dns_asks_itself",
+        reproduce="clusterspec lab run --profile conformance --fault cluster_dns_asks_itself",
     ),
 )
 

@@ -168,7 +168,7 @@ KNOWN_ISSUES = (
         matches=on(Snapshot, lambda snapshot: bool(snapshot.off)),
         about=("*", "ingress-node-lost"),
         underlies=True,
-        reproduce="pytest -m conformance --fault worker_powered_off",
+        reproduce="clusterspec lab run --profile conformance --fault worker_powered_off",
     ),
     KnownIssue(
         slug="kubelet-hangs",
@@ -178,7 +178,7 @@ KNOWN_ISSUES = (
         matches=on(Snapshot, _hangs),
         about=("*",),
         underlies=True,
-        reproduce="pytest -m conformance --fault kubelet_paused",
+        reproduce="clusterspec lab run --profile conformance --fault kubelet_paused",
     ),
     KnownIssue(
         slug="zombie-kubelet",
@@ -187,7 +187,7 @@ KNOWN_ISSUES = (
         remediation="Reboot the node. Trust a node only when a new pod starts on it.",
         matches=on(Snapshot, _undead),
         about=("*",),
-        reproduce="pytest -m conformance --fault kubelet_undead",
+        reproduce="clusterspec lab run --profile conformance --fault kubelet_undead",
     ),
     KnownIssue(
         slug="anonymous-kubelet",
@@ -195,7 +195,7 @@ KNOWN_ISSUES = (
         cause="The kubelet allows anonymous authentication, and its authorization may be off.",
         remediation="Set authentication.anonymous.enabled: false and authorization.mode: Webhook.",
         matches=on(Snapshot, _open),
-        reproduce="pytest -m conformance --fault kubelet_open",
+        reproduce="clusterspec lab run --profile conformance --fault kubelet_open",
     ),
     KnownIssue(
         slug="worker-dual-ip",
@@ -204,7 +204,7 @@ KNOWN_ISSUES = (
         remediation="Remove the unplanned address, and disable DHCP on the card.",
         matches=either(contradicted, on(Snapshot, _second_address)),
         about=("decision-workers-without-dhcp",),
-        reproduce="pytest -m conformance --fault extra_address_on_interface",
+        reproduce="clusterspec lab run --profile conformance --fault extra_address_on_interface",
     ),
     KnownIssue(
         slug="static-ip-lost",
@@ -212,7 +212,7 @@ KNOWN_ISSUES = (
         cause="The static configuration was lost (META key 10 is missing), and the node uses DHCP.",
         remediation="Restore the static configuration of the node, and reboot it.",
         matches=on(Snapshot, _other_addresses),
-        reproduce="pytest -m conformance --fault node_address_changed",
+        reproduce="clusterspec lab run --profile conformance --fault node_address_changed",
     ),
     KnownIssue(
         slug="node-cordoned",
@@ -220,7 +220,7 @@ KNOWN_ISSUES = (
         cause="A node is cordoned (spec.unschedulable): an administrator or an interrupted drain did it.",
         remediation="Run `kubectl uncordon` for the node once its maintenance is finished.",
         matches=on(Snapshot, _cordoned),
-        reproduce="pytest -m conformance --fault node_cordoned",
+        reproduce="clusterspec lab run --profile conformance --fault node_cordoned",
     ),
     KnownIssue(
         slug="node-role-missing",
@@ -228,7 +228,7 @@ KNOWN_ISSUES = (
         cause="The label or the taint was removed, or the node was registered again without it.",
         remediation="Run the bootstrap again: it labels the nodes.",
         matches=on(Snapshot, _without_role),
-        reproduce="pytest -m conformance --fault node_role_missing",
+        reproduce="clusterspec lab run --profile conformance --fault node_role_missing",
     ),
     KnownIssue(
         slug="kubelet-version-skew",
@@ -236,7 +236,7 @@ KNOWN_ISSUES = (
         cause="An upgrade stopped half way, or a node booted an older image.",
         remediation="Drain the node and upgrade it.",
         matches=on(Snapshot, _other_version),
-        reproduce="pytest -m conformance --fault kubelet_of_another_version",
+        reproduce="clusterspec lab run --profile conformance --fault kubelet_of_another_version",
     ),
     KnownIssue(
         slug="node-count-mismatch",
@@ -272,7 +272,7 @@ KNOWN_ISSUES = (
         remediation="Add it to the configuration of every kubelet.",
         matches=_refused_sysctl,
         about=("powerdns-mtu-probing",),
-        reproduce="pytest -m conformance --fault unsafe_sysctl_not_allowed",
+        reproduce="clusterspec lab run --profile conformance --fault unsafe_sysctl_not_allowed",
     ),
     KnownIssue(
         slug="every-sysctl-allowed",
@@ -280,7 +280,7 @@ KNOWN_ISSUES = (
         cause='allowedUnsafeSysctls has a pattern such as "net.*".',
         remediation="List the planned sysctls by name.",
         matches=_allowed_sysctl,
-        reproduce="pytest -m conformance --fault every_sysctl_allowed",
+        reproduce="clusterspec lab run --profile conformance --fault every_sysctl_allowed",
     ),
     KnownIssue(
         slug="program-crashed",
@@ -288,7 +288,7 @@ KNOWN_ISSUES = (
         cause="It crashed, and its supervisor started it again.",
         remediation="Read its log from before the crash.",
         matches=_crashed,
-        reproduce="pytest -m bootstrap --fault program_crashed",
+        reproduce="clusterspec lab run --profile bootstrap --fault program_crashed",
     ),
     KnownIssue(
         slug="kubelet-volume-wait",
@@ -319,7 +319,7 @@ KNOWN_ISSUES = (
         remediation="Free the resource: remove unused images and logs, or move a workload.",
         matches=on(Snapshot, _pressure),
         about=("nodes/*",),
-        reproduce="pytest -m conformance --fault node_under_pressure",
+        reproduce="clusterspec lab run --profile conformance --fault node_under_pressure",
     ),
     KnownIssue(
         slug="node-excluded",
@@ -329,7 +329,7 @@ KNOWN_ISSUES = (
         matches=on(
             Snapshot, lambda snapshot: any(not each.balanced for each in value_or(snapshot.nodes, ()))
         ),
-        reproduce="pytest -m conformance --fault node_excluded",
+        reproduce="clusterspec lab run --profile conformance --fault node_excluded",
     ),
     KnownIssue(
         slug="kubelet-read-only-port",
@@ -337,7 +337,7 @@ KNOWN_ISSUES = (
         cause="The kubelet has a readOnlyPort.",
         remediation="Set readOnlyPort: 0.",
         matches=_read_only_port,
-        reproduce="pytest -m conformance --fault kubelet_port_open",
+        reproduce="clusterspec lab run --profile conformance --fault kubelet_port_open",
     ),
     KnownIssue(
         slug="node-without-resolver",
@@ -345,7 +345,7 @@ KNOWN_ISSUES = (
         cause="A resolver in the node's own configuration is wrong or down.",
         remediation="Correct the node's resolvers.",
         matches=lambda evidence: any(not each.works for each in evidence.facts(Resolver)),
-        reproduce="pytest -m conformance --fault node_without_resolver",
+        reproduce="clusterspec lab run --profile conformance --fault node_without_resolver",
     ),
     KnownIssue(
         slug="resolver-in-cluster",
@@ -354,7 +354,7 @@ KNOWN_ISSUES = (
         remediation="Give every node a resolver outside the cluster, and restart the pods of the cluster DNS.",
         matches=_resolves_by_itself,
         underlies=True,
-        reproduce="pytest -m conformance --fault resolver_in_cluster",
+        reproduce="clusterspec lab run --profile conformance --fault resolver_in_cluster",
     ),
 )
 

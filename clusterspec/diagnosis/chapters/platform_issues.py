@@ -70,7 +70,7 @@ KNOWN_ISSUES = (
         remediation="Scale it up, and check its volume.",
         matches=on(Snapshot, _registry_absent),
         about=("platform/*", "networking/*"),
-        reproduce="pytest -m conformance --fault registry_down",
+        reproduce="clusterspec lab run --profile conformance --fault registry_down",
     ),
     KnownIssue(
         slug="mirror-skipped",
@@ -79,7 +79,7 @@ KNOWN_ISSUES = (
         remediation="Configure the mirror for each registry on every node.",
         matches=on(Snapshot, _skipped),
         about=("platform/cache_down",),
-        reproduce="pytest -m conformance --fault registry_mirror_skipped",
+        reproduce="clusterspec lab run --profile conformance --fault registry_mirror_skipped",
     ),
     KnownIssue(
         slug="mirror-without-fallback",
@@ -88,7 +88,7 @@ KNOWN_ISSUES = (
         remediation="Configure the upstream registry as the last endpoint.",
         matches=either(contradicted, on(Snapshot, _without_fallback)),
         about=("decision-mirrors-fall-back", "platform/*"),
-        reproduce="pytest -m conformance --fault mirror_without_upstream",
+        reproduce="clusterspec lab run --profile conformance --fault mirror_without_upstream",
     ),
     KnownIssue(
         slug="backup-overdue",
@@ -96,7 +96,7 @@ KNOWN_ISSUES = (
         cause="The CronJob is suspended, fails, or was never scheduled.",
         remediation="Read the log of its last Job, and run it by hand.",
         matches=on(Snapshot, _overdue),
-        reproduce="pytest -m conformance --fault backups_overdue",
+        reproduce="clusterspec lab run --profile conformance --fault backups_overdue",
     ),
     KnownIssue(
         slug="backup-useless",
@@ -104,7 +104,7 @@ KNOWN_ISSUES = (
         cause="The snapshots are truncated, empty, or of another server.",
         remediation="Repair the CronJob, and test a restore after each change to it.",
         matches=_useless,
-        reproduce="pytest -m disruptive --fault snapshots_empty",
+        reproduce="clusterspec lab run --profile disruptive --fault snapshots_empty",
     ),
     KnownIssue(
         slug="backup-schedule-rare",
@@ -112,7 +112,7 @@ KNOWN_ISSUES = (
         cause="The schedule of the CronJob was changed.",
         remediation="Restore a daily schedule.",
         matches=_rare,
-        reproduce="pytest -m conformance --fault backups_rare",
+        reproduce="clusterspec lab run --profile conformance --fault backups_rare",
     ),
 )
 

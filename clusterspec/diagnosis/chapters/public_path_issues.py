@@ -95,7 +95,7 @@ KNOWN_ISSUES = (
         cause="The VPS forwards port 80 to the cluster.",
         remediation="Let the VPS itself answer port 80.",
         matches=on(Snapshot, _http_forwarded),
-        reproduce="pytest -m conformance --fault http_passed_on",
+        reproduce="clusterspec lab run --profile conformance --fault http_passed_on",
     ),
     KnownIssue(
         slug="open-to-the-world",
@@ -103,7 +103,7 @@ KNOWN_ISSUES = (
         cause="The VPS forwards packets of the public internet into the tailnet, and masquerades their source.",
         remediation="Turn off IP forwarding on the VPS, or filter the traffic into the tailnet.",
         matches=on(Snapshot, _exposed),
-        reproduce="pytest -m conformance --fault open_to_the_world",
+        reproduce="clusterspec lab run --profile conformance --fault open_to_the_world",
     ),
     KnownIssue(
         slug="sni-terminated-at-vps",
@@ -111,7 +111,7 @@ KNOWN_ISSUES = (
         cause="The host is missing in the VPS' map of forwarded names.",
         remediation="Forward the cluster's domain and all its subdomains to the ingress VIP.",
         matches=on(certificates.Snapshot, _terminated_at_vps),
-        reproduce="pytest -m conformance --fault sni_terminated_at_vps",
+        reproduce="clusterspec lab run --profile conformance --fault sni_terminated_at_vps",
     ),
     KnownIssue(
         slug="tailscale-bad-cidr",
@@ -120,7 +120,7 @@ KNOWN_ISSUES = (
         remediation="Advertise one network without host bits that covers all VIPs, such as 10.0.3.0/27.",
         matches=on(Snapshot, _no_route),
         about=("decision-routes-cover-pools", "tailnet-route-restored"),
-        reproduce="pytest -m conformance --fault advertised_route_missing",
+        reproduce="clusterspec lab run --profile conformance --fault advertised_route_missing",
     ),
     KnownIssue(
         slug="unknown-sni-leaks",
@@ -129,7 +129,7 @@ KNOWN_ISSUES = (
         remediation="Make the VPS' own server the default of the map.",
         matches=on(Snapshot, lambda snapshot: forwarded(value_or(snapshot.unknown_sni, {}))),
         about=("networking/vps_proxy",),
-        reproduce="pytest -m conformance --fault unknown_names_passed_on",
+        reproduce="clusterspec lab run --profile conformance --fault unknown_names_passed_on",
     ),
     KnownIssue(
         slug="vps-accept-routes-off",
@@ -145,7 +145,7 @@ KNOWN_ISSUES = (
         cause="nginx is not running on the VPS: its configuration is invalid, or its port is in use.",
         remediation="Run `nginx -t`, and read nginx's log.",
         matches=on(Snapshot, lambda snapshot: closed(snapshot, PROXY)),
-        reproduce="pytest -m conformance --fault vps_proxy_stopped",
+        reproduce="clusterspec lab run --profile conformance --fault vps_proxy_stopped",
     ),
     KnownIssue(
         slug="proxy-header-unexpected",
@@ -153,7 +153,7 @@ KNOWN_ISSUES = (
         cause="The VPS sends a PROXY header that the ingress controller does not expect, or uses a port without TLS.",
         remediation="Set proxy_protocol on both sides or on neither.",
         matches=_garbled,
-        reproduce="pytest -m conformance --fault proxy_header_sent",
+        reproduce="clusterspec lab run --profile conformance --fault proxy_header_sent",
     ),
     KnownIssue(
         slug="idle-connections-cut",
@@ -161,7 +161,7 @@ KNOWN_ISSUES = (
         cause="The VPS' proxy closes idle connections early.",
         remediation="Raise proxy_timeout on the VPS.",
         matches=lambda evidence: any(each.closed for each in evidence.facts(Idle)),
-        reproduce="pytest -m conformance --fault idle_connections_cut",
+        reproduce="clusterspec lab run --profile conformance --fault idle_connections_cut",
     ),
     KnownIssue(
         slug="vps-certificate-ending",
@@ -169,7 +169,7 @@ KNOWN_ISSUES = (
         cause="The renewal on the VPS fails, or its proxy was not reloaded after it.",
         remediation="Renew it, and reload the proxy.",
         matches=_expiring,
-        reproduce="pytest -m conformance --fault vps_certificate_ending",
+        reproduce="clusterspec lab run --profile conformance --fault vps_certificate_ending",
     ),
     KnownIssue(
         slug="host-unplanned",
@@ -177,7 +177,7 @@ KNOWN_ISSUES = (
         cause="An Ingress or a wildcard publishes its host, which the inventory does not plan.",
         remediation="Remove the Ingress, or add the host to the inventory.",
         matches=_unplanned,
-        reproduce="pytest -m conformance --fault unplanned_host_public",
+        reproduce="clusterspec lab run --profile conformance --fault unplanned_host_public",
     ),
     KnownIssue(
         slug="login-missing",
@@ -186,7 +186,7 @@ KNOWN_ISSUES = (
         remediation="Restore the annotation (auth-url), or list the path in public_paths of the service in the "
         "inventory.",
         matches=lambda evidence: _without_login(evidence, covered=False),
-        reproduce="pytest -m conformance --fault login_missing",
+        reproduce="clusterspec lab run --profile conformance --fault login_missing",
     ),
     KnownIssue(
         slug="public-path-too-wide",
@@ -194,7 +194,7 @@ KNOWN_ISSUES = (
         cause="The Ingress or the rule that exempts the public path has a shorter prefix.",
         remediation="Give it the whole path, or list the prefix in public_paths of the service in the inventory.",
         matches=lambda evidence: _without_login(evidence, covered=True),
-        reproduce="pytest -m conformance --fault public_path_too_wide",
+        reproduce="clusterspec lab run --profile conformance --fault public_path_too_wide",
     ),
 )
 

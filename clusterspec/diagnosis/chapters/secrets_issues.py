@@ -126,7 +126,7 @@ KNOWN_ISSUES = (
         remediation="Unseal it, then check in its log why it did not unseal itself.",
         matches=on(Snapshot, _a_server_sealed),
         about=("secrets/*", "platform/*"),
-        reproduce="pytest -m conformance --fault vault_server_sealed",
+        reproduce="clusterspec lab run --profile conformance --fault vault_server_sealed",
     ),
     KnownIssue(
         slug="unseal-key-missing",
@@ -135,7 +135,7 @@ KNOWN_ISSUES = (
         remediation="Restore the Secret from a copy outside the cluster. Never fill it from Vault.",
         matches=on(Snapshot, _without_key),
         about=("secrets/*",),
-        reproduce="pytest -m disruptive --fault unseal_key_only_in_vault",
+        reproduce="clusterspec lab run --profile disruptive --fault unseal_key_only_in_vault",
     ),
     KnownIssue(
         slug="vault-cluster-addr",
@@ -171,7 +171,7 @@ KNOWN_ISSUES = (
         remediation="Correct the role in the store, or its binding in Vault.",
         matches=on(Snapshot, _store_refused),
         about=("secrets/*",),
-        reproduce="pytest -m conformance --fault store_unauthenticated",
+        reproduce="clusterspec lab run --profile conformance --fault store_unauthenticated",
     ),
     KnownIssue(
         slug="store-kv-version",
@@ -180,7 +180,7 @@ KNOWN_ISSUES = (
         remediation="Set spec.provider.vault.version of the store to v2.",
         matches=on(Snapshot, _as_version_1),
         about=("secrets/external_secrets",),
-        reproduce="pytest -m conformance --fault store_of_kv_version_1",
+        reproduce="clusterspec lab run --profile conformance --fault store_of_kv_version_1",
     ),
     KnownIssue(
         slug="secret-not-synced",
@@ -189,7 +189,7 @@ KNOWN_ISSUES = (
         remediation="Write the secret to Vault, or correct the reference.",
         matches=on(Snapshot, _not_synced),
         about=("secrets/*", "missing-vault-secret-not-invented", "vault-change-reaches-pods"),
-        reproduce="pytest -m conformance --fault secret_not_in_vault",
+        reproduce="clusterspec lab run --profile conformance --fault secret_not_in_vault",
     ),
     KnownIssue(
         slug="external-secrets-down",
@@ -198,7 +198,7 @@ KNOWN_ISSUES = (
         remediation="Scale it up, and check its log.",
         matches=_without_pod(EXTERNAL_SECRETS),
         about=("secrets/*",),
-        reproduce="pytest -m conformance --fault external_secrets_absent",
+        reproduce="clusterspec lab run --profile conformance --fault external_secrets_absent",
     ),
     KnownIssue(
         slug="eso-generator-rotates",
@@ -207,7 +207,7 @@ KNOWN_ISSUES = (
         remediation="Set refreshInterval to at least 8760h, or keep the password in Vault.",
         matches=either(contradicted, on(Snapshot, _regenerated)),
         about=("secrets/*", "pods-replaced-on-secret-change", "decision-generators-do-not-rotate"),
-        reproduce="pytest -m conformance --fault generator_rotates",
+        reproduce="clusterspec lab run --profile conformance --fault generator_rotates",
     ),
     KnownIssue(
         slug="rotation-restarter-down",
@@ -216,7 +216,7 @@ KNOWN_ISSUES = (
         remediation="Scale it up, and check its log.",
         matches=_without_pod(RELOADER),
         about=("secrets/rotation",),
-        reproduce="pytest -m conformance --fault restarter_absent",
+        reproduce="clusterspec lab run --profile conformance --fault restarter_absent",
     ),
     KnownIssue(
         slug="secret-change-unheard",
@@ -225,7 +225,7 @@ KNOWN_ISSUES = (
         remediation="Add the annotation `reloader.stakater.com/auto`, and restart the workload once.",
         matches=_not_reloaded,
         about=("secrets/rotation",),
-        reproduce="pytest -m conformance --fault restart_not_asked",
+        reproduce="clusterspec lab run --profile conformance --fault restart_not_asked",
     ),
     KnownIssue(
         slug="secret-in-git",
@@ -234,7 +234,7 @@ KNOWN_ISSUES = (
         remediation="Replace the password, keep the new one in Vault, and refer to it.",
         matches=either(contradicted, _in_plain_text),
         about=("decision-no-literal-secrets",),
-        reproduce="pytest -m conformance --fault secret_in_the_clear",
+        reproduce="clusterspec lab run --profile conformance --fault secret_in_the_clear",
     ),
     KnownIssue(
         slug="sealed-secrets-down",
@@ -243,7 +243,7 @@ KNOWN_ISSUES = (
         remediation="Scale it up, and check its log.",
         matches=_without_pod(SEALED_SECRETS),
         about=("secrets/sealed_secrets", "bootstrap/destroy"),
-        reproduce="pytest -m conformance --fault sealed_secrets_absent",
+        reproduce="clusterspec lab run --profile conformance --fault sealed_secrets_absent",
     ),
     KnownIssue(
         slug="sealedsecret-wrong-keypair",
@@ -252,7 +252,7 @@ KNOWN_ISSUES = (
         remediation="Restore the key pair in layer 00. Never replace it while Git has secrets sealed with it.",
         matches=on(Snapshot, _other_pair),
         about=("bootstrap/destroy", "destroy-leaves-no-trace", "sealed-for-other-key-refused"),
-        reproduce="pytest -m conformance --fault sealing_key_replaced",
+        reproduce="clusterspec lab run --profile conformance --fault sealing_key_replaced",
     ),
     KnownIssue(
         slug="sealing-key-renewed",
@@ -264,7 +264,7 @@ KNOWN_ISSUES = (
         remediation="Turn renewal off, delete the new key pair, and seal the affected secrets again.",
         matches=on(Snapshot, _additional_pair),
         about=("secrets/sealed_secrets", "bootstrap/destroy"),
-        reproduce="pytest -m conformance --fault sealing_key_renewed",
+        reproduce="clusterspec lab run --profile conformance --fault sealing_key_renewed",
     ),
     KnownIssue(
         slug="sealing-certificate-ending",
@@ -272,7 +272,7 @@ KNOWN_ISSUES = (
         cause="The certificate of layer 00 expires within 30 days.",
         remediation="Renew the certificate with the same key.",
         matches=on(Snapshot, _expiring),
-        reproduce="pytest -m conformance --fault sealing_certificate_ending",
+        reproduce="clusterspec lab run --profile conformance --fault sealing_certificate_ending",
     ),
     KnownIssue(
         slug="secret-never-refreshed",
@@ -280,7 +280,7 @@ KNOWN_ISSUES = (
         cause="The ExternalSecret has refreshInterval 0 or a policy without refreshes.",
         remediation="Set a refreshInterval.",
         matches=_once,
-        reproduce="pytest -m conformance --fault secret_never_refreshed",
+        reproduce="clusterspec lab run --profile conformance --fault secret_never_refreshed",
     ),
     KnownIssue(
         slug="sealed-value-changed",
@@ -288,7 +288,7 @@ KNOWN_ISSUES = (
         cause="It was changed by hand, and the SealedSecret in Git was not.",
         remediation="Seal the new value, and commit it.",
         matches=_by_hand,
-        reproduce="pytest -m conformance --fault sealed_value_changed",
+        reproduce="clusterspec lab run --profile conformance --fault sealed_value_changed",
     ),
 )
 

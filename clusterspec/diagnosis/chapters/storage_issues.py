@@ -51,7 +51,7 @@ KNOWN_ISSUES = (
         remediation="Remove the annotation is-default-class from it.",
         matches=_second_default,
         about=("storage/volumes",),
-        reproduce="pytest -m conformance --fault second_default_class",
+        reproduce="clusterspec lab run --profile conformance --fault second_default_class",
     ),
     KnownIssue(
         slug="provisioner-down",
@@ -60,7 +60,7 @@ KNOWN_ISSUES = (
         remediation="Scale it up; read its log.",
         matches=_no_provisioner,
         about=("storage/volumes",),
-        reproduce="pytest -m conformance --fault provisioner_absent",
+        reproduce="clusterspec lab run --profile conformance --fault provisioner_absent",
     ),
     KnownIssue(
         slug="rwo-rolling-deadlock",
@@ -69,7 +69,7 @@ KNOWN_ISSUES = (
         remediation="Set the strategy to Recreate in the chart's values.",
         matches=either(contradicted, rolled),
         about=("storage/volumes", "decisions/repository/storage", "decision-rwo-recreate"),
-        reproduce="pytest -m conformance --fault rwo_rolled",
+        reproduce="clusterspec lab run --profile conformance --fault rwo_rolled",
     ),
     KnownIssue(
         slug="storageclass-missing",
@@ -118,7 +118,7 @@ KNOWN_ISSUES = (
         cause="Its PersistentVolumeClaim was deleted, and only waits for the pod to end.",
         remediation="Copy the data to a new claim before the pod ends.",
         matches=_deleting,
-        reproduce="pytest -m conformance --fault claim_deleted_in_use",
+        reproduce="clusterspec lab run --profile conformance --fault claim_deleted_in_use",
     ),
 )
 

@@ -36,7 +36,7 @@ KNOWN_ISSUES = (
         cause="The new pods never become Ready, so that the old ones remain.",
         remediation="Read the events and the log of the new pod; then correct the Deployment, or undo the rollout.",
         matches=_stuck,
-        reproduce="pytest -m conformance --fault rollout_stuck",
+        reproduce="clusterspec lab run --profile conformance --fault rollout_stuck",
     ),
     KnownIssue(
         slug="rollout-paused",
@@ -44,7 +44,7 @@ KNOWN_ISSUES = (
         cause="The Deployment is paused.",
         remediation="Run `kubectl rollout resume`.",
         matches=lambda evidence: any(each.paused for each in evidence.facts(Rollout)),
-        reproduce="pytest -m conformance --fault rollout_paused",
+        reproduce="clusterspec lab run --profile conformance --fault rollout_paused",
     ),
     KnownIssue(
         slug="workload-scaled-to-zero",
@@ -52,7 +52,7 @@ KNOWN_ISSUES = (
         cause="Its Deployment or StatefulSet was scaled to 0 and forgotten.",
         remediation="Scale it up, or list it in cluster.idle_workloads.",
         matches=lambda evidence: any(each.idle for each in evidence.facts(Rollout)),
-        reproduce="pytest -m conformance --fault workload_idle",
+        reproduce="clusterspec lab run --profile conformance --fault workload_idle",
     ),
     KnownIssue(
         slug="quota-exhausted",
@@ -60,7 +60,7 @@ KNOWN_ISSUES = (
         cause="A ResourceQuota allows no further pod, or not its requests.",
         remediation="Raise the quota, or remove unused pods.",
         matches=lambda evidence: any(each.quota for each in evidence.facts(NextPod)),
-        reproduce="pytest -m conformance --fault quota_exhausted",
+        reproduce="clusterspec lab run --profile conformance --fault quota_exhausted",
     ),
     KnownIssue(
         slug="admission-webhook-dead",
@@ -68,7 +68,7 @@ KNOWN_ISSUES = (
         cause="An admission webhook rejects the pods or does not answer, and its failurePolicy is Fail.",
         remediation="Repair the webhook's Service, or delete its configuration.",
         matches=lambda evidence: any(each.webhook for each in evidence.facts(NextPod)),
-        reproduce="pytest -m conformance --fault admission_webhook_dead",
+        reproduce="clusterspec lab run --profile conformance --fault admission_webhook_dead",
     ),
     KnownIssue(
         slug="budget-blocks-drain",
@@ -76,7 +76,7 @@ KNOWN_ISSUES = (
         cause="A PodDisruptionBudget requires all pods that it selects.",
         remediation="Lower minAvailable, or raise the number of replicas.",
         matches=lambda evidence: any(each.blocks for each in evidence.facts(Budget)),
-        reproduce="pytest -m conformance --fault budget_too_strict",
+        reproduce="clusterspec lab run --profile conformance --fault budget_too_strict",
     ),
     KnownIssue(
         slug="aggregated-api-dead",
@@ -84,7 +84,7 @@ KNOWN_ISSUES = (
         cause="An APIService has no server: its Service or pods were removed.",
         remediation="Restore the Service, or delete the APIService.",
         matches=lambda evidence: any(not each.available for each in evidence.facts(ApiService)),
-        reproduce="pytest -m conformance --fault aggregated_api_dead",
+        reproduce="clusterspec lab run --profile conformance --fault aggregated_api_dead",
     ),
     KnownIssue(
         slug="out-of-memory",
@@ -92,7 +92,7 @@ KNOWN_ISSUES = (
         cause="A container reaches its memory limit again and again.",
         remediation="Raise the limit, or find the input that has grown.",
         matches=lambda evidence: any(each.out_of_memory for each in evidence.facts(Container)),
-        reproduce="pytest -m conformance --fault memory_limit_reached",
+        reproduce="clusterspec lab run --profile conformance --fault memory_limit_reached",
     ),
     _of_a_pod(
         "workload-crashes",

@@ -1,4 +1,4 @@
-"""The faults, by the chapter that they break; `python -m faults` lists them.
+"""The faults, by the chapter that they break; `clusterspec faults list` lists them.
 
 Every constant of type Fault in a module of this package is found.
 

@@ -81,8 +81,8 @@ def dial(
 
     """
     deadline = time.monotonic() + timeout
-    addresses = _addresses(namespace, host, timeout, nameservers)
-    for more, address in reversed(list(enumerate(reversed(addresses)))):
+    found = addresses(namespace, host, timeout, nameservers)
+    for more, address in reversed(list(enumerate(reversed(found)))):
         left = max(deadline - time.monotonic(), 0.001)
         try:
             sock = _connected(namespace, (address, port), kind, left / (more + 1))
@@ -150,7 +150,8 @@ def _connected(
     return sock
 
 
-def _addresses(namespace: Path | None, host: str, timeout: float, nameservers: Sequence[str]) -> list[str]:
+def addresses(namespace: Path | None, host: str, timeout: float, nameservers: Sequence[str]) -> list[str]:
+    """Return the addresses that `dial` would try. Raises as `dial`."""
     try:
         return [str(ipaddress.ip_address(host))]
     except ValueError:

@@ -56,14 +56,15 @@ def visit(vantage: Vantage, host: str, path: str) -> Visit | NetworkFailure:
         if not isinstance(answer, Response):
             return answer
         if answer.status not in REDIRECTS or "location" not in answer.headers:
-            return Visit(host, path, answer.status, _asks(url, answer))
+            return Visit(host, path, answer.status, asks(url, answer))
         url = urljoin(url, answer.headers["location"])
         if (other := urlsplit(url).hostname) != host:
             return Visit(host, path, answer.status, f"a redirect to {other}")
     return Malformed(f"more than {_HOPS} redirects")
 
 
-def _asks(url: str, answer: Response) -> str:
+def asks(url: str, answer: Response) -> str:
+    """Return how the answer to a request for this URL asks for a login; "" if it does not."""
     if answer.status in _REJECTED:
         return "a rejection"
     page = answer.status == HTTPStatus.OK and (

@@ -174,7 +174,7 @@ def test_a_leftover_that_cannot_be_mended_is_said_in_words_and_kept(
     _leave(tmp_path, "something_broken")
     kind = Recording(broken=True, mend_fails=1000)
     monkeypatch.setattr(injection, "discover", lambda: {"something_broken": fault(kind)})
-    with pytest.raises(CannotInject, match=r"could not be mended[\s\S]*make lab-down"):
+    with pytest.raises(CannotInject, match=r"could not be mended[\s\S]*clusterspec lab down"):
         revert_leftovers(target(), tmp_path)
     assert (tmp_path / "something_broken.json").exists()
 

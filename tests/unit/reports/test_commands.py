@@ -90,7 +90,7 @@ def test_why_tells_history_cause_and_command(said: Callable[..., str]) -> None:
         "  2025-12-11  ..xx\n  . pass, x fail\n",
         "Observed:   it did not",
         "Cause:      not known",
-        "Reproduce:  pytest steps/dns.py::test_resolves",
+        "Reproduce:  clusterspec lab run resolves",
         "  no known cause: 2 runs, the last on 2025-12-14",
     ):
         assert each in shown

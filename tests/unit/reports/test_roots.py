@@ -53,8 +53,8 @@ def test_a_failure_without_a_known_cause_stands_alone_with_its_command() -> None
     one, other = (scenario(name, Verdict.FAIL, node=f"steps/a.py::test_{name}") for name in "ab")
     made = run(one, other)
     assert [(each.incident, each.command) for each in roots(made, judge(made))] == [
-        (None, "pytest steps/a.py::test_a"),
-        (None, "pytest steps/a.py::test_b"),
+        (None, "clusterspec lab run steps/made.py::a"),
+        (None, "clusterspec lab run steps/made.py::b"),
     ]
 
 

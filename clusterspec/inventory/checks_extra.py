@@ -1,0 +1,36 @@
+"""Checks of `[extra]`, whose keys are free. Its values reach every report, so none may be a secret."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from typing import Any, cast
+
+from clusterspec.inventory.errors import looks_secret
+from clusterspec.inventory.finding import Check, Finding
+
+_NAMES_ONE = re.compile(r"(name|namespace|path|url|file|endpoint|credential)s?$", re.IGNORECASE)
+"""The end of a key that only says where a secret is: `secret_name`."""
+_PASSWORD_IN_URL = re.compile(r"://[^/@\s:]*:[^/@\s]+@")
+
+
+def _no_secret(extra: Mapping[str, Any]) -> Iterator[Finding]:
+    for key, value in _texts("extra", dict(extra)):
+        name = key.rpartition(".")[2]
+        if (looks_secret(name) and not _NAMES_ONE.search(name)) or _PASSWORD_IN_URL.search(value):
+            allowed = "no secret: refer to it in [credentials]; a key that names one ends in _name"
+            yield Finding(key, "a literal secret (not shown)", allowed)
+
+
+def _texts(key: str, value: object) -> Iterator[tuple[str, str]]:
+    if isinstance(value, dict):
+        for name, each in cast("dict[str, object]", value).items():
+            yield from _texts(f"{key}.{name}", each)
+    elif isinstance(value, list):
+        for each in cast("list[object]", value):
+            yield from _texts(key, each)
+    elif isinstance(value, str):
+        yield key, value
+
+
+CHECKS = (Check(_no_secret, ("extra",)),)

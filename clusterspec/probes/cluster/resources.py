@@ -1,0 +1,106 @@
+"""The conditions of an object of any kind, also of a custom resource."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+from urllib.parse import quote
+
+from clusterspec.probes.cluster import objects
+from clusterspec.probes.cluster.kubeobjects import Condition
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.together import at_once
+
+if TYPE_CHECKING:
+    from clusterspec.probes.cluster.kubeapi import Api
+
+
+@dataclass(frozen=True, slots=True)
+class Served:
+    """A kind that the API serves. path: of its group's version, "/apis/apps/v1"."""
+
+    kind: str
+    group: str
+    path: str
+    plural: str
+    namespaced: bool
+
+
+@dataclass(frozen=True, slots=True)
+class Resource:
+    """An object. outdated: the types of its conditions that are about an older specification."""
+
+    kind: str
+    name: str
+    conditions: tuple[Condition, ...]
+    outdated: frozenset[str] = frozenset()
+
+    def meets(self, condition: str) -> bool:
+        """Whether a condition is true of its present specification."""
+        true = any(each.type == condition and each.status == "True" for each in self.conditions)
+        return true and condition not in self.outdated
+
+    def __str__(self) -> str:
+        shown = (
+            f"{each}{', of an older specification' * (each.type in self.outdated)}"
+            for each in self.conditions
+        )
+        return f"{self.kind} {self.name}: {'; '.join(shown) or 'no conditions'}"
+
+
+def served(api: Api, name: str) -> tuple[Served, ...]:
+    """Return the kinds of this name, "Certificate" or "Certificate.cert-manager.io": one of each API group.
+
+    Raises:
+        CannotObserve: the API does not answer, or no group has the kind and one does not answer.
+
+    """
+    kind, _, only = name.partition(".")
+    groups = {
+        path: group for group, paths in objects.versions(api).items() for path in paths if only in {"", group}
+    }
+
+    def kinds(path: str) -> list[JsonObject] | CannotObserve:
+        try:
+            return parts(api.get(f"the kinds of {path}", path) or {}, "resources")
+        except CannotObserve as error:
+            return error
+
+    answers = at_once(kinds, list(groups), most=objects.AT_ONCE)
+    found: dict[str, Served] = {}
+    for path, group in groups.items():
+        answer = answers[path]
+        for each in () if isinstance(answer, CannotObserve) else answer:
+            if each.get("kind") == kind and "/" not in each["name"]:
+                found.setdefault(group, Served(kind, group, path, each["name"], bool(each.get("namespaced"))))
+    if not found and (errors := [each for each in answers.values() if isinstance(each, CannotObserve)]):
+        raise errors[0]
+    # As for kubectl, the core group has the first claim: a Pod or a Service is never that of another.
+    return (found[""],) if "" in found else tuple(found.values())
+
+
+def resource(api: Api, kind: Served, namespace: str, name: str) -> Resource | None:
+    """Return an object; None if there is none. Raises CannotObserve."""
+    within = f"/namespaces/{quote(namespace, safe='')}" if kind.namespaced else ""
+    whole = f"{namespace}/{name}" if kind.namespaced else name
+    path = f"{kind.path}{within}/{kind.plural}/{quote(name, safe='')}"
+    item = api.get(f"{kind.kind} {whole}", path, optional=True)
+    if item is None:
+        return None
+    generation, status = part(item, "metadata").get("generation", 0), part(item, "status")
+    listed = parts(status, "conditions")
+    conditions = tuple(
+        Condition(
+            str(one.get("type")), str(one.get("status")), one.get("reason") or "", one.get("message") or ""
+        )
+        for one in listed
+    )
+    seen = {
+        str(one.get("type")): one.get("observedGeneration", status.get("observedGeneration"))
+        for one in listed
+    }
+    outdated = frozenset(
+        name for name, number in seen.items() if isinstance(number, int) and number < generation
+    )
+    return Resource(kind.kind, whole, conditions, outdated)

@@ -1,0 +1,50 @@
+"""The addresses of a name, as a program at a vantage point gets them."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from clusterspec.probes.nameservers import dns
+from clusterspec.probes.network import namespaces
+from clusterspec.probes.outcomes import CannotObserve, CannotResolve, NetworkFailure
+from clusterspec.probes.vantage import LocalVantage, NamespaceVantage, Vantage
+
+_NOT_FOUND = 2
+"""The exit status of getent for an unknown name."""
+_TIMEOUT = 5.0
+
+
+def addresses(vantage: Vantage, name: str) -> tuple[str, ...]:
+    """Return the addresses that the vantage point's resolver has for a name, sorted; in at most 30 s.
+
+    Raises:
+        CannotObserve: the vantage point does not exist, or has no program getent.
+
+    """
+    try:
+        if isinstance(vantage, LocalVantage):
+            return tuple(sorted(namespaces.addresses(None, name, _TIMEOUT, ())))
+        if isinstance(vantage, NamespaceVantage) and vantage.nameservers:
+            space = Path("/run/netns", vantage.namespace)
+            return tuple(sorted(namespaces.addresses(space, name, _TIMEOUT, vantage.nameservers)))
+    except CannotResolve:
+        return ()
+    except namespaces.CannotEnter as error:
+        raise CannotObserve(f"the name {name}", vantage.name, f"no way into its namespace: {error}") from None
+    done = vantage.run(("getent", "ahosts", "--", name))
+    if done.returncode not in {0, _NOT_FOUND}:
+        raise CannotObserve(f"the name {name}", vantage.name, str(done))
+    return tuple(sorted({line.split()[0] for line in done.stdout.splitlines() if line.strip()}))
+
+
+def at_server(
+    vantage: Vantage, name: str, server: str, port: int = dns.PORT
+) -> tuple[str, ...] | NetworkFailure:
+    """Return the addresses that one name server has for a name, sorted; in at most 10 s."""
+    found: list[str] = []
+    for kind in ("A", "AAAA"):
+        answer = dns.query(vantage, server, name, kind, port=port)
+        if isinstance(answer, NetworkFailure):
+            return answer
+        found += answer.data(kind)
+    return tuple(sorted(found))

@@ -1,0 +1,98 @@
+"""A page as a visitor without a login gets it, after the redirects within its host."""
+
+from __future__ import annotations
+
+import html
+import ssl
+from dataclasses import dataclass
+from email.message import Message
+from http import HTTPStatus
+from pathlib import Path
+from typing import TYPE_CHECKING
+from urllib.parse import parse_qs, urljoin, urlsplit
+
+from requests.cookies import RequestsCookieJar
+
+from clusterspec.probes.outcomes import Malformed, NetworkFailure
+from clusterspec.probes.web import exposure, http
+from clusterspec.probes.web.http import REDIRECTS, Response
+
+if TYPE_CHECKING:
+    from clusterspec.probes.vantage import Vantage
+
+_HOPS = 10
+_SIGN_IN = ({"client_id", "response_type"}, {"SAMLRequest"})
+"""The parameters of a request to an identity provider: OAuth 2.0 and OpenID Connect, SAML."""
+
+
+@dataclass(frozen=True, slots=True)
+class Page:
+    """The last answer, and its URL. redirects: all locations on the way, also one that was not followed."""
+
+    url: str
+    response: Response
+    redirects: tuple[str, ...] = ()
+
+    @property
+    def served(self) -> bool:
+        """Whether its status is one of success."""
+        return HTTPStatus.OK <= self.response.status < HTTPStatus.MULTIPLE_CHOICES
+
+    def has(self, text: str) -> bool:
+        """Whether the body has a text, as it is or as a browser shows its entities."""
+        header = Message()
+        header["content-type"] = self.response.headers.get("content-type", "")
+        try:
+            body = self.response.body.decode(header.get_content_charset() or "utf-8", "replace")
+        except LookupError:
+            body = self.response.text
+        return text in body or text in html.unescape(body)
+
+    @property
+    def asks(self) -> str:
+        """How it asks for a login; "" if it does not."""
+        for each in self.redirects:
+            if any(wanted <= parse_qs(urlsplit(each).query).keys() for wanted in _SIGN_IN):
+                return f"a sign-in at {urlsplit(each).hostname}"
+        return exposure.asks(self.url, self.response)
+
+    def __str__(self) -> str:
+        # A query may have a state or a code in it.
+        way = "".join(f" → {each.partition('?')[0]}" for each in self.redirects)
+        return f"{self.response}{f', after{way}' if way else ''}{f' ({self.asks})' if self.asks else ''}"
+
+
+def trusted(roots: Path | None) -> Path | bool:
+    """Return `verify` of a request. Without roots, the machine's, as for a handshake: requests has its own."""
+    system = ssl.get_default_verify_paths().cafile
+    return roots or (Path(system) if system else True)
+
+
+def visit(
+    vantage: Vantage, url: str, roots: Path | None = None, *, abroad: bool = False
+) -> Page | NetworkFailure:
+    """Request a URL with the cookies that it sets, in at most 110 s. Raises CannotObserve as `Vantage.dial`.
+
+    roots: the trusted CA certificates; None for those of the machine. abroad: also follow redirects to other hosts,
+    but not a request to an identity provider.
+    """
+    jar, host = RequestsCookieJar(), urlsplit(url).hostname
+    redirects: tuple[str, ...] = ()
+    for _ in range(_HOPS + 1):
+        answer = http.request(vantage, "GET", url, verify=trusted(roots), jar=jar)
+        if not isinstance(answer, Response):
+            return answer
+        if answer.status not in REDIRECTS or "location" not in answer.headers:
+            return Page(url, answer, redirects)
+        try:
+            location = urljoin(url, answer.headers["location"])
+            parts = urlsplit(location)
+        except ValueError:
+            return Malformed(f"a redirect to {answer.headers['location']!r}, which is no URL")
+        redirects = (*redirects, location)
+        page = Page(url, answer, redirects)
+        leaves = parts.hostname != host and (not abroad or bool(page.asks))
+        if leaves or parts.scheme not in {"http", "https"}:
+            return page
+        url = location
+    return Malformed(f"more than {_HOPS} redirects")

@@ -1,0 +1,88 @@
+"""The public API for your own scenarios: the types of the fixtures, and what steps raise. See docs/your-scenarios.md.
+
+Also public are the shared steps, ``FIXTURES``, and the modules of ``PROBES``. All else may change in any version.
+"""
+# ruff: noqa: E402
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+# A conftest may import this module before pytest has loaded the plugin.
+pytest.register_assert_rewrite("clusterspec.steps")
+
+from clusterspec import suites
+from clusterspec.inventory import LeftOut
+from clusterspec.inventory import Planned as Inventory
+from clusterspec.probes import kubernetes
+from clusterspec.probes.cluster import resources
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.nameservers import dns, lookup
+from clusterspec.probes.network import tcp
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.pki import tls
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.waiting import Patience
+from clusterspec.probes.web import http, pages
+from clusterspec.runner.verdicts import NotRun, Unsupported
+from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.sentences import Sentence
+from clusterspec.steps.wiring import CredentialFile, Scratch, Wait
+
+__all__ = [
+    "FIXTURES",
+    "PROBES",
+    "Api",
+    "CannotObserve",
+    "CredentialFile",
+    "Inventory",
+    "LeftOut",
+    "NetworkFailure",
+    "NotRun",
+    "Patience",
+    "Scratch",
+    "Seen",
+    "Sentence",
+    "Unsupported",
+    "Vantage",
+    "Wait",
+    "dns",
+    "feature_of",
+    "http",
+    "kubernetes",
+    "lookup",
+    "pages",
+    "resources",
+    "tcp",
+    "tls",
+]
+
+FIXTURES = (
+    *("api", "inventory", "workstation", "internet", "vps", "sentence", "trusted_roots"),
+    *("eventually", "holds", "seen", "attach", "scratch", "credential", "know"),
+)
+"""The names of the fixtures that a step of yours may have as parameters."""
+PROBES = (dns, http, kubernetes, lookup, pages, resources, tcp, tls)
+
+
+def feature_of(module: str | Path) -> str:
+    """Return the path of a step module's feature: ``scenarios(feature_of(__file__))``.
+
+    That of ``steps/apps/wiki.py`` is ``features/apps/wiki.feature``.
+
+    Raises:
+        FileNotFoundError: there is no such feature.
+
+    """
+    file = Path(module).resolve()
+    roots = [each.parent for each in file.parents if each.name == suites.STEPS]
+    wanted = [suites.Suite(root).feature(file) for root in roots]
+    if found := next(filter(Path.is_file, wanted), None):
+        return str(found)
+    raise FileNotFoundError(
+        f"{file} has no feature: {wanted[0]} does not exist"
+        if wanted
+        else f"{file} is not in a folder {suites.STEPS}/"
+    )

@@ -1,0 +1,112 @@
+"""Sentences about the objects of any application. The docstring of a step has examples, which `explain` prints."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from pytest_bdd import given, parsers, then
+
+from clusterspec.probes import kubernetes
+from clusterspec.probes.cluster import resources
+from clusterspec.probes.cluster.resources import Resource, Served
+from clusterspec.probes.kubernetes import Api, Workload
+from clusterspec.steps.vocabulary.sentences import WITHIN, Sentence, quoted
+from clusterspec.steps.wiring import Wait
+
+_READERS = {
+    "Deployment": kubernetes.deployment,
+    "StatefulSet": kubernetes.statefulset,
+    "DaemonSet": kubernetes.daemonset,
+}
+_WORKLOAD = parsers.re(
+    rf"the (?P<kind>{'|'.join(_READERS)}) {quoted('name')} is available(?: with at least (?P<pods>\d+) pods?)?{WITHIN}"
+)
+_EVERY_WORKLOAD = parsers.re(rf"every workload in the namespace {quoted('namespace')} is available{WITHIN}")
+_CONDITION = parsers.re(
+    rf"the (?P<kind>[A-Z][\w.-]*) {quoted('name')} (?:is Ready|has the condition {quoted('condition')}){WITHIN}"
+)
+
+
+def _workload(api: Api, kind: str, namespace: str, name: str) -> Callable[[], Workload | str]:
+    if not namespace:
+        raise ValueError(f'a {kind} has a namespace: write "NAMESPACE/{name}"')
+    return lambda: _READERS[kind](api, namespace, name) or f"there is no {kind} {namespace}/{name}"
+
+
+def _available(found: Workload | str, pods: int = 1) -> bool:
+    return isinstance(found, Workload) and found.complete and found.ready >= max(pods, 1)
+
+
+def _resource(api: Api, kind: str, namespace: str, name: str) -> Callable[[], Resource | str]:
+    """Return what observes an object. Raises ValueError if the words do not name exactly one."""
+    known: list[Served] = []
+
+    def observe() -> Resource | str:
+        known[:] = known or resources.served(api, kind)
+        if not known:
+            return f"the cluster has no kind {kind}"
+        if known[1:]:
+            raise ValueError(f"write {' or '.join(f'{each.kind}.{each.group}' for each in known)}")
+        if known[0].namespaced != bool(namespace):
+            raise ValueError(f'write the name of a {kind} as "{"NAMESPACE/" * known[0].namespaced}{name}"')
+        if known[0].plural == "secrets" and not known[0].group:
+            raise ValueError("a Secret has no conditions, and its value is not read")
+        found = resources.resource(api, known[0], namespace, name)
+        return found or f"there is no {kind} {'/'.join(filter(None, (namespace, name)))}"
+
+    return observe
+
+
+@given(_WORKLOAD)
+@then(_WORKLOAD)
+def workload_is_available(
+    eventually: Wait, api: Api, sentence: Sentence, kind: str, name: str, pods: str | None, within: str | None
+) -> None:
+    """Then the Deployment "wiki/wiki" is available.
+
+    Then the StatefulSet "wiki/database" is available with at least 2 pods.
+    """
+    eventually(
+        _workload(api, kind, *sentence.named(name)),
+        lambda found: _available(found, int(pods or 1)),
+        expected=f"the {kind} {sentence.text(name)} has all its pods, up to date and ready: at least {pods or 1}",
+        patience=sentence.patience(within, "workload"),
+    )
+
+
+@given(_EVERY_WORKLOAD)
+@then(_EVERY_WORKLOAD)
+def every_workload_is_available(
+    eventually: Wait, api: Api, sentence: Sentence, namespace: str, within: str | None
+) -> None:
+    """Then every workload in the namespace "wiki" is available."""
+    eventually(
+        lambda: kubernetes.workloads(api, sentence.text(namespace)),
+        lambda found: any(map(_available, found)) and all(each.complete for each in found),
+        expected=f"{sentence.text(namespace)} has a workload with pods, and each has all its pods",
+        patience=sentence.patience(within, "workload"),
+    )
+
+
+@given(_CONDITION)
+@then(_CONDITION)
+def object_meets_condition(
+    eventually: Wait,
+    api: Api,
+    sentence: Sentence,
+    kind: str,
+    name: str,
+    condition: str | None,
+    within: str | None,
+) -> None:
+    """Then the Certificate "wiki/wiki-tls" is Ready.
+
+    Then the Cluster.postgresql.cnpg.io "wiki/database" has the condition "ContinuousArchiving".
+    Then the ClusterIssuer "letsencrypt" is Ready within 30 seconds.
+    """
+    eventually(
+        _resource(api, kind, *sentence.named(name)),
+        lambda found: isinstance(found, Resource) and found.meets(condition or "Ready"),
+        expected=f"the {kind} {sentence.text(name)} has {condition or 'Ready'}=True",
+        patience=sentence.patience(within, "workload"),
+    )

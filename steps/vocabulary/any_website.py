@@ -1,0 +1,215 @@
+"""Sentences about the website of any application. The docstring of a step has examples, which `explain` prints."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime, timedelta
+from ipaddress import ip_address
+from pathlib import Path
+from urllib.parse import urlsplit
+
+from pytest_bdd import given, parsers, then
+
+from clusterspec.probes.nameservers import dns, lookup
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.pki import tls
+from clusterspec.probes.pki.tls import Handshake
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.web import http, pages
+from clusterspec.probes.web.http import Response
+from clusterspec.probes.web.pages import Page
+from clusterspec.steps.vocabulary.certificates import PORT
+from clusterspec.steps.vocabulary.sentences import FROM, Sentence, quoted
+from clusterspec.steps.wiring import Wait
+
+_USUAL = "website_answers"
+_URL = quoted("url")
+_ANSWERS = parsers.re(rf'{_URL} answers(?: with "(?P<text>.+)")?{FROM}')
+_STATUS = parsers.re(rf"{_URL} answers with the status (?P<status>\d\d\d){FROM}")
+_REDIRECTS = parsers.re(rf"{_URL} redirects to {quoted('location')}{FROM}")
+_LOGIN = parsers.re(rf"{_URL} requires a login(?: at {quoted('provider')})?{FROM}")
+_RESOLVES = parsers.re(
+    rf"the name {quoted('name')} resolves(?: to {quoted('addresses')})?"
+    rf"(?: at the name server {quoted('server')})?{FROM}"
+)
+_CERTIFICATE = parsers.re(
+    rf"the certificate of {quoted('host')} is valid(?: for (?P<days>\d+) more days?)?{FROM}"
+)
+
+
+def _redirects(page: Page | NetworkFailure, location: str) -> bool:
+    """Whether one of its redirects is to this URL, whatever its query, unless the URL has one."""
+    found = page.redirects if isinstance(page, Page) else ()
+    return location.rstrip("/") in {
+        text.rstrip("/") for each in found for text in (each, each.partition("?")[0])
+    }
+
+
+def _asks(page: Page | NetworkFailure, provider: str) -> bool:
+    if not isinstance(page, Page) or not page.asks:
+        return False
+    return not provider or provider.lower() == urlsplit((page.url, *page.redirects)[-1]).hostname
+
+
+def _addresses(
+    vantage: Vantage, sentence: Sentence, name: str, server: str | None
+) -> tuple[str, ...] | NetworkFailure:
+    if server is None:
+        return lookup.addresses(vantage, sentence.text(name))
+    return lookup.at_server(vantage, sentence.text(name), *sentence.address(server, dns.PORT))
+
+
+def _resolves(found: tuple[str, ...] | NetworkFailure, wanted: str) -> bool:
+    """Whether there is an address, or exactly the wanted ones of each IP version that has any."""
+    if not isinstance(found, tuple):
+        return False
+    named = set(map(ip_address, wanted.replace(",", " ").split()))
+    versions = {each.version for each in named}
+    return bool(found) and {each for each in map(ip_address, found) if each.version in versions} == named
+
+
+def _lasts(shown: Handshake | NetworkFailure, days: int) -> bool:
+    return (
+        isinstance(shown, Handshake)
+        and shown.verified
+        and shown.not_after > datetime.now(UTC) + timedelta(days)
+    )
+
+
+@given(_ANSWERS)
+@then(_ANSWERS)
+def url_answers(
+    eventually: Wait,
+    sentence: Sentence,
+    trusted_roots: Path | None,
+    url: str,
+    text: str | None,
+    place: str | None,
+    within: str | None,
+) -> None:
+    """Then "https://wiki.example.org/healthz" answers.
+
+    Then "https://wiki.{cluster.domain}/" answers with "Welcome" from the public internet.
+    """
+    vantage, url, text = sentence.vantage(place), sentence.url(url), sentence.text(text or "")
+    eventually(
+        lambda: pages.visit(vantage, url, trusted_roots),
+        lambda page: isinstance(page, Page) and page.served and page.has(text),
+        expected=f"{url} answers with a status 2xx{f' and “{text}”' if text else ''}",
+        patience=sentence.patience(within, _USUAL),
+        vantage=vantage.name,
+    )
+
+
+@then(_STATUS)
+def url_has_status(
+    eventually: Wait,
+    sentence: Sentence,
+    trusted_roots: Path | None,
+    url: str,
+    status: str,
+    place: str | None,
+    within: str | None,
+) -> None:
+    """Then "https://wiki.example.org/metrics" answers with the status 404 from the VPS."""
+    vantage, url = sentence.vantage(place), sentence.url(url)
+    eventually(
+        lambda: http.get(vantage, url, verify=pages.trusted(trusted_roots)),
+        lambda answer: isinstance(answer, Response) and answer.status == int(status),
+        expected=f"{url} answers with the status {status}",
+        patience=sentence.patience(within, _USUAL),
+        vantage=vantage.name,
+    )
+
+
+@then(_REDIRECTS)
+def url_redirects(
+    eventually: Wait,
+    sentence: Sentence,
+    trusted_roots: Path | None,
+    url: str,
+    location: str,
+    place: str | None,
+    within: str | None,
+) -> None:
+    """Then "http://wiki.example.org/" redirects to "https://wiki.example.org/"."""
+    vantage, url, location = sentence.vantage(place), sentence.url(url), sentence.url(location)
+    eventually(
+        lambda: pages.visit(vantage, url, trusted_roots),
+        lambda page: _redirects(page, location),
+        expected=f"{url} redirects to {location}",
+        patience=sentence.patience(within, _USUAL),
+        vantage=vantage.name,
+    )
+
+
+@then(_LOGIN)
+def url_requires_login(
+    eventually: Wait,
+    sentence: Sentence,
+    trusted_roots: Path | None,
+    url: str,
+    provider: str | None,
+    place: str | None,
+    within: str | None,
+) -> None:
+    """Then "https://wiki.example.org/admin" requires a login.
+
+    Then "https://wiki.example.org/admin" requires a login at "sso.example.org".
+    """
+    vantage, url, provider = sentence.vantage(place), sentence.url(url), sentence.text(provider or "")
+    eventually(
+        lambda: pages.visit(vantage, url, trusted_roots, abroad=True),
+        lambda page: _asks(page, provider),
+        expected=f"{url} asks for a login{f' at {provider}' if provider else ''}",
+        patience=sentence.patience(within, _USUAL),
+        vantage=vantage.name,
+    )
+
+
+@given(_RESOLVES)
+@then(_RESOLVES)
+def name_resolves(
+    eventually: Wait,
+    sentence: Sentence,
+    name: str,
+    addresses: str | None,
+    server: str | None,
+    place: str | None,
+    within: str | None,
+) -> None:
+    """Then the name "wiki.example.org" resolves.
+
+    Then the name "wiki.example.org" resolves to "{vips.ingress}" at the name server "{vips.dns}".
+    """
+    vantage, wanted = sentence.vantage(place), sentence.text(addresses or "")
+    eventually(
+        lambda: _addresses(vantage, sentence, name, server),
+        lambda found: _resolves(found, wanted),
+        expected=f"{sentence.text(name)} resolves to {wanted or 'an address'}",
+        patience=sentence.patience(within, _USUAL),
+        vantage=vantage.name,
+    )
+
+
+@then(_CERTIFICATE)
+def certificate_is_valid(
+    eventually: Wait,
+    sentence: Sentence,
+    trusted_roots: Path | None,
+    host: str,
+    days: str | None,
+    place: str | None,
+    within: str | None,
+) -> None:
+    """Then the certificate of "wiki.example.org" is valid.
+
+    Then the certificate of "wiki.example.org:8443" is valid for 14 more days.
+    """
+    vantage, (name, port) = sentence.vantage(place), sentence.address(host, PORT)
+    eventually(
+        lambda: tls.handshake(vantage, name, port, name, trusted_roots),
+        lambda shown: _lasts(shown, int(days or 0)),
+        expected=f"the certificate of {name} is trusted, names it, and lasts {f'{days} more days' if days else 'yet'}",
+        patience=sentence.patience(within, _USUAL),
+        vantage=vantage.name,
+    )

@@ -1,0 +1,122 @@
+"""The parts that the sentences for any application share: texts, vantage points, time limits, trusted roots."""
+
+from __future__ import annotations
+
+import difflib
+import re
+from dataclasses import dataclass
+from pathlib import Path
+from urllib.parse import urlsplit
+
+import pytest
+from pytest_bdd import given, parsers
+
+from clusterspec import suites
+from clusterspec.inventory import LeftOut, Planned, needs
+from clusterspec.inventory.planned import as_written
+from clusterspec.inventory.write import flattened
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.waiting import Patience
+from clusterspec.steps.wiring import Target
+
+PLACES = {
+    "the workstation": "workstation",
+    "the operator's workstation": "workstation",
+    "the internet": "internet",
+    "the public internet": "internet",
+    "the VPS": "vps",
+}
+"""The names of vantage points in the inventory, by their words."""
+WITHIN = r"(?: within (?P<within>\d+ (?:second|minute)s?))?"
+FROM = rf"(?: from (?P<place>{'|'.join(PLACES)}))?{WITHIN}"
+"""The optional ends of sentences."""
+_KEY = re.compile(r"\{([a-z_]+(?:\.[\w-]+)+)\}")
+_MINUTE = 60
+
+
+def quoted(name: str) -> str:
+    """Return the pattern of an argument in quotation marks."""
+    return rf'"(?P<{name}>[^"]+)"'
+
+
+@dataclass(frozen=True, slots=True)
+class Sentence:
+    """Gives the words of a sentence their meaning on this cluster."""
+
+    inventory: Planned
+    target: Target
+
+    def text(self, written: str) -> str:
+        """Return a text with the inventory's values for keys in braces: "https://wiki.{cluster.domain}/".
+
+        Raises:
+            LeftOut: the inventory does not have the key, or of `[extra]` its table.
+            LookupError: a table of `[extra]` does not have the key, which is then taken for misspelt.
+
+        """
+        return _KEY.sub(lambda found: self._value(found[1]), written)
+
+    def _value(self, key: str) -> str:
+        values, table = flattened(as_written(self.inventory)), key.rpartition(".")[0]
+        if key in values:
+            return values[key]
+        if not key.startswith("extra.") and (lacks := needs.lacking(as_written(self.inventory), [key])):
+            raise LeftOut(lacks.removeprefix("the inventory has no "))
+        if not (others := [each for each in values if each.startswith(f"{table}.")]):
+            raise LeftOut(f"[{table}]")
+        near = difflib.get_close_matches(key, others, n=1)
+        raise LookupError(f"the inventory has no key {key}{f'; did you mean {near[0]}?' if near else ''}")
+
+    def url(self, written: str) -> str:
+        """Return a URL, as `text`. Raises ValueError if it is none."""
+        url = self.text(written)
+        if urlsplit(url).scheme not in {"http", "https"} or not urlsplit(url).hostname:
+            raise ValueError(f"{url} is no URL: it must begin with http:// or https:// and a host")
+        return url
+
+    def address(self, written: str, port: int) -> tuple[str, int]:
+        """Return host and port of "HOST", "HOST:PORT" or a URL, as `text`. port: the default."""
+        text = self.text(written)
+        parts = urlsplit(text if "//" in text else f"//{text}")
+        return parts.hostname or text, parts.port or port
+
+    def named(self, written: str) -> tuple[str, str]:
+        """Return namespace and name of "NAMESPACE/NAME", as `text`; the namespace of "NAME" is ""."""
+        namespace, _, name = self.text(written).rpartition("/")
+        return namespace, name
+
+    def vantage(self, place: str | None) -> Vantage:
+        """Return the vantage point of these words; without any, the workstation. Raises LeftOut."""
+        name = PLACES[place] if place else "workstation"
+        if name not in self.target.vantages:
+            raise LeftOut(f"[vantages.{name}]")
+        return self.target.vantages[name]
+
+    def patience(self, within: str | None, usual: str) -> Patience | str:
+        """Return the time limit that a sentence states, or else the name of one in the inventory."""
+        if within is None:
+            return usual
+        number, unit = within.split()
+        return Patience(within=int(number) * (_MINUTE if unit.startswith("minute") else 1), every=0.5)
+
+
+@pytest.fixture
+def sentence(inventory: Planned, target: Target) -> Sentence:
+    """Gives the words of a sentence their meaning on this cluster."""
+    return Sentence(inventory, target)
+
+
+@pytest.fixture
+def trusted_roots(inventory: Planned) -> Path | None:
+    """The CA certificates that websites are verified by: those of `[acme]`, or else None for the machine's."""
+    try:
+        return inventory.acme.chosen.roots
+    except LeftOut:
+        return None
+
+
+@given(parsers.re(rf"the certificate authority in {quoted('file')}"), target_fixture="trusted_roots")
+def certificate_authority(request: pytest.FixtureRequest, sentence: Sentence, file: str) -> Path:
+    """Given the certificate authority in "ca.pem"."""
+    root = next(filter(suites.is_own, request.path.parents), request.config.rootpath)
+    return (root / Path(sentence.text(file)).expanduser()).resolve(strict=True)

@@ -1,0 +1,207 @@
+"""A user's suite from `clusterspec init` on: the manual's example, green and red, and every shared step."""
+
+import json
+import os
+import re
+import subprocess
+from dataclasses import dataclass
+
+import pytest
+
+from clusterspec import paths, suites
+from tests.apiserver import wiki as application
+from tests.apiserver.server import started
+
+MANUAL = (paths.ROOT / "docs/your-scenarios.md").read_text(encoding="utf-8")
+FILES = dict(re.findall(r"^`(\S+)`:\n\n```\w+\n(.*?)```", MANUAL, re.DOTALL | re.MULTILINE))
+(EXTRA,) = re.findall(r"```toml\n(.*?)```", MANUAL, re.DOTALL)
+EXAMPLE = ("wiki-runs", "wiki-answers", "wiki-certificate", "wiki-admin-needs-login", "wiki-search")
+OF_THE_PLATFORM = "nodes-without-pressure"
+URL, SERVER = "{extra.wiki.url}", 'at the name server "{extra.test.names}"'
+SENTENCES = {
+    'the Deployment "wiki/wiki" is available with at least 2 pods': "pass",
+    'the Deployment "wiki/wiki" is available with at least 3 pods': "fail",
+    'the Deployment "wiki/half" is available': "fail: 1 of 2 ready",
+    'the Deployment "wiki/idle" is available': "fail: 0 of 0 ready",
+    'the StatefulSet "wiki/wiki" is available': "fail: there is no StatefulSet wiki/wiki",
+    'the Deployment "wiki" is available': 'unknown: write "NAMESPACE/wiki"',
+    'every workload in the namespace "wiki" is available': "fail: wiki/half",
+    'every workload in the namespace "empty" is available': "fail",
+    'the Certificate.wiki.example.org "wiki/wiki-tls" has the condition "Ready"': "pass",
+    'the Certificate "wiki/stale" is Ready': "fail: of an older specification",
+    'the Certificate "wiki/failed" is Ready': "fail: Ready=False (Why)",
+    'the Certificate "wiki/none" is Ready': "fail: there is no Certificate wiki/none",
+    'the Certifcat "wiki/wiki-tls" is Ready': "fail: the cluster has no kind",
+    'the Page "wiki/one" is Ready': "unknown: Page.other.example.org",
+    'the Secret "wiki/one" is Ready': "unknown: its value is not read",
+    f'"{URL}/" answers': "pass",
+    f'"{URL}/" answers with "Q&A"': "pass",
+    f'"{URL}/latin" answers with "Grüße"': "pass",
+    f'"{URL}/" answers with "<script>alert(1)</script>"': "fail: HTTP 200",
+    f'"{URL}/missing" answers with "Welcome"': "fail: HTTP 404",
+    f'"{URL}/away" answers with "Welcome"': "fail: HTTP 302",
+    f'"{URL}/loop" answers': "fail: redirects",
+    '"https://127.0.0.1:{extra.test.port}/" answers': "fail: 127.0.0.1",
+    f'"{URL}/" answers from the VPS': "unsupported: [vantages.vps]",
+    '"{extra.shop.url}/" answers': "unsupported: [extra.shop]",
+    '"{extra.wiki.ulr}/" answers': "unknown: did you mean extra.wiki.url?",
+    '"https://wiki.{cluster.domain}/" answers': "unsupported: cluster.domain",
+    '"https://wiki.{cluster.domian}/" answers': "unknown: cluster.domain?",
+    '"localhost" answers': "unknown: is no URL",
+    f'"{URL}/missing" answers with the status 404': "pass",
+    f'"{URL}/" answers with the status 200': "fail: HTTP 302",
+    f'"{URL}/" redirects to "{URL}/home"': "pass",
+    f'"{URL}/" redirects to "{URL}/ho"': "fail",
+    f'"{URL}/basic" requires a login': "pass",
+    f'"{URL}/form" requires a login at "127.0.0.1"': "pass",
+    f'"{URL}/admin" requires a login at "localhost"': "fail: a sign-in at 127.0.0.1",
+    f'"{URL}/away" requires a login': "fail: HTTP 200",
+    f'"{URL}/broken" requires a login': "fail: HTTP 503",
+    'the name "localhost" resolves to "127.0.0.1"': "pass",
+    f'the name "wiki.test" resolves to "127.0.0.8, 127.0.0.7" {SERVER}': "pass",
+    f'the name "wiki.test" resolves to "127.0.0.7" {SERVER}': "fail: 127.0.0.8",
+    f'the name "none.test" resolves {SERVER}': "fail",
+    'the certificate of "localhost:{extra.test.port}" is valid': "pass",
+    'the certificate of "127.0.0.1:{extra.test.port}" is valid': "fail: NOT trusted",
+    f'the certificate of "{URL}" is valid for 90 more days': "fail",
+}
+"""A sentence, its verdict, and what the reason or the observation must say."""
+
+
+@dataclass
+class User:
+    """Someone in a folder of their own, whose kubeconfig is where kubectl has it."""
+
+    home: object
+    server: object
+    wiki: object
+
+    @property
+    def folder(self):
+        return self.home / "my suite"
+
+    def start(self, *command, folder=None):
+        environment = {name: value for name, value in os.environ.items() if name != "KUBECONFIG"}
+        environment |= {"HOME": str(self.home), "CLUSTERSPEC_CACHE": str(self.home / "cache")}
+        return subprocess.run(
+            command, cwd=folder or self.folder, env=environment, capture_output=True, text=True, check=False
+        )
+
+    def asks(self, *words, folder=None):
+        done = self.start(*suites.python(), "-m", "clusterspec", "--output=json", *words, folder=folder)
+        answer = json.loads(done.stdout)
+        assert answer["exit_status"] == done.returncode
+        return answer | {"said": done.stderr}
+
+    def write(self, name, text):
+        (self.folder / name).write_text(text, encoding="utf-8")
+
+
+def verdicts(answer):
+    return {each["id"]: each["verdict"] for each in answer["scenarios"]}
+
+
+@pytest.fixture(scope="module")
+def user(tmp_path_factory):
+    home = tmp_path_factory.mktemp("home")
+    with started(tmp_path_factory.mktemp("cluster")) as server, application.served(home) as wiki:
+        (home / ".kube").mkdir()
+        (home / ".kube/config").write_bytes(server.kubeconfig.read_bytes())
+        # Of another project, which no command may load.
+        (home / "conftest.py").write_text("raise SystemExit('the conftest of another project')")
+        (home / "pytest.ini").write_text("[pytest]\naddopts = --of-another-project")
+        made = User(home, server, wiki)
+        assert made.asks("init", "~/my suite", folder=home)["exit_status"] == 0
+        application.install(server)
+        for name, text in FILES.items():
+            made.write(name, text)
+        made.write("ca.pem", wiki.authority.decode())
+        extra = EXTRA.replace("https://wiki.example.org", f"https://localhost:{wiki.port}")
+        with (made.folder / "inventory.toml").open("a") as inventory:
+            inventory.write(
+                f"\n{extra.replace('wiki.example.org', 'localhost')}\n"
+                f'[extra.test]\nport = {wiki.port}\nnames = "127.0.0.1:{wiki.names}"\n'
+                '[patience]\nworkload = "1s"\nwebsite_answers = "1s"\n'
+            )
+        yield made
+
+
+def test_the_manuals_example_is_green_and_then_red_in_one_history_with_the_platform(user):
+    assert set(FILES) == {"features/wiki.feature", "features/search.feature", "steps/search.py"}
+    selection = ("run", "wiki", "search", "example", OF_THE_PLATFORM)
+    green = user.asks(*selection)
+    ids = (*EXAMPLE, "example-api-is-served", "example-namespace-is-active", OF_THE_PLATFORM)
+    assert (verdicts(green), green["exit_status"]) == (dict.fromkeys(ids, "pass"), 0), green["said"]
+
+    well = dict(user.wiki.pages)
+    try:
+        application.set_ready(user.server, "wiki", 2, 1)
+        user.wiki.renew(3)
+        user.wiki.pages |= {
+            "/home": (502, {}, ""),
+            "/admin": well["/home"],
+            "/search?q=restore": (200, {}, "[]"),
+        }
+        # From elsewhere, with workers: the suite is that beside the inventory.
+        elsewhere = (
+            "--inventory=~/my suite/inventory.toml",
+            "--run-dir",
+            "~/my suite/reports/out",
+            "-n",
+            "1",
+        )
+        red = user.asks(*selection, *elsewhere, folder=user.home)
+    finally:
+        application.set_ready(user.server, "wiki", 2, 2)
+        user.wiki.renew(60)
+        user.wiki.pages |= well
+    assert (verdicts(red), red["exit_status"]) == (verdicts(green) | dict.fromkeys(EXAMPLE, "fail"), 1), red[
+        "said"
+    ]
+    compared = user.asks("report", "compare", green["run_id"])
+    assert {each["id"] for each in compared["broke"]} == set(EXAMPLE)
+    assert any(each["reproduce"].endswith("inventory.toml' wiki-certificate") for each in red["roots"])
+
+
+def test_every_shared_step_holds_and_fails_where_it_should(user):
+    scenarios = "".join(
+        f"  @id:case-{number}\n  Scenario: Case {number}\n    Then {sentence} within 0 seconds\n"
+        for number, sentence in enumerate(SENTENCES)
+    )
+    background = '  Background:\n    Given the certificate authority in "ca.pem"\n'
+    user.write("features/cases.feature", f"@conformance\nFeature: Cases\n{background}{scenarios}")
+    try:
+        answer = user.asks("run", "features/cases.feature", "--no-report")
+    finally:
+        (user.folder / "features/cases.feature").unlink()
+    found = {each["id"]: each for each in answer.get("scenarios", ())}
+    assert len(found) == len(SENTENCES), answer["said"]
+    wrong = {}
+    for number, (sentence, expected) in enumerate(SENTENCES.items()):
+        one, (verdict, _, said) = found[f"case-{number}"], expected.partition(": ")
+        if one["verdict"] != verdict or said not in f"{one['reason']} {one['observed']}":
+            wrong[sentence] = (one["verdict"], one["reason"], one["observed"])
+    assert not wrong, "\n".join(map(str, wrong.items()))
+
+
+def test_the_baseline_has_both_suites_and_pytest_itself_misses_a_scenario_of_it(user):
+    pinned = user.asks("report", "pin")
+    baseline, feature = user.folder / "inventory.pins", user.folder / "features/wiki.feature"
+    try:
+        assert (pinned["exit_status"], "Exit" in pinned["said"]) == (0, False), pinned["said"]
+        assert {"wiki-runs: run", f"{OF_THE_PLATFORM}: run"} <= set(baseline.read_text().splitlines())
+        feature.write_text(FILES["features/wiki.feature"].replace("@id:wiki-runs", "@id:wiki-walks"))
+        user.write("pytest.ini", "")  # or pytest would take that of the other project
+        done = user.start(*suites.python(), "-m", "pytest", "-m", "smoke", "--no-report")
+    finally:
+        baseline.unlink(missing_ok=True)
+        feature.write_text(FILES["features/wiki.feature"])
+    assert "pinned, and there is no such scenario: wiki-runs;" in done.stdout, done.stdout + done.stderr
+    assert "not pinned: wiki-walks;" in done.stdout
+
+
+def test_init_overwrites_nothing(user):
+    user.write("conftest.py", f"{(user.folder / 'conftest.py').read_text()}# mine\n")
+    before = {file: file.read_bytes() for file in user.folder.rglob("*") if file.is_file()}
+    assert user.asks("init")["written"] == []
+    assert {file: file.read_bytes() for file in user.folder.rglob("*") if file.is_file()} == before

@@ -1,0 +1,39 @@
+"""The free table `[extra]`."""
+
+import tomllib
+from pathlib import Path
+
+import pytest
+
+from clusterspec.inventory import InventoryErrors, LeftOut, needs
+from clusterspec.inventory.load import checked
+from clusterspec.inventory.write import flattened
+
+MINIMAL = Path(__file__).parent / "good/minimal.toml"
+
+
+def with_extra(text):
+    return checked(tomllib.loads(f"{MINIMAL.read_text()}\n{text}"), MINIMAL)
+
+
+def test_it_takes_any_table_and_a_run_records_it():
+    inventory = with_extra(
+        '[extra]\nsince = 2026-01-02\n[extra.wiki]\nsecret_name = "tls"\nusers = [{ name = "a" }, { age = 3 }]'
+    )
+    assert inventory.extra["wiki"]["users"] == [{"name": "a"}, {"age": 3}]
+    assert flattened(inventory)["extra.since"] == "2026-01-02"
+    assert flattened(inventory)["extra.wiki.secret_name"] == "tls"
+    with pytest.raises(LeftOut, match=r"\[extra.shop\]"):
+        inventory.extra["shop"]
+    assert not needs.lacking(inventory, ["extra.wiki.users"])
+    assert "extra.shop" in needs.lacking(inventory, ["extra.shop"])
+
+
+@pytest.mark.parametrize(
+    "line",
+    ['password = "hunter2"', 'users = [{ api_token = "hunter2" }]', 'url = "postgres://a:hunter2@db/x"'],
+)
+def test_a_secret_is_refused_and_not_shown(line):
+    with pytest.raises(InventoryErrors, match=r"extra\.wiki\..*a literal secret") as refused:
+        with_extra(f"[extra.wiki]\n{line}")
+    assert "hunter2" not in str(refused.value)
