@@ -28,6 +28,12 @@ _NO_SYNTAX = re.compile(
 )
 """Comments and strings. One without its end matches too, so that no text is searched twice."""
 _BETWEEN_KEYS = re.compile(r"[\n=,]")
+_PASTED = {
+    "\u00a0": "a no-break space",
+    "\u200b": "a zero-width space",
+    "\u201c": "typographic quotation marks",
+    "```": "the fence of a code block",
+}
 _TOO_DEEP = f"tables or lists that are nested too deeply (more than {DEEPEST} levels)"
 
 
@@ -86,7 +92,7 @@ def toml(path: Path, *, limit: int = LARGEST) -> dict[str, Any]:
     try:
         document = tomllib.loads(written)
     except tomllib.TOMLDecodeError as error:
-        raise Unreadable(f"text that is not TOML ({error})") from None
+        raise Unreadable(f"text that is not TOML ({error}{_pasted(written)})") from None
     except RecursionError:
         raise Unreadable(_TOO_DEEP) from None
     except ValueError:  # of int()
@@ -94,6 +100,12 @@ def toml(path: Path, *, limit: int = LARGEST) -> dict[str, Any]:
     if _deeper(document, DEEPEST):
         raise Unreadable(_TOO_DEEP)
     return document
+
+
+def _pasted(written: str) -> str:
+    """Name what a web page or a word processor has left outside of strings and comments, where it cannot be seen."""
+    syntax = _NO_SYNTAX.sub("", written)
+    return next((f"; it has {name}" for each, name in _PASTED.items() if each in syntax), "")
 
 
 def _deeper(value: object, levels: int) -> bool:

@@ -14,7 +14,13 @@ from clusterspec.provisioning.rebuild.journal import COMPLETE, Journal, unfinish
 from tests.rebuild.conftest import NAME, Owner
 
 
-def test_a_rebuild_leaves_the_persistent_layer_and_makes_another_cluster(owner: Owner) -> None:
+@pytest.mark.parametrize("system", ["Linux", "macOS"])
+def test_a_rebuild_leaves_the_persistent_layer_and_makes_another_cluster(
+    owner: Owner, system: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    if system == "macOS":
+        monkeypatch.delattr("os.memfd_create")
+        monkeypatch.setattr("clusterspec.provisioning.rebuild.watch._PROC", owner.outside / "no-proc")
     before, kept, head = owner.identity, owner.state(0).read_bytes(), commit(owner)
     owner.rebuild(owner.planned().digest)
     assert owner.identity != before

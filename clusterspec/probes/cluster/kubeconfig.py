@@ -87,7 +87,7 @@ class Kubeconfig:
             "users": [{"name": user, "user": self.user}] if user else [],
             "extensions": [{"name": _ORIGIN, "extension": {"files": self.files}}],
         }
-        return json.dumps(document, default=str).encode()
+        return json.dumps(document, default=str, ensure_ascii=False).encode(errors="backslashreplace")
 
 
 @dataclass(slots=True)
@@ -203,7 +203,8 @@ class Contexts:
         names = {key: str(self.contexts[name].get(key) or "") for key in ("cluster", "user", "namespace")}
         cluster = self.clusters.get(names["cluster"], {})
         if not cluster.get("server"):
-            says = f'the context "{name}" of {self._named} has the cluster "{names["cluster"]}", which has no server'
+            lack = "has no server" if names["cluster"] in self.clusters else "does not exist"
+            says = f'the context "{name}" of {self._named} has the cluster "{names["cluster"]}", which {lack}'
             raise Unusable(says, "correct the context, or add the file with its cluster to KUBECONFIG")
         if names["user"] and names["user"] not in self.users and self.users:
             says = (

@@ -102,6 +102,13 @@ def test_a_bare_address_in_a_pool_is_one_error(read):
     assert error.allowed.endswith('"10.0.3.2/32"')
 
 
+@pytest.mark.parametrize(
+    ("line", "cause"), [('a =\u00a0"b"', "no-break space"), ("a = “b”", "typographic"), ("```", "code block")]
+)
+def test_what_was_pasted_along_is_named(read, line, cause):
+    assert cause in errors(read, TEXT + line)[0].found
+
+
 def test_only_the_first_errors_are_listed(read):
     found = errors(read, "".join(f"key{number} = 1\n" for number in range(5000)) + TEXT)
     assert (len(found), found[-1].found) == (101, "more than these 100 errors")

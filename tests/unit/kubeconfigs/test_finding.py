@@ -132,6 +132,17 @@ def test_the_inventory_names_the_context_and_the_command_line_overrules_it(home,
         credentials.access(credentials.directed(named, None, "prod"))
 
 
+def test_names_in_any_script_reach_kubectl(home, staging):
+    assert (
+        by_kubectl(
+            kubeconfig.find(
+                write(home / "config", replace(staging, name="Zürich 🚀"), user={"token": "t"})
+            ).path
+        )
+        == "staging"
+    )
+
+
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "utf-16-be"])
 def test_a_file_from_windows_works_also_for_kubectl(home, staging, encoding):
     file = write(home / "config", staging)
@@ -149,7 +160,7 @@ BOMB = "a0: &a0 [x, x]\n" + "".join(f"a{n + 1}: &a{n + 1} [*a{n}, *a{n}]\n" for 
         ("users: {token: hush}", "users must be a list"),
         ("users: [{name: a}, {name: a}]", 'two users with the name "a"'),
         ("contexts: [{name: a}]", "has no current context"),
-        ("{current-context: a, contexts: [{name: a, context: {cluster: b}}]}", '"b", which has no server'),
+        ("{current-context: a, contexts: [{name: a, context: {cluster: b}}]}", '"b", which does not exist'),
         ("[" * 500, "nested too deeply"),
         ("a: &a [*a]", "above the limit"),
         (BOMB, "above the limit"),

@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 import os
-import subprocess
-import sys
 
+from tests import warm
 from tests.collection.conftest import ROOT
 from tests.unit.kubeconfigs.clusters import write
 from tests.unit.kubeconfigs.test_finding import MINIMAL
@@ -74,13 +73,8 @@ def test_workers_that_attach_after_the_file_was_replaced_stay_with_the_cluster(
         (home / name).write_text(text)
     write(home / "next", production)
     given = {"KUBECONFIG": str(write(home / "config", staging)), "SYSTEM": system, "PYTHONPATH": str(ROOT)}
-    done = subprocess.run(
-        [sys.executable, "-m", "pytest", "-q", "-n1", "--inventory=mine.toml", "steps"],
-        cwd=home,
-        env=os.environ | given,
-        capture_output=True,
-        text=True,
-        check=False,
+    done = warm.run(
+        ["pytest", "-q", "-n1", "--inventory=mine.toml", "steps"], cwd=home, env=os.environ | given
     )
     assert "2 passed" in done.stdout, done.stdout + done.stderr
     assert (production.asked, (home / "next").exists()) == ([], False)
