@@ -21,14 +21,11 @@ import tempfile
 from collections.abc import Generator, Iterator
 from pathlib import Path
 
-from clusterspec.probes.waiting import Patience, eventually
-
 ALIVE = "alive"
 _UNSEEN = "."
 _PROC = Path("/proc")
 _PS = ("ps", "xeww", "-o", "pid=", "-o", "command=")
 """This user's processes with their environments, where there is no /proc."""
-_GONE = Patience(within=10.0, every=0.1)
 
 
 def place(kind: str) -> Path:
@@ -79,8 +76,13 @@ def dead(kind: str) -> tuple[Path, ...]:
 
 def remove(left: Path) -> None:
     """Kill the processes that use the folder, and remove it. Raises NeverHappened if they do not end."""
+    from clusterspec.probes.waiting import Patience, eventually  # noqa: PLC0415 - slow to import, and rarely needed
+
     eventually(
-        lambda: _end_all(left), lambda pids: not pids, expected=f"no process uses {left}", patience=_GONE
+        lambda: _end_all(left),
+        lambda pids: not pids,
+        expected=f"no process uses {left}",
+        patience=Patience(within=10.0, every=0.1),
     )
     shutil.rmtree(left, ignore_errors=True)
 

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Any, cast
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.secret_stores.forms import IN_URL, INNOCENT, captured, holds_secret
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
@@ -46,22 +47,6 @@ _NOT_VALUES = re.compile(
     r"|TIMEOUT|TTL|TYPE|URI|URL|USER|USERNAME|VERSION)$|(^|_)(ALLOW|DISABLE|ENABLE|MAX|MIN|RANDOM|REQUIRE)_"
 )
 """Names of settings about a secret, in the form of `_words`."""
-_INNOCENT = re.compile(
-    r"|(/[\w.@-]+)+/?|true|false|yes|no|on|off|none|basic|bearer|ldap|login|oidc|plain|\d{1,7}[a-z]*"
-    r"|.*\$[({]?\w.*|https?://[^@]*",
-    re.IGNORECASE | re.DOTALL,
-)
-"""Empty, a path, a switch, a method, a number, a reference to another variable, or a URL without credentials."""
-_IN_URL = re.compile(r"//[^\s:/@]*:([^\s/@]+)@|//([^\s:/@]{16,})@|^[^\s:/@]+:([^\s/@]+)@[\w.-]*[(:/]")
-"""The password or token in "postgres://user:PASSWORD@host", "user:PASSWORD@tcp(host)" or "https://TOKEN@host"."""
-_IN_TEXT = re.compile(
-    r"(?:password|passwd|pwd|secret|token|api[_-]?key)(?:\\?[\"']\s*:\s*\\?[\"']|=[\"']?)([^\s\"'&;,}\\]+)",
-    re.IGNORECASE,
-)
-"""The secret in "?password=VALUE", "Password=VALUE;" or '{"password": "VALUE"}'."""
-_TOKENS = re.compile(
-    r"-----BEGIN [A-Z ]*PRIVATE KEY|\b(?:gh[pousr]_|github_pat_|glpat-|hv[sbr]\.|xox[abp]-)[\w-]{16}"
-)
 _KEPT = frozenset({"data", "stringData"})
 """The fields with the values of a Secret."""
 _TEMPLATES = {
@@ -151,16 +136,6 @@ def of_environments(api: Api) -> Search:
     return Search(variables, count, tuple(sorted(found)))
 
 
-def holds_secret(value: str) -> bool:
-    """Whether a text contains a secret that its form identifies, such as the password in a URL."""
-    found = (each for pattern in (_IN_URL, _IN_TEXT) for each in _captured(pattern, value))
-    return bool(_TOKENS.search(value)) or any(not _INNOCENT.fullmatch(each) for each in found)
-
-
-def _captured(pattern: re.Pattern[str], value: str) -> list[str]:
-    return [next(filter(None, found.groups())) for found in pattern.finditer(value)]
-
-
 def _words(name: str) -> str:
     """Return a name in capitals: SMTP_PASS for smtpPass and smtp-pass."""
     return re.sub(r"(?<=[a-z0-9])(?=[A-Z])|[^\w]", "_", name).upper()
@@ -179,7 +154,7 @@ def _is_literal(variable: Mapping[str, Any]) -> bool:
         return holds_secret(value)
     # A password may consist of digits; a token of a few digits is a number of tokens.
     digits = value.isdecimal() and _PASSWORD_NAMES.search(_words(name))
-    return bool(digits) or holds_secret(value) or not _INNOCENT.fullmatch(value)
+    return bool(digits) or holds_secret(value) or not INNOCENT.fullmatch(value)
 
 
 def _needles(secret: JsonObject) -> Iterator[tuple[str, str]]:
@@ -191,7 +166,7 @@ def _needles(secret: JsonObject) -> Iterator[tuple[str, str]]:
         except (binascii.Error, UnicodeDecodeError):
             continue  # binary values do not occur in texts
         whose = f"{key} of Secret {metadata.get('namespace')}/{metadata.get('name')}"
-        inside = _captured(_IN_URL, value)
+        inside = captured(IN_URL, value)
         if inside or not (_PUBLIC_KEYS.search(key) or value.startswith(_PUBLIC_VALUES)):
             inside.append(value)
         for each in inside:

@@ -1,0 +1,33 @@
+"""Secrets that the form of a text gives away."""
+
+from __future__ import annotations
+
+import re
+
+INNOCENT = re.compile(
+    r"|(/[\w.@-]+)+/?|true|false|yes|no|on|off|none|basic|bearer|ldap|login|oidc|plain|\d{1,7}[a-z]*"
+    r"|.*\$[({]?\w.*|https?://[^@]*",
+    re.IGNORECASE | re.DOTALL,
+)
+"""Empty, a path, a switch, a method, a number, a reference to another variable, or a URL without credentials."""
+IN_URL = re.compile(r"//[^\s:/@]*:([^\s/@]+)@|//([^\s:/@]{16,})@|^[^\s:/@]+:([^\s/@]+)@[\w.-]*[(:/]")
+"""The password or token in "postgres://user:PASSWORD@host", "user:PASSWORD@tcp(host)" or "https://TOKEN@host"."""
+_IN_TEXT = re.compile(
+    r"(?:password|passwd|pwd|secret|token|api[_-]?key)(?:\\?[\"']\s*:\s*\\?[\"']|=[\"']?)([^\s\"'&;,}\\]+)",
+    re.IGNORECASE,
+)
+"""The secret in "?password=VALUE", "Password=VALUE;" or '{"password": "VALUE"}'."""
+_TOKENS = re.compile(
+    r"-----BEGIN [A-Z ]*PRIVATE KEY|\b(?:gh[pousr]_|github_pat_|glpat-|hv[sbr]\.|xox[abp]-)[\w-]{16}"
+)
+
+
+def holds_secret(value: str) -> bool:
+    """Whether a text contains a secret that its form identifies, such as the password in a URL."""
+    found = (each for pattern in (IN_URL, _IN_TEXT) for each in captured(pattern, value))
+    return bool(_TOKENS.search(value)) or any(not INNOCENT.fullmatch(each) for each in found)
+
+
+def captured(pattern: re.Pattern[str], value: str) -> list[str]:
+    """What the groups of a pattern capture, in each of its matches."""
+    return [next(filter(None, found.groups())) for found in pattern.finditer(value)]
