@@ -1,10 +1,10 @@
 # For https://pre-commit.com: checks a repository against the architecture decisions before each commit.
-# The first run installs the locked packages in pre-commit's copy of this project.
 - id: clusterspec-decisions
   name: architecture decisions
-  description: Check the repository against the decisions of its roadmap (clusterspec)
-  entry: hooks/decisions
-  language: script
+  description: Check a GitOps repository against the architecture decisions (clusterspec)
+  entry: clusterspec decisions
+  language: python
+  additional_dependencies: [".[repository]"]
   pass_filenames: false
   always_run: true
   require_serial: true

@@ -1,13 +1,16 @@
 """SARIF 2.1.0: the findings of decisions in the repository, for tools that display them beside the code.
 
-A violation is an error, a check that was not possible a warning; a waived finding is suppressed, with its reason.
+A violation is an error, a check that was not possible a warning. GitHub ignores that a result is suppressed, so the
+files of ``--sarif`` leave out what is waived.
 Source: OASIS, Static Analysis Results Interchange Format 2.1.0.
 """
 
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterable, Iterator
+import json
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from pathlib import Path
 from typing import Any
 from urllib.parse import quote
 
@@ -22,11 +25,25 @@ _OWN = (
 
 
 def sarif(run: Run) -> dict[str, Any]:
-    """The document as JSON values."""
-    rules = {each.rule: each for each in (*run.decisions, *_OWN)}
-    found = list(findings(run))
+    """The document of a run, with its waived findings as suppressed."""
+    finished = bool(run.finished) and not run.interrupted
+    return document(
+        run.decisions, list(findings(run)), run.versions.get("specification", ""), finished=finished
+    )
+
+
+def document(
+    decisions: Sequence[Decision],
+    found: Sequence[Finding],
+    version: str = "",
+    *,
+    finished: bool = True,
+    unjudged: Mapping[str, str] | None = None,
+) -> dict[str, Any]:
+    """The document as JSON values. unjudged: why a rule could not be checked in full, by its name."""
+    rules = {each.rule: each for each in (*decisions, *_OWN)}
     order = [rule for rule in rules if any(each.rule == rule for each in found)]
-    order += [each.rule for each in run.decisions if each.rule not in order]
+    order += [each.rule for each in decisions if each.rule not in order]
     return {
         "$schema": SCHEMA,
         "version": "2.1.0",
@@ -35,16 +52,40 @@ def sarif(run: Run) -> dict[str, Any]:
                 "tool": {
                     "driver": {
                         "name": "clusterspec",
-                        **({"version": version} if (version := run.versions.get("specification")) else {}),
+                        **({"version": version} if version else {}),
                         "rules": [_rule(rules.get(slug) or Decision(slug, slug)) for slug in order],
                     }
                 },
                 "columnKind": "unicodeCodePoints",
-                "invocations": [{"executionSuccessful": bool(run.finished) and not run.interrupted}],
+                "invocations": [
+                    {
+                        "executionSuccessful": finished,
+                        "toolExecutionNotifications": list(_notifications(found, unjudged or {})),
+                    }
+                ],
                 "results": [_result(each, order) for each in found],
             }
         ],
     }
+
+
+def write(file: Path, written: Mapping[str, Any]) -> None:
+    """Write a document. Raises ``OSError``."""
+    file.parent.mkdir(parents=True, exist_ok=True)
+    file.write_text(json.dumps(written, indent=1, ensure_ascii=False) + "\n", encoding="utf-8")
+
+
+def _notifications(found: Iterable[Finding], unjudged: Mapping[str, str]) -> Iterator[dict[str, Any]]:
+    """What could not be judged: without these, no result would mean that all holds."""
+    for each in found:
+        if each.rule == "unread" and not each.waived:
+            yield {
+                "level": "warning",
+                "message": {"text": message(each)},
+                "locations": _result(each, [])["locations"],
+            }
+    for rule, why in unjudged.items():
+        yield {"level": "warning", "message": {"text": why}, "associatedRule": {"id": rule}}
 
 
 def findings(run: Run) -> Iterator[Finding]:

@@ -3,36 +3,132 @@
 from __future__ import annotations
 
 import argparse
+import contextlib
+import gc
+import signal
+import threading
+from collections.abc import Generator
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from clusterspec import extras
 from clusterspec.cli import parsing
-from clusterspec.cli.answer import Answer
+from clusterspec.cli.answer import Answer, Failure
+
+if TYPE_CHECKING:
+    from clusterspec.repository.audit import Audit
+
+_MORE = """\
+It prints `path:line: rule message`; `clusterspec explain RULE` says why a rule exists.
+Exit status 1: a violation. 2: none, but something could not be read or judged.
+On first use, --write-baseline accepts what there is, so that only new findings fail."""
 
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    parser = parsing.command(
-        commands,
-        "decisions",
-        "check a GitOps repository against the architecture decisions; needs no cluster",
-        _decisions,
-        "--run-dir",
-    )
+    about = "check a GitOps repository against the architecture decisions; needs no cluster"
+    parser = parsing.command(commands, "decisions", about, _decisions, more=_MORE)
     parser.add_argument(
         "repository", nargs="?", type=parsing.path, default=Path(), metavar="FOLDER", help="the checkout (.)"
     )
-    parser.add_argument("--waivers", type=parsing.path, metavar="FILE", help="known violations")
+    parser.add_argument("--rules", action="store_true", help="list the rules, and which are on in FOLDER")
     parser.add_argument(
-        "--sarif", type=parsing.path, metavar="FILE", help="write the findings as SARIF 2.1.0"
+        "--enable", action="append", default=[], metavar="RULE", help="also check this rule, or all"
     )
-    parser.add_argument("--annotations", choices=("github",), help="print the findings as annotations")
+    parser.add_argument("--each", action="store_true", help="list every finding, not one for each cause")
+    for option, about in (
+        ("--waivers", "violations that are permitted until a date (FOLDER/clusterspec-waivers.toml)"),
+        ("--baseline", "findings that are known (FOLDER/clusterspec-baseline.toml)"),
+        ("--sarif", "write the findings as SARIF 2.1.0"),
+    ):
+        parser.add_argument(option, type=parsing.path, metavar="FILE", help=about)
+    kept = parser.add_mutually_exclusive_group()
+    kept.add_argument("--write-baseline", action="store_true", help="accept all findings of today")
+    kept.add_argument("--no-baseline", action="store_true", help="also list the findings of the baseline")
+    parser.add_argument("--annotations", choices=("github",), help="print the findings as annotations too")
 
 
 def _decisions(given: argparse.Namespace) -> Answer:
     extras.require("repository")
-    from clusterspec.cli import session
+    with _quickly(), _interrupted_by_sigterm():
+        return _answer(given)
 
-    names = ("repository", "waivers", "sarif", "annotations")
-    options = [f"--{name}={value}" for name in names if (value := getattr(given, name))]
-    return session.run(["-q", "--no-header", "-m", "decision", *options, *session.options_of(given)]).answer
+
+def _answer(given: argparse.Namespace) -> Answer:
+    from clusterspec.cli import decided
+    from clusterspec.repository import baseline, checking, settings, stored, waivers
+    from clusterspec.repository.rule import discover
+    from clusterspec.workbench import living
+
+    root: Path = given.repository.absolute()
+    if not root.is_dir():
+        raise Failure(f"{given.repository} is not a folder")
+    for named in (given.waivers, None if given.write_baseline else given.baseline):
+        if named is not None and not named.is_file():
+            raise Failure(f"{named} is not a file")
+    for complaint in settings.unknown(set(given.enable) - {settings.ALL}, discover()):
+        raise Failure(f"--enable: {complaint}")
+    of_baseline = (given.baseline or root / baseline.NAME).absolute()
+    try:
+        terms = checking.terms(
+            root,
+            (given.waivers or root / waivers.NAME).absolute(),
+            None if given.write_baseline or given.no_baseline else of_baseline,
+            given.enable,
+        )
+    except stored.BadFile as wrong:
+        raise Failure(str(wrong)) from None
+    if given.rules:
+        return decided.rules(terms.rules)
+    for left in living.dead(checking.STAGED):
+        living.remove(left)
+    with living.folder(checking.STAGED, "command") as folder:
+        repository = terms.read(folder)
+    checked = terms.judge(repository)
+    if given.write_baseline:
+        _write_baseline(checked, of_baseline)
+        checked = checking.with_baseline(terms, of_baseline).judge(repository)
+    if given.sarif:
+        decided.write_sarif(checked, given.sarif)
+    written = given.baseline or given.repository / baseline.NAME if given.write_baseline else None
+    return decided.answer(
+        checked, given.repository, each=given.each, annotations=bool(given.annotations), written=written
+    )
+
+
+def _write_baseline(checked: Audit, file: Path) -> None:
+    from clusterspec.repository import baseline, waivers
+    from clusterspec.repository.reading import programs
+
+    for each in checked.unread:
+        # These say nothing of the repository, and would stay accepted where they can be judged.
+        if programs.INSTALL in each.why or each.place.file == ".":
+            raise Failure(f"no baseline is written: {each.why}")
+    entries = [baseline.entry(waivers.UNREAD, each) for each in checked.unread]
+    for slug, one in checked.judgements.items():
+        entries += (baseline.entry(slug, each) for each in (*one.findings, *one.unsure) if not one.why)
+    baseline.write(file, entries)
+
+
+@contextlib.contextmanager
+def _quickly() -> Generator[None]:
+    """Look for garbage rarely: nearly all that is read is needed to the end."""
+    before = gc.get_threshold()
+    gc.set_threshold(1_000_000)
+    try:
+        yield
+    finally:
+        gc.set_threshold(*before)
+
+
+@contextlib.contextmanager
+def _interrupted_by_sigterm() -> Generator[None]:
+    """End as after Ctrl-C: without Kustomize's processes and the staged copy."""
+    if threading.current_thread() is not threading.main_thread():
+        yield
+        return
+    before = signal.signal(signal.SIGTERM, signal.default_int_handler)
+    try:
+        yield
+    finally:
+        signal.signal(signal.SIGTERM, before)

@@ -16,7 +16,7 @@ def add(commands: parsing.Commands) -> None:
         "explain",
         "print a scenario, why it matters and what it needs",
         _explain,
-        more="It also explains a fault or a known cause, and lists the scenarios of a chapter or feature.\n"
+        more="It also explains a rule, a fault or a known cause, and lists the scenarios of a chapter or feature.\n"
         "Without an ID it lists all scenarios.",
     )
     what = parser.add_argument("id", nargs="?", metavar="ID", help="as a report shows it")
@@ -28,6 +28,7 @@ def add(commands: parsing.Commands) -> None:
 
 def _explain(given: argparse.Namespace) -> Answer:
     from clusterspec.cli import explanations
+    from clusterspec.repository import catalogue
 
     if given.steps:
         return explanations.steps()
@@ -36,6 +37,11 @@ def _explain(given: argparse.Namespace) -> Answer:
         raise Failure(f"the inventory {file} does not exist")
     scenarios = explanations.scenarios(suites.found(given.suite, file))
     word = (given.id or "").removeprefix("@").removeprefix("id:").partition("[")[0]
+    rules = [*catalogue.decisions(), "unread", "waivers"]
+    if word in rules and word not in scenarios:
+        from clusterspec.cli import decided
+
+        return decided.explanation(word)
     if word in scenarios:
         return explanations.scenario(scenarios[word], file)
     if chosen := [each for each in scenarios.values() if not word or suites.selects(word, each.name)]:
@@ -43,4 +49,6 @@ def _explain(given: argparse.Namespace) -> Answer:
     others = explanations.others()
     if word in others:
         return others[word]()
-    raise Failure(f"no scenario, fault or cause is called {word}{parsing.meant(word, [*scenarios, *others])}")
+    raise Failure(
+        f"no scenario, fault or cause is called {word}{parsing.meant(word, [*scenarios, *others, *rules])}"
+    )

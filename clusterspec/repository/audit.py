@@ -2,16 +2,29 @@
 
 from __future__ import annotations
 
+import signal
+import threading
 import time
-from collections.abc import Iterable, Mapping
+import traceback
+from collections import Counter
+from collections.abc import Generator, Iterable, Mapping
+from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from datetime import date
 from enum import Enum
+from fnmatch import fnmatchcase
 
+from clusterspec.repository import baseline
+from clusterspec.repository.reading import limits
+from clusterspec.repository.reading.hcl import Block
+from clusterspec.repository.reading.paths import within
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import Finding, Rule, Unsure
-from clusterspec.repository.values import Unread
-from clusterspec.repository.waivers import Waiver, WaiverProblem, Waivers
+from clusterspec.repository.values import Document, Object, Place, Unread
+from clusterspec.repository.waivers import UNREAD, Waiver, WaiverProblem, Waivers
+
+IN_BASELINE, EXCLUDED = "it is in the baseline", "its file is excluded"
+"""The reasons of what is permitted without a waiver."""
 
 
 class Verdict(Enum):
@@ -43,13 +56,17 @@ class Judgement:
 
 @dataclass(frozen=True, slots=True)
 class Audit:
-    """The results by rule, unreadable files, and waivers to correct."""
+    """The results by rule, unreadable files, and waivers to correct.
+
+    ``mended`` counts the entries of the baseline that nothing needs.
+    """
 
     repository: Repository
     judgements: Mapping[str, Judgement]
     unread: tuple[Unread, ...]
     waived: tuple[tuple[Unread, Waiver], ...]
     problems: tuple[WaiverProblem, ...]
+    mended: int = 0
 
     @property
     def summary(self) -> str:
@@ -60,6 +77,8 @@ class Audit:
             "YAML documents": len(read.documents),
             "rendered folders": len(read.renders),
             "objects": len(read.objects),
+            "objects of charts": len(read.charted),
+            "objects that nothing applies": len(read.unused),
             "Flux Kustomizations": len(read.kustomizations),
             "HCL blocks": len(read.blocks),
             "scripts": len(read.scripts),
@@ -69,46 +88,76 @@ class Audit:
 
 def audit(repository: Repository, rules: Iterable[Rule], waivers: Waivers, today: date) -> Audit:
     """Check every rule."""
-    used: set[Waiver] = set()
-    unread, waived = _split(repository.unread, waivers, used)
-    judgements = {rule.slug: _judge(rule, repository, unread, waivers, used) for rule in rules}
-    return Audit(repository, judgements, unread, waived, waivers.problems(used, judgements, today))
+    permits = _Permits(waivers)
+    every = [(each, permits.of(UNREAD, each)) for each in repository.unread]
+    unread = tuple(each for each, waiver in every if waiver is None)
+    waived = tuple((each, waiver) for each, waiver in every if waiver is not None)
+    judgements = {rule.slug: _judge(rule, repository, unread, permits) for rule in rules}
+    problems = waivers.problems(permits.used, judgements, today)
+    mended = sum(count for entry, count in permits.left.items() if entry.rule in (*judgements, UNREAD))
+    return Audit(repository, judgements, unread, waived, problems, mended)
 
 
-def _split(
-    unread: Iterable[Unread], waivers: Waivers, used: set[Waiver]
-) -> tuple[tuple[Unread, ...], tuple[tuple[Unread, Waiver], ...]]:
-    kept: list[Unread] = []
-    waived: list[tuple[Unread, Waiver]] = []
-    for each in unread:
-        if waiver := waivers.of_unread(each):
-            used.add(waiver)
-            waived.append((each, waiver))
-        else:
-            kept.append(each)
-    return tuple(kept), tuple(waived)
+class _Permits:
+    """Hands out what is permitted, and remembers what was needed."""
+
+    def __init__(self, waivers: Waivers) -> None:
+        self._waivers = waivers
+        self.used: set[Waiver] = set()
+        self.left = Counter(waivers.baseline)
+
+    def of(self, rule: str, each: Finding | Unsure | Unread) -> Waiver | None:
+        if waiver := self._waivers.of_finding(rule, each.object):
+            self.used.add(waiver)
+            return waiver
+        if any(
+            fnmatchcase(each.place.file, pattern) or within(each.place.file, pattern.rstrip("/") or "/")
+            for pattern in self._waivers.excluded
+        ):
+            return Waiver(each.place, rule, each.object, EXCLUDED, date.max)
+        if self.left and self.left[entry := baseline.entry(rule, each)] > 0:
+            self.left[entry] -= 1
+            return Waiver(each.place, rule, each.object, IN_BASELINE, date.max)
+        return None
 
 
-def _judge(
-    rule: Rule, repository: Repository, unread: tuple[Unread, ...], waivers: Waivers, used: set[Waiver]
-) -> Judgement:
+def _judge(rule: Rule, repository: Repository, unread: tuple[Unread, ...], permits: _Permits) -> Judgement:
     began = time.perf_counter()
     try:
-        judged = _hold(rule, repository, unread, waivers, used)
+        with _deadline():
+            judged = _hold(rule, repository, unread, permits)
     except Exception as error:  # noqa: BLE001 - one broken rule does not stop the others
-        place = error.__traceback__
-        while place is not None and place.tb_next is not None:
-            place = place.tb_next
-        where = f" (line {place.tb_lineno} of {place.tb_frame.f_code.co_filename})" if place else ""
-        why = f"the rule itself broke: {type(error).__name__}: {error}{where}"
-        judged = Judgement(rule, Verdict.UNKNOWN, why=why)
+        frames = [frame for frame, _ in traceback.walk_tb(error.__traceback__)]
+        where = f"line {frames[-1].f_lineno} of {frames[-1].f_code.co_filename}"
+        why = f"the rule itself broke: {type(error).__name__}: {error} ({where})"
+        # What it had in its hands tells the user which file to look at.
+        held = (each for frame in reversed(frames) for each in frame.f_locals.values())
+        place = next((each.at() for each in held if isinstance(each, Object | Document | Block)), Place("."))
+        judged = Judgement(rule, Verdict.UNKNOWN, unsure=(Unsure(place, place.file, why),), why=why)
     return replace(judged, seconds=time.perf_counter() - began)
 
 
-def _hold(
-    rule: Rule, repository: Repository, unread: tuple[Unread, ...], waivers: Waivers, used: set[Waiver]
-) -> Judgement:
-    missing = tuple(each for each in unread if each.kind in rule.reads)
+@contextmanager
+def _deadline() -> Generator[None]:
+    """End a rule that has used up its processor time. Only the main thread gets signals."""
+    if threading.current_thread() is not threading.main_thread():
+        yield
+        return
+
+    def late(*_: object) -> None:
+        raise TimeoutError(f"it took more than the limit of {limits.RULE_SECONDS} seconds")
+
+    before = signal.signal(signal.SIGVTALRM, late)
+    signal.setitimer(signal.ITIMER_VIRTUAL, limits.RULE_SECONDS)
+    try:
+        yield
+    finally:
+        signal.setitimer(signal.ITIMER_VIRTUAL, 0)
+        signal.signal(signal.SIGVTALRM, before)
+
+
+def _hold(rule: Rule, repository: Repository, unread: tuple[Unread, ...], permits: _Permits) -> Judgement:
+    missing = tuple(filter(rule.is_hidden_by, unread))
     reason = rule.applies(repository)
     if reason:
         # The rule may apply to an unreadable file.
@@ -118,8 +167,7 @@ def _hold(
     unsure: list[Unsure] = []
     waived: list[tuple[Finding | Unsure, Waiver]] = []
     for each in sorted(set(rule.check(repository)), key=lambda one: (one.place, one.object, str(one))):
-        if waiver := waivers.of_finding(rule.slug, each.object):
-            used.add(waiver)
+        if waiver := permits.of(rule.slug, each):
             waived.append((each, waiver))
         elif isinstance(each, Finding):
             findings.append(each)

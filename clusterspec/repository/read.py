@@ -2,167 +2,132 @@
 
 from __future__ import annotations
 
-import re
 import time
-from collections.abc import Iterable, Iterator
-from pathlib import Path, PurePosixPath
+from collections.abc import Collection, Iterable, Iterator
+from dataclasses import replace
+from pathlib import Path
 
-from clusterspec.repository.reading import charts, files, flux, hcl, kustomize, markdown, roots, shell, yamls
-from clusterspec.repository.reading.clusters import Building
-from clusterspec.repository.reading.files import Files
+from clusterspec.repository.reading import charts, files, flux, hcl, manifests, markdown, roots, shapes, shell
+from clusterspec.repository.reading.clusters import Clusters
 from clusterspec.repository.reading.flux import Cluster, FluxKustomization
+from clusterspec.repository.reading.helm import HelmRelease
+from clusterspec.repository.reading.helm_template import Charts
 from clusterspec.repository.reading.kubernetes import scopes, written
-from clusterspec.repository.reading.kustomize import Render, Renderer, folder_of, join
+from clusterspec.repository.reading.kustomizations import DATA, Index
+from clusterspec.repository.reading.kustomize import Renderer
+from clusterspec.repository.reading.others import Others
+from clusterspec.repository.reading.paths import NOT_APPLIED, join
+from clusterspec.repository.reading.rendering import Rendering
+from clusterspec.repository.reading.sources import Sources, path_of
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.values import Document, Object, Place, Unread
-
-_TEMPLATES = re.compile(r"\.ya?ml\.(?:j2|jinja2?|tmpl|tpl|tftpl|gotmpl|erb)$")
-_MATTERS = re.compile(r"^\s*(?:apiVersion|machine):", re.MULTILINE)
-"""What a template of a manifest, or of Talos' configuration, has somewhere."""
-_OF_KUSTOMIZE = "kustomize.config.k8s.io"
+from clusterspec.repository.values import KINDS, Object, Place, Unread, get
 
 
-def read(root: Path, temporary: Path | None = None) -> Repository:
-    """Read a repository: seconds. temporary: a folder for its staged copy. Raises ``NotADirectoryError``."""
+def read(root: Path, temporary: Path | None = None, kinds: Collection[str] = KINDS) -> Repository:
+    """Read a repository: seconds. Raises ``NotADirectoryError``.
+
+    temporary: a folder for its staged copy. kinds: without "markdown", documents are left alone.
+    """
     began = time.perf_counter()
     found = files.discover(root)
-    unread: list[Unread] = []
-    documents = tuple(_documents(found, unread))
-    unread += _templates(found)
+    documents, unparsed = manifests.read(found)
+    terraform = hcl.read(found)
+    scripts = shell.read(found, terraform.blocks)
+    texts, unopened = markdown.opened(found) if "markdown" in kinds else ((), ())
     parsed = time.perf_counter()
-    objects = tuple(each for each in written(documents) if each.group != _OF_KUSTOMIZE)
+    objects = tuple(each for each in written(documents) if each.group != "kustomize.config.k8s.io")
     known_scopes = scopes(objects)
     objects = tuple(map(known_scopes.without_wrong, objects))
-    known = kustomize.find(documents)
-    folders = frozenset(_folders(found))
+    known = Index(found, documents, unparsed)
+    sources = Sources(objects, found.folders)
+    own = charts.charts(documents)
     with Renderer(found, known, temporary) as renderer:
-        building = Building(
-            renderer, known, folders, objects, _sources(objects), known_scopes, list(known.unread)
-        )
-        building.ask_ahead()
-        # While folders are rendered by other processes, this one reads what else there is.
-        terraform = hcl.read(found)
-        scripts = shell.read(found, terraform.blocks)
-        texts = markdown.read(found)
+        rendering = Rendering(renderer, known, objects, known_scopes)
+        building = Clusters(rendering, objects, sources)
         clusters = tuple(
-            building.clusters(roots.find(objects, documents, terraform.blocks, folders, building.children))
+            map(building.cluster, roots.located(objects, documents, terraform.blocks, known, sources))
         )
-        covered = frozenset(_covered(building, clusters))
-        building.standalone(covered, tell=not clusters)
-    unread += (*building.unread, *terraform.unread, *scripts.unread)
-    rendered = time.perf_counter()
-    deployed = _deployed(clusters, building.renders, objects)
+        helm = Charts(rendering, {each.folder: each for each in own})
+        of_flux = [one for cluster in clusters for one in cluster.objects]
+        releases = [
+            each for cluster in clusters for each in charts.releases(cluster.objects, own, known.by_file)
+        ]
+        releases = list(helm.rendered(releases))
+        rendering.unread += _missing_charts(releases, sources)
+        others = Others(rendering, helm, objects, sources.own)
+        others.read(of_flux, tell=not clusters)
+        unused = [one for one in others.unused if not NOT_APPLIED.search(one.file)]
+        releases += (
+            *others.releases,
+            *helm.rendered(list(charts.releases(others.applied, own, known.by_file))),
+        )
+        spare = [*others.unused_releases, *helm.rendered(list(charts.releases(unused, own, known.by_file)))]
+    deployed = [*of_flux, *others.applied]
+    if not of_flux:
+        # Without Flux, nothing tells what is applied by other means.
+        deployed, releases, unused, spare = [*deployed, *unused], [*releases, *spare], [], []
     repository = Repository(
         root=root,
         files=found,
-        documents=tuple(each for each in documents if not _is_definition(each)),
+        documents=tuple(each for each in documents if get(each.body, "kind") != "CustomResourceDefinition"),
         written=objects,
-        renders=tuple(building.renders),
+        renders=tuple(rendering.renders),
         clusters=clusters,
-        objects=deployed,
+        objects=tuple(deployed),
         kustomizations=tuple(_kustomizations(clusters, objects)),
-        releases=tuple(charts.releases(deployed, charts.charts(documents))),
+        releases=tuple(_with_dependencies(releases, known)),
         blocks=terraform.blocks,
         scripts=scripts.scripts,
         texts=texts,
-        unread=tuple(sorted(set(unread))),
+        unused=tuple(unused),
+        unused_releases=tuple(_with_dependencies(spare, known)),
+        foreign=tuple(others.foreign),
+        addresses=frozenset(sources.own),
     )
+    # A file that only becomes the value of a ConfigMap need not be YAML.
+    unread = [
+        each for each in unparsed if rendering.used.get(each.place.file) != DATA or _may_be_values(each)
+    ]
+    unread += (*found.refused.values(), *rendering.unread, *terraform.unread, *scripts.unread, *unopened)
+    unread += shapes.wrong(repository.manifests)
+    if not (unread or objects or repository.manifests or repository.releases or terraform.blocks):
+        why = "there is nothing to judge: no manifest, no chart and no file of Terraform"
+        unread.append(Unread(Place("."), "yaml", why))
+    of_clusters = {"/".join(one.key) for cluster in clusters for one in cluster.kustomizations}
+    unread = [each if each.renderer in of_clusters else replace(each, renderer="") for each in unread]
+    repository = replace(repository, unread=tuple(sorted(set(unread))), _once={})
     repository.seconds.update(
-        parse=parsed - began, render=rendered - parsed, read=time.perf_counter() - began
+        parse=parsed - began, render=time.perf_counter() - parsed, read=time.perf_counter() - began
     )
     return repository
 
 
-def _documents(found: Files, unread: list[Unread]) -> Iterator[Document]:
-    inside = charts.folders(found.names)
-    wanted = (
-        *found.ending(".yaml", ".yml"),
-        *(name for name in found.names if name.endswith("Kustomization")),
-    )
-    for name in wanted:
-        if charts.is_template(name, inside):
-            continue
-        try:
-            text = found.text(name)
-        except (OSError, UnicodeDecodeError) as error:
-            unread.append(Unread(Place(name), "yaml", f"it is not text: {error}"))
-            continue
-        documents, wrong = yamls.documents(name, text)
-        unread += wrong
-        yield from documents
+def _may_be_values(unread: Unread) -> bool:
+    return unread.text is None or "values" in unread.place.file.rpartition("/")[2]
 
 
-def _is_definition(document: Document) -> bool:
-    return isinstance(document.body, dict) and document.body.get("kind") == "CustomResourceDefinition"
+def _missing_charts(releases: Iterable[HelmRelease], sources: Sources) -> Iterator[Unread]:
+    for each in releases:
+        reference = each.object.get("spec", "chart", "spec", "sourceRef")
+        is_here = get(reference, "kind") == "GitRepository" and not sources.is_foreign(reference, each.object)
+        if is_here and each.local is None:
+            why = f"the chart {join('', each.chart)} of {each} is not in the repository"
+            yield Unread(each.place, "rendered", why, renderer=each.object.renderer)
 
 
-def _templates(found: Files) -> Iterator[Unread]:
-    """Templates of manifests in languages other than Helm's: what they become is not known."""
-    for name in found.names:
-        if not _TEMPLATES.search(name.lower()):
-            continue
-        try:
-            matters = _MATTERS.search(found.text(name))
-        except (OSError, UnicodeDecodeError):
-            continue
-        if matters:
-            why = f"it is a template ({PurePosixPath(name).suffix}): what it becomes is not in the repository"
-            yield Unread(Place(name), "yaml", why)
-
-
-def _folders(found: Files) -> Iterator[str]:
-    yield ""
-    seen: set[str] = set()
-    for name in found.names:
-        folder = folder_of(name)
-        while folder and folder not in seen:
-            seen.add(folder)
-            yield folder
-            folder = folder_of(folder)
-
-
-def _sources(objects: Iterable[Object]) -> dict[str, list[Document]]:
-    found: dict[str, list[Document]] = {}
-    for one in objects:
-        if one.source is not None:
-            found.setdefault(one.source.file, []).append(one.source)
-    return found
-
-
-def _covered(building: Building, clusters: Iterable[Cluster]) -> Iterator[str]:
-    """The folders that Flux renders, whole or as a part of one without a kustomization."""
-    for cluster in clusters:
-        for one in cluster.kustomizations:
-            if one.path is None:
-                continue
-            yield one.path
-            if one.path not in building.known.documents:
-                yield from building.renderer.made_up(one.path)
-            for component in one.object.get("spec", "components", default=[]):
-                yield join(one.path, str(component))
-
-
-def _deployed(
-    clusters: Iterable[Cluster], renders: Iterable[Render], objects: Iterable[Object]
-) -> tuple[Object, ...]:
-    """What reaches a cluster: through Flux; without it, what folders render and what stands as it is."""
-    of_flux = tuple(one for cluster in clusters for one in cluster.objects)
-    if of_flux:
-        return of_flux
-    rendered = tuple(one for render in renders for one in render.objects)
-    files_rendered = {one.file for one in rendered}
-    return (*rendered, *(one for one in objects if one.file not in files_rendered))
+def _with_dependencies(releases: Iterable[HelmRelease], known: Index) -> Iterator[HelmRelease]:
+    for each in releases:
+        yield each
+        yield from charts.dependencies(each, known.by_file)
 
 
 def _kustomizations(clusters: Iterable[Cluster], objects: Iterable[Object]) -> Iterator[FluxKustomization]:
     """Those that a cluster has, and those that only lie there."""
-    rooted: set[tuple[str, int]] = set()
+    rooted: set[Place] = set()
     for cluster in clusters:
-        for one in cluster.kustomizations:
-            if one.object.source is not None:
-                rooted.add((one.object.source.file, one.object.source.line))
-            yield one
+        yield from cluster.kustomizations
+        every = (cluster.root.object, *filter(flux.is_kustomization, cluster.objects))
+        rooted.update(one.at() for one in every)
     for one in filter(flux.is_kustomization, objects):
-        if one.source is not None and (one.source.file, one.source.line) not in rooted:
-            path = join("", str(one.get("spec", "path", default="")))
-            yield flux.kustomization(one, path, rooted=False)
+        if one.at() not in rooted:
+            yield flux.kustomization(one, path_of(one), rooted=False)

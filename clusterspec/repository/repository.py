@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, TypeVar
 
+from clusterspec.repository.reading.argo import Source
 from clusterspec.repository.reading.files import Files
 from clusterspec.repository.reading.flux import Cluster, FluxKustomization
 from clusterspec.repository.reading.hcl import Block
@@ -27,6 +28,9 @@ class Repository:
     ``objects`` are those of Kubernetes as they reach a cluster, of all clusters; ``written`` those as written, rendered
     or not. ``clusters`` are what Flux is rooted in: rules about one cluster go through them, because a repository may
     describe several. ``renders`` are all results of Kustomize, those of folders that Flux does not know included.
+
+    ``unused`` and ``unused_releases`` lie beside what Flux and Argo CD apply. ``foreign`` are the sources of
+    Applications in other repositories, ``addresses`` those of this one.
     """
 
     root: Path
@@ -42,6 +46,10 @@ class Repository:
     scripts: tuple[Script, ...] = ()
     texts: tuple[Text, ...] = ()
     unread: tuple[Unread, ...] = ()
+    unused: tuple[Object, ...] = field(default=(), kw_only=True)
+    unused_releases: tuple[HelmRelease, ...] = field(default=(), kw_only=True)
+    foreign: tuple[Source, ...] = field(default=(), kw_only=True)
+    addresses: frozenset[str] = field(default=frozenset(), kw_only=True)
     seconds: dict[str, float] = field(default_factory=dict[str, float], compare=False)
 
     _once: dict[str, Any] = field(default_factory=dict[str, Any], compare=False, repr=False)
@@ -52,10 +60,21 @@ class Repository:
             self._once[name] = make()
         return self._once[name]
 
+    @property
+    def charted(self) -> tuple[Object, ...]:
+        """The objects of the charts in the repository."""
+        return tuple(one for each in self.releases for one in each.rendered or ())
+
+    @property
+    def manifests(self) -> tuple[Object, ...]:
+        """All objects, whether anything applies them or not: rendered where they can be, else as written."""
+        of_charts = (one for each in self.unused_releases for one in each.rendered or ())
+        return self.once("manifests", lambda: (*self.objects, *self.charted, *self.unused, *of_charts))
+
     def releases_in(self, cluster: Cluster) -> Iterator[HelmRelease]:
         """The HelmReleases that Flux applies to a cluster."""
-        applied = {(each.key, each.renderer) for each in cluster.kinds("HelmRelease")}
-        return (each for each in self.releases if (each.object.key, each.object.renderer) in applied)
+        applied = {id(each) for each in cluster.kinds("HelmRelease")}
+        return (each for each in self.releases if id(each.object) in applied)
 
     def kinds(self, *kinds: str) -> tuple[Object, ...]:
         """The objects of these kinds, as they reach a cluster."""

@@ -4,13 +4,16 @@ from __future__ import annotations
 
 import importlib
 import pkgutil
+import re
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cache
 
 from clusterspec.repository import rules as rules_room
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.values import Place
+from clusterspec.repository.values import Place, Unread
+
+FLUX = "kustomize.toolkit.fluxcd.io/v"
 
 
 @dataclass(frozen=True, slots=True, order=True)
@@ -18,7 +21,8 @@ class Finding:
     """A violation: its place and object, what was found, and what would satisfy the decision.
 
     ``object`` is a short stable name ("Deployment default/web", "Kustomization flux-system/vault"): waivers use it.
-    ``aspect`` names the requirement that is violated, where a rule has several with different causes.
+    ``aspect`` names the requirement that is violated, where a rule has several with different causes. Findings
+    with the same ``cause`` are mended at once, and listed as one.
     """
 
     place: Place
@@ -26,6 +30,7 @@ class Finding:
     found: str
     would_satisfy: str
     aspect: str = ""
+    cause: str = field(default="", compare=False)
 
     def __str__(self) -> str:
         return f"{self.place}: {self.object}: {self.found}; {self.would_satisfy} would satisfy"
@@ -38,6 +43,7 @@ class Unsure:
     place: Place
     object: str
     why: str
+    cause: str = field(default="", compare=False)
 
     def __str__(self) -> str:
         return f"{self.place}: {self.object}: {self.why}"
@@ -55,6 +61,10 @@ class Rule:
     Its scenario in ``features/decisions/repository/`` has the decision and the reason. ``incident`` is the slug of the
     incident that it prevents. ``reads``: the kinds of files (``values.KINDS``) that it needs. ``applies`` returns why
     the rule does not apply ("no Flux Kustomization here"), or "". ``check`` yields every violation.
+
+    ``signs`` is a pattern that the text of an unread file has if it can hide a violation; without one, any can. A rule
+    ``of_flux`` only looks at what Flux applies. An ``optional`` one is a decision of this platform that does not hold
+    for everybody: a repository switches it on.
     """
 
     slug: str
@@ -62,6 +72,24 @@ class Rule:
     reads: tuple[str, ...] = ("yaml", "rendered")
     incident: str = ""
     applies: Callable[[Repository], str] = applies_always
+    signs: str = ""
+    of_flux: bool = False
+    optional: bool = False
+
+    def is_hidden_by(self, unread: Unread) -> bool:
+        """Whether a violation may be in something unread."""
+        if unread.kind not in self.reads or unread.text == "":
+            return False
+        if unread.text is None or (self.of_flux and FLUX in unread.text):
+            return True
+        if self.of_flux and (unread.elsewhere or not unread.renderer):
+            return False
+        return bool(re.search(self.signs, unread.text))
+
+
+def kinds(*names: str) -> str:
+    """The ``signs`` of objects of these kinds."""
+    return rf"\bkind\W{{1,12}}(?:{'|'.join(names)})\b"
 
 
 @cache

@@ -5,6 +5,7 @@ Lines count from 1; files are POSIX paths relative to the repository's root.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any
@@ -25,12 +26,19 @@ class Place:
 class Unread:
     """A file that could not be read or rendered.
 
-    ``kind`` is one of ``KINDS``: rules that need this kind are unknown.
+    ``kind`` is one of ``KINDS``. ``text`` is what can be seen of it all the same, None for nothing: a rule that needs
+    this kind is unknown, unless the text has no sign of its subject. ``elsewhere``: it is not in the repository, and
+    the text is its address. Those of one ``cause`` are listed together. ``renderer`` is the Flux Kustomization that
+    lacks it.
     """
 
     place: Place
     kind: str
     why: str
+    text: str | None = field(default=None, compare=False, repr=False)
+    elsewhere: bool = field(default=False, compare=False)
+    cause: str = field(default="", compare=False)
+    renderer: str = ""
 
     @property
     def object(self) -> str:
@@ -82,12 +90,19 @@ def _step(value: Any, step: str | int) -> Any:
 
 
 def get(value: Any, *path: str | int, default: Any = None) -> Any:
-    """The value at a path: ``get(body, "spec", "healthChecks", 0, "name")``; ``default`` if there is none."""
+    """The value at a path: ``get(body, "spec", "healthChecks", 0, "name")``; ``default`` if there is none.
+
+    If the default is a mapping or a list, it also stands for a value of another type.
+    """
     for step in path:
         inner = _step(value, step)
         if inner is _NOTHING:
             return default
         value = inner
+    if isinstance(default, dict | list) and not isinstance(
+        value, dict if isinstance(default, dict) else list
+    ):
+        return default
     return default if value is None else value
 
 
@@ -99,7 +114,7 @@ def line(value: Any, *path: str | int) -> int:
         if inner is _NOTHING or not isinstance(value, Map | Seq):
             break
         lines: Any = value.lines
-        found, value = lines[step], inner
+        found, value = lines.get(step, found) if isinstance(value, Map) else lines[step], inner
     return found
 
 
@@ -140,6 +155,7 @@ class Object:
 
     ``source`` is the document that it comes from (``None`` for what a generator made: then ``generated_in`` is
     the file of that generator). ``renderer`` is the Kustomization (Flux) or the folder that yields it.
+    ``template`` is the text of that file for an object of a chart.
     Variables with unknown values stay in the body as ``${NAME}``.
     """
 
@@ -151,6 +167,7 @@ class Object:
     source: Document | None = field(default=None, compare=False, repr=False)
     generated_in: str = ""
     renderer: str = ""
+    template: str = field(default="", compare=False, repr=False)
 
     @property
     def group(self) -> str:
@@ -177,5 +194,13 @@ class Object:
     def at(self, *path: str | int) -> Place:
         """The place of a value, or of its nearest existing parent."""
         if self.source is None:
-            return Place(self.generated_in, 1)
+            return Place(self.generated_in, self._line_in_template(path))
         return self.source.at(*path)
+
+    def _line_in_template(self, path: tuple[str | int, ...]) -> int:
+        """Helm does not tell lines: that of the last key, looking for one after the other below the kind."""
+        at = max(self.template.find(f"kind: {self.kind}\n"), 0)
+        for key in (each for each in path if isinstance(each, str)):
+            found = re.compile(rf"(?<![\w.-]){re.escape(key)}:").search(self.template, at)
+            at = found.start() if found else at
+        return self.template.count("\n", 0, at) + 1

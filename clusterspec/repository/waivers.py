@@ -2,11 +2,13 @@
 
 ::
 
+    schema = 1
+
     [[waiver]]
     rule = "versions-are-pinned"      # or "unread": the object is then a file, or a pattern of files
     object = "HelmRelease flux-system/reloader"
     reason = "its minor versions have never broken anything"
-    expires = 2026-06-30
+    expires = 2030-06-30
 
 ``object`` is the object of the violation; ``*`` and ``?`` match any text and any character. A waiver that has expired
 or is not needed fails the run: it would hide the next violation.
@@ -16,23 +18,24 @@ from __future__ import annotations
 
 import fnmatch
 import re
-import tomllib
-from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, field
 from datetime import date, datetime
 from pathlib import Path
 from typing import Any
 
+from clusterspec.repository import stored
+from clusterspec.repository.baseline import Entry
 from clusterspec.repository.values import Place, Unread
 
 NAME = "clusterspec-waivers.toml"
+SCHEMA = 1
 UNREAD = "unread"
 _KEYS = ("rule", "object", "reason", "expires")
-_HEADER = re.compile(r"^\s*\[\[\s*waiver\s*\]\]")
+_HEADER = re.compile(r"^\s*\[\[\s*[\"']?waiver[\"']?\s*\]\]")
 
 
-class BadWaivers(ValueError):
-    """The file of waivers is wrong; the message has all that is wrong with it, a line each."""
+BadWaivers = stored.BadFile
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,9 +63,11 @@ class WaiverProblem:
 
 @dataclass(frozen=True, slots=True)
 class Waivers:
-    """The waivers of a file."""
+    """All that is permitted: the waivers of a file, the findings of a baseline, and patterns of excluded files."""
 
     waivers: tuple[Waiver, ...] = ()
+    baseline: Mapping[Entry, int] = field(default_factory=dict[Entry, int], compare=False)
+    excluded: tuple[str, ...] = ()
 
     def of_finding(self, rule: str, name: str) -> Waiver | None:
         """The waiver of a violation."""
@@ -96,16 +101,16 @@ class Waivers:
 
 
 def load(path: Path, shown: str) -> Waivers:
-    """Read a file of waivers; ``shown`` is its name in messages. Raises ``BadWaivers``, ``OSError``."""
-    try:
-        text = path.read_text(encoding="utf-8")
-        document = tomllib.loads(text)
-    except (tomllib.TOMLDecodeError, UnicodeDecodeError) as error:
-        raise BadWaivers(f"{shown}: it is not TOML: {error}") from None
-    lines = [number for number, line in enumerate(text.splitlines(), 1) if _HEADER.match(line)]
+    """Read a file of waivers; ``shown`` is its name in messages. Raises ``BadWaivers``."""
+    document, text = stored.toml(path, shown, SCHEMA)
+    lines = [number for number, line in enumerate(text.split("\n"), 1) if _HEADER.match(line)]
     wrong = [f"{shown}: the key {key!r} is not known" for key in document if key != "waiver"]
     listed = document.get("waiver", [])
-    if not isinstance(listed, list) or len(lines) != len(listed):
+    if (
+        not isinstance(listed, list)
+        or len(lines) != len(listed)
+        or not all(isinstance(each, dict) for each in listed)
+    ):
         raise BadWaivers(f"{shown}: each waiver is a table under a line [[waiver]]")
     found: list[Waiver] = []
     for at, table in zip(lines, listed, strict=True):
@@ -127,4 +132,4 @@ def _complaints(table: dict[str, Any]) -> Iterator[str]:
             yield f"{key!r} is missing, or is not a text"
     expires = table.get("expires")
     if not isinstance(expires, date) or isinstance(expires, datetime):
-        yield "'expires' is missing, or is not a date (2026-06-30)"
+        yield "'expires' is missing, or is not a date (2030-06-30)"

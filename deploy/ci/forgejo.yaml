@@ -1,20 +1,25 @@
 # Checks the cluster's repository against the architecture decisions, on Forgejo or Gitea. Copy it there as
-# .forgejo/workflows/decisions.yaml or .gitea/workflows/decisions.yaml, and fill in where clusterspec is.
+# .forgejo/workflows/decisions.yaml or .gitea/workflows/decisions.yaml, and set the repository's variable CLUSTERSPEC.
 # They display no SARIF: the log has each finding with its file and line, and the file is kept for editors.
 name: architecture decisions
 on: [push, pull_request]
 jobs:
   decisions:
-    runs-on: docker # the label of your runner; its image needs git, Node.js and Python 3.11
+    runs-on: docker # the label of your runner; its image needs git, Node.js and Python 3.11 with venv
+    timeout-minutes: 15
     steps:
       - uses: actions/checkout@v4
       - name: Install clusterspec
+        id: install
+        env:
+          CLUSTERSPEC: ${{ vars.CLUSTERSPEC }}
         run: |
-          git clone --quiet URL-OF-THIS-REPOSITORY "$RUNNER_TEMP/clusterspec"
-          git -C "$RUNNER_TEMP/clusterspec" checkout --quiet COMMIT
+          : "${CLUSTERSPEC:?set this variable of the repository to where clusterspec is: git+URL@COMMIT, or a wheel}"
+          python3 -I -m venv "$RUNNER_TEMP/clusterspec"
+          "$RUNNER_TEMP/clusterspec/bin/pip" install --quiet "clusterspec[repository] @ $CLUSTERSPEC"
       - name: Check the decisions
         run: |
-          "$RUNNER_TEMP/clusterspec/hooks/decisions" --annotations=github --sarif="$RUNNER_TEMP/decisions.sarif"
+          "$RUNNER_TEMP/clusterspec/bin/clusterspec" decisions --annotations=github --sarif="$RUNNER_TEMP/decisions.sarif"
       - uses: https://code.forgejo.org/forgejo/upload-artifact@v4 # on Gitea: actions/upload-artifact@v3
         if: always()
         with: {name: decisions, path: "${{ runner.temp }}/decisions.sarif"}

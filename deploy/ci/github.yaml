@@ -1,24 +1,33 @@
 # Checks the cluster's repository against the architecture decisions, on GitHub. Copy it there as
-# .github/workflows/decisions.yaml, and fill in where clusterspec is. docs/decisions.md has the options.
+# .github/workflows/decisions.yaml, and set the repository's variable CLUSTERSPEC. docs/decisions.md has the options.
 name: architecture decisions
 on: [push, pull_request]
 permissions:
+  actions: read # to upload SARIF in a private repository
   contents: read
-  security-events: write # to show the findings beside the code
+  security-events: write # to upload SARIF
 jobs:
   decisions:
     runs-on: ubuntu-latest
+    timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-python@v5
+      - uses: actions/checkout@v5
+      - uses: actions/setup-python@v6
         with: {python-version: "3.12"}
       - name: Install clusterspec
+        id: install
+        env:
+          CLUSTERSPEC: ${{ vars.CLUSTERSPEC }}
         run: |
-          git clone --quiet URL-OF-THIS-REPOSITORY "$RUNNER_TEMP/clusterspec"
-          git -C "$RUNNER_TEMP/clusterspec" checkout --quiet COMMIT
+          : "${CLUSTERSPEC:?set this variable of the repository to where clusterspec is: git+URL@COMMIT, or a wheel}"
+          python3 -I -m venv "$RUNNER_TEMP/clusterspec"
+          "$RUNNER_TEMP/clusterspec/bin/pip" install --quiet "clusterspec[repository] @ $CLUSTERSPEC"
       - name: Check the decisions
         run: |
-          "$RUNNER_TEMP/clusterspec/hooks/decisions" --annotations=github --sarif="$RUNNER_TEMP/decisions.sarif"
-      - uses: github/codeql-action/upload-sarif@v3
-        if: ${{ !cancelled() }}
+          "$RUNNER_TEMP/clusterspec/bin/clusterspec" decisions --annotations=github --sarif="$RUNNER_TEMP/decisions.sarif"
+      # A private repository takes SARIF only with GitHub Code Security: if it has that, set CODE_SCANNING to true.
+      - uses: github/codeql-action/upload-sarif@v4
+        if: >-
+          ${{ !cancelled() && steps.install.outcome == 'success'
+          && (github.event.repository.visibility == 'public' || vars.CODE_SCANNING == 'true') }}
         with: {sarif_file: "${{ runner.temp }}/decisions.sarif", category: clusterspec}

@@ -2,34 +2,166 @@
 
 from __future__ import annotations
 
+import base64
+import binascii
+import re
 from collections.abc import Iterable, Iterator, Mapping
+from concurrent.futures import Future
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-import yaml
-
-from clusterspec.repository.reading import flux, roots, yamls
+from clusterspec.repository.reading import flux, sourceignore
 from clusterspec.repository.reading.flux import Cluster, FluxKustomization
 from clusterspec.repository.reading.kubernetes import Scopes
-from clusterspec.repository.reading.kustomize import (
-    Kustomizations,
-    Render,
-    Rendered,
-    Renderer,
-    join,
-    objects,
-    place_of_error,
-)
-from clusterspec.repository.reading.substitution import Variables
+from clusterspec.repository.reading.kustomizations import Ignored
+from clusterspec.repository.reading.kustomize import Kustomizations, Render, Rendered, Renderer
+from clusterspec.repository.reading.paths import join, leaves
+from clusterspec.repository.reading.rendering import Rendering
+from clusterspec.repository.reading.roots import Root
+from clusterspec.repository.reading.sources import SYSTEM, Sources, path_of
+from clusterspec.repository.reading.substitution import BadSubstitution, Variables
 from clusterspec.repository.values import Document, Object, Place, Unread, get, maps
 
 ENCRYPTED = "ENC["
 """The prefix of values that SOPS has encrypted."""
+_DISABLED = re.compile(r"^    kustomize\.toolkit\.fluxcd\.io/substitute: disabled$", re.MULTILINE)
+_BETWEEN = "\n---\n"
+
+Settings = dict[tuple[str, str, str], Object]
+"""ConfigMaps and Secrets by kind, namespace and name."""
+
+
+@dataclass(slots=True)
+class Clusters:
+    """Builds the clusters."""
+
+    rendering: Rendering
+    written: tuple[Object, ...]
+    sources: Sources
+    _ignored: dict[str, Ignored] = field(default_factory=dict[str, Ignored])
+
+    def cluster(self, root: Root) -> Cluster:
+        """The cluster of a root."""
+        first = root.kustomization
+        reached = {first.key: first}
+        everything: list[Object] = []
+        settings: Settings = {}
+        waiting = [(first, self._ask(first))]
+        while waiting:
+            # Flux tries a Kustomization again until its variables exist.
+            at = next((at for at, (one, _) in enumerate(waiting) if _has_variables(one, settings)), 0)
+            current, asked = waiting.pop(at)
+            yielded = self._yielded(current, asked.result(), settings) if asked else ()
+            everything += yielded
+            settings |= _settings(yielded)
+            for one in filter(flux.is_kustomization, yielded):
+                key = (one.namespace or current.target_namespace or current.key[0], one.name)
+                if key not in reached:
+                    child = replace(one, namespace=key[0])
+                    reached[key] = flux.kustomization(child, self._path(child, root), rooted=True)
+                    waiting.append((reached[key], self._ask(reached[key])))
+        return Cluster(first.path or ".", first, tuple(reached.values()), tuple(everything), root.guessed)
+
+    def _path(self, one: Object, root: Root) -> str | None:
+        """The folder of a Kustomization; None if it is outside this repository or unknown."""
+        name = f"{one.namespace}/{one.name}"
+        if "${" in path_of(one):
+            why = f"its path {one.get('spec', 'path')} has a variable of the cluster"
+            self.rendering.lacks(Unread(one.at("spec", "path"), "rendered", why, renderer=name))
+            return None
+        path = self.sources.path(one)
+        if path is None:
+            source = f"{one.get('spec', 'sourceRef', 'kind')} {one.get('spec', 'sourceRef', 'name')}"
+            why = f"its source {source} is another repository"
+            text = f"{source} {path_of(one)}"
+            place = one.at("spec", "sourceRef")
+            self.rendering.lacks(Unread(place, "rendered", why, text, True, "source", name))  # noqa: FBT003
+            return None
+        return self.rendering.files.real(join(root.prefix, path))
+
+    def _ignores(self, one: FluxKustomization) -> Ignored | None:
+        reference = one.object.get("spec", "sourceRef") or {"kind": "GitRepository", "name": SYSTEM}
+        source = self.sources.named(reference, one.object)
+        if get(reference, "kind") == "OCIRepository":
+            return None  # What an artifact has was chosen when it was pushed.
+        own = str(source.get("spec", "ignore", default="")) if source else ""
+        if own not in self._ignored:
+            self._ignored[own] = sourceignore.ignored(self.rendering.files, own)
+        return self._ignored[own]
+
+    def _ask(self, one: FluxKustomization) -> Future[Rendered] | None:
+        """Start the render of a Kustomization, if it has a folder with manifests."""
+        if one.path is None:
+            return None
+        known, ignored = self.rendering.known, self._ignores(one)
+        why = ""
+        if one.path not in known.files.folders:
+            outside = (
+                "lies outside of the repository" if leaves(one.path) else "is no folder of the repository"
+            )
+            why = f"the path {one.path} of {one} {outside}"
+        elif one.path not in known.names and next(known.made_up(one.path, ignored), None) is None:
+            why = f"the path {one.path or '.'} of {one} has no manifest that Flux gets"
+        if why:
+            text = "" if one.path in known.files.folders else None
+            place = one.object.at("spec", "path")
+            self.rendering.lacks(Unread(place, "rendered", why, text, renderer="/".join(one.key)))
+            return None
+        return self.rendering.renderer.ask(one.path, one.object.get("spec", default={}), ignored)
+
+    def _yielded(self, one: FluxKustomization, rendered: Rendered, settings: Settings) -> tuple[Object, ...]:
+        name, path = "/".join(one.key), one.path or ""
+        spec = one.object.get("spec", default={})
+        reach = self.rendering.renderer.reach(path, spec, self._ignores(one))
+        if not self.rendering.account(path, reach, rendered, name, fallback=one.object.at("spec", "path")):
+            return ()
+        text = rendered.text
+        if "postBuild" in spec and "$" in text:
+            variables = self._variables(one, settings)
+            if variables.known or variables.hidden or not variables.complete:
+                text = _BETWEEN.join(self._substituted(one, each, variables) for each in text.split(_BETWEEN))
+        found = self.rendering.objects(text, name, one.object.at("spec", "path"))
+        self.rendering.renders.append(Render(path, found))
+        return found
+
+    def _substituted(self, one: FluxKustomization, text: str, variables: Variables) -> str:
+        if "$" not in text or _DISABLED.search(text):
+            return text
+        try:
+            return variables.put_into(text, strict=True)
+        except BadSubstitution as error:
+            named = re.search(r"^kind: (.*)\n(?:.*\n)*?  name: (.*)", text, re.MULTILINE)
+            why = f"Flux cannot substitute in {' '.join(named.groups()) if named else 'an object'}: {error}"
+            self.rendering.lacks(Unread(one.object.at("spec", "postBuild"), "rendered", why, text=text))
+            return text
+
+    def _variables(self, one: FluxKustomization, settings: Settings) -> Variables:
+        found: dict[str, str | None] = {}
+        complete = True
+        for source in maps(one.object.get("spec", "postBuild", "substituteFrom")):
+            named = settings.get(_key(one, source)) or self._only(*_key(one, source))
+            if named is None:
+                complete &= source.get("optional") is True and source.get("kind") == "ConfigMap"
+            else:
+                found |= data(named)
+        given = one.object.get("spec", "postBuild", "substitute", default={})
+        found |= {key: _text(value) for key, value in given.items()}
+        known = {key: text.replace("\n", "") for key, text in found.items() if text is not None}
+        return Variables(known, complete, frozenset(found.keys() - known.keys()))
+
+    def _only(self, kind: str, namespace: str, name: str) -> Object | None:
+        """A ConfigMap or Secret that Flux does not apply before; of several, each may be of another cluster."""
+        found = [
+            one
+            for one in self.written
+            if (one.kind, one.name) == (kind, name) and one.namespace in (namespace, "")
+        ]
+        return found[0] if len(found) == 1 else None
 
 
 @dataclass(slots=True)
 class Building:
-    """Builds the clusters."""
+    """The steps of ``read``, for a program that takes them one by one. It adds to ``unread`` and ``renders``."""
 
     renderer: Renderer
     known: Kustomizations
@@ -40,142 +172,67 @@ class Building:
     unread: list[Unread] = field(default_factory=list[Unread])
     renders: list[Render] = field(default_factory=list[Render])
 
-    def ask_ahead(self) -> None:
-        """Start the renders that will be needed, in parallel.
+    def _rendering(self) -> Rendering:
+        rendering = Rendering(self.renderer, self.renderer.known, self.written, self.scopes)
+        rendering.unread, rendering.renders = self.unread, self.renders
+        return rendering
 
-        If a Kustomization may patch others, their renders start later, when the patched objects are known.
-        """
-        specs = [get(one.body, "spec", default={}) for one in self.written if flux.is_kustomization(one)]
-        paths = [join("", str(get(spec, "path", default=""))) for spec in specs]
-        if not any(spec.get("patches") or spec.get("commonMetadata") for spec in specs):
-            for path, spec in zip(paths, specs, strict=True):
-                if path in self.folders:
-                    self.renderer.ask(path, spec)
+    def ask_ahead(self) -> None:
+        """Start the renders of the folders that no other one refers to."""
         for folder in self.known.tops():
-            if folder not in paths:
-                self.renderer.ask(folder)
+            self.renderer.ask(folder)
 
     def children(self, one: Object) -> Iterator[Object]:
         """The Flux Kustomizations among the rendered objects of a Kustomization."""
-        path = join("", str(one.get("spec", "path", default="")))
-        if path in self.folders:
-            rendered = self.renderer.ask(path, get(one.body, "spec")).result()
-            yield from filter(flux.is_kustomization, self.objects(rendered, str(one), None))
+        rendered = self.renderer.ask(path_of(one), one.get("spec", default={})).result()
+        return filter(flux.is_kustomization, self.objects(rendered, str(one), None))
 
     def clusters(self, found: Iterable[FluxKustomization]) -> Iterator[Cluster]:
         """The cluster of each root."""
-        for root in found:
-            yield self._cluster(root)
-
-    def _cluster(self, root: FluxKustomization) -> Cluster:
-        reached = {root.key: root}
-        everything: list[Object] = []
-        queue = [root]
-        while queue:
-            current = queue.pop(0)
-            yielded = self._yielded(current, everything)
-            everything += yielded
-            for one in filter(flux.is_kustomization, yielded):
-                key = (one.namespace or current.target_namespace or current.key[0], one.name)
-                if key not in reached:
-                    child = one if one.namespace else replace(one, namespace=key[0])
-                    path = self._path(child, root)
-                    reached[key] = flux.kustomization(child, path, rooted=True)
-                    queue.append(reached[key])
-                    if self._is_here(path):
-                        # It is rendered in parallel to the next ones.
-                        self.renderer.ask(path or "", get(one.body, "spec"))
-        return Cluster(root.path or ".", root, tuple(reached.values()), tuple(everything))
-
-    def _path(self, one: Object, root: FluxKustomization) -> str | None:
-        """The folder of a Kustomization; None if it is outside this repository or unknown."""
-        given = one.get("spec", "path", default="")
-        if "${" in str(given):
-            self._unread(one.at("spec", "path"), f"its path {given} has a variable of the cluster")
-            return None
-        path = join("", str(given).lstrip("/"))
-        kind, name = one.get("spec", "sourceRef", "kind"), one.get("spec", "sourceRef", "name")
-        if kind == "ExternalArtifact":
-            return roots.of_artifact(self.written, str(name), path)
-        if roots.is_foreign(self.written, one, root):
-            self._unread(one.at("spec", "sourceRef"), f"its source {kind} {name} is another repository")
-            return None
-        return path
-
-    def _is_here(self, path: str | None) -> bool:
-        return path is not None and path in self.folders
-
-    def _unread(self, place: Place, why: str) -> None:
-        found = Unread(place, "rendered", why)
-        if found not in self.unread:
-            self.unread.append(found)
-
-    def _yielded(self, one: FluxKustomization, before: list[Object]) -> tuple[Object, ...]:
-        if one.path is None or not self._is_here(one.path):
-            return ()
-        spec = get(one.object.body, "spec", default={})
-        rendered = self.renderer.ask(one.path, spec).result()
-        name = f"{one.object.namespace}/{one.object.name}"
-        if rendered.error:
-            self._unread(place_of_error(one.path, rendered.error, self.known), rendered.error)
-            return ()
-        variables = self._variables(one, before) if "postBuild" in spec else None
-        found = self.objects(rendered, name, variables)
-        self.renders.append(Render(one.path, found))
-        return found
+        building = Clusters(self._rendering(), self.written, Sources(self.written, self.folders))
+        return (building.cluster(Root(each)) for each in found)
 
     def objects(self, rendered: Rendered, renderer: str, variables: Variables | None) -> tuple[Object, ...]:
         """The objects of a render, with variables substituted."""
-        text = rendered.text
-        if variables is not None and "${" in text:
-            text = variables.put_into(text)
-        try:
-            parsed = [body for _, body in yamls.parse(text)]
-        except yaml.YAMLError as error:
-            self._unread(Place(renderer), f"what was rendered for {renderer} is not YAML: {error}")
-            return ()
-        return tuple(map(self.scopes.without_wrong, objects(parsed, self.sources, renderer)))
-
-    def _variables(self, one: FluxKustomization, before: Iterable[Object]) -> Variables:
-        known: dict[str, str] = {}
-        complete = True
-        build = one.object.get("spec", "postBuild", default={})
-        for source in maps(build.get("substituteFrom")):
-            data = self._data(source, one.object.namespace, before)
-            if data is None:
-                complete &= source.get("optional") is True and source.get("kind") == "ConfigMap"
-                continue
-            plain = {key: text for key, text in data.items() if not text.startswith(ENCRYPTED)}
-            complete &= len(plain) == len(data)
-            known |= plain
-        known |= {key: _text(value) for key, value in (get(build, "substitute", default={})).items()}
-        return Variables(known, complete)
-
-    def _data(
-        self, source: Mapping[str, Any], namespace: str, before: Iterable[Object]
-    ) -> dict[str, str] | None:
-        """The data of a ConfigMap or Secret in the repository; None if it does not exist."""
-        for one in (*before, *self.written):
-            if (one.kind, one.name) == (source.get("kind"), source.get("name")) and one.namespace in (
-                namespace,
-                "",
-            ):
-                data = {**one.get("data", default={}), **one.get("stringData", default={})}
-                if one.kind == "Secret" and not one.get("stringData"):
-                    return None
-                return {key: _text(value) for key, value in data.items()}
-        return None
+        text = variables.put_into(rendered.text) if variables else rendered.text
+        return self._rendering().objects(text, renderer, Place(renderer))
 
     def standalone(self, covered: frozenset[str], *, tell: bool) -> None:
         """Render the folders outside of Flux; with ``tell``, report failed renders as unread."""
-        for folder in self.known.tops():
-            if folder in covered:
-                continue
-            rendered = self.renderer.ask(folder).result()
-            if rendered.error and tell:
-                self._unread(place_of_error(folder, rendered.error, self.known), rendered.error)
-            if not rendered.error:
-                self.renders.append(Render(folder, self.objects(rendered, folder or ".", None)))
+        self._rendering().standalone([each for each in self.known.tops() if each not in covered], tell=tell)
+
+
+def _key(one: FluxKustomization, source: Mapping[str, Any]) -> tuple[str, str, str]:
+    return str(source.get("kind")), one.object.namespace, str(source.get("name"))
+
+
+def _has_variables(one: FluxKustomization, settings: Settings) -> bool:
+    sources = maps(one.object.get("spec", "postBuild", "substituteFrom"))
+    return all(_key(one, each) in settings for each in sources)
+
+
+def _settings(objects: Iterable[Object]) -> Settings:
+    return {
+        (one.kind, one.namespace, one.name): one for one in objects if one.kind in ("ConfigMap", "Secret")
+    }
+
+
+def data(one: Object) -> dict[str, str | None]:
+    """The values of a ConfigMap or Secret; None for one that is encrypted, or is no text."""
+    found: dict[str, str | None] = {}
+    for part in ("data", "stringData"):
+        for key, value in one.get(part, default={}).items():
+            text = _text(value)
+            encoded = one.kind == "Secret" and part == "data"
+            found[key] = None if text.startswith(ENCRYPTED) else _decoded(text) if encoded else text
+    return found
+
+
+def _decoded(text: str) -> str | None:
+    try:
+        return base64.b64decode("".join(text.split()), validate=True).decode()
+    except (binascii.Error, ValueError):
+        return None
 
 
 def _text(value: Any) -> str:

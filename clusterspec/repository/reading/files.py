@@ -2,77 +2,180 @@
 
 from __future__ import annotations
 
+import codecs
 import os
+import stat
 import subprocess
-from collections.abc import Iterable
-from dataclasses import dataclass
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from functools import cached_property
 from pathlib import Path
 
-SKIPPED = frozenset({"__pycache__", "node_modules", "venv"})
-"""Folders with generated or downloaded files, like all that begin with a dot."""
-LARGEST = 4 * 2**20
-"""Bytes. Larger files are generated data, not configuration."""
+from clusterspec.repository.reading import limits
+from clusterspec.repository.reading.paths import parents
+from clusterspec.repository.values import Place, Unread
+
+SKIPPED = frozenset({".git", ".terraform", ".venv", "__pycache__", "node_modules"})
+"""Folders with generated or downloaded files."""
+LARGEST = limits.LARGEST_MANIFEST
+_GIT_SECONDS = 60
+_READ = {".yaml": "yaml", ".yml": "yaml", ".tf": "hcl", ".tofu": "hcl", ".sh": "shell", ".bash": "shell"}
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Files:
     """The files of a checkout that Git does not ignore; without Git, all except generated ones.
 
     ``names`` are POSIX paths relative to ``root``, sorted, without ``links``: symbolic links within the checkout.
+    ``refused`` says of other entries why they are not opened.
     """
 
     root: Path
     names: tuple[str, ...]
     links: tuple[str, ...] = ()
+    refused: Mapping[str, Unread] = field(default_factory=dict[str, Unread])
+
+    @cached_property
+    def folders(self) -> frozenset[str]:
+        """The folders that have files."""
+        return frozenset(
+            {"", *(folder for name in (*self.names, *self.links) for folder in parents(name))},
+        )
+
+    @cached_property
+    def _all(self) -> frozenset[str]:
+        return frozenset(self.names)
+
+    def __contains__(self, name: str) -> bool:
+        return name in self._all
 
     def ending(self, *suffixes: str) -> tuple[str, ...]:
         """The names that end so, whatever their case."""
         return tuple(name for name in self.names if name.lower().endswith(suffixes))
 
-    def text(self, name: str) -> str:
-        """The text of a file. Raises ``OSError``; ``UnicodeDecodeError`` when it is not UTF-8."""
-        return (self.root / name).read_text(encoding="utf-8")
+    def real(self, name: str) -> str:
+        """The name that a path has without links."""
+        if not any(name == link or name.startswith(f"{link}/") for link in self.links):
+            return name
+        path = os.path.relpath(os.path.realpath(self.root / name), self.root.resolve())
+        return "" if path == "." else path
+
+    def size(self, name: str) -> int:
+        """The bytes of a file; 0 if it is gone."""
+        try:
+            return (self.root / name).stat().st_size
+        except OSError:
+            return 0
+
+    def data(self, name: str, limit: int = LARGEST) -> bytes:
+        """The content of a file. Raises ``OSError``, ``limits.Beyond``."""
+        with (self.root / name).open("rb") as file:
+            if (size := os.fstat(file.fileno()).st_size) > limit:
+                raise limits.Beyond(
+                    f"it has {size / limits.MIB:.1f} MiB, above the limit of {limit // limits.MIB} MiB"
+                )
+            return file.read()
+
+    def text(self, name: str, limit: int = LARGEST) -> str:
+        """The text of a file. Raises ``OSError``, ``limits.Beyond``, ``UnicodeDecodeError``."""
+        data = self.data(name, limit)
+        wide = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
+        return data.decode("utf-16" if wide else "utf-8-sig").replace("\r\n", "\n")
+
+    def glance(self, name: str) -> str | None:
+        """The text of a file, as well as it can be had; None if not at all."""
+        try:
+            return self.data(name).decode("utf-8", "replace").replace("\0", "")
+        except (OSError, limits.Beyond):
+            return None
+
+    def begin(self, name: str, size: int = 4096) -> str:
+        """The first bytes of a file as text; "" if it cannot be opened."""
+        try:
+            with (self.root / name).open("rb") as file:
+                return file.read(size).decode("utf-8-sig", "replace")
+        except OSError:
+            return ""
+
+    def failure(self, name: str, kind: str, error: Exception) -> Unread:
+        """The file as unread, for an error of ``data`` or ``text``."""
+        why = str(error)
+        if isinstance(error, OSError):
+            why = f"it cannot be opened: {error.strerror}"
+        elif isinstance(error, UnicodeDecodeError):
+            why = f"it is not text in UTF-8, from byte {error.start} on"
+        return Unread(Place(name), kind, why, text=self.glance(name))
 
 
 def discover(root: Path) -> Files:
     """List the files below ``root``. Raises ``NotADirectoryError`` when it is no folder."""
     if not root.is_dir():
         raise NotADirectoryError(f"{root} is not a folder")
-    known = _of_git(root)
-    names = _walked(root) if known is None else known
-    wanted = sorted(name for name in names if name and not _is_of_tools(name))
-    links = tuple(name for name in wanted if (root / name).is_symlink() and _leads_inside(root, name))
-    own = tuple(name for name in wanted if name not in links and _is_readable(root / name))
-    return Files(root, own, links)
+    refused: dict[str, Unread] = {}
+    names: list[str] = []
+    links: list[str] = []
+    for name in sorted({each.rstrip("/") for each in _of_git(root) or _walked(root, refused)} - {""}):
+        if not SKIPPED.isdisjoint(name.split("/")[:-1]):
+            continue
+        path = root / name
+        try:
+            mode = path.lstat().st_mode
+        except (FileNotFoundError, NotADirectoryError):
+            continue  # Deleted, and not yet committed.
+        except OSError as error:
+            refused[name] = Unread(Place(name), "yaml", f"it cannot be opened: {error.strerror}")
+            continue
+        if stat.S_ISREG(mode):
+            names.append(name)
+        elif stat.S_ISLNK(mode) and _leads_inside(root, path):
+            links.append(name)
+        elif stat.S_ISDIR(mode):
+            why = "it is another Git repository, which is judged by itself"
+            refused[name] = Unread(Place(name), "rendered", why, text=name, elsewhere=True)
+        elif kind := _READ.get(path.suffix.lower()):
+            why = "it is a link to nothing in the repository" if stat.S_ISLNK(mode) else "it is no plain file"
+            refused[name] = Unread(Place(name), kind, why)
+    return Files(root, tuple(names), tuple(links), refused)
 
 
-def _of_git(root: Path) -> list[str] | None:
-    """The files that Git does not ignore; None without Git or outside a checkout."""
-    listed = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", "--deduplicate"]
+def _of_git(root: Path) -> list[str]:
+    """The files that Git does not ignore; none without Git or outside a checkout."""
+    # The monitor is a program that the checkout's configuration names.
+    git = [
+        "git",
+        "-c",
+        "core.fsmonitor=false",
+        "ls-files",
+        "-z",
+        "--cached",
+        "--others",
+        "--exclude-standard",
+    ]
     # In a Git hook, these point to the index of the new commit, perhaps of another repository.
     environment = {key: value for key, value in os.environ.items() if not key.startswith("GIT_")}
     try:
-        done = subprocess.run(listed, cwd=root, env=environment, capture_output=True, check=False)
-    except FileNotFoundError:
-        return None
-    return os.fsdecode(done.stdout).split("\0") if done.returncode == 0 and done.stdout else None
+        done = subprocess.run(
+            git, cwd=root, env=environment, capture_output=True, check=False, timeout=_GIT_SECONDS
+        )
+    except (OSError, subprocess.TimeoutExpired):
+        return []
+    return os.fsdecode(done.stdout).split("\0") if done.returncode == 0 and done.stdout else []
 
 
-def _walked(root: Path) -> Iterable[str]:
-    for folder, inner, files in os.walk(root):
-        inner[:] = [each for each in inner if each not in SKIPPED and not each.startswith(".")]
-        yield from ((Path(folder) / name).relative_to(root).as_posix() for name in files)
+def _walked(root: Path, refused: dict[str, Unread]) -> Iterator[str]:
+    def closed(error: OSError) -> None:
+        name = Path(error.filename).relative_to(root).as_posix()
+        refused[name] = Unread(Place(name), "yaml", f"it cannot be opened: {error.strerror}")
+
+    for folder, inner, files in os.walk(root, onerror=closed):
+        if "pyvenv.cfg" in files:
+            inner.clear()
+            continue
+        inner[:] = [each for each in inner if each not in SKIPPED]
+        linked = (each for each in inner if Path(folder, each).is_symlink())
+        yield from (Path(folder, name).relative_to(root).as_posix() for name in (*files, *linked))
 
 
-def _is_of_tools(name: str) -> bool:
-    """Whether a file is in a folder of a tool: workflows, editors, caches."""
-    *folders, _ = name.split("/")
-    return any(each.startswith(".") or each in SKIPPED for each in folders)
-
-
-def _leads_inside(root: Path, name: str) -> bool:
-    return (root / name).exists() and (root / name).resolve().is_relative_to(root.resolve())
-
-
-def _is_readable(path: Path) -> bool:
-    return path.is_file() and path.stat().st_size <= LARGEST
+def _leads_inside(root: Path, link: Path) -> bool:
+    target = Path(os.path.realpath(link))
+    return os.path.exists(target) and target.is_relative_to(root.resolve())  # noqa: PTH110 - never raises

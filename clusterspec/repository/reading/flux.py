@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from dataclasses import dataclass, field
+from functools import cached_property
 from typing import Any
 
 from clusterspec.repository.values import Object, Place, get, maps
 
 GROUP = "kustomize.toolkit.fluxcd.io"
 _PART = re.compile(r"(\d+(?:\.\d+)?)(ms|s|m|h)")
+_LONGEST = 64
 _UNIT = {"ms": 0.001, "s": 1.0, "m": 60.0, "h": 3600.0}
 
 
@@ -56,18 +59,25 @@ class FluxKustomization:
         return f"Kustomization {self.object.namespace}/{self.object.name}"
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Cluster:
     """What one cluster gets from this repository through Flux, from its root on.
 
     ``name`` is the folder that the root points to. ``objects`` are all that the rooted Kustomizations yield; each
-    says by ``renderer`` ("namespace/name") which one yields it.
+    says by ``renderer`` ("namespace/name") which one yields it. ``guessed``: nothing says that the root is one, so
+    it may be a part of another.
     """
 
     name: str
     root: FluxKustomization
     kustomizations: tuple[FluxKustomization, ...] = ()
     objects: tuple[Object, ...] = field(default=(), repr=False)
+    guessed: bool = False
+
+    @cached_property
+    def by_key(self) -> Mapping[tuple[str, str], FluxKustomization]:
+        """The Kustomizations by namespace and name."""
+        return {each.key: each for each in self.kustomizations}
 
     def kinds(self, *kinds: str) -> tuple[Object, ...]:
         """The objects of these kinds."""
@@ -81,7 +91,11 @@ def is_kustomization(one: Object) -> bool:
 
 def seconds(duration: Any) -> float | None:
     """A duration of Go ("1h30m") in seconds; None for anything else."""
-    if not isinstance(duration, str) or not re.fullmatch(f"(?:{_PART.pattern})+", duration):
+    if (
+        not isinstance(duration, str)
+        or len(duration) > _LONGEST
+        or not re.fullmatch(f"(?:{_PART.pattern})+", duration)
+    ):
         return None
     return sum(float(number) * _UNIT[unit] for number, unit in _PART.findall(duration))
 

@@ -5,18 +5,19 @@ The parser is tree-sitter's grammar of HCL. Variables and locals with a known va
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Generator, Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass, field
-from functools import cache
 from typing import TYPE_CHECKING
 
-from clusterspec import extras
+from clusterspec.repository.reading import limits, trees
 from clusterspec.repository.reading.files import Files
 from clusterspec.repository.reading.hcl_values import Folder, Piece, text_of, value_of
+from clusterspec.repository.reading.paths import HIDDEN, folder_of
 from clusterspec.repository.values import Map, Place, Unread, line
 
 if TYPE_CHECKING:
-    from tree_sitter import Node, Parser
+    from tree_sitter import Node
 
 SUFFIXES = (".tf", ".tofu")
 
@@ -63,40 +64,52 @@ def read(files: Files) -> Terraform:
     roots: list[tuple[str, Folder, Node]] = []
     unread: list[Unread] = []
     for name in files.ending(*SUFFIXES, "terraform.tfvars", ".auto.tfvars"):
-        try:
-            source = (files.root / name).read_bytes()
-        except OSError as error:
-            unread.append(Unread(Place(name), "hcl", f"it cannot be read: {error}"))
+        if HIDDEN.search(name):
             continue
-        root = _parser().parse(source).root_node
+        try:
+            source = files.text(name, limits.LARGEST_SOURCE).encode()
+            root = trees.parsed("hcl", source)
+        except (OSError, UnicodeDecodeError, limits.Beyond) as error:
+            unread.append(files.failure(name, "hcl", error))
+            continue
         if root.has_error:
-            unread.append(Unread(Place(name, _broken(root)), "hcl", "it is not HCL from here on"))
-        folder = folders.setdefault(name.rpartition("/")[0], Folder(name.rpartition("/")[0], folders))
+            why = "it is not HCL from here on"
+            unread.append(Unread(Place(name, _broken(root)), "hcl", why, source.decode()))
+        folder = folders.setdefault(folder_of(name), Folder(folder_of(name), folders))
         if name.endswith(".tfvars"):
             folder.given.update({key: Piece(node, folder) for key, node in _attributes(_body(root))})
             continue
         roots.append((name, folder, root))
-        _declare(folder, root)
-    blocks = tuple(block for name, folder, root in roots for block in _blocks(name, folder, _body(root)))
-    return Terraform(blocks, tuple(unread))
+        with _within_limits(files, name, folders, unread):
+            _declare(folder, root)
+    blocks: list[Block] = []
+    for name, folder, root in roots:
+        with _within_limits(files, name, folders, unread):
+            blocks += _blocks(name, folder, _body(root), 0)
+    return Terraform(tuple(blocks), tuple(unread))
 
 
-@cache
-def _parser() -> Parser:
-    extras.require("repository")
-    import tree_sitter_hcl  # noqa: PLC0415 - of the extra
-    from tree_sitter import Language, Parser  # noqa: PLC0415
-
-    return Parser(Language(tree_sitter_hcl.language()))
+@contextmanager
+def _within_limits(
+    files: Files, name: str, folders: dict[str, Folder], unread: list[Unread]
+) -> Generator[None]:
+    for each in folders.values():
+        each.steps = 0
+    try:
+        yield
+    except RecursionError:
+        unread.append(files.failure(name, "hcl", limits.Beyond("it is nested too deeply")))
+    except limits.Beyond as error:
+        unread.append(files.failure(name, "hcl", error))
 
 
 def _broken(node: Node) -> int:
     """The line of the first syntax error."""
-    for child in node.children:
-        if child.is_error or child.is_missing:
-            return child.start_point.row + 1
-        if child.has_error:
-            return _broken(child)
+    while not (node.is_error or node.is_missing):
+        inner = next((each for each in node.children if each.has_error or each.is_missing), None)
+        if inner is None:
+            break
+        node = inner
     return node.start_point.row + 1
 
 
@@ -114,14 +127,16 @@ def _declare(folder: Folder, root: Node) -> None:
             folder.call(str(source), {key: Piece(node, folder) for key, node in attributes.items()})
 
 
-def _blocks(file: str, folder: Folder, body: Node | None) -> Iterator[Block]:
+def _blocks(file: str, folder: Folder, body: Node | None, depth: int) -> Iterator[Block]:
+    if depth > limits.DEEPEST:
+        raise limits.Beyond("it is nested too deeply")
     for block in _of_type(body, "block"):
         kind, labels, inner = _taken_apart(block)
         found = Map(block.start_point.row + 1)
         for key, node in _attributes(inner):
             found[key] = value_of(node, folder)
             found.lines[key] = (node.parent or node).start_point.row + 1
-        yield Block(kind, labels, file, found.line, found, tuple(_blocks(file, folder, inner)))
+        yield Block(kind, labels, file, found.line, found, tuple(_blocks(file, folder, inner, depth + 1)))
 
 
 def _taken_apart(block: Node) -> tuple[str, tuple[str, ...], Node | None]:

@@ -9,7 +9,11 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
+from clusterspec.repository.reading import limits
 from clusterspec.repository.values import Expression, Map, Seq
+
+if TYPE_CHECKING:
+    from tree_sitter import Node
 
 if TYPE_CHECKING:
     from tree_sitter import Node
@@ -42,6 +46,7 @@ class Folder:
     given: dict[str, Piece] = field(default_factory=dict[str, Piece])
     called: dict[str, list[dict[str, Piece]]] = field(default_factory=dict[str, list[dict[str, Piece]]])
     depth: int = 0
+    steps: int = 0
 
     def call(self, source: str, arguments: dict[str, Piece]) -> None:
         """Record the arguments of a call of a local module."""
@@ -75,6 +80,9 @@ _UNKNOWN = object()
 
 
 def _value(node: Node, folder: Folder) -> Any:  # noqa: C901, PLR0911, PLR0912 - one answer for each kind of expression
+    folder.steps += 1
+    if folder.steps > limits.MOST_STEPS:
+        raise limits.Beyond(f"its expressions take more than the limit of {limits.MOST_STEPS:,} steps")
     named = [each for each in node.children if each.is_named and each.type != "comment"]
     match node.type:
         case "expression" | "literal_value" | "collection_value":
@@ -82,6 +90,7 @@ def _value(node: Node, folder: Folder) -> Any:  # noqa: C901, PLR0911, PLR0912 -
                 return _value(named[0], folder)
             return _reference(named, folder)
         case "string_lit":
+            folder.steps += (node.end_byte - node.start_byte) // 100
             return _unescaped(text_of(node)[1:-1])
         case "template_expr":
             return _template(named[0], folder) if named else _UNKNOWN
@@ -196,7 +205,7 @@ def _conditional(named: list[Node], folder: Folder) -> Any:
 
 
 def _call(named: list[Node], folder: Folder) -> Any:
-    name = text_of(named[0])
+    name = text_of(named[0]) if named else ""
     arguments = [each for inner in named[1:] for each in inner.children if each.type == "expression"]
     if name in _ENCODERS and arguments:
         return _value(arguments[0], folder)
@@ -240,6 +249,7 @@ def _template(node: Node, folder: Folder) -> Any:
         at = hole.end_byte - begin
     parts.append(whole[at:].decode("utf-8", "replace"))
     text = "".join(parts)
+    folder.steps += len(text) // 100
     text = _heredoc(text) if node.type == "heredoc_template" else _unescaped(text[1:-1])
     return text if known else Expression(text)
 

@@ -6,10 +6,13 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 
+from clusterspec.repository.reading import limits
 from clusterspec.repository.reading.files import Files
+from clusterspec.repository.reading.paths import HIDDEN
+from clusterspec.repository.values import Unread
 
 _FENCE = re.compile(r"^ {0,3}(```+|~~~+)")
-_HEADING = re.compile(r"^ {0,3}#{1,6}\s+(.*?)\s*#*$")
+_HEADING = re.compile(r"^ {0,3}#{1,6}\s(.*)")
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,11 +35,23 @@ class Text:
 
 def read(files: Files) -> tuple[Text, ...]:
     """Read all documents; one that is not UTF-8 is read as well as can be."""
+    return opened(files)[0]
+
+
+def opened(files: Files) -> tuple[tuple[Text, ...], tuple[Unread, ...]]:
+    """All documents, and those that are not read."""
     found: list[Text] = []
+    unread: list[Unread] = []
     for name in files.ending(".md", ".markdown"):
-        text = (files.root / name).read_bytes().decode("utf-8", "replace")
-        found.append(Text(name, tuple(_lines(text))))
-    return tuple(found)
+        if HIDDEN.search(name):
+            continue
+        try:
+            text = files.data(name, limits.LARGEST_SOURCE).decode("utf-8-sig", "replace")
+        except (OSError, limits.Beyond) as error:
+            unread.append(files.failure(name, "markdown", error))
+        else:
+            found.append(Text(name, tuple(_lines(text))))
+    return tuple(found), tuple(unread)
 
 
 def _lines(text: str) -> Iterator[Line]:
@@ -48,5 +63,5 @@ def _lines(text: str) -> Iterator[Line]:
             yield Line(number, line, heading, fenced=True)
             continue
         if not fence and (found := _HEADING.match(line)):
-            heading = found[1].strip()
+            heading = found[1].strip().rstrip("#").strip()
         yield Line(number, line, heading, fenced=bool(fence))

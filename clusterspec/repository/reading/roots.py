@@ -2,21 +2,69 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
-from pathlib import PurePosixPath
+import re
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass
 
 from clusterspec.repository.reading import flux
 from clusterspec.repository.reading.flux import FluxKustomization
 from clusterspec.repository.reading.hcl import Block
-from clusterspec.repository.reading.kustomize import folder_of, join
-from clusterspec.repository.values import Document, Expression, Map, Object, get, maps
+from clusterspec.repository.reading.kustomizations import Index, of_documents
+from clusterspec.repository.reading.paths import HIDDEN, NOT_APPLIED, base_of, folder_of, join, within
+from clusterspec.repository.reading.sources import SYSTEM, Sources, path_of
+from clusterspec.repository.values import Document, Expression, Map, Object, get
 
 SYNC = "gotk-sync.yaml"
 """The file that `flux bootstrap` writes."""
-SYSTEM = "flux-system"
+_OF_A_CLUSTER = re.compile(r"(^|/)clusters/[^/]")
 
-Children = Callable[[Object], Iterable[Object]]
-"""The Flux Kustomizations that a Kustomization yields."""
+
+@dataclass(frozen=True, slots=True)
+class Root:
+    """Where Flux begins.
+
+    ``prefix`` is the folder that an OCI artifact was made of. ``guessed``: the folder may be a part of a cluster.
+    """
+
+    kustomization: FluxKustomization
+    prefix: str = ""
+    guessed: bool = False
+
+
+def located(
+    written: tuple[Object, ...],
+    documents: Iterable[Document],
+    blocks: Iterable[Block],
+    known: Index,
+    sources: Sources,
+) -> tuple[Root, ...]:
+    """The roots, also those whose folder is missing."""
+    folders = known.files.folders
+    synced = {
+        path_of(one): one
+        for one in written
+        if flux.is_kustomization(one) and base_of(one.file) == SYNC and not HIDDEN.search(one.file)
+    }
+    declared = {
+        path: source
+        for path, source in _declared(written, documents, blocks)
+        if source is not None and not (HIDDEN if path in folders else NOT_APPLIED).search(source.file)
+    }
+    # The configured root overrides a file from an earlier bootstrap.
+    found = [_root(synced.get(path), path, by, _prefix(path, by, folders)) for path, by in declared.items()]
+    if not any(root.kustomization.path in folders for root in found):
+        found += [_root(one, path, None) for path, one in synced.items() if path not in declared]
+    for root in found:
+        one = root.kustomization.object
+        sources.adopt(one.get("spec", "sourceRef"), one)
+    paths = [root.kustomization.path or "" for root in found if root.kustomization.path in folders]
+    prefix = next((root.prefix for root in found), "")
+    inferred = list(_inferred(written, known, sources, paths, prefix))
+    if paths:
+        # Beside a configured cluster there may be others, which were bootstrapped by hand.
+        beside = {folder_of(path) for path in paths if _OF_A_CLUSTER.search(path)}
+        inferred = [each for each in inferred if folder_of(each.kustomization.path or "") in beside]
+    return (*found, *inferred)
 
 
 def find(
@@ -24,119 +72,101 @@ def find(
     documents: Iterable[Document],
     blocks: Iterable[Block],
     folders: frozenset[str],
-    children: Children,
+    children: Callable[[Object], Iterable[Object]] | None = None,  # noqa: ARG001 - nothing is rendered to find them
 ) -> tuple[FluxKustomization, ...]:
-    """The roots whose folder exists."""
-    synced = {
-        join("", str(one.get("spec", "path", default=""))): one
-        for one in written
-        if flux.is_kustomization(one) and PurePosixPath(one.file).name == SYNC
-    }
-    declared = {path: source for path, source in _declared(written, documents, blocks) if path in folders}
-    if declared:
-        # The configured root overrides a file from an earlier bootstrap.
-        return tuple(_root(synced.get(path), path, source) for path, source in declared.items())
-    if synced:
-        return tuple(_root(one, path, one.source) for path, one in synced.items() if path in folders)
-    return tuple(_guessed(written, folders, children))
+    """The root Kustomizations whose folder exists."""
+    every = tuple(documents)
+    found = located(written, every, blocks, of_documents(every), Sources(written, folders))
+    return tuple(each.kustomization for each in found if each.kustomization.path in folders)
+
+
+def of_artifact(written: Iterable[Object], name: str, path: str) -> str | None:
+    """The folder from which an ArtifactGenerator copies what stands at ``path`` in its artifact."""
+    return Sources(written, frozenset()).of_artifact(name, path)
+
+
+def is_foreign(written: Iterable[Object], one: Object, root: FluxKustomization) -> bool:
+    """Whether the source of a Kustomization is known to be another repository than the root's."""
+    sources = Sources(written, frozenset())
+    sources.adopt(root.object.get("spec", "sourceRef"), root.object)
+    return sources.is_foreign(one.get("spec", "sourceRef"), one)
+
+
+def _prefix(path: str, declared: Document, folders: frozenset[str]) -> str:
+    """For a root in an OCI artifact, the only folder below which its path exists."""
+    if path in folders or "oci://" not in str(declared.body):
+        return ""
+    found = [each.removesuffix(f"/{path}") for each in folders if each.endswith(f"/{path}")]
+    return found[0] if len(found) == 1 else ""
 
 
 def _declared(
     written: Iterable[Object], documents: Iterable[Document], blocks: Iterable[Block]
 ) -> Iterator[tuple[str, Document | None]]:
     """The root folders in Terraform, in a FluxInstance or in the values of its chart."""
-    for block in blocks:
-        path = block.body.get("path")
-        bootstraps = block.kind == "resource" and block.labels[:1] == ("flux_bootstrap_git",)
-        if bootstraps and isinstance(path, str) and not isinstance(path, Expression):
-            yield join("", path), Document(block.file, block.line, block.body)
+    found: list[tuple[object, Document | None]] = [
+        (block.body.get("path"), Document(block.file, block.line, block.body))
+        for block in blocks
+        if block.kind == "resource" and block.labels[:1] == ("flux_bootstrap_git",)
+    ]
     for one in written:
-        at = (
-            ("spec", "sync", "path")
-            if one.kind == "FluxInstance"
-            else ("spec", "values", "instance", "sync", "path")
-        )
-        path = one.get(*at) if one.kind in ("FluxInstance", "HelmRelease") else None
-        if isinstance(path, str) and "${" not in path:
-            yield join("", path), one.source
-    for document in documents:
-        path = get(document.body, "instance", "sync", "path")
-        if isinstance(path, str) and "${" not in path:
-            yield join("", path), document
+        if one.kind == "FluxInstance":
+            found.append((one.get("spec", "sync", "path"), one.source))
+        elif one.kind == "HelmRelease":
+            found.append((one.get("spec", "values", "instance", "sync", "path"), one.source))
+    found += [(get(each.body, "instance", "sync", "path"), each) for each in documents]
+    for path, source in found:
+        if isinstance(path, str) and not isinstance(path, Expression) and not re.search(r"\$\{|\{\{", path):
+            yield join("", path.lstrip("/")), source
 
 
-def _root(synced: Object | None, path: str, source: Document | None) -> FluxKustomization:
+def _root(synced: Object | None, path: str, source: Document | None, prefix: str = "") -> Root:
     """The root as `flux bootstrap` wrote it, or as the operator will create it."""
-    if synced is not None:
-        return flux.kustomization(synced, path, rooted=True)
-    body = Map(source.line if source else 1)
-    made = {"apiVersion": f"{flux.GROUP}/v1", "kind": "Kustomization"}
-    body.update(made | {"metadata": {"name": SYSTEM, "namespace": SYSTEM}, "spec": {"path": f"./{path}"}})
-    body.lines = dict.fromkeys(body, body.line)
-    own = Document(source.file, source.line, body) if source else None
-    one = Object(str(body["apiVersion"]), "Kustomization", SYSTEM, SYSTEM, body, own, generated_in=path)
-    return flux.kustomization(one, path, rooted=True)
-
-
-def _guessed(
-    written: tuple[Object, ...], folders: frozenset[str], children: Children
-) -> Iterator[FluxKustomization]:
-    """Without a configured root: Kustomizations that contain themselves, else folders that none applies."""
-    all_of_them = [one for one in written if flux.is_kustomization(one)]
-    yields = {id(one): [(each.namespace, each.name) for each in children(one)] for one in all_of_them}
-    own = [one for one in all_of_them if (one.namespace, one.name) in yields[id(one)]]
-    if own:
-        yield from (
-            flux.kustomization(one, join("", str(one.get("spec", "path", default=""))), rooted=True)
-            for one in own
+    if synced is None:
+        body = Map(source.line if source else 1)
+        body.update(
+            apiVersion=f"{flux.GROUP}/v1",
+            kind="Kustomization",
+            metadata={"name": SYSTEM, "namespace": SYSTEM},
+            spec={"path": f"./{path}"},
         )
+        body.lines = dict.fromkeys(body, body.line)
+        own = Document(source.file, source.line, body) if source else None
+        synced = Object(body["apiVersion"], "Kustomization", SYSTEM, SYSTEM, body, own, generated_in=path)
+    return Root(flux.kustomization(synced, join(prefix, path), rooted=True), prefix)
+
+
+def _inferred(
+    written: tuple[Object, ...], known: Index, sources: Sources, rooted: list[str], prefix: str
+) -> Iterator[Root]:
+    """Kustomizations that contain themselves, else the folders of those that none applies."""
+    every = [one for one in written if flux.is_kustomization(one) and not NOT_APPLIED.search(one.file)]
+    if rooted and not any(_OF_A_CLUSTER.search(each) for each in rooted):
         return
-    inner = {key for keys in yields.values() for key in keys}
-    paths = {join("", str(one.get("spec", "path", default=""))) for one in all_of_them}
-    for folder in sorted({folder_of(one.file) for one in all_of_them} & folders):
-        first = next(one for one in all_of_them if folder_of(one.file) == folder)
-        # A file in an applied folder that its kustomization does not list is unreachable, not a root.
-        above = any(folder == path or folder.startswith(f"{path}/") or not path for path in paths)
-        if not above and (first.namespace, first.name) not in inner:
-            yield _root(None, folder, first.source)
-
-
-def of_artifact(written: Iterable[Object], name: str, path: str) -> str | None:
-    """The folder from which an ArtifactGenerator copies what stands at ``path`` in its artifact."""
-    for generator in written:
-        if generator.kind != "ArtifactGenerator":
-            continue
-        for artifact in maps(generator.get("spec", "artifacts")):
-            if artifact.get("name") == name:
-                for copy in maps(artifact.get("copy")):
-                    if (found := _copied(copy, path)) is not None:
-                        return found
-    return None
-
-
-def _copied(copy: Mapping[str, object], path: str) -> str | None:
-    origin = str(copy.get("from", "")).partition("/")[2].removesuffix("/**")
-    target = str(copy.get("to", "")).partition("/")[2].strip("/")
-    if not target:
-        return join(origin, path)
-    if path == target or path.startswith(f"{target}/"):
-        return join(origin, path.removeprefix(target).lstrip("/"))
-    return None
-
-
-def is_foreign(written: Iterable[Object], one: Object, root: FluxKustomization) -> bool:
-    """Whether the source of a Kustomization is known to be another repository than the root's."""
-    kind, name = one.get("spec", "sourceRef", "kind"), one.get("spec", "sourceRef", "name")
-    if root.source is None or (kind, name) == (root.source.kind, root.source.name):
-        return False if root.source is not None else name != SYSTEM and _url(written, kind, name) is not None
-    theirs, ours = _url(written, kind, name), _url(written, root.source.kind, root.source.name)
-    return theirs is not None and theirs != ours
-
-
-def _url(written: Iterable[Object], kind: object, name: object) -> str | None:
-    """The normalised URL of a source; None if unknown."""
-    for one in written:
-        if one.kind == kind and one.name == name and isinstance(url := one.get("spec", "url"), str):
-            bare = url.partition("://")[2] or url
-            return bare.rpartition("@")[2].replace(":", "/").removesuffix("/").removesuffix(".git").lower()
-    return None
+    paths = {id(one): join(prefix, path) for one in every if (path := sources.path(one)) is not None}
+    applied = {*paths.values(), *rooted} & known.files.folders
+    reached = {path: known.reach(path).files for path in applied}
+    own = {paths[id(one)]: one for one in every if one.file in reached.get(paths.get(id(one), "/"), ())}
+    if own and not rooted:
+        yield from (Root(flux.kustomization(one, path, rooted=True)) for path, one in own.items())
+        return
+    included = {name for names in reached.values() for name in names}
+    # A file in an applied folder that its kustomization does not list is unreachable, not a root.
+    outer = [
+        one
+        for one in every
+        if one.file not in included and not any(within(one.file, path) for path in applied if path)
+    ]
+    tops = {top: known.reach(top).files for top in known.tops()} if outer else {}
+    found: dict[str, Object] = {}
+    for one in outer:
+        for folder in [top for top, names in tops.items() if one.file in names] or [folder_of(one.file)]:
+            found.setdefault(folder, one)
+    usual = [folder for folder in found if _OF_A_CLUSTER.search(folder)]
+    chosen: list[str] = []
+    for folder in sorted(usual or found):
+        if not any(within(folder, above) for above in chosen):
+            chosen.append(folder)
+    for folder in chosen:
+        made = _root(None, folder, found[folder].source)
+        yield Root(made.kustomization, prefix, guessed=not usual and len(chosen) > 1)

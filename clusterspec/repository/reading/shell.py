@@ -6,22 +6,21 @@ import re
 import subprocess
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
-from functools import cache
 from typing import TYPE_CHECKING
 
-from clusterspec import extras
+from clusterspec.repository.reading import limits, trees
 from clusterspec.repository.reading.files import Files
 from clusterspec.repository.reading.hcl import Block, all_blocks
+from clusterspec.repository.reading.paths import HIDDEN, base_of
 from clusterspec.repository.values import Expression, Place, Unread
 
 if TYPE_CHECKING:
-    from tree_sitter import Node, Parser
+    from tree_sitter import Node
 
 _SHEBANG = re.compile(r"^#!.*\b(?:ba|da|k|z)?sh\b")
 _SUFFIXES = (".sh", ".bash")
-_OF_TERRAFORM = re.compile(r"\$\{(?=[^}]*[.(\[])[^{}]*\}")
+_OF_TERRAFORM = re.compile(r"\$\{(?=[^{}]*[.(\[])[^{}]*\}")
 """An interpolation of Terraform: unlike a shell variable, it has a dot, a call or an index."""
-_LARGEST = 1 << 20
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,39 +61,31 @@ def read(files: Files, blocks: tuple[Block, ...]) -> Scripts:
     """Read all scripts: files with the suffix or first line of one, and Terraform's local-exec provisioners."""
     found: list[Script] = []
     unread: list[Unread] = []
-    for place, text in (*_files(files), *_provisioners(blocks)):
-        source = text.encode()
-        root = _parser().parse(source).root_node
-        if root.has_error and (why := _refused(text)):
-            unread.append(Unread(place, "shell", f"it is not a script for Bash: {why}"))
-        known = _assigned(root)
-        found.append(Script(place, tuple(_commands(root, place, known)), text))
+    for place, text in (*_files(files, unread), *_provisioners(blocks)):
+        try:
+            root = trees.parsed("bash", text.encode())
+            found.append(Script(place, tuple(_commands(root, place, _assigned(root))), text))
+        except RecursionError:
+            unread.append(Unread(place, "shell", "it is nested too deeply", text))
+        except limits.Beyond as error:
+            unread.append(Unread(place, "shell", str(error), text))
+        else:
+            if root.has_error and (why := _refused(text)):
+                unread.append(Unread(place, "shell", f"it is not a script for Bash: {why}", text))
     return Scripts(tuple(found), tuple(unread))
 
 
-@cache
-def _parser() -> Parser:
-    extras.require("repository")
-    import tree_sitter_bash  # noqa: PLC0415 - of the extra
-    from tree_sitter import Language, Parser  # noqa: PLC0415
-
-    return Parser(Language(tree_sitter_bash.language()))
-
-
-def _files(files: Files) -> Iterator[tuple[Place, str]]:
+def _files(files: Files, unread: list[Unread]) -> Iterator[tuple[Place, str]]:
     for name in files.names:
-        stem = name.rpartition("/")[2]
-        if not stem.endswith(_SUFFIXES) and "." in stem:
-            continue
-        path = files.root / name
-        try:
-            with path.open("rb") as file:
-                begin = file.read(_LARGEST)
-        except OSError:
-            continue
-        text = begin.decode("utf-8", "replace")
-        if stem.endswith(_SUFFIXES) or _SHEBANG.match(text):
-            yield Place(name), text
+        stem = base_of(name)
+        is_script = stem.endswith(_SUFFIXES) or ("." not in stem and _SHEBANG.match(files.begin(name, 256)))
+        if is_script and not HIDDEN.search(name):
+            try:
+                data = files.data(name, limits.LARGEST_SOURCE)
+            except (OSError, limits.Beyond) as error:
+                unread.append(files.failure(name, "shell", error))
+            else:
+                yield Place(name), data.decode("utf-8-sig", "replace").replace("\r\n", "\n")
 
 
 def _provisioners(blocks: tuple[Block, ...]) -> Iterator[tuple[Place, str]]:
@@ -114,12 +105,16 @@ def _refused(text: str) -> str:
     """Bash's own error for a script that the grammar rejects; "" if Bash accepts it."""
     try:
         done = subprocess.run(
-            ["bash", "-n"], input=text, capture_output=True, text=True, timeout=10, check=False
+            ["bash", "-n"],
+            input=text.encode(),
+            capture_output=True,
+            timeout=limits.PARSE_SECONDS,
+            check=False,
         )
-    except (FileNotFoundError, subprocess.TimeoutExpired):
+    except (OSError, subprocess.TimeoutExpired):
         return "the parser does not understand it"
-    said = done.stderr.strip().splitlines()
-    return said[0].removeprefix("bash: ") if done.returncode and said else ""
+    said = done.stderr.decode("utf-8", "replace").partition("\n")[0].removeprefix("bash: ")
+    return (said[:200] or "Bash refuses it") if done.returncode else ""
 
 
 def _assigned(root: Node) -> Mapping[str, str]:
@@ -157,7 +152,7 @@ def _commands(root: Node, place: Place, known: Mapping[str, str]) -> Iterator[Co
         found = Command(words, Place(place.file, place.line + node.start_point.row))
         yield found
         if inner := _text_to_run(words):
-            yield from _commands(_parser().parse(inner.encode()).root_node, found.place, known)
+            yield from _commands(trees.parsed("bash", inner.encode()), found.place, known)
 
 
 def _text_to_run(words: tuple[str, ...]) -> str:

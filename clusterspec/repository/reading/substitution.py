@@ -1,12 +1,28 @@
-"""``postBuild`` of Flux: variables in what was rendered, replaced by what the repository knows of them."""
+"""``postBuild`` of Flux: variables in what was rendered, replaced by what the repository knows of them.
+
+The forms are those of Flux's envsubst, which differs from a shell: ``$NAME`` stays, ``$$`` is ``$``, and ``:+`` and
+``:?`` give a default like ``:=``.
+"""
 
 from __future__ import annotations
 
+import fnmatch
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
+from clusterspec.repository.reading import limits
+
 VARIABLE = re.compile(r"(\$?)\$\{([A-Za-z_][A-Za-z0-9_]*)(?:(:?[-=])([^}]*))?\}")
+"""The plain forms, for finding them in a text."""
+_SPECIAL = re.compile(r"\$[${]")
+_HEAD = re.compile(r"\$\{(#?)(\w+)(:[-=?+]|=|:|##?|%%?|/[/#%]?|[,^]{1,2}|(?=\}))")
+_DEFAULTS = {":-", ":=", ":?", ":+", "="}
+_LONGEST_TRIMMED = 4096
+
+
+class BadSubstitution(ValueError):
+    """Flux refuses the text, and with it the whole Kustomization."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -14,23 +30,114 @@ class Variables:
     """The variables of one Kustomization.
 
     ``complete`` is False when some of them come from where only the cluster can look; a name that is not in
-    ``known`` may then be among those.
+    ``known`` may then be among those. ``hidden`` are names that exist, with an encrypted value.
     """
 
     known: Mapping[str, str] = field(default_factory=dict[str, str])
     complete: bool = True
+    hidden: frozenset[str] = frozenset()
 
-    def put_into(self, text: str) -> str:
-        """The text with what is known of them; the others stay."""
+    def put_into(self, text: str, *, strict: bool = False) -> str:
+        """The text with what is known of them; the others stay.
 
-        def one(found: re.Match[str]) -> str:
-            escaped, name, _, default = found.groups()
-            if escaped:
-                return found[0][1:]
-            if name in self.known:
-                return self.known[name]
-            if not self.complete:
-                return found[0]
-            return default or ""
+        So does what Flux refuses, unless ``strict``: then it raises ``BadSubstitution``.
+        """
+        parts: list[str] = []
+        at = size = 0
+        while found := _SPECIAL.search(text, at):
+            parts.append(text[at : found.start()])
+            value, at = "$", found.end()
+            if found[0] == "${":
+                try:
+                    value, at = self._variable(text, found.start(), 0)
+                except BadSubstitution:
+                    if strict:
+                        raise
+                    # Without a brace that closes it, no later one can be replaced either.
+                    at = text.find("}", at) + 1 or len(text)
+                    value = None
+            parts.append(text[found.start() : at] if value is None else value)
+            size += len(parts[-1])
+            if size > limits.LARGEST_RENDER:
+                raise BadSubstitution("its variables grow above the limit of a render")
+        return "".join(parts) + text[at:]
 
-        return VARIABLE.sub(one, text)
+    def _variable(self, text: str, at: int, depth: int) -> tuple[str | None, int]:
+        """The value of the variable that begins here, None if it is not known; and its end."""
+        head = _HEAD.match(text, at)
+        if head is None or depth > limits.DEEPEST or (head[1] and head[3]):
+            raise BadSubstitution("a ${ begins no variable that Flux understands; write $${ to keep it")
+        length, name, operator = head.groups()
+        arguments: list[str | None] = []
+        at = head.end()
+        if operator[:1] == "/" or operator == ":":
+            first, at = self._argument(text, at, depth, "/" if operator != ":" else ":}", operator)
+            arguments.append(first)
+            at += text[at] != "}"
+        last, at = self._argument(text, at, depth, "}", operator)
+        arguments.append(last)
+        value = self.known.get(name, "" if self.complete and name not in self.hidden else None)
+        if value is not None and operator in _DEFAULTS:
+            return value or last, at + 1
+        if value is None or None in arguments:
+            return None, at + 1
+        given = [each or "" for each in arguments]
+        return str(len(value.encode())) if length else _applied(operator, value, given), at + 1
+
+    def _argument(self, text: str, at: int, depth: int, ends: str, operator: str) -> tuple[str | None, int]:
+        parts: list[str | None] = []
+        while at < len(text) and text[at] not in ends:
+            if text.startswith("${", at):
+                inner, at = self._variable(text, at, depth + 1)
+                parts.append(inner)
+                continue
+            at += operator[:1] == "/" and text.startswith(("\\/", "\\\\", "$$"), at)
+            parts.append(text[at])
+            at += 1
+        if at == len(text):
+            raise BadSubstitution("a ${ is not closed")
+        return None if None in parts else "".join(filter(None, parts)), at
+
+
+def _applied(operator: str, value: str, arguments: list[str]) -> str:
+    match operator[:1]:
+        case "," | "^":
+            change = str.lower if operator[0] == "," else str.upper
+            return change(value) if operator[1:] else change(value[:1]) + value[1:]
+        case ":":
+            return _part(value, *arguments)
+        case "#" | "%":
+            return _trimmed(operator, value, arguments[0])
+        case "/":
+            return _replaced(operator, value, *arguments)
+        case _:
+            return value
+
+
+def _part(value: str, position: str, length: str) -> str:
+    try:
+        rest = value[int(position) :]
+        return rest[: int(length)] if length else rest
+    except ValueError:
+        return value
+
+
+def _trimmed(operator: str, value: str, pattern: str) -> str:
+    if len(value) + len(pattern) > _LONGEST_TRIMMED:
+        raise BadSubstitution(f"a variable is trimmed that is longer than {_LONGEST_TRIMMED} characters")
+    sizes = range(1, len(value) + 1)
+    for size in reversed(sizes) if operator[1:] else sizes:
+        cut, rest = (value[:size], value[size:]) if operator[0] == "#" else (value[-size:], value[:-size])
+        if fnmatch.fnmatchcase(cut, pattern):
+            return rest
+    return value
+
+
+def _replaced(operator: str, value: str, old: str, new: str) -> str:
+    if operator == "/#":
+        return new + value.removeprefix(old) if new and value.startswith(old) else value
+    if operator == "/%":
+        return value.removesuffix(old) + new if new and value.endswith(old) else value
+    if value.count(old) * len(new) > limits.LARGEST_SOURCE:
+        raise BadSubstitution("a variable grows above the limit of 1 MiB")
+    return value.replace(old, new, -1 if operator == "//" else 1)

@@ -1,15 +1,20 @@
-"""YAML → ``Map`` and ``Seq`` with lines. Each file is parsed once, by the C parser."""
+"""YAML → ``Map`` and ``Seq`` with lines, within the limits.
+
+The values are built from the events of the C parser: its own composer recurses without a limit, refuses repeated
+anchors, and cannot count what aliases stand for.
+"""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from itertools import islice
+from functools import lru_cache
 from typing import Any
 
 import yaml
 from yaml.composer import ComposerError
 
+from clusterspec.repository.reading import limits
 from clusterspec.repository.values import Document, Map, Place, Seq, Unread
 
 try:
@@ -19,111 +24,168 @@ except ImportError:  # PyYAML without libyaml: slower, and the same
 
 _TEMPLATE = re.compile(r"\{\{|\{%|<%|#%|#\{")
 """How the usual template engines open: Go and Jinja, and the delimiters that Jinja is given for YAML."""
+_DEFINITION = "\nkind: CustomResourceDefinition\n"
+_SCHEMA = re.compile(r"^( {1,12})openAPIV3Schema:\n((?:\1 .*\n|\n)++)", re.MULTILINE)
+_ANCHOR = re.compile(r"[:-] &\w")
+_TYPED = {f"tag:yaml.org,2002:{each}" for each in ("bool", "float", "int", "null")}
+_LONGEST_NUMBER = 64
+_CHARACTERS = 100
+"""So many characters of a text count as one value."""
+_TOO_DEEP = f"it is nested too deeply: above the limit of {limits.DEEPEST} levels"
+_NO_KEY, _MERGE = object(), object()
+_SCALARS = yaml.SafeLoader("")
+
+
+class _Beyond(yaml.MarkedYAMLError):
+    """The text is beyond a limit."""
 
 
 def documents(file: str, text: str) -> tuple[tuple[Document, ...], tuple[Unread, ...]]:
     """The documents of a file before the first error, and that error."""
     found: list[Document] = []
-    unread: list[Unread] = []
     try:
-        found.extend(Document(file, at, body) for at, body in parse(text))
+        for at, body in parse(text):
+            found.append(Document(file, at, body))
     except yaml.YAMLError as error:
         mark = getattr(error, "problem_mark", None)
-        line = mark.line + 1 if mark else 1
-        unread.append(Unread(Place(file, line), "yaml", _why(text, error)))
-    except RecursionError:
-        unread.append(Unread(Place(file), "yaml", "it is nested too deeply"))
-    return tuple(found), tuple(unread)
-
-
-class _Lenient(yaml.SafeLoader):
-    """Accepts repeated anchors, as YAML 1.2 does: an alias refers to the last one before it."""
-
-    def compose_node(self, parent: Any, index: Any) -> Any:
-        if not self.check_event(yaml.AliasEvent) and (anchor := self.peek_event().anchor) in self.anchors:
-            del self.anchors[anchor]
-        return super().compose_node(parent, index)
+        place = Place(file, mark.line + 1 if mark else 1)
+        return tuple(found), (Unread(place, "yaml", why(text, error), text=text),)
+    return tuple(found), ()
 
 
 def parse(text: str) -> Iterator[tuple[int, Any]]:
     """Each document that is not empty, with its first line. Raises ``yaml.YAMLError``."""
-    done = 0
     try:
-        for found in _parse(text, Loader):
-            yield found
-            done += 1
-    except ComposerError as error:
-        if "duplicate anchor" not in str(error):
-            raise
-        yield from islice(_parse(text, _Lenient), done, None)
-
-
-def _parse(text: str, kind: Any) -> Iterator[tuple[int, Any]]:
-    loader = kind(text)
+        loader = Loader(_without_schemas(text))
+    except UnicodeEncodeError:
+        raise yaml.YAMLError("it has a character that is no Unicode") from None
     try:
-        while loader.check_node():
-            node = loader.get_node()
-            if node is not None:
-                value = _value(loader, node)
-                if value is not None:
-                    yield node.start_mark.line + 1, value
+        yield from _built(loader.get_event)
+    except UnicodeDecodeError:
+        raise yaml.YAMLError("an escape in it is no Unicode") from None
     finally:
         loader.dispose()
 
 
-def _value(loader: Any, node: yaml.Node) -> Any:
-    if isinstance(node, yaml.MappingNode):
-        return _map(loader, node)
-    if isinstance(node, yaml.SequenceNode):
-        seq = Seq(node.start_mark.line + 1)
-        for item in node.value:
-            seq.append(_value(loader, item))
-            seq.lines.append(item.start_mark.line + 1)
-        return seq
-    return _scalar(loader, node)
+def _without_schemas(text: str) -> str:
+    """Blank lines for the schemas of CustomResourceDefinitions: no rule reads them, and they are most of the text."""
+    if _DEFINITION not in text:
+        return text
+
+    def blank(found: re.Match[str]) -> str:
+        lines = "\n" * found[2].count("\n")
+        return found[0] if _ANCHOR.search(found[2]) else f"{found[1]}openAPIV3Schema:\n{lines}"
+
+    parts = re.split(r"(?m)^(?=---)", text)
+    return "".join(_SCHEMA.sub(blank, each) if _DEFINITION in each else each for each in parts)
 
 
-def _map(loader: Any, node: yaml.MappingNode) -> Map:
-    found = Map(node.start_mark.line + 1)
-    merged: list[Map] = []
-    for key_node, value_node in node.value:
-        value = _value(loader, value_node)
-        if key_node.tag == "tag:yaml.org,2002:merge":
-            merged += (
-                [value] if isinstance(value, Map) else [each for each in value or () if isinstance(each, Map)]
-            )
+def _built(next_event: Any) -> Iterator[tuple[int, Any]]:  # noqa: C901, PLR0912, PLR0915 - one loop, for speed
+    anchors: dict[str, tuple[Any, int, int]] = {}  # the value, its size and its height
+    above: list[tuple[Any, ...]] = []
+    inside: Any = None
+    key: Any = _NO_KEY
+    key_line = count = aliased = deepest = 0
+    while (event := next_event()) is not None:
+        kind = type(event)
+        line = event.start_mark.line + 1
+        if kind is yaml.ScalarEvent:
+            value = event.value
+            count += 1 + len(value) // _CHARACTERS
+            is_key = key is _NO_KEY and type(inside) is Map
+            if event.implicit[0] and not is_key:
+                value = _plain(value) if len(value) <= _LONGEST_NUMBER else value
+            elif event.tag in _TYPED and not is_key:
+                value = _typed(event.tag, value)
+            if event.anchor:
+                anchors[event.anchor] = value, 1 + len(event.value) // _CHARACTERS, 0
+            if is_key:
+                key, key_line = _MERGE if value == "<<" and event.implicit[0] else value, line
+                continue
+        elif kind is yaml.MappingStartEvent or kind is yaml.SequenceStartEvent:
+            above.append((inside, key, key_line, event.anchor, count, deepest))
+            inside, key = (Map if kind is yaml.MappingStartEvent else Seq)(line), _NO_KEY
+            count += 1
+            deepest = len(above)
+            if deepest > limits.DEEPEST:
+                raise _beyond(_TOO_DEEP, event)
             continue
-        if not isinstance(key_node, yaml.ScalarNode):
-            # "{{ name }}" of a template is a mapping in a mapping for YAML.
-            problem = "a mapping or a list stands where a key belongs"
-            raise ComposerError(None, None, problem, key_node.start_mark)
-        # Kubernetes knows only text as keys.
-        key = str(key_node.value)
-        found[key] = value
-        found.lines[key] = key_node.start_mark.line + 1
-    for other in merged:
-        for key, value in other.items():
-            if key not in found:
-                found[key] = value
-                found.lines[key] = other.lines[key]
-    return found
+        elif kind is yaml.MappingEndEvent or kind is yaml.SequenceEndEvent:
+            value, line = inside, getattr(inside, "line", line)
+            inside, key, key_line, anchor, before, outer = above.pop()
+            if anchor:
+                anchors[anchor] = value, count - before, deepest - len(above)
+            deepest = max(deepest, outer)
+        elif kind is yaml.AliasEvent:
+            if event.anchor not in anchors:
+                raise ComposerError(None, None, "an alias has no finished anchor before it", event.start_mark)
+            value, size, height = anchors[event.anchor]
+            count, aliased, deepest = count + size, aliased + size, max(deepest, len(above) + height)
+            if aliased > limits.MOST_ALIASED:
+                raise _beyond(f"its aliases are above the limit of {limits.MOST_ALIASED:,} values", event)
+            if deepest > limits.DEEPEST:
+                raise _beyond(_TOO_DEEP, event)
+        else:
+            continue
+        if count > limits.MOST_VALUES:
+            raise _beyond(f"it is above the limit of {limits.MOST_VALUES:,} values", event)
+        if inside is None:
+            if value is not None:
+                yield line, value
+        elif isinstance(inside, Seq):
+            inside.append(value)
+            inside.lines.append(line)
+        elif key is _NO_KEY:
+            if isinstance(value, Map | Seq):
+                # "{{ name }}" of a template is a mapping in a mapping for YAML.
+                problem = "a mapping or a list stands where a key belongs"
+                raise ComposerError(None, None, problem, event.start_mark)
+            # Kubernetes knows only text as keys.
+            key, key_line = str(value), line
+        else:
+            if key is _MERGE:
+                _merge(inside, value, event)
+            else:
+                inside[key] = value
+                inside.lines[key] = key_line
+            key = _NO_KEY
 
 
-def _scalar(loader: Any, node: yaml.Node) -> Any:
-    if node.tag == "tag:yaml.org,2002:str":
-        return node.value
-    if node.tag == "tag:yaml.org,2002:timestamp":
-        # JSON has no timestamps.
-        return node.value
+def _beyond(problem: str, event: Any) -> _Beyond:
+    return _Beyond(None, None, problem, event.start_mark)
+
+
+def _merge(into: Map, value: Any, event: Any) -> None:
+    for other in value if isinstance(value, Seq) else (value,):
+        if not isinstance(other, Map):
+            raise ComposerError(None, None, "<< takes a mapping, or a list of them", event.start_mark)
+        for key, inner in other.items():
+            if key not in into:
+                into[key] = inner
+                into.lines[key] = other.lines[key]
+
+
+@lru_cache(maxsize=8192)
+def _plain(text: str) -> Any:
+    """The value of a scalar without quotes. Timestamps stay text, as in JSON; so does 12:30, as in Kubernetes."""
+    tag = _SCALARS.resolve(yaml.ScalarNode, text, (True, False))
+    return _typed(tag, text) if tag in _TYPED and ":" not in text else text
+
+
+def _typed(tag: str, text: str) -> Any:
     try:
-        return loader.construct_object(node)
-    except (yaml.YAMLError, ValueError):
-        # A tag of another program (!vault, !secret, !Ref): only its text is known.
-        return node.value
+        return _SCALARS.yaml_constructors[tag](_SCALARS, yaml.ScalarNode(tag, text[:_LONGEST_NUMBER]))
+    except (LookupError, ValueError):
+        return text
 
 
-def _why(text: str, error: yaml.YAMLError) -> str:
-    problem = str(getattr(error, "problem", "") or error).splitlines()[0]
+def why(text: str, error: yaml.YAMLError) -> str:
+    """Why a text is not read, without a piece of it: that may be a secret."""
+    problem = str(getattr(error, "problem", "") or error).partition("\n")[0]
+    if isinstance(error, _Beyond):
+        return problem
+    if "nesting depth" in problem:  # The scanner looks ahead, and has a limit of its own.
+        return _TOO_DEEP
     if _TEMPLATE.search(text):
         return f"it is a template rather than YAML ({problem})"
     return f"it is not YAML: {problem}"

@@ -6,6 +6,7 @@ charts' own READMEs and default values. A chart that is missing here is unknown,
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator
 
 from clusterspec.repository.reading.hcl import Block
@@ -26,6 +27,7 @@ GROUPS: dict[str, tuple[str, ...]] = {
         "agent.k8s.elastic.co",
     ),
     "envoy-gateway": ("gateway.networking.k8s.io", "gateway.envoyproxy.io"),
+    "ext-postgres-operator": ("db.movetokube.com",),
     "external-dns": ("externaldns.k8s.io",),
     "external-secrets": ("external-secrets.io", "generators.external-secrets.io"),
     "gateway-helm": ("gateway.networking.k8s.io", "gateway.envoyproxy.io"),
@@ -42,16 +44,20 @@ GROUPS: dict[str, tuple[str, ...]] = {
     "mariadb-operator-crds": ("k8s.mariadb.com",),
     "metallb": ("metallb.io",),
     "minio-operator": ("minio.min.io", "sts.min.io"),
+    "multus": ("k8s.cni.cncf.io",),
     "node-feature-discovery": ("nfd.k8s-sigs.io",),
     "open-cluster-management": ("operator.open-cluster-management.io",),
     "opentelemetry-operator": ("opentelemetry.io",),
+    "plugin-barman-cloud": ("barmancloud.cnpg.io",),
     "powerdns-operator": ("dns.cav.enablers.ob",),
     "prometheus-operator-crds": ("monitoring.coreos.com",),
     "rook-ceph": ("ceph.rook.io", "objectbucket.io"),
     "sealed-secrets": ("bitnami.com",),
+    "silence-operator": ("observability.giantswarm.io", "monitoring.giantswarm.io"),
     "snapshot-controller": ("snapshot.storage.k8s.io", "groupsnapshot.storage.k8s.io"),
     "strimzi-kafka-operator": ("kafka.strimzi.io", "core.strimzi.io"),
     "system-upgrade-controller": ("upgrade.cattle.io",),
+    "tailscale-operator": ("tailscale.com",),
     "tempo-operator": ("tempo.grafana.com",),
     "tf-controller": ("infra.contrib.fluxcd.io",),
     "tofu-controller": ("infra.contrib.fluxcd.io",),
@@ -65,6 +71,9 @@ GROUPS: dict[str, tuple[str, ...]] = {
     "volsync": ("volsync.backube",),
 }
 """The API groups whose kinds each chart defines."""
+
+_COMMON = {"cluster", "config", "gateway", "k8s", "monitoring", "networking", "storage"}
+"""Parts of groups that name no product."""
 
 WORKLOADS: dict[str, tuple[str, ...]] = {
     "authentik": ("Deployment -server", "Deployment -worker"),
@@ -114,6 +123,15 @@ def workloads(release: HelmRelease) -> tuple[tuple[str, str], ...] | None:
 def groups(release: HelmRelease) -> tuple[str, ...]:
     """The API groups that a release is known to define."""
     return GROUPS.get(name_of(release), ())
+
+
+def defined(chart: str, among: Iterable[str]) -> set[str]:
+    """The groups that a chart is known to define, else those called like it (keda: keda.sh)."""
+    if chart in GROUPS:
+        return set(GROUPS[chart])
+    stem = re.sub(r"(-(?:crds?|controller|operator|helm|chart))+$", "", chart)
+    names = {chart, stem, stem.replace("-", ""), chart.partition("-")[0]} - _COMMON
+    return {group for group in among if names & set(group.split(".")[:-1])}
 
 
 def beforehand(repo: Repository) -> Iterator[str]:

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 
+from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rules._words import rows, table
+from clusterspec.repository.rules._words import is_off, rows, table
 from clusterspec.repository.values import Object, Place, get, maps, walk
 
 
@@ -26,10 +27,10 @@ class Claim:
 
 def claims(repo: Repository) -> Iterator[Claim]:
     """The claims that reach a cluster; without a cluster, those in the files."""
-    for one in repo.objects if repo.clusters else repo.written:
+    for one in (*repo.objects, *repo.charted):
         yield from _of_object(one)
     for release in repo.releases:
-        yield from _of_values(release.object, str(release), release.namespace)
+        yield from _of_values(release) if release.rendered is None else ()
 
 
 def _of_object(one: Object) -> Iterator[Claim]:
@@ -56,25 +57,24 @@ def _claim(one: Object, at: tuple[str | int, ...], owner: str, name: str) -> Cla
     )
 
 
-def _of_values(one: Object, owner: str, namespace: str) -> Iterator[Claim]:
+def _of_values(release: HelmRelease) -> Iterator[Claim]:
     """The places in a release's values that ask for a volume."""
-    for path, each in walk(one.get("spec", "values", default={})):
+    for path, each in walk(release.values):
         value = table(each)
-        if value.get("enabled") is False:
+        if not value or is_off(release.values, path):
             continue
         modes = rows(value.get("accessModes")) or [value[key] for key in ("accessMode",) if value.get(key)]
         key = next(
             (each for each in ("storageClass", "storageClassName") if isinstance(value.get(each), str)), ""
         )
         if modes or key:
-            at = ("spec", "values", *path)
             yield Claim(
-                owner,
-                namespace,
+                str(release),
+                release.namespace,
                 ".".join(map(str, path)),
                 tuple(map(str, modes)),
                 value.get(key) if key else None,
                 "",
-                one.at(*at, "accessModes" if "accessModes" in value else "accessMode"),
-                one.at(*at, key) if key else one.at(*at),
+                release.at(*path, "accessModes" if "accessModes" in value else "accessMode"),
+                release.at(*path, key) if key else release.at(*path),
             )

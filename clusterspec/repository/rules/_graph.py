@@ -12,13 +12,12 @@ Key = tuple[str, str]
 
 def by_key(cluster: Cluster) -> Mapping[Key, FluxKustomization]:
     """The Kustomizations of a cluster by namespace and name."""
-    return {each.key: each for each in cluster.kustomizations}
+    return cluster.by_key
 
 
 def parent(cluster: Cluster, one: FluxKustomization) -> FluxKustomization | None:
     """The Kustomization that yields this one; None for the root."""
-    known = {"/".join(key): each for key, each in by_key(cluster).items()}
-    above = known.get(one.object.renderer)
+    above = cluster.by_key.get(of_renderer(one.object.renderer))
     return above if above is not None and above.key != one.key else None
 
 
@@ -35,9 +34,10 @@ def ancestors(cluster: Cluster, one: FluxKustomization) -> Iterator[FluxKustomiz
 def before(cluster: Cluster) -> Mapping[Key, frozenset[Key]]:
     """For each Kustomization all that are ready before it is applied for the first time.
 
-    That is what it depends on, what those depend on, and whatever the Kustomizations above it depend on.
+    That is what it depends on, what those depend on or wait for, and whatever the Kustomizations above it depend on.
     """
     known = by_key(cluster)
+    awaited: dict[Key, set[Key]] = {}
     needs = {
         key: {
             (other.namespace, other.name)
@@ -47,17 +47,22 @@ def before(cluster: Cluster) -> Mapping[Key, frozenset[Key]]:
         }
         for key, one in known.items()
     }
-    return {key: _closure(needs, key) for key in known}
+    for key, one in known.items():
+        above = parent(cluster, one)
+        checked = {(each.kind, each.namespace, each.name) for each in above.health_checks} if above else ()
+        if above is not None and (above.wait or ("Kustomization", *key) in checked):
+            awaited.setdefault(above.key, set()).add(key)
+    return {key: _closure(needs, awaited, key) for key in known}
 
 
-def _closure(needs: Mapping[Key, set[Key]], start: Key) -> frozenset[Key]:
+def _closure(needs: Mapping[Key, set[Key]], awaited: Mapping[Key, set[Key]], start: Key) -> frozenset[Key]:
     found: set[Key] = set()
     waiting = list(needs.get(start, ()))
     while waiting:
         one = waiting.pop()
         if one not in found:
             found.add(one)
-            waiting += needs.get(one, ())
+            waiting += (*needs.get(one, ()), *awaited.get(one, ()))
     return frozenset(found)
 
 

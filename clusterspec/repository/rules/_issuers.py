@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
+from functools import partial
+from typing import Any
 
 from clusterspec.repository.reading.flux import Cluster
+from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.values import Object, Place, walk
+from clusterspec.repository.values import Object, Place, get, walk
 
 GROUP = "cert-manager.io"
 ANNOTATIONS = {"cert-manager.io/cluster-issuer": "ClusterIssuer", "cert-manager.io/issuer": "Issuer"}
@@ -31,31 +34,47 @@ class Request:
 
 def issuers(cluster: Cluster) -> dict[tuple[str, str, str], Object]:
     """The issuers of a cluster, by the ``key`` of requests for them."""
+    return among(cluster.objects)
+
+
+def among(objects: Iterable[Object]) -> dict[tuple[str, str, str], Object]:
+    """The issuers among objects, by that key."""
     return {
         (each.kind, each.namespace if each.kind == "Issuer" else "", each.name): each
-        for each in cluster.kinds("ClusterIssuer", "Issuer")
-        if each.group == GROUP
+        for each in objects
+        if each.kind in ("ClusterIssuer", "Issuer") and each.group == GROUP
     }
 
 
 def requests(repo: Repository, cluster: Cluster) -> Iterator[Request]:
     """Every certificate, annotation and value of a chart that names an issuer."""
-    for one in cluster.objects:
+    return requested(cluster.objects, repo.releases_in(cluster))
+
+
+def requested(objects: Iterable[Object], releases: Iterable[HelmRelease]) -> Iterator[Request]:
+    """The same of these objects and releases."""
+    for one in objects:
         if one.kind == "Certificate" and one.group == GROUP:
             reference = one.get("spec", "issuerRef", default={})
             if (reference.get("group") or GROUP) == GROUP:
                 kind, name = str(reference.get("kind") or "Issuer"), str(reference.get("name") or "")
                 yield Request(str(one), kind, one.namespace, name, one.at("spec", "issuerRef", "name"))
         elif one.kind != "CustomResourceDefinition":
-            yield from _annotated(one, str(one), one.namespace, ("metadata", "annotations"))
-    for release in repo.releases_in(cluster):
-        yield from _annotated(release.object, str(release), release.namespace, ("spec", "values"))
+            at = ("metadata", "annotations")
+            yield from _annotated(one.get(*at), partial(one.at, *at), str(one), one.namespace)
+    for release in releases:
+        if release.rendered is None:
+            yield from _annotated(release.values, release.at, str(release), release.namespace)
 
 
-def _annotated(one: Object, by: str, namespace: str, below: tuple[str, ...]) -> Iterator[Request]:
-    for path, value in walk(one.get(*below, default={})):
+def _annotated(values: Any, at: Callable[..., Place], by: str, namespace: str) -> Iterator[Request]:
+    for path, value in walk(values):
         if path and (kind := ANNOTATIONS.get(str(path[-1]))) and isinstance(value, str):
-            yield Request(by, kind, namespace, value, one.at(*below, *path))
+            beside = get(values, *path[:-1], default={})
+            # Another group is an issuer of another program.
+            if beside.get(f"{GROUP}/issuer-group", GROUP) == GROUP:
+                given = beside.get(f"{GROUP}/issuer-kind") if kind == "Issuer" else None
+                yield Request(by, str(given or kind), namespace, value, at(*path))
 
 
 def environment(one: Object) -> str:

@@ -18,6 +18,7 @@ _TEMPLATES: dict[str, Path] = {
     "ReplicaSet": ("spec", "template"),
     "StatefulSet": ("spec", "template"),
 }
+KINDS = tuple(_TEMPLATES)
 
 
 def template(one: Object) -> Path | None:

@@ -45,9 +45,9 @@ def pools(found: tuple[Object, ...]) -> tuple[Object, ...]:
 def parts(pool: Object) -> Iterator[Part]:
     """The parts of a pool."""
     if pool.kind == "IPAddressPool":
-        written = pool.get("spec", "addresses", default=[])
+        written = pool.get("spec", "addresses")
         # A variable of Flux may stand for the whole list.
-        for number, said in enumerate([written] if isinstance(written, str) else written):
+        for number, said in enumerate([written] if isinstance(written, str) else _words.rows(written)):
             yield Part(pool, str(said), pool.at("spec", "addresses", number), _words.span(str(said)))
         return
     for key in ("blocks", "cidrs"):

@@ -25,7 +25,7 @@ class Use:
 
 def external(repo: Repository) -> Iterator[Object]:
     """The ExternalSecrets that reach a cluster; without a cluster, those in the files."""
-    found = repo.objects if repo.clusters else repo.written
+    found = (*repo.objects, *repo.charted)
     return (one for one in found if one.kind in KINDS and one.group == GROUP)
 
 

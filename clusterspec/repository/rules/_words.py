@@ -8,16 +8,15 @@ from ipaddress import IPv4Address, IPv4Network
 from typing import Any, cast
 
 from clusterspec.repository.reading.hcl import all_blocks
+from clusterspec.repository.reading.paths import NOT_APPLIED
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.values import Place, walk
+from clusterspec.repository.values import Place, get, walk
+
+__all__ = ["ADDRESS", "NOT_APPLIED", "PLACEHOLDER"]
 
 ADDRESS = re.compile(r"(?<![\d.])(?:\d{1,3}\.){3}\d{1,3}(?![\d.]*\d)")
 PLACEHOLDER = re.compile(r"\$\{|\$\(|\{\{|^\$[A-Za-z_]|^ENC\[|<path:|^ref\+|\bop://")
 """What stands for a value that is put in later, by whatever program."""
-NOT_APPLIED = re.compile(
-    r"(^|/)(archived?|boilerplate|docs?|examples?|hack|templates?|tests?)/", re.IGNORECASE
-)
-"""Folders whose files are patterns, or are kept, and are not meant to be applied."""
 
 
 def table(value: Any) -> dict[str, Any]:
@@ -28,6 +27,11 @@ def table(value: Any) -> dict[str, Any]:
 def rows(value: Any) -> list[Any]:
     """A list as it is; an empty one for anything else."""
     return cast("list[Any]", value) if isinstance(value, list) else []
+
+
+def is_off(values: Any, path: tuple[str | int, ...]) -> bool:
+    """Whether the values of a chart switch off the part that a path leads into."""
+    return any(get(values, *path[:at], "enabled") is False for at in range(len(path) + 1))
 
 
 def variable(path: tuple[str | int, ...], value: Any) -> tuple[str, Any]:

@@ -41,6 +41,8 @@ def _applies(repo: Repository) -> str:
 
 RULE = Rule(
     slug="api-listens-on-ipv4",
+    optional=True,
+    signs=r"(?i)bind|apiserver",
     incident="apiserver-ipv6-bind",
     reads=("yaml", "hcl"),
     applies=_applies,

@@ -143,6 +143,8 @@ def _kubelet(repo: Repository, server: Server) -> Iterator[Finding]:
 
 RULE = Rule(
     slug="axfr-requirements",
+    optional=True,
+    signs=r"(?i)pdns|powerdns|mtu|dnsproxy",
     incident="axfr-pmtud-blackhole",
     reads=("yaml", "rendered", "hcl"),
     applies=_powerdns.none,

@@ -82,6 +82,8 @@ def _applies(repo: Repository) -> str:
 
 RULE = Rule(
     slug="cni-after-first-controller",
+    optional=True,
+    signs=r"(?i)cni|cilium",
     incident="vip-waits-for-cni",
     reads=("hcl", "shell"),
     applies=_applies,

@@ -49,6 +49,9 @@ def check(repo: Repository) -> Iterator[Finding]:
 
 RULE = Rule(
     slug="cni-not-by-flux",
+    optional=True,
+    of_flux=True,
+    signs="|".join(sorted(CHARTS | PROGRAMS)),
     incident="flux-manages-cni",
     applies=_graph.no_cluster,
     check=check,

@@ -28,6 +28,9 @@ def check(repo: Repository) -> Iterator[Finding]:
 
 RULE = Rule(
     slug="coredns-not-by-flux",
+    optional=True,
+    of_flux=True,
+    signs="coredns|kube-dns",
     incident="coredns-two-masters",
     applies=_graph.no_cluster,
     check=check,

@@ -6,10 +6,11 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
+from clusterspec.repository.reading import limits
 from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import Finding, Rule, Unsure
-from clusterspec.repository.rules import _charts, _graph
+from clusterspec.repository.rules import _charts, _graph, _unseen
 from clusterspec.repository.values import Object
 
 BUILTIN = (
@@ -42,47 +43,68 @@ OF_KUBERNETES = (
 )
 OF_FLUX = (".toolkit.fluxcd.io", "source.extensions.fluxcd.io", "fluxcd.controlplane.io")
 """Groups that are there as soon as Flux is."""
+OF_THE_CLUSTER = ("cilium.io", "helm.cattle.io", "k3s.cattle.io", "talos.dev")
+"""Groups of a distribution, and of a CNI: Flux does not run without one."""
+PROJECTS = {"gateway.networking.k8s.io": "gateway-api", "monitoring.coreos.com": "prometheus-operator"}
 
 
 def check(repo: Repository) -> Iterator[Finding | Unsure]:
     """For each Kustomization and group of kinds: objects that come before the group is defined."""
-    bootstrap = {group for chart in _charts.beforehand(repo) for group in _charts.GROUPS.get(chart, ())}
+    earlier = set(_charts.beforehand(repo))
     for cluster in repo.clusters:
         before = _graph.before(cluster)
-        providers = _providers(repo, cluster)
-        for (renderer, group), used in _used(cluster).items():
+        used = _used(cluster)
+        groups = {group for _, group in used}
+        bootstrap = {group for chart in earlier for group in _charts.defined(chart, groups)}
+        bootstrap |= {group for group in groups if _is_bootstrapped(repo, group)}
+        providers = _providers(repo, cluster, groups)
+        for (renderer, group), objects in used.items():
             key = _graph.of_renderer(renderer)
-            first = used[0]
-            what = str(first) + (f" and {len(used) - 1} more" if len(used) > 1 else "")
-            if group in bootstrap or any(each.in_time(key, before) for each in providers.get(group, ())):
+            above = {each.key for each in _graph.ancestors(cluster, cluster.by_key[key])}
+            if group in bootstrap or any(
+                each.in_time(key, before, above) for each in providers.get(group, ())
+            ):
                 continue
-            if group not in providers:
-                yield Unsure(
-                    first.at("kind"), what, f"no manifest here is known to define the kinds of {group}"
-                )
-                continue
-            by = min(each.said for each in providers[group])
-            if _is_blind(repo, cluster, before.get(key, frozenset())):
+            place = objects[0].at("kind")
+            what = str(objects[0]) + (f" and {len(objects) - 1} more" if len(objects) > 1 else "")
+            if _is_blind(repo, {key, *above, *before[key], *_children(cluster, before[key])}, group):
                 why = f"not all of what comes before Kustomization {renderer} was read; it may define {group}"
-                yield Unsure(first.at("kind"), what, why)
-                continue
-            yield Finding(
-                first.at("kind"),
-                what,
-                f"Kustomization {renderer} uses kinds of {group}, and does not come after {by}, which defines them",
-                f"a dependency on the Kustomization of {by}",
-            )
+                yield Unsure(place, what, why, group)
+            elif not any(each.sure for each in providers.get(group, ())) or cluster.guessed:
+                yield Unsure(place, what, f"no manifest here is known to define the kinds of {group}", group)
+            else:
+                by = min(each.said for each in providers[group] if each.sure)
+                yield Finding(
+                    place,
+                    what,
+                    f"Kustomization {renderer} uses kinds of {group}, and does not come after {by}, which defines them",
+                    f"a dependency on the Kustomization of {by}",
+                    cause=f"{group} {by}",
+                )
 
 
-def _is_blind(repo: Repository, cluster: Cluster, keys: frozenset[_graph.Key]) -> bool:
-    """Whether one of these Kustomizations, or one that they yield, yields something that was not read."""
-    renderers = {"/".join(key) for key in keys}
-    earlier = [
-        each for each in cluster.kustomizations if each.key in keys or each.object.renderer in renderers
-    ]
-    unread = [each.place.file for each in repo.unread if each.kind == "rendered"]
+def _is_bootstrapped(repo: Repository, group: str) -> bool:
+    """Whether a script of the bootstrap applies the definitions of a group, by their file or their project."""
+
+    def lines() -> list[str]:
+        names = (
+            each for each in repo.files.names if "bootstrap" in each.lower() and not each.endswith(".md")
+        )
+        texts = (repo.files.begin(each, limits.LARGEST_SOURCE) for each in names)
+        return [line for text in texts for line in text.splitlines() if "https://" in line and ".y" in line]
+
+    return any(group in line or PROJECTS.get(group, group) in line for line in repo.once("bootstrap", lines))
+
+
+def _children(cluster: Cluster, keys: frozenset[_graph.Key]) -> Iterator[_graph.Key]:
+    return (each.key for each in cluster.kustomizations if _graph.of_renderer(each.object.renderer) in keys)
+
+
+def _is_blind(repo: Repository, keys: set[_graph.Key], group: str) -> bool:
+    """Whether one of these Kustomizations yields something unread that may define the group."""
     return any(
-        each.path is None or any(file.startswith(f"{each.path}/") for file in unread) for each in earlier
+        _graph.of_renderer(each.renderer) in keys and _unseen.may_define(each, _unseen.DEFINITION, group)
+        for each in repo.unread
     )
 
 
@@ -91,39 +113,46 @@ class _Provider:
     """A CustomResourceDefinition, or a release whose chart has it. key: its Kustomization.
 
     Flux applies the definitions of a Kustomization before its other objects (``staged``), but those of a chart later.
+    It is not ``sure`` if only the name of its chart tells.
     """
 
     key: _graph.Key
     said: str
     staged: bool
+    sure: bool = True
 
-    def in_time(self, user: _graph.Key, before: Mapping[_graph.Key, frozenset[_graph.Key]]) -> bool:
-        """Whether the kinds are defined before the Kustomization that uses them is applied."""
-        return self.key in before.get(user, ()) or (self.staged and self.key == user)
+    def in_time(
+        self, user: _graph.Key, before: Mapping[_graph.Key, frozenset[_graph.Key]], above: set[_graph.Key]
+    ) -> bool:
+        """Whether the kinds are defined before the Kustomization that uses them, below these, is applied."""
+        return self.key in before.get(user, ()) or (self.staged and self.key in (user, *above))
 
 
-def _providers(repo: Repository, cluster: Cluster) -> dict[str, list[_Provider]]:
+def _providers(repo: Repository, cluster: Cluster, groups: set[str]) -> dict[str, list[_Provider]]:
     found: dict[str, list[_Provider]] = defaultdict(list)
     for one in cluster.kinds("CustomResourceDefinition"):
         key = _graph.of_renderer(one.renderer)
         found[str(one.get("spec", "group"))].append(_Provider(key, str(one), staged=True))
     for release in repo.releases_in(cluster):
         key = _graph.of_renderer(release.object.renderer)
-        for group in _charts.groups(release):
-            found[group].append(_Provider(key, str(release), staged=False))
+        own = (one for one in release.rendered or () if one.kind == "CustomResourceDefinition")
+        sure = {*_charts.groups(release), *(str(one.get("spec", "group")) for one in own)}
+        for group in sure | _charts.defined(_charts.name_of(release), groups):
+            found[group].append(_Provider(key, str(release), staged=False, sure=group in sure))
     return found
 
 
 def _used(cluster: Cluster) -> Mapping[tuple[str, str], list[Object]]:
     used: dict[tuple[str, str], list[Object]] = defaultdict(list)
     for one in cluster.objects:
-        if one.group not in (*BUILTIN, *OF_KUBERNETES) and not one.group.endswith(OF_FLUX):
+        if one.group not in (*BUILTIN, *OF_KUBERNETES, *OF_THE_CLUSTER) and not one.group.endswith(OF_FLUX):
             used[one.renderer, one.group].append(one)
     return used
 
 
 RULE = Rule(
     slug="crds-come-first",
+    of_flux=True,
     incident="crd-before-cr",
     applies=_graph.no_cluster,
     check=check,

@@ -6,8 +6,8 @@ from collections.abc import Iterator, Mapping
 
 from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule
-from clusterspec.repository.rules import _graph
+from clusterspec.repository.rule import Finding, Rule, Unsure
+from clusterspec.repository.rules import _graph, _unseen
 from clusterspec.repository.values import Object, Place, maps
 
 WITH_DEPENDENCIES = {"HelmRelease": "helm.toolkit.fluxcd.io", "Terraform": "infra.contrib.fluxcd.io"}
@@ -16,23 +16,23 @@ WITH_DEPENDENCIES = {"HelmRelease": "helm.toolkit.fluxcd.io", "Terraform": "infr
 Key = tuple[str, str]
 
 
-def check(repo: Repository) -> Iterator[Finding]:
+def check(repo: Repository) -> Iterator[Finding | Unsure]:
     """Dependencies on nothing and cycles: of Kustomizations, of HelmReleases, of Terraform objects."""
     for cluster in repo.clusters:
-        yield from _kustomizations(cluster)
+        yield from _kustomizations(repo, cluster)
         for kind in WITH_DEPENDENCIES:
-            yield from _others(cluster, kind)
+            yield from _others(repo, cluster, kind)
 
 
-def _kustomizations(cluster: Cluster) -> Iterator[Finding]:
+def _kustomizations(repo: Repository, cluster: Cluster) -> Iterator[Finding | Unsure]:
     known = _graph.by_key(cluster)
     edges: dict[Key, list[tuple[Key, Place]]] = {}
     for key, one in known.items():
         found = [((other.namespace, other.name), other.place) for other in one.depends_on]
-        edges[key] = [each for each in found if each[0] in known]
+        edges.setdefault(key, []).extend(each for each in found if each[0] in known)
         for (namespace, name), place in found:
             if (namespace, name) not in known:
-                yield _missing(place, str(one), "Kustomization", f"{namespace}/{name}")
+                yield _missing(repo, cluster, place, str(one), "Kustomization", f"{namespace}/{name}")
         # A parent that waits is not ready before its children are.
         for above in _graph.ancestors(cluster, one):
             if above.wait:
@@ -40,7 +40,7 @@ def _kustomizations(cluster: Cluster) -> Iterator[Finding]:
     yield from _cycles("Kustomization", edges)
 
 
-def _others(cluster: Cluster, kind: str) -> Iterator[Finding]:
+def _others(repo: Repository, cluster: Cluster, kind: str) -> Iterator[Finding | Unsure]:
     known = {
         (one.namespace, one.name): one for one in cluster.kinds(kind) if one.group == WITH_DEPENDENCIES[kind]
     }
@@ -50,7 +50,7 @@ def _others(cluster: Cluster, kind: str) -> Iterator[Finding]:
             if other in known:
                 edges[key].append((other, place))
             else:
-                yield _missing(place, str(one), kind, "/".join(other))
+                yield _missing(repo, cluster, place, str(one), kind, "/".join(other))
     yield from _cycles(kind, edges)
 
 
@@ -61,14 +61,25 @@ def _dependencies(one: Object) -> Iterator[tuple[Key, Place]]:
             yield key, one.at("spec", "dependsOn", number)
 
 
-def _missing(place: Place, one: str, kind: str, other: str) -> Finding:
-    return Finding(
+def _missing(
+    repo: Repository, cluster: Cluster, place: Place, one: str, kind: str, other: str
+) -> Finding | Unsure:
+    name = other.partition("/")[2]
+    if "${" in other or (
+        cluster.guessed and any((each.kind, each.name) == (kind, name) for each in repo.written)
+    ):
+        return Unsure(
+            place, one, f"whether the cluster of {cluster.name} has the {kind} {other}", cause=other
+        )
+    finding = Finding(
         place,
         one,
         f"it depends on {other}, and there is no {kind} of that name in this cluster",
         f"the name of a {kind} that is applied",
         "missing",
+        cause=f"{kind} {other}",
     )
+    return _unseen.unless_unseen(repo, finding, kind, name)
 
 
 def _cycles(kind: str, edges: Mapping[Key, list[tuple[Key, Place]]]) -> Iterator[Finding]:
@@ -101,6 +112,8 @@ def _walk(
 
 RULE = Rule(
     slug="dependencies-lead-somewhere",
+    of_flux=True,
+    signs="dependsOn",
     incident="dependson-cycle",
     applies=_graph.no_cluster,
     check=check,

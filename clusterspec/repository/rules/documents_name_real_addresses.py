@@ -49,6 +49,8 @@ def _is_ours(address: IPv4Address, like: IPv4Address) -> bool:
 
 RULE = Rule(
     slug="documents-name-real-addresses",
+    optional=True,
+    signs=r"\d\.\d+\.\d+\.\d",
     incident="forward-wrong-vip-after-renumber",
     reads=("yaml", "hcl", "markdown"),
     applies=_documents.none,

@@ -67,6 +67,7 @@ def _parents(name: str) -> Iterator[str]:
 
 RULE = Rule(
     slug="documents-point-at-files",
+    optional=True,
     incident="document-of-something-gone",
     reads=("markdown",),
     applies=_documents.none,

@@ -71,6 +71,8 @@ def _applies(repo: Repository) -> str:
 
 RULE = Rule(
     slug="gates-count-the-nodes",
+    optional=True,
+    signs=r"(?i)node",
     incident="node-count-mismatch",
     reads=("hcl", "shell"),
     applies=_applies,

@@ -182,6 +182,7 @@ def _applies(repo: Repository) -> str:
 
 RULE = Rule(
     slug="gates-wait-for-what-exists",
+    optional=True,
     incident="gate-wrong-names",
     reads=("yaml", "rendered", "hcl", "shell"),
     applies=_applies,

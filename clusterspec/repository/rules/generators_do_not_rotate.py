@@ -22,7 +22,7 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
     for one in _secrets.external(repo):
         spec = _secrets.spec_path(one)
         random = [use for use in _secrets.generators(one) if use.kind in RANDOM]
-        if not random or one.get(*spec, "refreshPolicy") in {"CreatedOnce", "OnChange"}:
+        if not random or one.get(*spec, "refreshPolicy") in ("CreatedOnce", "OnChange"):
             continue
         given = one.get(*spec, "refreshInterval")
         interval = DEFAULT if given is None else 0.0 if str(given) == "0" else seconds(str(given))
@@ -38,6 +38,7 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
 
 RULE = Rule(
     slug="generators-do-not-rotate",
+    signs="generatorRef",
     incident="eso-generator-rotates",
     applies=lambda repo: (
         ""

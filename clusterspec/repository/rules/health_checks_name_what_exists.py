@@ -8,8 +8,8 @@ from clusterspec.repository.reading.flux import Cluster, FluxKustomization, Refe
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import Finding, Rule, Unsure
-from clusterspec.repository.rules import _charts, _graph
-from clusterspec.repository.values import Object
+from clusterspec.repository.rules import _charts, _graph, _unseen
+from clusterspec.repository.values import Object, get
 
 WORKLOADS = {"DaemonSet", "Deployment", "StatefulSet"}
 MAKES_SECRETS = {"Certificate", "ExternalSecret", "SealedSecret", "VaultStaticSecret"}
@@ -57,33 +57,42 @@ def _check(
     elif _by_operator(cluster, checked):
         yield Unsure(checked.place, str(one), f"whether an operator makes the {checked}")
     elif one.path is not None:
-        yield Finding(
+        finding = Finding(
             checked.place,
             str(one),
             f"it checks {checked}, and nothing makes that",
             "the name of an object that this Kustomization, or one that it depends on, brings",
         )
+        yield _unseen.unless_unseen(repo, finding, checked.kind, checked.name)
 
 
 def _is(each: Object, checked: Reference) -> bool:
     group = checked.api_version.rpartition("/")[0]
-    if each.kind == checked.kind and each.group == group:
+    if each.kind == checked.kind and (each.group == group or not checked.api_version):
         scoped = each.namespace == checked.namespace or not each.namespace or each.kind.startswith("Cluster")
         return each.name == checked.name and scoped
     if checked.kind == "Secret" and each.kind in MAKES_SECRETS and each.namespace == checked.namespace:
-        names = {each.get("spec", "target", "name"), each.get("spec", "secretName")}
-        return checked.name in (names - {None} or {each.name})
+        names = {str(each.get("spec", *path, default="")) for path in (("target", "name"), ("secretName",))}
+        return checked.name in (names - {""} or {each.name})
     return False
 
 
-def _made_by(release: HelmRelease, checked: Reference) -> bool | None:
+def _made_by(release: HelmRelease, checked: Reference) -> bool | None:  # noqa: PLR0911 - one for each kind
     """Whether a release creates the object; None if its chart is unknown."""
+    if release.rendered is not None and any(_is(each, checked) for each in release.rendered):
+        return True
+    if release.rendered is not None and not get(
+        release.local and release.local.document.body, "dependencies"
+    ):
+        return False
     known = _charts.workloads(release)
     if checked.kind == "CustomResourceDefinition":
         defined = _charts.groups(release)
         return checked.name.partition(".")[2] in defined if defined or known is not None else None
     if release.namespace != checked.namespace:
         return False
+    if checked.kind == "CephCluster" and _charts.name_of(release) == "rook-ceph-cluster":
+        return checked.name == (get(release.values, "clusterName") or release.namespace)
     if known is None:
         return None
     if checked.api_version.rpartition("/")[0] not in BUILTIN:
@@ -107,6 +116,8 @@ def _by_operator(cluster: Cluster, checked: Reference) -> bool:
 
 RULE = Rule(
     slug="health-checks-name-what-exists",
+    of_flux=True,
+    signs="healthChecks",
     incident="health-check-of-nothing",
     applies=lambda repo: (
         _graph.no_cluster(repo)

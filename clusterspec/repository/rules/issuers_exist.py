@@ -4,30 +4,51 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import Finding, Rule, Unsure
-from clusterspec.repository.rules import _issuers
-from clusterspec.repository.values import walk
+from clusterspec.repository.rules import _issuers, _unseen
+from clusterspec.repository.rules._words import PLACEHOLDER
+from clusterspec.repository.values import Object, walk
 
 
 def check(repo: Repository) -> Iterator[Finding | Unsure]:
     """Certificates, annotations and values that name an issuer which no manifest of the cluster defines."""
-    for cluster in repo.clusters:
-        known = _issuers.issuers(cluster)
+    for objects, releases in _clusters(repo):
+        known = _issuers.among(objects)
         names = ", ".join(sorted({str(each) for each in known.values()})) or "none"
-        for request in _issuers.requests(repo, cluster):
-            if "${" in request.name:
-                yield Unsure(request.place, request.by, f"which issuer {request.name} will be")
-            elif request.key in known:
+        # What is written without a namespace gets one when it is applied.
+        anywhere = {(kind, name) for kind, _, name in known}
+        for request in _issuers.requested(objects, releases):
+            cause = f"{request.kind} {request.name}"
+            if request.key in known or (request.kind, "", request.name) in known:
                 continue
+            if not request.namespace and (request.kind, request.name) in anywhere:
+                continue
+            if PLACEHOLDER.search(request.name) or any("${" in name for _, name in anywhere):
+                yield Unsure(request.place, request.by, f"which issuer {request.name} will be", cause)
             elif maker := _maker(repo, request.name):
-                why = f"whether {maker} makes the {request.kind} {request.name}"
-                yield Unsure(request.place, request.by, why)
+                yield Unsure(request.place, request.by, f"whether {maker} makes the {cause}", cause)
             else:
-                said = f"it asks {request.kind} {request.name}, and there is {names}"
-                yield Finding(
-                    request.place, request.by, said, "the name and kind of an issuer that is defined"
-                )
+                said = f"it asks {cause}, and there is {names}"
+                wanted = "the name and kind of an issuer that is defined"
+                finding = Finding(request.place, request.by, said, wanted, cause=cause)
+                yield _unseen.unless_unseen(repo, finding, request.kind, request.name)
+
+
+def _clusters(repo: Repository) -> Iterator[tuple[tuple[Object, ...], tuple[HelmRelease, ...]]]:
+    """The objects and releases of each cluster; without roots that tell them apart, all are of one."""
+    if not repo.clusters or any(each.guessed for each in repo.clusters):
+        yield (*repo.objects, *repo.charted), repo.releases
+        return
+    for cluster in repo.clusters:
+        releases = tuple(repo.releases_in(cluster))
+        yield (*cluster.objects, *(one for each in releases for one in each.rendered or ())), releases
+
+
+def _applies(repo: Repository) -> str:
+    found = _issuers.among((*repo.objects, *repo.charted))
+    return "" if found else "no issuer of cert-manager reaches a cluster from here"
 
 
 def _maker(repo: Repository, name: str) -> str:
@@ -41,7 +62,8 @@ def _maker(repo: Repository, name: str) -> str:
 
 RULE = Rule(
     slug="issuers-exist",
+    signs=r"issuerRef|cert-manager\.io/(?:cluster-)?issuer",
     incident="issuer-missing",
-    applies=_issuers.none,
+    applies=_applies,
     check=check,
 )

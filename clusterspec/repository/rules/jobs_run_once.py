@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule
+from clusterspec.repository.rule import Finding, Rule, kinds
 from clusterspec.repository.rules import _graph
 
 
@@ -15,9 +15,18 @@ def check(repo: Repository) -> Iterator[Finding]:
         if (one.group, one.kind) == ("velero.io", "Restore"):
             found = "every new cluster restores this backup again"
             yield Finding(one.at("kind"), str(one), found, "a Restore that a person creates")
-        elif one.kind == "Job" and one.get("spec", "ttlSecondsAfterFinished") is not None:
+        elif (one.group, one.kind) == ("batch", "Job") and one.get(
+            "spec", "ttlSecondsAfterFinished"
+        ) is not None:
             found = "Kubernetes deletes the finished Job, and Flux creates it again"
             yield Finding(one.at("spec", "ttlSecondsAfterFinished"), str(one), found, "no TTL, or a CronJob")
 
 
-RULE = Rule(slug="jobs-run-once", incident="restore-lives-in-git", applies=_graph.no_cluster, check=check)
+RULE = Rule(
+    slug="jobs-run-once",
+    of_flux=True,
+    signs=kinds("Job", "Restore"),
+    incident="restore-lives-in-git",
+    applies=_graph.no_cluster,
+    check=check,
+)

@@ -7,27 +7,37 @@ from pathlib import PurePosixPath
 
 from clusterspec.repository.reading.flux import FluxKustomization
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule, Unsure
+from clusterspec.repository.rule import FLUX, Finding, Rule, Unsure
 from clusterspec.repository.rules import _graph
 from clusterspec.repository.rules._words import NOT_APPLIED
-from clusterspec.repository.values import Place
+from clusterspec.repository.values import Place, Unread
 
 
 def check(repo: Repository) -> Iterator[Finding | Unsure]:
     """The Kustomizations of Flux that no cluster has."""
     for one in repo.kustomizations:
-        if one.rooted or NOT_APPLIED.search(one.object.file):
+        # Without a source it is a patch.
+        if one.rooted or one.source is None or NOT_APPLIED.search(one.object.file):
             continue
         if folder := _of_another_cluster(repo, one):
             why = f"what points to {folder}, which lies beside the folder of a cluster"
             yield Unsure(Place(folder), f"cluster {folder}", why)
+        elif unread := next((each for each in repo.unread if _may_include(each)), None):
+            why = f"whether what is unread at {unread.place.file} includes it"
+            yield Unsure(one.object.at("metadata", "name"), str(one), why, cause=unread.place.file)
         else:
             yield Finding(
                 one.object.at("metadata", "name"),
                 str(one),
                 "nothing that is applied includes this file",
                 "its file among the resources of a Kustomization that is applied, or no such file",
+                cause=one.object.file,
             )
+
+
+def _may_include(unread: Unread) -> bool:
+    """Whether Flux would get to a Kustomization through something that was not rendered."""
+    return bool(unread.renderer) and not unread.elsewhere and (unread.text is None or FLUX in unread.text)
 
 
 def _of_another_cluster(repo: Repository, one: FluxKustomization) -> str:
@@ -37,12 +47,16 @@ def _of_another_cluster(repo: Repository, one: FluxKustomization) -> str:
     for root in known:
         beside = root.parent != PurePosixPath() and file.is_relative_to(root.parent)
         if beside and not file.is_relative_to(root):
-            return str(PurePosixPath(*file.parts[: len(root.parts)]))
+            folder = str(PurePosixPath(*file.parts[: len(root.parts)]))
+            if not any(each.file.startswith(f"{folder}/") for each in repo.objects):
+                return folder
     return ""
 
 
 RULE = Rule(
     slug="kustomizations-are-rooted",
+    of_flux=True,
+    signs="kustomize.toolkit",
     incident="orphan-kustomization",
     applies=_graph.no_cluster,
     check=check,

@@ -80,6 +80,7 @@ def _paths(layer: Layer, block: Block) -> Iterator[Finding]:
 
 RULE = Rule(
     slug="layers-use-what-is-below",
+    optional=True,
     incident="layer2-needs-vault",
     reads=("hcl",),
     applies=no_layers,

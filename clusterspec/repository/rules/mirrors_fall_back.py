@@ -47,6 +47,8 @@ def mirrors(repo: Repository) -> Iterator[tuple[str, dict[str, Any], Place]]:
 
 RULE = Rule(
     slug="mirrors-fall-back",
+    optional=True,
+    signs=r"(?i)mirror",
     incident="mirror-without-fallback",
     reads=("yaml", "hcl"),
     applies=lambda repo: "" if next(mirrors(repo), None) else "no registry mirror is configured here",

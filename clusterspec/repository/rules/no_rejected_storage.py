@@ -38,6 +38,8 @@ def check(repo: Repository) -> Iterator[Finding]:
 
 RULE = Rule(
     slug="no-rejected-storage",
+    optional=True,
+    signs=r"(?i)longhorn|openebs|localpv|mayastor|rook",
     incident="rejected-storage-returns",
     check=check,
 )

@@ -28,6 +28,8 @@ def check(repo: Repository) -> Iterator[Finding]:
 
 RULE = Rule(
     slug="no-runtime-patches",
+    optional=True,
+    signs=r"talos",
     incident="talos-mount-race",
     reads=("hcl", "shell"),
     applies=_machines.none,

@@ -41,6 +41,8 @@ def _can_share(repo: Repository, claim: Claim) -> bool:
 
 RULE = Rule(
     slug="no-shared-volumes",
+    optional=True,
+    signs=r"ReadWriteMany|RWX",
     incident="rwx-not-available",
     applies=lambda repo: "" if next(_claims.claims(repo), None) else "nothing here asks for a volume",
     check=check,

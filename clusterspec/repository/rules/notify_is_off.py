@@ -74,6 +74,8 @@ def _said(name: str, value: Any) -> Iterator[tuple[str, str]]:
 
 RULE = Rule(
     slug="notify-is-off",
+    optional=True,
+    signs=r"(?i)pdns|powerdns",
     incident="notify-source-rejected",
     applies=_powerdns.none,
     check=check,

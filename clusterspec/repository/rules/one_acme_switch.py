@@ -62,6 +62,8 @@ def _is_of_acme(cluster: Cluster, renderer: str) -> bool:
 
 RULE = Rule(
     slug="one-acme-switch",
+    optional=True,
+    signs=r"(?i)issuer",
     incident="profile-mixed",
     applies=lambda repo: (
         _issuers.none(repo)

@@ -31,15 +31,17 @@ def check(repo: Repository) -> Iterator[Finding]:
                     str(other),
                     f"Kustomization {other.renderer} owns it, and so does {first.renderer} ({first.at()})",
                     "one Kustomization that has it, on which the other depends",
+                    cause=f"{first.renderer} {other.renderer}",
                 )
 
 
 def _is_shared(one: Object) -> bool:
-    return one.get("metadata", "annotations", "kustomize.toolkit.fluxcd.io/ssa") in SHARED
+    return one.get("metadata", "annotations", "kustomize.toolkit.fluxcd.io/ssa", default="") in tuple(SHARED)
 
 
 RULE = Rule(
     slug="one-owner",
+    of_flux=True,
     incident="duplicate-owner-war",
     applies=_graph.no_cluster,
     check=check,

@@ -23,9 +23,9 @@ def check(repo: Repository) -> Iterator[Finding]:
         if not any("dns01" in each or "http01" in each for each in solvers):
             yield Finding(one.at("spec", "acme"), str(one), "no solver that can work", SATISFIES)
     for release in repo.releases:
-        for path, value in walk(release.object.get("spec", "values", default={})):
+        for path, value in walk(release.values):
             if path and path[-1] == "http01" and isinstance(value, dict) and "solvers" in path:
-                place = release.object.at("spec", "values", *path)
+                place = release.at(*path)
                 yield Finding(place, str(release), "a solver http01 in its values", SATISFIES)
 
 
@@ -40,6 +40,8 @@ def _issuers(repo: Repository) -> Iterator[Object]:
 
 RULE = Rule(
     slug="only-dns01",
+    optional=True,
+    signs=r"(?i)http01|acme",
     incident="http01-unreachable",
     applies=lambda repo: "" if next(_issuers(repo), None) else "no ACME issuer is configured here",
     check=check,

@@ -107,6 +107,8 @@ def _of(one: Object, said: str, below: tuple[str, ...]) -> Iterator[tuple[str, P
 
 RULE = Rule(
     slug="pools-are-exact",
+    of_flux=True,
+    signs=r"(?i)IPAddressPool|IPPool|loadBalancerIP|address-pool|lb-?ipam",
     incident="address-pool-drift",
     applies=_pools.none,
     check=check,

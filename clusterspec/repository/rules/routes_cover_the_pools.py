@@ -77,6 +77,8 @@ def _network(said: str) -> IPv4Network | None:
 
 RULE = Rule(
     slug="routes-cover-the-pools",
+    optional=True,
+    signs=r"(?i)advertise|TS_ROUTES|Pool\b",
     incident="tailscale-bad-cidr",
     reads=("yaml", "rendered", "hcl", "shell"),
     applies=lambda repo: "" if any(True for _ in routes(repo)) else "no route is advertised from here",

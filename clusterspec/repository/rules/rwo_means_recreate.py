@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
@@ -9,7 +10,7 @@ from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import Finding, Rule, Unsure
 from clusterspec.repository.rules import _charts, _claims, _pods
-from clusterspec.repository.rules._words import table
+from clusterspec.repository.rules._words import is_off, table
 from clusterspec.repository.values import Object, get, maps, walk
 
 SATISFIES = "strategy Recreate"
@@ -57,6 +58,7 @@ NO_DEPLOYMENT_WITH_VOLUME = {
     "ingress-nginx",
     "kagent-crds",
     "longhorn",
+    "loki",
     "loki-stack",
     "metallb",
     "metrics-server",
@@ -83,8 +85,9 @@ NO_DEPLOYMENT_WITH_VOLUME = {
 def check(repo: Repository) -> Iterator[Finding | Unsure]:
     """Rendered Deployments, and releases of charts whose documented setting decides."""
     claims = {(each.namespace, each.name): each for each in _claims.claims(repo)}
-    for one in repo.kinds("Deployment"):
-        yield from _deployment(one, claims)
+    for one in (*repo.objects, *repo.charted):
+        if (one.group, one.kind) == ("apps", "Deployment"):
+            yield from _deployment(one, claims)
     for release in repo.releases:
         yield from _release(release)
 
@@ -95,12 +98,14 @@ def _deployment(one: Object, claims: dict[tuple[str, str], _claims.Claim]) -> It
         or str(one.get("spec", "replicas", default=1)) == "0"
     ):
         return
+    if str(one.get("spec", "strategy", "rollingUpdate", "maxSurge")) in ("0", "0%"):
+        return  # The old pod ends first.
     path = (*(_pods.template(one) or ()), "spec", "volumes")
     for volume in maps(one.get(*path, default=[])):
         name = get(volume, "persistentVolumeClaim", "claimName")
         if not name:
             continue
-        claim = claims.get((one.namespace, str(name)))
+        claim = claims.get((one.namespace, str(name))) or claims.get(("", str(name)))
         place = one.at("spec", "strategy") if one.get("spec", "strategy") else one.at("spec")
         if claim is None:
             yield Unsure(
@@ -109,23 +114,40 @@ def _deployment(one: Object, claims: dict[tuple[str, str], _claims.Claim]) -> It
         elif not {"ReadWriteMany", "ReadOnlyMany"} & set(claim.modes):
             strategy = one.get("spec", "strategy", "type", default="RollingUpdate")
             found = f"{strategy} with the claim {name}, which is {', '.join(claim.modes) or 'ReadWriteOnce'}"
-            yield Finding(place, str(one), found, SATISFIES)
+            yield Finding(place, str(one), found, SATISFIES, cause=str(place))
 
 
 def _release(release: HelmRelease) -> Iterator[Finding | Unsure]:
     chart = _charts.name_of(release)
     if release.local:
-        yield Unsure(
-            release.object.at("spec"), str(release), f"the chart {release.local.folder} is not rendered here"
-        )
-    elif chart in KNOWN:
+        return  # Its Deployments are rendered, or it is unread.
+    if chart in KNOWN:
         yield from _known(release, KNOWN[chart])
     elif chart == GRAFANA_INSIDE:
         yield from _known(release, KNOWN["grafana"], "grafana")
     elif chart in COMMON:
         yield from _common(release)
-    elif chart not in NO_DEPLOYMENT_WITH_VOLUME:
-        yield Unsure(release.object.at("spec"), str(release), f"the chart {chart} is not in the repository")
+    elif chart not in NO_DEPLOYMENT_WITH_VOLUME and (path := _volume(release)):
+        why = f"how the chart {chart}, which is not in the repository, updates the pod with {_dotted(path)}"
+        yield Unsure(release.at(*path), str(release), why)
+
+
+def _volume(release: HelmRelease) -> tuple[str | int, ...]:
+    """Where its values give a volume to what may be a Deployment, unless they choose Recreate."""
+    every = list(walk(release.values))
+    if any(value == "Recreate" for _, value in every):
+        return ()
+    for path, value in every:
+        asks = path[-1:] == ("persistence",) and (
+            get(value, "enabled") is True or get(value, "existingClaim")
+        )
+        if (
+            asks
+            and not is_off(release.values, path)
+            and not re.search("ReadWriteMany|(?i:statefulset)", str(get(release.values, *path[:-1])))
+        ):
+            return path
+    return ()
 
 
 def _known(release: HelmRelease, known: Known, below: str = "") -> Iterator[Finding]:
@@ -144,7 +166,7 @@ def _known(release: HelmRelease, known: Known, below: str = "") -> Iterator[Find
     elsewhere = next((_dotted(at) for at, value in walk(release.values) if value == "Recreate"), "")
     ignored = f"; {elsewhere} says Recreate, which the chart ignores" if elsewhere else ""
     yield Finding(
-        release.object.at("spec", "values", *path),
+        release.at(*path),
         str(release),
         f"the chart {_charts.name_of(release)} has a volume, and its Deployment is {strategy}{ignored}",
         f"{_dotted(path)}: Recreate",
@@ -170,7 +192,7 @@ def _common(release: HelmRelease) -> Iterator[Finding]:
         )
         if rolling:
             yield Finding(
-                release.object.at("spec", "values", "controllers", name, "strategy"),
+                release.at("controllers", name, "strategy"),
                 str(release),
                 f"controller {name} is RollingUpdate, with a volume of its own",
                 SATISFIES,
@@ -183,6 +205,7 @@ def _dotted(path: tuple[str | int, ...]) -> str:
 
 RULE = Rule(
     slug="rwo-means-recreate",
+    signs="claimName|persistence",
     incident="rwo-rolling-deadlock",
     applies=lambda repo: (
         "" if repo.releases or repo.kinds("Deployment") else "nothing here makes a Deployment"

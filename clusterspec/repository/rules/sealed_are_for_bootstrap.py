@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 
 from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule
+from clusterspec.repository.rule import Finding, Rule, kinds
 from clusterspec.repository.rules import _graph, _layers, _secrets
 from clusterspec.repository.values import Object
 
@@ -80,6 +80,8 @@ def _applies(repo: Repository) -> str:
 
 RULE = Rule(
     slug="sealed-are-for-bootstrap",
+    optional=True,
+    signs=kinds("SealedSecret"),
     incident="sealed-at-runtime",
     reads=("yaml", "rendered", "hcl"),
     applies=_applies,

@@ -3,18 +3,22 @@
 from __future__ import annotations
 
 import base64
-import binascii
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterable, Iterator
+from functools import partial
 from typing import Any, TypeGuard
 
-from clusterspec.probes.secret_stores.literals import holds_secret
+from clusterspec.probes.secret_stores.forms import holds_secret
+from clusterspec.repository.reading import flux
 from clusterspec.repository.reading.hcl import Block, all_blocks
+from clusterspec.repository.reading.helm import HelmRelease, Layer
+from clusterspec.repository.reading.kustomizations import NAMES as KUSTOMIZATIONS
+from clusterspec.repository.reading.paths import base_of
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule
+from clusterspec.repository.rule import Finding, Rule, kinds
 from clusterspec.repository.rules import _pods
 from clusterspec.repository.rules._words import NOT_APPLIED, PLACEHOLDER, table
-from clusterspec.repository.values import Expression, Object, get, walk
+from clusterspec.repository.values import Expression, Object, Place, get, walk
 
 SECRET = re.compile(
     r"(?:^|[_.-]|(?<=[a-z]))(?:password|passwd|passphrase|pass|secret|token|apikey|api[_-]?key|secret[_-]?key|"
@@ -39,7 +43,8 @@ ABOUT = {
 }
 """Below these, texts are names of keys."""
 OPEN = re.compile(
-    r"(?:user(name)?|host(name)?|url|uri|endpoint|port|email|name|domain|region|bucket|database|db)$",
+    r"(?:user(name)?|host(name)?|url|uri|endpoint|port|email|name|domain|region|bucket|database|db|"
+    r"address|client.?id|project|schema|server|type)$",
     re.IGNORECASE,
 )
 """Keys of a Secret that may be read by anybody."""
@@ -48,61 +53,155 @@ NOT_SECRET = re.compile(
     r"^(?:(?i:true|false|none|null)|disabled|enabled|\d{1,6})?$|^[A-Z][A-Z0-9_]+$|^[./]|^-----BEGIN CERT"
 )
 """Switches, names of variables, paths, and what is public."""
-FILE = re.compile(r"\.(?:cfg|conf|config|env|ini|json|properties|toml|xml|ya?ml)$")
+SWITCH = re.compile(r"true|false|yes|off", re.IGNORECASE)
+FILE = re.compile(r"\.(?:cfg|conf|config|env|ini|json|properties|sh|toml|xml|ya?ml)$")
 LINE = re.compile(
-    r"^\s*[\"']?[\w.-]*(?:passw(?:or)?d|secret|token|api_?key|private_?key)[\"']?\s*[:=]\s*[\"']?([^\"'\n]+)",
+    r"^[ \t]{0,80}[\"']?[\w.-]{0,80}(?:passw(?:or)?d|secret|token|api_?key|private_?key)"
+    r"[\"']?[ \t]*[:=][ \t]*[\"']?([^\"'\n]+)",
     re.IGNORECASE | re.MULTILINE,
 )
 SHORT = 3
+SAMPLE = re.compile(
+    r"^<.*>$|^\[.*\]$|^(?:x+|\*+|\.+|__\w+__)$|example|placeholder|dummy|redacted|^your[-_ ]|^todo|^insert|^replace",
+    re.IGNORECASE,
+)
+"""What tells a reader to put a secret here."""
+USUAL = re.compile(
+    r"change.?(?:me|it|this)|^(?:my|test|fake|sample|super|some)|password|secret|token|^admin$", re.IGNORECASE
+)
+"""The secrets of examples. In a manifest that may be applied, they are secrets like any other."""
+SIGNS = (
+    kinds("Secret")
+    + r"|secretGenerator|(?i:passw(?:or)?d|secret|token|api_?key)"
+    + r"[\"']?\s{0,40}(?:value)?[:=] *[\"']?(?!op://|ref\+)[\w+/]"
+)
 
 
 def check(repo: Repository) -> Iterator[Finding]:
-    """Secrets, values of charts, variables of containers and arguments of providers that say a secret."""
-    seen: set[object] = set()
-    for one in (*repo.objects, *repo.written):
-        place = one.at()
-        if (
-            one.kind == "Secret"
-            and not one.group
-            and place not in seen
-            and not NOT_APPLIED.search(place.file)
-        ):
-            seen.add(place)
-            yield from _secret(one)
-    for release in repo.releases:
-        yield from _values(release.object)
-    for one in repo.objects:
-        yield from _environment(one)
+    """Secrets, values of charts, variables of containers and arguments of providers that say a secret.
+
+    Git keeps every file, so those count too that nothing applies, and what a patch replaces.
+    """
+    seen: set[tuple[Place, str]] = set()
+    for finding in _everywhere(repo):
+        # What is written once is one finding, however often it is rendered.
+        if (key := (finding.place, finding.found)) not in seen:
+            seen.add(key)
+            yield finding
+
+
+def _everywhere(repo: Repository) -> Iterator[Finding]:
+    yield from _of_objects(repo)
+    yield from _of_charts(repo)
     for block in all_blocks(repo.blocks):
         yield from _terraform(block)
 
 
-def _secret(one: Object) -> Iterator[Finding]:
-    if one.get("sops") or one.get("metadata", "annotations", "replicator.v1.mittwald.de/replicate-from"):
+def _of_objects(repo: Repository) -> Iterator[Finding]:
+    rendered = {one.at(): one for one in reversed(repo.manifests) if one.source}
+    for one in (*repo.written, *(one for one in repo.manifests if one.source is None)):
+        name = str(rendered.get(one.at(), one))
+        is_sample = one.at() not in rendered and bool(NOT_APPLIED.search(one.file))
+        says = partial(_is_written, one.template, is_sample=is_sample)
+        if one.kind == "Secret" and not one.group:
+            yield from _secret(one, name, says)
+        elif one.kind == "HelmRelease":
+            yield from _values(one.get("spec", "values"), partial(one.at, "spec", "values"), name, says)
+        elif flux.is_kustomization(one):
+            at = ("spec", "postBuild", "substitute")
+            yield from _values(one.get(*at), partial(one.at, *at), name, says)
+        yield from _environment(one, name, says)
+
+
+def _of_charts(repo: Repository) -> Iterator[Finding]:
+    releases = (*repo.releases, *repo.unused_releases)
+    for release in releases:
+        # Without the values of a HelmRelease itself, which were read as they are written.
+        layers = release.layers[:-1] if release.object.kind == "HelmRelease" else release.layers
+        if release.object.kind != "Chart" or base_of(release.place.file) in KUSTOMIZATIONS:
+            for layer in layers:
+                yield from _values(layer.values, layer.at, str(release), _is_written_here)
+    for document in repo.documents:
+        says = partial(_is_written, "", is_sample=bool(NOT_APPLIED.search(document.file)))
+        if "values" in base_of(document.file).lower() and not get(document.body, "apiVersion"):
+            yield from _values(document.body, document.at, document.file, says)
+    yield from _of_templates(releases)
+
+
+def _is_written(template: str, value: str, *, is_sample: bool) -> bool:
+    """Whether a secret is one in Git: a chart may make it up, or take it from its values."""
+    text = value.strip()
+    if SAMPLE.search(text) or (is_sample and USUAL.search(text)):
+        return False
+    return (
+        not template
+        or text in template
+        or base64.b64encode(value.encode(errors="replace")).decode() in template
+    )
+
+
+_is_written_here = partial(_is_written, "", is_sample=False)
+
+
+def _of_templates(releases: Iterable[HelmRelease]) -> Iterator[Finding]:
+    """Values that a chart of the repository puts into a Secret, whatever they are called."""
+    for release in releases:
+        secrets = [one for one in release.rendered or () if one.kind == "Secret"]
+        said = {value for one in secrets for _, _, value in _literals(one)}
+        defaults = release.local.values if release.local else None
+        for layer in (
+            (*([Layer(defaults.body, defaults.at)] if defaults else ()), *release.layers) if said else ()
+        ):
+            for path, value in walk(layer.values):
+                if (
+                    isinstance(value, str)
+                    and value in said
+                    and _is_written_here(value)
+                    and not _says_secret(path, value)
+                ):
+                    yield Finding(
+                        layer.at(*path),
+                        str(release),
+                        f"{_dotted(path)} is written out in its values",
+                        SATISFIES,
+                    )
+
+
+def _secret(one: Object, name: str, says: Callable[[str], bool]) -> Iterator[Finding]:
+    if one.get("metadata", "annotations", "replicator.v1.mittwald.de/replicate-from"):
         return
-    said = [
-        (field, key)
-        for field in ("data", "stringData")
-        for key, value in table(one.get(field)).items()
-        if not OPEN.search(key) and _is_secret(key, _decoded(value) if field == "data" else value)
-    ]
-    if said:
+    if said := [(field, key) for field, key, value in _literals(one) if says(value)]:
         keys = ", ".join(key for _, key in said)
-        yield Finding(one.at(*said[0]), str(one), f"its values are written out: {keys}", SATISFIES)
+        yield Finding(one.at(*said[0]), name, f"its values are written out: {keys}", SATISFIES)
 
 
-def _is_secret(key: str, value: Any) -> bool:
+def _literals(one: Object) -> Iterator[tuple[str, str, str]]:
+    """Field, key and value of what is secret in a Secret."""
+    for field in ("data", "stringData"):
+        for key, value in table(one.get(field)).items():
+            text = _decoded(value) if field == "data" else value
+            if not isinstance(text, str) or "ENC[" in text:
+                continue
+            if (_is_literal(text) and holds_secret(text)) or (not OPEN.search(key) and _is_secret(key, text)):
+                yield field, key, text
+
+
+def _is_secret(key: str, value: str) -> bool:
     """Whether a value of a Secret is written out. A file in it counts when a line of it says a secret."""
-    if FILE.search(key) and isinstance(value, str):
+    if (
+        not SECRET.search(key)
+        and not key.endswith("dockerconfigjson")
+        and (FILE.search(key) or value.lstrip().startswith(("{", "#!")))
+    ):
         return any(_is_literal(said) for said in LINE.findall(value))
-    return _is_literal(value) and "ENC[" not in value
+    return _is_literal(value) and not SWITCH.fullmatch(value)
 
 
 def _decoded(value: Any) -> Any:
     """The text of a value of ``data``; what is no base64 stays as it is."""
     try:
         return base64.b64decode(str(value), validate=True).decode()
-    except (binascii.Error, UnicodeDecodeError):
+    except ValueError:
         return value
 
 
@@ -116,12 +215,21 @@ def _is_literal(value: Any) -> TypeGuard[str]:
     )
 
 
-def _values(one: Object) -> Iterator[Finding]:
-    values = one.get("spec", "values", default={})
+def _values(
+    values: Any, at: Callable[..., Place], name: str, says: Callable[[str], bool]
+) -> Iterator[Finding]:
     for path, value in walk(values):
-        if path and _says_secret(path, value):
-            place = one.at("spec", "values", *path)
-            yield Finding(place, str(one), f"{_dotted(path)} is written out in its values", SATISFIES)
+        if (
+            isinstance(value, dict)
+            and isinstance(value.get("name"), str)
+            and path
+            and isinstance(path[-1], int)
+        ):
+            # A variable of a container.
+            if _says_secret((value["name"],), value.get("value")) and says(str(value["value"])):
+                yield Finding(at(*path), name, f"{value['name']} is written out in its values", SATISFIES)
+        elif path and _says_secret(path, value) and says(value):
+            yield Finding(at(*path), name, f"{_dotted(path)} is written out in its values", SATISFIES)
 
 
 def _says_secret(path: tuple[str | int, ...], value: Any) -> bool:
@@ -130,7 +238,7 @@ def _says_secret(path: tuple[str | int, ...], value: Any) -> bool:
         return False
     above = {str(each) for each in path[:-1]}
     if above & ABOUT or any(
-        str(each).lower().endswith(("secretref", "keyref", "secretkeys")) for each in above
+        str(each).lower().endswith(("secretref", "keyref", "secretkeys", "fromsecret")) for each in above
     ):
         return False
     return _is_literal(value) and not _looks_like_name(key, value)
@@ -141,6 +249,10 @@ def _looks_like_name(key: str, value: str) -> bool:
     text = value.strip()
     if NOT_SECRET.search(text) or " " in text or "://" in text:
         return True
+    if re.search(r"(?:kube|operator|pull|tls)_?secret$", key, re.IGNORECASE):
+        return True
+    if key.endswith("Key") and re.fullmatch(r"(?:[a-z]+_)+(?:key|password|secret|token)", text):
+        return True
     # "secret: my-app-tls", "token: app-token": names of objects are lower case with dashes, and no password "key".
     words = re.fullmatch(r"[a-z0-9]+(?:-[a-z0-9]+)+", text) is not None
     return (words and not re.search(r"pass", key, re.IGNORECASE)) or text.lower() == key.lower()
@@ -150,15 +262,12 @@ def _dotted(path: tuple[str | int, ...]) -> str:
     return ".".join(map(str, path))
 
 
-def _environment(one: Object) -> Iterator[Finding]:
+def _environment(one: Object, of: str, says: Callable[[str], bool]) -> Iterator[Finding]:
     for path, container in _pods.containers(one):
         for number, variable in enumerate(get(container, "env", default=[])):
             name, value = str(get(variable, "name", default="")), get(variable, "value")
-            if _is_literal(value) and (
-                holds_secret(value)
-                or (SECRET.search(name) and not NAMES.search(name) and not _looks_like_name(name, value))
-            ):
-                yield Finding(one.at(*path, "env", number), str(one), f"{name} is written out", SATISFIES)
+            if _is_literal(value) and (holds_secret(value) or _says_secret((name,), value)) and says(value):
+                yield Finding(one.at(*path, "env", number), of, f"{name} is written out", SATISFIES)
 
 
 def _terraform(block: Block) -> Iterator[Finding]:
@@ -171,6 +280,7 @@ def _terraform(block: Block) -> Iterator[Finding]:
             and not NAMES.search(key)
             and _is_literal(value)
             and not _looks_like_name(key, value)
+            and _is_written("", value, is_sample=bool(NOT_APPLIED.search(block.file)))
         ):
             place = block.at(key if key in block.body else "default")
             yield Finding(
@@ -180,6 +290,7 @@ def _terraform(block: Block) -> Iterator[Finding]:
 
 RULE = Rule(
     slug="secrets-not-literal",
+    signs=SIGNS,
     incident="secret-in-git",
     reads=("yaml", "rendered", "hcl"),
     check=check,

@@ -93,6 +93,8 @@ def _applies(repo: Repository) -> str:
 
 RULE = Rule(
     slug="sso-has-one-source",
+    optional=True,
+    signs=r"(?i)client.?secret|oauth|oidc",
     incident="sso-two-sources",
     reads=("yaml", "rendered", "hcl"),
     applies=_applies,

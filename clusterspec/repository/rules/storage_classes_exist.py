@@ -2,16 +2,30 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import Finding, Rule, Unsure
-from clusterspec.repository.rules import _charts, _claims
+from clusterspec.repository.rules import _charts, _claims, _unseen
+from clusterspec.repository.rules._words import PLACEHOLDER
 from clusterspec.repository.values import get, maps, walk
 
 NONE = {"", "-"}
-DEFAULTS = {"csi-driver-nfs": "nfs", "longhorn": "longhorn", "nfs-subdir-external-provisioner": "nfs-client"}
-"""What the class is called that a chart makes when its values do not say."""
+DEFAULTS = {
+    "csi-driver-nfs": "nfs nfs-csi",
+    "local-path-provisioner": "local-path",
+    "localpv-provisioner": "openebs-hostpath",
+    "longhorn": "longhorn longhorn-static",
+    "openebs": "openebs-hostpath",
+    "rook-ceph-cluster": "ceph-block ceph-bucket ceph-filesystem",
+    "nfs-subdir-external-provisioner": "nfs-client",
+}
+"""What the classes are called that a chart makes when its values do not say."""
+OF_THE_CLUSTER = re.compile(
+    r"default|gp2|hostpath|local-path|managed(-.+)?|microk8s-hostpath|(standard|premium)(-rwo)?"
+)
+"""Classes that a distribution or a cloud brings."""
 MAKERS = ("csi", "ceph", "provisioner", "openebs", "longhorn", "piraeus", "linstor", "topolvm", "storage")
 """Parts of the names of charts that may make classes in a way that is not known here."""
 
@@ -24,29 +38,40 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
         name = claim.class_name
         if name is None or name in NONE or name in known or claim.volume:
             continue
-        if "${" in name:
-            yield Unsure(claim.class_place, claim.owner, f"which class {name} will be")
+        if PLACEHOLDER.search(name):
+            yield Unsure(claim.class_place, claim.owner, f"which class {name} will be", name)
         elif not _is_static(repo, name):
             there = ", ".join(sorted(known))
             if makers and not known:
                 yield Unsure(
-                    claim.class_place, claim.owner, f"whether {', '.join(makers)} makes the class {name}"
+                    claim.class_place,
+                    claim.owner,
+                    f"whether {', '.join(makers)} makes the class {name}",
+                    name,
+                )
+            elif OF_THE_CLUSTER.fullmatch(name):
+                yield Unsure(
+                    claim.class_place, claim.owner, f"whether the cluster comes with the class {name}", name
                 )
             else:
                 found = f"the claim {claim.name} asks for the class {name}, and there is {there}"
-                yield Finding(
-                    claim.class_place, claim.owner, found, "the name of a class that is defined, or none"
-                )
+                wanted = "the name of a class that is defined, or none"
+                finding = Finding(claim.class_place, claim.owner, found, wanted, cause=name)
+                yield _unseen.unless_unseen(repo, finding, "StorageClass", name)
 
 
 def _defined(repo: Repository) -> Iterator[str]:
     """The names of the classes that manifests and the values of charts define."""
-    yield from (each.name for each in (*repo.written, *repo.objects) if each.kind == "StorageClass")
+    yield from (each.name for each in (*repo.written, *repo.manifests) if each.kind == "StorageClass")
     for release in repo.releases:
-        if name := DEFAULTS.get(_charts.name_of(release)):
-            yield name
+        yield from DEFAULTS.get(_charts.name_of(release), "").split()
         for path, value in walk(release.values):
-            if path and path[-1] in {"storageClass", "storageClasses"}:
+            if path and str(path[-1]).lower() in (
+                "storageclass",
+                "storageclasses",
+                "storageclassconfigs",
+                "hostpathclass",
+            ):
                 yield from (str(each["name"]) for each in maps(value) if "name" in each)
                 if name := get(value, "name"):
                     yield str(name)
@@ -59,7 +84,7 @@ def _is_static(repo: Repository, name: str) -> bool:
     """Whether volumes are made for this class by hand."""
     return any(
         each.kind == "PersistentVolume" and each.get("spec", "storageClassName") == name
-        for each in repo.written
+        for each in (*repo.written, *repo.manifests)
     )
 
 
@@ -75,6 +100,7 @@ def _applies(repo: Repository) -> str:
 
 RULE = Rule(
     slug="storage-classes-exist",
+    signs="storageClass",
     incident="storageclass-missing",
     applies=_applies,
     check=check,

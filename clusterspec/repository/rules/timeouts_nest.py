@@ -7,8 +7,9 @@ from collections.abc import Iterator
 from clusterspec.repository.reading.flux import Cluster, FluxKustomization, seconds
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule
+from clusterspec.repository.rule import Finding, Rule, kinds
 from clusterspec.repository.rules import _graph
+from clusterspec.repository.values import get
 
 HELM = 300.0
 """Seconds that a HelmRelease is given when it does not say."""
@@ -17,7 +18,7 @@ HELM = 300.0
 def check(repo: Repository) -> Iterator[Finding]:
     """The Kustomizations that give up before a release, or a Kustomization, that they wait for."""
     for cluster in repo.clusters:
-        releases = {(str(each.object.key), each.object.renderer): each for each in repo.releases}
+        releases = {(str(each.object.key), each.object.renderer): each for each in repo.releases_in(cluster)}
         for one in cluster.kustomizations:
             own = _patience(one)
             for what, patience in _awaited(cluster, one, releases):
@@ -27,7 +28,14 @@ def check(repo: Repository) -> Iterator[Finding]:
                         str(one),
                         f"it gives up after {own:g} s, and waits for {what}, which may take {patience:g} s",
                         f"a timeout of more than {patience:g} s",
+                        cause=_cause(one, own, patience),
                     )
+
+
+def _cause(one: FluxKustomization, own: float, patience: float) -> str:
+    """Its own timeout; or that which a patch or the default gives to many."""
+    written = one.object.source and get(one.object.source.body, "spec", "timeout")
+    return str(one.object.at()) if written and seconds(written) == own else f"{own} {patience}"
 
 
 def _awaited(
@@ -37,7 +45,7 @@ def _awaited(
     checks = () if one.wait else one.health_checks
     checked = {(each.kind, each.namespace, each.name) for each in checks}
     renderer = "/".join(one.key)
-    for each in cluster.kinds("HelmRelease"):
+    for each in (release.object for release in releases.values()):
         if each.renderer == renderer and (one.wait or (each.kind, each.namespace, each.name) in checked):
             release = releases.get((str(each.key), each.renderer))
             yield str(each), _of_release(release) if release else HELM
@@ -66,6 +74,8 @@ def _of_release(release: HelmRelease) -> float | None:
 
 RULE = Rule(
     slug="timeouts-nest",
+    of_flux=True,
+    signs=kinds("HelmRelease"),
     incident="timeout-race",
     applies=_graph.no_cluster,
     check=check,

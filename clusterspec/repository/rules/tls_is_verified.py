@@ -10,6 +10,7 @@ from clusterspec.repository.reading.hcl import all_blocks
 from clusterspec.repository.reading.shell import Script
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import Finding, Rule
+from clusterspec.repository.rules._words import NOT_APPLIED
 from clusterspec.repository.values import Document, get, walk
 
 KEYS = re.compile(
@@ -28,14 +29,17 @@ FLAGS = re.compile(
     r"--(?:kubelet-insecure-tls|tls-skip-verify|insecure-skip-tls-verify|skip-tls-verify|no-check-certificate|"
     r"insecure-skip-verify)(?:=true)?(?![\w=-])"
 )
-CURL = re.compile(r"\bcurl\b[^|;&\n]*?\s(?:-[a-zA-Z]*k[a-zA-Z]*|--insecure)(?=\s|$)")
+CURL = re.compile(r"\bcurl\b[^|;&\n]{0,1000}?\s(?:-[a-zA-Z]*k[a-zA-Z]*|--insecure)(?=\s|$)")
+_SPEAK = ("CustomResourceDefinition", "GrafanaDashboard")
 SATISFIES = "the check, with the CA that signed the certificate given to the client"
 
 
 def check(repo: Repository) -> Iterator[Finding]:
     """Every setting, variable, flag and command that skips the check."""
+    applied = {one.file for one in repo.objects}
+    yield from _of_charts(repo)
     for document in repo.documents:
-        if not _is_definition(document):
+        if not _is_definition(document) and _counts(document.file, applied):
             for path, value in walk(document.body):
                 if said := _skips(path, value):
                     yield Finding(document.at(*path), _named(document), said, SATISFIES)
@@ -45,7 +49,26 @@ def check(repo: Repository) -> Iterator[Finding]:
             if said := _skips(path, value) or ("insecure = true" if trusts else ""):
                 yield Finding(block.at(*path), str(block), said, SATISFIES)
     for script in repo.scripts:
-        yield from _commands(script)
+        if _counts(script.place.file, applied):
+            yield from _commands(script)
+
+
+def _of_charts(repo: Repository) -> Iterator[Finding]:
+    for one in (one for one in repo.manifests if one.template):
+        for path, value in walk(one.body) if one.kind not in _SPEAK else ():
+            # What comes from the chart's values is found in their file.
+            if (said := _skips(path, value)) and said.partition("=")[0] in one.template:
+                yield Finding(one.at(*path), str(one), said, SATISFIES)
+
+
+def _counts(file: str, applied: set[str]) -> bool:
+    return file in applied or not NOT_APPLIED.search(file)
+
+
+def _flag(found: re.Match[str] | None) -> str:
+    """The flag alone: the rest of a command may have a password."""
+    words = found[0].split() if found else []
+    return " ".join(dict.fromkeys(words[:1] + words[-1:]))
 
 
 def _commands(script: Script) -> Iterator[Finding]:
@@ -54,12 +77,12 @@ def _commands(script: Script) -> Iterator[Finding]:
         text = " ".join(each for each in command.words if " " not in each)
         # Talos has no certificate yet when its machine is not configured yet.
         if command.name != "talosctl" and (found := FLAGS.search(text) or CURL.search(text)):
-            yield Finding(command.place, f"{command.name} in {script.place.file}", found[0][:80], SATISFIES)
+            yield Finding(command.place, f"{command.name} in {script.place.file}", _flag(found), SATISFIES)
 
 
 def _is_definition(document: Document) -> bool:
     """Definitions of kinds, and dashboards, speak of such settings without making them."""
-    return get(document.body, "kind") in {"CustomResourceDefinition", "GrafanaDashboard"}
+    return get(document.body, "kind") in _SPEAK
 
 
 def _skips(path: tuple[str | int, ...], value: Any) -> str:
@@ -80,8 +103,9 @@ def _skips(path: tuple[str | int, ...], value: Any) -> str:
     ):
         return f"{key}: {value}" if key != "NODE_TLS_REJECT_UNAUTHORIZED" else ""
     if isinstance(value, str):
-        found = CURL.search(_uncommented(value)) or FLAGS.search(_uncommented(value))
-        return found[0].strip()[:80] if found else ""
+        if "curl" not in value and "--" not in value:
+            return ""
+        return _flag(CURL.search(_uncommented(value)) or FLAGS.search(_uncommented(value)))
     return ""
 
 
@@ -97,6 +121,7 @@ def _named(document: Document) -> str:
 
 RULE = Rule(
     slug="tls-is-verified",
+    signs=r"(?i)verif|insecure|no-check-cert|reject_unauth|\bcurl\b.{0,300} -\w*k",
     incident="vault-http-client",
     reads=("yaml", "hcl", "shell"),
     check=check,

@@ -5,103 +5,134 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from pathlib import PurePosixPath
-from typing import Any
 
 from clusterspec.repository.reading.helm import HelmRelease
+from clusterspec.repository.reading.kustomizations import LOGIN
+from clusterspec.repository.reading.sources import address
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rule import Finding, Rule, Unsure
+from clusterspec.repository.rule import Finding, Rule, Unsure, kinds
 from clusterspec.repository.rules import _pods
-from clusterspec.repository.rules._words import NOT_APPLIED, PLACEHOLDER
-from clusterspec.repository.values import Object, get, walk
+from clusterspec.repository.rules._words import PLACEHOLDER, is_off
+from clusterspec.repository.values import Object, Place, get, walk
 
 EXACT = re.compile(r"[v=]?\d+(\.\d+){1,3}([-+][0-9A-Za-z.+-]+)?")
 FLOATING = {"dev", "develop", "edge", "latest", "main", "master", "nightly", "rolling", "stable", "unstable"}
 """Tags that their makers move."""
+_MOVES = re.compile(r"(?:latest|nightly)[-_][a-z]+|[a-z]+[-_](?:latest|nightly)")
+_REVISION = re.compile(r"[0-9a-f]{7,64}|(?:refs/tags/)?[\w./-]*\d+\.\d+[\w.+-]*|refs/tags/.+|sha256:.+")
+_FETCHED = re.compile(
+    r"[?&](?:ref|version)=([^&]+)|githubusercontent\.com/[^/]+/[^/]+/(?:refs/heads/)?([^/]+)/|/releases/(latest)/"
+)
+SIGNS = (
+    kinds(*_pods.KINDS, "Application(?:Set)?", "(?:Git|OCI)Repository", "HelmRelease")
+    + "|required_providers|helmCharts"
+)
+WANTED = "an exact tag or a digest"
 
 
 def check(repo: Repository) -> Iterator[Finding | Unsure]:
     """What a rebuild might find changed."""
-    for release in repo.releases:
+    for release in (*repo.releases, *repo.unused_releases):
         yield from _chart(release)
-        yield from _values(release)
-    for one in repo.objects:
-        if not NOT_APPLIED.search(one.file):
-            yield from _source(repo, one)
-            yield from _images(one)
+        if release.local is None:
+            yield from _values(release)
+    for one in repo.manifests:
+        yield from _source(repo, one)
+        for path, container in _pods.containers(one):
+            yield from _image(str(get(container, "image", default="")), one.at(*path, "image"), str(one))
+    for source in repo.foreign:
+        revision = source.text("targetRevision") or "HEAD"
+        if (
+            not _REVISION.fullmatch(revision)
+            and not PLACEHOLDER.search(revision)
+            and not re.search(r"^v?\d+$", revision)
+        ):
+            found = f"the revision {revision} of {address(source.text('repoURL'))}"
+            yield Finding(source.at("targetRevision"), str(source.object), found, "a tag or a commit")
+    yield from _bases(repo)
     yield from _providers(repo)
 
 
-def _chart(release: HelmRelease) -> Iterator[Finding]:
-    one = release.object
-    if release.source_kind == "HelmRepository" and not PLACEHOLDER.search(release.version):
-        at = one.at("spec", "chart", "spec", *(("version",) if release.version else ("chart",)))
-        if not EXACT.fullmatch(release.version):
-            said = f"version {release.version}" if release.version else "no version"
-            yield Finding(at, str(one), f"chart {release.chart} with {said}", "an exact version")
+def _chart(release: HelmRelease) -> Iterator[Finding | Unsure]:
+    if (
+        release.source_kind != "HelmRepository"
+        or EXACT.fullmatch(release.version)
+        or "sha256:" in release.version
+    ):
+        return
+    if PLACEHOLDER.search(release.version):
+        yield Unsure(release.place, str(release), f"which version {release.version} will be")
+    else:
+        said = f"version {release.version}" if release.version else "no version"
+        yield Finding(release.place, str(release), f"chart {release.chart} with {said}", "an exact version")
 
 
-def _values(release: HelmRelease) -> Iterator[Finding]:
+def _floats(tag: str) -> bool:
+    return tag in FLOATING or bool(_MOVES.fullmatch(tag))
+
+
+def _values(release: HelmRelease) -> Iterator[Finding | Unsure]:
     """Images that a release's own values name by a tag that floats."""
-    for path, tag in walk(release.object.get("spec", "values", default={})):
-        if (
-            path
-            and path[-1] == "tag"
-            and isinstance(tag, str)
-            and tag.partition("@")[0] in FLOATING
-            and "@" not in tag
-        ):
-            siblings: Any = release.object.get("spec", "values", *path[:-1], default={})
-            if "repository" in siblings or "image" in str(path[-2:-1]).lower():
-                image = siblings.get("repository", ".".join(map(str, path[:-1])))
-                place = release.object.at("spec", "values", *path)
-                yield Finding(
-                    place, str(release), f"image {image} with the tag {tag}", "an exact tag or a digest"
-                )
+    for path, value in walk(release.values):
+        if not path or path[-1] not in ("image", "imageTag", "tag") or not isinstance(value, str):
+            continue
+        beside = get(release.values, *path[:-1], default={})
+        if any(beside.get(each) for each in ("digest", "sha")) or is_off(release.values, path):
+            continue
+        if path[-1] == "image":
+            if ":" in value.rpartition("/")[2] and "://" not in value:
+                yield from _image(value, release.at(*path), str(release))
+        elif _floats(value) and ("repository" in beside or "image" in str(path[-2:]).lower()):
+            image = beside.get("repository") or beside.get("image") or ".".join(map(str, path[:-1]))
+            yield Finding(release.at(*path), str(release), f"image {image} with the tag {value}", WANTED)
 
 
 def _source(repo: Repository, one: Object) -> Iterator[Finding]:
-    ref = one.get("spec", "ref", default={})
+    if one.kind not in ("GitRepository", "OCIRepository") or one.group != "source.toolkit.fluxcd.io":
+        return
+    url, ref = str(one.get("spec", "url", default="")), one.get("spec", "ref", default={})
+    # Flux follows the repository itself by its branch. Without an address it is a patch.
+    if not url or address(url) in repo.addresses or ref.get("digest") or ref.get("commit"):
+        return
+    semver, place = str(ref.get("semver") or ""), one.at("spec", "ref")
+    if EXACT.fullmatch(semver) or PLACEHOLDER.search(semver):
+        return
     if one.kind == "OCIRepository":
-        if tag := str(ref.get("semver") or ""):
-            yield Finding(one.at("spec", "ref"), str(one), f"the range {tag}", "an exact tag or a digest")
-        elif not ref.get("digest") and str(ref.get("tag") or "latest") in FLOATING:
-            found = f"the tag {ref.get('tag') or 'latest'}"
-            yield Finding(one.at("spec", "ref"), str(one), found, "an exact tag or a digest")
-    elif one.kind == "GitRepository" and not (
-        ref.get("tag") or ref.get("commit") or ref.get("name") or _is_own(repo, one)
-    ):
-        floats = (
-            f"the range {ref['semver']}"
-            if ref.get("semver")
-            else f"the branch {ref.get('branch') or 'master'}"
+        tag = str(ref.get("tag") or "latest")
+        if semver or _floats(tag):
+            yield Finding(place, str(one), f"the range {semver}" if semver else f"the tag {tag}", WANTED)
+        return
+    name = str(ref.get("name") or "")
+    if name.startswith("refs/heads/") or (not name and (semver or not ref.get("tag"))):
+        branch = name.removeprefix("refs/heads/") or ref.get("branch") or "master"
+        floats = f"the range {semver}" if semver and not name else f"the branch {branch}"
+        yield Finding(place, str(one), f"{floats} of {LOGIN.sub('', url)}", "a tag or a commit")
+
+
+def _image(image: str, place: Place, of: str) -> Iterator[Finding | Unsure]:
+    last = image.rpartition("/")[2]
+    name, _, tag = last.partition(":")
+    if not image or "@" in image or image == "auto":  # Istio puts its own in for "auto".
+        return
+    if "${" in tag and not last.startswith("$"):
+        yield Unsure(place, of, f"which tag the image {image} will have")
+    elif not PLACEHOLDER.search(tag or last) and (not tag or _floats(tag)):
+        found = f"image {image}" if tag else f"image {image} without a tag"
+        yield Finding(place, of, found, f"{name} with {WANTED}")
+
+
+def _bases(repo: Repository) -> Iterator[Finding]:
+    """Bases and manifests that a kustomization takes from a branch of another repository."""
+    for each in repo.unread:
+        if each.cause != "address" or not each.text:
+            continue
+        found = _FETCHED.search(each.text)
+        is_git = not re.search(r"\.(?:ya?ml|json)$", each.text) and re.search(
+            r"git(?:hub|lab)\.com|\.git\b", each.text
         )
-        found = f"{floats} of {one.get('spec', 'url')}"
-        yield Finding(one.at("spec", "ref"), str(one), found, "a tag or a commit")
-
-
-def _is_own(repo: Repository, one: Object) -> bool:
-    """Whether a source is this repository itself, which Flux follows by its branch."""
-    roots = [each.root.source for each in repo.clusters if each.root.source]
-    if any((each.kind, each.namespace, each.name) == (one.kind, one.namespace, one.name) for each in roots):
-        return True
-    names = [each.name for each in roots]
-    sources = [each for each in repo.written if each.kind == one.kind and each.name in names]
-    return any(_address(each) == _address(one) for each in sources)
-
-
-def _address(source: Object) -> str:
-    """Host and path of a Git address, however one logs in there."""
-    url = str(source.get("spec", "url", default=source)).removesuffix(".git")
-    return re.sub(r"^(\w+://)?([^@/]+@)?", "", url).replace(":", "/")
-
-
-def _images(one: Object) -> Iterator[Finding]:
-    for path, container in _pods.containers(one):
-        image = str(get(container, "image", default=""))
-        name, _, tag = image.rpartition("/")[2].partition(":")
-        if image and "@" not in image and not PLACEHOLDER.search(image) and (not tag or tag in FLOATING):
-            found = f"image {image}" if tag else f"image {image} without a tag"
-            yield Finding(one.at(*path, "image"), str(one), found, f"{name} with an exact tag or a digest")
+        revision = next(filter(None, found.groups())) if found else "HEAD" if is_git else ""
+        if revision == "HEAD" or _floats(revision):
+            yield Finding(each.place, each.place.file, f"{each.text} follows {revision}", "a tag or a commit")
 
 
 def _providers(repo: Repository) -> Iterator[Finding]:
@@ -117,12 +148,17 @@ def _providers(repo: Repository) -> Iterator[Finding]:
                     place = required.at(name)
                     found = "no version, and no lock file beside it"
                     yield Finding(
-                        place, f"provider {name} of {folder}", found, "a version, or a lock file in git"
+                        place,
+                        f"provider {name} of {folder}",
+                        found,
+                        "a version, or a lock file in git",
+                        cause=block.file,
                     )
 
 
 RULE = Rule(
     slug="versions-are-pinned",
+    signs=SIGNS,
     incident="chart-or-image-gone",
     reads=("yaml", "rendered", "hcl"),
     check=check,

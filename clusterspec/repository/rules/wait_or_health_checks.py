@@ -25,6 +25,8 @@ def check(repo: Repository) -> Iterator[Finding]:
 
 RULE = Rule(
     slug="wait-or-health-checks",
+    of_flux=True,
+    signs="healthChecks",
     incident="inert-health-checks",
     applies=_graph.no_cluster,
     check=check,

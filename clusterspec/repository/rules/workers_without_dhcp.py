@@ -66,6 +66,8 @@ def _keys(body: object) -> str:
 
 RULE = Rule(
     slug="workers-without-dhcp",
+    optional=True,
+    signs=r"(?i)dhcp|interface",
     incident="worker-dual-ip",
     reads=("yaml", "hcl"),
     applies=_machines.none,

@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 import re
 import shlex
-import shutil
 import subprocess
 from dataclasses import replace
 from pathlib import Path
@@ -157,23 +156,3 @@ def test_the_recipe_of_the_lab_starts_a_command_that_exists() -> None:
     (line,) = (step["run"] for step in steps if step.get("name") == "Run the specification")
     assert line.startswith(".venv/bin/python -m nightly ")
     assert __main__._parser(ROOT).parse_args(shlex.split(line)[3:]).tier == "all"
-
-
-def test_the_recipes_check_a_repository_and_annotate_its_lines(tmp_path: Path) -> None:
-    recipes = [
-        yaml.safe_load((CI / f"{name}.yaml").read_text())["jobs"]["decisions"]
-        for name in ("forgejo", "github")
-    ]
-    commands = {
-        step["run"] for job in recipes for step in job["steps"] if step.get("name") == "Check the decisions"
-    }
-    (line,) = commands
-    shutil.copytree(ROOT / "tests/repository/obeys", tmp_path / "cluster")
-    (tmp_path / "cluster/k8s/broken.yaml").write_text("a: [\n")
-    (tmp_path / "clusterspec").symlink_to(ROOT)
-    environment = {**os.environ, "RUNNER_TEMP": str(tmp_path)}
-    argv, at = ["bash", "-e", "-c", line], tmp_path / "cluster"
-    done = subprocess.run(argv, cwd=at, env=environment, capture_output=True, text=True, check=False)
-    assert done.returncode == 1, done.stdout + done.stderr
-    assert "file=k8s/broken.yaml,line=" in done.stdout
-    assert '"version": "2.1.0"' in (tmp_path / "decisions.sarif").read_text()

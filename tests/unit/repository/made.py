@@ -6,6 +6,7 @@ import textwrap
 from collections.abc import Mapping
 from pathlib import Path
 
+from clusterspec.repository import baseline, checking, listing, waivers
 from clusterspec.repository.read import read
 from clusterspec.repository.repository import Repository
 
@@ -51,3 +52,47 @@ def resources(*names: str) -> str:
 
 def config_map(name: str, namespace: str = "default", data: str = "key: value") -> str:
     return f"apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: {name}\n  namespace: {namespace}\ndata:\n  {data}\n"
+
+
+def deployment(name="web", image="example/web:1.0.0", more=""):
+    """A Deployment with its image in line 11; ``more`` are further lines of its container, indented by ten."""
+    return (
+        f"apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: {name}\n  namespace: default\n"
+        f"spec:\n  template:\n    spec:\n      containers:\n        - name: app\n          image: {image}\n{more}"
+    )
+
+
+def secret(data="password: hunter2-4711", name="login"):
+    return f"apiVersion: v1\nkind: Secret\nmetadata:\n  name: {name}\n  namespace: default\nstringData:\n  {data}\n"
+
+
+def application(source, name="web"):
+    """An Application of Argo CD; ``source`` is in flow style, in line 7."""
+    return (
+        f"apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata:\n  name: {name}\n  namespace: argocd\n"
+        f"spec:\n  source: {{{source}}}\n  destination: {{namespace: apps}}\n"
+    )
+
+
+def with_flux(files, spec=""):
+    """The files, and a cluster whose Kustomization "apps" applies the folder ``apps``."""
+    return {"k8s/flux-system/gotk-sync.yaml": SYNC, "k8s/apps.yaml": flux("apps", "./apps", spec), **files}
+
+
+def checked(root, files):
+    """The audit of a repository by its own settings."""
+    terms = checking.terms(write(root, files), root / waivers.NAME, root / baseline.NAME)
+    return terms.judge(terms.read())
+
+
+def listed(audit):
+    """The findings as "file:line rule", with "?" after those that are not violations."""
+    return [
+        f"{each.file}:{each.line} {each.rule}{'?' * (each.level != 'violation')}"
+        for each in listing.everything(audit)
+        if not each.waived
+    ]
+
+
+def unknown(audit):
+    return {slug for slug, each in audit.judgements.items() if each.verdict.value == "unknown"}

@@ -1,0 +1,173 @@
+"""What ``clusterspec decisions`` prints, and the explanation of a rule."""
+
+from __future__ import annotations
+
+import os
+import sys
+import textwrap
+from collections import Counter
+from collections.abc import Iterable, Iterator
+from dataclasses import asdict, replace
+from pathlib import Path
+
+from clusterspec import paths
+from clusterspec.cli.answer import Answer, Status
+from clusterspec.reports import model, sarif
+from clusterspec.repository import audit, catalogue, checking, listing, settings, waivers
+from clusterspec.repository.audit import Audit, Judgement, Verdict
+from clusterspec.repository.rule import Rule, discover
+from clusterspec.text import clean, counted
+
+_WIDTH = 100
+_OFF = "off"
+_WORDS = {
+    "fail": "violated",
+    "unknown": "unknown",
+    "pass": "hold",
+    "unsupported": "do not apply",
+    _OFF: "are off",
+}
+OWN = {
+    waivers.UNREAD: (
+        "Everything in the repository can be read and rendered",
+        "A file that was not read may hide a violation, so the run is not green. Mend it, or accept it.",
+    ),
+    listing.WAIVERS: (
+        "Every waiver is needed and has not expired",
+        "An old waiver would hide the next violation.",
+    ),
+}
+"""What is listed like a rule, and is none."""
+
+
+def answer(checked: Audit, folder: Path, *, each: bool, annotations: bool, written: Path | None) -> Answer:
+    """The findings, with paths as seen from here, and their sum. written: a baseline that is new."""
+    every = listing.everything(checked, together=not each)
+    found = [one for one in every if not one.waived]
+    seen = [replace(one, file=os.path.normpath(folder / one.file)) for one in found]
+    verdicts = {slug: _verdict(one) for slug, one in checked.judgements.items()}
+    violations = sum(one.level == "violation" for one in found)
+    status = (
+        Status.RED if violations else Status.UNKNOWN if found or "unknown" in verdicts.values() else Status.OK
+    )
+    lines = [*map(_line, seen), *(sarif.github(seen) if annotations else ()), *[""] * bool(found)]
+    lines += _summary(checked, every, verdicts, written)
+    data = {
+        "verdict": {Status.OK: "green", Status.RED: "red"}.get(status, "unknown"),
+        "read": checked.summary,
+        "rules": verdicts,
+        "findings": [asdict(one) for one in found],
+        "waived": [asdict(one) for one in every if one.waived],
+    }
+    encoding = sys.stdout.encoding or "utf-8"
+    return Answer(clean("\n".join(lines)).encode(encoding, "backslashreplace").decode(encoding), data, status)
+
+
+def _verdict(judgement: Judgement) -> str:
+    return _OFF if judgement.rule.applies is settings.switched_off else judgement.verdict.value
+
+
+def _line(found: model.Finding) -> str:
+    said = found.found if found.file.endswith(found.object) else f"{found.object}: {found.found}"
+    if found.level == "violation":
+        said += f". Expected: {found.would_satisfy}"
+    elif found.rule != waivers.UNREAD:
+        said = f"unknown: {said}"
+    line = " ".join(f"{found.file}:{found.line}: {found.rule} {said}".split("\n"))
+    # A CI runner takes such a text for a command.
+    return ("./" * line.lstrip().startswith("::") + line).replace("##[", "## [")
+
+
+def _summary(
+    checked: Audit, every: list[model.Finding], verdicts: dict[str, str], written: Path | None
+) -> Iterator[str]:
+    found = [one for one in every if not one.waived]
+    violations = sum(one.level == "violation" for one in found)
+    reasons = Counter(one.waived for one in every if one.waived)
+    known, excluded = reasons.pop(audit.IN_BASELINE, 0), reasons.pop(audit.EXCLUDED, 0)
+    counts = Counter(verdicts.values())
+    yield f"Read: {checked.summary or 'nothing'}."
+    yield f"Rules: {', '.join(f'{counts[key]} {word}' for key, word in _WORDS.items() if counts[key])}."
+    if unknown := [slug for slug, one in checked.judgements.items() if one.verdict is Verdict.UNKNOWN]:
+        yield f"Unknown: {', '.join(unknown)}."
+    more = {
+        "not judged": len(found) - violations,
+        "in the baseline": known,
+        "waived": reasons.total(),
+        "in excluded files": excluded,
+    }
+    parts = [
+        counted(violations, "violation"),
+        *(f"{count:,} {word}" for word, count in more.items() if count),
+    ]
+    yield f"{', '.join(parts)}."
+    if written:
+        yield f"The baseline is in {written}: commit it."
+    elif checked.mended:
+        yield f"No longer found: {checked.mended} of the baseline. --write-baseline takes them out."
+    elif found and not known:
+        yield "`clusterspec explain RULE` explains a rule; --write-baseline accepts these findings."
+
+
+def write_sarif(checked: Audit, file: Path) -> None:
+    """Write the findings that count. Raises ``OSError``."""
+    on = [each for each in checking.decisions(checked) if _verdict(checked.judgements[each.rule]) != _OFF]
+    found = [each for each in listing.everything(checked) if not each.waived]
+    sarif.write(file, sarif.document(on, found, paths.version(), unjudged=listing.unjudged(checked)))
+
+
+def rules(every: Iterable[Rule]) -> Answer:
+    """Each rule, whether it is on, and its decision."""
+    rows = [
+        {
+            "rule": each.slug,
+            "on": each.applies is not settings.switched_off,
+            "decision": catalogue.decisions()[each.slug][0],
+        }
+        for each in every
+    ]
+    width = max(len(str(each["rule"])) for each in rows)
+    lines = (
+        f"{'on ' if each['on'] else 'off'}  {each['rule']:<{width}}  {each['decision']}" for each in rows
+    )
+    return Answer("\n".join(lines), {"rules": rows})
+
+
+def explanation(slug: str) -> Answer:
+    """A rule: its decision, the reason, and how to switch it."""
+    rule = discover().get(slug)
+    title, why = OWN[slug] if rule is None else catalogue.decisions()[slug]
+    said = {"Why": why}
+    if rule is not None:
+        from clusterspec.diagnosis import causes
+
+        incident = causes.discover()[rule.incident]
+        default, key = (
+            ("off: a decision of this platform only", "enable") if rule.optional else ("on", "disable")
+        )
+        said |= {
+            "Symptom": incident.symptom,
+            "Cure": incident.remediation,
+            "Not covered": catalogue.not_covered(slug),
+            "By default": f'{default}. To change it, write {key} = ["{slug}"] into {settings.NAME}.',
+        }
+    if slug != listing.WAIVERS:
+        said["Exception"] = f'a [[waiver]] with rule = "{slug}" in {waivers.NAME}, or --write-baseline.'
+    width = max(map(len, said)) + 2
+    lines = (
+        textwrap.fill(
+            text,
+            _WIDTH,
+            initial_indent=f"{label}:".ljust(width),
+            subsequent_indent=" " * width,
+            break_on_hyphens=False,
+        )
+        for label, text in said.items()
+        if text
+    )
+    data = {
+        "rule": slug,
+        "decision": title,
+        **{label.lower().replace(" ", "_"): text for label, text in said.items()},
+    }
+    return Answer("\n".join([f"{slug}: {title}", *lines]), data)

@@ -1,0 +1,72 @@
+"""The baseline: the findings that a repository had when it began to be checked. Only others fail a run.
+
+An entry has no line, so that it survives changes around it.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import re
+from collections import Counter
+from collections.abc import Iterable
+from pathlib import Path
+from typing import NamedTuple
+
+from clusterspec.repository import stored
+from clusterspec.repository.reading import paths
+from clusterspec.repository.rule import Finding, Unsure
+from clusterspec.repository.values import Unread
+
+NAME = "clusterspec-baseline.toml"
+SCHEMA = 1
+_CHANGES = re.compile(
+    r"(?<=\.yaml):\d+|(?<=\.yml):\d+| and \d+ more$|, and there is .*|: not rendered here: .*"
+)
+"""What a finding says of its surroundings."""
+
+
+class Entry(NamedTuple):
+    """One finding. ``digest`` stands for what was found."""
+
+    rule: str
+    file: str
+    object: str
+    digest: str
+
+
+def entry(rule: str, each: Finding | Unsure | Unread) -> Entry:
+    """The entry of a finding."""
+    said = _CHANGES.sub("", each.found if isinstance(each, Finding) else each.why)
+    digest = hashlib.sha256(paths.shown(said).encode()).hexdigest()[:12]
+    return Entry(rule, paths.shown(each.place.file), paths.shown(_CHANGES.sub("", each.object)), digest)
+
+
+def load(path: Path, shown: str) -> Counter[Entry]:
+    """Read a baseline. Raises ``stored.BadFile``."""
+    document = stored.toml(path, shown, SCHEMA, stored.LARGEST)[0]
+    listed = document.pop("findings", None)
+    if document or not isinstance(listed, list) or not all(map(_is_entry, listed)):
+        raise stored.BadFile(f"{shown}: it is no baseline; --write-baseline writes it anew")
+    return Counter(Entry(**each) for each in listed)
+
+
+def _is_entry(table: object) -> bool:
+    return (
+        isinstance(table, dict)
+        and table.keys() == set(Entry._fields)
+        and all(isinstance(each, str) for each in table.values())
+    )
+
+
+def write(path: Path, entries: Iterable[Entry]) -> None:
+    """Write a baseline, a sorted line for each finding, whole or not at all. Raises ``OSError``."""
+    rows = (
+        ", ".join(f"{key} = {json.dumps(value, ensure_ascii=False)}" for key, value in each._asdict().items())
+        for each in sorted(entries)
+    )
+    lines = ["# Written by: clusterspec decisions --write-baseline", f"schema = {SCHEMA}", "findings = ["]
+    beside = path.with_name(f".{path.name}.new")
+    text = "\n".join([*lines, *(f"  {{ {row} }}," for row in rows), "]\n"])
+    beside.write_text(text.replace("\x7f", "\\u007f"), encoding="utf-8")  # JSON leaves it, TOML refuses it.
+    beside.replace(path)

@@ -1,0 +1,65 @@
+"""A checkout, judged by its own settings, waivers and baseline: what the command and pytest share."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, replace
+from datetime import UTC, datetime
+from pathlib import Path
+
+from clusterspec.reports import model
+from clusterspec.repository import baseline, catalogue, settings, waivers
+from clusterspec.repository.audit import Audit, audit
+from clusterspec.repository.read import read
+from clusterspec.repository.repository import Repository
+from clusterspec.repository.rule import Rule, discover
+from clusterspec.repository.settings import Settings
+from clusterspec.repository.waivers import Waivers
+
+STAGED = "staged"
+"""The kind of the temporary folders in which a repository is rendered."""
+
+
+@dataclass(frozen=True, slots=True)
+class Terms:
+    """What a repository is held against: every rule, switched on or not, and what is permitted."""
+
+    root: Path
+    rules: tuple[Rule, ...]
+    waivers: Waivers
+
+    def read(self, temporary: Path | None = None) -> Repository:
+        """Read what the rules need."""
+        return read(self.root, temporary, {kind for each in self.rules for kind in each.reads})
+
+    def judge(self, repository: Repository) -> Audit:
+        """Check the rules."""
+        return audit(repository, self.rules, self.waivers, datetime.now(UTC).astimezone().date())
+
+
+def terms(root: Path, of_waivers: Path, of_baseline: Path | None, enable: Iterable[str] = ()) -> Terms:
+    """Read the settings, and the other two files if they exist. Raises ``stored.BadFile``."""
+    own = root / settings.NAME
+    chosen = settings.load(own, discover()) if own.exists() else Settings()
+    allowed = waivers.load(of_waivers, _shown(root, of_waivers)) if of_waivers.exists() else Waivers()
+    # Who waives a violation of a rule holds the rule.
+    chosen = replace(chosen, enable=(*chosen.enable, *enable, *(each.rule for each in allowed.waivers)))
+    found = Terms(root, chosen.applied(discover().values()), replace(allowed, excluded=chosen.exclude))
+    return with_baseline(found, of_baseline) if of_baseline is not None and of_baseline.exists() else found
+
+
+def with_baseline(found: Terms, file: Path) -> Terms:
+    """The same with this baseline. Raises ``stored.BadFile``."""
+    return replace(
+        found, waivers=replace(found.waivers, baseline=baseline.load(file, _shown(found.root, file)))
+    )
+
+
+def _shown(root: Path, file: Path) -> str:
+    return (file.relative_to(root) if file.is_relative_to(root) else file).as_posix()
+
+
+def decisions(checked: Audit) -> Iterator[model.Decision]:
+    """The rules as reports have them."""
+    for slug, each in checked.judgements.items():
+        yield model.Decision(slug, *catalogue.decisions()[slug], each.rule.incident)

@@ -1,0 +1,94 @@
+"""The results of an audit as reports have them: one cause is one finding, with a count."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterable, Iterator, Mapping
+from dataclasses import replace
+
+from clusterspec.reports import model
+from clusterspec.repository import waivers
+from clusterspec.repository.audit import Audit, Judgement
+from clusterspec.repository.reading import paths
+from clusterspec.repository.rule import Finding, Unsure
+from clusterspec.repository.values import Unread
+from clusterspec.repository.waivers import WaiverProblem
+from clusterspec.text import listed
+
+WAIVERS = "waivers"
+_WANTED: Mapping[type, str] = {
+    Unread: "a readable file",
+    Unsure: "a value that the files contain",
+    WaiverProblem: "a waiver that is needed and has not expired",
+}
+_SHOWN = 3
+
+Each = Finding | Unsure | Unread | WaiverProblem
+
+
+def everything(checked: Audit, *, together: bool = True) -> list[model.Finding]:
+    """All findings by file and line, the waived ones too."""
+    found = [each for one in checked.judgements.values() for each in of_rule(one, together=together)]
+    found += (*of_unread(checked, together=together), *of_waivers(checked))
+    return sorted(found, key=lambda each: (each.file, each.line, each.rule, each.object, each.found))
+
+
+def of_rule(judgement: Judgement, *, together: bool = True) -> Iterator[model.Finding]:
+    """The violations of a rule, and what it could not judge."""
+    slug = judgement.rule.slug
+    yield from _listed(slug, (*judgement.findings, *judgement.unsure), together=together)
+    yield from (record(slug, each, waiver.reason) for each, waiver in judgement.waived)
+
+
+def of_unread(checked: Audit, *, together: bool = True) -> Iterator[model.Finding]:
+    """The files that were not read."""
+    yield from _listed(waivers.UNREAD, checked.unread, together=together)
+    yield from (record(waivers.UNREAD, each, waiver.reason) for each, waiver in checked.waived)
+
+
+def of_waivers(checked: Audit) -> Iterator[model.Finding]:
+    """The waivers to correct."""
+    return (record(WAIVERS, each) for each in checked.problems)
+
+
+def unjudged(checked: Audit) -> dict[str, str]:
+    """Why a rule could not be checked in full, by its name."""
+    found: dict[str, str] = {}
+    for slug, one in checked.judgements.items():
+        files = list(dict.fromkeys(paths.shown(each.place.file) for each in (*one.unread, *one.unsure)))
+        if files:
+            found[slug] = f"{slug} could not be judged in full, because of {listed(files)}"
+    return found
+
+
+def _listed(
+    rule: str, every: Iterable[Finding | Unsure | Unread], *, together: bool
+) -> Iterator[model.Finding]:
+    causes: dict[Hashable, list[Each]] = {}
+    for each in every:
+        said = each.found if isinstance(each, Finding) else each.why
+        causes.setdefault((type(each), each.cause or (each.place, said)) if together else each, []).append(
+            each
+        )
+    for first, *others in causes.values():
+        one = record(rule, first)
+        if others:
+            names = [each.object if each.place == first.place else str(each.place) for each in others]
+            some = ", ".join(list(dict.fromkeys(names))[:_SHOWN]) + ", …" * (len(set(names)) > _SHOWN)
+            one = replace(one, found=f"{one.found} (and {len(others)} more: {some})")
+        yield one
+
+
+def record(rule: str, each: Each, waived: str = "") -> model.Finding:
+    """One finding as reports have it."""
+    violation = each if isinstance(each, Finding) else None
+    return model.Finding(
+        rule=rule,
+        file=paths.shown(each.place.file),
+        line=each.place.line,
+        object=paths.shown(each.object),
+        found=paths.shown(each.found if isinstance(each, Finding) else each.why),
+        would_satisfy=paths.shown(violation.would_satisfy) if violation else _WANTED[type(each)],
+        level="violation" if isinstance(each, Finding | WaiverProblem) else "unknown",
+        waived=waived,
+        aspect=violation.aspect if violation else "",
+    )

@@ -1,0 +1,286 @@
+"""The kustomization files: what each refers to, and what of it must not reach Kustomize.
+
+Kustomize would fetch an address, read any file of the machine and ask for plugins. Each such entry is taken out, and
+listed as unread.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from clusterspec.repository.reading import limits, yamls
+from clusterspec.repository.reading.files import Files
+from clusterspec.repository.reading.paths import base_of, folder_of, join, leaves, parents, within
+from clusterspec.repository.values import Document, Map, Place, Unread, get, walk
+
+NAMES = ("kustomization.yaml", "kustomization.yml", "Kustomization")
+RESOURCE, PATCH, PLUGIN, DATA = "resource", "patch", "plugin", "data"
+_GENERATORS = ("configmapgenerator", "secretgenerator")
+_FIELDS: Mapping[tuple[str, ...], str] = {
+    **{(key, "*"): RESOURCE for key in ("resources", "bases", "components")},
+    **{(key, "*"): PLUGIN for key in ("generators", "transformers", "validators")},
+    **{(key, "*"): PATCH for key in ("configurations", "crds", "patches", "patchesstrategicmerge")},
+    **{(key, "*", "path"): PATCH for key in ("patches", "patchesjson6902", "replacements")},
+    **{(key, "*", listed, "*"): DATA for key in _GENERATORS for listed in ("files", "envs")},
+    **{(key, "*", "env"): DATA for key in _GENERATORS},
+    ("openapi", "path"): DATA,
+}
+"""Where a kustomization names a file, in lower case: Kustomize takes its keys in any."""
+_OF_PLUGINS = {"env", "envs", "files", "path", "paths", "targetfilepath"}
+_HELM = ("helmcharts", "helmchartinflationgenerator", "helmglobals")
+_REMOTE = re.compile(
+    r"^(?:[a-z+]+://|[\w.-]+@[\w.-]+[:/]|[\w-]+(?:\.[\w-]+)*\.[a-z]{2,}[/:][\w.-]+/|git::)|[?&]ref=",
+    re.IGNORECASE,
+)
+_SURELY_REMOTE = re.compile(r"[:@?]|^github\.com/", re.IGNORECASE)
+LOGIN = re.compile(r"(?<=://)[^/@]*@|[?&](?!ref=|version=)[^&]*")
+"""The parts of an address that may be a credential."""
+
+Steps = tuple[str | int, ...]
+Ignored = Callable[[str], bool]
+
+
+@dataclass(frozen=True, slots=True)
+class Entry:
+    """A file or folder that a kustomization names. ``path`` is relative to the repository."""
+
+    path: str
+    role: str
+    place: Place
+
+
+@dataclass(slots=True)
+class Own:
+    """One kustomization: its entries here, the steps to those that are taken out, and why they are."""
+
+    entries: list[Entry] = field(default_factory=list[Entry])
+    dropped: list[Steps] = field(default_factory=list[Steps])
+    unread: list[Unread] = field(default_factory=list[Unread])
+
+
+@dataclass(slots=True)
+class Reach:
+    """All that a render needs: its files by role, the folders of kustomizations, and what stops it."""
+
+    files: dict[str, str] = field(default_factory=dict[str, str])
+    folders: set[str] = field(default_factory=set[str])
+    unread: list[Unread] = field(default_factory=list[Unread])
+    problem: tuple[Place, str] | None = None
+
+
+class Index:
+    """The kustomization files of a repository, by folder."""
+
+    def __init__(self, files: Files, documents: Iterable[Document], unread: Iterable[Unread] = ()) -> None:
+        """unread: the files that Kustomize must not be given."""
+        self.files = files
+        self.by_file: dict[str, list[Document]] = {}
+        for each in documents:
+            self.by_file.setdefault(each.file, []).append(each)
+        self._unread = {each.place.file: each for each in (*unread, *files.refused.values())}
+        self.names = {
+            folder_of(name): name for name in (*files.names, *files.links) if base_of(name) in NAMES
+        }
+        self.documents: dict[str, Document] = {}
+        for folder, name in self.names.items():
+            first = next(iter(self.by_file.get(files.real(name), ())), None)
+            if first is not None and isinstance(first.body, Map):
+                self.documents[folder] = Document(name, first.line, first.body)
+        self.own = {folder: self._own(folder, each) for folder, each in self.documents.items()}
+
+    def tops(self) -> tuple[str, ...]:
+        """The folders that no other one refers to, without components, and then one of each circle."""
+        inner = {self.files.real(each.path) for own in self.own.values() for each in own.entries}
+        whole = [folder for folder, each in self.documents.items() if each.body.get("kind") != "Component"]
+        tops = [folder for folder in whole if folder not in inner]
+        reached = {folder for top in self.documents if top not in inner for folder in self.reach(top).folders}
+        for folder in whole:
+            if folder not in reached:
+                tops.append(folder)
+                reached |= self.reach(folder).folders
+        return tuple(tops)
+
+    def made_up(self, folder: str, ignored: Ignored | None = None) -> Iterator[str]:
+        """The resources that Flux takes from a folder without a kustomization: manifests, and folders that have one."""
+        whole: set[str] = set()
+        for name in (*self.files.names, *self.files.links, *self.files.refused):
+            if not within(name, folder) or not (name.endswith((".yaml", ".yml")) or base_of(name) in NAMES):
+                continue
+            if ignored is not None and ignored(name):
+                continue
+            inner = [each for each in parents(name) if len(each) > len(folder) and each in self.names]
+            if not inner:
+                yield name
+            elif inner[-1] not in whole:
+                whole.add(inner[-1])
+                yield inner[-1]
+
+    def reach(self, folder: str, more: Iterable[str] = (), ignored: Ignored | None = None) -> Reach:
+        """What the render of a folder needs, with further folders; ``ignored`` tells what Flux does not get."""
+        first = [folder] if folder in self.names else self.made_up(folder, ignored)
+        waiting = [Entry(each, RESOURCE, Place(folder or ".")) for each in (*first, *more)][::-1]
+        found = Reach()
+        while waiting:
+            entry = waiting.pop()
+            path = self.files.real(entry.path)
+            if entry.role == RESOURCE and path in self.names:
+                if path in found.folders:
+                    continue
+                found.folders.add(path)
+                own = self.own.get(path, Own())
+                waiting += reversed(own.entries)
+                found.unread += own.unread
+                entry = Entry(self.names[path], PATCH, entry.place)
+                path = self.files.real(entry.path)
+            if why := self._obstacle(entry, path, ignored):
+                found.problem = found.problem or (entry.place, why)
+            if path in self.files or path in self._unread:
+                found.files[entry.path] = found.files[path] = entry.role
+        return found
+
+    def _obstacle(self, entry: Entry, path: str, ignored: Ignored | None) -> str:
+        if path in self._unread and (entry.role != DATA or path not in self.files):
+            return f"it is not rendered, as {path} is unread"
+        if path in self.files:
+            if self.files.size(path) > limits.LARGEST_MANIFEST:
+                return f"{path} is above the limit of {limits.LARGEST_MANIFEST // limits.MIB} MiB"
+            return f"Flux does not get {path}: its source ignores it" if ignored and ignored(path) else ""
+        if path in self.files.folders:
+            return f"{path or '.'} is a folder without a kustomization"
+        if above := next((each for each in parents(path) if each in self._unread), None):
+            return f"it is not rendered, as {above} is unread"
+        return f"{path} does not exist in the repository"
+
+    def text(self, reach: Reach) -> str | None:
+        """The text of all that a render would have had; None if some of it cannot be had."""
+        texts = [self.files.glance(name) if name in self.files else None for name in reach.files]
+        return None if None in texts else "\n".join(filter(None, texts))
+
+    def _own(self, folder: str, document: Document) -> Own:
+        own = Own()
+        for steps, value in walk(document.body):
+            shape = tuple("*" if isinstance(each, int) else each.lower() for each in steps)
+            if len(shape) == 1 and shape[0] in _HELM:
+                own.dropped.append(steps)
+                own.unread += _charts(document, str(steps[0]))
+            elif (role := _FIELDS.get(shape)) and isinstance(value, str):
+                said = value.split("=", 1)[-1] if shape[-2:] == ("files", "*") else value
+                unread = self._entry(own, folder, said, role, document.at(*steps))
+                if unread is not None:
+                    own.unread.append(unread)
+                    own.dropped.append(steps[:2] if shape[-1] == "path" and role == PATCH else steps)
+        return own
+
+    def _entry(self, own: Own, folder: str, said: str, role: str, place: Place) -> Unread | None:
+        """Record an entry; return why it is taken out."""
+        inline = "\n" in said or said.lstrip().startswith("{")
+        if inline and role == PLUGIN:
+            return self._plugin(own, folder, _bodies(said), place)
+        if inline and role == PATCH:
+            return None
+        path = join(folder, said)
+        here = self.files.real(path) in self.files or self.files.real(path) in self.files.folders
+        if is_remote(said) and (not here or _SURELY_REMOTE.search(said)):
+            address = LOGIN.sub("", said)
+            why = f"{address} lies elsewhere, and nothing is fetched"
+            text = "" if role == DATA else address
+            return Unread(place, "rendered", why, text=text, elsewhere=True, cause="address")
+        if leaves(path) or leaves(self.files.real(path)):
+            return Unread(place, "rendered", f"{said} lies outside of the repository")
+        if role == PLUGIN and here:
+            bodies = [each.body for each in self.by_file.get(self.files.real(path), ())]
+            if (unread := self._plugin(own, folder, bodies, place)) is not None:
+                return unread
+        own.entries.append(Entry(path, role, place))
+        return None
+
+    def _plugin(self, own: Own, folder: str, bodies: list[Any], place: Place) -> Unread | None:
+        """Record the files of built-in generators and transformers; any other would run a program."""
+        if not bodies or any(
+            get(each, "apiVersion") != "builtin" or "Helm" in str(get(each, "kind")) for each in bodies
+        ):
+            why = "it is not one of Kustomize's own generators and transformers, and no plugin is run"
+            return Unread(place, "rendered", why, text="", elsewhere=True, cause="plugin")
+        for steps, value in walk(bodies):
+            keys = [each.lower() for each in steps if isinstance(each, str)]
+            is_file = keys and keys[-1] in _OF_PLUGINS and keys[:-1] in ([], ["replacements"])
+            if is_file and isinstance(value, str) and "\n" not in value:
+                said = value.split("=", 1)[-1] if keys[-1] == "files" else value
+                if (unread := self._entry(own, folder, said, DATA, place)) is not None:
+                    return unread
+        return None
+
+    def harmless(self, folder: str) -> dict[str, Any] | None:
+        """The kustomization without what is taken out; None if it can stay as it is."""
+        if folder not in self.documents:
+            return None
+        dropped = self.own[folder].dropped
+        body = self.documents[folder].body
+        has_patches = "patches" in body or "patchesStrategicMerge" in body
+        partial = has_patches and bool(self.reach(folder).unread)
+        if not dropped and not partial:
+            return None
+        kept: dict[str, Any] = plain(body)
+        for *above, last in reversed(dropped):
+            del get(kept, *above)[last]
+        if partial:
+            self._aim_patches(folder, kept)
+        # Kustomize refuses a kustomization that says nothing.
+        return {"buildMetadata": ["originAnnotations"], **kept}
+
+    def _aim_patches(self, folder: str, kept: dict[str, Any]) -> None:
+        """Give each patch a target: without one, it fails if its object is among what was taken out."""
+        older = kept.pop("patchesStrategicMerge", None)
+        aimed: list[Any] = []
+        for patch in (*(older if isinstance(older, list) else ()), *get(kept, "patches", default=[])):
+            said = patch if isinstance(patch, str) else get(patch, "patch") or get(patch, "path")
+            if not isinstance(said, str) or get(patch, "target"):
+                aimed.append(patch)
+                continue
+            written = self.by_file.get(self.files.real(join(folder, said)))
+            for body in [each.body for each in written] if written else _bodies(said):
+                target = {
+                    "kind": str(get(body, "kind")),
+                    "name": re.escape(str(get(body, "metadata", "name"))),
+                }
+                aimed.append({"target": target, "patch": yaml.safe_dump(plain(body))})
+        kept["patches"] = aimed
+
+
+def of_documents(documents: Iterable[Document]) -> Index:
+    """The index of a repository of which only these documents are known."""
+    every = tuple(documents)
+    return Index(Files(Path(os.devnull), tuple(sorted({each.file for each in every}))), every)
+
+
+def _bodies(text: str) -> list[Any]:
+    return [each.body for each in yamls.documents("", text)[0]]
+
+
+def _charts(document: Document, key: str) -> Iterator[Unread]:
+    for at, chart in enumerate(get(document.body, key, default=[])):
+        name = str(get(chart, "name") or get(chart, "chartName"))
+        why = f"the Helm chart {name} is rendered by Kustomize from elsewhere, and nothing is fetched"
+        if get(chart, "repo") or get(chart, "chartRepoUrl"):
+            yield Unread(document.at(key, at), "rendered", why, text=name, cause="chart")
+
+
+def is_remote(entry: str) -> bool:
+    """Whether an entry of a kustomization looks like an address."""
+    return bool(_REMOTE.search(entry[:2048]))
+
+
+def plain(value: Any) -> Any:
+    """The same as plain dictionaries and lists, which every writer of YAML takes."""
+    if isinstance(value, Mapping):
+        return {str(key): plain(inner) for key, inner in value.items()}
+    if isinstance(value, list):
+        return [plain(inner) for inner in value]
+    return str(value) if isinstance(value, str) else value

@@ -1,0 +1,161 @@
+"""All that Flux does not apply: Applications of Argo CD, other kustomizations, charts and single manifests."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import replace
+
+from clusterspec.repository.reading import argo, charts
+from clusterspec.repository.reading.argo import Source
+from clusterspec.repository.reading.helm import HelmRelease
+from clusterspec.repository.reading.helm_template import Charts
+from clusterspec.repository.reading.kustomize import Render
+from clusterspec.repository.reading.paths import NOT_APPLIED, folder_of, within
+from clusterspec.repository.reading.rendering import Rendering
+from clusterspec.repository.reading.sources import address
+from clusterspec.repository.values import Object, Place, Unread, get
+
+_MOST_ROUNDS = 10
+"""Applications of Applications."""
+
+
+class Others:
+    """Collects them. ``applied`` are the objects of Applications, ``foreign`` their sources in other repositories."""
+
+    def __init__(
+        self, rendering: Rendering, helm: Charts, written: tuple[Object, ...], own: set[str]
+    ) -> None:
+        """own: the addresses of the repository, to which those of Applications are added."""
+        self._rendering = rendering
+        self._known = rendering.known
+        self._helm = helm
+        self._written = written
+        self._own = own
+        self._seen: set[tuple[Place, str]] = set()
+        self._tops: dict[str, tuple[Object, ...]] = {}
+        self._taken: set[str] = set()
+        self.applied: list[Object] = []
+        self.releases: list[HelmRelease] = []
+        self.unused_releases: list[HelmRelease] = []
+        self.foreign: list[Source] = []
+
+    @property
+    def unused(self) -> list[Object]:
+        """The objects that neither Flux nor an Application is known to apply."""
+        rendered = (one for folder, found in self._tops.items() if folder not in self._taken for one in found)
+        return [*rendered, *(one for one in self._written if one.file not in self._rendering.used)]
+
+    def read(self, of_flux: Iterable[Object], *, tell: bool) -> None:
+        """Render all; with ``tell``, a folder that Kustomize refuses is unread, else its files stand as written."""
+        inflated = set(self._rendering.folders)
+        tops = (
+            each for each in self._known.tops() if each not in inflated and not NOT_APPLIED.search(f"{each}/")
+        )
+        self._tops = self._rendering.standalone(tops, tell=tell)
+        self._follow([*of_flux, *self.unused])
+        for folder in sorted(self._rendering.folders):
+            if (document := self._known.documents.get(folder)) is not None:
+                found = list(charts.of_kustomization(document, self._helm.own, self._known.by_file))
+                applied = folder in inflated or any(
+                    folder in self._known.reach(top).folders for top in self._taken if found
+                )
+                (self.releases if applied else self.unused_releases).extend(self._helm.rendered(found))
+        for folder, chart in sorted(self._helm.own.items()):
+            is_library = get(chart.document.body, "type") == "library"
+            if folder not in self._helm.used and not is_library and not NOT_APPLIED.search(f"{folder}/"):
+                by = charts.named_chart(chart.name, chart.document)
+                alone = charts.asked(by, folder, chart.version, chart.document.at(), (), local=chart)
+                (release,) = self._helm.rendered([alone])
+                self.unused_releases.append(release)
+                self._follow(release.rendered or ())
+
+    def _follow(self, objects: Iterable[Object]) -> None:
+        """Read the sources of the Applications among the objects, and of those that these yield."""
+        folders = self._known.files.folders
+        waiting = [one for one in objects if not NOT_APPLIED.search(one.file)]
+        for _ in range(_MOST_ROUNDS):
+            sources = [
+                each for one in waiting if argo.is_application(one) for each in argo.sources(one, folders)
+            ]
+            here = (each for each in sources if not each.text("chart") and each.path in folders - {""})
+            self._own.update(address(each.text("repoURL")) for each in here)
+            objects_before, releases = len(self.applied), list[HelmRelease]()
+            for source in sources:
+                if (key := (source.at(), f"{source.namespace} {source.body}")) not in self._seen:
+                    self._seen.add(key)
+                    releases += self._source(source)
+            releases = list(self._helm.rendered(releases))
+            self.releases += releases
+            waiting = [
+                *self.applied[objects_before:],
+                *(one for each in releases for one in each.rendered or ()),
+            ]
+
+    def _source(self, source: Source) -> list[HelmRelease]:
+        """Read a source; return its release if it is a chart."""
+        url, files = source.text("repoURL"), self._known.files
+        path = files.real(source.path)
+        if argo.OPEN in url + source.text("chart") + path:
+            self._list(
+                source,
+                "path",
+                "what its generator makes of it is not known",
+                source.text("path"),
+                elsewhere=True,
+            )
+        elif source.text("chart") or (url.startswith("oci://") and not path):
+            return self._release(source, None)
+        elif address(url) not in self._own and (path or self._own):
+            self.foreign.append(source)
+            if "path" in source.body:
+                why = f"its source {address(url)} is another repository"
+                self._list(source, "repoURL", why, f"{url} {path}", elsewhere=True)
+        elif "path" not in source.body:
+            pass  # It only gives its files to another source.
+        elif path not in files.folders:
+            self._list(
+                source, "path", f"the path {path} of {source.object} is no folder of the repository", None
+            )
+        elif "plugin" in source.body and path not in self._known.names and path not in self._helm.own:
+            self._list(source, "plugin", "a plugin renders it, and none is run", None)
+        elif path in self._helm.own and path not in self._known.names:
+            return self._release(source, path)
+        else:
+            found = self._kustomized(source, path) if path in self._known.names else self._plain(source, path)
+            placed = (replace(one, namespace=one.namespace or source.namespace) for one in found)
+            self.applied += map(self._rendering.scopes.without_wrong, placed)
+        return []
+
+    def _release(self, source: Source, path: str | None) -> list[HelmRelease]:
+        lenient = get(source.body, "helm", "ignoreMissingValueFiles") is True
+        for name, place in argo.value_files(source):
+            if name not in self._known.files and not lenient:
+                why = f"its values {name} are not in the repository"
+                self._rendering.lacks(Unread(place, "rendered", why, name, elsewhere=True))
+        return [argo.release(source, None if path is None else self._helm.own[path], self._known.by_file)]
+
+    def _kustomized(self, source: Source, path: str) -> tuple[Object, ...]:
+        self._taken.add(path)
+        spec, renderer = argo.changes(source), self._rendering.renderer
+        if not spec and path in self._tops:
+            return self._tops[path]
+        rendered = renderer.ask(path, spec).result()
+        if not self._rendering.account(path, renderer.reach(path, spec), rendered):
+            return ()
+        found = self._rendering.objects(rendered.text, path or ".", source.at("path"))
+        self._rendering.renders.append(Render(path, found))
+        return found
+
+    def _plain(self, source: Source, path: str) -> list[Object]:
+        deep = get(source.body, "directory", "recurse") is True
+        found = [
+            one for one in self._written if folder_of(one.file) == path or (deep and within(one.file, path))
+        ]
+        if not found:
+            self._list(source, "path", f"the path {path or '.'} of {source.object} has no manifest", "")
+        self._rendering.used |= {one.file: "resource" for one in found}
+        return found
+
+    def _list(self, source: Source, key: str, why: str, text: str | None, *, elsewhere: bool = False) -> None:
+        cause = "source" if key == "repoURL" else ""
+        self._rendering.lacks(Unread(source.at(key), "rendered", why, text, elsewhere, cause))

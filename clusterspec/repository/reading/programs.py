@@ -1,0 +1,175 @@
+"""Kustomize and Helm as child processes: found, cut off from the network, and within the limits."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import resource
+import shutil
+import subprocess
+import sys
+import tempfile
+import threading
+from collections.abc import Callable, Sequence
+from concurrent.futures import Future, ThreadPoolExecutor
+from dataclasses import dataclass
+from pathlib import Path
+from typing import IO, TypeVar
+
+from clusterspec.repository.reading import limits
+from clusterspec.repository.values import Place
+
+T = TypeVar("T")
+_NOWHERE = "http://127.0.0.1:99999"
+"""A proxy with a port that cannot exist: a request fails before anything is dialled."""
+INSTALL = "must be on the PATH"
+"""In the message of a program that is missing."""
+_LONGEST_ERROR = 4096
+
+
+class Missing(Exception):
+    """A program is not there; the message says how to get it."""
+
+
+@dataclass(frozen=True, slots=True)
+class Rendered:
+    """The output of a program, or its ``error`` in one line, with its ``place`` if that is known."""
+
+    text: str = ""
+    error: str = ""
+    place: Place | None = None
+
+
+def command(program: str) -> tuple[str, ...]:
+    """The words that start "kustomize" or "helm" on a folder. Raises ``Missing``."""
+    verb = {"kustomize": "build", "helm": "template"}[program]
+    # `make setup` puts them beside Python.
+    if found := shutil.which(program) or shutil.which(program, path=Path(sys.executable).parent):
+        return os.path.abspath(found), verb  # noqa: PTH100 - a link keeps its name
+    from clusterspec.inventory.problem import Problem  # noqa: PLC0415 - slow to import, and rarely needed
+    from clusterspec.provisioning.lab.artifacts import conda  # noqa: PLC0415
+
+    try:
+        return str(conda.programs(program) / program), verb
+    except (Problem, OSError) as error:
+        if program == "kustomize" and (kubectl := shutil.which("kubectl")):
+            return kubectl, "kustomize"
+        cause = str(error).partition("\n")[0]
+        raise Missing(f"{program} {INSTALL}, as its pinned build could not be installed ({cause})") from None
+
+
+class Runner:
+    """Runs programs in parallel, in a folder of its own. ``close`` ends them."""
+
+    def __init__(self, folder: Path) -> None:
+        self._folder = folder
+        self._pool = ThreadPoolExecutor(max_workers=min(os.cpu_count() or 2, 8))
+        self._lock = threading.Lock()
+        self._finding = threading.Lock()
+        self._running: set[subprocess.Popen[bytes]] = set()
+        self._commands: dict[str, tuple[str, ...] | Missing] = {}
+        self._closed = False
+
+    def submit(self, work: Callable[[], T]) -> Future[T]:
+        """Do work that calls ``run``, beside other such work."""
+        return self._pool.submit(work)
+
+    def close(self) -> None:
+        """End what still runs."""
+        with self._lock:
+            self._closed = True
+            for each in self._running:
+                each.kill()
+        self._pool.shutdown(wait=True, cancel_futures=True)
+
+    def run(self, program: str, arguments: Sequence[str]) -> Rendered:
+        """The output of a program, or the text of its error."""
+        words = self._command(program)
+        if isinstance(words, Missing):
+            return Rendered(error=str(words))
+        with (
+            tempfile.TemporaryFile(dir=self._folder) as out,
+            tempfile.TemporaryFile(dir=self._folder) as said,
+        ):
+            with self._lock:
+                if self._closed:
+                    return Rendered(error="the run was interrupted")
+                try:
+                    child = subprocess.Popen(
+                        [*words, *arguments],
+                        stdin=subprocess.DEVNULL,
+                        stdout=out,
+                        stderr=said,
+                        env=self._environment(),
+                    )
+                except (OSError, ValueError) as error:
+                    return Rendered(error=f"{program} cannot be started: {error}")
+                self._running.add(child)
+            if self._wait(child):
+                return Rendered(error=f"it was not rendered within {limits.RENDER_SECONDS} seconds")
+            return _result(program, child.returncode, out, said)
+
+    def _wait(self, child: subprocess.Popen[bytes]) -> bool:
+        """Wait for the end of a child; return whether it had to be killed."""
+        _confine(child.pid)
+        late = threading.Event()
+        # With a timeout, Popen.wait would poll.
+        timer = threading.Timer(limits.RENDER_SECONDS, lambda: (late.set(), child.kill()))
+        timer.start()
+        try:
+            child.wait()
+        finally:
+            timer.cancel()
+            with self._lock:
+                self._running.discard(child)
+        return late.is_set()
+
+    def _command(self, program: str) -> tuple[str, ...] | Missing:
+        with self._finding:
+            if program not in self._commands:
+                try:
+                    self._commands[program] = command(program)
+                except Missing as missing:
+                    self._commands[program] = missing
+            return self._commands[program]
+
+    def _environment(self) -> dict[str, str]:
+        """The user's own, which the shims of version managers need, without a network, plugins or a cluster."""
+        kept = {
+            name: value
+            for name, value in os.environ.items()
+            if not name.upper().endswith("_PROXY") and not name.startswith(("HELM_", "KUSTOMIZE_", "GIT_"))
+        }
+        nothing = str(self._folder / "nothing")
+        return kept | {
+            **dict.fromkeys(("HTTP_PROXY", "HTTPS_PROXY", "http_proxy", "https_proxy"), _NOWHERE),
+            **dict.fromkeys(("HELM_CACHE_HOME", "HELM_CONFIG_HOME", "HELM_DATA_HOME", "KUBECONFIG"), nothing),
+            "GIT_ALLOW_PROTOCOL": "none",
+            # Several run at once; threads of their own would only cost processor time.
+            "GOMAXPROCS": "1",
+        }
+
+
+def _result(program: str, status: int, out: IO[bytes], said: IO[bytes]) -> Rendered:
+    if os.fstat(out.fileno()).st_size >= limits.LARGEST_RENDER:
+        return Rendered(error=f"its render is above the limit of {limits.LARGEST_RENDER >> 20} MiB")
+    out.seek(0)
+    said.seek(0)
+    if status == 0:
+        return Rendered(out.read().decode("utf-8", "replace"))
+    message = said.read(_LONGEST_ERROR).decode("utf-8", "replace")
+    if "out of memory" in message or "cannot allocate memory" in message:
+        message = f"its render is above the limit of {limits.RENDER_MEMORY >> 20} MiB of memory"
+    return Rendered(error=message.strip() or f"{program} ended with the status {status}")
+
+
+def _confine(pid: int) -> None:
+    """Let the kernel keep the limits, also when this process is killed."""
+    if sys.platform == "linux":
+        for kind, most in (
+            (resource.RLIMIT_CPU, limits.RENDER_SECONDS),
+            (resource.RLIMIT_DATA, limits.RENDER_MEMORY),
+            (resource.RLIMIT_FSIZE, limits.LARGEST_RENDER),
+        ):
+            with contextlib.suppress(OSError, ValueError):  # It has ended, or has a lower limit.
+                resource.prlimit(pid, kind, (most, most))

@@ -1,0 +1,78 @@
+"""The account of all renders: which files they have used, and what of them is unread."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import replace
+
+import yaml
+
+from clusterspec.repository.reading import kustomize, yamls
+from clusterspec.repository.reading.kubernetes import Scopes
+from clusterspec.repository.reading.kustomizations import PATCH, Index, Reach
+from clusterspec.repository.reading.kustomize import Render, Rendered, Renderer
+from clusterspec.repository.values import Document, Object, Place, Unread
+
+
+class Rendering:
+    """``used`` has the role of each file that a render has taken; the objects of all others stand as written."""
+
+    def __init__(self, renderer: Renderer, known: Index, written: Iterable[Object], scopes: Scopes) -> None:
+        self.renderer = renderer
+        self.known = known
+        self.files = known.files
+        self.scopes = scopes
+        self.used: dict[str, str] = {}
+        self.folders: set[str] = set()
+        self.renders: list[Render] = []
+        self.unread: list[Unread] = []
+        self._sources: dict[str, list[Document]] = {}
+        for one in written:
+            if one.source is not None:
+                self._sources.setdefault(one.source.file, []).append(one.source)
+
+    def lacks(self, unread: Unread) -> None:
+        """List something as unread."""
+        self.unread.append(unread)
+
+    def account(
+        self, folder: str, reach: Reach, rendered: Rendered, renderer: str = "", fallback: Place | None = None
+    ) -> bool:
+        """Record what a render has taken, and what it lacks; return whether it succeeded.
+
+        renderer: its Flux Kustomization. fallback: the place of an error in a folder without a kustomization.
+        """
+        # The patches of what was taken out have changed nothing.
+        whole = not reach.unread or bool(rendered.error)
+        self.used |= {name: role for name, role in reach.files.items() if whole or role != PATCH}
+        self.folders |= reach.folders
+        self.unread += (replace(each, renderer=renderer) for each in reach.unread)
+        if rendered.error:
+            place = rendered.place or kustomize.place_of_error(folder, rendered.error, self.known)
+            place = fallback if fallback is not None and place.file not in self.files else place
+            text = self.known.text(reach)
+            self.lacks(
+                Unread(place, "rendered", rendered.error, text, cause=rendered.error, renderer=renderer)
+            )
+        return not rendered.error
+
+    def standalone(self, folders: Iterable[str], *, tell: bool) -> dict[str, tuple[Object, ...]]:
+        """The objects of folders that Flux does not know; with ``tell``, one that Kustomize refuses is unread."""
+        found: dict[str, tuple[Object, ...]] = {}
+        for folder, answer in {each: self.renderer.ask(each) for each in folders}.items():
+            rendered = answer.result()
+            if (tell or not rendered.error) and self.account(folder, self.known.reach(folder), rendered):
+                found[folder] = self.objects(rendered.text, folder or ".", Place(self.known.names[folder]))
+                self.renders.append(Render(folder, found[folder]))
+        return found
+
+    def objects(self, text: str, renderer: str, place: Place) -> tuple[Object, ...]:
+        """The objects of a render; place: where it is listed if it cannot be parsed."""
+        try:
+            parsed = [body for _, body in yamls.parse(text)]
+        except yaml.YAMLError as error:
+            why = f"what was rendered for {renderer} is not read: {yamls.why('', error)}"
+            self.lacks(Unread(place, "rendered", why, text, renderer=renderer))
+            return ()
+        found = kustomize.objects(parsed, self._sources, renderer, self.files)
+        return tuple(map(self.scopes.without_wrong, found))

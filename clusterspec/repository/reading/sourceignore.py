@@ -1,0 +1,55 @@
+"""What Flux's source-controller leaves out of an artifact: ``.sourceignore`` files and ``spec.ignore``."""
+
+from __future__ import annotations
+
+from functools import cache
+
+from pathspec import GitIgnoreSpec
+
+from clusterspec.repository.reading.files import Files
+from clusterspec.repository.reading.kustomizations import Ignored
+from clusterspec.repository.reading.paths import base_of, folder_of, parents, within
+
+NAME = ".sourceignore"
+_DEFAULT = """
+*.flv *.gif *.jpeg *.jpg *.png *.tar.gz *.wmv *.zip .circleci/ .drone.yml .flux.yaml .github/ .gitlab-ci.yml
+.goreleaser.yml .sops.yaml .travis.yml appveyor.yml cloudbuild.yaml codeship-services.yml codeship-steps.yml
+"""
+"""Left out unless the repository has a pattern of its own."""
+_MOST_STARS = 6
+"""A pattern with more may take very long to match."""
+
+
+def ignored(files: Files, of_source: str = "") -> Ignored:
+    """Tells whether a file is left out. of_source: ``spec.ignore`` of the GitRepository."""
+    own = sorted((name for name in files.names if base_of(name) == NAME), key=lambda name: name.count("/"))
+    texts = [*((folder_of(name), files.glance(name) or "") for name in own), ("", of_source)]
+    lines = [
+        (folder, line.rstrip())
+        for folder, text in texts
+        for line in text.removeprefix("\ufeff").splitlines()
+        if line.strip() and not line.startswith("#") and line.count("*") <= _MOST_STARS
+    ] or [("", each) for each in _DEFAULT.split()]
+    patterns = [(folder, each) for folder, line in reversed(lines) for each in _patterns(line)]
+
+    @cache
+    def last(path: str) -> int:
+        """The position from the end of the last pattern that matches a file, or a folder with its slash."""
+        for at, (folder, pattern) in enumerate(patterns):
+            if within(path, folder) and pattern.match_file(path[len(folder) :].lstrip("/")) is not None:
+                return at
+        return len(patterns)
+
+    def is_ignored(name: str) -> bool:
+        # Unlike in Git, a later pattern brings back a file of a folder that is left out.
+        at = min(last(each) for each in (name, *(f"{folder}/" for folder in parents(name) if folder)))
+        return at < len(patterns) and bool(patterns[at][1].include)
+
+    return is_ignored
+
+
+def _patterns(line: str) -> list:  # pyright: ignore[reportMissingTypeArgument]
+    try:
+        return [each for each in GitIgnoreSpec.from_lines([line]).patterns if each.include is not None]
+    except Exception:  # noqa: BLE001 - its own errors and those of re; Flux matches nothing by such a line
+        return []

@@ -1,0 +1,77 @@
+"""Which rules a repository has switched on: its file ``clusterspec-decisions.toml``.
+
+::
+
+    schema = 1
+    enable = ["no-rejected-storage"]   # rules that are off by default; "all" for every one
+    disable = ["timeouts-nest"]
+    exclude = ["vendor/*"]             # files whose findings do not count
+"""
+
+from __future__ import annotations
+
+import difflib
+from collections.abc import Collection, Iterable, Iterator
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+from clusterspec.repository import stored
+from clusterspec.repository.repository import Repository
+from clusterspec.repository.rule import Rule
+
+NAME = "clusterspec-decisions.toml"
+SCHEMA = 1
+ALL = "all"
+_LISTS = ("enable", "disable", "exclude")
+
+
+def switched_off(_: Repository) -> str:
+    """Why a rule that is off does not apply."""
+    return f"it is switched off; {NAME} in the repository can enable it"
+
+
+@dataclass(frozen=True, slots=True)
+class Settings:
+    """The names of rules, and patterns of files."""
+
+    enable: tuple[str, ...] = ()
+    disable: tuple[str, ...] = ()
+    exclude: tuple[str, ...] = ()
+
+    def is_on(self, rule: Rule) -> bool:
+        """Whether a rule is checked."""
+        wanted = not rule.optional or rule.slug in self.enable or ALL in self.enable
+        return wanted and rule.slug not in self.disable
+
+    def applied(self, rules: Iterable[Rule]) -> tuple[Rule, ...]:
+        """The rules; those that are off apply to no repository."""
+        return tuple(
+            each if self.is_on(each) else replace(each, reads=(), applies=switched_off) for each in rules
+        )
+
+
+def load(path: Path, rules: Collection[str]) -> Settings:
+    """Read the settings. Raises ``stored.BadFile``."""
+    document = stored.toml(path, NAME, SCHEMA)[0]
+    wrong = [
+        f"the key {key!r} is not known; there are {', '.join(_LISTS)}"
+        for key in document
+        if key not in _LISTS
+    ]
+    for key in _LISTS:
+        listed = document.get(key, [])
+        if not isinstance(listed, list) or not all(isinstance(each, str) for each in listed):
+            wrong.append(f"{key!r} is not a list of texts")
+        elif key != "exclude":
+            wrong += unknown([each for each in listed if (key, each) != ("enable", ALL)], rules)
+    if wrong:
+        raise stored.BadFile("\n".join(f"{NAME}: {each}" for each in wrong))
+    return Settings(**{key: tuple(value) for key, value in document.items()})
+
+
+def unknown(names: Iterable[str], rules: Collection[str]) -> Iterator[str]:
+    """A complaint about each name that is no rule."""
+    for name in names:
+        if name not in rules:
+            like = difflib.get_close_matches(name, rules, n=1)
+            yield f"there is no rule {name!r}" + (f"; did you mean {like[0]}?" if like else "")

@@ -1,0 +1,192 @@
+"""``clusterspec decisions``, and the hook and the workflows that call it."""
+
+import json
+import os
+import shlex
+import signal
+import subprocess
+import sys
+import time
+
+import pytest
+import yaml
+
+from clusterspec import cli, paths
+from clusterspec.repository.rule import discover
+from tests.unit.repository.made import config_map, deployment, secret, with_flux, write
+
+LATEST = {"web.yaml": deployment(image="example/web:latest")}
+WAIVER = '[[waiver]]\nrule = "versions-are-pinned"\nobject = "*/web"\nreason = "ours"\nexpires = 2999-01-01\n'
+ENVIRONMENT = {**os.environ, "PYTHONPATH": str(paths.ROOT)}
+
+
+@pytest.fixture
+def run(tmp_path, monkeypatch, capsys):
+    monkeypatch.chdir(tmp_path)
+
+    def of(files, *words):
+        write(tmp_path, files)
+        status = cli.main(["decisions", *words])
+        said = capsys.readouterr()
+        return status, said.out + said.err
+
+    return of
+
+
+def test_a_line_has_the_path_from_here_the_rule_and_the_message(run):
+    status, said = run({"cluster/web.yaml": LATEST["web.yaml"]}, "cluster")
+    assert status == 1
+    assert said.startswith(
+        "cluster/web.yaml:11: versions-are-pinned Deployment default/web: image example/web:latest"
+    )
+
+
+@pytest.mark.parametrize(
+    ("files", "status", "verdict"),
+    [
+        ({"web.yaml": deployment()}, 0, "green"),
+        (LATEST, 1, "red"),
+        ({}, 2, "unknown"),
+        ({"web.yaml": deployment(), "notes.yaml": "<<: 1"}, 2, "unknown"),
+        (LATEST | {"clusterspec-waivers.toml": f"\ufeff{WAIVER}"}, 0, "green"),
+        (LATEST | {"clusterspec-waivers.toml": f"schema = 1\n{WAIVER}".replace("2999", "1999")}, 1, "red"),
+    ],
+)
+def test_the_exit_status(run, files, status, verdict):
+    found, said = run(files, "--output=json")
+    assert (found, json.loads(said)["verdict"]) == (status, verdict)
+
+
+def test_a_baseline_accepts_what_there_is_and_nothing_new(run, tmp_path):
+    files = LATEST | {"login.yaml": secret(), "notes.yaml": "a: [", "up.sh": "curl -k https://a\n"}
+    assert run(files, "--write-baseline")[0] == 0
+    assert "hunter2" not in (tmp_path / "clusterspec-baseline.toml").read_text()
+    status, said = run({"web.yaml": f"# moved\n{LATEST['web.yaml']}"})
+    assert (status, "0 violations, 4 in the baseline." in said) == (0, True)
+    assert run({}, "--no-baseline")[0] == 1
+    status, said = run({"up.sh": "curl -k https://a\n" * 2, "web.yaml": deployment(image="other:latest")})
+    assert (status, [each.partition(" ")[0] for each in said.splitlines()[:2]]) == (
+        1,
+        ["up.sh:2:", "web.yaml:11:"],
+    )
+    status, said = run({"up.sh": "", "web.yaml": deployment()})
+    assert (status, "No longer found: 2 of the baseline" in said) == (0, True)
+
+
+@pytest.mark.parametrize(
+    ("files", "words", "why"),
+    [
+        ({}, "gone", "gone is not a folder"),
+        ({}, "--baseline=gone.toml", "gone.toml is not a file"),
+        ({}, "--write-baseline", "no baseline is written: there is nothing to judge"),
+        ({}, "--enable=only-dns", "did you mean only-dns01?"),
+        ({"clusterspec-decisions.toml": 'disable = ["one-ownr"]'}, "", "did you mean one-owner?"),
+        ({"clusterspec-decisions.toml": 'enable = "all"'}, "", "'enable' is not a list of texts"),
+        ({"clusterspec-decisions.toml": "schema = 2"}, "", "this version of clusterspec reads 1"),
+        ({"clusterspec-waivers.toml": "schema = 2"}, "", "this version of clusterspec reads 1"),
+        ({"clusterspec-baseline.toml": "findings = [1]"}, "", "it is no baseline"),
+    ],
+)
+def test_bad_input_gets_one_error(run, files, words, why):
+    status, said = run(files, *words.split())
+    assert (status, len(said.splitlines()), why in said) == (4, 1, True), said
+
+
+def test_sarif_leaves_out_what_is_waived_and_says_what_was_not_judged(run, tmp_path):
+    files = LATEST | {"clusterspec-waivers.toml": WAIVER, "login.yaml": secret("a: [")}
+    assert run(files, "--sarif=out/found.sarif")[0] == 2
+    (only,) = json.loads((tmp_path / "out/found.sarif").read_text())["runs"]
+    assert [(each["ruleId"], each["level"]) for each in only["results"]] == [("unread", "warning")]
+    unread, rule = only["invocations"][0]["toolExecutionNotifications"]
+    assert unread["message"]["text"].startswith("login.yaml: it is not YAML")
+    assert rule["associatedRule"] == {"id": "secrets-not-literal"}
+
+
+def test_text_of_the_repository_stays_text(run):
+    _, said = run({"web.yaml": deployment(name='"a\\n::error::b\\e[2J"', image="web")})
+    assert "\x1b" not in said
+    assert not [each for each in said.splitlines() if each.startswith("::")]
+
+
+def test_every_rule_is_listed_explained_and_in_the_manual(run, capsys):
+    rows = [each.split()[:2] for each in run({}, "--rules")[1].splitlines()]
+    assert rows == [["off" if each.optional else "on", slug] for slug, each in discover().items()]
+    manual = (paths.ROOT / "docs/decisions.md").read_text(encoding="utf-8")
+    assert [
+        slug for slug, each in discover().items() if not each.optional and f"`{slug}`" not in manual
+    ] == []
+    for slug in ("only-dns01", "one-owner", "unread"):
+        assert cli.main(["explain", slug]) == 0
+        assert capsys.readouterr().out.startswith(f"{slug}: ")
+
+
+def test_it_needs_no_pytest_and_no_locale(tmp_path):
+    write(tmp_path, with_flux({"apps/é.yaml": deployment(name="é", image="web")}))
+    program = (
+        "import sys; from clusterspec.cli import main; print(main(['decisions']), 'pytest' in sys.modules)"
+    )
+    plain = {"LC_ALL": "C", "PYTHONUTF8": "0", "PYTHONCOERCECLOCALE": "0"}
+    done = subprocess.run(
+        [sys.executable, "-c", program],
+        cwd=tmp_path,
+        env=ENVIRONMENT | plain,
+        capture_output=True,
+        check=False,
+    )
+    assert (done.stdout.splitlines()[-1:], done.stderr) == ([b"1 False"], b"")
+    assert b".yaml:11: versions-are-pinned" in done.stdout
+
+
+def test_sigterm_ends_it_with_its_programs_and_its_copy(tmp_path):
+    slow = f"#!/bin/sh\necho $$ > {tmp_path}/pid.new\nmv {tmp_path}/pid.new {tmp_path}/pid\nexec sleep 600\n"
+    write(tmp_path, {"bin/kustomize": slow, "tmp/.keep": ""})
+    (tmp_path / "bin/kustomize").chmod(0o755)
+    root = write(tmp_path / "cluster", with_flux({"apps/one.yaml": config_map("one")}))
+    own = {"PATH": f"{tmp_path}/bin:{os.environ['PATH']}", "TMPDIR": f"{tmp_path}/tmp"}
+    with subprocess.Popen(
+        [sys.executable, "-m", "clusterspec", "decisions", root], env=ENVIRONMENT | own
+    ) as child:
+        while child.poll() is None and not (tmp_path / "pid").exists():
+            time.sleep(0.05)
+        child.send_signal(signal.SIGTERM)
+    assert child.returncode == 130
+    with pytest.raises(ProcessLookupError):
+        os.kill(int((tmp_path / "pid").read_text()), 0)
+    assert list((tmp_path / "tmp").glob("*/*")) == []
+
+
+def steps(name):
+    return yaml.safe_load((paths.DEPLOY / f"ci/{name}.yaml").read_text())["jobs"]["decisions"]["steps"]
+
+
+def test_the_workflows_check_a_repository_and_annotate_its_lines(tmp_path):
+    (install, check), same = (
+        [each["run"] for each in steps(name) if "run" in each] for name in ("github", "forgejo")
+    )
+    assert [install, check] == same
+    write(
+        tmp_path, {"clusterspec/bin/clusterspec": f'#!/bin/sh\nexec {sys.executable} -m clusterspec "$@"\n'}
+    )
+    (tmp_path / "clusterspec/bin/clusterspec").chmod(0o755)
+    root, environment = (
+        write(tmp_path / "cluster", LATEST),
+        ENVIRONMENT | {"RUNNER_TEMP": str(tmp_path), "CLUSTERSPEC": ""},
+    )
+    unset, done = (
+        subprocess.run(
+            ["bash", "-ec", each], cwd=root, env=environment, capture_output=True, text=True, check=False
+        )
+        for each in (install, check)
+    )
+    assert (unset.returncode != 0, "set this variable" in unset.stderr) == (True, True)
+    assert done.returncode == 1, done.stderr
+    assert "::error file=web.yaml,line=11,title=versions-are-pinned::" in done.stdout
+    assert '"version": "2.1.0"' in (tmp_path / "decisions.sarif").read_text()
+
+
+def test_the_hook_writes_into_the_repository(run, tmp_path):
+    (hook,) = yaml.safe_load((paths.ROOT / ".pre-commit-hooks.yaml").read_text())
+    program, command, *words = shlex.split(hook["entry"])
+    assert (program, command) == ("clusterspec", "decisions")
+    assert run(LATEST, *words, "--sarif=decisions.sarif")[0] == 1
+    assert (tmp_path / "decisions.sarif").is_file()
