@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-from clusterspec import userfiles
+from clusterspec import formats, userfiles
 
 LARGEST = 8 * 2**20
 """Bytes: a baseline of some 40,000 findings."""
@@ -19,11 +19,12 @@ def toml(path: Path, shown: str, schema: int, limit: int = userfiles.LARGEST) ->
     """The tables of a file without ``schema``, and its text; ``shown`` is its name in messages. Raises ``BadFile``."""
     try:
         document, text = userfiles.toml(path, limit=limit), userfiles.text(path, limit=limit)
+        formats.require(document, schema)
+    except formats.Unknown as error:
+        raise BadFile(f"{shown} cannot be read: {error}") from None
     except userfiles.Unreadable as error:
         raise BadFile(f"{shown}: it is not TOML that can be read: {error}") from None
     except OSError as error:
         raise BadFile(f"{shown}: it cannot be opened: {error.strerror}") from None
-    found = document.pop("schema", 1)
-    if type(found) is not int or not 1 <= found <= schema:
-        raise BadFile(f"{shown}: it has schema = {found!r}, and this version of clusterspec reads {schema}")
+    document.pop(formats.KEY, None)
     return document, text

@@ -82,8 +82,8 @@ def test_a_baseline_accepts_what_there_is_and_nothing_new(run, tmp_path):
         ({}, "--enable=only-dns", "did you mean only-dns01?"),
         ({"clusterspec-decisions.toml": 'disable = ["one-ownr"]'}, "", "did you mean one-owner?"),
         ({"clusterspec-decisions.toml": 'enable = "all"'}, "", "'enable' is not a list of texts"),
-        ({"clusterspec-decisions.toml": "schema = 2"}, "", "this version of clusterspec reads 1"),
-        ({"clusterspec-waivers.toml": "schema = 2"}, "", "this version of clusterspec reads 1"),
+        ({"clusterspec-decisions.toml": "schema = 2"}, "", "this version reads up to 1"),
+        ({"clusterspec-waivers.toml": "schema = 2"}, "", "this version reads up to 1"),
         ({"clusterspec-baseline.toml": "findings = [1]"}, "", "it is no baseline"),
     ],
 )
