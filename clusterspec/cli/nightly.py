@@ -31,10 +31,16 @@ def add(commands: parsing.Commands) -> None:
     parser.implied = lambda words: "run" if not words or re.match("--(?!help$)", words[0]) else None
     _add_run(
         parsing.command(
-            below, "run", "run a night now (the default)", _night, "--run-dir", "--confirm-target"
+            below,
+            "run",
+            "run a night now (the default)",
+            _night,
+            "--context",
+            "--run-dir",
+            "--confirm-target",
         )
     )
-    shared = ("--inventory", "--confirm-target")
+    shared = ("--inventory", "--context", "--confirm-target")
     _add_install(
         parsing.command(
             below,
@@ -138,7 +144,7 @@ def _night(given: argparse.Namespace) -> Answer:
     extras.require("nightly")
     from clusterspec.inventory import load
     from clusterspec.nightly import command
-    from clusterspec.nightly.order import Order
+    from clusterspec.nightly.order import Order, with_fixed_context
     from clusterspec.provisioning.provider import Options, provider_for
 
     try:
@@ -149,7 +155,7 @@ def _night(given: argparse.Namespace) -> Answer:
     except ValueError as wrong:
         raise Failure(str(wrong)) from None
     command.prepare()
-    inventory = load(file)
+    inventory = with_fixed_context(load(file), given.context)
     provider = provider_for(inventory, Options())
     order = Order(
         inventory=inventory,
@@ -203,11 +209,13 @@ def _plan(given: argparse.Namespace) -> Plan:
     from clusterspec.inventory import load
     from clusterspec.nightly.install import systemd
     from clusterspec.nightly.install.plan import Plan
+    from clusterspec.nightly.order import with_fixed_context
 
     file = Path(os.path.normpath((given.inventory or _default_inventory()).absolute()))
     if given.scheduler == "systemd":
         systemd.take_home_of_owner(file)
-    inventory = load(file)
+    described = load(file)
+    inventory = with_fixed_context(described, given.context)
     name = given.name or (file.stem if file.parent == systemd.CONFIGURATION else inventory.cluster.name)
     plan = Plan(
         inventory=inventory,
@@ -219,6 +227,7 @@ def _plan(given: argparse.Namespace) -> Plan:
         zone=given.time_zone,
         within=given.wait,
         suite=_suite(given, file),
+        context=None if inventory.cluster == described.cluster else inventory.cluster.context,
     )
     plan.check()
     return plan

@@ -14,7 +14,7 @@ from clusterspec import paths
 from clusterspec.inventory import Inventory, load
 from clusterspec.inventory.problem import Problem
 from clusterspec.nightly import command, gate
-from clusterspec.nightly.order import Order
+from clusterspec.nightly.order import Order, with_fixed_context
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.nightly.profiles import PROFILES
 from clusterspec.provisioning.provider import Options, Provider, provider_for
@@ -32,7 +32,7 @@ def main(
     given = _arguments(root, arguments)
     command.prepare()
     try:
-        inventory = load(given.inventory)
+        inventory = with_fixed_context(load(given.inventory))
         provider = provide(inventory, Options())
     except Problem as problem:
         print(f"error: {problem}", file=sys.stderr)

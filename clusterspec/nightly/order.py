@@ -16,7 +16,7 @@ from clusterspec.nightly.profiles import PROFILES
 from clusterspec.preflight import checks
 from clusterspec.preflight.specification import Collecting
 from clusterspec.provisioning.consent import OPTION, require_consent
-from clusterspec.provisioning.credentials import secret
+from clusterspec.provisioning.credentials import access, directed, secret
 from clusterspec.provisioning.existing import WrongCluster
 from clusterspec.provisioning.provider import Provider
 from clusterspec.provisioning.secret import Secret
@@ -96,6 +96,7 @@ class Order:
         return [
             f"--inventory={self.file}",
             f"--run-dir={out}",
+            *([f"--context={context}"] if (context := self.inventory.cluster.context) else []),
             *([f"--suite={self.suite}"] if self.suite else []),
             *([f"{OPTION}={self.confirmed}"] if self.confirmed else []),
             # A fault is planted in the lab that the scenarios have found green.
@@ -150,6 +151,15 @@ class Order:
         for one in tried:
             if one.wrong and one.check.lost(specification):
                 yield f"{one.check.name} is missing: {one.wrong}."
+
+
+def with_fixed_context(inventory: Inventory, context: str | None = None) -> Inventory:
+    """The inventory with this context, or with the current one: a night has many processes, and outlasts a switch."""
+    cluster = inventory.cluster
+    if not (context or cluster.context or cluster.identity or cluster.provider == "lab"):
+        with contextlib.suppress(Problem):  # the night reports it
+            context = access(inventory).context
+    return directed(inventory, context=context)
 
 
 def _not_in_the_cluster(_namespace: str, name: str) -> NoReturn:

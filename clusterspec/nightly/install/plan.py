@@ -29,6 +29,7 @@ class Plan:
 
     name: of the units. confirmed: the cluster that may be disrupted. at: the time of day, in ``zone`` or else in the
     scheduler's own. within: the seconds to wait for the first heartbeat. suite: the user's own scenarios.
+    context: of the kubeconfig, if the file of the inventory does not name it.
     """
 
     inventory: Inventory
@@ -40,6 +41,7 @@ class Plan:
     zone: str | None = None
     within: float = 600.0
     suite: Path | None = None
+    context: str | None = None
 
     @property
     def options(self) -> tuple[str, ...]:

@@ -111,6 +111,7 @@ class Service:
         plan = self.plan
         words = (self.python, "-m", "clusterspec", "nightly", f"--inventory={plan.file}", *plan.options)
         words += (f"--suite={plan.suite}",) if plan.suite else ()
+        words += (f"--context={plan.context}",) if plan.context else ()
         quoted = [_quoted(str(each)).replace("$", "$$") for each in words]
         return " ".join([*quoted, "--run-dir=%S/clusterspec-nightly/%i"])
 

@@ -12,6 +12,8 @@ import yaml
 
 from clusterspec import cli, paths
 from clusterspec.inventory import load
+from clusterspec.nightly.order import Order, with_fixed_context
+from clusterspec.provisioning.existing import ExistingProvider
 from tests.unit.nightly.test_deploy import EXPOSED, analyze
 
 UNIT = "clusterspec-nightly@core"
@@ -152,3 +154,22 @@ def test_the_pods_get_an_inventory_that_loads_the_users_suite_and_no_secret(writ
     inventory = load(tmp_path / "cluster.toml")
     assert inventory.credentials["vault-root"].file == tmp_path / "credentials.vault-root.file"
     assert inventory.credentials[str(inventory.cluster.kubeconfig)].environment == "KUBECONFIG"
+
+
+def test_nights_stay_with_the_context_of_their_installation(write, tmp_path):
+    file = described(tmp_path)
+    file.write_text(file.read_text().replace(f'identity = "{IDENTITY}"', ""))
+    kubeconfig = {
+        "clusters": [{"name": "a", "cluster": {"server": "https://127.0.0.1:1"}}],
+        "users": [{"name": "a", "user": {"token": "made-up"}}],
+        "contexts": [
+            {"name": name, "context": {"cluster": "a", "user": "a"}} for name in ("staging", "production")
+        ],
+        "current-context": "staging",
+    }
+    (tmp_path / "kubeconfig").write_text(json.dumps(kubeconfig))
+    assert write(file)[0] == 0
+    assert " --context=staging " in (tmp_path / f"out/{UNIT}.service").read_text()
+    inventory = with_fixed_context(load(file))
+    order = Order(inventory, file, "smoke", tmp_path, tmp_path, ExistingProvider(inventory))
+    assert "--context=staging" in order.arguments(tmp_path)
