@@ -27,12 +27,6 @@ def programs(name: str) -> Path:
 
 
 @cache
-def of_the_lab(name: str) -> Path:
-    """Return the folder with the programs of a part of the lab, which needs no lab to run."""
-    return build.only(name)
-
-
-@cache
 def debian(*packages: str) -> Path:
     """Return the folder with the programs of Debian packages, which are not installed: no service starts."""
     folder = default_root() / "debian" / "+".join(packages)

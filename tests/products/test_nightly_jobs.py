@@ -9,7 +9,6 @@ import json
 import os
 import subprocess
 from collections.abc import Iterator
-from contextlib import ExitStack
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -17,9 +16,9 @@ from typing import Any
 import pytest
 
 from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.provisioning.lab.artifacts import conda
+from tests.apiserver.server import started
 from tests.house.code import ROOT
-from tests.products import built
-from tests.products.conftest import free_port, running
 from tests.unit.nightly import example
 
 NAMESPACE = "clusterspec"
@@ -32,12 +31,11 @@ class Cluster:
     """An API server on loopback."""
 
     kubectl: Path
-    port: int
     kubeconfig: Path
 
     def ask(self, *arguments: str, given: str = "") -> str:
         """Run kubectl as an administrator; return what it prints."""
-        access = [f"--server=https://127.0.0.1:{self.port}", "--insecure-skip-tls-verify", "--token=made-up"]
+        access = [f"--kubeconfig={self.kubeconfig}"]
         if not given:  # objects name their own namespace
             access.append(f"--namespace={NAMESPACE}")
         done = subprocess.run(
@@ -77,65 +75,8 @@ class Cluster:
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
-    folder, programs = tmp_path_factory.mktemp("cluster"), built.of_the_lab("kubernetes")
-    etcd, peer, port = free_port(), free_port(), free_port()
-    (folder / "tokens.csv").write_text("made-up,admin,1,system:masters\n")
-    subprocess.run(["openssl", "genrsa", "-out", folder / "sa.key"], check=True, capture_output=True)
-    users = {"name": "admin", "user": {"token": "made-up"}}
-    servers = {"server": f"https://127.0.0.1:{port}", "insecure-skip-tls-verify": True}
-    kubeconfig = {
-        "clusters": [{"name": "it", "cluster": servers}],
-        "users": [users],
-        "contexts": [{"name": "it", "context": {"cluster": "it", "user": "admin"}}],
-        "current-context": "it",
-    }
-    (folder / "kubeconfig").write_text(json.dumps(kubeconfig))
-    commands = {
-        "etcd": [
-            built.of_the_lab("etcd") / "etcd",
-            f"--data-dir={folder}/data",
-            f"--listen-client-urls=http://127.0.0.1:{etcd}",
-            f"--advertise-client-urls=http://127.0.0.1:{etcd}",
-            f"--listen-peer-urls=http://127.0.0.1:{peer}",
-            "--unsafe-no-fsync",
-        ],
-        "apiserver": [
-            programs / "kube-apiserver",
-            f"--etcd-servers=http://127.0.0.1:{etcd}",
-            "--bind-address=127.0.0.1",
-            f"--secure-port={port}",
-            f"--cert-dir={folder}/certificates",
-            f"--token-auth-file={folder}/tokens.csv",
-            "--authorization-mode=RBAC",
-            "--service-account-issuer=https://kubernetes.default.svc",
-            f"--service-account-key-file={folder}/sa.key",
-            f"--service-account-signing-key-file={folder}/sa.key",
-        ],
-        "controllers": [
-            programs / "kube-controller-manager",
-            f"--kubeconfig={folder}/kubeconfig",
-            f"--cert-dir={folder}/certificates",
-            "--bind-address=127.0.0.1",
-            f"--secure-port={free_port()}",
-            "--controllers=job-controller",
-            "--leader-elect=false",
-        ],
-    }
-    made = Cluster(programs / "kubectl", port, folder / "kubeconfig")
-    with ExitStack() as stack:
-        for name, argv in commands.items():
-            (folder / name).mkdir()
-            stack.enter_context(running(folder / name, *argv, environment={}))
-            if name == "apiserver":
-                eventually(lambda: _ready(made), bool, expected="the API is ready", patience=SOON)
-        yield made
-
-
-def _ready(cluster: Cluster) -> bool:
-    try:
-        return cluster.ask("get", "--raw=/readyz") == "ok"
-    except AssertionError:
-        return False
+    with started(tmp_path_factory.mktemp("cluster"), controllers=["job-controller"]) as server:
+        yield Cluster(conda.programs("kubernetes") / "kubectl", server.kubeconfig)
 
 
 @pytest.fixture(scope="module")

@@ -1,0 +1,45 @@
+"""What Alertmanager makes of the figures after the inventory or the profile has changed."""
+
+import time
+from dataclasses import replace
+
+from clusterspec.nightly import reporting
+from clusterspec.probes.vantage import LocalVantage
+from clusterspec.probes.waiting import eventually
+from tests.products.conftest import free_port, running
+from tests.products.watching import DAY, NOTICED, node_exporter, watching
+from tests.unit.nightly.conftest import watchers
+from tests.unit.nightly.test_channels import GREEN, RED
+from tests.unit.nightly.test_reporting import changed, order
+
+__all__ = ["order", "watchers"]
+
+
+def test_alerts_end_with_their_cause(order, tmp_path, monkeypatch):
+    def night(of, made, ago=0.0):
+        now = time.time() - ago
+        return [*reporting.end(of, replace(made, started=now, finished=now))]
+
+    def alerts_become(*names):
+        eventually(
+            lambda: watch.alerts("lab"),
+            lambda now: now == set(names),
+            expected=f"only {names}",
+            patience=NOTICED,
+        )
+
+    address, folder = f"127.0.0.1:{free_port()}", tmp_path / "watch"
+    folder.mkdir()
+    exporter = running(folder, *node_exporter(tmp_path, address), environment={})
+    with exporter, watching(folder, LocalVantage("this machine")) as watch:
+        watch.scrape("lab", address)
+        monkeypatch.setenv("ISSUES", "wrong from the first night")
+        assert night(order, GREEN, ago=2 * DAY)
+        alerts_become("ClusterspecNotDelivered", "ClusterspecNoNight", "ClusterspecNoGreenNight")
+
+        # These nights end ahead of time, so that none becomes too old during the test.
+        mended = replace(changed(order, issues=None), tier="all")
+        assert not night(mended, replace(RED, maintenance="maintenance until Monday"), ago=-DAY)
+        alerts_become()
+        assert not night(mended, RED, ago=-DAY)
+        alerts_become("ClusterspecNightRed")
