@@ -97,6 +97,10 @@ install_wheels() {
     rm "$venv/uv.lock"
     # kubectl and the like, from conda-forge.
     PYTHONPATH=$here "$venv/bin/python" -m provisioning.lab.artifacts --tools "$venv/bin"
+    # The command, without an installed copy that would hide this checkout.
+    printf '#!/usr/bin/env bash\nPYTHONPATH=%q exec "$(dirname "$0")/python" -P -m clusterspec "$@"\n' \
+        "$(realpath "$here")" >"$venv/bin/clusterspec"
+    chmod +x "$venv/bin/clusterspec"
     cp "$lock" "$venv/.ready"
 }
 

@@ -50,7 +50,7 @@ def scenarios(suites: Iterable[Suite]) -> dict[str, Written]:
     for suite in suites:
         for file in sorted(suite.features.rglob("*.feature")):
             try:
-                feature = FeatureParser(str(file.parent), file.name).parse()
+                feature = FeatureParser(str(file.parent), file.name, "utf-8-sig").parse()
             except (exceptions.GherkinParseError, KeyError, UnicodeDecodeError) as error:
                 raise Failure(f"{file} cannot be read as Gherkin: {str(error).splitlines()[0]}") from None
             place = file.relative_to(suite.features).with_suffix("").as_posix()
@@ -141,11 +141,12 @@ def steps() -> Answer:
     """Examples of the sentences for any application, from the docstrings of their steps."""
     from clusterspec.steps.vocabulary import any_object, any_website, sentences
 
-    values = (each for module in (any_object, any_website, sentences) for each in vars(module).values())
+    modules = (any_object, any_website, sentences)
+    values = (each for module in modules for each in vars(module).values())
     lines = (
         line.strip()
         for each in values
-        if inspect.isfunction(each)
+        if inspect.isfunction(each) and inspect.getmodule(each) in modules
         for line in (each.__doc__ or "").splitlines()
     )
     examples = [line.removesuffix(".") for line in lines if line.startswith(("Given ", "Then "))]

@@ -35,7 +35,7 @@ def prepare(file: Path, inventory: Callable[[], Inventory]) -> None:
     An outline without a row for this inventory is left out. pytest-bdd reports a file that is not valid Gherkin.
     """
     with contextlib.suppress(exceptions.GherkinParseError, KeyError, UnicodeDecodeError):
-        feature = FeatureParser(str(file.parent), file.name).parse()
+        feature = FeatureParser(str(file.parent), file.name, "utf-8-sig").parse()
         for each in tuple(feature.scenarios.values()):
             written = any(table.examples for table in each.examples)
             _expand(each, inventory)

@@ -59,7 +59,7 @@ def of_text(features: Path, root: Path, places: dict[str, str] | None = None) ->
 @cache
 def _document(file: Path, _content: bytes) -> GherkinDocument:
     """Parse a file once for each content, also for the processes that are forked from this one."""
-    return get_gherkin_document(str(file))
+    return get_gherkin_document(str(file), "utf-8-sig")
 
 
 def of_twins(features: Path, steps: Path, root: Path) -> Iterator[Complaint]:

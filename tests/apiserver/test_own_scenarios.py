@@ -3,12 +3,12 @@
 import json
 import os
 import re
-import subprocess
 from dataclasses import dataclass
 
 import pytest
 
-from clusterspec import paths, suites
+from clusterspec import paths
+from tests import warm
 from tests.apiserver import wiki as application
 from tests.apiserver.server import started
 
@@ -83,12 +83,10 @@ class User:
     def start(self, *command, folder=None):
         environment = {name: value for name, value in os.environ.items() if name != "KUBECONFIG"}
         environment |= {"HOME": str(self.home), "CLUSTERSPEC_CACHE": str(self.home / "cache")}
-        return subprocess.run(
-            command, cwd=folder or self.folder, env=environment, capture_output=True, text=True, check=False
-        )
+        return warm.run(command, cwd=folder or self.folder, env=environment)
 
     def asks(self, *words, folder=None):
-        done = self.start(*suites.python(), "-m", "clusterspec", "--output=json", *words, folder=folder)
+        done = self.start("clusterspec", "--output=json", *words, folder=folder)
         answer = json.loads(done.stdout)
         assert answer["exit_status"] == done.returncode
         return answer | {"said": done.stderr}
@@ -121,7 +119,7 @@ def user(tmp_path_factory):
             inventory.write(
                 f"\n{extra.replace('wiki.example.org', 'localhost')}\n"
                 f'[extra.test]\nport = {wiki.port}\nnames = "127.0.0.1:{wiki.names}"\n'
-                '[patience]\nworkload = "1s"\nwebsite_answers = "1s"\n'
+                '[timeouts]\nworkload = "1s"\nwebsite_answers = "1s"\n'
             )
         yield made
 
@@ -192,7 +190,7 @@ def test_the_baseline_has_both_suites_and_pytest_itself_misses_a_scenario_of_it(
         assert {"wiki-runs: run", f"{OF_THE_PLATFORM}: run"} <= set(baseline.read_text().splitlines())
         feature.write_text(FILES["features/wiki.feature"].replace("@id:wiki-runs", "@id:wiki-walks"))
         user.write("pytest.ini", "")  # or pytest would take that of the other project
-        done = user.start(*suites.python(), "-m", "pytest", "-m", "smoke", "--no-report")
+        done = user.start("pytest", "-m", "smoke", "--no-report")
     finally:
         baseline.unlink(missing_ok=True)
         feature.write_text(FILES["features/wiki.feature"])

@@ -135,6 +135,19 @@ def test_the_base_collects_the_scenarios_of_a_checkout_from_an_empty_folder(inst
     assert sorted(collected(there)) == sorted(here)
 
 
+def test_the_base_writes_a_suite_and_collects_it_also_around_its_own_environment(installed):
+    folder = installed.parents[2]
+    cluster = '[cluster]\nname = "home"\nprovider = "existing"\ncontext = "home"'
+    (folder / "inventory.toml").write_text(f"schema = 1\n{cluster}\n")
+    assert python(installed, folder, "-m", "clusterspec", "init").returncode == 0
+    selection = ("example", "node-clocks", "--no-report", "--", "--collect-only")
+    done = python(installed, folder, "-m", "clusterspec", "run", *selection)
+    assert sorted(line.partition("::")[0] for line in done.stdout.splitlines() if "::" in line) == [
+        "clusterspec/steps/nodes/kernel.py",
+        *["steps/example.py"] * 2,
+    ], done.stdout + done.stderr
+
+
 def test_decisions_name_the_extra_that_they_lack(installed, tmp_path):
     steps = installed / "clusterspec/steps"
     done = python(installed, tmp_path, "-m", "pytest", "-m", "decision", "--repository=.", steps)

@@ -1,0 +1,179 @@
+"""`explain`, `init`, `report`, `run` and `lab` as far as they need no cluster."""
+
+import json
+import socket
+from pathlib import Path
+
+import pytest
+
+from clusterspec import paths, rbac
+from clusterspec.cli import main, parser, report, run
+from clusterspec.reports.model import Verdict
+from tests import warm
+from tests.unit.provisioning.kubeconfigs import written
+from tests.unit.reports import made
+
+PLUGIN = 'pytest_plugins = ["clusterspec.plugin"]\n'
+FEATURE = """\
+@conformance
+Feature: The wiki
+  @id:{name}
+  Scenario: It runs
+    Then the Deployment "wiki/wiki" is available
+"""
+
+
+@pytest.fixture(autouse=True)
+def _elsewhere(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("HOME", str(tmp_path))
+    monkeypatch.delenv("KUBECONFIG", raising=False)
+
+
+@pytest.fixture
+def ask(capsys):
+    def answer(line):
+        status = main([*line.split(), "--output=json"])
+        found = json.loads(capsys.readouterr().out)
+        assert found["exit_status"] == status
+        return found
+
+    return answer
+
+
+@pytest.fixture
+def silent(tmp_path):
+    """The kubeconfig of a cluster that is down: its port is ours, and nobody listens."""
+    with socket.socket() as held:
+        held.bind(("127.0.0.1", 0))
+        yield written(tmp_path, {"token": "a-token-of-a-test"}, f"https://127.0.0.1:{held.getsockname()[1]}")
+
+
+@pytest.fixture
+def own(silent):
+    Path("features").mkdir()
+    Path("conftest.py").write_text(PLUGIN)
+    Path("features/wiki.feature").write_text(FEATURE.format(name="wiki-runs"))
+    Path("inventory.toml").write_text(
+        'schema = 1\n[cluster]\nname = "home"\nprovider = "existing"\nkubeconfig = "it"\n'
+        f'[credentials.it]\nfile = "{silent}"\n'
+    )
+
+
+def runs(line):
+    done = warm.run(["clusterspec", "run", "--output=json", *line.split()], cwd=Path.cwd())
+    return json.loads(done.stdout) | {"said": done.stderr}
+
+
+def test_a_scenario_is_explained_with_its_reason_needs_and_faults(ask):
+    found = ask(f"explain axfr-complete[x] --inventory={paths.LAB_INVENTORY}")
+    assert found["steps"][0].startswith("When <client> requests an AXFR")
+    assert "When this fails" in found["why"][-1]
+    assert "transfers_refused" in found["faults"]
+    assert (found["profiles"], bool(found["needs"]), bool(found["rights"])) == (["conformance"], True, True)
+    assert "[the VPS]: run" in found["baseline"]
+    assert ask("explain transfers_refused")["cause"] in found["known_causes"]
+    assert ask("explain primary-down")["reproduce"].startswith("clusterspec lab run")
+
+
+@pytest.mark.usefixtures("own")
+def test_your_scenarios_are_explained_too(ask):
+    assert [each["id"] for each in ask("explain wiki")["scenarios"]] == ["wiki-runs"]
+
+
+def test_init_writes_nothing_without_a_cluster(ask, silent, tmp_path):
+    before = set(tmp_path.rglob("*"))
+    assert ask("init new")["exit_status"] == 4
+    assert ask(f"init new --kubeconfig={silent}")["exit_status"] == 2
+    assert "checkout" in ask(f"init {paths.ROOT}")["error"]
+    assert "is not a folder" in ask(f"init {silent}")["error"]
+    assert set(tmp_path.rglob("*")) == before
+
+
+def test_init_keeps_an_inventory_and_the_conftest_of_another_project(capsys):
+    Path("inventory.toml").write_text("mine")
+    Path("conftest.py").write_text("# mine")
+    assert main(["init"]) == 0
+    assert f"to do: add {PLUGIN.strip()} to conftest.py" in capsys.readouterr().out
+    assert [Path(each).read_text() for each in ("inventory.toml", "conftest.py")] == ["mine", "# mine"]
+    assert Path("features/example.feature").is_file()
+
+
+@pytest.mark.parametrize(
+    ("line", "options"),
+    [
+        ("", "-m conformance"),
+        ("--profile all -n 2", "-n 2"),
+        ("-m smoke", "-m smoke"),
+        ("--profile smoke -m browser", "-m (smoke) and (browser)"),
+        ("features/a.feature steps/dns -- -x", "-m conformance features/a.feature steps/dns -x"),
+        ("dns features/apps/a.feature", "-m conformance --scenario=dns --scenario=apps/a"),
+    ],
+)
+def test_a_selection_becomes_options_of_pytest(line, options):
+    assert " ".join(run.selection(parser().read(["run", *line.split()]))) == options
+
+
+@pytest.mark.usefixtures("own")
+def test_a_cluster_that_is_down_is_unknown_for_the_run_and_for_its_report(ask):
+    answer = runs("features/wiki.feature")
+    assert (answer["exit_status"], answer["counts"]["not-run"]) == (2, 1), answer["said"]
+    assert Path(answer["report"]).is_relative_to(Path.cwd() / "reports/out")
+    assert [ask(each)["exit_status"] for each in ("report", "report --require-finished")] == [2, 2]
+    assert ask(f"report {answer['run_id']}")["run_id"] == answer["run_id"]
+
+
+@pytest.mark.usefixtures("own")
+@pytest.mark.parametrize(
+    ("line", "content", "said"),
+    [
+        ("features/wiki.feature --context=none", None, "none"),
+        ("features/wiki.feature --suite=features", None, "has no conftest.py"),
+        ("wiki-run", None, "did you mean wiki-runs?"),
+        ("wiki-runs --profile=smoke", None, "use --profile conformance"),
+        ("features/wiki.feature", FEATURE.format(name="axfr-complete").encode(), "has the id axfr-complete"),
+        ("features/wiki.feature", FEATURE.format(name="a").encode("utf-16"), "not UTF-8"),
+        ("features/wiki.feature", b"Only prose.", "cannot be read as Gherkin"),
+    ],
+)
+def test_a_run_that_cannot_be_right_does_not_begin(line, content, said):
+    if content:
+        Path("features/wiki.feature").write_bytes(content)
+    answer = runs(f"{line} --no-report")
+    assert (answer["exit_status"], said in answer["said"]) == (4, True), answer["said"]
+
+
+@pytest.mark.usefixtures("own")
+def test_a_feature_as_windows_saves_it_is_read():
+    Path("features/wiki.feature").write_text(FEATURE.format(name="a"), encoding="utf-8-sig", newline="\r\n")
+    answer = runs("features/wiki.feature --no-report")
+    assert [each["id"] for each in answer.get("scenarios", ())] == ["a"], answer["said"]
+
+
+def test_the_questions_about_runs_are_answered_in_json(ask):
+    for day, verdict in (("01", Verdict.PASS), ("02", Verdict.FAIL)):
+        one = made.scenario("it resolves", verdict, id="resolves")
+        made.save(Path("elsewhere"), made.run(one, id=f"202512{day}T030000Z-aaaaaa"))
+    assert len(ask("report import elsewhere")["imported"]) == 2
+    assert ask("report compare 20251201")["broke"] == [{"id": "resolves", "cause": None}]
+    assert [each["verdict"] for each in ask("report why resolves")["history"]] == ["fail", "pass"]
+    assert ask("report why nothing")["exit_status"] == 4
+    assert ask("report --run-dir ~/elsewhere")["exit_status"] == 1
+    assert Path(ask("report fleet")["report"]).is_file()
+
+
+def test_the_roles_need_neither_a_run_nor_an_inventory(ask):
+    assert report.ROLES == rbac.PROFILES
+    assert ("ClusterRole", "clusterspec-read") in {
+        (each["kind"], each["metadata"]["name"]) for each in ask("report rights")["items"]
+    }
+
+
+def test_a_rebuild_without_consent_is_refused(ask):
+    assert ask(f"rebuild --inventory={paths.LAB_INVENTORY}")["exit_status"] == 3
+
+
+def test_the_plan_of_the_lab_and_the_faults_are_data(ask):
+    units = {each["unit"]: each["needs"] for each in ask("lab plan")["units"]}
+    assert {need for needs in units.values() for need in needs} < units.keys()
+    assert "vault_sealed" in {each["name"] for each in ask("faults list")["faults"]}
