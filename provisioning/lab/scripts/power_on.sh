@@ -5,6 +5,8 @@
 set -eu
 net=$1 boot=$2 root=$3
 shift 3
+# This process remains, and would keep the file system of its working folder busy.
+cd /
 for group in "$@"; do
     echo $$ >"$group/cgroup.procs"
 done
