@@ -1,0 +1,182 @@
+"""A guest of qemu's software emulation with Debian's own kernel, systemd and AppArmor.
+
+It has no network device. It reads this machine's /usr and the folders that it is given, and writes only to its disk.
+"""
+
+from __future__ import annotations
+
+import base64
+import shutil
+import socket
+import subprocess
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+
+from clusterspec.probes.waiting import Patience, eventually
+
+HERE = Path(__file__).parent
+TOOLS = {
+    "busybox": "busybox-static",
+    "mkfs.ext4": "e2fsprogs",
+    "modprobe": "kmod",
+    "qemu-system-x86_64": "qemu-system-x86",
+    "systemctl": "systemd",
+}
+# Of the kernel's modules, those that no hardware belongs to.
+_MODULES = (
+    "arch/x86/crypto",
+    "crypto",
+    "drivers/block",
+    "drivers/net/veth.ko",
+    "drivers/virtio",
+    "fs",
+    "lib",
+    "net",
+)
+_AT_BOOT = ("virtio_pci", "virtio_blk", "9pnet_virtio", "9p", "crc32c_generic", "ext4")
+_ETC = (
+    *("alternatives", "debian_version", "group", "iproute2", "ld.so.cache", "login.defs"),
+    *("nsswitch.conf", "os-release", "passwd", "protocols", "services"),
+)
+_AGENT = "[Unit]\nAllowIsolate=yes\n[Service]\nExecStart=/bin/sh /agent.sh\n"
+_END = b"guest-status "
+
+
+def _run(*argv: object, cwd: Path | None = None, given: bytes = b"") -> bytes:
+    done = subprocess.run(list(map(str, argv)), cwd=cwd, input=given, capture_output=True, check=False)
+    assert done.returncode == 0, f"{argv}: {done.stderr.decode()}"
+    return done.stdout
+
+
+def unpack(folder: Path) -> None:
+    """Download Debian's kernel and AppArmor into a folder; this machine does not install them."""
+    image = _run("apt-cache", "depends", "linux-image-amd64").decode().split("Depends: ")[1].split()[0]
+    _run("apt-get", "download", "-qq", image, "apparmor", cwd=folder)
+    for package in folder.glob("*.deb"):
+        _run("dpkg-deb", "--extract", package, folder)
+        package.unlink()
+    (modules,) = (folder / "lib/modules").iterdir()
+    for file in modules.rglob("*.ko"):
+        if not str(file.relative_to(modules / "kernel")).startswith(_MODULES):
+            file.unlink()
+    _run("depmod", "--basedir", folder, modules.name)
+
+
+def _ram_disk(debian: Path, folder: Path) -> bytes:
+    (version,) = (each.name for each in (debian / "lib/modules").iterdir())
+    for name in ("bin", "dev", "disk", "modules"):
+        (folder / name).mkdir(parents=True)
+    shutil.copy("/bin/busybox", folder / "bin")
+    shutil.copy(HERE / "init.sh", folder / "init")
+    (folder / "init").chmod(0o755)
+    needed = _run("modprobe", "-d", debian, "-S", version, "--show-depends", "-a", *_AT_BOOT, "overlay")
+    files = dict.fromkeys(
+        line.split()[1] for line in needed.decode().splitlines() if line.startswith("insmod")
+    )
+    for number, file in enumerate(files):
+        shutil.copy(file, folder / "modules" / f"{number:02}.ko")
+    names = "\n".join(str(each.relative_to(folder)) for each in sorted(folder.rglob("*")))
+    return _run("busybox", "cpio", "-o", "-H", "newc", cwd=folder, given=names.encode())
+
+
+def _disk(debian: Path, root: Path, image: Path) -> None:
+    for name in ("dev", "etc/systemd/system", "proc", "root", "run", "sys", "tmp", "usr", "var/lib/dpkg"):
+        (root / name).mkdir(parents=True, exist_ok=True)
+    for name in ("usr", "checkout", "packages", "artifacts"):
+        (root / "mnt" / name).mkdir(parents=True)
+    for name in ("bin", "lib", "lib64", "sbin"):
+        (root / name).symlink_to(f"usr/{name}")
+    _run("cp", "-a", *(f"/etc/{name}" for name in _ETC), debian / "etc/apparmor.d", root / "etc")
+    (root / "added/usr/lib").mkdir(parents=True)
+    _run("cp", "-a", debian / "lib/modules", root / "added/usr/lib")
+    _run("cp", "-a", debian / "sbin", root / "added/usr")
+    shutil.copy("/var/lib/dpkg/status", root / "var/lib/dpkg")
+    shutil.copy(HERE / "agent.sh", root)
+    (root / "etc/systemd/system/agent.service").write_text(_AGENT)
+    (root / "etc/hostname").write_text("clusterspec-guest\n")
+    (root / "etc/machine-id").write_text("1" * 32 + "\n")
+    _run("mkfs.ext4", "-q", "-O", "^has_journal", "-d", root, image, "16G")
+
+
+@dataclass(frozen=True)
+class Guest:
+    """A running guest, by the serial port of its agent. console: the file with the output of its first port."""
+
+    port: socket.socket
+    console: Path
+
+    def attempt(self, command: str) -> tuple[int, str]:
+        """Run a command line as root in a service of systemd; return its status and its output."""
+        self.port.sendall(base64.b64encode(command.encode()) + b"\n")
+        return self.answer()
+
+    def run(self, command: str) -> str:
+        """Run a command line that must succeed; return its output."""
+        status, said = self.attempt(command)
+        assert status == 0, f"`{command}` ended with {status}:\n{said}\n{self.console.read_text()[-4000:]}"
+        return said
+
+    def answer(self) -> tuple[int, str]:
+        """Wait for the end of the current command."""
+        said = b""
+        while not (said.endswith(b"\n") and said.splitlines()[-1].startswith(_END)):
+            more = self.port.recv(65536)
+            assert more, f"the guest has ended: {said!r}"
+            said += more
+        output, _, status = said.rpartition(_END)
+        return int(status), output.decode(errors="replace").strip()
+
+
+@contextmanager
+def booted(debian: Path, scratch: Path, root: Path, shared: Mapping[str, Path]) -> Iterator[Guest]:
+    """Boot a guest. debian: see `unpack`; root: the first files of its disk; shared: its folders below /mnt."""
+    (scratch / "initrd").write_bytes(_ram_disk(debian, scratch / "ram"))
+    _disk(debian, root, scratch / "disk")
+    (kernel,) = debian.glob("boot/vmlinuz-*")
+    argv = [
+        *(
+            "qemu-system-x86_64",
+            "-nodefaults",
+            "-no-user-config",
+            "-nic",
+            "none",
+            "-display",
+            "none",
+            "-no-reboot",
+        ),
+        *("-accel", "tcg,tb-size=1024", "-cpu", "Westmere", "-smp", "1", "-m", "8G"),
+        # The guest's clock counts its instructions, so that the lab's patience holds however slow the emulation is.
+        *("-icount", "shift=0"),
+        *(
+            "-kernel",
+            str(kernel),
+            "-initrd",
+            "initrd",
+            "-drive",
+            "file=disk,format=raw,if=virtio,cache=unsafe",
+        ),
+        # With random addresses, qemu would translate each program again at each start.
+        *("-append", "console=ttyS0 quiet panic=-1 mitigations=off norandmaps systemd.unit=agent.service"),
+        *("-serial", "file:console", "-serial", "unix:agent,server=on"),
+    ]
+    for name, folder in {"usr": Path("/usr"), **shared}.items():
+        argv += [
+            "-virtfs",
+            f"local,path={folder},mount_tag={name},security_model=none,readonly=on,multidevs=remap",
+        ]
+    with subprocess.Popen(argv, cwd=scratch) as process, socket.socket(socket.AF_UNIX) as port:
+        try:
+            eventually(
+                lambda: port.connect_ex(str(scratch / "agent")),
+                lambda error: error == 0,
+                expected="qemu listens",
+                patience=Patience(within=60.0, every=0.2),
+            )
+            port.settimeout(3600)
+            guest = Guest(port, scratch / "console")
+            guest.answer()
+            yield guest
+        finally:
+            process.kill()

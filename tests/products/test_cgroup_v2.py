@@ -1,0 +1,112 @@
+"""The smallest lab on a stock host: Debian's kernel with cgroup v2 and AppArmor, systemd, and Docker's settings."""
+
+from __future__ import annotations
+
+import compileall
+import json
+import shutil
+import sysconfig
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from clusterspec import paths
+from clusterspec.provisioning.lab import preconditions
+from clusterspec.provisioning.lab.artifacts import build, debian, pins
+from clusterspec.provisioning.lab.artifacts.progress import Task, silent
+from clusterspec.provisioning.lab.images import definitions, layout, seed
+from clusterspec.provisioning.lab.images.staging import Made
+from tests.products.guest import qemu
+
+STAGES = "env -C /mnt/checkout PYTHONPATH=/mnt/packages python3 -m tests.products.guest.smallest"
+SERVICE = (
+    "systemd-run --quiet --service-type=oneshot -p StandardOutput=file:/said -p StandardError=file:/dev/ttyS0"
+)
+DOCKER = "iptables -P FORWARD DROP && sysctl -qw net.ipv4.ip_forward=1 net.ipv4.conf.default.rp_filter=1"
+BRIDGE_FILTER = "/proc/sys/net/bridge/bridge-nf-call-iptables"
+LIMIT = str(32 * 2**20)
+HOST = """
+iptables --list-rules; ip -brief link; ls /sys/fs/cgroup | grep clusterspec; cat /sys/kernel/security/apparmor/profiles
+"""
+
+
+def artifacts(shared: Path, root: Path, work: Path) -> None:
+    """Put the programs of one node into the shared folder, and its two images on the guest's disk."""
+    (shared / "programs/bin").mkdir(parents=True, exist_ok=True)
+    for name in ("kubernetes", "etcd", "flannel"):
+        shutil.copytree(build.only(name), shared / "programs/bin", dirs_exist_ok=True)
+    images = tuple(image for image in definitions.load() if image.name in {"busybox", "pause"})
+    versions, task = debian.versions(pins.load().packages), Task(silent, "images", 1, 1)
+    (root / "seed").mkdir(parents=True)
+    layout.build(images, Made(work, {}), versions, folder=work, log=shared / "images.log", task=task)
+    seed.prepare(layout.tar(work), root / "seed", shared / "seed.log", task)
+    record = {
+        "bin": "/mnt/artifacts/programs/bin",
+        "image_seed": str(seed.root(Path("/seed"))),
+        "images": {image.name: image.reference(versions) for image in images},
+        "manifests": "/none",
+        "versions": {},
+    }
+    (shared / "artifacts.json").write_text(json.dumps(record))
+
+
+@pytest.fixture
+def guest(tmp_path_factory: pytest.TempPathFactory) -> Iterator[qemu.Guest]:
+    missing = [name for tool, name in qemu.TOOLS.items() if not shutil.which(tool, path=preconditions.PATH)]
+    assert not missing, f"run: apt-get install --no-install-recommends {' '.join(missing)}"
+    top = tmp_path_factory.mktemp("guest")
+    kernel, shared, root, work = (top / name for name in ("debian", "artifacts", "root", "work"))
+    for folder in (kernel, work):
+        folder.mkdir()
+    try:
+        qemu.unpack(kernel)
+        artifacts(shared, root, work)
+        # The guest cannot keep what it compiles, and compiles slowly.
+        for package in ("clusterspec", "provisioning"):
+            compileall.compile_dir(paths.ROOT / package, quiet=2)
+        folders = {
+            "checkout": paths.ROOT,
+            "packages": Path(sysconfig.get_path("purelib")),
+            "artifacts": shared,
+        }
+        with qemu.booted(kernel, top, root, folders) as running:
+            yield running
+    finally:
+        for folder in (kernel, shared, root, work):
+            shutil.rmtree(folder, ignore_errors=True)
+        (top / "disk").unlink(missing_ok=True)
+
+
+def observed(output: str) -> dict[str, Any]:
+    lines = (json.loads(line) for line in output.splitlines() if line.startswith("{"))
+    return {stage: seen for line in lines for stage, seen in line.items()}
+
+
+def test_cgroup_v2_with_systemd_runs_the_smallest_lab(guest: qemu.Guest) -> None:
+    stock = "stat -fc %T /sys/fs/cgroup; cat /proc/1/comm /sys/module/apparmor/parameters/enabled; ls /sys/class/net"
+    assert guest.run(stock).split() == ["cgroup2fs", "systemd", "Y", "lo"]
+    guest.run(f"! test -e {BRIDGE_FILTER} && {DOCKER}")
+    before = guest.run(HOST)
+
+    # When a service ends, systemd kills all that is left in its cgroup.
+    built = observed(guest.run(f"{SERVICE} {STAGES} up pods; ended=$?; cat /said; exit $ended"))
+    assert built["up"] == {"controlplane0": True}
+    assert built["pods"] == {"limit": LIMIT, "greedy": "OOMKilled", "restarts": 0}
+    assert guest.run(f"cat {BRIDGE_FILTER}") == "0"
+
+    # systemd rewrites the controllers of its root group when it reloads.
+    guest.run("sysctl -qw net.bridge.bridge-nf-call-iptables=1 && systemctl daemon-reload")
+    controllers = guest.run("cat /sys/fs/cgroup/clusterspec/smallest/controlplane0/cgroup.subtree_control")
+    assert {"cpu", "cpuset", "memory", "pids"} <= set(controllers.split())
+
+    # A login session is a scope in a user's slice.
+    seen = observed(guest.run(f"systemd-run --quiet --scope --slice=user-0 {STAGES} remains cut back down"))
+    assert any("httpd" in process["command"] for process in seen["remains"]["processes"])
+    assert all(seen["remains"][kind] for kind in ("cgroups", "namespaces", "files"))
+    assert (seen["cut"]["limit"], seen["cut"]["remains"]["processes"]) == ("", [])
+    assert seen["back"] == {"limit": LIMIT, "greedy": "OOMKilled", "restarts": 1, "ready": [True]}
+    assert {kind: left for kind, left in seen["down"].items() if left} == {"lab": "smallest"}
+    assert guest.run(HOST) == before
+    assert guest.run("lsns --noheadings --type net --type pid --output TYPE | sort | xargs") == "net pid"
