@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import hashlib
 import json
-from collections.abc import Iterator, Mapping
+from collections.abc import Container, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -115,15 +115,16 @@ def everything(api: Api) -> Mapping[str, Object]:
     return found
 
 
-def items(api: Api) -> Iterator[tuple[str, JsonObject]]:
-    """Yield all objects, each with its kind ("PLURAL.GROUP"). Raises as `everything`.
+def items(api: Api, only: Container[str] | None = None) -> Iterator[tuple[str, JsonObject]]:
+    """Yield all objects, each with its kind ("PLURAL.GROUP"). only: of these kinds. Raises as `everything`.
 
     They include the data of Secrets, which must not be recorded.
     """
     for group, plural, _ in kinds(api):
         suffix = f".{group.split('/')[2]}" if group.startswith("/apis/") else ""
-        for item in api.list(f"all {plural}", f"{group}/{plural}"):
-            yield f"{plural}{suffix}", item
+        if only is None or f"{plural}{suffix}" in only:
+            for item in api.list(f"all {plural}", f"{group}/{plural}"):
+                yield f"{plural}{suffix}", item
 
 
 def changes(before: Mapping[str, Object], after: Mapping[str, Object]) -> Changes:

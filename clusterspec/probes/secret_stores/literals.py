@@ -9,7 +9,7 @@ from __future__ import annotations
 import base64
 import binascii
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, cast
 
@@ -98,11 +98,11 @@ def of_secrets(api: Api) -> Search:
     if not needles:
         what, why = "secrets in plain text", "no Secret has a value to search for"
         raise CannotObserve(what, api.vantage.name, why)
-    count, found = 0, set[Literal]()
+    count, found, index = 0, set[Literal](), _Index(needles)
     for kind, item in objects.items(api):
         kept = _KEPT if kind == "secrets" else frozenset[str]()
         seen = {key: value for key, value in item.items() if key not in kept}
-        found.update(_holding(kind, seen, needles))
+        found.update(_holding(kind, seen, needles, index))
         count += 1
     return Search(len(set(needles.values())), count, tuple(sorted(found)))
 
@@ -116,9 +116,7 @@ def of_environments(api: Api) -> Search:
     """
     found: set[Literal] = set()
     variables = count = 0
-    for kind, item in objects.items(api):
-        if kind not in _TEMPLATES:
-            continue
+    for kind, item in objects.items(api, _TEMPLATES):
         count += 1
         template = part(item, *_TEMPLATES[kind])
         for container in (*parts(template, "initContainers"), *parts(template, "containers")):
@@ -177,14 +175,36 @@ def _needles(secret: JsonObject) -> Iterator[tuple[str, str]]:
                 yield base64.b64encode(each.encode()).decode().rstrip("="), whose
 
 
-def _holding(kind: str, item: JsonObject, needles: Mapping[str, str]) -> Iterator[Literal]:
+class _Index:
+    """Finds many values in a text, in a time that does not grow with their number.
+
+    The text is looked up in pieces, at such a distance that one of them lies within the last ``SHORTEST`` characters
+    of any value in it.
+    """
+
+    _PIECE = 8
+    _DISTANCE = SHORTEST - _PIECE + 1
+
+    def __init__(self, values: Iterable[str]) -> None:
+        self._by_piece: dict[str, set[str]] = {}
+        for value in values:
+            for start in range(self._DISTANCE):
+                self._by_piece.setdefault(value[-SHORTEST:][start : start + self._PIECE], set()).add(value)
+
+    def within(self, text: str) -> set[str]:
+        """Return the values that occur in a text."""
+        pieces = {text[start : start + self._PIECE] for start in range(0, len(text), self._DISTANCE)}
+        possible = {value for piece in pieces for value in self._by_piece.get(piece, ())}
+        return {value for value in possible if value in text}
+
+
+def _holding(kind: str, item: JsonObject, needles: Mapping[str, str], index: _Index) -> Iterator[Literal]:
     metadata = {key: value for key, value in part(item, "metadata").items() if key != "managedFields"}
     texts = list(_texts({**item, "metadata": metadata}, ""))
     whole = "\n".join(text for _path, text in texts)
-    for needle, whose in needles.items():
-        if needle in whole:
-            paths = [path for path, text in texts if needle in text] or ["?"]
-            yield Literal(f"{_name(kind, item)}: {paths[0]}", whose)
+    for needle in index.within(whole):
+        paths = [path for path, text in texts if needle in text] or ["?"]
+        yield Literal(f"{_name(kind, item)}: {paths[0]}", needles[needle])
 
 
 def _name(kind: str, item: JsonObject) -> str:

@@ -9,8 +9,11 @@ from pathlib import Path
 
 import pytest
 
+from clusterspec.discovery import networks
 from clusterspec.discovery.draft import draft, written
 from clusterspec.discovery.fact import Fact
+from clusterspec.discovery.known import Known
+from clusterspec.discovery.reading import Reading
 from clusterspec.inventory import load
 from clusterspec.inventory.load import checked
 from tests.unit.discovery import paper
@@ -118,3 +121,29 @@ def test_a_draft_loads_whatever_was_found(facts, comment, tmp_path: Path) -> Non
     assert comment in made.text
     (tmp_path / "mine.toml").write_text(made.text)
     assert load(tmp_path / "mine.toml").cluster.name == "home"
+
+
+def test_pools_and_networks_are_drafted_as_their_ipv4_parts() -> None:
+    def pool(name, *addresses):
+        return {"metadata": {"name": name}, "spec": {"addresses": addresses}}
+
+    kubeadm = {
+        "ClusterConfiguration": "podSubnet: 2001:db8:42::/56,10.42.0.0/16\nserviceSubnet: 10.43.0.0/16"
+    }
+    objects = {
+        "ipaddresspools": (
+            pool("both", "10.0.3.100/28", "2001:db8::/120"),
+            pool("six", "2001:db8::1-2001:db8::9"),
+        ),
+        "configmaps": (
+            {"metadata": {"namespace": "kube-system", "name": "kubeadm-config"}, "data": kubeadm},
+        ),
+    }
+    known = Known.of(Reading("https://127.0.0.1", "v1.34.3", "", objects))
+    facts = (*networks.pools(known), *networks.vips(known), *networks.ranges(known))
+    assert {one.key: one.value for one in facts} == {
+        "pools": [{"name": "both", "addresses": ["10.0.3.96/28"], "auto_assign": True}],
+        "routes.advertised": "10.0.3.96/28",
+        "cluster.pod_network": "10.42.0.0/16",
+        "cluster.service_network": "10.43.0.0/16",
+    }

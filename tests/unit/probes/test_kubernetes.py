@@ -116,6 +116,22 @@ def test_reads_nodes(api: probe.Api, web: WebServer) -> None:
     assert web.asked[0][2]["authorization"] == "Bearer s3cr3t"
 
 
+def test_a_node_with_dual_stack_has_its_ipv4_parts(api: probe.Api, web: WebServer) -> None:
+    networks, addresses = ["2001:db8:42::/64", "10.42.0.0/24"], ("2001:db8::10", "192.0.2.10")
+    status = {"addresses": [{"type": "InternalIP", "address": one} for one in addresses]}
+    spec = {"podCIDR": networks[0], "podCIDRs": networks}
+    web.replies["/api/v1/nodes?limit=500"] = collection(
+        {"metadata": {"name": "a.b"}, "spec": spec, "status": status}
+    )
+    (node,) = probe.nodes(api)
+    assert (node.pod_cidr, node.ipv4) == ("10.42.0.0/24", ("192.0.2.10",))
+
+
+def test_the_host_bits_of_a_pool_are_ignored() -> None:
+    pool = metallb.AddressPool("all", ("10.0.3.100/28",), auto_assign=True)
+    assert pool.ranges == {(IPv4Address("10.0.3.96"), IPv4Address("10.0.3.111"))}
+
+
 def test_ready_unknown_is_not_ready(api: probe.Api, web: WebServer) -> None:
     lost = {"type": "Ready", "status": "Unknown", "reason": "NodeStatusUnknown", "message": "Kubelet stopped"}
     web.replies["/api/v1/nodes?limit=500"] = collection(changed(NODE, status__conditions=[lost]))

@@ -47,8 +47,10 @@ def pod(*env: dict[str, Any]) -> dict[str, Any]:
 
 @pytest.fixture(autouse=True)
 def _all_objects(monkeypatch: pytest.MonkeyPatch) -> None:
-    def items(api: Cluster) -> list[tuple[str, dict[str, Any]]]:
-        return [(kind, item) for kind, found in api.kinds.items() for item in found]
+    def items(api: Cluster, only=None) -> list[tuple[str, dict[str, Any]]]:
+        return [
+            (kind, item) for kind, found in api.kinds.items() if kind in (only or api.kinds) for item in found
+        ]
 
     monkeypatch.setattr(objects, "items", items)
 
@@ -65,6 +67,13 @@ def test_finds_a_value_without_printing_it(text: str) -> None:
     (literal,) = found(cluster)
     assert literal == "configmaps app/settings: data.app.ini holds password of Secret app/kept"
     assert PASSWORD not in str(literals.of_secrets(cluster))  # type: ignore[arg-type]
+
+
+@pytest.mark.parametrize("before", range(11))
+def test_finds_the_shortest_value_at_any_place_among_many_similar_ones(before: int) -> None:
+    values = {f"key{number}": f"abcdefgh{number:04d}" for number in range(500)}
+    cluster = Cluster(secrets=[secret(**values)], configmaps=[configuration("x" * before + values["key77"])])
+    assert found(cluster) == ["configmaps app/settings: data.app.ini holds key77 of Secret app/kept"]
 
 
 def test_finds_a_key_by_one_of_its_lines() -> None:
