@@ -109,7 +109,7 @@ def _checks(inventory: Inventory) -> Iterator[Check]:
         yield Check(
             f"the rights of {role} for -m {manifest}",
             partial(_permitted, api, wanted),
-            f"bind this role to the kubeconfig's user: `inventory rights --profile={manifest}` prints it",
+            f"bind this role to the kubeconfig's user: `clusterspec report rights --profile={manifest}` prints it",
             rights=wanted,
             after=_API,
         )

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import json
 import subprocess
-import sys
 import tempfile
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping
@@ -15,7 +14,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
 
-from clusterspec import paths
+from clusterspec import suites
 from clusterspec.inventory import Inventory, needs
 from clusterspec.inventory.problem import Problem
 from clusterspec.rbac import committed
@@ -94,17 +93,9 @@ class Collecting:
         self._inventory = inventory
         self._folder = tempfile.TemporaryDirectory(prefix="clusterspec-needs-")
         self._file = Path(self._folder.name) / "needs.json"
-        command = (
-            sys.executable,
-            "-m",
-            "pytest",
-            "-q",
-            f"--needs={self._file}",
-            f"--inventory={file.absolute()}",
-        )
+        options = ("-q", f"--needs={self._file}", f"--inventory={file.absolute()}", *selection)
         self._process = subprocess.Popen(
-            [*command, *selection, "-p", "no:cacheprovider"],
-            cwd=paths.ROOT,
+            [*suites.pytest_command(), *options],
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,

@@ -113,7 +113,7 @@ def test_what_is_missing_is_named_with_what_it_costs(cluster: tuple[Path, paper.
     assert rows["the rights of clusterspec-read for -m readonly"] == (
         "MISSING",
         "nodes (1 of 2)",
-        "bind this role to the kubeconfig's user: `inventory rights --profile=readonly` prints it",
+        "bind this role to the kubeconfig's user: `clusterspec report rights --profile=readonly` prints it",
     )
     assert rows["the inventory has no [vantages.internet]"][0] == "left out"
     shown = table.shown(table.rows(results, specification), ["kubectl"])
