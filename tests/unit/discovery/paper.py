@@ -19,7 +19,8 @@ from urllib.parse import urlsplit
 
 import yaml
 
-from clusterspec.inventory import Inventory
+from clusterspec import paths
+from clusterspec.inventory import Inventory, load
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.provisioning.lab import certificates
@@ -44,7 +45,7 @@ from tests.unit.provisioning.kubeconfigs import written
 CANARY = "Y2FuYXJ5IG9mIGEgc2VjcmV0"  # "canary of a secret"
 IDENTITY = "0c5a2f5e-6a2f-4a8e-9a4e-3c2f6d1b7e90"
 FIXED = {
-    "/version": {"gitVersion": "v1.36.3"},
+    "/version": {"gitVersion": load(paths.LAB_INVENTORY).cluster.kubernetes_version},
     "/api/v1/namespaces/kube-system": {"kind": "Namespace", "metadata": {"uid": IDENTITY}},
 }
 CHARTS = {
