@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from clusterspec.inventory.problem import Problem
-from clusterspec.provisioning.lab.artifacts import processes, pythons
+from clusterspec.provisioning.lab.artifacts import conda, pins, processes, pythons
 from clusterspec.provisioning.lab.artifacts.pins import PythonTree
 from clusterspec.provisioning.lab.artifacts.progress import State, Task
 from clusterspec.provisioning.lab.images import definitions, staging
@@ -118,13 +118,17 @@ def packages(lock: str) -> Layer:
         programs = root / "usr/local/bin"
         programs.mkdir()
         # The other programs start with the path of the Python that has installed them.
-        (installed / "bin/kubectl").rename(programs / "kubectl")
         shutil.rmtree(installed / "bin")
+        conda.install(["kubectl"], programs)
         (programs / "python").symlink_to("/usr/bin/python3.11")
         (programs / "chromium").symlink_to("/usr/bin/chromium-headless-shell")
         pythons.compile_all(root, log, task)
 
-    return Layer("packages", {"lock": needed.encode()}, fill)
+    return Layer(
+        "packages",
+        {"lock": needed.encode(), "kubectl": conda.key(pins.load().conda("kubectl")).encode()},
+        fill,
+    )
 
 
 def without(lock: str, left_out: Collection[str]) -> str:

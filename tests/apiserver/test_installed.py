@@ -1,0 +1,27 @@
+"""The wheel, without extras, gives a verdict. `tests/products/test_install.py` has the other ways to install."""
+
+import pytest
+
+from tests.apiserver.installing import newcomer, require_a_verdict
+
+
+@pytest.fixture(scope="module")
+def user():
+    with newcomer() as made:
+        made.install_by_uv(made.wheel(), locked=True)
+        yield made
+
+
+def test_a_new_user_gets_a_verdict_and_its_report(user, apiserver):
+    require_a_verdict(user, apiserver, "installed")
+
+
+@pytest.mark.parametrize(
+    ("command", "extra"),
+    [("lab run", "lab"), ("decisions .", "repository"), ("nightly --inventory=cluster.toml", "nightly")],
+)
+def test_a_command_names_the_extra_that_it_lacks(user, command, extra):
+    done = user.clusterspec(*command.split())
+    assert done.returncode == 4
+    (line,) = (done.stdout + done.stderr).splitlines()
+    assert line.endswith(f'"clusterspec[{extra}]"')
