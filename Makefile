@@ -24,7 +24,7 @@ unexport PYTHONDONTWRITEBYTECODE
 .PHONY: architecture artifacts bench bootstrap help image lab-down lab-up lint lock pin plan proof proof-all proof-variants quick reference report rights run setup setup-image setup-lab setup-test test test-all test-own
 
 architecture: setup ## generate the diagrams in docs/architecture.md from the code
-	$(RUN) -m tests.house.architecture
+	$(RUN) -m tests.architecture.diagrams
 
 artifacts: setup-lab ## build the programs and images of the lab (cached by content)
 	$(RUN) -m provisioning.lab.artifacts
@@ -80,7 +80,7 @@ proof-variants: setup-lab ## run what is too heavy for make test: NAME=cgroup_v2
 	$(RUN) -m pytest tests/products $(if $(NAME),-k test_$(NAME))
 
 quick: setup-test lint ## run the style and type checks, and the tests that need no lab
-	$(RUN) -m pytest $(OWN) tests/unit tests/house -q
+	$(RUN) -m pytest $(OWN) tests/unit tests/architecture -q
 
 reference: setup ## generate the inventory's reference of keys and its JSON schema
 	$(RUN) -m inventory.reference
@@ -117,5 +117,5 @@ test-all: setup-lab test artifacts ## run all checks, the project's own tests, t
 	$(RUN) -m pytest $(PROOF)
 
 test-own: setup-test ## run the project's own tests that need no lab
-	$(RUN) -m pytest $(OWN) tests/unit tests/apiserver tests/collection tests/house tests/repository
+	$(RUN) -m pytest $(OWN) tests/unit tests/apiserver tests/collection tests/architecture tests/repository
 	$(RUN) -m pytest -q -m decision --repository=platform --no-report

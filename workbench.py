@@ -1,4 +1,4 @@
-"""The former name of `clusterspec.workbench`."""
+"""The former name of `clusterspec.resources`."""
 
 from clusterspec import aliases
 

@@ -108,7 +108,7 @@ def _units() -> Iterable[Unit[Lab]]:
         observe=_status,
         until=lambda status: status == "True",
         expected="the node is Ready",
-        patience="kubelet",
+        timeouts="kubelet",
     )
     needs = ("containerd", "pki", "apiserver")
     yield Unit(name="kubelet", layer=Layer.INFRASTRUCTURE, needs=needs, start=_start_kubelet, gate=ready)

@@ -25,8 +25,8 @@ from clusterspec.provisioning.events import PhaseEvent, read
 from clusterspec.provisioning.lab.units import discovery
 from clusterspec.provisioning.provider import Options, provider_for
 from clusterspec.provisioning.target import Target
-from clusterspec.workbench.people import people
-from clusterspec.workbench.run import Run
+from clusterspec.resources.people import people
+from clusterspec.resources.run import Run
 
 LOGINS = 20
 """Sign-ins of the same user at each application, after the first one."""

@@ -8,7 +8,7 @@ from clusterspec.faults import hosts
 from clusterspec.faults.health import HEALTHY
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
-from clusterspec.probes.waiting import SYSTEM, Patience, eventually
+from clusterspec.probes.waiting import SYSTEM, Timeouts, eventually
 from clusterspec.provisioning.target import Target
 
 EVERY = 0.05
@@ -46,8 +46,8 @@ def measure(target: Target) -> float:
                 SYSTEM.sleep(EVERY)
     finally:
         target.power.on(holder)
-    well = Patience(within=240.0, every=1.0, hold=3.0)
-    eventually(lambda: HEALTHY.observe(target), HEALTHY.until, expected=HEALTHY.expected, patience=well)
+    well = Timeouts(within=240.0, every=1.0, hold=3.0)
+    eventually(lambda: HEALTHY.observe(target), HEALTHY.until, expected=HEALTHY.expected, timeouts=well)
     return outage(answers)
 
 

@@ -22,7 +22,7 @@ from clusterspec.probes.nameservers import transfer, zone
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.nameservers.transfer import Transferred
 from clusterspec.probes.vantage import LocalVantage
-from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Timeouts, eventually
 
 RECORDS = 10_000
 ZONE = "large.example."
@@ -95,7 +95,7 @@ def _served() -> Generator[int]:
                 lambda: names.query(HERE, LOOPBACK, ZONE, "SOA", port=port, timeout=1.0),
                 lambda answer: isinstance(answer, Answer) and bool(answer.records),
                 expected="PowerDNS serves the zone",
-                patience=Patience(within=30.0, every=0.2),
+                timeouts=Timeouts(within=30.0, every=0.2),
             )
             yield port
         finally:

@@ -22,7 +22,7 @@ from clusterspec.inventory import load
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nameservers import dns
 from clusterspec.probes.nameservers.dns import Answer
-from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.probes.web import http, ingresses
 from clusterspec.probes.web.http import Response
 from clusterspec.provisioning.provider import Options, provider_for
@@ -97,7 +97,7 @@ def _await(url: str, target: Target, within: float) -> None:
         lambda: http.get(internet, url, verify=roots or True, timeout=5.0),
         _is_ok,
         expected=f"{url} is answered 200",
-        patience=Patience(within=within, every=0.5),
+        timeouts=Timeouts(within=within, every=0.5),
     )
 
 

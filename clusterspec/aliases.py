@@ -43,6 +43,10 @@ _GROUPED = {
     ("probes", "probes.secret_stores"): "external_secrets literals seal sealed_secrets secrets vault",
     ("probes", "probes.web"): "anonymous exposure http ingresses sessions",
     ("probes", "probes.workloads"): "dependencies registry restarts rollouts workload_images",
+    ("workbench", "resources"): (
+        "accounts branches browsers certificates drills edits kv leases namespaces objects "
+        "people pods power run vault web zones"
+    ),
     ("reports", "redaction"): "encodings needles packed shapes traces",
 }
 _CHAPTERS = (
@@ -58,9 +62,15 @@ MOVED: Mapping[str, str] = {
     "diagnosis.incident": "diagnosis.known_issue",
     "diagnosis.look": "diagnosis.snapshot",
     "faults.subject": "faults.context",
+    "fixtures.owner": "fixtures.controller",
+    "fixtures.patience": "fixtures.timeouts",
     "reports.redaction": "redaction.redactor",
     "reports.rights": "rbac",
     "reports.text": "text",
+    "steps.vocabulary.seen": "steps.vocabulary.record",
+    "workbench": "resources",
+    "workbench.living": "resources.process_locks",
+    "workbench.making": "resources.base",
 }
 """Former name and present name, both without the prefix. Every other module has only gained the prefix."""
 _FORMER = {new: old for old, new in MOVED.items()}
@@ -101,8 +111,10 @@ class _Finder:
         self, fullname: str, _path: Sequence[str] | None = None, _target: ModuleType | None = None, /
     ) -> ModuleSpec | None:
         # ``from probes import dns`` asks for "clusterspec.probes.dns", by the package's own name.
-        present = current(fullname)
-        if present == fullname or fullname.removeprefix(PREFIX).partition(".")[0] not in self.packages:
+        package, dot, inner = fullname.removeprefix(PREFIX).partition(".")
+        package = _FORMER.get(package, package) if fullname.startswith(PREFIX) else package
+        present = current(package + dot + inner)
+        if present == fullname or package not in self.packages:
             return None
         try:
             real = importlib.util.find_spec(present)

@@ -16,9 +16,14 @@ from clusterspec import aliases, paths
 
 
 def modules(*folders: str) -> tuple[str, ...]:
-    """The importable names of the modules in folders of the package, in the order of their file names."""
-    files = [(file.stem, folder) for folder in folders for file in (paths.PACKAGE / folder).glob("[!_]*.py")]
-    return tuple(f"clusterspec.{folder.replace('/', '.')}.{stem}" for stem, folder in sorted(files))
+    """The importable names of the modules in folders of the package, in the order in which they are registered."""
+    names = [
+        f"clusterspec.{folder.replace('/', '.')}.{file.stem}"
+        for folder in folders
+        for file in (paths.PACKAGE / folder).glob("[!_]*.py")
+    ]
+    # It decides the order of hooks, which must not change when a module is renamed.
+    return tuple(sorted(names, key=lambda name: aliases.stored(name).rpartition(".")[2]))
 
 
 MACHINERY = modules("fixtures", "runner")

@@ -24,10 +24,10 @@ from clusterspec.probes.network import tcp
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.pki import tls
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import Patience
+from clusterspec.probes.waiting import Timeouts
 from clusterspec.probes.web import http, pages
 from clusterspec.runner.verdicts import NotRun, Unsupported
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.sentences import Sentence
 from clusterspec.steps.wiring import CredentialFile, Scratch, Wait
 
@@ -41,10 +41,10 @@ __all__ = [
     "LeftOut",
     "NetworkFailure",
     "NotRun",
-    "Patience",
+    "Recorder",
     "Scratch",
-    "Seen",
     "Sentence",
+    "Timeouts",
     "Unsupported",
     "Vantage",
     "Wait",
@@ -61,7 +61,7 @@ __all__ = [
 
 FIXTURES = (
     *("api", "inventory", "workstation", "internet", "vps", "sentence", "trusted_roots"),
-    *("eventually", "holds", "seen", "attach", "scratch", "credential", "know"),
+    *("eventually", "holds", "record", "attach", "scratch", "credential", "know"),
 )
 """The names of the fixtures that a step of yours may have as parameters."""
 PROBES = (dns, http, kubernetes, lookup, pages, resources, tcp, tls)

@@ -1,7 +1,7 @@
 """Bring up a graph of units in parallel: each unit starts as soon as its needs are ready.
 
 A unit runs ``start`` and then waits for its gate. While gates wait, every supervised process is checked, so that a
-dead process ends the build at once and not after the gate's patience.
+dead process ends the build at once and not after the gate's timeouts.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from typing import Any, Protocol, TypeVar
 from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import Problem
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.waiting import SYSTEM, Clock, NeverHappened, NeverObserved, Patience, eventually
+from clusterspec.probes.waiting import SYSTEM, Clock, NeverHappened, NeverObserved, Timeouts, eventually
 from clusterspec.provisioning.events import Listener, Outcome, PhaseEvent, Silence, Wait
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, PlanError, Unit, order, plan, sorter
@@ -31,7 +31,7 @@ LOOK_EVERY = 2.0
 POLITE = 10.0
 """Seconds that an interrupted build gives the units in progress to finish."""
 
-STARTS = Patience(within=60.0, every=1.0)
+STARTS = Timeouts(within=60.0, every=1.0)
 """How long a start is retried while a server that it needs does not answer."""
 
 _LINES = 16
@@ -46,7 +46,7 @@ class Context(Protocol):
 
     @property
     def inventory(self) -> Inventory:
-        """The inventory; its patience table says how long each gate may take."""
+        """The inventory; its timeouts table says how long each gate may take."""
         ...
 
     def alive(self) -> Sequence[str]:
@@ -127,24 +127,24 @@ def converge(
     progress gets ``POLITE`` seconds to return, and a second interrupt does not wait for it.
 
     Raises:
-        PlanError: the graph is invalid, or the inventory lacks a gate's patience; nothing was started.
+        PlanError: the graph is invalid, or the inventory lacks a gate's timeouts; nothing was started.
         ProvisioningFailed: the first unit that failed.
 
     """
     units = tuple(units)
     plan(units)
-    _check_patience(units, context.inventory.patience)
+    _check_timeouts(units, context.inventory.patience)
     _Build(units, context, build, listener or Silence(), clock).run(parallel)
 
 
-def _check_patience(units: Iterable[Unit[Any]], table: Mapping[str, Patience]) -> None:
+def _check_timeouts(units: Iterable[Unit[Any]], table: Mapping[str, Timeouts]) -> None:
     problems: list[str] = []
     for unit in units:
-        if unit.gate is not None and unit.gate.patience not in table:
-            near = difflib.get_close_matches(unit.gate.patience, table, n=1)
+        if unit.gate is not None and unit.gate.timeouts not in table:
+            near = difflib.get_close_matches(unit.gate.timeouts, table, n=1)
             meant = f" (did you mean '{near[0]}'?)" if near else ""
             problems.append(
-                f"unit '{unit.name}' needs the patience '{unit.gate.patience}', "
+                f"unit '{unit.name}' needs the timeouts '{unit.gate.timeouts}', "
                 f"which is missing in [timeouts] of the inventory{meant}"
             )
     if problems:
@@ -254,7 +254,7 @@ class _Build:
             lambda: self._asked(unit, lambda: unit.start(self.context) or ""),
             lambda _: True,
             expected=f"the servers that {unit.name} needs answer",
-            patience=STARTS,
+            timeouts=STARTS,
             clock=self.clock,
         )
 
@@ -283,8 +283,8 @@ class _Build:
             lambda: self._asked(unit, observe),
             gate.until,
             expected=gate.expected,
-            patience=self.context.inventory.patience[gate.patience],
-            hopeless=gate.hopeless,
+            timeouts=self.context.inventory.patience[gate.timeouts],
+            abort_if=gate.abort_if,
             clock=self.clock,
             progress=progress,
         )

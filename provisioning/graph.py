@@ -151,4 +151,4 @@ def _drawn(number: int, unit: Unit[Any], width: int) -> Iterable[str]:
     needs = f"  <- {', '.join(sorted(unit.needs))}" if unit.needs else ""
     yield f"  {number:>2}  {unit.name:<{width}}{place}{needs}".rstrip()
     if unit.gate is not None:
-        yield f"  {'':>2}  {'':<{width}}  until {unit.gate.expected} [{unit.gate.patience}]"
+        yield f"  {'':>2}  {'':<{width}}  until {unit.gate.expected} [{unit.gate.timeouts}]"

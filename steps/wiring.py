@@ -13,7 +13,7 @@ from testinfra.host import Host
 from clusterspec.probes.nameservers.transfer import Record
 from clusterspec.probes.nodes.supervised import NodeService
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import Patience, never
+from clusterspec.probes.waiting import Timeouts, never
 
 T = TypeVar("T")
 
@@ -35,7 +35,7 @@ SayUnsupported: TypeAlias = Callable[[str], NoReturn]
 
 
 class Wait(Protocol):
-    """`probes.waiting.eventually` or `holds`. patience: a name in the inventory, or a bound that a feature states."""
+    """`probes.waiting.eventually` or `holds`. timeouts: a name in the inventory, or a bound that a feature states."""
 
     def __call__(
         self,
@@ -43,8 +43,8 @@ class Wait(Protocol):
         until: Callable[[T], bool],
         *,
         expected: str,
-        patience: str | Patience,
-        hopeless: Callable[[T], str | None] = never,
+        timeouts: str | Timeouts,
+        abort_if: Callable[[T], str | None] = never,
         vantage: str = "",
     ) -> T: ...
 

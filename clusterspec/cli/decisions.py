@@ -58,7 +58,7 @@ def _answer(given: argparse.Namespace) -> Answer:
     from clusterspec.cli import decided
     from clusterspec.repository import baseline, checking, settings, stored, waivers
     from clusterspec.repository.rule import discover
-    from clusterspec.workbench import living
+    from clusterspec.resources import process_locks
 
     root: Path = given.repository.absolute()
     if not root.is_dir():
@@ -80,9 +80,9 @@ def _answer(given: argparse.Namespace) -> Answer:
         raise Failure(str(wrong)) from None
     if given.rules:
         return decided.rules(terms.rules)
-    for left in living.dead(checking.STAGED):
-        living.remove(left)
-    with living.folder(checking.STAGED, "command") as folder:
+    for left in process_locks.dead(checking.STAGED):
+        process_locks.remove(left)
+    with process_locks.folder(checking.STAGED, "command") as folder:
         repository = terms.read(folder)
     checked = terms.judge(repository)
     if given.write_baseline:

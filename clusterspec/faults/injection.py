@@ -17,15 +17,15 @@ from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.faults.kinds.together import Together
 from clusterspec.inventory.problem import Problem
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.waiting import SILENT, NeverHappened, Patience, Progress, eventually
+from clusterspec.probes.waiting import SILENT, NeverHappened, Progress, Timeouts, eventually
 from clusterspec.provisioning.target import Target
 from clusterspec.renamed import method
 
-SHOWS = Patience(within=90.0)
+SHOWS = Timeouts(within=90.0)
 """How long the symptom of a fault may take to appear."""
-REVERTS = Patience(within=180.0, hold=1.0)
+REVERTS = Timeouts(within=180.0, hold=1.0)
 """How long the restoration may take."""
-_BESIDE, _ONCE = Patience(within=30.0, every=1.0), Patience(within=0.0)
+_BESIDE, _ONCE = Timeouts(within=30.0, every=1.0), Timeouts(within=0.0)
 """Beside other faults: one of them may restart the kubelet or the proxy through which this one is injected."""
 T = TypeVar("T")
 
@@ -57,7 +57,7 @@ def journal_of(target: Target) -> Path:
 
 @contextlib.contextmanager
 def injected(
-    fault: Fault, target: Target, journal: Path, *, progress: Progress = SILENT, again: Patience = _ONCE
+    fault: Fault, target: Target, journal: Path, *, progress: Progress = SILENT, again: Timeouts = _ONCE
 ) -> Generator[Injected]:
     """Inject a fault for the time of the block. The caller checks the target's health before and after.
 
@@ -133,14 +133,14 @@ def revert(fault: Fault, target: Target, memo: SavedState, *, progress: Progress
             raise CannotObserve(f"the end of {fault.slug}", "this machine", str(error)) from error
 
     eventually(
-        attempt, bool, expected=f"{fault.slug} is mended ({fault.says})", patience=REVERTS, progress=progress
+        attempt, bool, expected=f"{fault.slug} is mended ({fault.says})", timeouts=REVERTS, progress=progress
     )
     if fault.shows is not None:
         eventually(
             lambda: _shows(fault, target),
             lambda shows: not shows,
             expected=f"the symptom has gone: {fault.shows.expected}",
-            patience=REVERTS,
+            timeouts=REVERTS,
             progress=progress,
         )
     reach.forget_deaths(target)
@@ -204,7 +204,7 @@ def _before(fault: Fault, target: Target) -> SavedState:
     return fault.kind.before(target)
 
 
-def _step(do: Callable[[], T], failure: str, again: Patience) -> T:
+def _step(do: Callable[[], T], failure: str, again: Timeouts) -> T:
     """Return the result of a step that may be repeated. Raises CannotInject, which begins with ``failure``."""
     errors: list[Exception] = []
 
@@ -218,7 +218,7 @@ def _step(do: Callable[[], T], failure: str, again: Patience) -> T:
             raise CannotInject(f"{failure}: {error}") from error
 
     try:
-        return eventually(attempt, bool, expected="the target answers", patience=again)[0]
+        return eventually(attempt, bool, expected="the target answers", timeouts=again)[0]
     except NeverHappened:
         raise CannotInject(f"{failure}: {errors[-1]}") from errors[-1]
 
@@ -231,7 +231,7 @@ def _felt(fault: Fault, target: Target, progress: Progress) -> None:
             lambda: _shows(fault, target),
             bool,
             expected=fault.shows.expected,
-            patience=SHOWS,
+            timeouts=SHOWS,
             progress=progress,
         )
     except (NeverHappened, CannotObserve) as never:

@@ -10,7 +10,7 @@ import os
 import subprocess
 
 from clusterspec.probes.kubernetes import Api
-from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab import network, supervisor, topology
 from clusterspec.provisioning.lab.artifacts.build import RECORD, Artifacts
 from clusterspec.provisioning.lab.lab import HOME, Lab
@@ -82,12 +82,12 @@ def is_on(target: Target, host: str) -> bool:
 
 def await_restart(target: Target, host: str, program: str) -> None:
     """Wait until a program of a lab's machine runs again, and has had 2 s to open its port. Raises NeverHappened."""
-    patience = Patience(within=30.0, every=0.25, hold=2.0)
+    timeouts = Timeouts(within=30.0, every=0.25, hold=2.0)
     eventually(
         lambda: runs(target, host, program),
         bool,
         expected=f"{program} of {host} runs again",
-        patience=patience,
+        timeouts=timeouts,
     )
 
 

@@ -23,7 +23,7 @@ from clusterspec.inventory.cluster import (
 from clusterspec.inventory.finding import Check, Finding
 from clusterspec.inventory.nightly import LONGEST_WINDOW, Nightly
 from clusterspec.inventory.services import Credential, Dns, Service
-from clusterspec.probes.waiting import Patience
+from clusterspec.probes.waiting import Timeouts
 
 LAB_MACHINES = ("gateway", "internet", "parent", "vps", "workstation")
 """The machines that the lab builds around the nodes; a node of a lab cannot have one of these names."""
@@ -209,7 +209,7 @@ def _existing(cluster: Cluster) -> Iterator[Finding]:
         )
 
 
-def _patience_names(patience: Mapping[str, Patience], dns: Dns | None) -> Iterator[Finding]:
+def _patience_names(patience: Mapping[str, Timeouts], dns: Dns | None) -> Iterator[Finding]:
     """Other names are for the lab's units and the user's own steps, unless they look like a misspelt one."""
     usual = timeouts.defaults(dns)
     for name in (name for name in usual if patience.get(name, usual[name]) is usual[name]):
@@ -221,7 +221,7 @@ def _patience_names(patience: Mapping[str, Patience], dns: Dns | None) -> Iterat
             )
 
 
-def _patience(patience: Mapping[str, Patience]) -> Iterator[Finding]:
+def _patience(patience: Mapping[str, Timeouts]) -> Iterator[Finding]:
     for name, one in patience.items():
         if one.every > one.within:
             yield Finding(

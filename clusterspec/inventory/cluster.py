@@ -8,7 +8,7 @@ from typing import Annotated, Any, ClassVar, Literal
 from pydantic import BeforeValidator, Field
 
 from clusterspec.inventory import kinds
-from clusterspec.probes.waiting import Patience
+from clusterspec.probes.waiting import Timeouts
 
 CONTROLPLANE = "controlplane"
 WORKER = "worker"
@@ -155,7 +155,7 @@ class Probe(Table):
 
 
 @dataclass(frozen=True, slots=True)
-class Waiting(Patience, Table):
+class Waiting(Timeouts, Table):
     """One entry of `[timeouts]`."""
 
     within: kinds.Duration

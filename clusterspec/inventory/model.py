@@ -142,7 +142,7 @@ class Inventory(Table):
 
     @property
     def timeouts(self) -> Mapping[str, Patiences]:
-        """`patience`, by the name of its section."""
+        """`timeouts`, by the name of its section."""
         return self.patience
 
     @property

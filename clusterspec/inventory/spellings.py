@@ -1,4 +1,4 @@
-"""Sections whose name in a file is not that of their field: `[timeouts]`, its alias `[patience]`, and `[expected]`."""
+"""Sections whose name in a file is not that of their field: `[timeouts]`, its alias `[timeouts]`, and `[expected]`."""
 
 from __future__ import annotations
 

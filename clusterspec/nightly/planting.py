@@ -18,7 +18,7 @@ from clusterspec.reports.judge import Judged, Result
 from clusterspec.reports.model import Run, Scenario, Verdict
 
 OBSERVERS = 8
-"""The maximum number of scenarios that must notice the fault: each waits for its whole patience."""
+"""The maximum number of scenarios that must notice the fault: each waits for its whole timeouts."""
 WITNESSES = 3
 """The number of scenarios that run beside those of the fault, and must stay green."""
 _NOTICED = frozenset({Verdict.FAIL, Verdict.UNKNOWN})

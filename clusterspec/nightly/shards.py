@@ -23,7 +23,7 @@ from clusterspec.inventory.problem import Problem
 from clusterspec.nightly.judgement import Judgement, concluded, specification, without_record
 from clusterspec.nightly.order import Order, Refused, Shard
 from clusterspec.nightly.profiles import PROFILES
-from clusterspec.probes.waiting import NeverHappened, Patience, eventually
+from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
 from clusterspec.reports import codec, merging, store
 
 _ALONE = "bootstrap or disruptive"
@@ -94,7 +94,7 @@ def _missing(order: Order, end: Shard, within: float) -> list[Shard]:
             running,
             lambda left: not left,
             expected="all shards have ended",
-            patience=Patience(within=max(within, 0.0), every=_LOOK),
+            timeouts=Timeouts(within=max(within, 0.0), every=_LOOK),
         )
     except NeverHappened:
         return running()

@@ -3,5 +3,5 @@
 A probe never judges, never waits for something to become true and never changes what it looks at.
 What the network did (refused, timed out, reset ...) is a value of `probes.outcomes`; what could not be
 observed at all is the exception `probes.outcomes.CannotObserve`. This package imports nothing of the
-other rooms.
+other packages.
 """

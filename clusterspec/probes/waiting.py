@@ -2,7 +2,7 @@
 
 `eventually` waits until a condition becomes true and stays true for a stated time; `holds` requires it from the first
 observation. A report lists only the observations that changed, with their times. What happens between two observations
-(`Patience.every`) is not seen.
+(`Timeouts.every`) is not seen.
 """
 
 from __future__ import annotations
@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Protocol, TypeVar
 
 from clusterspec.probes.describe import describe
 from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.renamed import formerly
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -28,7 +29,7 @@ _CHANGES = 12
 
 
 @dataclass(frozen=True, slots=True)
-class Patience:
+class Timeouts:
     """How long to wait, in seconds.
 
     within: the condition must become true within this time after the first observation. An observation that starts
@@ -43,7 +44,7 @@ class Patience:
 
     def __post_init__(self) -> None:
         if self.within < 0 or self.every <= 0 or self.hold < 0:
-            raise ValueError(f"patience must have within >= 0, every > 0 and hold >= 0, in seconds: {self!r}")
+            raise ValueError(f"timeouts must have within >= 0, every > 0 and hold >= 0, in seconds: {self!r}")
 
     def __str__(self) -> str:
         return f"within {self.within:g} s" + (f", and then for {self.hold:g} s" if self.hold else "")
@@ -101,12 +102,13 @@ class Seen:
     value: object
 
 
+@formerly(patience="timeouts")
 @dataclass(frozen=True, slots=True)
 class WaitReport:
     """The observations of a wait. history: only those that changed; times in seconds."""
 
     expected: str
-    patience: Patience
+    timeouts: Timeouts
     history: tuple[Seen, ...]
     looks: int
     elapsed: float
@@ -117,16 +119,16 @@ class WaitReport:
         last = self.history[-1]
         looks = "1 observation" if self.looks == 1 else f"{self.looks} observations"
         lines = [
-            f"expected: {self.expected}, {self.patience}",
+            f"expected: {self.expected}, {self.timeouts}",
             f"last observed: {describe(last.value)}",
             f"  (from {last.at:.1f} s to {self.elapsed:.1f} s; {looks} in all)",
         ]
         if self.gave_up is not None:
             lines.append(f"gave up early: {self.gave_up}")
-        if self.patience.hold and self.held:
-            lines.append(f"true for at most {self.held:.1f} s of {self.patience.hold:g} s")
-        elif self.patience.hold and len(self.history) > 1:
-            lines.append(f"never true, though expected for {self.patience.hold:g} s")
+        if self.timeouts.hold and self.held:
+            lines.append(f"true for at most {self.held:.1f} s of {self.timeouts.hold:g} s")
+        elif self.timeouts.hold and len(self.history) > 1:
+            lines.append(f"never true, though expected for {self.timeouts.hold:g} s")
         before = [f"  {seen.at:7.1f} s  {describe(seen.value, 300)}" for seen in self.history[:-1]]
         if len(before) > _CHANGES:
             before[2 : 2 - _CHANGES] = [f"        ...  {len(before) - _CHANGES} more changes"]
@@ -164,13 +166,14 @@ class NeverObserved(CannotObserve):
         return str(self.story)
 
 
+@formerly(patience="timeouts", hopeless="abort_if")
 def eventually(
     observe: Callable[[], T],
     until: Callable[[T], bool],
     *,
     expected: str,
-    patience: Patience,
-    hopeless: Callable[[T], str | None] = never,
+    timeouts: Timeouts,
+    abort_if: Callable[[T], str | None] = never,
     clock: Clock = SYSTEM,
     progress: Progress = SILENT,
 ) -> T:
@@ -181,8 +184,8 @@ def eventually(
             exception ends the wait.
         until: the condition.
         expected: the condition as text, for reports and progress ("5 of 5 nodes Ready").
-        patience: the time limits.
-        hopeless: returns why the condition can never become true, or None; called while it is false.
+        timeouts: the time limits.
+        abort_if: returns why the condition can never become true, or None; called while it is false.
         clock: the clock.
         progress: receives observations after `QUIET` seconds.
 
@@ -191,48 +194,49 @@ def eventually(
         NeverObserved: the last observation raised `CannotObserve`.
 
     """
-    return _Wait(expected, patience, clock, progress).run(observe, until, hopeless)
+    return _Wait(expected, timeouts, clock, progress).run(observe, until, abort_if)
 
 
+@formerly(patience="timeouts")
 def holds(
     observe: Callable[[], T],
     until: Callable[[T], bool],
     *,
     expected: str,
-    patience: Patience,
+    timeouts: Timeouts,
     clock: Clock = SYSTEM,
     progress: Progress = SILENT,
 ) -> T:
-    """Observe for `patience.hold` seconds and require the condition each time; return the last observation.
+    """Observe for `timeouts.hold` seconds and require the condition each time; return the last observation.
 
-    The first false observation fails. `CannotObserve` restarts the hold, until `patience.within` is over. Raises as
+    The first false observation fails. `CannotObserve` restarts the hold, until `timeouts.within` is over. Raises as
     `eventually`.
     """
 
     def broken(_value: T) -> str | None:
         return "it must be true from the first observation on"
 
-    return _Wait(expected, patience, clock, progress).run(observe, until, broken)
+    return _Wait(expected, timeouts, clock, progress).run(observe, until, broken)
 
 
 class _Wait:
     """The state of one wait."""
 
-    def __init__(self, expected: str, patience: Patience, clock: Clock, progress: Progress) -> None:
+    def __init__(self, expected: str, timeouts: Timeouts, clock: Clock, progress: Progress) -> None:
         self.expected = expected
-        self.patience = patience
+        self.timeouts = timeouts
         self.clock = clock
         self.progress = progress
         self.start = clock.now()
         self.history: list[Seen] = []
         self.looks = 0
         self.held = 0.0
-        self.end = patience.within  # or the end of the current hold
+        self.end = timeouts.within  # or the end of the current hold
         self.reported: Seen | None = None
         self.reported_at = 0.0
 
     def run(
-        self, observe: Callable[[], T], until: Callable[[T], bool], hopeless: Callable[[T], str | None]
+        self, observe: Callable[[], T], until: Callable[[T], bool], abort_if: Callable[[T], str | None]
     ) -> T:
         since: float | None = None  # the end of the first observation of this hold
         while True:
@@ -248,17 +252,17 @@ class _Wait:
                     since = self._elapsed() if since is None else since
                     self.held = max(self.held, began - since)
                     # Written as a sum, like the end of the pause below: a difference may round to less than hold.
-                    if began >= since + self.patience.hold or not self.patience.hold:
+                    if began >= since + self.timeouts.hold or not self.timeouts.hold:
                         return value
                 else:
                     since = None
-                    reason = hopeless(value)
+                    reason = abort_if(value)
                     if reason is not None:
                         raise NeverHappened(self._report(reason))
-            if since is None and self._elapsed() >= self.patience.within:
+            if since is None and self._elapsed() >= self.timeouts.within:
                 raise self._failure()
-            self.end = self.patience.within if since is None else since + self.patience.hold
-            self._pause(min(self._elapsed() + self.patience.every, self.end))
+            self.end = self.timeouts.within if since is None else since + self.timeouts.hold
+            self._pause(min(self._elapsed() + self.timeouts.every, self.end))
 
     def _elapsed(self) -> float:
         return self.clock.now() - self.start
@@ -273,7 +277,7 @@ class _Wait:
         elapsed, last = self._elapsed(), self.history[-1]
         if elapsed >= QUIET and (last is not self.reported or elapsed - self.reported_at >= REPEAT):
             self.reported, self.reported_at = last, elapsed
-            self.progress(self.expected, last.value, elapsed, max(self.end, self.patience.within))
+            self.progress(self.expected, last.value, elapsed, max(self.end, self.timeouts.within))
 
     def _pause(self, until: float) -> None:
         """Sleep, and report progress in long pauses."""
@@ -285,7 +289,7 @@ class _Wait:
     def _report(self, gave_up: str | None = None) -> WaitReport:
         return WaitReport(
             self.expected,
-            self.patience,
+            self.timeouts,
             tuple(self.history),
             self.looks,
             self._elapsed(),
@@ -296,3 +300,7 @@ class _Wait:
     def _failure(self) -> NeverHappened | NeverObserved:
         unseen = isinstance(self.history[-1].value, CannotObserve)
         return NeverObserved(self._report()) if unseen else NeverHappened(self._report())
+
+
+# Former names.
+Patience = Timeouts

@@ -15,7 +15,7 @@ from clusterspec.runner.progress import note, say, waits
 from clusterspec.text import timestamp
 
 SINK = pytest.StashKey[Callable[[Phase], None]]()
-"""Records a phase immediately; set in the owner of the run."""
+"""Records a phase immediately; set in the xdist controller."""
 WATCH = pytest.StashKey[Listener]()
 """Shows the first build of a run, while it lasts."""
 PENDING = pytest.StashKey[list[Phase]]()

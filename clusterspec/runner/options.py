@@ -24,6 +24,7 @@ from clusterspec.inventory.problem import Problem
 from clusterspec.probes.waiting import pause
 from clusterspec.provisioning import credentials
 from clusterspec.provisioning.consent import PLAN_OPTION, Consent
+from clusterspec.renamed import formerly
 from clusterspec.reports import store
 from clusterspec.runner import layout
 
@@ -31,6 +32,7 @@ SPECIFICATION = "steps"
 """The folder of the specification's modules; everything else that pytest collects is an ordinary test."""
 
 
+@formerly(owns_the_run="is_controller")
 @dataclass(frozen=True, slots=True)
 class Settings:
     """The options of one run.
@@ -61,7 +63,7 @@ class Settings:
         return store.run_folder(self.out, self.run_id)
 
     @property
-    def owns_the_run(self) -> bool:
+    def is_controller(self) -> bool:
         """Whether this process builds, records and judges, as the workers of pytest-xdist do not."""
         return not self.worker
 
@@ -174,7 +176,7 @@ def pytest_configure(config: pytest.Config) -> None:
         os.environ["CLUSTERSPEC_LAB_NAME"] = name
     find_own_tools()
     if given:
-        _die_with_the_owner()
+        _die_with_the_controller()
     keeps = bool(config.getoption("report"))
     out = config.getoption("run_dir") or paths.runs(config.rootpath)
     if not keeps:
@@ -228,12 +230,12 @@ def _refuse_to_be_blind(config: pytest.Config) -> None:
 def pytest_unconfigure(config: pytest.Config) -> None:
     """Remove the record that the user did not want."""
     chosen = config.stash.get(SETTINGS, None)
-    if chosen is not None and chosen.owns_the_run and not chosen.keeps_report:
+    if chosen is not None and chosen.is_controller and not chosen.keeps_report:
         shutil.rmtree(chosen.out, ignore_errors=True)
 
 
-def _die_with_the_owner() -> None:
-    """Kill this worker when the owner of the run is killed, so that it no longer changes the target."""
+def _die_with_the_controller() -> None:
+    """Kill this worker when the xdist controller is killed, so that it no longer changes the target."""
     if prctl := getattr(ctypes.CDLL(None, use_errno=True), "prctl", None):
         prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
         return
@@ -273,7 +275,9 @@ def inventory(config: pytest.Config) -> Inventory:
         chosen = settings(config)
         try:
             read = (
-                load(chosen.inventory) if chosen.owns_the_run else load(chosen.inventory, note=lambda _: None)
+                load(chosen.inventory)
+                if chosen.is_controller
+                else load(chosen.inventory, note=lambda _: None)
             )
         except InventoryErrors as wrong:
             raise pytest.UsageError(str(wrong)) from None

@@ -1,6 +1,6 @@
 """Progress for the user from any process of a run, despite pytest's capturing and pytest-xdist.
 
-The owner of the run shows it (``terminal.py``); a worker leaves it for the owner in the run's shared folder.
+The xdist controller shows it (``terminal.py``); a worker leaves it for the owner in the run's shared folder.
 """
 
 from __future__ import annotations
@@ -66,7 +66,7 @@ def waiting(what: str, expected: str, observed: object, elapsed: float, within: 
     return _line(what, expected, " ".join(describe(observed, _LONGEST).split()), elapsed, within)
 
 
-def send_to_the_owner(config: pytest.Config, meeting: Shared) -> None:
+def send_to_the_controller(config: pytest.Config, meeting: Shared) -> None:
     """In a worker: leave all messages from now on in the shared folder."""
 
     def leave(message: Message) -> None:
@@ -115,3 +115,7 @@ def _line(what: str, expected: str, now: str, elapsed: float, within: float) -> 
 
 def _short(text: str, limit: int = _SHORT) -> str:
     return text if len(text) <= limit else f"{text[: limit - 2]} …"
+
+
+# Former names.
+send_to_the_owner = send_to_the_controller

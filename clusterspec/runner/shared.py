@@ -27,7 +27,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from clusterspec.probes.waiting import Patience, Progress, eventually
+from clusterspec.probes.waiting import Progress, Timeouts, eventually
+from clusterspec.renamed import formerly
 from clusterspec.reports import codec, store
 from clusterspec.reports.model import Scenario
 
@@ -140,8 +141,9 @@ class Shared:
         return frozenset(line for line in lines if not line.startswith(STOPPED)), stopped
 
     @contextlib.contextmanager
+    @formerly(patience="timeouts")
     def turn(
-        self, touches: frozenset[str] | None, *, patience: Patience, progress: Progress
+        self, touches: frozenset[str] | None, *, timeouts: Timeouts, progress: Progress
     ) -> Iterator[None]:
         """Run while no other scenario touches the same; None touches everything. Dead processes hold no locks."""
         self.folder.mkdir(parents=True, exist_ok=True)
@@ -164,7 +166,7 @@ class Shared:
                 taken,
                 bool,
                 expected="no other scenario touches the same",
-                patience=patience,
+                timeouts=timeouts,
                 progress=progress,
             )
             yield

@@ -68,7 +68,7 @@ class Outcome:
 
 
 _FORESEEN = (AssertionError, CannotObserve, NotRun, Unsupported, LeftOut, pytest.fail.Exception)
-_MACHINERY = frozenset({"patience.py", "waiting.py"})
+_MACHINERY = frozenset({"timeouts.py", "waiting.py"})
 
 OUTCOME = pytest.StashKey[Outcome]()
 NOT_RUN = pytest.StashKey[str]()
@@ -151,7 +151,7 @@ def _own_frames(excinfo: pytest.ExceptionInfo[BaseException]) -> Traceback:
 def _colour(item: pytest.Item, report: pytest.TestReport, outcome: Outcome, *, skipped: bool) -> None:
     verdict, reason = outcome.verdict, outcome.reason
     planned = scenarios.is_planned(item) and not outcome.broken
-    report.__dict__["verdict"] = verdict.value  # sent to the owner of the run with the report
+    report.__dict__["verdict"] = verdict.value  # sent to the xdist controller with the report
     report.__dict__["planned"] = planned
     if verdict is Verdict.PASS:
         return

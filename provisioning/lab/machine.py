@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab import network
 
 if TYPE_CHECKING:
@@ -35,7 +35,7 @@ _WEIGHT = 130
 _PASSED_ON = ("cpu", "cpuset", "hugetlb", "io", "memory", "pids")
 MARK = "CLUSTERSPEC_LAB"
 HOST_MARK = "CLUSTERSPEC_HOST"
-_GONE = Patience(within=30.0, every=0.02)
+_GONE = Timeouts(within=30.0, every=0.02)
 
 
 @dataclass(frozen=True, slots=True)
@@ -109,7 +109,7 @@ def remove_cgroups(lab: str, host: str = "") -> None:
             lambda top=top: _remove_tree_of_groups(top),
             lambda busy: not busy,
             expected=f"the cgroups below {top} are removed",
-            patience=_GONE,
+            timeouts=_GONE,
         )
         if not host:
             # Also remove the parent that labs share; this fails while another lab has a group in it.
@@ -225,7 +225,7 @@ def power_on(lab: str, host: str, root: Path, programs: Path, git: Path | None =
             control.exists,
             bool,
             expected=f"the supervisor of {host} answers",
-            patience=Patience(within=20.0, every=0.02),
+            timeouts=Timeouts(within=20.0, every=0.02),
         )
     except AssertionError as never:
         msg = f"{host} did not boot: {console.read_text(errors='replace')[-2000:].strip() or never}"
@@ -257,7 +257,7 @@ def kill(pids: list[int]) -> None:
             lambda: [pid for pid in pids if _exists(pid)],
             lambda left: not left,
             expected="the processes have ended",
-            patience=_GONE,
+            timeouts=_GONE,
         )
     except AssertionError as never:
         raise CannotObserve("the end of killed processes", "this machine", str(never)) from never

@@ -17,7 +17,7 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.pki import cert_manager
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import NeverHappened, Patience, eventually
+from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
 from clusterspec.provisioning import credentials, kubeconfig, vantages
 from clusterspec.provisioning.consent import require_consent
 from clusterspec.provisioning.existing import ExistingProvider, WrongCluster
@@ -29,7 +29,7 @@ _WEEK = timedelta(days=7)
 _LIFETIME = timedelta(days=90)
 _DUPLICATES = 5
 """Let's Encrypt issues so many certificates for the same names in a week: https://letsencrypt.org/docs/rate-limits/."""
-_DEFAULT = Patience(within=900.0, every=2.0, hold=5.0)
+_DEFAULT = Timeouts(within=900.0, every=2.0, hold=5.0)
 
 
 def identified(inventory: Inventory, confirmed: str | None) -> str:
@@ -141,7 +141,7 @@ def converged(inventory: Inventory) -> str:
             lambda: {node.name: node.ready for node in kubernetes.nodes(_api(inventory))},
             lambda found: found == wanted,
             expected=f"{len(wanted)} of {len(wanted)} nodes Ready",
-            patience=inventory.patience.get("node_ready", _DEFAULT),
+            timeouts=inventory.patience.get("node_ready", _DEFAULT),
         )
         api = _api(inventory)
         _ours(api, inventory)

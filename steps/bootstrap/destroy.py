@@ -15,7 +15,7 @@ from clusterspec.probes.pki.certificates import Pair
 from clusterspec.probes.secret_stores.secrets import SecretDigests
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary import sealed
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.wiring import Provider, Target, Wait
 
 scenarios("bootstrap/destroy.feature")
@@ -49,11 +49,11 @@ def built_again(provider: Provider) -> Iterator[None]:
 
 @given("a ConfigMap that the operator created", target_fixture="before")
 def operator_creates_config_map(
-    target: Target, workstation: Vantage, api: Api, nonce: str, sealing_pair_before: Pair, seen: Seen
+    target: Target, workstation: Vantage, api: Api, nonce: str, sealing_pair_before: Pair, record: Recorder
 ) -> OldCluster:
     done = workstation.run(_create(target, f"note-{nonce}"))
     assert done.returncode == 0, done
-    return seen(
+    return record(
         "the cluster", OldCluster(target.identity, f"note-{nonce}", sealing_pair_before, sealed.opened(api))
     )
 
@@ -69,8 +69,8 @@ def destroy(provider: Provider, built_again: None) -> None:  # noqa: ARG001 - fo
 
 
 @then("only layer 00 is left of it on this machine")
-def nothing_is_left(leftovers: Callable[[], Leftovers], seen: Seen) -> None:
-    found = seen("what is left", leftovers(), "this machine")
+def nothing_is_left(leftovers: Callable[[], Leftovers], record: Recorder) -> None:
+    found = record("what is left", leftovers(), "this machine")
     assert found.nothing, found
 
 
@@ -82,8 +82,8 @@ def bootstrap_from_scratch(provider: Provider) -> Api:
 
 
 @then("it is another cluster, without the ConfigMap")
-def another_cluster(rebuilt: Api, before: OldCluster, seen: Seen) -> None:
-    identity, names = seen("the new cluster", (kubernetes.identity(rebuilt), _config_maps(rebuilt)))
+def another_cluster(rebuilt: Api, before: OldCluster, record: Recorder) -> None:
+    identity, names = record("the new cluster", (kubernetes.identity(rebuilt), _config_maps(rebuilt)))
     # Every namespace has a ConfigMap of its own: an empty list would mean that none can be read.
     assert names != []
     assert (identity == before.identity, before.config_map in names) == (False, False)
@@ -102,5 +102,5 @@ def sealed_secrets_open(rebuilt: Api, before: OldCluster, eventually: Wait) -> N
         lambda: sealed.opened(rebuilt),
         lambda now: now == before.opened,
         expected="every SealedSecret has a Secret with the values of the old cluster",
-        patience="sealed_secret",
+        timeouts="sealed_secret",
     )

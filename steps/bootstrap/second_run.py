@@ -14,7 +14,7 @@ from clusterspec.probes.describe import describe
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nodes.supervised import NodeService
 from clusterspec.probes.pki.certificates import Pair
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.wiring import Bootstrap, Provider, ServicesOn
 
 scenarios("bootstrap/second_run.feature")
@@ -37,10 +37,10 @@ class Platform:
 
 @given("the state of the platform", target_fixture="before")
 def state_of_the_platform(
-    api: Api, inventory: Planned, services_on: ServicesOn, sealing_pair_before: Pair, seen: Seen
+    api: Api, inventory: Planned, services_on: ServicesOn, sealing_pair_before: Pair, record: Recorder
 ) -> Platform:
     services = {node.name: services_on(node.name) for node in inventory.nodes}
-    return seen("the platform", Platform(objects.everything(api), services, sealing_pair_before))
+    return record("the platform", Platform(objects.everything(api), services, sealing_pair_before))
 
 
 @when("the platform is bootstrapped again")
@@ -49,21 +49,21 @@ def bootstrap_again(provider: Provider) -> None:
 
 
 @then("every unit of the plan is ready")
-def every_unit_is_ready(bootstrap_runs: Sequence[Bootstrap], seen: Seen) -> None:
+def every_unit_is_ready(bootstrap_runs: Sequence[Bootstrap], record: Recorder) -> None:
     second = bootstrap_runs[-1]
-    outcomes = seen("the units", sorted((phase.unit, str(phase.outcome)) for phase in second.phases))
+    outcomes = record("the units", sorted((phase.unit, str(phase.outcome)) for phase in second.phases))
     assert (second.from_nothing, outcomes) == (False, sorted((unit, "ready") for unit in second.planned))
 
 
 @then("no object was created, changed, replaced or deleted")
-def no_object_has_changed(before: Platform, api: Api, seen: Seen) -> None:
-    changes = seen("the objects of the cluster", objects.changes(before.objects, objects.everything(api)))
+def no_object_has_changed(before: Platform, api: Api, record: Recorder) -> None:
+    changes = record("the objects of the cluster", objects.changes(before.objects, objects.everything(api)))
     assert changes == Changes()
 
 
 @then("no service of a node was restarted")
-def no_service_was_restarted(before: Platform, services_on: ServicesOn, seen: Seen) -> None:
-    after = seen("the nodes' services", {name: services_on(name) for name in before.services})
+def no_service_was_restarted(before: Platform, services_on: ServicesOn, record: Recorder) -> None:
+    after = record("the nodes' services", {name: services_on(name) for name in before.services})
     assert after == before.services
     assert {name: _younger(before.services[name], found) for name, found in after.items()} == {
         name: [] for name in after

@@ -9,15 +9,15 @@ from pytest_bdd import parsers, scenarios, then
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.wiring import Bootstrap, ServicesOn
 
 scenarios("bootstrap/turnkey.feature")
 
 
 @then(parsers.parse("the layers {layers} completed in this order"))
-def layers_completed(bootstrap: Bootstrap, seen: Seen, layers: str) -> None:
-    completed = seen("seconds until each layer was complete", _completed(bootstrap))
+def layers_completed(bootstrap: Bootstrap, record: Recorder, layers: str) -> None:
+    completed = record("seconds until each layer was complete", _completed(bootstrap))
     assert sorted(completed, key=lambda layer: completed[layer]) == layers.split(", ")
 
 
@@ -29,27 +29,27 @@ def _completed(bootstrap: Bootstrap) -> Mapping[str, float]:
 
 
 @then("every unit of the plan was ready at the first attempt")
-def every_unit_was_ready(bootstrap: Bootstrap, seen: Seen) -> None:
-    outcomes = seen("the units", sorted((phase.unit, str(phase.outcome)) for phase in bootstrap.phases))
+def every_unit_was_ready(bootstrap: Bootstrap, record: Recorder) -> None:
+    outcomes = record("the units", sorted((phase.unit, str(phase.outcome)) for phase in bootstrap.phases))
     assert outcomes
     assert outcomes == sorted((unit, "ready") for unit in bootstrap.planned)
 
 
 @then("no service of a node has died")
-def no_service_died(inventory: Planned, services_on: ServicesOn, seen: Seen) -> None:
-    services = seen("the nodes' services", {node.name: services_on(node.name) for node in inventory.nodes})
+def no_service_died(inventory: Planned, services_on: ServicesOn, record: Recorder) -> None:
+    services = record("the nodes' services", {node.name: services_on(node.name) for node in inventory.nodes})
     died = {name: [one for one in found if one.restarts or not one.well] for name, found in services.items()}
     assert died == {name: [] for name in services}
 
 
 @then("no container has restarted")
-def no_container_restarted(api: Api, seen: Seen) -> None:
-    pods = seen("the pods", kubernetes.pods(api))
+def no_container_restarted(api: Api, record: Recorder) -> None:
+    pods = record("the pods", kubernetes.pods(api))
     assert pods
     assert [str(pod) for pod in pods if pod.restarts] == []
 
 
 @then(parsers.parse("the bootstrap took at most {minutes:d} minutes"))
-def bootstrap_in_time(bootstrap: Bootstrap, seen: Seen, minutes: int) -> None:
-    seconds = seen("seconds until the last gate held", max(_completed(bootstrap).values()))
+def bootstrap_in_time(bootstrap: Bootstrap, record: Recorder, minutes: int) -> None:
+    seconds = record("seconds until the last gate held", max(_completed(bootstrap).values()))
     assert seconds <= minutes * 60

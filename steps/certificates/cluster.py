@@ -14,7 +14,7 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import expiry
 from clusterspec.probes.pki.expiry import Validity
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.vocabulary.seen import Seen, Some
+from clusterspec.steps.vocabulary.record import Recorder, Some
 from clusterspec.steps.wiring import SayUnsupported
 
 scenarios("certificates/cluster.feature")
@@ -45,8 +45,8 @@ def certificates_of(
 
 @then(parsers.parse("the certificates of {owner} are valid for the planned days"))
 def certificates_are_valid(
-    certificates_of: CertificatesOf, inventory: Planned, seen: Seen, some: Some, owner: str
+    certificates_of: CertificatesOf, inventory: Planned, record: Recorder, some: Some, owner: str
 ) -> None:
-    found = some(f"certificate of {owner}", seen(f"the certificates of {owner}", certificates_of(owner)))
+    found = some(f"certificate of {owner}", record(f"the certificates of {owner}", certificates_of(owner)))
     least = inventory.cluster.days_left
     assert [str(one) for one in found if not isinstance(one, Validity) or one.days < least] == []

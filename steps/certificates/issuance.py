@@ -16,7 +16,7 @@ from clusterspec.probes.pki import cert_manager, certificates, tls
 from clusterspec.probes.pki.cert_manager import CertificateResource, Issuer
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import Patience
+from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary.certificates import (
     PORT,
     Shown,
@@ -25,7 +25,7 @@ from clusterspec.steps.vocabulary.certificates import (
     shown_at,
     verified,
 )
-from clusterspec.steps.vocabulary.seen import Seen, existing
+from clusterspec.steps.vocabulary.record import Recorder, existing
 from clusterspec.steps.vocabulary.websites import MakeWebsites, Website, Websites
 from clusterspec.steps.wiring import SayUnsupported, Scratch, Wait
 
@@ -43,14 +43,14 @@ def handshakes_with(
     websites: Websites,
     acme: Acme,
     unsupported: SayUnsupported,
-    seen: Seen,
+    record: Recorder,
 ) -> HandshakesWith:
     """``handshakes_with(environment)``: of each website at the ingress VIP, verified with its roots."""
 
     def handshakes(environment: AcmeEnvironment) -> Shown:
         roots = roots_of(acme, environment, unsupported)
         found = shown_at(workstation, str(inventory.vips.ingress), websites.hosts, roots)
-        return existing("website", seen("the handshakes at the ingress VIP", found, workstation))
+        return existing("website", record("the handshakes at the ingress VIP", found, workstation))
 
     return handshakes
 
@@ -87,10 +87,10 @@ def _is_valid(one: object, host: str, until: datetime) -> bool:
 
 @then("the trust bundle of every namespace has a staging root exactly when staging is chosen")
 def bundles_fit_environment(
-    api: Api, inventory: Planned, acme: Acme, unsupported: SayUnsupported, seen: Seen
+    api: Api, inventory: Planned, acme: Acme, unsupported: SayUnsupported, record: Recorder
 ) -> None:
     own, staging = inventory.internal_ca, _staging_roots(acme, unsupported)
-    found = seen("the trust bundles", cert_manager.bundles(api, own.bundle, own.bundle_key))
+    found = record("the trust bundles", cert_manager.bundles(api, own.bundle, own.bundle_key))
     assert {name: bool(staging & {one.fingerprint for one in bundle}) for name, bundle in found.items()} == (
         dict.fromkeys({inventory.services["cert-manager"].namespace, *found}, acme.environment == "staging")
     )
@@ -103,8 +103,8 @@ def _staging_roots(acme: Acme, unsupported: SayUnsupported) -> set[str]:
 
 
 @then("every issuer is Ready", target_fixture="issuers")
-def issuers_are_ready(api: Api, seen: Seen) -> tuple[Issuer, ...]:
-    issuers = existing("issuer", seen("the issuers", cert_manager.issuers(api)))
+def issuers_are_ready(api: Api, record: Recorder) -> tuple[Issuer, ...]:
+    issuers = existing("issuer", record("the issuers", cert_manager.issuers(api)))
     assert [str(one) for one in issuers if not one.ready] == []
     return issuers
 
@@ -121,8 +121,8 @@ def certificates_are_ready(
         lambda found: all(one.ready and one.names_one_of(issuers) for one in found),
         expected="every Certificate is Ready, from an existing issuer",
         # A first issuance may be under way.
-        patience="certificate_issued",
-        hopeless=lambda found: "; ".join(str(one) for one in found if not one.names_one_of(issuers)) or None,
+        timeouts="certificate_issued",
+        abort_if=lambda found: "; ".join(str(one) for one in found if not one.names_one_of(issuers)) or None,
     )
 
 
@@ -138,15 +138,15 @@ def websites_have_certificates(
 
 
 @then("the planned issuer has the chosen environment's directory URL")
-def issuer_uses_environment(api: Api, acme: Acme, seen: Seen) -> None:
-    found = seen("the issuers", cert_manager.issuers(api))
+def issuer_uses_environment(api: Api, acme: Acme, record: Recorder) -> None:
+    found = record("the issuers", cert_manager.issuers(api))
     directories = {one.name: one.directory for one in found if not one.namespace}
     assert directories.get(acme.issuer) == acme.chosen.directory
 
 
 @then("every ACME issuer has only DNS-01 solvers, one of them for the domain")
-def only_dns01_solvers(api: Api, inventory: Planned, seen: Seen) -> None:
-    issuers = seen("the ACME issuers", [one for one in cert_manager.issuers(api) if one.directory])
+def only_dns01_solvers(api: Api, inventory: Planned, record: Recorder) -> None:
+    issuers = record("the ACME issuers", [one for one in cert_manager.issuers(api) if one.directory])
     assert [one for one in issuers if any(each.is_for(inventory.cluster.domain) for each in one.solvers)]
     assert [
         str(one) for one in issuers if not all(each.kind.startswith(f"{DNS_01} ") for each in one.solvers)
@@ -154,9 +154,9 @@ def only_dns01_solvers(api: Api, inventory: Planned, seen: Seen) -> None:
 
 
 @then("every recent challenge is DNS-01")
-def only_dns01_challenges(api: Api, seen: Seen) -> None:
-    pending = seen("the pending challenges", cert_manager.challenges(api))
-    presented = seen("the types of challenge in the last hour", cert_manager.presented(api))
+def only_dns01_challenges(api: Api, record: Recorder) -> None:
+    pending = record("the pending challenges", cert_manager.challenges(api))
+    presented = record("the types of challenge in the last hour", cert_manager.presented(api))
     assert presented | {one.kind for one in pending} <= {DNS_01}
 
 
@@ -167,25 +167,25 @@ def issue_wildcard_certificate(
     scratch: Scratch,
     make_website: MakeWebsites,
     acme: Acme,
-    seen: Seen,
-    within_issuance: Patience,
+    record: Recorder,
+    within_issuance: Timeouts,
 ) -> str:
     """Return the wildcard name."""
     wildcard = f"*.{make_website.name('wild')}"
     scratch.apply("certificate.yaml", name=WILDCARD, host=wildcard, issuer=acme.issuer, renew_before="")
-    return _issued(eventually, api, scratch, wildcard, seen, within_issuance)
+    return _issued(eventually, api, scratch, wildcard, record, within_issuance)
 
 
 def _issued(
-    eventually: Wait, api: Api, scratch: Scratch, wildcard: str, seen: Seen, patience: Patience
+    eventually: Wait, api: Api, scratch: Scratch, wildcard: str, record: Recorder, timeouts: Timeouts
 ) -> str:
     eventually(
         lambda: cert_manager.certificate_resources(api, scratch.namespace),
         lambda found: any(one.ready for one in found),
         expected=f"a certificate for {wildcard} is issued",
-        patience=patience,
+        timeouts=timeouts,
     )
-    stored = seen("the certificate", cert_manager.stored(api, scratch.namespace, WILDCARD))
+    stored = record("the certificate", cert_manager.stored(api, scratch.namespace, WILDCARD))
     assert stored is not None and stored.sans == (wildcard,), str(stored)  # noqa: PT018 - one claim
     return wildcard
 
@@ -205,6 +205,6 @@ def wildcard_is_served(
         ),
         lambda shown: verified(shown) and getattr(shown, "sans", ()) == (wildcard,),
         expected=f"{website.host} has the certificate for {wildcard}",
-        patience="website_answers",
+        timeouts="website_answers",
         vantage=workstation.name,
     )

@@ -16,9 +16,9 @@ from clusterspec.probes.pki.cert_manager import CertificateResource
 from clusterspec.probes.pki.certificates import Certificate
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import Patience
+from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary.certificates import PORT, verified
-from clusterspec.steps.vocabulary.seen import existing
+from clusterspec.steps.vocabulary.record import existing
 from clusterspec.steps.vocabulary.websites import MakeWebsites, Website
 from clusterspec.steps.wiring import SayUnsupported, Scratch, Wait
 
@@ -37,9 +37,9 @@ def renewal_is_before_expiry(api: Api, eventually: Wait) -> tuple[CertificateRes
         lambda: existing("Certificate", cert_manager.certificate_resources(api, selector=NOT_OURS)),
         lambda found: not _without_renewal(found),
         expected="every Certificate is due before its expiry",
-        patience="certificate_issued",
+        timeouts="certificate_issued",
         # Only a first issuance may still be under way.
-        hopeless=lambda found: (
+        abort_if=lambda found: (
             "; ".join(_without_renewal([one for one in found if one.not_after is not None])) or None
         ),
     )
@@ -93,13 +93,13 @@ def first_is_served(
     inventory: Planned,
     website: Website,
     acme: Acme,
-    within_issuance: Patience,
+    within_issuance: Timeouts,
 ) -> Handshake:
     found = eventually(
         lambda: _handshake(workstation, inventory, website, acme),
         verified,
         expected=f"{website.host} has a certificate",
-        patience=within_issuance,
+        timeouts=within_issuance,
         vantage=workstation.name,
     )
     assert isinstance(found, Handshake)
@@ -124,14 +124,14 @@ def _renewed(eventually: Wait, api: Api, website: Website, first: Handshake) -> 
         lambda: cert_manager.certificate_resources(api, website.namespace),
         lambda found: any(one.ready and one.revision > 1 for one in found),
         expected=f"the certificate of {website.host} is issued a second time",
-        patience="certificate_issued",
+        timeouts="certificate_issued",
     )
     # A slow ingress controller may have served the second certificate first: this waits for the third then.
     stored = eventually(
         lambda: cert_manager.stored(api, website.namespace, website.secret),
         lambda found: found is not None and found.serial != first.serial,
         expected=f"the Secret of {website.host} has another certificate than the first",
-        patience="certificate_issued",
+        timeouts="certificate_issued",
     )
     assert stored is not None
     return stored
@@ -150,6 +150,6 @@ def renewed_is_served(
         lambda: _handshake(workstation, inventory, website, acme),
         lambda shown: isinstance(shown, Handshake) and shown.verified and shown.serial != first.serial,
         expected=f"{website.host} has a newer certificate than {first.serial[:16]}…",
-        patience="website_answers",
+        timeouts="website_answers",
         vantage=workstation.name,
     )

@@ -16,7 +16,7 @@ from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary.certificates import PORT
 from clusterspec.steps.vocabulary.places import Having
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.websites import Websites
 
 scenarios("certificates/tls.feature")
@@ -37,13 +37,13 @@ class Scan:
 
 @when("testssl.sh scans the website whose certificate expires first", target_fixture="scan")
 def scan_with_testssl(
-    internet: Vantage, inventory: Planned, websites: Websites, acme: Acme, seen: Seen, having: Having
+    internet: Vantage, inventory: Planned, websites: Websites, acme: Acme, record: Recorder, having: Having
 ) -> Scan:
     host, handshake = _expires_first(internet, inventory, websites, acme.chosen.roots)
     report = testssl.scan(having(internet, "testssl"), host, _vps(inventory), acme.chosen.roots)
     return Scan(
-        seen(f"{host} in our own probe", handshake, internet),
-        seen(f"{host} in testssl.sh", report, internet),
+        record(f"{host} in our own probe", handshake, internet),
+        record(f"{host} in testssl.sh", report, internet),
     )
 
 

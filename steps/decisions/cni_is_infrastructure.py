@@ -9,7 +9,7 @@ from pytest_bdd import given, scenarios, then
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.objects import Object
 from clusterspec.probes.kubernetes import Api
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 
 scenarios("decisions/cni_is_infrastructure.feature")
 
@@ -20,9 +20,9 @@ CNI = re.compile(
 
 
 @given("the CNI objects in the cluster", target_fixture="cni_objects")
-def objects_of_the_cni(api: Api, seen: Seen) -> tuple[Object, ...]:
+def objects_of_the_cni(api: Api, record: Recorder) -> tuple[Object, ...]:
     found = objects.everything(api).values()
-    return seen("the CNI objects", tuple(one for one in found if CNI.fullmatch(one.name)))
+    return record("the CNI objects", tuple(one for one in found if CNI.fullmatch(one.name)))
 
 
 @then("at least one exists, and GitOps tracks none of them by a label or annotation")

@@ -16,7 +16,7 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary.names import Names, Speaking, ZoneRecords, given_only
 from clusterspec.steps.vocabulary.places import Having
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.wiring import SayUnsupported
 
 scenarios("dns/delegation.feature")
@@ -36,9 +36,9 @@ def website(inventory: Planned) -> str:
 
 @then("the parent's referral has exactly the planned name servers, with the VPS' address as glue")
 def parent_delegates(
-    internet: Vantage, parent: str, website: str, inventory: Planned, names: Names, seen: Seen
+    internet: Vantage, parent: str, website: str, inventory: Planned, names: Names, record: Recorder
 ) -> None:
-    answer = seen("the referral", dns.query(internet, parent, website, "A", recurse=False), internet)
+    answer = record("the referral", dns.query(internet, parent, website, "A", recurse=False), internet)
     assert isinstance(answer, Answer), str(answer)
     assert _delegation(answer, names.domain, inventory) == (
         tuple(sorted(inventory.dns.nameservers)),
@@ -54,10 +54,12 @@ def _delegation(
 
 
 @then("the parent, the primary and the VPS name exactly the planned name servers")
-def ns_records_agree(names: Names, internet: Vantage, parent: str, inventory: Planned, seen: Seen) -> None:
+def ns_records_agree(
+    names: Names, internet: Vantage, parent: str, inventory: Planned, record: Recorder
+) -> None:
     at_parent = dns.query(internet, parent, names.domain, "NS", recurse=False)
     answers = (at_parent, names.at_primary(names.domain, "NS"), names.at_vps(names.domain, "NS"))
-    assert seen(
+    assert record(
         "the name servers at the parent, the primary and the VPS", [_named(one, names) for one in answers]
     ) == [tuple(sorted(inventory.dns.nameservers))] * len(answers)
 
@@ -71,9 +73,9 @@ def _named(answer: Answer | NetworkFailure, names: Names) -> tuple[str, ...] | s
 
 
 @then("the primary and the VPS have the VPS' address for every planned name server")
-def name_servers_have_addresses(names: Names, inventory: Planned, seen: Seen) -> None:
-    at_primary = seen("addresses at the primary", _addresses(names.at_primary, inventory))
-    at_vps = seen("addresses at the VPS", _addresses(names.at_vps, inventory), names.internet)
+def name_servers_have_addresses(names: Names, inventory: Planned, record: Recorder) -> None:
+    at_primary = record("addresses at the primary", _addresses(names.at_primary, inventory))
+    at_vps = record("addresses at the VPS", _addresses(names.at_vps, inventory), names.internet)
     assert at_primary == at_vps == dict.fromkeys(inventory.dns.nameservers, (names.vps,))
 
 
@@ -94,13 +96,13 @@ def name_servers_are_authoritative(
     parent: str,
     inventory: Planned,
     names: Names,
-    seen: Seen,
+    record: Recorder,
     protocol: str,
 ) -> None:
     referral = dns.query(speaking(internet, protocol), parent, names.domain, "NS", recurse=False)
     servers = {name: _glue(referral, name) for name in inventory.dns.nameservers}
     assert (
-        seen(
+        record(
             f"name servers without an authoritative SOA over {protocol}",
             _not_authoritative(names, servers, tcp=protocol == "TCP"),
             internet,
@@ -135,17 +137,17 @@ def _is_authoritative(answer: Answer | NetworkFailure) -> bool:
 
 
 @then("the SOA has a planned name server, and a mailbox in the parent's domain")
-def soa_is_valid(names: Names, inventory: Planned, seen: Seen) -> None:
-    soa = seen("the SOA", names.soa(names.at_primary))
+def soa_is_valid(names: Names, inventory: Planned, record: Recorder) -> None:
+    soa = record("the SOA", names.soa(names.at_primary))
     assert soa.mname.rstrip(".").lower() in inventory.dns.nameservers
     assert f".{soa.rname}".endswith(f".{inventory.dns.parent}.")
 
 
 @then(parsers.parse("the VPS returns all NS records in at most {size:d} bytes"))
 def ns_answer_fits(
-    internet: Vantage, speaking: Speaking, inventory: Planned, names: Names, seen: Seen, size: int
+    internet: Vantage, speaking: Speaking, inventory: Planned, names: Names, record: Recorder, size: int
 ) -> None:
-    answer = seen("the NS records", _ns_records(speaking(internet, "UDP"), names, size), internet)
+    answer = record("the NS records", _ns_records(speaking(internet, "UDP"), names, size), internet)
     assert isinstance(answer, Answer), str(answer)
     assert (_named(answer, names), answer.size <= size) == (tuple(sorted(inventory.dns.nameservers)), True)
 
@@ -155,18 +157,18 @@ def _ns_records(vantage: Vantage, names: Names, size: int) -> Answer | NetworkFa
 
 
 @then("no record of the zone has a private address")
-def no_private_address(zone_records: ZoneRecords, seen: Seen) -> None:
+def no_private_address(zone_records: ZoneRecords, record: Recorder) -> None:
     records = zone_records()
     assert records
-    assert [str(one) for one in seen("private addresses", zone.private(records))] == []
+    assert [str(one) for one in record("private addresses", zone.private(records))] == []
 
 
 @then("a public resolver returns the VPS' address for it")
 def public_resolver_finds_website(
-    internet: Vantage, inventory: Planned, website: str, names: Names, seen: Seen
+    internet: Vantage, inventory: Planned, website: str, names: Names, record: Recorder
 ) -> None:
     resolver = inventory.resolver
-    answer = seen(f"{website} at a resolver", dns.query(internet, resolver, website, "A"), internet)
+    answer = record(f"{website} at a resolver", dns.query(internet, resolver, website, "A"), internet)
     assert given_only(answer, names.vps), str(answer)
 
 
@@ -175,14 +177,14 @@ def findings_are_known(
     internet: Vantage,
     parent: str,
     names: Names,
-    seen: Seen,
+    record: Recorder,
     having: Having,
     datatable: Sequence[Sequence[str]],
 ) -> None:
     report = zonemaster.examine(
         having(internet, "zonemaster-cli"), names.domain, root=_root(internet, parent)
     )
-    found, known = seen("Zonemaster's findings", report, internet).findings, _known(names, datatable)
+    found, known = record("Zonemaster's findings", report, internet).findings, _known(names, datatable)
     assert (
         [str(one) for one in found if not any(_is(one, *row) for row in known)],
         [row for row in known if not any(_is(one, *row) for one in found)],

@@ -13,7 +13,7 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nameservers import published, zone
 from clusterspec.probes.nameservers.published import Host, OwnershipRecord
 from clusterspec.probes.nameservers.transfer import Record
-from clusterspec.probes.waiting import Patience
+from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary.names import (
     Names,
     PublishedIngress,
@@ -24,7 +24,7 @@ from clusterspec.steps.vocabulary.names import (
     given_only,
     is_nxdomain,
 )
-from clusterspec.steps.vocabulary.seen import Seen, existing
+from clusterspec.steps.vocabulary.record import Recorder, existing
 from clusterspec.steps.wiring import Scratch, Wait
 
 scenarios("dns/external_dns.feature")
@@ -63,24 +63,24 @@ def primary_has_records(
     names: Names,
     ingress: PublishedIngress,
     zone_records: ZoneRecords,
-    seen: Seen,
+    record: Recorder,
     seconds: int,
 ) -> None:
-    await_at_primary(eventually, names, ingress.hosts, Patience(within=seconds))
+    await_at_primary(eventually, names, ingress.hosts, Timeouts(within=seconds))
     (host,) = ingress.hosts
-    assert seen("the ownership TXT records", ingress.ownership_records(zone_records(), host))
+    assert record("the ownership TXT records", ingress.ownership_records(zone_records(), host))
 
 
 @given("two Ingresses with A records at the primary and the VPS", target_fixture="pair")
 def two_ingresses(
-    eventually: Wait, names: Names, publish_ingress: PublishIngress, within_refresh: Patience
+    eventually: Wait, names: Names, publish_ingress: PublishIngress, within_refresh: Timeouts
 ) -> Pair:
     pair = (publish_ingress("first"), publish_ingress("second"))
     _await_at_both(eventually, names, pair, within_refresh)
     return pair
 
 
-def _await_at_both(eventually: Wait, names: Names, pair: Pair, within_refresh: Patience) -> None:
+def _await_at_both(eventually: Wait, names: Names, pair: Pair, within_refresh: Timeouts) -> None:
     hosts = [host for one in pair for host in one.hosts]
     await_at_primary(eventually, names, hosts)
     # Without this, an NXDOMAIN of the VPS could come from before it had the first record.
@@ -98,7 +98,7 @@ def records_are_deleted(eventually: Wait, zone_records: ZoneRecords, pair: Pair,
         lambda: sorted(str(one) for host in pair[0].hosts for one in _of(zone_records(), host)),
         lambda left: not left,
         expected=f"the primary has no record of {', '.join(pair[0].hosts)}",
-        patience=Patience(within=seconds, every=1.0),
+        timeouts=Timeouts(within=seconds, every=1.0),
     )
 
 
@@ -109,20 +109,20 @@ def _of(records: frozenset[Record], host: str) -> frozenset[Record]:
 
 
 @then("within the refresh interval the VPS answers NXDOMAIN")
-def vps_answers_nxdomain(eventually: Wait, names: Names, pair: Pair, within_refresh: Patience) -> None:
+def vps_answers_nxdomain(eventually: Wait, names: Names, pair: Pair, within_refresh: Timeouts) -> None:
     eventually(
         lambda: {host: names.at_vps(host) for host in pair[0].hosts},
         lambda answers: all(map(is_nxdomain, answers.values())),
         expected=f"the VPS answers NXDOMAIN for {', '.join(pair[0].hosts)}",
-        patience=within_refresh,
+        timeouts=within_refresh,
         vantage=names.internet.name,
     )
 
 
 @then("the second keeps its A record at both")
-def second_keeps_record(names: Names, pair: Pair, seen: Seen) -> None:
+def second_keeps_record(names: Names, pair: Pair, record: Recorder) -> None:
     (host,) = pair[1].hosts
-    found = seen(f"{host} at the primary and at the VPS", [names.at_primary(host), names.at_vps(host)])
+    found = record(f"{host} at the primary and at the VPS", [names.at_primary(host), names.at_vps(host)])
     assert [str(one) for one in found if not given_only(one, names.vps)] == []
 
 
@@ -137,7 +137,7 @@ def every_host_has_records(
         ),
         lambda found: not found,
         expected="every Ingress host has the VPS' address and an ownership TXT record",
-        patience="record_written",
+        timeouts="record_written",
     )
 
 
@@ -162,7 +162,7 @@ def _apex(records: frozenset[Record]) -> str:
 
 
 @then("within the refresh interval the VPS serves every Ingress host")
-def vps_serves_every_host(eventually: Wait, api: Api, names: Names, within_refresh: Patience) -> None:
+def vps_serves_every_host(eventually: Wait, api: Api, names: Names, within_refresh: Timeouts) -> None:
     hosts = sorted({one.name for one in published.hosts(api, names.domain, NOT_OURS)})
     assert hosts, "no Ingress has a host of the domain"
     assert await_at_vps(eventually, names, hosts, within_refresh) == {}
@@ -182,7 +182,7 @@ def no_orphans(
         ),
         lambda found: not found,
         expected="every ownership TXT record has the planned owner id and an existing Ingress host",
-        patience="record_written",
+        timeouts="record_written",
     )
 
 
@@ -208,8 +208,8 @@ def primary_has_own(eventually: Wait, names: Names, contested: Contested) -> Non
 
 
 @then("external-dns has neither changed nor claimed the name server's records")
-def contested_is_unchanged(contested: Contested, zone_records: ZoneRecords, seen: Seen) -> None:
-    now = seen(f"the records of {contested.requested}", _of(zone_records(), contested.requested))
+def contested_is_unchanged(contested: Contested, zone_records: ZoneRecords, record: Recorder) -> None:
+    now = record(f"the records of {contested.requested}", _of(zone_records(), contested.requested))
     assert str(zone.compare(contested.before, now)) == str(zone.Difference())
     assert published.ownership_records(now) == ()
 
@@ -221,5 +221,5 @@ def delete_contested(eventually: Wait, scratch: Scratch, names: Names, contested
         lambda: {host: names.at_primary(host) for host in contested.own},
         lambda answers: all(map(is_nxdomain, answers.values())),
         expected=f"the primary answers NXDOMAIN for {', '.join(contested.own)}",
-        patience="record_written",
+        timeouts="record_written",
     )

@@ -11,7 +11,7 @@ from clusterspec.probes.nameservers import notify, powerdns
 from clusterspec.probes.nameservers.notify import Capture
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import Patience
+from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary.names import (
     Names,
     PublishedIngress,
@@ -20,7 +20,7 @@ from clusterspec.steps.vocabulary.names import (
     lacking,
     new_ingress_at_primary,
 )
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.wiring import SayUnsupported, Wait
 
 scenarios("dns/notify_is_off.feature")
@@ -33,9 +33,9 @@ SENT, LONGEST = 3.0, 300.0
 
 
 @then(parsers.parse('PowerDNS has no NOTIFY settings, and the zone\'s kind is "{kind}"'))
-def notify_is_off(in_powerdns: Callable[[], Vantage], names: Names, seen: Seen, kind: str) -> None:
+def notify_is_off(in_powerdns: Callable[[], Vantage], names: Names, record: Recorder, kind: str) -> None:
     inside = in_powerdns()
-    settings, found = seen(
+    settings, found = record(
         "PowerDNS' settings and the zone's kind",
         (powerdns.settings(inside), powerdns.zone_kind(inside, names.domain)),
     )
@@ -56,14 +56,14 @@ def notify_interval_passes(
         lambda: lacking(names.workstation, names.primary, ingress.hosts, names.vps),
         lambda found: not found,
         expected="the primary keeps the A record",
-        patience=Patience(within=seconds, every=1.0, hold=seconds),
+        timeouts=Timeouts(within=seconds, every=1.0, hold=seconds),
     )
 
 
 @then("the capture has DNS packets but no NOTIFY")
-def no_notify_captured(capture: Capture, names: Names, vps: Vantage, seen: Seen) -> None:
+def no_notify_captured(capture: Capture, names: Names, vps: Vantage, record: Recorder) -> None:
     _must_still_run(capture, vps)
-    answered, traffic = names.at_vps(names.domain, "SOA"), seen("DNS packets", capture.traffic(), vps)
+    answered, traffic = names.at_vps(names.domain, "SOA"), record("DNS packets", capture.traffic(), vps)
     assert (traffic.notifications, traffic.others > 0) == ((), True), str(answered)
 
 
@@ -81,7 +81,7 @@ def counters_before(vps: Vantage, inventory: Planned, unsupported: SayUnsupporte
 
 @when("a new Ingress has its A record at the VPS", target_fixture="ingress")
 def new_ingress_at_vps(
-    eventually: Wait, names: Names, publish_ingress: PublishIngress, within_refresh: Patience
+    eventually: Wait, names: Names, publish_ingress: PublishIngress, within_refresh: Timeouts
 ) -> PublishedIngress:
     ingress = new_ingress_at_primary(eventually, names, publish_ingress)
     await_at_vps(eventually, names, ingress.hosts, within_refresh)
@@ -89,7 +89,7 @@ def new_ingress_at_vps(
 
 
 @then("the VPS has counted queries but no NOTIFY")
-def no_notify_counted(vps: Vantage, inventory: Planned, before: Mapping[str, int], seen: Seen) -> None:
+def no_notify_counted(vps: Vantage, inventory: Planned, before: Mapping[str, int], record: Recorder) -> None:
     now = powerdns.counters(vps, inventory.vps.metrics_port or 0)
     since = {name: now.get(name, 0) - before.get(name, 0) for name in (UDP, TCP, NOTIFICATIONS)}
-    assert seen("counted since", since, vps) == {**since, NOTIFICATIONS: 0} and since[UDP] + since[TCP] > 0  # noqa: PT018
+    assert record("counted since", since, vps) == {**since, NOTIFICATIONS: 0} and since[UDP] + since[TCP] > 0  # noqa: PT018

@@ -17,7 +17,7 @@ from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import NetworkFailure, Refused, TimedOut, Unreachable
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary.names import NXDOMAIN, Names, Speaking, VantageOf, given_only
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.wiring import At, Scratch, Wait
 
 scenarios("dns/powerdns.feature")
@@ -29,11 +29,11 @@ DNS_PORT, DNS_PORTS = 53, {"53/TCP", "53/UDP"}
 
 @then(parsers.parse("the DNS VIP returns an authoritative SOA to {client} over {protocol}"))
 def vip_is_authoritative(
-    vantage_of: VantageOf, speaking: Speaking, names: Names, seen: Seen, client: str, protocol: str
+    vantage_of: VantageOf, speaking: Speaking, names: Names, record: Recorder, client: str, protocol: str
 ) -> None:
     vantage, over_tcp = speaking(vantage_of(client), protocol), protocol == "TCP"
     answer = dns.query(vantage, names.primary, names.domain, "SOA", tcp=over_tcp, recurse=False)
-    assert _summary(seen("the SOA at the DNS VIP", answer, vantage)) == (
+    assert _summary(record("the SOA at the DNS VIP", answer, vantage)) == (
         "NOERROR",
         True,
         [f"{names.domain}. SOA"],
@@ -52,8 +52,8 @@ def _owners(records: tuple[str, ...]) -> list[str]:
 
 
 @then("the DNS VIP answers an unknown name with an authoritative NXDOMAIN and the SOA")
-def unknown_name_is_nxdomain(names: Names, seen: Seen) -> None:
-    answer = seen("an unknown name", names.at_primary(f"unknown-name.{names.domain}"))
+def unknown_name_is_nxdomain(names: Names, record: Recorder) -> None:
+    answer = record("an unknown name", names.at_primary(f"unknown-name.{names.domain}"))
     assert isinstance(answer, Answer), str(answer)
     assert (answer.rcode, answer.authoritative, _owners(answer.authority)) == (
         NXDOMAIN,
@@ -63,17 +63,17 @@ def unknown_name_is_nxdomain(names: Names, seen: Seen) -> None:
 
 
 @then("it answers REFUSED for the parent zone")
-def other_zone_is_refused(names: Names, inventory: Planned, seen: Seen) -> None:
-    answer = seen("the parent zone", names.at_primary(inventory.dns.parent, "SOA"))
+def other_zone_is_refused(names: Names, inventory: Planned, record: Recorder) -> None:
+    answer = record("the parent zone", names.at_primary(inventory.dns.parent, "SOA"))
     assert isinstance(answer, Answer), str(answer)
     assert (answer.rcode, answer.records) == ("REFUSED", ())
 
 
 @then("a pod on the second worker resolves the test website as the primary does")
-def pod_resolves_website(api: Api, inventory: Planned, names: Names, pod_on: At, seen: Seen) -> None:
+def pod_resolves_website(api: Api, inventory: Planned, names: Names, pod_on: At, record: Recorder) -> None:
     pod, website = pod_on(inventory.workers[1].name), inventory.host_of("test-app")
-    answer = seen("its addresses", dns.query(pod, _cluster_dns(api, inventory), website, "A"), pod)
-    assert _addresses(answer) == _at_primary(names, website, seen)
+    answer = record("its addresses", dns.query(pod, _cluster_dns(api, inventory), website, "A"), pod)
+    assert _addresses(answer) == _at_primary(names, website, record)
 
 
 @given("a copy of the cluster DNS that reaches no public resolver", target_fixture="copy")
@@ -89,18 +89,18 @@ def _address(eventually: Wait, api: Api, scratch: Scratch) -> str:
         lambda: kubernetes.pods(api, scratch.namespace, f"app={CLUSTER_DNS}"),
         lambda pods: any(pod.ready for pod in pods),
         expected="the copy of the cluster DNS runs",
-        patience="pod_ready",
+        timeouts="pod_ready",
     )
     return pod.ip
 
 
 @then("it resolves the test website, and only the DNS VIP has answered it")
 def copy_queries_primary(
-    eventually: Wait, inventory: Planned, names: Names, pod_on: At, seen: Seen, copy: str
+    eventually: Wait, inventory: Planned, names: Names, pod_on: At, record: Recorder, copy: str
 ) -> None:
     pod = pod_on(inventory.workers[0].name)
     _await_answer(eventually, pod, copy, inventory.host_of("test-app"), names)
-    assert seen("the servers that answered it", corefile.answered_by(pod, copy), pod) == {names.primary}
+    assert record("the servers that answered it", corefile.answered_by(pod, copy), pod) == {names.primary}
 
 
 def _await_answer(eventually: Wait, pod: Vantage, server: str, website: str, names: Names) -> None:
@@ -109,7 +109,7 @@ def _await_answer(eventually: Wait, pod: Vantage, server: str, website: str, nam
         lambda answer: given_only(answer, names.vps),
         expected=f"the copy of the cluster DNS resolves {website}",
         # It first waits for the Kubernetes API, for some seconds.
-        patience="pod_ready",
+        timeouts="pod_ready",
         vantage=pod.name,
     )
 
@@ -124,15 +124,15 @@ def _addresses(answer: Answer | NetworkFailure) -> tuple[str, ...] | str:
     return (answer.data("A") if isinstance(answer, Answer) else ()) or str(answer)
 
 
-def _at_primary(names: Names, host: str, seen: Seen) -> tuple[str, ...]:
-    answer = seen("its addresses at the primary", names.at_primary(host))
+def _at_primary(names: Names, host: str, record: Recorder) -> tuple[str, ...]:
+    answer = record("its addresses at the primary", names.at_primary(host))
     assert isinstance(answer, Answer), str(answer)
     return answer.data("A")
 
 
 @then(parsers.parse('its Services have externalTrafficPolicy "{policy}" and port 53 over UDP and TCP'))
-def services_have_policy(api: Api, inventory: Planned, names: Names, seen: Seen, policy: str) -> None:
-    found = seen("PowerDNS' Services", powerdns.services(api, inventory.services["powerdns"].namespace))
+def services_have_policy(api: Api, inventory: Planned, names: Names, record: Recorder, policy: str) -> None:
+    found = record("PowerDNS' Services", powerdns.services(api, inventory.services["powerdns"].namespace))
     own = [one for one in found if names.primary in one.external_addresses]
     assert ({one.traffic_policy for one in own}, {port for one in own for port in one.ports}) == (
         {policy},
@@ -141,49 +141,51 @@ def services_have_policy(api: Api, inventory: Planned, names: Names, seen: Seen,
 
 
 @then(parsers.parse('PowerDNS\' pod has the sysctl "{name}={value}"'))
-def pod_has_sysctl(in_powerdns: Callable[[], Vantage], seen: Seen, name: str, value: str) -> None:
+def pod_has_sysctl(in_powerdns: Callable[[], Vantage], record: Recorder, name: str, value: str) -> None:
     inside = in_powerdns()
-    assert seen(name, powerdns.sysctl(inside, name), inside) == value
+    assert record(name, powerdns.sysctl(inside, name), inside) == value
 
 
 @then("its namespace admits privileged pods")
-def namespace_admits_privileged(api: Api, inventory: Planned, seen: Seen) -> None:
+def namespace_admits_privileged(api: Api, inventory: Planned, record: Recorder) -> None:
     namespace = inventory.services["powerdns"].namespace
-    level = seen(f"the pod security level of {namespace}", powerdns.pod_security_level(api, namespace))
+    level = record(f"the pod security level of {namespace}", powerdns.pod_security_level(api, namespace))
     assert level == "privileged"
 
 
 @then(parsers.parse("PowerDNS' pod excludes \"{ports}\" from Cilium's proxy"))
-def pod_excludes_ports(powerdns_pod: Callable[[], Pod], seen: Seen, ports: str) -> None:
+def pod_excludes_ports(powerdns_pod: Callable[[], Pod], record: Recorder, ports: str) -> None:
     pod = powerdns_pod()
-    excluded = seen(f"{powerdns.DENYLIST} of {pod}", pod.annotations.get(powerdns.DENYLIST, ""))
+    excluded = record(f"{powerdns.DENYLIST} of {pod}", pod.annotations.get(powerdns.DENYLIST, ""))
     assert excluded.split(",") == ports.split(",")
 
 
 @then("PowerDNS allows an AXFR to exactly the planned networks")
-def axfr_is_for_planned_networks(in_powerdns: Callable[[], Vantage], inventory: Planned, seen: Seen) -> None:
-    settings = seen("PowerDNS' settings", powerdns.settings(in_powerdns()))
+def axfr_is_for_planned_networks(
+    in_powerdns: Callable[[], Vantage], inventory: Planned, record: Recorder
+) -> None:
+    settings = record("PowerDNS' settings", powerdns.settings(in_powerdns()))
     assert settings["disable-axfr"] == "no"
     assert powerdns.networks(settings["allow-axfr-ips"]) == set(map(str, inventory.dns.transfer_clients))
 
 
 @then(parsers.parse("PowerDNS refuses {client} an update without a TSIG key"))
-def unsigned_update_is_refused(vantage_of: VantageOf, names: Names, seen: Seen, client: str) -> None:
+def unsigned_update_is_refused(vantage_of: VantageOf, names: Names, record: Recorder, client: str) -> None:
     vantage = vantage_of(client)
-    answer = seen("an unsigned update", dns.unsigned_update(vantage, names.primary, names.domain), vantage)
+    answer = record("an unsigned update", dns.unsigned_update(vantage, names.primary, names.domain), vantage)
     assert isinstance(answer, Answer) and answer.rcode in {"REFUSED", "NOTAUTH"}, str(answer)  # noqa: PT018
 
 
 @then("the API's only Service has type ClusterIP")
-def api_is_internal(api: Api, inventory: Planned, seen: Seen) -> None:
-    found = seen("PowerDNS' Services", powerdns.services(api, inventory.services["powerdns"].namespace))
+def api_is_internal(api: Api, inventory: Planned, record: Recorder) -> None:
+    found = record("PowerDNS' Services", powerdns.services(api, inventory.services["powerdns"].namespace))
     own = [(one.kind, one.external_addresses) for one in found if f"{powerdns.API_PORT}/TCP" in one.ports]
     assert own == [("ClusterIP", ())]
 
 
 @then("the DNS VIP accepts connections from the VPS on port 53, but not on the API's port")
-def api_is_not_at_vip(vps: Vantage, names: Names, seen: Seen) -> None:
+def api_is_not_at_vip(vps: Vantage, names: Names, record: Recorder) -> None:
     found = {port: tcp.connect(vps, names.primary, port) for port in (DNS_PORT, powerdns.API_PORT)}
-    assert isinstance(seen("connections to the DNS VIP", found, vps)[DNS_PORT], Connected), found
+    assert isinstance(record("connections to the DNS VIP", found, vps)[DNS_PORT], Connected), found
     # A node has no Service for the port: it refuses, drops the packet, or finds no host with the VIP's address.
     assert isinstance(found[powerdns.API_PORT], Refused | TimedOut | Unreachable), found

@@ -16,7 +16,7 @@ from clusterspec.probes.network import tcp
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import Refused, TimedOut, Unreachable
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import Patience
+from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary.names import (
     Axfr,
     Names,
@@ -30,7 +30,7 @@ from clusterspec.steps.vocabulary.names import (
     await_in_step,
     request_axfr,
 )
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.wiring import ScratchZone, Wait
 
 scenarios("dns/zone_replication.feature")
@@ -39,9 +39,9 @@ DNS_PORT = 53
 
 
 @when(parsers.parse("{client} requests an AXFR from the DNS VIP"), target_fixture="axfr")
-def axfr_from_primary(vantage_of: VantageOf, names: Names, seen: Seen, client: str) -> Axfr:
+def axfr_from_primary(vantage_of: VantageOf, names: Names, record: Recorder, client: str) -> Axfr:
     axfr = request_axfr(vantage_of(client), names.primary, names.domain)
-    seen(f"an AXFR of {names.domain} from the primary", axfr.outcome, axfr.vantage)
+    record(f"an AXFR of {names.domain} from the primary", axfr.outcome, axfr.vantage)
     return axfr
 
 
@@ -53,7 +53,7 @@ def axfr_is_the_zone(eventually: Wait, axfr: Axfr, in_powerdns: Callable[[], Van
         lambda: _difference(request_axfr(axfr.vantage, axfr.server, axfr.zone), in_powerdns()),
         lambda found: isinstance(found, Difference) and not found,
         expected=f"an AXFR of {names.domain} returns the records in PowerDNS",
-        patience="record_written",
+        timeouts="record_written",
         vantage=axfr.vantage.name,
     )
 
@@ -67,20 +67,20 @@ def _difference(axfr: Axfr, inside: Vantage) -> Difference | str:
 
 @then("within the refresh interval the VPS has the primary's serial")
 @when("the VPS has the primary's serial")
-def vps_has_serial(eventually: Wait, names: Names, inventory: Planned, within_refresh: Patience) -> None:
+def vps_has_serial(eventually: Wait, names: Names, inventory: Planned, within_refresh: Timeouts) -> None:
     assert isinstance(await_in_step(eventually, names, inventory, within_refresh), InStep)
 
 
 @then("it serves every record in PowerDNS")
 def vps_serves_every_record(
-    eventually: Wait, names: Names, zone_records: ZoneRecords, within_refresh: Patience, patience: Table
+    eventually: Wait, names: Names, zone_records: ZoneRecords, within_refresh: Timeouts, timeouts: Table
 ) -> None:
     # Others may change the zone meanwhile: the VPS gets the time to catch up.
     eventually(
         lambda: _difference_at_vps(zone_records(), names),
         lambda found: not found,
         expected="the VPS serves every record in PowerDNS",
-        patience=Patience(within=within_refresh.within + patience["record_written"].within),
+        timeouts=Timeouts(within=within_refresh.within + timeouts["record_written"].within),
         vantage=names.internet.name,
     )
 
@@ -99,27 +99,27 @@ def _records(name: str, rdtype: str, answer: object) -> Iterable[Record]:
 
 
 @then("the primary and the VPS have the planned refresh and retry")
-def soa_is_planned(names: Names, inventory: Planned, seen: Seen) -> None:
+def soa_is_planned(names: Names, inventory: Planned, record: Recorder) -> None:
     soas = {"the primary": names.soa(names.at_primary), "the VPS": names.soa(names.at_vps)}
-    found = {name: (one.refresh, one.retry) for name, one in seen("the SOAs", soas).items()}
+    found = {name: (one.refresh, one.retry) for name, one in record("the SOAs", soas).items()}
     assert found == dict.fromkeys(soas, (inventory.dns.refresh, inventory.dns.retry))
 
 
 @then(parsers.parse("the VPS refuses an AXFR to {client}"))
-def vps_refuses_axfr(vantage_of: VantageOf, names: Names, seen: Seen, client: str) -> None:
+def vps_refuses_axfr(vantage_of: VantageOf, names: Names, record: Recorder, client: str) -> None:
     axfr = request_axfr(vantage_of(client), names.vps, names.domain)
-    outcome = seen(f"an AXFR of {names.domain} from the VPS", axfr.outcome, axfr.vantage)
+    outcome = record(f"an AXFR of {names.domain} from the VPS", axfr.outcome, axfr.vantage)
     assert isinstance(outcome, RefusedTransfer), str(outcome)
 
 
 @then("the public internet reaches the VPS, but not the DNS VIP")
-def primary_is_unreachable(internet: Vantage, names: Names, seen: Seen) -> None:
+def primary_is_unreachable(internet: Vantage, names: Names, record: Recorder) -> None:
     found = {
         "a connection to the VPS": tcp.connect(internet, names.vps, DNS_PORT),
         "an AXFR from the DNS VIP": request_axfr(internet, names.primary, names.domain).outcome,
     }
     # A refused connection proves the same: only the VPS can have sent the RST.
-    vps, primary = seen("the name servers", found, internet).values()
+    vps, primary = record("the name servers", found, internet).values()
     assert (isinstance(vps, Connected | Refused), isinstance(primary, TimedOut | Unreachable)) == (
         True,
         True,
@@ -138,7 +138,7 @@ def new_names_at_primary(
 @then("within the refresh interval the VPS serves it")
 @then("within the refresh interval the VPS serves them")
 def vps_serves_hosts(
-    eventually: Wait, names: Names, ingress: PublishedIngress, within_refresh: Patience
+    eventually: Wait, names: Names, ingress: PublishedIngress, within_refresh: Timeouts
 ) -> None:
     assert await_at_vps(eventually, names, ingress.hosts, within_refresh) == {}
 
@@ -156,10 +156,10 @@ def zone_with_records(scratch_zone: ScratchZone, count: str) -> frozenset[Record
 
 @then("an AXFR gives the VPS exactly these records")
 def axfr_has_test_records(
-    vps: Vantage, names: Names, scratch_zone: ScratchZone, test_records: frozenset[Record], seen: Seen
+    vps: Vantage, names: Names, scratch_zone: ScratchZone, test_records: frozenset[Record], record: Recorder
 ) -> None:
     outcome = request_axfr(vps, names.primary, scratch_zone.name).outcome
-    assert isinstance(seen(f"an AXFR of {scratch_zone.name}", outcome, vps), Transferred), str(outcome)
+    assert isinstance(record(f"an AXFR of {scratch_zone.name}", outcome, vps), Transferred), str(outcome)
     assert str(zone.compare(test_records, _without_apex(outcome))) == str(Difference())
 
 
@@ -169,7 +169,7 @@ def _without_apex(outcome: object) -> Iterable[Record]:
 
 
 @then("the SOA's expire and minimum are within the planned limits")
-def soa_is_within_limits(names: Names, inventory: Planned, seen: Seen) -> None:
-    found = seen("the SOA at the primary", names.soa(names.at_primary))
+def soa_is_within_limits(names: Names, inventory: Planned, record: Recorder) -> None:
+    found = record("the SOA at the primary", names.soa(names.at_primary))
     limits = inventory.dns.expire, inventory.dns.minimum
     assert found.expire >= limits[0] and found.minimum <= limits[1], f"{found}; {limits}"  # noqa: PT018

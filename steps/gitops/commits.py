@@ -43,7 +43,7 @@ def applied_branch(own_flux: OwnFlux, git_branch: GitBranch, eventually: Wait) -
         own_flux.objects,
         lambda found: NAME in found,
         expected="Flux has applied the ConfigMap",
-        patience=within(INTERVAL),
+        timeouts=within(INTERVAL),
     )
 
 
@@ -69,7 +69,7 @@ def is_applied(own_flux: OwnFlux, eventually: Wait) -> None:
         own_flux.objects,
         lambda found: NAME in found and found[NAME].text == NEW,
         expected="the ConfigMap has the text of the commit",
-        patience=within(INTERVAL),
+        timeouts=within(INTERVAL),
     )
 
 
@@ -79,7 +79,7 @@ def is_deleted(own_flux: OwnFlux, eventually: Wait) -> None:
         own_flux.objects,
         lambda found: found.keys() == {"kept"},
         expected="the ConfigMap does not exist, and the other one does",
-        patience=within(INTERVAL),
+        timeouts=within(INTERVAL),
     )
 
 
@@ -96,7 +96,7 @@ def pod_becomes_ready(own_flux: OwnFlux, eventually: Wait) -> None:
         own_flux.objects,
         lambda found: POD in found and found[POD].since is not None,
         expected="the pod is ready",
-        patience="pod_ready",
+        timeouts="pod_ready",
     )
 
 
@@ -107,7 +107,7 @@ def waits(own_flux: OwnFlux, eventually: Wait) -> None:
         own_flux.objects,
         lambda found: found.keys() == {NAME, POD},
         expected="the ConfigMap and the pod exist",
-        patience="pod_ready",
+        timeouts="pod_ready",
     )
     assert _since(found, POD) <= _since(found, NAME)
 
@@ -131,5 +131,5 @@ def is_asked(flux: Flux, eventually: Wait, asked: str) -> None:
         lambda: flux.source().asked,
         lambda now: now != asked,
         expected="the source has served a new request to reconcile",
-        patience="record_written",
+        timeouts="record_written",
     )

@@ -9,7 +9,7 @@ from pytest_bdd import given, scenarios, then, when
 
 from clusterspec.probes.gitops import ownership
 from clusterspec.steps.vocabulary.flux import Flux, within
-from clusterspec.steps.vocabulary.seen import Seen, existing
+from clusterspec.steps.vocabulary.record import Recorder, existing
 from clusterspec.steps.wiring import EditOwner, Wait
 
 scenarios("gitops/drift.feature")
@@ -28,10 +28,10 @@ class Owned:
 
 
 @given("an object of the Kustomization with the shortest interval", target_fixture="owned")
-def owned_object(flux: Flux, seen: Seen) -> Owned:
+def owned_object(flux: Flux, record: Recorder) -> Owned:
     owners = [one for one in flux.kustomizations() if one.ready and not one.suspended]
     found = [Owned(key, one.key, one.interval) for one in owners for key in one.objects]
-    return seen("the object", min(existing("object of a Kustomization", found), key=_rank))
+    return record("the object", min(existing("object of a Kustomization", found), key=_rank))
 
 
 def _rank(one: Owned) -> tuple[bool, timedelta, str]:
@@ -49,5 +49,5 @@ def is_restored(flux: Flux, owned: Owned, eventually: Wait) -> None:
         lambda: ownership.owner(flux.api, owned.key),
         lambda owner: owner == owned.owner,
         expected=f"the label names {owned.owner}",
-        patience=within(owned.interval),
+        timeouts=within(owned.interval),
     )

@@ -13,7 +13,7 @@ from clusterspec.probes.gitops.flux import Kustomization, Source
 from clusterspec.probes.gitops.git import Remote
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary.flux import KINDS, Flux, called, within
-from clusterspec.steps.vocabulary.seen import Seen, existing
+from clusterspec.steps.vocabulary.record import Recorder, existing
 from clusterspec.steps.wiring import SayUnsupported, Wait
 
 scenarios("gitops/flux.feature")
@@ -27,14 +27,14 @@ def all_are_ready(flux: Flux, eventually: Wait, kind: str) -> None:
         lambda: flux.every(kind),
         lambda found: bool(found) and all(one.ready and not one.suspended for one in found),
         expected=f"at least one {kind} exists, and all are Ready and not suspended",
-        patience="workload",
+        timeouts="workload",
     )
 
 
 @given("the latest commit on the Git server", target_fixture="commit")
-def latest_commit(workstation: Vantage, git_remote: Remote, flux: Flux, seen: Seen) -> str:
+def latest_commit(workstation: Vantage, git_remote: Remote, flux: Flux, record: Recorder) -> str:
     branch = flux.planned.branch
-    found = seen("the branch on the Git server", git.branches(workstation, git_remote, branch))
+    found = record("the branch on the Git server", git.branches(workstation, git_remote, branch))
     return existing(f"branch {branch}", found)[branch]
 
 
@@ -44,7 +44,7 @@ def source_is_current(flux: Flux, eventually: Wait, commit: str) -> Source:
         flux.source,
         lambda found: (found.branch, found.commit) == (flux.planned.branch, commit),
         expected=f"the source has the commit {commit} of {flux.planned.branch}",
-        patience=within(flux.source().interval),
+        timeouts=within(flux.source().interval),
     )
 
 
@@ -54,7 +54,7 @@ def kustomizations_are_current(flux: Flux, source: Source, eventually: Wait) -> 
         lambda: _of(source, flux.kustomizations()),
         lambda found: _has(found, flux) and {one.revision for one in found} == {source.revision},
         expected=f"{flux.planned.kustomization} and all others have applied {source.revision}",
-        patience="workload",
+        timeouts="workload",
     )
 
 
@@ -68,16 +68,18 @@ def _of(source: Source, found: tuple[Kustomization, ...]) -> tuple[Kustomization
 
 
 @then(parsers.parse("every commit that Flux has applied within {days:d} days is still on its branch"))
-def history_is_kept(workstation: Vantage, git_remote: Remote, flux: Flux, seen: Seen, days: int) -> None:
+def history_is_kept(
+    workstation: Vantage, git_remote: Remote, flux: Flux, record: Recorder, days: int
+) -> None:
     applied = flux_history.revisions(flux.api, flux.source().url, datetime.now(UTC) - timedelta(days=days))
-    found = seen("the applied commits", flux_history.on_server(workstation, git_remote, applied))
+    found = record("the applied commits", flux_history.on_server(workstation, git_remote, applied))
     assert [str(one) for one in found if not one.kept] == []
 
 
 @then("what every source has fetched can be downloaded")
-def artifacts_are_there(flux: Flux, seen: Seen) -> None:
+def artifacts_are_there(flux: Flux, record: Recorder) -> None:
     fetched = existing("fetched source", [one for one in probe.sources(flux.api) if one.artifact])
-    found = seen("the downloads", [probe.download(flux.api, one) for one in fetched])
+    found = record("the downloads", [probe.download(flux.api, one) for one in fetched])
     assert [str(one) for one in found if one.failure] == []
 
 
@@ -87,18 +89,18 @@ def deployments_are_ready(flux: Flux, eventually: Wait) -> None:
         lambda: kubernetes.workloads(flux.api, flux.planned.namespace),
         lambda found: bool(found) and all(one.complete and one.desired for one in found),
         expected="at least one Deployment exists, and all have every pod",
-        patience="workload",
+        timeouts="workload",
     )
 
 
 @then("no Alert has failed within the last hour")
-def alerts_are_delivered(flux: Flux, seen: Seen, unsupported: SayUnsupported) -> None:
-    found = seen("the Alerts", probe.alerts(flux.api)) or unsupported("the cluster has no Alert")
+def alerts_are_delivered(flux: Flux, record: Recorder, unsupported: SayUnsupported) -> None:
+    found = record("the Alerts", probe.alerts(flux.api)) or unsupported("the cluster has no Alert")
     assert [str(one) for one in found if one.failed] == []
 
 
 @then("no HelmRelease was upgraded without a commit")
-def upgrades_have_commits(flux: Flux, seen: Seen) -> None:
+def upgrades_have_commits(flux: Flux, record: Recorder) -> None:
     commit = flux.source().fetched or _LONG_AGO
-    found = existing("HelmRelease", seen("the HelmReleases", probe.helm_releases(flux.api)))
+    found = existing("HelmRelease", record("the HelmReleases", probe.helm_releases(flux.api)))
     assert [str(one) for one in found if one.restless(commit)] == []

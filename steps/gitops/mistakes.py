@@ -56,7 +56,7 @@ def is_reported(own_flux: OwnFlux, eventually: Wait, kind: str, reason: str) -> 
         lambda: own_flux.troubles(kind, NAME),
         lambda troubles: troubles == (reason,),
         expected=f"the {kind} is not Ready, because {reason}",
-        patience=within(INTERVAL),
+        timeouts=within(INTERVAL),
     )
 
 
@@ -67,7 +67,7 @@ def alert(own_flux: OwnFlux, pod_image: str, eventually: Wait) -> None:
         own_flux.objects,
         lambda found: WEBSITE in found and found[WEBSITE].since is not None,
         expected="the website is ready",
-        patience="pod_ready",
+        timeouts="pod_ready",
     )
 
 
@@ -88,5 +88,5 @@ def is_received(own_flux: OwnFlux, scratch: Scratch, eventually: Wait) -> None:
         lambda: applied.messages(own_flux.platform.api, scratch.namespace, WEBSITE),
         lambda found: any(one.reason == "ArtifactFailed" for one in found),
         expected="the website has a message with the reason ArtifactFailed",
-        patience=within(INTERVAL),
+        timeouts=within(INTERVAL),
     )

@@ -6,21 +6,21 @@ from pytest_bdd import scenarios, then
 
 from clusterspec.probes.gitops import ownership
 from clusterspec.steps.vocabulary.flux import Flux
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 
 scenarios("gitops/ownership.feature")
 
 
 @then("no two Kustomizations have applied the same object")
-def owners_are_unique(flux: Flux, seen: Seen) -> None:
-    assert seen("objects with several owners", ownership.twice(flux.kustomizations())) == ()
+def owners_are_unique(flux: Flux, record: Recorder) -> None:
+    assert record("objects with several owners", ownership.twice(flux.kustomizations())) == ()
 
 
 @then("every object that a person created or Flux labelled belongs to a Kustomization")
-def nothing_is_unowned(flux: Flux, seen: Seen) -> None:
-    assert [str(one) for one in seen("the cluster beside Git", flux.beside_git()).unowned] == []
+def nothing_is_unowned(flux: Flux, record: Recorder) -> None:
+    assert [str(one) for one in record("the cluster beside Git", flux.beside_git()).unowned] == []
 
 
 @then("no object of a Kustomization was edited by a person")
-def nothing_is_edited(flux: Flux, seen: Seen) -> None:
-    assert [str(one) for one in seen("the cluster beside Git", flux.beside_git()).edited] == []
+def nothing_is_edited(flux: Flux, record: Recorder) -> None:
+    assert [str(one) for one in record("the cluster beside Git", flux.beside_git()).edited] == []

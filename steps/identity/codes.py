@@ -8,8 +8,8 @@ from clusterspec.probes.oidc import tokens
 from clusterspec.probes.oidc.tokens import RefusedExchange, Tokens
 from clusterspec.steps.vocabulary.people import Person
 from clusterspec.steps.vocabulary.provider import AsClient, Exchanged, GetClient, Given
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.relying_parties import Expire
-from clusterspec.steps.vocabulary.seen import Seen
 
 scenarios("identity/codes.feature")
 
@@ -27,10 +27,10 @@ def _result(exchanged: Exchanged) -> str:
     parsers.parse("codes for {name:w} are exchanged with another, no and the right code_verifier"),
     target_fixture="exchanges",
 )
-def exchanged_with_verifiers(as_client: GetClient, name: str, person: Person, seen: Seen) -> Exchanges:
+def exchanged_with_verifiers(as_client: GetClient, name: str, person: Person, record: Recorder) -> Exchanges:
     client = as_client(name)
     found = {verifier: _exchange(client, person, verifier) for verifier in ("another", "none", "right")}
-    return seen("the exchange by code_verifier", found, client.internet)
+    return record("the exchange by code_verifier", found, client.internet)
 
 
 def _exchange(client: AsClient, person: Person, verifier: str) -> Exchanged:
@@ -46,10 +46,10 @@ def only_right_verifier_succeeds(exchanges: Exchanges) -> None:
 
 
 @when(parsers.parse("the user's code for {name:w} is exchanged twice"), target_fixture="exchanges")
-def exchanged_twice(as_client: GetClient, name: str, person: Person, seen: Seen) -> Exchanges:
+def exchanged_twice(as_client: GetClient, name: str, person: Person, record: Recorder) -> Exchanges:
     client = as_client(name)
     callback = client.code(person).callback
-    return seen(
+    return record(
         "each exchange", {time: client.exchange(callback) for time in ("first", "second")}, client.internet
     )
 
@@ -64,10 +64,12 @@ def only_first_exchange_succeeds(exchanges: Exchanges) -> None:
     parsers.parse("the user's code for {name:w} is exchanged after the code lifetime in the inventory"),
     target_fixture="late",
 )
-def exchanged_late(as_client: GetClient, name: str, person: Person, expire: Expire, seen: Seen) -> Exchanged:
+def exchanged_late(
+    as_client: GetClient, name: str, person: Person, expire: Expire, record: Recorder
+) -> Exchanged:
     client = as_client(name)
     given = client.code(person)
-    return seen("the late exchange", _late(client, given, expire), client.internet)
+    return record("the late exchange", _late(client, given, expire), client.internet)
 
 
 def _late(client: AsClient, given: Given, expire: Expire) -> Exchanged:

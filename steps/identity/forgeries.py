@@ -15,8 +15,8 @@ from clusterspec.probes.oidc.tokens import RefusedExchange
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.steps.vocabulary.people import Person
 from clusterspec.steps.vocabulary.provider import GetClient
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.relying_parties import Attempt, Expire, GetParty, Party, SignIn
-from clusterspec.steps.vocabulary.seen import Seen
 from clusterspec.steps.wiring import SayUnsupported
 
 scenarios("identity/forgeries.feature")
@@ -38,8 +38,8 @@ def _host(uri: str) -> str:
     return urlsplit(uri).netloc
 
 
-def _return(attempt: Attempt, seen: Seen) -> SignedIn | Refusal | NetworkFailure:
-    return seen(f"the answer of {attempt.party.name}", attempt.returns(), attempt.party.internet)
+def _return(attempt: Attempt, record: Recorder) -> SignedIn | Refusal | NetworkFailure:
+    return record(f"the answer of {attempt.party.name}", attempt.returns(), attempt.party.internet)
 
 
 @when(
@@ -51,9 +51,9 @@ def code_is_stolen(sign_in: SignIn, relying_party: GetParty, name: str, person: 
 
 
 @then("the token endpoint rejects that client")
-def wrong_secret_is_rejected(attempt: Attempt, as_client: GetClient, seen: Seen) -> None:
+def wrong_secret_is_rejected(attempt: Attempt, as_client: GetClient, record: Recorder) -> None:
     thief = as_client.with_wrong_secret(attempt.party.name)
-    answer = seen("the exchange with a wrong secret", thief.exchange(attempt.callback), thief.internet)
+    answer = record("the exchange with a wrong secret", thief.exchange(attempt.callback), thief.internet)
     assert _is_unknown_client(answer), str(answer)
 
 
@@ -63,8 +63,8 @@ def _is_unknown_client(answer: object) -> bool:
 
 
 @then(parsers.parse("the same code still signs the user in to {name:w}"))
-def code_still_works(attempt: Attempt, person: Person, seen: Seen) -> None:
-    assert _return(attempt, seen) == SignedIn(attempt.party.username_of(person))
+def code_still_works(attempt: Attempt, person: Person, record: Recorder) -> None:
+    assert _return(attempt, record) == SignedIn(attempt.party.username_of(person))
 
 
 @when(
@@ -73,10 +73,12 @@ def code_still_works(attempt: Attempt, person: Person, seen: Seen) -> None:
     ),
     target_fixture="answers",
 )
-def redirect_uri_is_altered(relying_party: GetParty, inventory: Planned, name: str, seen: Seen) -> Answers:
+def redirect_uri_is_altered(
+    relying_party: GetParty, inventory: Planned, name: str, record: Recorder
+) -> Answers:
     party = relying_party(name)
     found = {how: _altered_login(party, inventory.identity, alter) for how, alter in ALTERATIONS.items()}
-    return seen("the provider's answer by alteration", found, party.internet)
+    return record("the provider's answer by alteration", found, party.internet)
 
 
 def _altered_login(
@@ -131,8 +133,8 @@ def returns_with_foreign_code(sign_in: SignIn, relying_party: GetParty, name: st
 
 
 @then(parsers.parse("{name:w} rejects the login because of {what}"))
-def party_rejects(attempt: Attempt, name: str, what: str, seen: Seen) -> None:
-    answer = seen(f"the answer of {name}", attempt.outcome, attempt.party.internet)
+def party_rejects(attempt: Attempt, name: str, what: str, record: Recorder) -> None:
+    answer = record(f"the answer of {name}", attempt.outcome, attempt.party.internet)
     assert isinstance(answer, Refusal), f"{name} does not reject the login: {answer}"
     assert (answer.session, answer.why) == ("", REASONS[what]), f"{name}: {answer}"
 
@@ -152,6 +154,6 @@ def returns_with_foreign_audience(
 
 
 @then(parsers.parse("without that scope {name:w} signs the user in"))
-def own_audience_is_accepted(sign_in: SignIn, attempt: Attempt, person: Person, seen: Seen) -> None:
+def own_audience_is_accepted(sign_in: SignIn, attempt: Attempt, person: Person, record: Recorder) -> None:
     again = sign_in(attempt.party, person)
-    assert _return(again, seen) == SignedIn(attempt.party.username_of(person))
+    assert _return(again, record) == SignedIn(attempt.party.username_of(person))

@@ -21,7 +21,7 @@ from clusterspec.probes.web.http import Response
 from clusterspec.steps.vocabulary.certificates import PORT, verified
 from clusterspec.steps.vocabulary.people import Person
 from clusterspec.steps.vocabulary.provider import AsClient, GetClient, Given
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 
 scenarios("identity/identity_provider.feature")
 
@@ -102,41 +102,43 @@ def endpoints_are_public(described: Descriptions) -> None:
 
 
 @then("the host has a certificate of the configured ACME environment")
-def certificate_is_trusted(described: Descriptions, internet: Vantage, acme: Acme, seen: Seen) -> None:
+def certificate_is_trusted(described: Descriptions, internet: Vantage, acme: Acme, record: Recorder) -> None:
     hosts = {urlsplit(one.asked).hostname or "" for one in described.values()}
     found = {host: tls.handshake(internet, host, PORT, host, acme.chosen.roots) for host in sorted(hosts)}
     assert {
-        host: str(one) for host, one in seen("the certificate", found, internet).items() if not verified(one)
+        host: str(one)
+        for host, one in record("the certificate", found, internet).items()
+        if not verified(one)
     } == {}
 
 
 @when(parsers.parse("the user's code for {name:w} is exchanged"), target_fixture="signed_in")
-def code_is_exchanged(as_client: GetClient, name: str, person: Person, seen: Seen) -> SignedIn:
+def code_is_exchanged(as_client: GetClient, name: str, person: Person, record: Recorder) -> SignedIn:
     client = as_client(name)
     given = client.code(person)
-    return _signed_in(client, given, seen)
+    return _signed_in(client, given, record)
 
 
 def _now() -> float:
     return datetime.now(UTC).timestamp()
 
 
-def _signed_in(client: AsClient, given: Given, seen: Seen) -> SignedIn:
-    exchanged = seen("the exchange of the code", client.exchange(given.callback), client.internet)
+def _signed_in(client: AsClient, given: Given, record: Recorder) -> SignedIn:
+    exchanged = record("the exchange of the code", client.exchange(given.callback), client.internet)
     assert isinstance(exchanged, Tokens), f"the code is not exchanged: {exchanged}"
     return SignedIn(client, given, exchanged, _now())
 
 
 @then("the provider publishes signing keys, and none is symmetric")
-def keys_are_published(signed_in: SignedIn, seen: Seen) -> None:
-    published = seen("the provider's keys", signed_in.published, signed_in.as_client.internet)
+def keys_are_published(signed_in: SignedIn, record: Recorder) -> None:
+    published = record("the provider's keys", signed_in.published, signed_in.as_client.internet)
     assert published.signing, "the provider publishes no signing key"
     assert [str(key) for key in published.found if key.kty in SYMMETRIC] == []
 
 
 @then("one of them signed the ID token with RS256")
-def token_is_signed(signed_in: SignedIn, seen: Seen) -> None:
-    signed = seen("the ID token", signed_in.signed, signed_in.as_client.internet)
+def token_is_signed(signed_in: SignedIn, record: Recorder) -> None:
+    signed = record("the ID token", signed_in.signed, signed_in.as_client.internet)
     assert (signed.alg, signed.why_not) == ("RS256", ""), str(signed)
     assert signed.kid in {key.kid for key in signed_in.published.signing}
 
@@ -179,9 +181,9 @@ def nonce_is_unchanged(signed_in: SignedIn) -> None:
 
 
 @then(parsers.parse("the ID token was issued at most {seconds:d} seconds from now"))
-def issued_now(signed_in: SignedIn, seconds: int, seen: Seen) -> None:
+def issued_now(signed_in: SignedIn, seconds: int, record: Recorder) -> None:
     ahead = round(float(signed_in.signed.claims.get("iat", 0)) - signed_in.at, 1)
-    seen("how far the provider's clock is ahead, in seconds", ahead, signed_in.as_client.internet)
+    record("how far the provider's clock is ahead, in seconds", ahead, signed_in.as_client.internet)
     assert abs(ahead) <= seconds
 
 

@@ -12,8 +12,8 @@ from clusterspec.probes.oidc.relying_party import Start
 from clusterspec.probes.oidc.signin import LoginPage
 from clusterspec.probes.oidc.walk import Page, Walker, host_of
 from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.relying_parties import GetParty, Party
-from clusterspec.steps.vocabulary.seen import Seen
 
 scenarios("identity/login_start.feature")
 
@@ -37,15 +37,15 @@ class Begun:
         return self.answer
 
 
-def _begin(party: Party, seen: Seen) -> Begun:
+def _begin(party: Party, record: Recorder) -> Begun:
     visitor = party.visitor()
-    answer = seen(f"the start of a login to {party.name}", party.begin(visitor), party.internet)
+    answer = record(f"the start of a login to {party.name}", party.begin(visitor), party.internet)
     return Begun(party, visitor, answer)
 
 
 @when(parsers.parse("an anonymous client starts a login to {name:w}"), target_fixture="begun")
-def client_starts_login(relying_party: GetParty, name: str, seen: Seen) -> Begun:
-    return _begin(relying_party(name), seen)
+def client_starts_login(relying_party: GetParty, name: str, record: Recorder) -> Begun:
+    return _begin(relying_party(name), record)
 
 
 @then("it is redirected to the issuer's public host over HTTPS")
@@ -68,16 +68,16 @@ def request_is_as_planned(begun: Begun) -> None:
 
 
 @then("the provider shows its login page")
-def provider_shows_login_page(begun: Begun, inventory: Planned, seen: Seen) -> None:
+def provider_shows_login_page(begun: Begun, inventory: Planned, record: Recorder) -> None:
     page = codes.arrive(begun.visitor, inventory.identity.kind, begun.start.location)
-    seen("the provider's page", page, begun.party.internet)
+    record("the provider's page", page, begun.party.internet)
     assert isinstance(page, LoginPage), f"the provider shows no login page: {page}"
 
 
 @when(parsers.parse("two anonymous clients start a login to {name:w}"), target_fixture="both")
-def two_clients_start_login(relying_party: GetParty, name: str, seen: Seen) -> tuple[Begun, Begun]:
+def two_clients_start_login(relying_party: GetParty, name: str, record: Recorder) -> tuple[Begun, Begun]:
     party = relying_party(name)
-    return _begin(party, seen), _begin(party, seen)
+    return _begin(party, record), _begin(party, record)
 
 
 @then(parsers.parse("their states differ, and have at least {size:d} characters"))

@@ -11,8 +11,8 @@ from clusterspec.probes.oidc.relying_party import CODE, Refusal, SignedIn
 from clusterspec.probes.oidc.walk import Page
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.steps.vocabulary.people import Person
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.relying_parties import GetParty, Party, SignIn
-from clusterspec.steps.vocabulary.seen import Seen
 
 scenarios("identity/matrix_client.feature")
 
@@ -34,9 +34,9 @@ class Client:
 
 
 @when("a client requests the login flows of Matrix", target_fixture="offered")
-def login_flows(relying_party: GetParty, seen: Seen) -> Offered:
+def login_flows(relying_party: GetParty, record: Recorder) -> Offered:
     party = relying_party(MATRIX)
-    return seen("the offered identity providers", api.offers(party.visitor(), party.host), party.internet)
+    return record("the offered identity providers", api.offers(party.visitor(), party.host), party.internet)
 
 
 @then("they include single sign-on by the identity provider")
@@ -60,12 +60,12 @@ def client_has_login_token(client: Client) -> None:
 
 
 @then("Matrix exchanges it for a session of the user")
-def token_opens_session(client: Client, person: Person, seen: Seen) -> None:
-    session = seen("the session of the login token", client.exchange(), client.party.internet)
+def token_opens_session(client: Client, person: Person, record: Recorder) -> None:
+    session = record("the session of the login token", client.exchange(), client.party.internet)
     assert session == SignedIn(client.party.username_of(person))
 
 
 @then("Matrix rejects a second exchange")
-def second_exchange_is_rejected(client: Client, seen: Seen) -> None:
-    answer = seen("the second exchange", client.exchange(), client.party.internet)
+def second_exchange_is_rejected(client: Client, record: Recorder) -> None:
+    answer = record("the second exchange", client.exchange(), client.party.internet)
     assert isinstance(answer, Refusal) and answer.why == CODE, str(answer)  # noqa: PT018 - one claim

@@ -20,8 +20,8 @@ from clusterspec.probes.oidc.relying_party import Account
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary.people import People, Person, Windows
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.relying_parties import GetParty, Party
-from clusterspec.steps.vocabulary.seen import Seen
 from clusterspec.steps.wiring import SayUnsupported
 
 scenarios("identity/single_sign_on.feature")
@@ -55,8 +55,8 @@ class Session:
 class Browse:
     """Signs users in and out in a real browser."""
 
-    def __init__(self, identity: Identity, internet: Vantage, windows: Windows, seen: Seen) -> None:
-        self._identity, self._internet, self._windows, self._seen = identity, internet, windows, seen
+    def __init__(self, identity: Identity, internet: Vantage, windows: Windows, record: Recorder) -> None:
+        self._identity, self._internet, self._windows, self._seen = identity, internet, windows, record
         self._provider = PROVIDERS[identity.kind]
 
     def sign_in(self, member: Member) -> Session:
@@ -82,8 +82,8 @@ def _site(party: Party) -> Site:
 
 
 @pytest.fixture
-def browse(inventory: Planned, internet: Vantage, windows: Windows, seen: Seen) -> Browse:
-    return Browse(inventory.identity, internet, windows, seen)
+def browse(inventory: Planned, internet: Vantage, windows: Windows, record: Recorder) -> Browse:
+    return Browse(inventory.identity, internet, windows, record)
 
 
 class AdminGroup:

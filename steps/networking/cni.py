@@ -19,7 +19,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary import places
 from clusterspec.steps.vocabulary.load_balancers import CALLS, REPEATED, Balanced, balanced
 from clusterspec.steps.vocabulary.pods import Greeters, StartGreeters
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.wiring import At, InPod, Wait
 
 scenarios("networking/cni.feature")
@@ -104,7 +104,7 @@ def that_pod_answers(eventually: Wait, call: Call, greeters: Greeters) -> None:
         call,
         lambda answer: answer in greeters.greetings(),
         expected=f"the pod {', '.join(map(str, greeters.greetings()))} answers",
-        patience="service_answers",
+        timeouts="service_answers",
     )
 
 
@@ -135,7 +135,7 @@ def echo_pods_answer(eventually: Wait, calls: ServiceCalls, greeters: Greeters) 
         lambda: calls.answers(CALLS * len(greeters.pods)),
         lambda found: {*found.values()} == {Balanced(greeters.greetings())},
         expected=f"each node's calls to {calls.host} reach every echo pod, and none fails",
-        patience="service_answers",
+        timeouts="service_answers",
         vantage="a pod on every node",
     )
 
@@ -160,14 +160,14 @@ def service_resolves(eventually: Wait, resolver: Resolver, api: Api, greeters: G
         lambda: resolver.resolve(greeters.service, greeters.namespace),
         lambda answer: isinstance(answer, Answer) and answer.data("A") == (address,),
         expected=f"{greeters.service}.{greeters.namespace} resolves to {address}",
-        patience="service_answers",
+        timeouts="service_answers",
         vantage=resolver.vantage.name,
     )
 
 
 @then(parsers.parse("an unknown Service is answered {rcode}"))
-def unknown_service(resolver: Resolver, greeters: Greeters, seen: Seen, rcode: str) -> None:
-    answer = seen(
+def unknown_service(resolver: Resolver, greeters: Greeters, record: Recorder, rcode: str) -> None:
+    answer = record(
         "the answer for an unknown Service", resolver.resolve("absent", greeters.namespace), resolver.vantage
     )
     assert isinstance(answer, Answer), str(answer)
@@ -175,13 +175,15 @@ def unknown_service(resolver: Resolver, greeters: Greeters, seen: Seen, rcode: s
 
 
 @then("cluster DNS resolves the ACME directory's host on every node")
-def public_names_are_resolved(api: Api, inventory: Planned, acme: Acme, at_node: At, seen: Seen) -> None:
+def public_names_are_resolved(
+    api: Api, inventory: Planned, acme: Acme, at_node: At, record: Recorder
+) -> None:
     server = _dns_server(api, inventory)
     answers = {
         one.name: dns.query(at_node(one.name), server, acme.chosen.host, "A") for one in inventory.nodes
     }
     assert {
         name: str(one)
-        for name, one in seen(f"the answers for {acme.chosen.host}", answers, "every node").items()
+        for name, one in record(f"the answers for {acme.chosen.host}", answers, "every node").items()
         if not isinstance(one, Answer) or not one.data("A")
     } == {}

@@ -21,7 +21,7 @@ from clusterspec.probes.web import ingresses
 from clusterspec.probes.web.http import Response
 from clusterspec.steps.vocabulary.certificates import PORT, shown_at
 from clusterspec.steps.vocabulary.ingress import controller_pods, spread_as_planned
-from clusterspec.steps.vocabulary.seen import Seen, existing
+from clusterspec.steps.vocabulary.record import Recorder, existing
 from clusterspec.steps.vocabulary.websites import Websites, request_at
 from clusterspec.steps.wiring import Target, Wait
 
@@ -41,44 +41,46 @@ def pods_are_spread(eventually: Wait, api: Api, inventory: Planned) -> None:
         lambda: controller_pods(api, inventory),
         lambda pods: spread_as_planned(pods, inventory),
         expected=f"{inventory.ingress.replicas} ready pods of the ingress controller, each on another node",
-        patience="pod_ready",
+        timeouts="pod_ready",
     )
 
 
 @then("only the planned IngressClass is a default")
-def default_class_is_planned(api: Api, inventory: Planned, seen: Seen) -> None:
-    found = seen("the IngressClasses", ingresses.classes(api))
+def default_class_is_planned(api: Api, inventory: Planned, record: Recorder) -> None:
+    found = record("the IngressClasses", ingresses.classes(api))
     assert [one.name for one in found if one.default] == [inventory.ingress.class_name]
 
 
 @then("every Ingress has an existing IngressClass")
-def classes_exist(api: Api, seen: Seen) -> None:
+def classes_exist(api: Api, record: Recorder) -> None:
     known = {"", *(one.name for one in ingresses.classes(api))}
-    found = seen("the Ingresses of the cluster", ingresses.ingresses(api, selector=NOT_OURS))
+    found = record("the Ingresses of the cluster", ingresses.ingresses(api, selector=NOT_OURS))
     assert [str(one) for one in existing("Ingress", found) if one.class_name not in known] == []
 
 
 @then("the ingress controller's Service has the ingress VIP")
-def service_has_vip(api: Api, inventory: Planned, seen: Seen) -> None:
+def service_has_vip(api: Api, inventory: Planned, record: Recorder) -> None:
     namespace, vip = inventory.services["ingress"].namespace, str(inventory.vips.ingress)
-    found = seen("the Services of the ingress controller", kubernetes.services(api, namespace))
+    found = record("the Services of the ingress controller", kubernetes.services(api, namespace))
     assert [one.name for one in found if vip in one.external_addresses], f"none of them has {vip}"
 
 
 @then(parsers.parse("it accepts connections from {place} on ports 80 and 443"))
-def vip_accepts_connections(target: Target, inventory: Planned, seen: Seen, place: str) -> None:
+def vip_accepts_connections(target: Target, inventory: Planned, record: Recorder, place: str) -> None:
     vantage = target.vantages[VANTAGES[place]]
     found = {port: tcp.connect(vantage, str(inventory.vips.ingress), port) for port in PORTS}
     assert not [
-        one for one in seen("the ingress VIP", found, vantage).values() if not isinstance(one, Connected)
+        one for one in record("the ingress VIP", found, vantage).values() if not isinstance(one, Connected)
     ]
 
 
 @when("a client requests an unknown host", target_fixture="answers")
-def request_unknown_host(unknown_host: str, workstation: Vantage, inventory: Planned, seen: Seen) -> Answers:
+def request_unknown_host(
+    unknown_host: str, workstation: Vantage, inventory: Planned, record: Recorder
+) -> Answers:
     vip = str(inventory.vips.ingress)
-    shown = seen("the TLS handshake", tls.handshake(workstation, vip, PORT, unknown_host), workstation)
-    return shown, seen("the response", request_at(workstation, vip, unknown_host), workstation)
+    shown = record("the TLS handshake", tls.handshake(workstation, vip, PORT, unknown_host), workstation)
+    return shown, record("the response", request_at(workstation, vip, unknown_host), workstation)
 
 
 @then(parsers.parse("it receives status {status:d} and no website's certificate"))
@@ -97,10 +99,12 @@ def named(shown: Handshake | NetworkFailure, hosts: tuple[str, ...]) -> tuple[st
 
 @then("every website's host receives its own certificate")
 def websites_have_certificates(
-    websites: Websites, workstation: Vantage, inventory: Planned, seen: Seen
+    websites: Websites, workstation: Vantage, inventory: Planned, record: Recorder
 ) -> None:
     vip = str(inventory.vips.ingress)
-    shown = seen("the websites' certificates", shown_at(workstation, vip, websites.hosts, None), workstation)
+    shown = record(
+        "the websites' certificates", shown_at(workstation, vip, websites.hosts, None), workstation
+    )
     assert {host: str(one) for host, one in shown.items() if not named(one, (host,))} == {}
 
 
@@ -110,9 +114,11 @@ def websites_are_published(websites: Websites) -> None:
 
 
 @then("the ingress VIP redirects every website from HTTP to HTTPS")
-def http_is_redirected(workstation: Vantage, inventory: Planned, websites: Websites, seen: Seen) -> None:
+def http_is_redirected(
+    workstation: Vantage, inventory: Planned, websites: Websites, record: Recorder
+) -> None:
     found = {host: request_at(workstation, str(inventory.vips.ingress), host) for host in websites.hosts}
-    seen("the answers to HTTP", found, workstation)
+    record("the answers to HTTP", found, workstation)
     assert {host: str(one) for host, one in found.items() if not redirected(host, one)} == {}
 
 
@@ -125,13 +131,13 @@ def redirected(host: str, answer: Response | NetworkFailure) -> bool:
 
 
 @then("every host and path belongs to one Ingress")
-def paths_are_unique(api: Api, seen: Seen) -> None:
-    found = seen("the Ingresses of the cluster", ingresses.ingresses(api, selector=NOT_OURS))
+def paths_are_unique(api: Api, record: Recorder) -> None:
+    found = record("the Ingresses of the cluster", ingresses.ingresses(api, selector=NOT_OURS))
     paths = Counter(path for one in existing("Ingress", found) for path in one.paths)
     assert [path for path, number in paths.items() if number > 1] == []
 
 
 @then("no Ingress has a list of client addresses, which the VPS replaces by its own")
-def clients_are_not_filtered(api: Api, seen: Seen) -> None:
-    found = seen("the Ingresses of the cluster", ingresses.ingresses(api, selector=NOT_OURS))
+def clients_are_not_filtered(api: Api, record: Recorder) -> None:
+    found = record("the Ingresses of the cluster", ingresses.ingresses(api, selector=NOT_OURS))
     assert [str(one) for one in existing("Ingress", found) if one.filtered] == []

@@ -10,11 +10,11 @@ from clusterspec.inventory import Node, Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import AddressPool, Api
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import Patience
+from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary.load_balancers import AUTO_ASSIGNED, INGRESS, LoadBalancers
 from clusterspec.steps.vocabulary.pods import Greeters, StartGreeters
 from clusterspec.steps.vocabulary.power import switch
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.wiring import Power, Scratch, Wait
 
 scenarios("networking/metallb.feature")
@@ -33,15 +33,15 @@ class Announced:
 
 
 @then("MetalLB has exactly the planned pools and ranges")
-def pools_are_planned(api: Api, inventory: Planned, seen: Seen) -> None:
-    found = seen("MetalLB's pools", {pool.name: pool.ranges for pool in kubernetes.address_pools(api)})
+def pools_are_planned(api: Api, inventory: Planned, record: Recorder) -> None:
+    found = record("MetalLB's pools", {pool.name: pool.ranges for pool in kubernetes.address_pools(api)})
     planned = (AddressPool(pool.name, tuple(map(str, pool.addresses))) for pool in inventory.pools)
     assert found == {pool.name: pool.ranges for pool in planned}
 
 
 @then(parsers.re(rf"(?P<pool>\S+) assigns addresses (?P<how>{'|'.join(AUTO_ASSIGN)})"))
-def pool_assigns(api: Api, seen: Seen, pool: str, how: str) -> None:
-    pools = seen("MetalLB's pools", {one.name: one for one in kubernetes.address_pools(api)})
+def pool_assigns(api: Api, record: Recorder, pool: str, how: str) -> None:
+    pools = record("MetalLB's pools", {one.name: one for one in kubernetes.address_pools(api)})
     assert pool in pools
     assert pools[pool].auto_assign is AUTO_ASSIGN[how]
 
@@ -81,7 +81,7 @@ def addresses_were_requested(eventually: Wait, load_balancers: LoadBalancers) ->
         lambda: load_balancers.holders(INGRESS),
         lambda found: bool(found) and all(holder.requested for holder in found.values()),
         expected=f"the addresses of {INGRESS} are assigned to Services that requested them",
-        patience="address_assigned",
+        timeouts="address_assigned",
     )
     assert load_balancers.contains(AUTO_ASSIGNED, load_balancers.address(FIRST))
 
@@ -102,7 +102,7 @@ def next_has_none(
         ],
         lambda reasons: reason in reasons,
         expected=f"the Service {NEXT} has an event {reason}",
-        patience="address_assigned",
+        timeouts="address_assigned",
     )
     assert load_balancers.addresses(NEXT) == ()
 
@@ -135,8 +135,8 @@ def announcer_off(power: Power, announced: Announced) -> None:
 def answers_again(
     load_balancers: LoadBalancers, workstation: Vantage, announced: Announced, seconds: int
 ) -> None:
-    patience = Patience(within=seconds, every=0.25)
-    answer = load_balancers.answered(workstation, announced.address, announced.greeters, patience)
+    timeouts = Timeouts(within=seconds, every=0.25)
+    answer = load_balancers.answered(workstation, announced.address, announced.greeters, timeouts)
     assert getattr(answer, "node", None) != announced.announcer.name, "a pod of the failed node answers"
 
 

@@ -18,14 +18,14 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import cert_manager
 from clusterspec.probes.together import at_once
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import SYSTEM, Patience
+from clusterspec.probes.waiting import SYSTEM, Timeouts
 from clusterspec.probes.web import anonymous, ingresses, sessions
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.ingresses import Ingress
 from clusterspec.probes.web.sessions import Announced
 from clusterspec.steps.vocabulary.logins import Visits, answers_of, is_answer, unprotected, visits_of
 from clusterspec.steps.vocabulary.names import ZoneRecords
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.websites import (
     MakeWebsites,
     OwnAnswers,
@@ -43,7 +43,7 @@ scenarios("networking/public_path.feature")
 
 WRITTEN = 60.0
 """Seconds until a new host is at the primary at the latest, as the feature promises."""
-WITHDRAWN = Patience(within=15.0, every=1.0)
+WITHDRAWN = Timeouts(within=15.0, every=1.0)
 """Another scenario's host still has its record and its route for a moment after its Ingress was deleted."""
 HOPS = ("resolved by the primary", "resolved by the VPS", "certificate issued", "answers the public internet")
 SECRET = "new-tls"  # noqa: S105 - the name of one
@@ -96,7 +96,7 @@ def primary_resolves(
         lambda: resolve(workstation, _primary(inventory), publication.website.host),
         lambda answer: resolves_to(answer, _vps(inventory)),
         expected=f"the primary resolves {publication.website.host} to the VPS",
-        patience=Patience(within=seconds, every=0.5),
+        timeouts=Timeouts(within=seconds, every=0.5),
         vantage=workstation.name,
     )
     publication.passes(HOPS[0])
@@ -108,13 +108,13 @@ def vps_resolves(
     internet: Vantage,
     inventory: Planned,
     publication: Publication,
-    within_refresh: Patience,
+    within_refresh: Timeouts,
 ) -> None:
     eventually(
         lambda: resolve(internet, _vps(inventory), publication.website.host),
         lambda answer: resolves_to(answer, _vps(inventory)),
         expected=f"the VPS resolves {publication.website.host} to itself",
-        patience=within_refresh,
+        timeouts=within_refresh,
         vantage=internet.name,
     )
     publication.passes(HOPS[1])
@@ -131,7 +131,7 @@ def certificate_is_issued(eventually: Wait, api: Api, publication: Publication) 
         ),
         lambda found: any(isinstance(one, cert_manager.CertificateResource) and one.ready for one in found),
         expected=f"the certificate of {publication.website.host} is issued",
-        patience="certificate_issued",
+        timeouts="certificate_issued",
     )
     publication.passes(HOPS[2])
 
@@ -142,15 +142,15 @@ def website_is_public(eventually: Wait, internet: Vantage, publication: Publicat
         lambda: greeted(request_https(internet, publication.website.host, acme.chosen.roots)),
         publication.website.served_by,
         expected=f"https://{publication.website.host} answers with a trusted certificate",
-        patience="website_answers",
+        timeouts="website_answers",
         vantage=internet.name,
     )
     publication.passes(HOPS[3])
 
 
 @then("the report has the seconds of each hop")
-def hops_are_reported(publication: Publication, seen: Seen, internet: Vantage) -> None:
-    seen("the hops of a new website", publication, internet)
+def hops_are_reported(publication: Publication, record: Recorder, internet: Vantage) -> None:
+    record("the hops of a new website", publication, internet)
     assert tuple(publication.passed) == HOPS
 
 
@@ -162,7 +162,7 @@ def two_ingresses(
     internet: Vantage,
     inventory: Planned,
     websites: Websites,
-    within_refresh: Patience,
+    within_refresh: Timeouts,
 ) -> Neighbours:
     first, second = make_website("first"), make_website("second")
     _await_both(eventually, internet, inventory, (first, second), within_refresh)
@@ -173,13 +173,13 @@ def two_ingresses(
 
 
 def _await_both(
-    eventually: Wait, internet: Vantage, inventory: Planned, sites: tuple[Website, ...], refresh: Patience
+    eventually: Wait, internet: Vantage, inventory: Planned, sites: tuple[Website, ...], refresh: Timeouts
 ) -> None:
     eventually(
         lambda: {one.host: resolve(internet, _vps(inventory), one.host) for one in sites},
         lambda found: all(resolves_to(answer, _vps(inventory)) for answer in found.values()),
         expected="the VPS resolves the hosts of both Ingresses",
-        patience=Patience(within=WRITTEN + refresh.within, every=refresh.every),
+        timeouts=Timeouts(within=WRITTEN + refresh.within, every=refresh.every),
         vantage=internet.name,
     )
 
@@ -221,7 +221,7 @@ def host_is_gone_at_primary(
         lambda: resolve(workstation, _primary(inventory), neighbours.first.host),
         _gone,
         expected=f"the primary answers {GONE} for {neighbours.first.host}",
-        patience=Patience(within=seconds, every=0.5),
+        timeouts=Timeouts(within=seconds, every=0.5),
         vantage=workstation.name,
     )
 
@@ -232,53 +232,53 @@ def _gone(answer: Answer | NetworkFailure) -> bool:
 
 @then("within the zone's refresh interval the VPS answers NXDOMAIN too")
 def host_is_gone_at_vps(
-    eventually: Wait, internet: Vantage, inventory: Planned, neighbours: Neighbours, within_refresh: Patience
+    eventually: Wait, internet: Vantage, inventory: Planned, neighbours: Neighbours, within_refresh: Timeouts
 ) -> None:
     eventually(
         lambda: resolve(internet, _vps(inventory), neighbours.first.host),
         _gone,
         expected=f"the VPS answers {GONE} for {neighbours.first.host}",
-        patience=within_refresh,
+        timeouts=within_refresh,
         vantage=internet.name,
     )
 
 
 @then("both servers keep all other records")
 def other_records_are_unchanged(
-    workstation: Vantage, internet: Vantage, inventory: Planned, neighbours: Neighbours, seen: Seen
+    workstation: Vantage, internet: Vantage, inventory: Planned, neighbours: Neighbours, record: Recorder
 ) -> None:
-    hosts = tuple(dict.fromkeys(record.partition(" ")[0] for _server, record in neighbours.before))
-    now = seen("the records of all other hosts", _records(workstation, internet, inventory, hosts))
+    hosts = tuple(dict.fromkeys(line.partition(" ")[0] for _server, line in neighbours.before))
+    now = record("the records of all other hosts", _records(workstation, internet, inventory, hosts))
     assert now == neighbours.before
 
 
 @then("each answers the public internet itself, with a trusted certificate")
 def websites_are_public(
-    internet: Vantage, websites: Websites, own_answers: OwnAnswers, acme: Acme, seen: Seen
+    internet: Vantage, websites: Websites, own_answers: OwnAnswers, acme: Acme, record: Recorder
 ) -> None:
     found = {host: request_https(internet, host, acme.chosen.roots) for host in websites.hosts}
-    seen("the websites", found, internet)
+    record("the websites", found, internet)
     assert {host: str(one) for host, one in found.items() if not own_answers.own(host, one)} == {}
 
 
 @then("a public resolver resolves each host to the VPS only")
-def hosts_resolve_to_vps(internet: Vantage, inventory: Planned, websites: Websites, seen: Seen) -> None:
+def hosts_resolve_to_vps(internet: Vantage, inventory: Planned, websites: Websites, record: Recorder) -> None:
     resolved = {
         host: _data(dns.query(internet, inventory.resolver, host, "A"), "A") for host in websites.hosts
     }
-    seen("the addresses of the hosts", resolved, internet)
+    record("the addresses of the hosts", resolved, internet)
     assert resolved == {host: (_vps(inventory),) for host in websites.hosts}
 
 
 @then("every host with a planned upload size accepts such a request from the public internet")
-def uploads_are_accepted(internet: Vantage, inventory: Planned, acme: Acme, seen: Seen) -> None:
+def uploads_are_accepted(internet: Vantage, inventory: Planned, acme: Acme, record: Recorder) -> None:
     answers = {
         host: sessions.announce(internet, host, size * MEGABYTE, acme.chosen.roots)
         for host, size in inventory.uploads.items()
     }
     assert {
         host: str(one)
-        for host, one in seen("the answers to the announced sizes", answers, internet).items()
+        for host, one in record("the answers to the announced sizes", answers, internet).items()
         if not isinstance(one, Announced) or not one.accepted
     } == {}
 
@@ -300,7 +300,7 @@ def only_planned_hosts_are_public(
             alike(one, own_answers.unknown) for one in answers.values() if isinstance(one, Response)
         ),
         expected="no unplanned host answers the public internet",
-        patience=WITHDRAWN,
+        timeouts=WITHDRAWN,
         vantage=internet.name,
     )
 
@@ -317,10 +317,10 @@ def _unplanned(websites: Websites, records: Iterable[Record], ours: Iterable[Ing
 
 
 @when("an anonymous client requests those that need a login, through the VPS", target_fixture="visits")
-def visit_anonymously(internet: Vantage, inventory: Planned, websites: Websites, seen: Seen) -> Visits:
+def visit_anonymously(internet: Vantage, inventory: Planned, websites: Websites, record: Recorder) -> Visits:
     found = visits_of(Pinned(internet, _vps(inventory)), inventory.logins, websites.ingresses)
     # As text: as facts, the planned ones would hide the cause.
-    seen("the answers to anonymous requests", answers_of(found), internet)
+    record("the answers to anonymous requests", answers_of(found), internet)
     return found
 
 
@@ -330,5 +330,5 @@ def websites_answer(visits: Visits) -> None:
 
 
 @then("it serves only its public paths without a login")
-def login_is_required(inventory: Planned, visits: Visits, seen: Seen) -> None:
-    assert seen("the paths that lack a login", unprotected(inventory.logins, visits)) == []
+def login_is_required(inventory: Planned, visits: Visits, record: Recorder) -> None:
+    assert record("the paths that lack a login", unprotected(inventory.logins, visits)) == []

@@ -15,7 +15,7 @@ from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import Refused, TimedOut, Unreachable
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary.places import AddressOf
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 
 scenarios("networking/routes.feature")
 
@@ -23,56 +23,56 @@ API_PORT, SSH_PORT = 6443, 22
 
 
 @then("the VPS's routes to all MetalLB pools use the tailnet")
-def pool_routes_use_tailnet(api: Api, vps: Vantage, inventory: Planned, seen: Seen) -> None:
-    pools = seen("MetalLB's pools", kubernetes.address_pools(api))
+def pool_routes_use_tailnet(api: Api, vps: Vantage, inventory: Planned, record: Recorder) -> None:
+    pools = record("MetalLB's pools", kubernetes.address_pools(api))
     sources = _sources(
-        vps, sorted({str(end) for pool in pools for each in pool.ranges for end in each}), seen
+        vps, sorted({str(end) for pool in pools for each in pool.ranges for end in each}), record
     )
     assert {*sources.values()} == {inventory.address_of("vps", "tailnet_address")}, sources
 
 
-def _sources(vps: Vantage, addresses: Sequence[str], seen: Seen) -> Mapping[str, str]:
+def _sources(vps: Vantage, addresses: Sequence[str], record: Recorder) -> Mapping[str, str]:
     """Return the source address of the VPS' packets to each address, or why it has no route."""
-    found = seen("the routes", {address: routes.path_to(vps, address) for address in addresses}, vps)
+    found = record("the routes", {address: routes.path_to(vps, address) for address in addresses}, vps)
     return {to: one.source if isinstance(one, NetworkPath) else str(one) for to, one in found.items()}
 
 
 @then("the VPS's routes to all VIPs use the tailnet")
-def vip_routes_use_tailnet(vps: Vantage, inventory: Planned, seen: Seen) -> None:
+def vip_routes_use_tailnet(vps: Vantage, inventory: Planned, record: Recorder) -> None:
     vips = [str(vip) for vip in (inventory.vips.api, inventory.vips.ingress, inventory.vips.dns)]
-    assert _sources(vps, vips, seen) == dict.fromkeys(vips, inventory.address_of("vps", "tailnet_address"))
+    assert _sources(vps, vips, record) == dict.fromkeys(vips, inventory.address_of("vps", "tailnet_address"))
 
 
 @then("its route to the public internet does not")
-def internet_route_is_direct(vps: Vantage, address_of: AddressOf, seen: Seen) -> None:
-    route = seen("the route to the public internet", routes.path_to(vps, address_of("internet")), vps)
+def internet_route_is_direct(vps: Vantage, address_of: AddressOf, record: Recorder) -> None:
+    route = record("the route to the public internet", routes.path_to(vps, address_of("internet")), vps)
     assert isinstance(route, NetworkPath), str(route)
     assert route.source == address_of("vps")
 
 
 @then("the API VIP accepts its connection")
-def vps_reaches_vip(vps: Vantage, inventory: Planned, seen: Seen) -> None:
-    outcome = seen("a connection to the API VIP", tcp.connect(vps, str(inventory.vips.api), API_PORT), vps)
+def vps_reaches_vip(vps: Vantage, inventory: Planned, record: Recorder) -> None:
+    outcome = record("a connection to the API VIP", tcp.connect(vps, str(inventory.vips.api), API_PORT), vps)
     assert isinstance(outcome, Connected), str(outcome)
 
 
 @then("the public internet reaches the VPS")
-def internet_reaches_vps(internet: Vantage, address_of: AddressOf, seen: Seen) -> None:
-    outcome = seen("a connection to the VPS", tcp.connect(internet, address_of("vps"), SSH_PORT), internet)
+def internet_reaches_vps(internet: Vantage, address_of: AddressOf, record: Recorder) -> None:
+    outcome = record("a connection to the VPS", tcp.connect(internet, address_of("vps"), SSH_PORT), internet)
     # A refused connection proves the same: only the VPS can have sent the RST.
     assert isinstance(outcome, Connected | Refused), str(outcome)
 
 
 @then("it does not reach the API VIP")
-def internet_does_not_reach_vip(internet: Vantage, inventory: Planned, seen: Seen) -> None:
-    outcome = seen(
+def internet_does_not_reach_vip(internet: Vantage, inventory: Planned, record: Recorder) -> None:
+    outcome = record(
         "a connection to the API VIP", tcp.connect(internet, str(inventory.vips.api), API_PORT), internet
     )
     assert isinstance(outcome, TimedOut | Unreachable), str(outcome)
 
 
 @then(parsers.parse("the VPS's route to the API VIP has MTU {size:d}"))
-def route_has_mtu(vps: Vantage, inventory: Planned, seen: Seen, size: int) -> None:
-    route = seen("the route to the API VIP", routes.path_to(vps, str(inventory.vips.api)), vps)
+def route_has_mtu(vps: Vantage, inventory: Planned, record: Recorder, size: int) -> None:
+    route = record("the route to the API VIP", routes.path_to(vps, str(inventory.vips.api)), vps)
     assert isinstance(route, NetworkPath), str(route)
     assert route.mtu == size

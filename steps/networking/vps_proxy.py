@@ -13,12 +13,12 @@ from clusterspec.probes.outcomes import NetworkFailure, Reset, TlsFailed, Trunca
 from clusterspec.probes.pki import tls
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import Patience
+from clusterspec.probes.waiting import Timeouts
 from clusterspec.probes.web import sessions
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.sessions import Session
 from clusterspec.steps.vocabulary.certificates import PORT, Shown, shown_at
-from clusterspec.steps.vocabulary.seen import Seen, existing
+from clusterspec.steps.vocabulary.record import Recorder, existing
 from clusterspec.steps.vocabulary.websites import (
     MakeWebsites,
     Website,
@@ -71,14 +71,19 @@ def _chains(shown: Shown) -> Chains:
 
 @then("the VPS and the ingress VIP present identical certificate chains")
 def chains_are_the_same(
-    internet: Vantage, workstation: Vantage, inventory: Planned, websites: Websites, acme: Acme, seen: Seen
+    internet: Vantage,
+    workstation: Vantage,
+    inventory: Planned,
+    websites: Websites,
+    acme: Acme,
+    record: Recorder,
 ) -> None:
     places = {
         "the ingress VIP": (workstation, str(inventory.vips.ingress)),
         "the VPS": (internet, _vps(inventory)),
     }
     inside, outside = (
-        seen(
+        record(
             f"the chains at {name}",
             _chains(shown_at(vantage, at, websites.hosts, acme.chosen.roots)),
             vantage,
@@ -91,11 +96,11 @@ def chains_are_the_same(
 
 @when(parsers.parse("a public client connects to the VPS with {sni}"), target_fixture="handshakes")
 def connect_to_vps(
-    internet: Vantage, workstation: Vantage, inventory: Planned, seen: Seen, sni: str
+    internet: Vantage, workstation: Vantage, inventory: Planned, record: Recorder, sni: str
 ) -> Handshakes:
     names = {"no SNI": None, "an unknown SNI": _UNKNOWN}
     name = names[sni] if sni in names else inventory.own_site  # noqa: SIM401 - own_site is read only then
-    return seen(sni, _handshakes(internet, workstation, inventory, name), internet)
+    return record(sni, _handshakes(internet, workstation, inventory, name), internet)
 
 
 def _handshakes(internet: Vantage, workstation: Vantage, inventory: Planned, sni: str | None) -> Handshakes:
@@ -115,33 +120,35 @@ def not_forwarded(handshakes: Handshakes) -> None:
 
 
 @then("only the VPS presents certificates for its websites")
-def own_sites_are_served(internet: Vantage, workstation: Vantage, inventory: Planned, seen: Seen) -> None:
+def own_sites_are_served(
+    internet: Vantage, workstation: Vantage, inventory: Planned, record: Recorder
+) -> None:
     places = {
         "the VPS": (internet, _vps(inventory)),
         "the ingress VIP": (workstation, str(inventory.vips.ingress)),
     }
     shown = {
-        name: _own_sites_at(vantage, at, name, inventory, seen) for name, (vantage, at) in places.items()
+        name: _own_sites_at(vantage, at, name, inventory, record) for name, (vantage, at) in places.items()
     }
     assert shown == {"the VPS": inventory.vps.own_sites, "the ingress VIP": ()}
 
 
 def _own_sites_at(
-    vantage: Vantage, address: str, name: str, inventory: Planned, seen: Seen
+    vantage: Vantage, address: str, name: str, inventory: Planned, record: Recorder
 ) -> tuple[str, ...]:
     """Return the websites of the VPS for which an address presents a certificate."""
     sites = inventory.vps.own_sites
-    found = seen(f"the websites of the VPS at {name}", shown_at(vantage, address, sites, None), vantage)
+    found = record(f"the websites of the VPS at {name}", shown_at(vantage, address, sites, None), vantage)
     return tuple(host for host, one in found.items() if isinstance(one, Handshake) and one.covers(host))
 
 
 @then("the certificates of the VPS' own websites are valid for the planned days")
-def own_certificates_are_valid(internet: Vantage, inventory: Planned, acme: Acme, seen: Seen) -> None:
+def own_certificates_are_valid(internet: Vantage, inventory: Planned, acme: Acme, record: Recorder) -> None:
     shown = shown_at(internet, _vps(inventory), existing("own website", inventory.vps.own_sites), None)
     until = datetime.now(UTC) + timedelta(days=acme.days_left)
     assert {
         host: str(one)
-        for host, one in seen("the VPS' own certificates", shown, internet).items()
+        for host, one in record("the VPS' own certificates", shown, internet).items()
         if not isinstance(one, Handshake) or one.not_after < until
     } == {}
 
@@ -159,15 +166,15 @@ def connection_is_idle(
             opened.idle,
             lambda connection: not connection.closed,
             expected=f"the connection stays open for {seconds} s",
-            patience=Patience(within=seconds + HANDSHAKE, every=1.0, hold=seconds),
+            timeouts=Timeouts(within=seconds + HANDSHAKE, every=1.0, hold=seconds),
             vantage=internet.name,
         )
         yield opened
 
 
 @then("the test website answers on the same connection")
-def website_answers_again(session: Session, internet: Vantage, seen: Seen) -> None:
-    status = seen("the status of the answer", session.status(), internet)
+def website_answers_again(session: Session, internet: Vantage, record: Recorder) -> None:
+    status = record("the status of the answer", session.status(), internet)
     assert isinstance(status, int), str(status)
 
 
@@ -180,7 +187,7 @@ def website_at_the_ingress(
         lambda: greeted(request_at(workstation, str(inventory.vips.ingress), site.host)),
         site.served_by,
         expected=f"http://{site.host} answers at the ingress VIP",
-        patience="website_answers",
+        timeouts="website_answers",
         vantage=workstation.name,
     )
     return site
@@ -188,9 +195,9 @@ def website_at_the_ingress(
 
 @when("a public client requests it over HTTP at the VPS", target_fixture="answer")
 def request_over_http(
-    internet: Vantage, inventory: Planned, website: Website, seen: Seen
+    internet: Vantage, inventory: Planned, website: Website, record: Recorder
 ) -> Response | NetworkFailure:
-    return seen("the VPS' answer", request_at(internet, _vps(inventory), website.host), internet)
+    return record("the VPS' answer", request_at(internet, _vps(inventory), website.host), internet)
 
 
 @then("the VPS answers, and not as the ingress VIP does")
@@ -200,11 +207,11 @@ def vps_answers_itself(
     inventory: Planned,
     website: Website,
     unknown_host: str,
-    seen: Seen,
+    record: Recorder,
 ) -> None:
     assert isinstance(answer, Response), str(answer)
     # A proxy may replace the Host header: the ingress controller then answers as for an unknown host.
-    cluster = seen(
+    cluster = record(
         "the ingress VIP's answers",
         {
             host: request_at(workstation, str(inventory.vips.ingress), host)

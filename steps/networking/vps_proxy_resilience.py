@@ -7,12 +7,12 @@ from pytest_bdd import given, parsers, scenarios, then, when
 from clusterspec.inventory import Acme, Node, Planned
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import Patience
+from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary.change import Breaking
 from clusterspec.steps.vocabulary.ingress import controller_pods, ingress_service, spread_as_planned
 from clusterspec.steps.vocabulary.load_balancers import announcer
 from clusterspec.steps.vocabulary.power import switch
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.websites import UP, Monitor, OwnAnswers, Websites, all_up
 from clusterspec.steps.wiring import KillPod, Power, Wait
 
@@ -33,7 +33,7 @@ def websites_are_up(
         monitor.check,
         all_up,
         expected="every website answers",
-        patience="website_answers",
+        timeouts="website_answers",
         vantage=internet.name,
     )
     return monitor
@@ -47,15 +47,15 @@ def kill_ingress_pod(kill_pod: KillPod, api: Api, inventory: Planned, monitor: M
 
 
 @then(parsers.parse("within {seconds:d} seconds every website answers again"))
-def websites_are_up_again(eventually: Wait, monitor: Monitor, seen: Seen, seconds: int) -> None:
+def websites_are_up_again(eventually: Wait, monitor: Monitor, record: Recorder, seconds: int) -> None:
     eventually(
         monitor.check,
         all_up,
         expected="every website answers again",
-        patience=Patience(within=seconds, every=0.5, hold=HOLD),
+        timeouts=Timeouts(within=seconds, every=0.5, hold=HOLD),
         vantage=monitor.internet.name,
     )
-    seen("the downtime", monitor.downtime, monitor.internet)
+    record("the downtime", monitor.downtime, monitor.internet)
 
 
 @then("all ingress pods run again, each on another node")
@@ -64,7 +64,7 @@ def ingress_pods_run_again(eventually: Wait, api: Api, inventory: Planned) -> No
         lambda: controller_pods(api, inventory),
         lambda pods: spread_as_planned(pods, inventory),
         expected=f"{inventory.ingress.replicas} ready pods of the ingress controller, each on another node",
-        patience="workload",
+        timeouts="workload",
     )
 
 
@@ -100,7 +100,7 @@ def websites_are_down(eventually: Wait, monitor: Monitor) -> None:
         monitor.check,
         lambda found: UP not in found.values(),
         expected="no website answers",
-        patience="website_answers",
+        timeouts="website_answers",
         vantage=monitor.internet.name,
     )
 

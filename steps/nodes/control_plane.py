@@ -20,7 +20,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import anonymous
 from clusterspec.probes.web.http import Response
 from clusterspec.steps.vocabulary import etcd
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.wiring import Scratch, Target, Wait
 
 scenarios("nodes/control_plane.feature")
@@ -48,7 +48,7 @@ def etcd_is_healthy(
         lambda: etcd.states(workstation, inventory, etcd_certificates),
         etcd.healthy,
         expected="a healthy voting member of etcd on every control-plane node, and one leader",
-        patience="etcd",
+        timeouts="etcd",
         vantage=workstation.name,
     )
 
@@ -63,7 +63,7 @@ def api_is_ready(
         lambda: {one: kubernetes.api_health(workstation, target.kubeconfig, one) for one in addresses},
         lambda found: all(one.answering for one in found.values()),
         expected=f"the API is ready at {', '.join(addresses)}",
-        patience="service_answers",
+        timeouts="service_answers",
         vantage=workstation.name,
     )
 
@@ -78,14 +78,14 @@ def _api_addresses(inventory: Planned, where: str) -> tuple[str, ...]:
 
 @when(parsers.parse("an anonymous client requests {resource} from {endpoint}"), target_fixture="requested")
 def anonymous_client_requests(
-    workstation: Vantage, inventory: Planned, seen: Seen, resource: str, endpoint: str
+    workstation: Vantage, inventory: Planned, record: Recorder, resource: str, endpoint: str
 ) -> Requested:
     # Certificates are not verified here: no secret is sent, and the operator's request verifies them.
     path = PATHS[resource]
     answers = {
         name: anonymous.get(workstation, url + path) for name, url in _urls(inventory, endpoint).items()
     }
-    return Requested(endpoint, path, seen("the answers to an anonymous client", answers, workstation))
+    return Requested(endpoint, path, record("the answers to an anonymous client", answers, workstation))
 
 
 def _urls(inventory: Planned, endpoint: str) -> Mapping[str, str]:
@@ -107,7 +107,7 @@ def only_the_operator_is_authorized(
         ),
         lambda statuses: statuses == dict.fromkeys(got, ok),
         expected=f"{requested.endpoint} answers the operator's request for {requested.path} with {ok}",
-        patience="service_answers",
+        timeouts="service_answers",
         vantage=workstation.name,
     )
 
@@ -117,7 +117,7 @@ def _operator_requests(
 ) -> int | NetworkFailure:
     """Return the HTTP status of an API server, or of a kubelet through the API's node proxy."""
     kubelet = requested.endpoint == KUBELETS
-    # A request on a connection that has just died is repeated before the patience ends.
+    # A request on a connection that has just died is repeated before the timeouts ends.
     api = Api(kubeconfig, workstation, address=None if kubelet else name, timeout=3.0)
     path = f"/api/v1/nodes/{name}/proxy{requested.path}" if kubelet else requested.path
     reply = api.request("GET", path, what=f"{requested.path} of {name}")
@@ -137,15 +137,15 @@ def component_has_leader(eventually: Wait, api: Api, inventory: Planned, compone
             and now.host in {node.name for node in inventory.controlplanes}
         ),
         expected=f"a control-plane node renews the lease of the {component}",
-        patience="leader",
+        timeouts="leader",
     )
 
 
 @when("a worker's kubelet tries to annotate every node", target_fixture="annotating")
-def kubelet_annotates(api: Api, inventory: Planned, seen: Seen) -> Mapping[str, Allowed | Denied]:
+def kubelet_annotates(api: Api, inventory: Planned, record: Recorder) -> Mapping[str, Allowed | Denied]:
     kubelet = Identity.of_node(inventory.workers[0].name)
     answers = {node.name: access.may_annotate_node(api, kubelet, node.name) for node in inventory.nodes}
-    return seen(f"the nodes that {kubelet.user} may annotate", answers)
+    return record(f"the nodes that {kubelet.user} may annotate", answers)
 
 
 @then(parsers.parse('only its own node is allowed; the others are answered "{status:d} Forbidden"'))
@@ -155,9 +155,9 @@ def only_its_own_node(annotating: Mapping[str, Allowed | Denied], inventory: Pla
 
 
 @when("a service account without rights lists all Secrets", target_fixture="account_answer")
-def account_lists_secrets(api: Api, scratch: Scratch, seen: Seen) -> Allowed | Denied:
+def account_lists_secrets(api: Api, scratch: Scratch, record: Recorder) -> Allowed | Denied:
     account = Identity.of_account(scratch.namespace, "default")
-    return seen("the answer to a service account without rights", access.may_read_secrets(api, account))
+    return record("the answer to a service account without rights", access.may_read_secrets(api, account))
 
 
 @then(parsers.parse('the answer is "{status:d} Forbidden", but the operator may list them'))
@@ -167,9 +167,11 @@ def only_the_operator_may(api: Api, account_answer: Allowed | Denied, status: in
 
 
 @then(parsers.parse("every kubelet refuses connections on port {port:d}, but answers the API server"))
-def kubelets_have_no_port(api: Api, workstation: Vantage, inventory: Planned, seen: Seen, port: int) -> None:
+def kubelets_have_no_port(
+    api: Api, workstation: Vantage, inventory: Planned, record: Recorder, port: int
+) -> None:
     found = {one.name: tcp.connect(workstation, str(one.address), port) for one in inventory.nodes}
-    seen(f"connections to port {port}", found, workstation)
+    record(f"connections to port {port}", found, workstation)
     assert {name: (type(each), _is_healthy(api, name)) for name, each in found.items()} == dict.fromkeys(
         found, (Refused, True)
     )
@@ -181,6 +183,6 @@ def _is_healthy(api: Api, node: str) -> bool:
 
 
 @then("every token that lets a node join has an expiration")
-def tokens_expire(api: Api, seen: Seen) -> None:
-    found = seen("the bootstrap tokens", access.bootstrap_tokens(api))
+def tokens_expire(api: Api, record: Recorder) -> None:
+    found = record("the bootstrap tokens", access.bootstrap_tokens(api))
     assert [str(one) for one in found if one.ends is None] == []

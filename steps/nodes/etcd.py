@@ -13,16 +13,18 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import anonymous
 from clusterspec.probes.web.http import Response
 from clusterspec.steps.vocabulary import etcd
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 
 scenarios("nodes/etcd.feature")
 
 
 @then("the member list has exactly the control-plane nodes, and each member has started")
 def members_are_planned(
-    workstation: Vantage, inventory: Planned, etcd_certificates: etcd.Access, seen: Seen
+    workstation: Vantage, inventory: Planned, etcd_certificates: etcd.Access, record: Recorder
 ) -> None:
-    found = seen("the members of etcd", etcd.members(workstation, inventory, etcd_certificates), workstation)
+    found = record(
+        "the members of etcd", etcd.members(workstation, inventory, etcd_certificates), workstation
+    )
     assert isinstance(found, tuple), str(found)
     assert sorted(map(_started, found)) == sorted(str(node.address) for node in inventory.controlplanes)
 
@@ -34,9 +36,9 @@ def _started(member: Member) -> str:
 
 @then("no member answers a client without a certificate, but each answers the operator")
 def clients_need_a_certificate(
-    workstation: Vantage, inventory: Planned, etcd_certificates: etcd.Access, seen: Seen
+    workstation: Vantage, inventory: Planned, etcd_certificates: etcd.Access, record: Recorder
 ) -> None:
-    answers = seen("etcd's answers without a certificate", _anonymous(workstation, inventory), workstation)
+    answers = record("etcd's answers without a certificate", _anonymous(workstation, inventory), workstation)
     operator = etcd.states(workstation, inventory, etcd_certificates)
     assert {
         name: (isinstance(each, Response), isinstance(operator[name], Status))

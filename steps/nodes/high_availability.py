@@ -14,7 +14,7 @@ from clusterspec.probes.kubernetes import Api, WriteRefused, Written
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.together import at_once
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import Patience
+from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary import etcd, platform
 from clusterspec.steps.vocabulary.power import Outages
 from clusterspec.steps.wiring import Scratch, Target, Wait
@@ -60,7 +60,7 @@ def vip_answers(eventually: Wait, writer: LeaseWriter, inventory: Planned, secon
         lambda: kubernetes.api_health(writer.workstation, kubeconfig, vip, timeout=2.0),
         lambda health: health.answering,
         expected="the API is ready at its VIP",
-        patience=Patience(within=seconds, every=0.25, hold=HOLD),
+        timeouts=Timeouts(within=seconds, every=0.25, hold=HOLD),
         vantage=writer.workstation.name,
     )
     vip_accepts_writes(eventually, writer, inventory, seconds)
@@ -72,7 +72,7 @@ def vip_accepts_writes(eventually: Wait, writer: LeaseWriter, inventory: Planned
         lambda: writer.write(str(inventory.vips.api)),
         lambda outcome: isinstance(outcome, Written),
         expected="the API accepts a write at its VIP",
-        patience=Patience(within=seconds, every=0.5, hold=HOLD),
+        timeouts=Timeouts(within=seconds, every=0.5, hold=HOLD),
         vantage=writer.workstation.name,
     )
 
@@ -91,7 +91,7 @@ def control_plane_is_whole_again(
         lambda: etcd.states(workstation, inventory, etcd_certificates),
         etcd.healthy,
         expected="a healthy voting member of etcd on every control-plane node, and one leader",
-        patience="etcd",
+        timeouts="etcd",
         vantage=workstation.name,
     )
 
@@ -109,7 +109,7 @@ def quorum_is_lost(
         lambda: etcd.states(workstation, inventory, etcd_certificates),
         lambda found: len(found) == all_ and _leaders(found) == [""] * alive,
         expected=f"{alive} of {all_} members of etcd answers, and names no leader",
-        patience="etcd",
+        timeouts="etcd",
         vantage=workstation.name,
     )
 
@@ -129,7 +129,7 @@ def no_write_is_accepted(
         lambda: at_once(lambda name: writer.write(address[name]), address),
         lambda outcomes: _refusing(outcomes) == alive,
         expected=f"{', '.join(alive)} refuses writes, and the other API servers do not answer",
-        patience="no_writes",
+        timeouts="no_writes",
         vantage=writer.workstation.name,
     )
 
@@ -150,5 +150,5 @@ def only_this_one_is_not_ready(
         lambda: {node.name: node.ready for node in kubernetes.nodes(api)},
         lambda ready: ready == wanted,
         expected=f"only {', '.join(node.name for node in switched)} is NotReady",
-        patience=Patience(within=seconds, every=1.0, hold=HOLD),
+        timeouts=Timeouts(within=seconds, every=1.0, hold=HOLD),
     )

@@ -13,7 +13,7 @@ from clusterspec.probes.nodes import node
 from clusterspec.probes.nodes.node import ClockOffset, Interface
 from clusterspec.probes.nodes.supervised import NodeService, ServiceState
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.wiring import InPod, OnNode, Scratch, ServicesOn, Wait
 
 scenarios("nodes/kernel.feature")
@@ -63,7 +63,7 @@ def first_runs(
             {name for name, pod in found.items() if pod.ready} == {one.name for one in inventory.nodes}
         ),
         expected=f"a ready pod with {sysctl} on every node",
-        patience="pod_ready",
+        timeouts="pod_ready",
     )
     assert {name: _value(pod, in_pod, sysctl) for name, pod in pods.items()} == dict.fromkeys(pods, value)
 
@@ -89,14 +89,14 @@ def other_fails(
         lambda: _pods(api, scratch, sysctl),
         lambda found: {name: (pod.phase, pod.reason) for name, pod in found.items()} == refused,
         expected=f"the pods with {sysctl} are Failed with {reason} on every node",
-        patience="pod_ready",
+        timeouts="pod_ready",
     )
 
 
 @then("every kubelet allows exactly the planned unsafe sysctls")
-def sysctls_are_planned(api: Api, inventory: Planned, seen: Seen) -> None:
+def sysctls_are_planned(api: Api, inventory: Planned, record: Recorder) -> None:
     allowed = {one.name: node.unsafe_sysctls(api, one.name) for one in inventory.nodes}
-    assert seen("the unsafe sysctls that the kubelets allow", allowed) == dict.fromkeys(
+    assert record("the unsafe sysctls that the kubelets allow", allowed) == dict.fromkeys(
         allowed, frozenset(inventory.node.unsafe_sysctls)
     )
 
@@ -108,7 +108,7 @@ def clocks_agree(eventually: Wait, inventory: Planned, api: Api, seconds: int) -
         lambda: _offsets(inventory, api, seconds),
         bool,
         expected="every node answers quickly enough to compare its clock",
-        patience="pod_ready",
+        timeouts="pod_ready",
     )
     assert {name: str(one) for name, one in offsets.items() if abs(one.seconds) > seconds} == {}
 
@@ -129,8 +129,8 @@ def undecided(offset: ClockOffset, seconds: int) -> bool:
 
 
 @then("containerd, the kubelet and all other services run on every node")
-def services_run(inventory: Planned, services_on: ServicesOn, seen: Seen) -> None:
-    services = seen("the nodes' services", {one.name: services_on(one.name) for one in inventory.nodes})
+def services_run(inventory: Planned, services_on: ServicesOn, record: Recorder) -> None:
+    services = record("the nodes' services", {one.name: services_on(one.name) for one in inventory.nodes})
     assert {
         name: _without(found, inventory.node.services) for name, found in services.items()
     } == dict.fromkeys(services, frozenset())
@@ -143,9 +143,9 @@ def _without(services: tuple[NodeService, ...], init: str) -> frozenset[str]:
 
 
 @then("the interface of every node has only its planned IPv4 address, besides the API VIP")
-def one_address_a_node(inventory: Planned, on_node: OnNode, seen: Seen) -> None:
+def one_address_a_node(inventory: Planned, on_node: OnNode, record: Recorder) -> None:
     found = {one.name: node.interfaces(on_node(one.name)) for one in inventory.nodes}
-    own = seen(
+    own = record(
         f"the IPv4 addresses of {inventory.node.interface}",
         {
             name: addresses_of(each, inventory.node.interface, but=str(inventory.vips.api))

@@ -15,7 +15,7 @@ from clusterspec.probes.kubernetes import Api, Condition
 from clusterspec.probes.nameservers import resolvers
 from clusterspec.probes.nodes import node
 from clusterspec.steps.vocabulary.pods import Greeters
-from clusterspec.steps.vocabulary.seen import Seen, Some, existing
+from clusterspec.steps.vocabulary.record import Recorder, Some, existing
 from clusterspec.steps.wiring import At, InPod, OnNode, Wait
 
 scenarios("nodes/nodes.feature")
@@ -35,30 +35,30 @@ def stay_ready(holds: Wait, api: Api, inventory: Planned) -> None:
         lambda: {one.name: one.ready for one in kubernetes.nodes(api)},
         lambda ready: ready == planned,
         expected=f"exactly {', '.join(planned)} exist, and are Ready the whole time",
-        patience="stays_ready",
+        timeouts="stays_ready",
     )
 
 
 @then("every pod says its own name")
-def pods_say_their_names(greeters: Greeters, in_pod: InPod, seen: Seen) -> None:
+def pods_say_their_names(greeters: Greeters, in_pod: InPod, record: Recorder) -> None:
     hostnames = {
         one.name: in_pod(one.namespace, one.name).run(["hostname"]).stdout.strip()
         for one in greeters.pods.values()
     }
-    assert seen("the pods' hostnames", hostnames) == {name: name for name in hostnames}
+    assert record("the pods' hostnames", hostnames) == {name: name for name in hostnames}
 
 
 @then("every node's only IPv4 InternalIP is the planned one")
-def planned_addresses(api: Api, inventory: Planned, seen: Seen) -> None:
+def planned_addresses(api: Api, inventory: Planned, record: Recorder) -> None:
     addresses = {one.name: one.ipv4 for one in kubernetes.nodes(api)}
-    assert seen("the nodes' addresses", addresses) == {
+    assert record("the nodes' addresses", addresses) == {
         one.name: (str(one.address),) for one in inventory.nodes
     }
 
 
 @then("every network card has only its planned address, and one the API VIP too")
-def planned_cards(eventually: Wait, inventory: Planned, on_node: OnNode, seen: Seen) -> None:
-    cards = seen("the addresses of the network cards", _cards(inventory, on_node))
+def planned_cards(eventually: Wait, inventory: Planned, on_node: OnNode, record: Recorder) -> None:
+    cards = record("the addresses of the network cards", _cards(inventory, on_node))
     assert [one.name for one in inventory.nodes if str(one.address) not in cards[one.name]] == []
     # The nodes are asked one after another: while the VIP moves, none of them may have it, or two.
     eventually(
@@ -68,7 +68,7 @@ def planned_cards(eventually: Wait, inventory: Planned, on_node: OnNode, seen: S
             and more.keys() <= {one.name for one in inventory.controlplanes}
         ),
         expected=f"one control-plane node also has {inventory.vips.api}, and there is no other address",
-        patience="leader",
+        timeouts="leader",
     )
 
 
@@ -88,8 +88,8 @@ def _more(cards: Mapping[str, tuple[str, ...]], inventory: Planned) -> Mapping[s
 
 
 @then("only control-plane nodes have that role and its NoSchedule taint")
-def planned_roles(api: Api, inventory: Planned, seen: Seen) -> None:
-    nodes = seen(
+def planned_roles(api: Api, inventory: Planned, record: Recorder) -> None:
+    nodes = record(
         "the nodes' roles and taints", {one.name: (one.roles, one.taints) for one in kubernetes.nodes(api)}
     )
     assert {name: (CONTROL_PLANE in roles, taints) for name, (roles, taints) in nodes.items()} == {
@@ -99,17 +99,17 @@ def planned_roles(api: Api, inventory: Planned, seen: Seen) -> None:
 
 
 @then("every kubelet and the API have the planned version")
-def planned_versions(api: Api, inventory: Planned, seen: Seen) -> None:
+def planned_versions(api: Api, inventory: Planned, record: Recorder) -> None:
     server = (api.get("the API's version", "/version") or {}).get("gitVersion")
     versions = {"the API": server, **{one.name: one.kubelet_version for one in kubernetes.nodes(api)}}
-    assert seen("the Kubernetes versions", versions) == dict.fromkeys(
+    assert record("the Kubernetes versions", versions) == dict.fromkeys(
         ("the API", *(one.name for one in inventory.nodes)), inventory.cluster.kubernetes_version
     )
 
 
 @then("all pod CIDRs are in the pod network, without overlap")
-def planned_pod_cidrs(api: Api, inventory: Planned, seen: Seen) -> None:
-    cidrs = seen("the pod CIDRs", {one.name: one.pod_cidr for one in kubernetes.nodes(api)})
+def planned_pod_cidrs(api: Api, inventory: Planned, record: Recorder) -> None:
+    cidrs = record("the pod CIDRs", {one.name: one.pod_cidr for one in kubernetes.nodes(api)})
     assert {name: _inside(one, inventory) for name, one in cidrs.items()} == {
         one.name: True for one in inventory.nodes
     }
@@ -126,8 +126,8 @@ def _inside(pod_cidr: str, inventory: Planned) -> bool:
 
 
 @then("no node has a condition that reports a problem")
-def nodes_report_no_problem(api: Api, seen: Seen, some: Some) -> None:
-    found = some("node", seen("the nodes", kubernetes.nodes(api)))
+def nodes_report_no_problem(api: Api, record: Recorder, some: Some) -> None:
+    found = some("node", record("the nodes", kubernetes.nodes(api)))
     assert [f"Node {one.name}: {each}" for one in found for each in one.conditions if _is_problem(each)] == []
 
 
@@ -138,16 +138,16 @@ def _is_problem(condition: Condition) -> bool:
 
 
 @then("no worker has a label that excludes it from load balancing")
-def workers_announce_addresses(api: Api, inventory: Planned, seen: Seen) -> None:
+def workers_announce_addresses(api: Api, inventory: Planned, record: Recorder) -> None:
     workers = {one.name for one in inventory.workers}
-    found = [one for one in seen("the nodes", kubernetes.nodes(api)) if one.name in workers]
+    found = [one for one in record("the nodes", kubernetes.nodes(api)) if one.name in workers]
     assert [one.name for one in existing("worker", found) if not one.balanced] == []
 
 
 @pytest.fixture
-def node_resolvers(at_node: At, inventory: Planned, acme: Acme, seen: Seen) -> Resolvers:
+def node_resolvers(at_node: At, inventory: Planned, acme: Acme, record: Recorder) -> Resolvers:
     found = {one.name: resolvers.resolvers(at_node(one.name), acme.chosen.host) for one in inventory.nodes}
-    return seen(f"the answers for {acme.chosen.host}", found, "every node")
+    return record(f"the answers for {acme.chosen.host}", found, "every node")
 
 
 @then("every resolver of every node resolves the ACME directory's host")

@@ -24,14 +24,14 @@ def nodes_have_metrics(
         lambda: kubernetes.node_metrics(api),
         lambda found: [one.name for one in found if one.cpu_cores > 0 and one.memory_bytes > 0] == planned,
         expected=f"CPU and memory use of {', '.join(planned)}",
-        patience="metrics",
+        timeouts="metrics",
     )
     # metrics-server leaves out a node whose kubelet answered late, until its next scrape.
     eventually(
         lambda: usage.top_nodes(workstation, target.kubeconfig),
         lambda found: list(found) == planned,
         expected=f"kubectl top nodes lists {', '.join(planned)}",
-        patience="metrics",
+        timeouts="metrics",
         vantage=workstation.name,
     )
 
@@ -43,5 +43,5 @@ def pods_have_metrics(eventually: Wait, api: Api, greeters: Greeters) -> None:
         lambda: usage.of_pods(api, greeters.namespace),
         lambda found: {one.name for one in found if one.memory_bytes > 0} >= started,
         expected=f"memory use of {', '.join(sorted(started))}",
-        patience="metrics",
+        timeouts="metrics",
     )

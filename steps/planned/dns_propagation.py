@@ -12,23 +12,25 @@ from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary.names import Names, given_only
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.wiring import At
 
 scenarios("planned/dns_propagation.feature")
 
 
 @then("from a pod the API of the VPS' name server is reachable at its tailnet address")
-def vps_accepts_updates(pod_on: At, inventory: Planned, seen: Seen) -> None:
+def vps_accepts_updates(pod_on: At, inventory: Planned, record: Recorder) -> None:
     pod, address = pod_on(inventory.workers[0].name), inventory.address_of("vps", "tailnet_address")
-    outcome = seen("the API of the VPS' name server", tcp.connect(pod, address, API_PORT, timeout=3.0), pod)
+    outcome = record("the API of the VPS' name server", tcp.connect(pod, address, API_PORT, timeout=3.0), pod)
     assert isinstance(outcome, Connected), str(outcome)
 
 
 @then("from the public internet the parent zone has the test website's address")
-def parent_zone_has_the_address(internet: Vantage, inventory: Planned, names: Names, seen: Seen) -> None:
+def parent_zone_has_the_address(
+    internet: Vantage, inventory: Planned, names: Names, record: Recorder
+) -> None:
     server, host = _parent(inventory), inventory.services["test-app"].host or names.domain
-    answer = seen(
+    answer = record(
         f"{host} at the parent zone", dns.query(internet, server, host, "A", recurse=False), internet
     )
     assert given_only(answer, names.vps), str(answer)

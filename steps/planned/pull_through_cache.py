@@ -9,7 +9,7 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 
 scenarios("planned/pull_through_cache.feature")
 
@@ -18,10 +18,10 @@ OK = 200
 
 @then(parsers.parse("from the operator's workstation the registry serves {image} of {project}"))
 def registry_serves(
-    workstation: Vantage, inventory: Planned, acme: Acme, seen: Seen, image: str, project: str
+    workstation: Vantage, inventory: Planned, acme: Acme, record: Recorder, image: str, project: str
 ) -> None:
     url = f"https://{inventory.host_of('harbor')}/v2/{project}/{image}/tags/list"
-    answer = seen(url, http.get(workstation, url, verify=acme.chosen.roots or True), workstation)
+    answer = record(url, http.get(workstation, url, verify=acme.chosen.roots or True), workstation)
     assert _listed(answer) == f"{project}/{image}", f"{url}: {answer}"
 
 

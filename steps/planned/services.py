@@ -10,15 +10,17 @@ from clusterspec.inventory import Acme, Planned
 from clusterspec.probes import planned
 from clusterspec.probes.planned import Answered
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 
 scenarios("planned/services.feature")
 
 
 @then(parsers.parse("from the public internet {service} answers over HTTPS as itself"))
-def service_answers(internet: Vantage, inventory: Planned, acme: Acme, seen: Seen, service: str) -> None:
+def service_answers(
+    internet: Vantage, inventory: Planned, acme: Acme, record: Recorder, service: str
+) -> None:
     host = _host(inventory, service)
-    answer = seen(f"https://{host}", planned.product(internet, host, service, acme.chosen.roots), internet)
+    answer = record(f"https://{host}", planned.product(internet, host, service, acme.chosen.roots), internet)
     assert isinstance(answer, Answered) and answer.itself, f"{host}: {answer}"  # noqa: PT018 - one claim
 
 

@@ -11,7 +11,7 @@ from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import storage
 from clusterspec.probes.cluster.storage import StorageClass
 from clusterspec.probes.kubernetes import Api, Pod
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.wiring import InPod, Scratch, Wait
 
 scenarios("planned/shared_volumes.feature")
@@ -21,8 +21,8 @@ FILE = f"/{NAME}/file"
 
 
 @given("an NFS StorageClass", target_fixture="storage_class")
-def nfs_storage_class(api: Api, seen: Seen) -> StorageClass:
-    found = seen("the StorageClasses", storage.classes(api))
+def nfs_storage_class(api: Api, record: Recorder) -> StorageClass:
+    found = record("the StorageClasses", storage.classes(api))
     assert any("nfs" in one.provisioner for one in found), "no StorageClass has an NFS provisioner"
     return next(one for one in found if "nfs" in one.provisioner)
 
@@ -44,7 +44,7 @@ def pods_mount_volume(
         lambda: {pod.node: pod for pod in kubernetes.pods(api, scratch.namespace, f"app={NAME}")},
         lambda pods: [name for name in nodes if name in pods and pods[name].ready] == nodes,
         expected=f"a pod with the volume is ready on {', '.join(nodes)}",
-        patience="pod_ready",
+        timeouts="pod_ready",
     )
 
 
@@ -56,7 +56,9 @@ def write_file(in_pod: InPod, inventory: Planned, sharers: Mapping[str, Pod]) ->
 
 
 @then("the pod on the second worker reads the same content")
-def read_file(in_pod: InPod, inventory: Planned, sharers: Mapping[str, Pod], seen: Seen) -> None:
+def read_file(in_pod: InPod, inventory: Planned, sharers: Mapping[str, Pod], record: Recorder) -> None:
     pod = sharers[inventory.workers[1].name]
-    done = seen("the file", in_pod(pod.namespace, pod.name).run(["cat", FILE]), "a pod on the second worker")
+    done = record(
+        "the file", in_pod(pod.namespace, pod.name).run(["cat", FILE]), "a pod on the second worker"
+    )
     assert done.stdout.strip() == pod.namespace, done

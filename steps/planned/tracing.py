@@ -10,15 +10,15 @@ from clusterspec.probes.kubernetes import Api, Service
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web.http import Response
 from clusterspec.steps.vocabulary.pods import StartGreeters
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.wiring import InPod
 
 scenarios("planned/tracing.feature")
 
 
 @given("the OpenTelemetry collector of the cluster", target_fixture="collector")
-def collector_of_the_cluster(api: Api, seen: Seen) -> Service:
-    found = seen(f"services that listen for OTLP ({planned.OTLP_PORT})", _listening(api, planned.OTLP_PORT))
+def collector_of_the_cluster(api: Api, record: Recorder) -> Service:
+    found = record(f"services that listen for OTLP ({planned.OTLP_PORT})", _listening(api, planned.OTLP_PORT))
     assert found, f"no service of the cluster listens for OTLP ({planned.OTLP_PORT})"
     return found[0]
 
@@ -38,7 +38,7 @@ def pod_sends_span(
 
 
 @then("it accepts the span")
-def span_is_accepted(reply: Response | NetworkFailure, seen: Seen) -> None:
-    answer = seen("the collector's answer", reply, "a pod on the first worker")
+def span_is_accepted(reply: Response | NetworkFailure, record: Recorder) -> None:
+    answer = record("the collector's answer", reply, "a pod on the first worker")
     assert isinstance(answer, Response), str(answer)
     assert answer.status == 200, str(answer)  # noqa: PLR2004 - OTLP: accepted

@@ -12,7 +12,7 @@ from clusterspec.inventory.services import ASSUMED_BACKUPS
 from clusterspec.probes.cluster import backups
 from clusterspec.probes.cluster.backups import CronJob
 from clusterspec.probes.kubernetes import Api
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.wiring import At
 
 scenarios("platform/backups.feature")
@@ -37,8 +37,8 @@ def cron_job_of(api: Api, inventory: Planned, store: str) -> Name:
 
 
 @then(parsers.parse("it last succeeded within {hours:d} hours and is not suspended"))
-def cron_job_succeeds(api: Api, seen: Seen, job: Name, hours: int) -> None:
-    found = seen(f"CronJob {job}", backups.cron_job(api, *job))
+def cron_job_succeeds(api: Api, record: Recorder, job: Name, hours: int) -> None:
+    found = record(f"CronJob {job}", backups.cron_job(api, *job))
     assert isinstance(found, CronJob), f"there is no CronJob {job}"
     assert (found.last is not None and _recent(found.last, hours), found.suspended) == (True, False), str(
         found
@@ -50,15 +50,15 @@ def _recent(when: datetime, hours: int) -> bool:
 
 
 @then(parsers.parse("its node has a non-empty snapshot of the last {hours:d} hours"))
-def snapshot_is_there(api: Api, at_node: At, seen: Seen, job: Name, hours: int) -> None:
+def snapshot_is_there(api: Api, at_node: At, record: Recorder, job: Name, hours: int) -> None:
     # None: the snapshots are on network storage, which no node has as a folder.
-    folder = seen(f"the folder of {job}", backups.folder(api, *job))
-    found = seen("the snapshots", folder and backups.snapshots_on(at_node(folder.node), folder.path))
+    folder = record(f"the folder of {job}", backups.folder(api, *job))
+    found = record("the snapshots", folder and backups.snapshots_on(at_node(folder.node), folder.path))
     assert found is None or any(one.size and _recent(one.taken, hours) for one in found)
 
 
 @then(parsers.parse("its next run is within {hours:d} hours"))
-def cron_job_runs_again(api: Api, seen: Seen, job: Name, hours: int) -> None:
-    found, now = seen(f"CronJob {job}", backups.cron_job(api, *job)), datetime.now(UTC)
+def cron_job_runs_again(api: Api, record: Recorder, job: Name, hours: int) -> None:
+    found, now = record(f"CronJob {job}", backups.cron_job(api, *job)), datetime.now(UTC)
     following = found.next_run(now) if found else None
     assert following is not None and following <= now + timedelta(hours=hours), str(found)  # noqa: PT018

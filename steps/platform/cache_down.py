@@ -22,7 +22,7 @@ def cache_is_down(breaking: Breaking, eventually: Wait, cache: Cache, image: Ima
         lambda: cache.images(image.registry),
         lambda found: isinstance(found, NetworkFailure),
         expected="the cache does not list its images",
-        patience="service_answers",
+        timeouts="service_answers",
     )
 
 
@@ -33,7 +33,7 @@ def cache_is_up(breaking: Breaking, eventually: Wait, cache: Cache, image: Image
         lambda: cache.images(image.registry),
         lambda found: not isinstance(found, NetworkFailure),
         expected="the cache lists its images",
-        patience="workload",
+        timeouts="workload",
     )
 
 
@@ -44,6 +44,6 @@ def cache_lacks_image(eventually: Wait, cache: Cache, image: Image) -> None:
         lambda: cache.images(image.registry),
         lambda found: not isinstance(found, NetworkFailure) and image.name not in found,
         expected=f"the cache lists its images, without {image}",
-        patience="service_answers",
-        hopeless=lambda found: None if isinstance(found, NetworkFailure) else f"it has {image}",
+        timeouts="service_answers",
+        abort_if=lambda found: None if isinstance(found, NetworkFailure) else f"it has {image}",
     )

@@ -18,12 +18,12 @@ from clusterspec.probes.nameservers import resolvers
 from clusterspec.probes.oidc import codes
 from clusterspec.probes.oidc.relying_party import SignedIn, Start
 from clusterspec.probes.oidc.signin import Callback
-from clusterspec.probes.waiting import Patience
+from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary.flux import INTERVAL, OwnFlux, called, within
 from clusterspec.steps.vocabulary.people import Person
 from clusterspec.steps.vocabulary.power import Outages, switch
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.relying_parties import GetParty, Party
-from clusterspec.steps.vocabulary.seen import Seen
 from clusterspec.steps.vocabulary.services import NamespacesOf
 from clusterspec.steps.wiring import At, Router, Wait
 
@@ -43,9 +43,9 @@ class ColdStart:
     began: datetime = field(default_factory=lambda: datetime.now(UTC))
     logins: dict[str, int] = field(default_factory=dict[str, int])
 
-    def within(self, minutes: int, hold: float = 0.0) -> Patience:
+    def within(self, minutes: int, hold: float = 0.0) -> Timeouts:
         """Return what is left of so many minutes."""
-        return Patience(within=max(minutes * 60 - self.seconds(datetime.now(UTC)), 1), every=2.0, hold=hold)
+        return Timeouts(within=max(minutes * 60 - self.seconds(datetime.now(UTC)), 1), every=2.0, hold=hold)
 
     def seconds(self, until: datetime) -> int:
         return round((until - self.began).total_seconds())
@@ -83,9 +83,9 @@ def router_off(router: Router) -> None:
 
 @when("all nodes lose power, and it returns", target_fixture="cold")
 def power_is_cut(
-    api: Api, power: Outages, inventory: Planned, at_node: At, acme: Acme, seen: Seen
+    api: Api, power: Outages, inventory: Planned, at_node: At, acme: Acme, record: Recorder
 ) -> ColdStart:
-    seen(
+    record(
         "the resolvers before the power cut",
         resolvers.resolvers(at_node(first := inventory.nodes[0].name), acme.chosen.host),
         first,
@@ -96,22 +96,27 @@ def power_is_cut(
 
 @then(parsers.parse("within {minutes:d} minutes these have new, ready pods: {services}"))
 def services_start(
-    cold: ColdStart, namespaces_of: NamespacesOf, eventually: Wait, seen: Seen, minutes: int, services: str
+    cold: ColdStart,
+    namespaces_of: NamespacesOf,
+    eventually: Wait,
+    record: Recorder,
+    minutes: int,
+    services: str,
 ) -> None:
     namespaces = set(namespaces_of(*services.split(", ")).values())
     eventually(
         lambda: cold.pending(namespaces),
         lambda pending: not pending,
         expected=f"every workload of {services} has new, ready pods",
-        patience=cold.within(minutes, HOLD),
+        timeouts=cold.within(minutes, HOLD),
     )
-    seen("what has not started without the internet", cold.pending())
+    record("what has not started without the internet", cold.pending())
 
 
 @when("the router is on again")
-def router_on(router: Router, cold: ColdStart, seen: Seen) -> None:
+def router_on(router: Router, cold: ColdStart, record: Recorder) -> None:
     router.on()
-    seen("seconds from the power until the internet", cold.seconds(datetime.now(UTC)))
+    record("seconds from the power until the internet", cold.seconds(datetime.now(UTC)))
 
 
 @then(parsers.parse("within {minutes:d} minutes the user signs in to every application"))
@@ -121,7 +126,7 @@ def user_signs_in(
     inventory: Planned,
     person: Person,
     eventually: Wait,
-    seen: Seen,
+    record: Recorder,
     minutes: int,
 ) -> None:
     parties = [relying_party(name) for name in inventory.relying_parties]
@@ -129,21 +134,21 @@ def user_signs_in(
         lambda: {one.name: cold.sign_in(one, inventory.identity.kind, person) for one in parties},
         lambda found: bool(found) and all(isinstance(each, SignedIn) for each in found.values()),
         expected="the user has signed in to every application",
-        patience=cold.within(minutes),
+        timeouts=cold.within(minutes),
         vantage="the public internet",
     )
-    seen("seconds from the power until the first login", cold.logins, "the public internet")
+    record("seconds from the power until the first login", cold.logins, "the public internet")
 
 
 @then(parsers.parse("within {minutes:d} minutes every workload has new, ready pods"))
-def workloads_start(cold: ColdStart, eventually: Wait, seen: Seen, minutes: int) -> None:
+def workloads_start(cold: ColdStart, eventually: Wait, record: Recorder, minutes: int) -> None:
     eventually(
         cold.pending,
         lambda pending: not pending,
         expected="every workload has new, ready pods",
-        patience=cold.within(minutes, HOLD),
+        timeouts=cold.within(minutes, HOLD),
     )
-    seen("seconds from the power until each namespace was ready", cold.order())
+    record("seconds from the power until each namespace was ready", cold.order())
 
 
 @then("Flux fetches the platform's repository")
@@ -152,7 +157,7 @@ def flux_fetches(own_flux: OwnFlux, eventually: Wait) -> None:
         own_flux.platform.source,
         lambda found: found.ready,
         expected="the platform's source is Ready",
-        patience=within(INTERVAL),
+        timeouts=within(INTERVAL),
     )
     # That may be from before the power cut.
     own_flux.source(SOURCE)
@@ -160,5 +165,5 @@ def flux_fetches(own_flux: OwnFlux, eventually: Wait) -> None:
         lambda: called(flux.sources(own_flux.platform.api, OURS), own_flux.scratch.namespace, SOURCE),
         lambda found: any(one.ready for one in found),
         expected="a new GitRepository of the platform's branch is Ready",
-        patience=within(INTERVAL),
+        timeouts=within(INTERVAL),
     )

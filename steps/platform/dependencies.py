@@ -8,25 +8,25 @@ from clusterspec.inventory import Planned
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.workloads import dependencies
 from clusterspec.probes.workloads.dependencies import Needs
-from clusterspec.steps.vocabulary.seen import Seen, existing
+from clusterspec.steps.vocabulary.record import Recorder, existing
 from clusterspec.steps.vocabulary.services import NamespacesOf
 
 scenarios("platform/dependencies.feature")
 
 
 @given("the Secrets that each workload needs to start, and their sources", target_fixture="needs")
-def start_dependencies(api: Api, inventory: Planned, seen: Seen) -> Needs:
+def start_dependencies(api: Api, inventory: Planned, record: Recorder) -> Needs:
     namespaces = {name: service.namespace for name, service in inventory.services.items()}
-    return seen("the dependencies", dependencies.needs(api, namespaces))
+    return record("the dependencies", dependencies.needs(api, namespaces))
 
 
 @then("every application with single sign-on depends on Vault")
 def applications_need_vault(
-    needs: Needs, inventory: Planned, namespaces_of: NamespacesOf, seen: Seen
+    needs: Needs, inventory: Planned, namespaces_of: NamespacesOf, record: Recorder
 ) -> None:
     """Each receives its OpenID client secret from Vault when it starts."""
     vault, others = namespaces_of("vault"), namespaces_of(*inventory.relying_parties.keys() - {"vault"})
-    found = seen(
+    found = record(
         "what each application needs of Vault",
         {name: _needed(needs, place, *vault.values()) for name, place in sorted(others.items())},
     )

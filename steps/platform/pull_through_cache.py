@@ -11,7 +11,7 @@ from clusterspec.probes.nodes import mirrors
 from clusterspec.probes.nodes.mirrors import Mirror
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.steps.vocabulary.images import Cache, Image
-from clusterspec.steps.vocabulary.seen import Seen, existing
+from clusterspec.steps.vocabulary.record import Recorder, existing
 from clusterspec.steps.wiring import At, Wait
 
 scenarios("platform/pull_through_cache.feature")
@@ -26,13 +26,15 @@ def cache_has_image(eventually: Wait, cache: Cache, image: Image) -> None:
         lambda: cache.images(image.registry),
         lambda found: not isinstance(found, NetworkFailure) and image.name in found,
         expected=f"the cache has {image.name}",
-        patience="image_pulled",
+        timeouts="image_pulled",
     )
 
 
 @then("every node has a mirror for each planned registry", target_fixture="found")
-def nodes_have_mirrors(inventory: Planned, at_node: At, seen: Seen) -> Mirrors:
-    found = seen("the mirrors", {node.name: mirrors.mirrors(at_node(node.name)) for node in inventory.nodes})
+def nodes_have_mirrors(inventory: Planned, at_node: At, record: Recorder) -> Mirrors:
+    found = record(
+        "the mirrors", {node.name: mirrors.mirrors(at_node(node.name)) for node in inventory.nodes}
+    )
     assert [node for node, its in found.items() if _missing(its, inventory)] == []
     return found
 

@@ -14,7 +14,7 @@ from clusterspec.probes.secret_stores import vault
 from clusterspec.probes.secret_stores.vault import KvSecret, Member
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary.drills import EtcdDrill, VaultDrill
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.vault import ScratchKv
 from clusterspec.steps.wiring import Scratch, Wait
 
@@ -39,8 +39,8 @@ def _take(drill: EtcdDrill | VaultDrill, api: Api, eventually: Wait) -> None:
         lambda: backups.job(api, drill.namespace, job),
         lambda found: bool(found.succeeded),
         expected=f"the snapshot Job {drill.namespace}/{job} succeeds",
-        patience="snapshot_taken",
-        hopeless=_failed,
+        timeouts="snapshot_taken",
+        abort_if=_failed,
     )
 
 
@@ -48,12 +48,12 @@ def _failed(job: Job) -> str | None:
     return str(job) if job.over else None
 
 
-def _prepare(drill: EtcdDrill | VaultDrill, eventually: Wait, seen: Seen) -> Restored:
+def _prepare(drill: EtcdDrill | VaultDrill, eventually: Wait, record: Recorder) -> Restored:
     """Start a pod with access to the snapshots, and choose the newest one."""
     job = drill.begin()
-    place = eventually(lambda: drill.place(job), bool, expected=f"{job} has its pod", patience="pod_ready")
+    place = eventually(lambda: drill.place(job), bool, expected=f"{job} has its pod", timeouts="pod_ready")
     assert place is not None
-    found = seen("the snapshots", backups.snapshots(place), place)
+    found = record("the snapshots", backups.snapshots(place), place)
     assert found, f"there is no snapshot in {backups.FOLDER}"
     return Restored(job, place, found[-1])
 
@@ -89,15 +89,15 @@ def change_secret(scratch_kv: ScratchKv) -> None:
 
 
 @when("a new etcd restores the newest snapshot", target_fixture="restored")
-def restore_etcd(etcd_drill: EtcdDrill, eventually: Wait, seen: Seen) -> Restored:
-    restored = _prepare(etcd_drill, eventually, seen)
+def restore_etcd(etcd_drill: EtcdDrill, eventually: Wait, record: Recorder) -> Restored:
+    restored = _prepare(etcd_drill, eventually, record)
     etcd_drill.restore(restored.place, restored.snapshot)
     return restored
 
 
 @when("a new Vault server restores the newest snapshot", target_fixture="restored")
-def restore_vault(vault_drill: VaultDrill, eventually: Wait, seen: Seen) -> Restored:
-    restored = _answering(vault_drill, _prepare(vault_drill, eventually, seen), eventually)
+def restore_vault(vault_drill: VaultDrill, eventually: Wait, record: Recorder) -> Restored:
+    restored = _answering(vault_drill, _prepare(vault_drill, eventually, record), eventually)
     vault_drill.restore(restored.job, restored.place, restored.snapshot)
     return restored
 
@@ -107,28 +107,28 @@ def _answering(drill: VaultDrill, restored: Restored, eventually: Wait) -> Resto
         lambda: vault.member(drill.client(restored.job, anonymous=True), restored.job),
         lambda found: isinstance(found, Member),
         expected="the new Vault server answers",
-        patience="restored",
+        timeouts="restored",
     )
     return restored
 
 
 @then("it is at the snapshot's revision")
-def etcd_is_at_revision(restored: Restored, eventually: Wait, seen: Seen) -> None:
+def etcd_is_at_revision(restored: Restored, eventually: Wait, record: Recorder) -> None:
     revision = backups.etcd_snapshot_revision(restored.place, restored.snapshot)
-    assert not seen("the snapshot's revision", revision, restored.place).empty, "the snapshot is empty"
+    assert not record("the snapshot's revision", revision, restored.place).empty, "the snapshot is empty"
     eventually(
         lambda: backups.etcd_revision(restored.place),
         lambda found: found == revision,
         expected=f"the restored etcd is at revision {revision}",
-        patience="restored",
+        timeouts="restored",
         vantage=restored.place.name,
     )
 
 
 @then("it has the original ConfigMap")
-def etcd_has_config_map(restored: Restored, scratch: Scratch, seen: Seen) -> None:
+def etcd_has_config_map(restored: Restored, scratch: Scratch, record: Recorder) -> None:
     key = f"/registry/configmaps/{scratch.namespace}/{NAME}"
-    found = seen(f"{key} in the restored etcd", backups.etcd_value(restored.place, key), restored.place)
+    found = record(f"{key} in the restored etcd", backups.etcd_value(restored.place, key), restored.place)
     assert (ORIGINAL in found, CHANGED in found) == (True, False)
 
 
@@ -138,7 +138,7 @@ def vault_is_unsealed(vault_drill: VaultDrill, restored: Restored, eventually: W
         lambda: vault.member(vault_drill.client(restored.job, anonymous=True), restored.job),
         lambda found: isinstance(found, Member) and found.state is vault.State.ACTIVE,
         expected="the restored Vault server is unsealed and active",
-        patience="restored",
+        timeouts="restored",
     )
 
 
@@ -151,5 +151,5 @@ def vault_has_secret(
         lambda: vault.read_secret(vault_drill.client(restored.job), scratch_kv.mount, scratch_kv.path(NAME)),
         lambda found: found == original,
         expected="the restored Vault server has version 1 of the secret",
-        patience="restored",
+        timeouts="restored",
     )

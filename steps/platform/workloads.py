@@ -9,7 +9,7 @@ from clusterspec.probes.cluster.kubeapi import NOT_OURS
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.waiting import NeverHappened
 from clusterspec.probes.workloads import availability, restarts, rollouts
-from clusterspec.steps.vocabulary.seen import Seen, Some, existing
+from clusterspec.steps.vocabulary.record import Recorder, Some, existing
 from clusterspec.steps.wiring import Attach, Wait
 
 scenarios("platform/workloads.feature")
@@ -22,7 +22,7 @@ def workloads_are_available(eventually: Wait, api: Api, some: Some, attach: Atta
             lambda: some("workload or pod", availability.availability(api)),
             lambda found: not found.unavailable,
             expected="every workload has its ready pods, and no pod is stuck",
-            patience="workload",
+            timeouts="workload",
         )
     except NeverHappened as failure:
         # The message has room for a few only.
@@ -40,32 +40,32 @@ def rollouts_are_finished(eventually: Wait, api: Api) -> None:
         lambda: [one for one in rollouts.rollouts(api, NOT_OURS) if one.old],
         lambda unfinished: not unfinished,
         expected="no workload has a pod of an earlier version",
-        patience="pod_ready",
+        timeouts="pod_ready",
     )
 
 
 @then("no Deployment is paused")
-def nothing_is_paused(api: Api, seen: Seen) -> None:
-    found = existing("workload", seen("the workloads", rollouts.rollouts(api, NOT_OURS)))
+def nothing_is_paused(api: Api, record: Recorder) -> None:
+    found = existing("workload", record("the workloads", rollouts.rollouts(api, NOT_OURS)))
     assert [str(one) for one in found if one.paused] == []
 
 
 @then("every Deployment and StatefulSet has replicas, except the planned ones")
-def workloads_have_replicas(api: Api, inventory: Planned, seen: Seen) -> None:
-    found = existing("workload", seen("the workloads", rollouts.rollouts(api, NOT_OURS)))
+def workloads_have_replicas(api: Api, inventory: Planned, record: Recorder) -> None:
+    found = existing("workload", record("the workloads", rollouts.rollouts(api, NOT_OURS)))
     idle = {f"{one.namespace}/{one.name}" for one in found if one.idle}
     assert idle - {*inventory.cluster.idle_workloads} == set()
 
 
 @then("no quota and no admission webhook rejects the next pod of a workload")
-def next_pods_are_admitted(api: Api, seen: Seen) -> None:
-    found = existing("workload", seen("the next pods", rollouts.next_pods(api, NOT_OURS)))
+def next_pods_are_admitted(api: Api, record: Recorder) -> None:
+    found = existing("workload", record("the next pods", rollouts.next_pods(api, NOT_OURS)))
     assert [str(one) for one in found if one.refused] == []
 
 
 @then("every PodDisruptionBudget allows an eviction while all its pods are healthy")
-def budgets_allow_evictions(api: Api, seen: Seen, some: Some) -> None:
-    found = some("PodDisruptionBudget", seen("the PodDisruptionBudgets", rollouts.budgets(api, NOT_OURS)))
+def budgets_allow_evictions(api: Api, record: Recorder, some: Some) -> None:
+    found = some("PodDisruptionBudget", record("the PodDisruptionBudgets", rollouts.budgets(api, NOT_OURS)))
     assert [str(one) for one in found if one.blocks] == []
 
 
@@ -75,11 +75,11 @@ def apis_are_available(eventually: Wait, api: Api, some: Some) -> None:
         lambda: [one for one in some("aggregated API", rollouts.api_services(api)) if not one.available],
         lambda unavailable: not unavailable,
         expected="every aggregated API is Available",
-        patience="service_answers",
+        timeouts="service_answers",
     )
 
 
 @then("no container's last restart had the reason OOMKilled")
-def none_is_out_of_memory(api: Api, seen: Seen, some: Some) -> None:
+def none_is_out_of_memory(api: Api, record: Recorder, some: Some) -> None:
     restarted = [one for one in some("container", restarts.containers(api)) if one.restarts]
-    assert [str(one) for one in seen("the restarted containers", restarted) if one.out_of_memory] == []
+    assert [str(one) for one in record("the restarted containers", restarted) if one.out_of_memory] == []

@@ -17,7 +17,7 @@ from clusterspec.probes.secret_stores import external_secrets, secrets, vault
 from clusterspec.probes.secret_stores.external_secrets import ExternalSecret, Source
 from clusterspec.probes.secret_stores.secrets import SecretDigests, SecretUse
 from clusterspec.probes.secret_stores.vault import KvSecret, VaultClient
-from clusterspec.steps.vocabulary.seen import Seen, Some, existing
+from clusterspec.steps.vocabulary.record import Recorder, Some, existing
 from clusterspec.steps.vocabulary.stores import FromVault
 from clusterspec.steps.vocabulary.vault import VaultServers
 from clusterspec.steps.wiring import Scratch, Wait
@@ -39,7 +39,7 @@ def stores_are_ready(api: Api, eventually: Wait, some: Some) -> None:
         lambda: some("secret store", external_secrets.stores(api)),
         lambda found: all(store.ready for store in found),
         expected="every store is Ready",
-        patience="secret_synced",
+        timeouts="secret_synced",
     )
 
 
@@ -49,7 +49,7 @@ def external_secrets_are_synced(api: Api, eventually: Wait) -> None:
         lambda: _of_the_platform(api),
         lambda found: bool(found) and not any(map(_is_behind, found)),
         expected="at least one ExternalSecret exists, all are Ready, and none is overdue",
-        patience="secret_synced",
+        timeouts="secret_synced",
     )
 
 
@@ -59,10 +59,10 @@ def _is_behind(one: ExternalSecret) -> bool:
 
 
 @then("each of their Secrets exists and has no empty value")
-def targets_are_complete(api: Api, seen: Seen) -> None:
+def targets_are_complete(api: Api, record: Recorder) -> None:
     targets = {_name(one): _target(api, one) for one in existing("ExternalSecret", _of_the_platform(api))}
     assert {
-        name: str(one) for name, one in seen("the Secrets", targets).items() if not _is_complete(one)
+        name: str(one) for name, one in record("the Secrets", targets).items() if not _is_complete(one)
     } == {}
 
 
@@ -107,7 +107,7 @@ def secrets_match_vault(api: Api, administered_vault: VaultServers, eventually: 
         lambda: _compare(api, administered_vault.client()),
         lambda found: bool(found.compared) and not found.differing,
         expected="at least one Secret was compared, and none differs from Vault",
-        patience="secret_synced",
+        timeouts="secret_synced",
     )
 
 
@@ -175,7 +175,7 @@ def is_not_ready(api: Api, scratch: Scratch, eventually: Wait, reason: str) -> N
         lambda: _reasons(api, scratch.namespace),
         lambda reasons: any(reason in one.lower() for one in reasons),
         expected=f"it is not Ready: {reason}",
-        patience="secret_synced",
+        timeouts="secret_synced",
     )
 
 
@@ -195,8 +195,8 @@ def no_secret_is_created(api: Api, scratch: Scratch) -> None:
 @then(
     parsers.parse("every ExternalSecret with a generator has a refresh interval of at least {hours:d} hours")
 )
-def generated_once(api: Api, seen: Seen, hours: int) -> None:
-    generated = seen(
+def generated_once(api: Api, record: Recorder, hours: int) -> None:
+    generated = record(
         "the ExternalSecrets with a generator", [one for one in _of_the_platform(api) if one.generators]
     )
     assert generated, "no ExternalSecret has a generator"
@@ -204,8 +204,8 @@ def generated_once(api: Api, seen: Seen, hours: int) -> None:
 
 
 @then("no pod is older than a generated Secret that it uses")
-def pods_are_younger(api: Api, seen: Seen) -> None:
-    found = seen("the pods with a generated Secret, and when it was generated", _with_generated(api))
+def pods_are_younger(api: Api, record: Recorder) -> None:
+    found = record("the pods with a generated Secret, and when it was generated", _with_generated(api))
     assert found, "no pod uses a generated Secret"
     assert [str(use) for use, generated in found if use.started and use.started < generated] == []
 
@@ -221,6 +221,6 @@ def _with_generated(api: Api) -> list[tuple[SecretUse, datetime]]:
 
 
 @then("every ExternalSecret with values from a store has a refresh interval")
-def values_are_refreshed(api: Api, seen: Seen) -> None:
-    found = [one for one in seen("the ExternalSecrets", _of_the_platform(api)) if one.sources]
+def values_are_refreshed(api: Api, record: Recorder) -> None:
+    found = [one for one in record("the ExternalSecrets", _of_the_platform(api)) if one.sources]
     assert [str(one) for one in existing("ExternalSecret from a store", found) if one.refresh is None] == []

@@ -6,19 +6,19 @@ from pytest_bdd import scenarios, then
 
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.secret_stores import literals
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 
 scenarios("secrets/no_literals.feature")
 
 
 @then("no object contains the value of a Secret in plain text or base64")
-def no_secret_value_elsewhere(api: Api, seen: Seen) -> None:
-    search = seen("values of Secrets in other objects", literals.of_secrets(api))
+def no_secret_value_elsewhere(api: Api, record: Recorder) -> None:
+    search = record("values of Secrets in other objects", literals.of_secrets(api))
     assert [str(one) for one in search.found] == []
 
 
 @then("no environment variable contains a password, token or key as a literal")
-def no_literal_variable(api: Api, seen: Seen) -> None:
-    search = seen("environment variables with the name of a secret", literals.of_environments(api))
+def no_literal_variable(api: Api, record: Recorder) -> None:
+    search = record("environment variables with the name of a secret", literals.of_environments(api))
     assert [str(one) for one in search.found] == []
     assert search.values, "no container has an environment variable with the name of a secret"

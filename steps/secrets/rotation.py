@@ -15,7 +15,7 @@ from clusterspec.probes.kubernetes import Api, Pod
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.secret_stores import external_secrets, secrets
 from clusterspec.probes.secret_stores.secrets import Consumer
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.stores import FromVault
 from clusterspec.steps.vocabulary.vault import ScratchKv
 from clusterspec.steps.wiring import InPod, Scratch, Wait
@@ -46,7 +46,7 @@ class Deployments:
             lambda: self.ready(name),
             lambda pods: len(pods) == 1,
             expected=f"one pod of {name} is ready",
-            patience="pod_ready",
+            timeouts="pod_ready",
         )
 
     def ready(self, name: str = NAME) -> tuple[Pod, ...]:
@@ -104,7 +104,7 @@ def secret_follows(api: Api, scratch: Scratch, eventually: Wait) -> None:
         lambda: secrets.read(api, scratch.namespace, NAME),
         lambda found: found is not None and found.digests == {KEY: digest(NEW)},
         expected="the Secret has the new value",
-        patience="secret_synced",
+        timeouts="secret_synced",
     )
 
 
@@ -117,7 +117,7 @@ def pods_are_replaced(
         lambda: _values(deployments.ready(), in_pod),
         lambda values: set(values.values()) == {NEW} and not values.keys() & _names(old_pods),
         expected="new pods are ready, and each has the new value",
-        patience="reload",
+        timeouts="reload",
     )
 
 
@@ -134,8 +134,8 @@ def _names(pods: tuple[Pod, ...]) -> set[str]:
 
 
 @then("every workload with a Secret from Vault is annotated for Reloader")
-def workloads_are_annotated(api: Api, seen: Seen) -> None:
-    found = seen("the workloads with a Secret from Vault", _with_a_secret_from_vault(api))
+def workloads_are_annotated(api: Api, record: Recorder) -> None:
+    found = record("the workloads with a Secret from Vault", _with_a_secret_from_vault(api))
     assert found, "no workload has a Secret from Vault"
     assert [str(one) for one in found if one.not_reloaded] == []
 
@@ -157,5 +157,5 @@ def other_pods_stay(deployments: Deployments, other_pods: tuple[Pod, ...], holds
         lambda: _names(deployments.ready(OTHER)),
         lambda names: names == _names(other_pods),
         expected="the other Deployment has the same pods as before",
-        patience="stays_ready",
+        timeouts="stays_ready",
     )

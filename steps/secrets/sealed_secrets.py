@@ -16,7 +16,7 @@ from clusterspec.probes.secret_stores import sealed_secrets, secrets
 from clusterspec.probes.secret_stores.sealed_secrets import SealedSecret
 from clusterspec.probes.secret_stores.secrets import SecretDigests
 from clusterspec.steps.vocabulary import sealed
-from clusterspec.steps.vocabulary.seen import Seen, existing
+from clusterspec.steps.vocabulary.record import Recorder, existing
 from clusterspec.steps.wiring import CredentialFile, Scratch, Wait
 
 scenarios("secrets/sealed_secrets.feature")
@@ -50,17 +50,19 @@ def controller_namespace(inventory: Planned) -> str:
 
 
 @then("the sealed-secrets controller holds the certificate and private key of layer 00")
-def cluster_has_the_pair(api: Api, controller_namespace: str, sealing_pair_before: Pair, seen: Seen) -> None:
-    found = seen("the keys of the controller", sealed_secrets.keys(api, controller_namespace))
+def cluster_has_the_pair(
+    api: Api, controller_namespace: str, sealing_pair_before: Pair, record: Recorder
+) -> None:
+    found = record("the keys of the controller", sealed_secrets.keys(api, controller_namespace))
     private = {key.certificate.serial: key.private for key in found}
     assert private.get(sealing_pair_before.certificate.serial) == sealing_pair_before.private
 
 
 @then("the sealed-secrets controller serves the certificate of layer 00")
 def serves_the_certificate(
-    api: Api, controller_namespace: str, sealing_pair_before: Pair, seen: Seen
+    api: Api, controller_namespace: str, sealing_pair_before: Pair, record: Recorder
 ) -> None:
-    found = seen("the served certificate", sealed_secrets.served(api, controller_namespace))
+    found = record("the served certificate", sealed_secrets.served(api, controller_namespace))
     assert found.serial == sealing_pair_before.certificate.serial
 
 
@@ -70,14 +72,14 @@ def all_are_decrypted(api: Api, eventually: Wait) -> None:
         lambda: sealed.of_the_platform(api),
         lambda found: bool(found) and all(one.decrypted for one in found),
         expected="at least one SealedSecret exists, and all are Synced",
-        patience="sealed_secret",
+        timeouts="sealed_secret",
     )
 
 
 @then("each of their Secrets has exactly the sealed keys")
-def secrets_have_the_keys(api: Api, seen: Seen) -> None:
+def secrets_have_the_keys(api: Api, record: Recorder) -> None:
     wanted = {f"{one.namespace}/{one.name}": one.keys for one in sealed.of_the_platform(api)}
-    found = seen("the Secrets of all SealedSecrets", sealed.opened(api))
+    found = record("the Secrets of all SealedSecrets", sealed.opened(api))
     assert {name: frozenset(one.digests) if one else None for name, one in found.items()} == existing(
         "SealedSecret", wanted
     )
@@ -104,7 +106,7 @@ def is_decrypted(api: Api, scratch: Scratch, eventually: Wait) -> None:
         lambda: (_own(api, scratch), secrets.read(api, scratch.namespace, NAME)),
         lambda now: now[0].decrypted and now[1] is not None and now[1].digests == {KEY: digest(VALUE)},
         expected="it is Synced, and its Secret contains the sealed value",
-        patience="sealed_secret",
+        timeouts="sealed_secret",
     )
 
 
@@ -114,7 +116,7 @@ def is_not_decrypted(api: Api, scratch: Scratch, eventually: Wait, reason: str) 
         lambda: _own(api, scratch),
         lambda found: not found.decrypted and found.undecryptable and reason in found.reason,
         expected=f"it is not Synced: {reason}",
-        patience="sealed_secret",
+        timeouts="sealed_secret",
     )
 
 
@@ -130,9 +132,9 @@ def _own(api: Api, scratch: Scratch) -> SealedSecret:
 
 
 @then("every Secret of a SealedSecret has the values that the layer 00 key decrypts")
-def sealed_values_are_kept(api: Api, credential: CredentialFile, seen: Seen) -> None:
+def sealed_values_are_kept(api: Api, credential: CredentialFile, record: Recorder) -> None:
     wanted = sealed_secrets.unsealed(api, credential("sealing_key").read_bytes(), NOT_OURS)
-    found = seen("the Secrets of all SealedSecrets", sealed.opened(api))
+    found = record("the Secrets of all SealedSecrets", sealed.opened(api))
     assert {
         name: _changed(found.get(name), each) for name, each in existing("SealedSecret", wanted).items()
     } == (dict.fromkeys(wanted, ()))

@@ -7,19 +7,19 @@ from datetime import UTC, datetime, timedelta
 from pytest_bdd import parsers, scenarios, then
 
 from clusterspec.probes.pki.certificates import Pair
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 
 scenarios("secrets/sealing_key.feature")
 
 
 @then(parsers.parse("the sealing certificate has a {bits:d}-bit RSA key that matches the private key"))
-def key_is_strong(sealing_pair_before: Pair, seen: Seen, bits: int) -> None:
-    pair = seen("the sealing key pair", sealing_pair_before)
+def key_is_strong(sealing_pair_before: Pair, record: Recorder, bits: int) -> None:
+    pair = record("the sealing key pair", sealing_pair_before)
     assert (pair.certificate.key, pair.whole) == (f"RSA {bits}", True)
 
 
 @then(parsers.parse("the sealing certificate is valid for the next {days:d} days"))
-def certificate_is_valid(sealing_pair_before: Pair, seen: Seen, days: int) -> None:
-    certificate = seen("the sealing certificate", sealing_pair_before.certificate)
+def certificate_is_valid(sealing_pair_before: Pair, record: Recorder, days: int) -> None:
+    certificate = record("the sealing certificate", sealing_pair_before.certificate)
     assert certificate.not_before <= datetime.now(UTC)
     assert certificate.not_after >= datetime.now(UTC) + timedelta(days=days)

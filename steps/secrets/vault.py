@@ -18,7 +18,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
 from clusterspec.steps.vocabulary.certificates import roots_of
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.vault import ScratchKv, VaultServers, cluster
 from clusterspec.steps.wiring import SayUnsupported, Wait
 
@@ -40,7 +40,7 @@ def all_are_voters(administered_vault: VaultServers, inventory: Planned, eventua
         lambda: cluster(administered_vault),
         lambda found: len(found.voters) == count == len({one.address for one in found.voters}),
         expected=f"{count} voters with different addresses",
-        patience="vault",
+        timeouts="vault",
     )
 
 
@@ -51,13 +51,13 @@ def one_leader(administered_vault: VaultServers, eventually: Wait) -> None:
         lambda: cluster(administered_vault),
         lambda found: found.leader is not None,
         expected="one server is active, and the voters follow it",
-        patience="vault",
+        timeouts="vault",
     )
 
 
 @then("each server has its own volume with access mode RWO")
-def own_volumes(administered_vault: VaultServers, api: Api, seen: Seen) -> None:
-    found = seen("the volumes of the servers", _volumes(administered_vault, api))
+def own_volumes(administered_vault: VaultServers, api: Api, record: Recorder) -> None:
+    found = record("the volumes of the servers", _volumes(administered_vault, api))
     assert {name: list(map(str, claims)) for name, claims in found.items() if not _is_one_rwo(claims)} == {}
     assert len({claim.volume for claims in found.values() for claim in claims}) == len(found)
 
@@ -93,15 +93,17 @@ def both_versions_exist(administered_vault: VaultServers, scratch_kv: ScratchKv,
         lambda: [vault.read_secret(client, scratch_kv.mount, path, version) for version in (None, 1)],
         lambda found: found == [KvSecret(2, {KEY: digest(NEW)}), KvSecret(1, {KEY: digest(OLD)})],
         expected="the latest version, 2, has the new value, and version 1 the old value",
-        patience="vault",
+        timeouts="vault",
     )
 
 
 @then(parsers.parse("every server answers a read without a token with {status:d}"))
 def token_is_required(
-    administered_vault: VaultServers, scratch_kv: ScratchKv, seen: Seen, status: int
+    administered_vault: VaultServers, scratch_kv: ScratchKv, record: Recorder, status: int
 ) -> None:
-    answers = seen("the answers to a read without a token", _read_anonymously(administered_vault, scratch_kv))
+    answers = record(
+        "the answers to a read without a token", _read_anonymously(administered_vault, scratch_kv)
+    )
     assert answers == dict.fromkeys(answers, VaultRefused(status))
 
 
@@ -114,8 +116,8 @@ def _read_anonymously(servers: VaultServers, scratch_kv: ScratchKv) -> Mapping[s
 
 
 @then(parsers.parse("the auth method {method} is enabled"))
-def auth_method_is_enabled(administered_vault: VaultServers, seen: Seen, method: str) -> None:
-    enabled = seen("the auth methods", vault.logins(administered_vault.client()))
+def auth_method_is_enabled(administered_vault: VaultServers, record: Recorder, method: str) -> None:
+    enabled = record("the auth methods", vault.logins(administered_vault.client()))
     assert not isinstance(enabled, NetworkFailure), enabled
     assert enabled.kinds.get(f"{method}/") == method
 
@@ -135,7 +137,7 @@ def role_is_accepted(
         lambda: _accepted(administered_vault, method, (*roles, UNKNOWN_ROLE)),
         lambda accepted: accepted == {**dict.fromkeys(roles, True), UNKNOWN_ROLE: False},
         expected=f"{method} accepts {', '.join(roles)} and rejects {UNKNOWN_ROLE}",
-        patience="vault",
+        timeouts="vault",
     )
 
 
@@ -158,11 +160,11 @@ def _roles(api: Api, inventory: Planned, method: str, unsupported: SayUnsupporte
 
 @when("a client on the public internet opens the Vault UI", target_fixture="page")
 def open_page(
-    internet: Vantage, inventory: Planned, acme: Acme, unsupported: SayUnsupported, seen: Seen
+    internet: Vantage, inventory: Planned, acme: Acme, unsupported: SayUnsupported, record: Recorder
 ) -> Response | NetworkFailure:
     host = inventory.host_of("vault")
     roots = roots_of(acme, acme.chosen, unsupported)
-    return seen("the Vault UI", http.get(internet, f"https://{host}/ui/", verify=roots or True), internet)
+    return record("the Vault UI", http.get(internet, f"https://{host}/ui/", verify=roots or True), internet)
 
 
 @then("the page loads with a certificate of the chosen ACME environment")

@@ -14,8 +14,8 @@ from clusterspec.probes.kubernetes import Api, Pod
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.secret_stores import vault
 from clusterspec.probes.secret_stores.vault import KvSecret, Member, State, VaultClient
-from clusterspec.probes.waiting import Patience
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.probes.waiting import Timeouts
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.vault import (
     Members,
     ScratchKv,
@@ -91,7 +91,7 @@ class Pods:
             lambda: cluster(self.servers).leader,
             lambda found: found is not None,
             expected="a leader",
-            patience="vault",
+            timeouts="vault",
         )
         assert leader is not None
         name = next(one for one in self.servers.names if (one == leader.name) is leads)
@@ -117,7 +117,7 @@ def leader_accepts_writes(administered_vault: VaultServers, eventually: Wait, wr
         lambda: (writer.write(), cluster(administered_vault)),
         lambda seen: seen[0] and seen[1].leader is not None,
         expected="there is a leader, and it accepts a write",
-        patience="vault",
+        timeouts="vault",
     )
 
 
@@ -128,7 +128,7 @@ def write_some(eventually: Wait, writer: Writer) -> None:
         writer.write,
         lambda acknowledged: acknowledged and len(writer.acknowledged) >= BEFORE,
         expected=f"{BEFORE} secrets are acknowledged",
-        patience="vault",
+        timeouts="vault",
     )
 
 
@@ -164,19 +164,19 @@ def elected_anew(
         lambda: (writer.write(), cluster(administered_vault)),
         lambda seen: seen[0] and seen[1].leader not in (None, disturbed.leader),
         expected=f"another leader than {disturbed.leader} accepts a write",
-        patience=Patience(within=seconds, every=0.25),
+        timeouts=Timeouts(within=seconds, every=0.25),
     )
 
 
 @then("every acknowledged secret still exists")
-def nothing_is_lost(eventually: Wait, writer: Writer, seen: Seen) -> None:
-    seen("the acknowledged secrets", f"{len(writer.acknowledged)} of {writer.written}")
+def nothing_is_lost(eventually: Wait, writer: Writer, record: Recorder) -> None:
+    record("the acknowledged secrets", f"{len(writer.acknowledged)} of {writer.written}")
     # A lost secret stays lost; a late answer does not.
     eventually(
         writer.missing,
         lambda lost: lost == [],
         expected="the leader has every acknowledged secret",
-        patience="vault",
+        timeouts="vault",
     )
 
 
@@ -187,7 +187,7 @@ def all_vote_again(administered_vault: VaultServers, inventory: Planned, eventua
         lambda: cluster(administered_vault),
         lambda found: len(found.voters) == count and not_unsealed(found.members) == {},
         expected=f"{count} voters, all unsealed",
-        patience="vault",
+        timeouts="vault",
     )
 
 
@@ -204,7 +204,7 @@ def unseals_itself(
             and now[1].unsealed
         ),
         expected=f"a new pod {disturbed.pod.name}, Ready and unsealed",
-        patience="vault",
+        timeouts="vault",
     )
 
 
@@ -214,7 +214,7 @@ def only_it_is_sealed(administered_vault: VaultServers, eventually: Wait, distur
         lambda: members(administered_vault),
         lambda found: sealed_alone(found, disturbed.leader),
         expected=f"{disturbed.pod.name} is sealed or no longer the leader, and no other server is sealed",
-        patience="vault",
+        timeouts="vault",
     )
 
 

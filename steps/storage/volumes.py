@@ -14,7 +14,7 @@ from clusterspec.probes.cluster import storage
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
 from clusterspec.probes.cluster.storage import Claim, Deployment, Volume
 from clusterspec.probes.kubernetes import Api
-from clusterspec.steps.vocabulary.seen import Seen, Some, existing
+from clusterspec.steps.vocabulary.record import Recorder, Some, existing
 from clusterspec.steps.wiring import InPod, Scratch, Wait
 
 scenarios("storage/volumes.feature")
@@ -50,7 +50,7 @@ class OwnClaim:
             lambda: kubernetes.pods(self.api, self.scratch.namespace, f"app={name}"),
             lambda pods: any(pod.ready for pod in pods),
             expected=f"the pod {name} is Ready with its volume",
-            patience="volume_mounted",
+            timeouts="volume_mounted",
         )
 
 
@@ -66,42 +66,42 @@ def own_claim(
         claim.delete_volume_with_claim,
         bool,
         expected="the scenario's volume has the reclaim policy Delete",
-        patience="volume_mounted",
+        timeouts="volume_mounted",
     )
 
 
 @then("the planned StorageClass is the only default", target_fixture="default")
-def default_class_is_planned(api: Api, inventory: Planned, seen: Seen) -> storage.StorageClass:
-    found = [one for one in seen("the StorageClasses", storage.classes(api)) if one.default]
+def default_class_is_planned(api: Api, inventory: Planned, record: Recorder) -> storage.StorageClass:
+    found = [one for one in record("the StorageClasses", storage.classes(api)) if one.default]
     assert [one.name for one in found] == [inventory.storage.class_name]
     return found[0]
 
 
 @then("its volumes have the reclaim policy Retain")
-def volumes_are_retained(api: Api, default: storage.StorageClass, seen: Seen) -> None:
+def volumes_are_retained(api: Api, default: storage.StorageClass, record: Recorder) -> None:
     own = [one for one in storage.volumes(api, NOT_OURS) if one.class_name == default.name]
     assert default.reclaim_policy == "Retain", str(default)
     assert [
         str(one)
-        for one in existing("volume of this class", seen("the volumes", own))
+        for one in existing("volume of this class", record("the volumes", own))
         if one.reclaim_policy != "Retain"
     ] == []
 
 
 @then("every PersistentVolumeClaim is Bound, or waits for its first pod")
-def claims_are_bound(api: Api, eventually: Wait, seen: Seen, some: Some) -> None:
-    some("PersistentVolumeClaim", seen("the claims", storage.claims(api, selector=NOT_OURS)))
+def claims_are_bound(api: Api, eventually: Wait, record: Recorder, some: Some) -> None:
+    some("PersistentVolumeClaim", record("the claims", storage.claims(api, selector=NOT_OURS)))
     eventually(
         lambda: storage.unbound(api, NOT_OURS),
         lambda found: not found,
         expected="every PersistentVolumeClaim that a pod mounts is Bound",
-        patience="volume_mounted",
+        timeouts="volume_mounted",
     )
 
 
 @then("every PersistentVolume of the planned StorageClass is RWO")
-def volumes_are_rwo(api: Api, inventory: Planned, seen: Seen) -> None:
-    found = seen("the volumes", _of_class(api, inventory.storage.class_name))
+def volumes_are_rwo(api: Api, inventory: Planned, record: Recorder) -> None:
+    found = record("the volumes", _of_class(api, inventory.storage.class_name))
     assert found, "the planned StorageClass has no PersistentVolume"
     assert [str(one) for one in found if not storage.is_rwo(one)] == []
 
@@ -111,8 +111,10 @@ def _of_class(api: Api, name: str) -> list[Volume]:
 
 
 @given("the single-replica Deployments with an RWO volume", target_fixture="deployments")
-def single_replica_deployments(api: Api, seen: Seen, some: Some) -> tuple[Deployment, ...]:
-    return some("single-replica Deployment with an RWO volume", seen("the Deployments", _single_replica(api)))
+def single_replica_deployments(api: Api, record: Recorder, some: Some) -> tuple[Deployment, ...]:
+    return some(
+        "single-replica Deployment with an RWO volume", record("the Deployments", _single_replica(api))
+    )
 
 
 def _single_replica(api: Api) -> tuple[Deployment, ...]:
@@ -143,8 +145,8 @@ def _write(in_pod: InPod, scratch: Scratch) -> None:
 
 
 @then("the new pod reads the same file")
-def read_file(in_pod: InPod, scratch: Scratch, seen: Seen) -> None:
-    done = seen("the file", in_pod(scratch.namespace, SECOND).run(["cat", FILE]), "the new pod")
+def read_file(in_pod: InPod, scratch: Scratch, record: Recorder) -> None:
+    done = record("the file", in_pod(scratch.namespace, SECOND).run(["cat", FILE]), "the new pod")
     assert done.stdout.strip() == scratch.namespace, done
 
 
@@ -165,7 +167,7 @@ def volume_is_retained(eventually: Wait, api: Api, volume: str) -> None:
             isinstance(found, Volume) and (found.phase, found.reclaim_policy) == ("Released", "Retain")
         ),
         expected=f"the volume {volume} is Released, with the reclaim policy Retain",
-        patience="volume_mounted",
+        timeouts="volume_mounted",
     )
 
 
@@ -179,5 +181,5 @@ def claims_are_not_deleted(api: Api, eventually: Wait, some: Some) -> None:
         ],
         lambda deleting: not deleting,
         expected="no PersistentVolumeClaim is being deleted",
-        patience="service_answers",
+        timeouts="service_answers",
     )

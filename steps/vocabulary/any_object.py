@@ -70,7 +70,7 @@ def workload_is_available(
         _workload(api, kind, *sentence.named(name)),
         lambda found: _available(found, int(pods or 1)),
         expected=f"the {kind} {sentence.text(name)} has all its pods, up to date and ready: at least {pods or 1}",
-        patience=sentence.patience(within, "workload"),
+        timeouts=sentence.timeouts(within, "workload"),
     )
 
 
@@ -84,7 +84,7 @@ def every_workload_is_available(
         lambda: kubernetes.workloads(api, sentence.text(namespace)),
         lambda found: any(map(_available, found)) and all(each.complete for each in found),
         expected=f"{sentence.text(namespace)} has a workload with pods, and each has all its pods",
-        patience=sentence.patience(within, "workload"),
+        timeouts=sentence.timeouts(within, "workload"),
     )
 
 
@@ -108,5 +108,5 @@ def object_meets_condition(
         _resource(api, kind, *sentence.named(name)),
         lambda found: isinstance(found, Resource) and found.meets(condition or "Ready"),
         expected=f"the {kind} {sentence.text(name)} has {condition or 'Ready'}=True",
-        patience=sentence.patience(within, "workload"),
+        timeouts=sentence.timeouts(within, "workload"),
     )

@@ -95,7 +95,7 @@ def url_answers(
         lambda: pages.visit(vantage, url, trusted_roots),
         lambda page: isinstance(page, Page) and page.served and page.has(text),
         expected=f"{url} answers with a status 2xx{f' and “{text}”' if text else ''}",
-        patience=sentence.patience(within, _USUAL),
+        timeouts=sentence.timeouts(within, _USUAL),
         vantage=vantage.name,
     )
 
@@ -116,7 +116,7 @@ def url_has_status(
         lambda: http.get(vantage, url, verify=pages.trusted(trusted_roots)),
         lambda answer: isinstance(answer, Response) and answer.status == int(status),
         expected=f"{url} answers with the status {status}",
-        patience=sentence.patience(within, _USUAL),
+        timeouts=sentence.timeouts(within, _USUAL),
         vantage=vantage.name,
     )
 
@@ -137,7 +137,7 @@ def url_redirects(
         lambda: pages.visit(vantage, url, trusted_roots),
         lambda page: _redirects(page, location),
         expected=f"{url} redirects to {location}",
-        patience=sentence.patience(within, _USUAL),
+        timeouts=sentence.timeouts(within, _USUAL),
         vantage=vantage.name,
     )
 
@@ -161,7 +161,7 @@ def url_requires_login(
         lambda: pages.visit(vantage, url, trusted_roots, abroad=True),
         lambda page: _asks(page, provider),
         expected=f"{url} asks for a login{f' at {provider}' if provider else ''}",
-        patience=sentence.patience(within, _USUAL),
+        timeouts=sentence.timeouts(within, _USUAL),
         vantage=vantage.name,
     )
 
@@ -186,7 +186,7 @@ def name_resolves(
         lambda: _addresses(vantage, sentence, name, server),
         lambda found: _resolves(found, wanted),
         expected=f"{sentence.text(name)} resolves to {wanted or 'an address'}",
-        patience=sentence.patience(within, _USUAL),
+        timeouts=sentence.timeouts(within, _USUAL),
         vantage=vantage.name,
     )
 
@@ -210,6 +210,6 @@ def certificate_is_valid(
         lambda: tls.handshake(vantage, name, port, name, trusted_roots),
         lambda shown: _lasts(shown, int(days or 0)),
         expected=f"the certificate of {name} is trusted, names it, and lasts {f'{days} more days' if days else 'yet'}",
-        patience=sentence.patience(within, _USUAL),
+        timeouts=sentence.timeouts(within, _USUAL),
         vantage=vantage.name,
     )

@@ -18,8 +18,8 @@ from clusterspec.probes.gitops.flux import Kustomization, Reconciled, Source
 from clusterspec.probes.gitops.git import Remote
 from clusterspec.probes.gitops.ownership import Holdings
 from clusterspec.probes.kubernetes import Api
-from clusterspec.probes.waiting import Patience
-from clusterspec.steps.vocabulary.seen import existing
+from clusterspec.probes.waiting import Timeouts
+from clusterspec.steps.vocabulary.record import existing
 from clusterspec.steps.wiring import Scratch
 
 R = TypeVar("R", bound=Reconciled)
@@ -45,9 +45,9 @@ def pod_manifest(name: str, image: str, probe: Mapping[str, object]) -> str:
     return yaml.safe_dump({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name}, "spec": spec})
 
 
-def within(interval: timedelta) -> Patience:
-    """Return the patience for what Flux does once in an interval."""
-    return Patience(within=(interval + _WORK).total_seconds(), every=0.5)
+def within(interval: timedelta) -> Timeouts:
+    """Return the timeouts for what Flux does once in an interval."""
+    return Timeouts(within=(interval + _WORK).total_seconds(), every=0.5)
 
 
 @dataclass(frozen=True, slots=True)

@@ -86,7 +86,7 @@ def unseen_image(cache: Cache, inventory: Planned, api: Api, eventually: Wait) -
         lambda: cache.first_without(unseen),
         lambda image: image in unseen,
         expected="an image that neither the cache nor a node has",
-        patience="service_answers",
+        timeouts="service_answers",
     )
 
 
@@ -102,15 +102,15 @@ def image_is_pulled(eventually: Wait, api: Api, scratch: Scratch, image: Image) 
         lambda: kubernetes.pods(api, scratch.namespace, f"app={PULLER}"),
         lambda pods: any(pod.ready for pod in pods),
         expected=f"a pod runs {image}",
-        patience="image_pulled",
-        hopeless=_invalid,
+        timeouts="image_pulled",
+        abort_if=_invalid,
     )
     # The kubelet may send the event after the pod is ready.
     eventually(
         lambda: _pulls(kubernetes.events(api, scratch.namespace)),
         lambda messages: any(ALREADY_PRESENT not in each for each in messages),
         expected=f"an event of the kubelet that it has pulled {image}",
-        patience="service_answers",
+        timeouts="service_answers",
     )
 
 

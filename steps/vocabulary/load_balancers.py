@@ -17,7 +17,8 @@ from clusterspec.probes.network.address_requests import Holder
 from clusterspec.probes.network.greeting import Greeting
 from clusterspec.probes.outcomes import NetworkFailure, TimedOut, Unreachable
 from clusterspec.probes.vantage import Completed, Vantage
-from clusterspec.probes.waiting import Patience
+from clusterspec.probes.waiting import Timeouts
+from clusterspec.renamed import formerly
 from clusterspec.steps.vocabulary.pods import Greeters
 from clusterspec.steps.wiring import Scratch, Wait
 
@@ -88,7 +89,7 @@ class LoadBalancers:
             lambda: self.addresses(name),
             lambda addresses: len(addresses) == 1,
             expected=f"the Service {name} has one address",
-            patience="address_assigned",
+            timeouts="address_assigned",
         )
         return found[0]
 
@@ -109,20 +110,21 @@ class LoadBalancers:
             lambda: call(vantage, address, greeters),
             lambda found: found == Balanced(greeters.greetings()),
             expected=f"every echo pod answers at {address}, and no call fails",
-            patience="service_answers",
+            timeouts="service_answers",
             vantage=vantage.name,
         )
 
+    @formerly(patience="timeouts")
     def answered(
-        self, vantage: Vantage, address: str, greeters: Greeters, patience: str | Patience = "service_answers"
+        self, vantage: Vantage, address: str, greeters: Greeters, timeouts: str | Timeouts = "service_answers"
     ) -> Greeting | NetworkFailure:
         """Wait until one of the echo pods answers at the address, and return its answer."""
         return self.eventually(
             lambda: greeting.ask(vantage, address, PORT, timeout=2.0),
             lambda answer: answer in greeters.greetings(),
             expected=f"an echo pod of the scenario answers at {address}",
-            patience=patience,
-            hopeless=lambda answer: "another pod answers" if isinstance(answer, Greeting) else None,
+            timeouts=timeouts,
+            abort_if=lambda answer: "another pod answers" if isinstance(answer, Greeting) else None,
             vantage=vantage.name,
         )
 
@@ -143,7 +145,7 @@ class LoadBalancers:
             lambda: address_requests.terminating(self.api),
             lambda terminating: not terminating,
             expected="no Service with an address is terminating",
-            patience="address_assigned",
+            timeouts="address_assigned",
         )
         names = tuple(f"one-of-many-{number}" for number in range(size - len(self.holders(pool))))
         for name in names:
@@ -152,7 +154,7 @@ class LoadBalancers:
             lambda: len(self.holders(pool)),
             lambda held: held == size,
             expected=f"all {size} addresses of {pool} are assigned",
-            patience="address_assigned",
+            timeouts="address_assigned",
         )
         return names
 
@@ -172,7 +174,7 @@ def announcer(
         lambda: kubernetes.l2_announcer(api, service),
         lambda name: name in wanted,
         expected=f"{service.namespace}/{service.name} is announced by one of {', '.join(wanted)}",
-        patience="announcement_moves",
+        timeouts="announcement_moves",
     )
     return wanted[str(name)]
 

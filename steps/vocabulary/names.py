@@ -18,7 +18,8 @@ from clusterspec.probes.nameservers.serials import Soa, Standing
 from clusterspec.probes.nameservers.transfer import Record, Transfer
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import SYSTEM, Patience
+from clusterspec.probes.waiting import SYSTEM, Timeouts
+from clusterspec.renamed import formerly
 from clusterspec.steps.vocabulary import places
 from clusterspec.steps.vocabulary.places import AddressOf
 from clusterspec.steps.wiring import At, InPod, SayUnsupported, Scratch, Wait
@@ -27,7 +28,7 @@ NXDOMAIN = "NXDOMAIN"
 
 VantageOf = Callable[[str], Vantage]
 Speaking = Callable[[Vantage, str], Vantage]
-Table = Mapping[str, Patience]
+Table = Mapping[str, Timeouts]
 ZoneRecords = Callable[[], frozenset[Record]]
 
 
@@ -116,15 +117,15 @@ def zone_records(in_powerdns: Callable[[], Vantage], inventory: Planned) -> Zone
 
 
 @pytest.fixture
-def within_refresh(inventory: Planned, patience: Table) -> Patience:
+def within_refresh(inventory: Planned, timeouts: Table) -> Timeouts:
     """The bound for a change to reach the VPS: the SOA's refresh interval and the time of a transfer."""
-    return Patience(within=inventory.dns.refresh + patience["zone_transfer"].within, every=0.5)
+    return Timeouts(within=inventory.dns.refresh + timeouts["zone_transfer"].within, every=0.5)
 
 
 @pytest.fixture
-def within_issuance(within_refresh: Patience, patience: Table) -> Patience:
+def within_issuance(within_refresh: Timeouts, timeouts: Table) -> Timeouts:
     """The bound for the certificate of a new name: the VPS answers its DNS-01 challenge after a refresh."""
-    issued = patience["certificate_issued"]
+    issued = timeouts["certificate_issued"]
     return replace(issued, within=max(issued.within, within_refresh.within))
 
 
@@ -175,28 +176,30 @@ def new_ingress_at_primary(
     return ingress
 
 
+@formerly(patience="timeouts")
 def await_at_primary(
-    eventually: Wait, names: Names, hosts: Collection[str], patience: str | Patience = "record_written"
+    eventually: Wait, names: Names, hosts: Collection[str], timeouts: str | Timeouts = "record_written"
 ) -> Mapping[str, str]:
     """Wait until the primary has exactly the VPS' address for each host; return the hosts without it: none."""
     return eventually(
         lambda: lacking(names.workstation, names.primary, hosts, names.vps),
         lambda found: not found,
         expected=f"the primary has the VPS' address for {_some(hosts)}",
-        patience=patience,
+        timeouts=timeouts,
         vantage=names.workstation.name,
     )
 
 
+@formerly(patience="timeouts")
 def await_at_vps(
-    eventually: Wait, names: Names, hosts: Collection[str], patience: Patience
+    eventually: Wait, names: Names, hosts: Collection[str], timeouts: Timeouts
 ) -> Mapping[str, str]:
     """Wait until the VPS serves exactly its own address for each host; return the hosts without it: none."""
     return eventually(
         lambda: lacking(names.internet, names.vps, hosts, names.vps),
         lambda found: not found,
         expected=f"the VPS serves its own address for {_some(hosts)}",
-        patience=patience,
+        timeouts=timeouts,
         vantage=names.internet.name,
     )
 
@@ -221,16 +224,17 @@ def is_nxdomain(answer: Answer | NetworkFailure) -> bool:
     return isinstance(answer, Answer) and answer.rcode == NXDOMAIN
 
 
-def await_in_step(eventually: Wait, names: Names, inventory: Planned, patience: Patience) -> object:
+@formerly(patience="timeouts")
+def await_in_step(eventually: Wait, names: Names, inventory: Planned, timeouts: Timeouts) -> object:
     """Wait until the VPS has the primary's serial of now, or a later one; return its standing."""
     wanted, first_seen = names.soa(names.at_primary).serial, SYSTEM.now()
     return eventually(
         lambda: _standing(names, inventory, wanted, first_seen),
         lambda found: isinstance(found, serials.InStep),
         expected=f"the VPS has the serial {wanted}",
-        patience=patience,
-        # `Late` is not hopeless: `patience` includes the time of a transfer.
-        hopeless=lambda found: str(found) if isinstance(found, serials.Ahead) else None,
+        timeouts=timeouts,
+        # `Late` is not abort_if: `timeouts` includes the time of a transfer.
+        abort_if=lambda found: str(found) if isinstance(found, serials.Ahead) else None,
         vantage=names.internet.name,
     )
 

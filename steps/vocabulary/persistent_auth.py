@@ -7,7 +7,7 @@ from pytest_bdd import then
 
 from clusterspec.probes.pki import certificates
 from clusterspec.probes.pki.certificates import Pair
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.wiring import CredentialFile
 
 
@@ -23,5 +23,5 @@ def sealing_pair_before(credential: CredentialFile) -> Pair:
 
 
 @then("layer 00 is unchanged")
-def layer_00_is_unchanged(credential: CredentialFile, sealing_pair_before: Pair, seen: Seen) -> None:
-    assert seen("the sealing key pair", sealing_pair(credential)) == sealing_pair_before
+def layer_00_is_unchanged(credential: CredentialFile, sealing_pair_before: Pair, record: Recorder) -> None:
+    assert record("the sealing key pair", sealing_pair(credential)) == sealing_pair_before

@@ -19,7 +19,7 @@ def every_node_is_ready(eventually: Wait, api: Api, inventory: Planned) -> None:
         lambda: {node.name: node.ready for node in kubernetes.nodes(api)},
         lambda ready: ready == planned,
         expected=f"the nodes are exactly {', '.join(planned)}, and all are Ready",
-        patience="node_ready",
+        timeouts="node_ready",
     )
 
 
@@ -31,7 +31,7 @@ def every_node_is_ready_again(eventually: Wait, api: Api, inventory: Planned, po
         lambda: ({node.name: node.ready for node in kubernetes.nodes(api)}, power.outdated()),
         lambda now: now == (planned, ()),
         expected=f"the nodes are exactly {', '.join(planned)}, and all have reported Ready since the outage",
-        patience="node_ready",
+        timeouts="node_ready",
     )
 
 
@@ -41,5 +41,5 @@ def every_workload_is_complete(eventually: Wait, api: Api) -> None:
         lambda: [str(each) for each in kubernetes.workloads(api) if not each.complete],
         lambda incomplete: not incomplete,
         expected="every Deployment, DaemonSet and StatefulSet has all its pods",
-        patience="workload",
+        timeouts="workload",
     )

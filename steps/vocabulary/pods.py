@@ -52,7 +52,7 @@ class StartGreeters:
             lambda: kubernetes.pods(self._api, self._scratch.namespace, f"app={name}"),
             lambda pods: {pod.node for pod in pods if pod.ready} == set(nodes),
             expected=f"a ready pod on {', '.join(sorted(nodes))}",
-            patience="pod_ready",
+            timeouts="pod_ready",
         )
         return Greeters(self._scratch.namespace, name, {pod.node: pod for pod in found})
 

@@ -19,9 +19,10 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import SYSTEM
 from clusterspec.probes.web.http import Response
+from clusterspec.renamed import formerly
 from clusterspec.steps.vocabulary.people import Person
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.relying_parties import Kept, Wrong
-from clusterspec.steps.vocabulary.seen import Seen
 from clusterspec.steps.wiring import CredentialFile, SayUnsupported
 
 Exchanged = Tokens | RefusedExchange | NetworkFailure
@@ -46,7 +47,7 @@ class AsClient:
     described: Discovery
     internet: Vantage
     roots: Path | None
-    seen: Seen
+    seen: Recorder
 
     def code(self, person: Person, verifier: Verifier | None = None) -> Given:
         """Sign a user in and return the code."""
@@ -69,6 +70,7 @@ class AsClient:
         return tokens.exchange(self.internet, endpoint, self.client, callback.code, roots, verifier=verifier)
 
 
+@formerly(seen="record")
 class GetClient:
     """Returns the identity provider for a relying party's client, with ``[credentials.<party>-client]``."""
 
@@ -79,10 +81,10 @@ class GetClient:
         acme: Acme,
         credential: CredentialFile,
         unsupported: SayUnsupported,
-        seen: Seen,
+        record: Recorder,
     ) -> None:
         self._inventory, self._internet, self._roots = inventory, internet, acme.chosen.roots
-        self._credential, self._unsupported, self._seen = credential, unsupported, seen
+        self._credential, self._unsupported, self._seen = credential, unsupported, record
 
     def __call__(self, name: str) -> AsClient:
         """Return it for this party, "Gitea"; without its secret in the inventory the scenario is unsupported."""
@@ -116,7 +118,7 @@ def as_client(
     acme: Acme,
     credential: CredentialFile,
     unsupported: SayUnsupported,
-    seen: Seen,
+    record: Recorder,
 ) -> GetClient:
     """``as_client("Gitea")``: the identity provider for Gitea's client."""
-    return GetClient(inventory, internet, acme, credential, unsupported, seen)
+    return GetClient(inventory, internet, acme, credential, unsupported, record)

@@ -20,9 +20,10 @@ from clusterspec.probes.oidc.signin import Callback, Denied
 from clusterspec.probes.oidc.walk import Page, Walker, host_of
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import SYSTEM, Patience
+from clusterspec.probes.waiting import SYSTEM, Timeouts
+from clusterspec.renamed import formerly
 from clusterspec.steps.vocabulary.people import People, Person
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.wiring import CredentialFile, SayUnsupported, Wait
 
 
@@ -83,7 +84,7 @@ class Party:
             lambda: self.application.api.account(self.internet, self.host, name, access, self.roots),
             lambda _: True,
             expected=f"{self.name} answers a request for the user's account",
-            patience="service_answers",
+            timeouts="service_answers",
             vantage=self.internet.name,
         )
 
@@ -178,11 +179,12 @@ def relying_party(
     return GetParty(inventory, internet, acme, credential, unsupported, eventually)
 
 
+@formerly(seen="record")
 class SignIn:
     """Signs users in at the identity provider, from a relying party; the callback is not followed."""
 
-    def __init__(self, identity: Identity, seen: Seen) -> None:
-        self._identity, self._seen = identity, seen
+    def __init__(self, identity: Identity, record: Recorder) -> None:
+        self._identity, self._seen = identity, record
 
     def __call__(self, party: Party, person: Person, *, wrongly: bool = False, besides: str = "") -> Attempt:
         """wrongly: with a wrong password. besides: a scope that the browser adds to the request."""
@@ -198,9 +200,9 @@ class SignIn:
 
 
 @pytest.fixture
-def sign_in(inventory: Planned, seen: Seen) -> SignIn:
+def sign_in(inventory: Planned, record: Recorder) -> SignIn:
     """``sign_in(party, person)``: sign a user in at the identity provider."""
-    return SignIn(inventory.identity, seen)
+    return SignIn(inventory.identity, record)
 
 
 Expire = Callable[[float], None]
@@ -217,7 +219,7 @@ def expire(inventory: Planned, eventually: Wait) -> Expire:
             lambda _age: True,
             expected=f"the code is older than {lifetime:g} s",
             # A hold and not a deadline, which the proof shortens.
-            patience=Patience(within=1.0, every=1.0, hold=max(0.0, since + lifetime + 1 - SYSTEM.now())),
+            timeouts=Timeouts(within=1.0, every=1.0, hold=max(0.0, since + lifetime + 1 - SYSTEM.now())),
         )
 
     return wait

@@ -16,7 +16,8 @@ from clusterspec.inventory import LeftOut, Planned, needs
 from clusterspec.inventory.planned import as_written
 from clusterspec.inventory.write import flattened
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import Patience
+from clusterspec.probes.waiting import Timeouts
+from clusterspec.renamed import formerly
 from clusterspec.steps.wiring import Target
 
 PLACES = {
@@ -39,6 +40,7 @@ def quoted(name: str) -> str:
     return rf'"(?P<{name}>[^"]+)"'
 
 
+@formerly(patience="timeouts")
 @dataclass(frozen=True, slots=True)
 class Sentence:
     """Gives the words of a sentence their meaning on this cluster."""
@@ -92,12 +94,12 @@ class Sentence:
             raise LeftOut(f"[vantages.{name}]")
         return self.target.vantages[name]
 
-    def patience(self, within: str | None, usual: str) -> Patience | str:
+    def timeouts(self, within: str | None, usual: str) -> Timeouts | str:
         """Return the time limit that a sentence states, or else the name of one in the inventory."""
         if within is None:
             return usual
         number, unit = within.split()
-        return Patience(within=int(number) * (_MINUTE if unit.startswith("minute") else 1), every=0.5)
+        return Timeouts(within=int(number) * (_MINUTE if unit.startswith("minute") else 1), every=0.5)
 
 
 @pytest.fixture

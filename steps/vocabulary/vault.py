@@ -119,5 +119,5 @@ def all_are_unsealed(vault_servers: VaultServers, inventory: Planned, eventually
         lambda: members(vault_servers),
         lambda found: not_unsealed(found) == {},
         expected=f"{', '.join(vault_servers.names)} are unsealed",
-        patience="vault",
+        timeouts="vault",
     )

@@ -26,7 +26,7 @@ from clusterspec.probes.web import http, ingresses
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.ingresses import Ingress
 from clusterspec.steps.vocabulary.pods import Greeters, StartGreeters
-from clusterspec.steps.vocabulary.seen import Seen
+from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.wiring import Scratch
 
 CLIENT_ERRORS, UNAUTHORIZED, SERVER_ERRORS = 400, 401, 500
@@ -210,12 +210,12 @@ def unknown_host(inventory: Planned) -> str:
 
 @pytest.fixture
 def own_answers(
-    workstation: Vantage, inventory: Planned, websites: Websites, unknown_host: str, seen: Seen
+    workstation: Vantage, inventory: Planned, websites: Websites, unknown_host: str, record: Recorder
 ) -> OwnAnswers:
     """Tells the answers of the scenario's `websites` from that of the ingress controller."""
     vip = Pinned(workstation, str(inventory.vips.ingress))
     unknown = http.get(vip, f"https://{unknown_host}/", verify=False)
-    return OwnAnswers(websites.texts, seen("the answer for an unknown host", unknown, workstation))
+    return OwnAnswers(websites.texts, record("the answer for an unknown host", unknown, workstation))
 
 
 def greeted(answer: Response | NetworkFailure) -> Greeting | NetworkFailure:
@@ -234,7 +234,7 @@ def resolves_to(answer: Answer | NetworkFailure, address: str) -> bool:
 
 
 @given("the websites of the cluster", target_fixture="websites")
-def websites_of_the_cluster(api: Api, inventory: Planned, seen: Seen) -> Websites:
-    found = seen("the Ingresses of the cluster", ingresses.ingresses(api, selector=NOT_OURS))
+def websites_of_the_cluster(api: Api, inventory: Planned, record: Recorder) -> Websites:
+    found = record("the Ingresses of the cluster", ingresses.ingresses(api, selector=NOT_OURS))
     assert found, "the cluster has no Ingress"
     return Websites.of(found, inventory)

@@ -14,7 +14,7 @@ from pathlib import Path
 
 from hatchling.builders.wheel import WheelBuilder
 
-from tests.house.code import ROOT
+from tests.architecture.code import ROOT
 
 UV = Path(sys.executable).with_name("uv")
 # The Python of the tests may lie in root's home.

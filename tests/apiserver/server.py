@@ -15,13 +15,13 @@ import requests
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
-from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab.artifacts import conda
 
 ADMIN = "admin"
 USERS = (ADMIN, "alice", "bob")
 """All but the first have no rights until a test binds a role to them."""
-SOON = Patience(within=300.0, every=0.2)
+SOON = Timeouts(within=300.0, every=0.2)
 _AUDIT = {
     "apiVersion": "audit.k8s.io/v1",
     "kind": "Policy",
@@ -202,7 +202,7 @@ def started(folder, *, controllers=(), flags=(), version=None):
             )
         )
         eventually(
-            lambda: _is_ready(server, process), bool, expected="the API server is ready", patience=SOON
+            lambda: _is_ready(server, process), bool, expected="the API server is ready", timeouts=SOON
         )
         if controllers:
             stack.enter_context(

@@ -7,8 +7,8 @@ import pytest
 
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.workloads.availability import SCRATCH, availability
+from clusterspec.resources.run import Run
 from clusterspec.runner.checking import Narrowed
-from clusterspec.workbench.run import Run
 from tests.apiserver.objects import (
     READY,
     Namespace,

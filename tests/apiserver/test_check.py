@@ -14,7 +14,7 @@ from clusterspec.inventory import load
 from clusterspec.probes.vantage import LocalVantage
 from tests.apiserver.objects import READY, Namespace, condition, crashing, k3s_node, let_read, waiting
 from tests.apiserver.server import started
-from tests.house.code import ROOT
+from tests.architecture.code import ROOT
 
 SECRET = "canary-of-the-check"
 

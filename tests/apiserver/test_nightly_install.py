@@ -42,7 +42,7 @@ def run_pod(apiserver, has_ended, state):
         lambda: apiserver.request("GET", f"{BATCH}/jobs")["items"],
         lambda found: bool(found or has_ended()),
         expected="there is a Job",
-        patience=SOON,
+        timeouts=SOON,
     )
     for job in jobs:
         name, template = job["metadata"]["name"], job["spec"]["template"]

@@ -16,7 +16,7 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
-from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Timeouts, eventually
 
 DEPLOYMENTS = "/apis/apps/v1/namespaces/wiki/deployments"
 CERTIFICATES = "/apis/wiki.example.org/v1/namespaces/wiki/certificates"
@@ -167,7 +167,7 @@ def _define(server, kind, group):
         with suppress(AssertionError):
             return "items" in server.request("GET", f"/apis/{group}/v1/{plural}")
 
-    eventually(is_served, bool, expected=f"{plural} are served", patience=Patience(within=120, every=0.2))
+    eventually(is_served, bool, expected=f"{plural} are served", timeouts=Timeouts(within=120, every=0.2))
 
 
 def install(server):

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Timeouts, eventually
 from tests.collection.conftest import FEATURE, INVENTORY, STEPS, Suite
 
 HOT = 'assert kettle["degrees"] > 90'
@@ -279,7 +279,7 @@ def test_an_interrupt_keeps_what_was_seen_and_removes_what_was_built(suite: Suit
         lambda: running(suite),
         lambda names: names == ["It takes long"],
         expected="the second scenario runs",
-        patience=Patience(within=60.0, every=0.1),
+        timeouts=Timeouts(within=60.0, every=0.1),
     )
     os.kill(process.pid, number)
     output, _ = process.communicate(timeout=60)

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests import kept as labs
-from tests.kept import Kept
+from tests import shared_lab as labs
+from tests.shared_lab import Kept
 
 
 @pytest.fixture(scope="session")

@@ -8,7 +8,7 @@ import tempfile
 from collections.abc import Collection
 from pathlib import Path
 
-from tests.kept import ROOT, Kept, Outcome, outcome
+from tests.shared_lab import ROOT, Kept, Outcome, outcome
 
 PROFILE = "conformance"
 WORKERS = 3

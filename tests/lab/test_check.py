@@ -3,7 +3,7 @@
 import json
 import sys
 
-from tests.kept import ROOT
+from tests.shared_lab import ROOT
 
 
 def test_the_lab_passes_every_scenario_of_a_check(kept, tmp_path):

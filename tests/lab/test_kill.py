@@ -23,10 +23,10 @@ import pytest
 from clusterspec.probes import kubernetes
 from clusterspec.probes.leftovers import leftovers
 from clusterspec.probes.vantage import NamespaceVantage
-from clusterspec.probes.waiting import SYSTEM, Patience, eventually
+from clusterspec.probes.waiting import SYSTEM, Timeouts, eventually
 from clusterspec.provisioning.lab.lab import HOME
-from tests import kept as labs
-from tests.kept import Kept
+from tests import shared_lab as labs
+from tests.shared_lab import Kept
 
 LAB = f"kill-{labs.CHECKOUT}"
 STATE = HOME / LAB
@@ -35,7 +35,7 @@ GONE_WITHIN = 30.0
 """The maximum time in seconds to remove a killed build."""
 POLITE = 20.0
 """The maximum time in seconds until an interrupted build ends."""
-_SETTLES = Patience(within=30.0, every=1.0)
+_SETTLES = Timeouts(within=30.0, every=1.0)
 """How long the nodes may take to become Ready."""
 _LAST = 2000
 """How many characters of a failed build's output the test prints."""
@@ -147,7 +147,7 @@ def test_two_labs_do_not_disturb_each_other(kept: Kept, start: Start) -> None:
         lambda: kubernetes.identity(api),
         lambda second: second != first,
         expected=f"a cluster of its own, and not {first}",
-        patience=_SETTLES,
+        timeouts=_SETTLES,
     )
     _settle(_api(kept), before)
     build.kill()
@@ -173,8 +173,8 @@ def _until(build: Build, unit: str, *, within: float) -> None:
         lambda: (build.process.poll(), _ready()),
         lambda seen: unit in seen[1],
         expected=f"{unit} is ready",
-        patience=Patience(within=within, every=0.05),
-        hopeless=lambda seen: None if seen[0] is None else f"it has ended with {seen[0]}: {build.last()}",
+        timeouts=Timeouts(within=within, every=0.05),
+        abort_if=lambda seen: None if seen[0] is None else f"it has ended with {seen[0]}: {build.last()}",
     )
 
 
@@ -212,7 +212,7 @@ def _nodes_of(kept: Kept) -> dict[str, bool]:
         lambda: _readiness(_api(kept)),
         lambda found: bool(found) and all(found.values()),
         expected="the first lab's nodes are ready",
-        patience=_SETTLES,
+        timeouts=_SETTLES,
     )
 
 
@@ -221,7 +221,7 @@ def _settle(api: kubernetes.Api, nodes: dict[str, bool]) -> None:
         lambda: _readiness(api),
         lambda found: found == nodes,
         expected=f"nodes, and whether they are ready: {nodes}",
-        patience=_SETTLES,
+        timeouts=_SETTLES,
     )
 
 

@@ -19,7 +19,7 @@ from clusterspec.provisioning.lab.lab import HOME
 from clusterspec.provisioning.lab.units.layer_01_infrastructure.apiserver import AUDIT_LOG
 from clusterspec.provisioning.target import Target
 from clusterspec.rbac import ACCOUNT
-from tests.kept import INVENTORY, ROOT, Kept
+from tests.shared_lab import INVENTORY, ROOT, Kept
 
 MANIFEST = ROOT / "deploy/rbac/readonly.yaml"
 READING = {"get", "list", "watch"}

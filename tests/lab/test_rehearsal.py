@@ -10,8 +10,8 @@ from clusterspec.provisioning import events
 from clusterspec.provisioning.lab.provider import LabProvider
 from clusterspec.provisioning.provider import Options
 from clusterspec.provisioning.rebuild.journal import COMPLETE, Journal
-from tests import kept as labs
-from tests.kept import Kept
+from tests import shared_lab as labs
+from tests.shared_lab import Kept
 
 
 def provider() -> LabProvider:

@@ -9,7 +9,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from clusterspec.probes.vantage import LocalVantage
-from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.probes.web import http
 from tests.lab.conftest import kept, pytest_sessionfinish
 from tests.unit.probes.browser.conftest import authority, browser
@@ -38,7 +38,7 @@ def await_page(url: str) -> None:
         lambda: http.get(LocalVantage("this machine"), url),
         lambda answer: isinstance(answer, http.Response) and answer.status == 200,
         expected=f"{url} answers",
-        patience=Patience(within=300.0, every=0.5),
+        timeouts=Timeouts(within=300.0, every=0.5),
     )
 
 

@@ -5,12 +5,12 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 
 from clusterspec.probes.network import namespaces
-from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Timeouts, eventually
 from tests.products.machine import PYTHON, Machine
 from tests.unit.nightly.services import CHECK, Services, services
 
 SOON = "[Timer]\nOnActiveSec=1s\nAccuracySec=1s\nRandomizedDelaySec=0\n"
-ENDED = Patience(within=600.0, every=1.0)
+ENDED = Timeouts(within=600.0, every=1.0)
 
 
 @dataclass(frozen=True)
@@ -68,7 +68,7 @@ class Installed:
             ),
             lambda now: "ActiveState=failed" in now or "ActiveState=inactive" in now,
             expected="the timer has started a night, and it has ended",
-            patience=ENDED,
+            timeouts=ENDED,
         )
         return int(dict(line.split("=") for line in state.split())["ExecMainStatus"]), machine.run(
             "cat", "/run/night"

@@ -11,8 +11,8 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
-from clusterspec.probes.waiting import Patience, eventually
-from tests.house.code import ROOT
+from clusterspec.probes.waiting import Timeouts, eventually
+from tests.architecture.code import ROOT
 
 BOOT = Path(__file__).with_name("boot.sh")
 NAMESPACES = ("--mount", "--pid", "--net", "--uts", "--ipc", "--cgroup", "--fork", "--kill-child")
@@ -77,14 +77,14 @@ def booted(tmp_path: Path, *shared: Path) -> Iterator[Machine]:
             ),
             lambda pids: len(pids) == 1 and _is_systemd(pids[0]),
             expected="systemd runs",
-            patience=Patience(within=300.0, every=0.2),
+            timeouts=Timeouts(within=300.0, every=0.2),
         )
         yield Machine(int(children.read_text()))
     finally:
         process.kill()
         process.wait()
         eventually(
-            lambda: _removed(group), bool, expected="no process is left", patience=Patience(within=30.0)
+            lambda: _removed(group), bool, expected="no process is left", timeouts=Timeouts(within=30.0)
         )
 
 

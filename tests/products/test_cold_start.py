@@ -8,17 +8,17 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.probes.waiting import Patience
-from tests import kept as labs
-from tests.kept import Kept
+from clusterspec.probes.waiting import Timeouts
+from tests import shared_lab as labs
 from tests.proof import choosing
 from tests.proof.test_matrix import BY_COLD_START, FAULTS
+from tests.shared_lab import Kept
 
 MODULE = "steps/platform/cold_start.py"
 BOTH = ("cold-start", "cold-start-without-internet")
 LONGEST = 240
 """Seconds after which a wait of a run with a fault fails; a healthy lab needs half of them."""
-BACKS_OFF = Patience(within=300.0, every=2.0)
+BACKS_OFF = Timeouts(within=300.0, every=2.0)
 """A kubelet retries a failed pod after up to five minutes."""
 
 

@@ -12,7 +12,7 @@ from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.probes.browser.session import Browser, Visitor
 from clusterspec.probes.browser.site import Site
 from clusterspec.probes.oidc.relying_party import Access, Account
-from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.secret import Secret
 from tests.products import built
 from tests.products.conftest import certificate, free_port, running
@@ -68,7 +68,7 @@ def world(tmp_path_factory: pytest.TempPathFactory, authority: Authority) -> Ite
     at = World({HOST: port})
     with running(folder, *gitea, "web", environment=environment):
         eventually(
-            lambda: _listens(at), bool, expected="Gitea listens", patience=Patience(within=60.0, every=0.2)
+            lambda: _listens(at), bool, expected="Gitea listens", timeouts=Timeouts(within=60.0, every=0.2)
         )
         yield at
 

@@ -16,11 +16,11 @@ import pytest
 import requests
 
 from clusterspec.preflight.wanted import PROGRAMS
-from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.image import build
 from clusterspec.provisioning.image.build import TAG, Built
 from clusterspec.provisioning.image.layers import RESULTS, USER
-from tests.house.code import ROOT
+from tests.architecture.code import ROOT
 from tests.products.conftest import certificate, free_port, running
 from tests.products.test_nightly_timer import KUBECONFIG, inventory
 from tests.unit.probes.servers import Authority
@@ -184,7 +184,7 @@ def test_it_is_pushed_to_a_registry(image: Built, tmp_path: Path, authority: Aut
             lambda: _answers(f"https://127.0.0.1:{port}/v2/", authority.file),
             bool,
             expected="the registry answers",
-            patience=Patience(within=30.0, every=0.2),
+            timeouts=Timeouts(within=30.0, every=0.2),
         )
         done = subprocess.run(push, cwd=ROOT, env=environment, capture_output=True, text=True, check=False)
         assert done.returncode == 0, done.stdout + done.stderr

@@ -10,7 +10,7 @@ import pytest
 
 from tests.apiserver.conftest import apiserver
 from tests.apiserver.installing import PYTHON, newcomer, require_a_verdict, run
-from tests.house.code import ROOT
+from tests.architecture.code import ROOT
 
 __all__ = ["apiserver"]
 PYTHONS = [PYTHON, *filter(None, os.environ.get("CLUSTERSPEC_PYTHONS", "").split(os.pathsep))]

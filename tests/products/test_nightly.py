@@ -200,7 +200,7 @@ def test_the_owner_learns_that_nights_have_stopped(
 ) -> None:
     assert site.night() == 0
     figure = f'clusterspec_night_ended_timestamp_seconds{{cluster="{site.name}",outcome="green"}}'
-    eventually(lambda: site.watch.value(figure), bool, expected="Prometheus has the figures", patience=SOON)
+    eventually(lambda: site.watch.value(figure), bool, expected="Prometheus has the figures", timeouts=SOON)
     assert site.watch.alerts(site.name) == set()
     site.beats.pings.clear()
     begun = time.monotonic()

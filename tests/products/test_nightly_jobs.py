@@ -15,14 +15,14 @@ from typing import Any
 
 import pytest
 
-from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab.artifacts import conda
 from tests.apiserver.server import started
-from tests.house.code import ROOT
+from tests.architecture.code import ROOT
 from tests.unit.nightly import example
 
 NAMESPACE = "clusterspec"
-SOON = Patience(within=300.0, every=1.0)
+SOON = Timeouts(within=300.0, every=1.0)
 INDEX = "batch.kubernetes.io/job-completion-index"
 
 
@@ -94,7 +94,7 @@ def nights(cluster: Cluster, tmp_path_factory: pytest.TempPathFactory) -> Cluste
 def test_an_evicted_pod_is_run_again_and_a_failed_scenario_is_not(nights: Cluster) -> None:
     nights.ask("create", "job", "night", "--from=cronjob/clusterspec-nightly")
     first = eventually(
-        lambda: nights.pods("night"), lambda pods: len(pods) == 4, expected="four pods", patience=SOON
+        lambda: nights.pods("night"), lambda pods: len(pods) == 4, expected="four pods", timeouts=SOON
     )
 
     nights.end(first[1][0], 1)
@@ -103,7 +103,7 @@ def test_an_evicted_pod_is_run_again_and_a_failed_scenario_is_not(nights: Cluste
         lambda: nights.pods("night"),
         lambda pods: len(pods[2]) == 2,
         expected="a second pod for the evicted one",
-        patience=SOON,
+        timeouts=SOON,
     )
     for pod in (first[3][0], again[2][1]):
         nights.end(pod, 0)
@@ -116,7 +116,7 @@ def test_an_evicted_pod_is_run_again_and_a_failed_scenario_is_not(nights: Cluste
         status,
         lambda found: any(each["type"] == "Failed" for each in found.get("conditions", ())),
         expected="the Job has failed",
-        patience=SOON,
+        timeouts=SOON,
     )
     assert (ended["failedIndexes"], ended["completedIndexes"]) == ("0,1", "2,3")
     assert {index: len(pods) for index, pods in nights.pods("night").items()} == {0: 1, 1: 1, 2: 2, 3: 1}
@@ -132,7 +132,7 @@ def test_the_gate_of_an_upgrade_ends_as_its_pod(nights: Cluster, step: str, stat
     with subprocess.Popen([ROOT / "deploy/kubernetes/gate", step], env=environment) as gate:
         job = f"clusterspec-gate-{step}"
         ((pod,),) = eventually(
-            lambda: nights.pods(job), bool, expected="the Job has a pod", patience=SOON
+            lambda: nights.pods(job), bool, expected="the Job has a pod", timeouts=SOON
         ).values()
         arguments = nights.ask("get", "pod", pod, "--output=jsonpath={.spec.containers[0].args[*]}")
         assert arguments.endswith(f" --gate={step}")

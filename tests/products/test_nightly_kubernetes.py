@@ -24,7 +24,7 @@ import yaml
 from clusterspec.fixtures import pins
 from clusterspec.inventory import load, write
 from clusterspec.inventory.write import LAB_KUBECONFIG
-from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.image import build
 from clusterspec.provisioning.image.layers import RESULTS
 from clusterspec.provisioning.lab.images import published
@@ -34,13 +34,13 @@ from clusterspec.provisioning.lab.network import NETNS, namespace
 from clusterspec.provisioning.lab.provider import LabProvider
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import upstream_registry
 from clusterspec.provisioning.provider import Options
-from tests import kept as labs
-from tests.house.code import ROOT
-from tests.kept import Kept
+from tests import shared_lab as labs
+from tests.architecture.code import ROOT
 from tests.products import inboxes
 from tests.products.conftest import running
 from tests.products.inboxes import Inbox
 from tests.products.watching import SOON, Watch, node_exporter, watching
+from tests.shared_lab import Kept
 
 NAMESPACE, CRONJOB = "clusterspec", "clusterspec-nightly"
 INDEX = "batch.kubernetes.io/job-completion-index"
@@ -56,9 +56,9 @@ BY_TOKEN = "cluster-certificates-valid[the operator's kubeconfig]"
 """Unsupported too, which only a run shows: a pod has a token instead of a client certificate."""
 WIDE = tuple(yaml.safe_load_all((ROOT / "deploy/kubernetes/example/wide-rights.yaml").read_text()))
 EXPORTER = 9100
-STARTED = Patience(within=600.0, every=1.0)
+STARTED = Timeouts(within=600.0, every=1.0)
 """The first pod on a node pulls the image."""
-ENDED = Patience(within=1800.0, every=2.0)
+ENDED = Timeouts(within=1800.0, every=2.0)
 
 
 @dataclass(frozen=True)
@@ -132,7 +132,7 @@ class Nights:
                 if each["type"] in {"Complete", "Failed"}
             }
 
-        ((how, at),) = eventually(conditions, bool, expected=f"{job} has ended", patience=ENDED).items()
+        ((how, at),) = eventually(conditions, bool, expected=f"{job} has ended", timeouts=ENDED).items()
         started = self.ask("get", "job", job, "--output=json")["status"]["startTime"]
         seconds = datetime.fromisoformat(at) - datetime.fromisoformat(started)
         sys.stdout.write(f"{job}: {how} after {seconds.total_seconds():.0f} s\n")
@@ -200,7 +200,7 @@ def watch(nights: Nights, tmp_path_factory: pytest.TempPathFactory) -> Iterator[
     )
     exporter = (*on(node.name), *node_exporter(nights.volume(), f"{node.address}:{EXPORTER}"))
     with running(folder, *exporter, environment={}), watching(folder, lab.vantage("vps"), on("vps")) as made:
-        found = eventually(address, bool, expected="the Service has an address", patience=SOON)
+        found = eventually(address, bool, expected="the Service has an address", timeouts=SOON)
         made.scrape("lab", f"{found}:{EXPORTER}")
         yield made
 
@@ -318,14 +318,14 @@ def test_the_cronjob_finds_what_is_found_from_outside(kept: Kept, nights: Nights
         lambda: [each["metadata"]["name"] for each in nights.ask("get", "jobs", "--output=json")["items"]],
         bool,
         expected="the CronJob has started a night",
-        patience=STARTED,
+        timeouts=STARTED,
     )
     nights.suspend(suspended=True)
     eventually(
         lambda: {index: pods[-1]["status"]["phase"] for index, pods in nights.pods(job).items()},
         lambda phases: phases.get(2) == "Running",
         expected="the second shard runs",
-        patience=STARTED,
+        timeouts=STARTED,
     )
     evicted = nights.pods(job)[2][0]["metadata"]["name"]
     eviction = {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": evicted}}
@@ -377,7 +377,7 @@ def test_any_number_of_shards_is_green_and_only_the_change_is_reported(nights: N
 
 def test_the_suspended_cronjob_is_noticed_from_the_vps(nights: Nights, watch: Watch) -> None:
     assert nights.ask("get", "cronjob", CRONJOB, "--output=json")["spec"]["suspend"]
-    eventually(lambda: watch.alerts("lab"), lambda now: not now, expected="no alert fires", patience=SOON)
+    eventually(lambda: watch.alerts("lab"), lambda now: not now, expected="no alert fires", timeouts=SOON)
     watch.await_alert("lab", "ClusterspecNoNight")
 
 

@@ -12,7 +12,7 @@ import pytest
 import yaml
 
 from clusterspec.provisioning.image.layers import RESULTS, USER
-from tests.house.code import ROOT
+from tests.architecture.code import ROOT
 from tests.products.test_image import Pods, image, pods
 from tests.products.test_nightly_timer import inventory
 

@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 import tomli_w
 
-from clusterspec.probes.waiting import Patience, eventually
-from tests.house.code import ROOT
+from clusterspec.probes.waiting import Timeouts, eventually
+from tests.architecture.code import ROOT
 from tests.products.machine import Machine, booted
 
 UNIT = "clusterspec-nightly@core"
@@ -62,7 +62,7 @@ def test_the_timer_starts_a_night_that_reports(machine: Machine) -> None:
         lambda: machine.run("systemctl", "show", f"{UNIT}.service", "--property=ExecMainStatus,ActiveState"),
         lambda state: "ActiveState=failed" in state,
         expected="the night has ended",
-        patience=Patience(within=300.0, every=1.0),
+        timeouts=Timeouts(within=300.0, every=1.0),
     )
     said = machine.run("cat", "/var/log/night")
     assert "ExecMainStatus=2" in ended, said

@@ -6,7 +6,7 @@ import subprocess
 import sys
 
 from clusterspec.provisioning.lab.artifacts import pins
-from tests import kept as labs
+from tests import shared_lab as labs
 
 
 def test_nodes_and_workloads_hold_on_the_oldest_kubernetes(tmp_path):

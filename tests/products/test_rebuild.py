@@ -13,10 +13,10 @@ from pathlib import Path
 from clusterspec.provisioning.lab.layers import rehearsal
 from clusterspec.provisioning.lab.layers.rehearsal import Rehearsal
 from clusterspec.provisioning.rebuild.journal import COMPLETE
-from tests import kept as labs
-from tests.kept import Kept
+from tests import shared_lab as labs
 from tests.lab.test_kill import SEED
 from tests.lab.test_rehearsal import provider
+from tests.shared_lab import Kept
 
 KILLS = 20
 PHASES = (

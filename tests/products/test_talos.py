@@ -20,7 +20,7 @@ from clusterspec.probes.nodes import talos
 from clusterspec.probes.nodes.supervised import ServiceState
 from clusterspec.probes.nodes.talos import Alarm
 from clusterspec.probes.vantage import LocalVantage
-from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Timeouts, eventually
 from tests.products import built
 from tests.products.conftest import certificate, running
 from tests.recorded import answers
@@ -46,7 +46,7 @@ def node(tmp_path: Path, authority: Authority, monkeypatch: pytest.MonkeyPatch) 
                 lambda: tcp.connect(HERE, NODE, talos.API_PORT),
                 lambda found: isinstance(found, Connected),
                 expected="the API listens",
-                patience=Patience(within=20.0, every=0.1),
+                timeouts=Timeouts(within=20.0, every=0.1),
             )
             return _configuration(tmp_path / "talosconfig", authority.file.read_text(), pem.read_text())
 

@@ -18,9 +18,9 @@ from clusterspec.probes.oidc.relying_party import Access, Account
 from clusterspec.probes.secret_stores import vault
 from clusterspec.probes.secret_stores.vault import KvSecret, Member, State, VaultClient
 from clusterspec.probes.vantage import LocalVantage
-from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.secret import Secret
-from clusterspec.workbench import drills
+from clusterspec.resources import drills
 from tests.products import built
 from tests.products.conftest import certificate, free_port, running
 from tests.unit.probes.browser.places import World
@@ -29,7 +29,7 @@ from tests.unit.probes.servers import Authority
 HERE = LocalVantage("here")
 HOST = "vault.example"
 ONE_KEY = {"type": "shamir", "n": 1, "t": 1}
-SOON = Patience(within=60.0, every=0.2)
+SOON = Timeouts(within=60.0, every=0.2)
 CONFIGURATION = """
 disable_mlock = true
 api_addr = "https://127.0.0.1:{port}"
@@ -65,7 +65,7 @@ class Server:
             lambda: vault.member(self.client(), "one"),
             lambda now: isinstance(now, Member) and now.state is state,
             expected=f"the server is {state}",
-            patience=SOON,
+            timeouts=SOON,
         )
         assert isinstance(found, Member)
         return found
@@ -141,7 +141,7 @@ def test_a_snapshot_is_restored_and_needs_the_old_keys(start: Callable[[str], Se
         lambda: (second.call("", unseal), vault.member(second.client(), "one"))[1],
         lambda now: isinstance(now, Member) and now.state is State.ACTIVE,
         expected="the server is active with the old keys",
-        patience=Patience(within=60.0, every=2.0),
+        timeouts=Timeouts(within=60.0, every=2.0),
     )
     assert vault.read_secret(second.client(token), "kv", "note") == written
 
@@ -154,7 +154,7 @@ def _written(server: Server, token: str, text: str) -> KvSecret:
         ),
         lambda said: isinstance(said, dict),
         expected="the engine accepts a secret",
-        patience=SOON,
+        timeouts=SOON,
     )
     return KvSecret(1, {"text": digest(text)})
 

@@ -13,9 +13,9 @@ from typing import Any
 import yaml
 
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.probes.web import http
-from tests.house.code import ROOT
+from tests.architecture.code import ROOT
 from tests.products import built
 from tests.products.conftest import free_port, running
 
@@ -24,8 +24,8 @@ RULES = ROOT / "deploy/prometheus/clusterspec.rules.yaml"
 DAY = 100
 """Seconds in place of the 26 hours."""
 SHORT = {"26 * 3600": str(DAY), "for: 1h": "for: 2s", "for: 5m": "for: 2s"}
-SOON = Patience(within=30.0, every=0.5)
-NOTICED = Patience(within=2.0 * DAY, every=0.5)
+SOON = Timeouts(within=30.0, every=0.5)
+NOTICED = Timeouts(within=2.0 * DAY, every=0.5)
 
 
 @dataclass(frozen=True)
@@ -54,7 +54,7 @@ class Watch:
         """Wait until Alertmanager has this alert."""
         expected = f"Alertmanager has {alert}"
         eventually(
-            lambda: self.alerts(cluster), lambda now: alert in now, expected=expected, patience=NOTICED
+            lambda: self.alerts(cluster), lambda now: alert in now, expected=expected, timeouts=NOTICED
         )
 
     def value(self, query: str) -> float:
@@ -100,7 +100,7 @@ def watching(folder: Path, vantage: Vantage, there: Sequence[str] = ()) -> Itera
                 lambda address=address: http.get(vantage, f"http://{address}/-/ready"),
                 lambda answer: isinstance(answer, http.Response) and answer.status == 200,
                 expected=f"{name} is ready",
-                patience=SOON,
+                timeouts=SOON,
             )
         yield Watch(folder, vantage, *(f"http://{each}" for each in addresses.values()))
 

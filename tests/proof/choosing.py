@@ -36,11 +36,11 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         return
     patterns: list[str] = json.loads(Path(file).read_text())
     # Not above: this plugin is loaded before pytest rewrites the assertions of the fixtures.
-    from clusterspec.fixtures import patience  # noqa: PLC0415
+    from clusterspec.fixtures import timeouts  # noqa: PLC0415
     from clusterspec.runner import options, scenarios  # noqa: PLC0415
 
     if options.settings(config).faults:
-        config.stash[patience.LONGEST] = float(os.environ.get(VARIABLE, LONGEST))
+        config.stash[timeouts.LONGEST] = float(os.environ.get(VARIABLE, LONGEST))
     left_out = [item for item in items if not any(map(scenarios.name(item).matches, patterns))]
     config.hook.pytest_deselected(items=left_out)
     items[:] = [item for item in items if item not in left_out]

@@ -14,7 +14,7 @@ import yaml
 from clusterspec.faults import reach
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.provisioning.target import Target
-from tests.kept import Kept
+from tests.shared_lab import Kept
 
 NAMESPACE = "clusterspec-blind"
 RBAC = "rbac.authorization.k8s.io"

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from clusterspec.faults.injection import journal_of
-from clusterspec.probes.waiting import Patience, eventually
-from tests.kept import Kept
+from clusterspec.probes.waiting import Timeouts, eventually
+from tests.shared_lab import Kept
 
 FAULT = "node_role_missing"
 LONG, TURNED = "nodes-ready", "nodes-have-roles"
@@ -15,7 +15,7 @@ def test_what_a_killed_run_left_broken_is_mended_by_the_next(kept: Kept) -> None
     run = kept.begin("-m", "conformance", faults=[FAULT], only=[LONG])
     try:
         eventually(
-            journal.exists, bool, expected="the fault is there", patience=Patience(within=60.0, every=0.05)
+            journal.exists, bool, expected="the fault is there", timeouts=Timeouts(within=60.0, every=0.05)
         )
     finally:
         run.kill()

@@ -18,9 +18,9 @@ from clusterspec.faults.symptoms import API_SILENT
 from clusterspec.fixtures import pins
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.reports.pins import UNSUPPORTED
-from tests import kept as labs
-from tests.kept import INVENTORY, Kept, Outcome
+from tests import shared_lab as labs
 from tests.proof.batches import Batch, batches, observers
+from tests.shared_lab import INVENTORY, Kept, Outcome
 from tests.unit.faults.test_catalogue import SCENARIOS
 
 FAULTS = discover()

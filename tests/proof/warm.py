@@ -1,4 +1,4 @@
-"""Prepares the process from which the runs with faults are forked (`tests.kept`); only that process imports this.
+"""Prepares the process from which the runs with faults are forked (`tests.shared_lab`); only that process imports this.
 
 Imports, pydantic's schemas and the parsed specification are the same in every run, and take longer than most scenarios.
 """
@@ -20,8 +20,8 @@ from clusterspec.probes.pki.tls import trusting
 from clusterspec.provisioning.lab.lab import HOME
 from clusterspec.provisioning.lab.provider import lab_name
 from clusterspec.reports import pages
-from tests.kept import PLUGINS
 from tests.proof.record import PLACE
+from tests.shared_lab import PLUGINS
 
 _INVENTORY = HOME / lab_name() / "inventory.toml"
 

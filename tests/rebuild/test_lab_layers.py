@@ -23,7 +23,7 @@ from clusterspec.provisioning.lab.layers.api import Operations
 from clusterspec.provisioning.lab.layers.resources import KINDS
 from clusterspec.provisioning.lab.units import discovery
 from clusterspec.provisioning.rebuild import states
-from tests.kept import INVENTORY
+from tests.shared_lab import INVENTORY
 
 FIRST, SECOND = Layer.PERSISTENT_AUTH, Layer.INFRASTRUCTURE
 CAUSE = "what only the unit may say"

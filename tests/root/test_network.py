@@ -10,7 +10,7 @@ import dns.opcode
 from clusterspec.probes.nameservers import notify
 from clusterspec.probes.nameservers.notify import Notification
 from clusterspec.probes.nodes import node
-from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Timeouts, eventually
 from tests.unit.probes.servers import Network
 
 
@@ -36,7 +36,7 @@ def test_captures_packets_of_a_real_network(network: Network) -> None:
                     sock.send(message.to_wire())
         return len(sent)
 
-    eventually(send, lambda n: n > 10, expected="ten packets", patience=Patience(within=15.0, every=0.3))
+    eventually(send, lambda n: n > 10, expected="ten packets", timeouts=Timeouts(within=15.0, every=0.3))
     assert not capture.is_over
     found = capture.traffic()
     assert capture.is_over

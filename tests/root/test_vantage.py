@@ -39,7 +39,7 @@ from clusterspec.probes.vantage import (
     NamespaceVantage,
     Vantage,
 )
-from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.probes.web import http
 from tests.unit.probes.servers import Network, Talk
 
@@ -56,7 +56,7 @@ def no_thread_is_new(before: set[threading.Thread]) -> None:
         lambda: set(threading.enumerate()) - before,
         lambda new: not new,
         expected="no thread is left",
-        patience=Patience(within=10.0, every=0.01),
+        timeouts=Timeouts(within=10.0, every=0.01),
     )
 
 

@@ -14,7 +14,7 @@ from clusterspec.probes.browser.outcomes import Greeted, Refused, Stuck
 from clusterspec.probes.browser.session import SECONDS, BrowserTimedOut, place
 from clusterspec.probes.browser.site import FORBIDDEN, OK, Held, Site, allowed, ask, halted
 from clusterspec.probes.jsonobjects import JsonObject, part
-from clusterspec.probes.waiting import NeverHappened, Patience, eventually
+from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
 
 if TYPE_CHECKING:
     from playwright.sync_api import Page, Response
@@ -97,7 +97,7 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
             lambda: bool(refusals.count() or _INSIDE.search(page.url)),
             bool,
             expected="Vault opens its pages or refuses the login",
-            patience=Patience(SECONDS),
+            timeouts=Timeouts(SECONDS),
         )
     if not _INSIDE.search(page.url):
         said = " ".join(page.locator(_COMPLAINTS).all_inner_texts()).strip()

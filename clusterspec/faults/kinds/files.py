@@ -18,13 +18,13 @@ from clusterspec.faults import hosts, reach
 from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.faults.words import filled
 from clusterspec.probes.kubernetes import api_health
-from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab import supervisor
 from clusterspec.provisioning.target import Target
 
 LAYER_00, OPERATOR = "layer 00", "the operator's files"
 _KEPT = ".before-fault"
-_API_BACK = Patience(within=60.0, every=0.25)
+_API_BACK = Timeouts(within=60.0, every=0.25)
 Pairs = tuple[tuple[str, str], ...]
 
 
@@ -218,7 +218,7 @@ def _await_api(target: Target, host: str) -> None:
         lambda: api_health(workstation, target.kubeconfig, address, timeout=2.0),
         lambda health: health.answering,
         expected=f"the API server of {host} answers again",
-        patience=_API_BACK,
+        timeouts=_API_BACK,
     )
 
 

@@ -11,12 +11,12 @@ from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.faults.words import filled
 from clusterspec.inventory import LeftOut
 from clusterspec.probes.gitops import git
-from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning import git_repository
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.target import Target
 
-_APPLIED = Patience(within=90.0, every=1.0)
+_APPLIED = Timeouts(within=90.0, every=1.0)
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,7 +46,7 @@ class BranchPushed(FaultKind):
 
     def _harm(self, target: Target, _at: str, _was: None) -> None:
         if gate := self.after:
-            eventually(lambda: gate.observe(target), gate.until, expected=gate.expected, patience=_APPLIED)
+            eventually(lambda: gate.observe(target), gate.until, expected=gate.expected, timeouts=_APPLIED)
         files = {path: filled(target, text) for path, text in self.files.items()}
         with ExitStack() as stack:
             remote = git_repository.remote(target.inventory, reach.api(target), stack, pushes=True)

@@ -19,7 +19,7 @@ from clusterspec.probes.cluster.kubeapi import refusal
 from clusterspec.probes.gitops import flux
 from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
-from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.target import Target
 
 _MERGE = "application/merge-patch+json"
@@ -27,7 +27,7 @@ _OWN = ("name", "namespace", "labels", "annotations")
 _OK = range(200, 300)
 NOT_FOUND, CONFLICT = 404, 409
 _RESTARTED = "clusterspec/restarted-for"
-_RUNS = Patience(within=90.0, every=0.5)
+_RUNS = Timeouts(within=90.0, every=0.5)
 _EVERY = "/*"
 _HELD = f"kustomize.{flux.GROUP}/reconcile"
 """The annotation by which Flux leaves an object alone."""
@@ -335,7 +335,7 @@ def workload(service: str, kind: str = "deployments") -> str:
 
 
 def _await_rollout(target: Target, path: str) -> None:
-    eventually(lambda: is_settled(target, path), bool, expected=f"{path} has rolled out", patience=_RUNS)
+    eventually(lambda: is_settled(target, path), bool, expected=f"{path} has rolled out", timeouts=_RUNS)
 
 
 def _held(value: str | None) -> Json:

@@ -29,13 +29,13 @@ from clusterspec.faults.kinds.kubernetes import (
 )
 from clusterspec.faults.words import filled
 from clusterspec.probes.secret_stores import external_secrets
-from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab.units.layer_02_services import vault_api
 from clusterspec.provisioning.target import Target
 
-_ELECTS = Patience(within=40.0, every=0.5)
-_UNSEALS = Patience(within=90.0, every=0.5)
-_SYNCS = Patience(within=90.0, every=3.0)
+_ELECTS = Timeouts(within=40.0, every=0.5)
+_UNSEALS = Timeouts(within=90.0, every=0.5)
+_SYNCS = Timeouts(within=90.0, every=3.0)
 _PROMPTED = "clusterspec/prompted"
 Json = dict[str, Any]
 _ACTIVE = "sealedsecrets.bitnami.com/sealed-secrets-key"
@@ -71,7 +71,7 @@ class VaultSealed(FaultKind):
                 lambda: next((each for each in servers if _leads(each)), None),
                 lambda found: found is not None,
                 expected="one of Vault's servers is active",
-                patience=_ELECTS,
+                timeouts=_ELECTS,
             )
             if leader is not None:
                 leader.send("PUT", "sys/seal")
@@ -84,11 +84,11 @@ class VaultSealed(FaultKind):
             lambda: all(_is_ready(get(target, path)) for path in was.values()),
             bool,
             expected="all of Vault's servers are ready",
-            patience=_UNSEALS,
+            timeouts=_UNSEALS,
         )
         # An ExternalSecret that is prompted before its store is Ready fails again, and pauses for longer.
         eventually(
-            lambda: _prompt(target), lambda left: not left, expected="all secrets are synced", patience=_SYNCS
+            lambda: _prompt(target), lambda left: not left, expected="all secrets are synced", timeouts=_SYNCS
         )
 
     def _undone(self, target: Target, _at: str, was: Json) -> bool:

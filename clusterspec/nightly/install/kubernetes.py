@@ -16,7 +16,7 @@ from clusterspec.nightly.install.plan import NoHeartbeat
 from clusterspec.probes.cluster.kubeapi import Api, parsed, refusal
 from clusterspec.probes.jsonobjects import part, parts
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
-from clusterspec.probes.waiting import NeverHappened, Patience, eventually
+from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
 
 _APPLY = "?fieldManager=clusterspec&force=true"
 _HOPELESS = frozenset(
@@ -80,15 +80,15 @@ def _first_heartbeat(nights: CronJob, api: Api) -> None:
         seen.append(_trial(api, job["metadata"]["name"]))
         return seen[-1]
 
-    patience = Patience(within=nights.plan.within, every=1.0)
+    timeouts = Timeouts(within=nights.plan.within, every=1.0)
     try:
         with suppress(NeverHappened, CannotObserve):
-            eventually(observe, lambda now: now.ended, expected="the pod has ended", patience=patience)
+            eventually(observe, lambda now: now.ended, expected="the pod has ended", timeouts=timeouts)
     finally:
         with suppress(CannotObserve, NoHeartbeat):
             _remove(api, job)
     if not (last := seen[-1]).succeeded:
-        late = "" if last.ended else f" within {text.duration(patience.within)}"
+        late = "" if last.ended else f" within {text.duration(timeouts.within)}"
         why = text.clean(last.why).strip().splitlines()[-20:]
         raise NoHeartbeat(
             "\n  ".join([f"no heartbeat has arrived{late}:", *why]), "correct this, and install again"

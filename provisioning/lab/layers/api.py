@@ -77,7 +77,7 @@ class Operations:
                 raise CannotObserve(what, "this machine", str(error)) from error
 
         try:
-            return eventually(observe, lambda _: True, expected=f"{what} can be read", patience=STARTS)
+            return eventually(observe, lambda _: True, expected=f"{what} can be read", timeouts=STARTS)
         except (CannotObserve, OSError) as error:
             raise ProvisioningFailed(self.units[KINDS[kind].unit], str(error)) from error
 
@@ -102,7 +102,7 @@ class Operations:
             self.complete()
 
     def _unless_failed(self) -> None:
-        # Otherwise each of the resources that wait for their turn would use up the patience again.
+        # Otherwise each of the resources that wait for their turn would use up the timeouts again.
         if self.failure:
             raise self.failure
 

@@ -17,7 +17,7 @@ def succeeded(namespace: str, name: str) -> Gate[Lab]:
     return Gate(
         observe=lambda lab: lacking(lab, namespace, name),
         expected=f"a run of {namespace}/{name} has succeeded",
-        patience="workload",
+        timeouts="workload",
     )
 
 

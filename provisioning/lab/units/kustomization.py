@@ -21,6 +21,7 @@ from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab.lab import REPOSITORY
 from clusterspec.provisioning.lab.units import login_start, outputs, readiness, rollout
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
+from clusterspec.renamed import formerly
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
@@ -34,15 +35,16 @@ _LATE = timedelta(seconds=60)
 _WORKLOADS = ("DaemonSet", "Deployment", "StatefulSet")
 
 
+@formerly(patience="timeouts")
 def units(
-    more: Mapping[str, Callable[[Lab], tuple[str, ...]]], patience: Mapping[str, str]
+    more: Mapping[str, Callable[[Lab], tuple[str, ...]]], timeouts: Mapping[str, str]
 ) -> tuple[Unit[Lab], ...]:
     """Return a unit for each Kustomization of the repository.
 
-    more: for names of Kustomizations, functions that return what else they lack. patience: for slow ones, its name.
+    more: for names of Kustomizations, functions that return what else they lack. timeouts: for slow ones, its name.
     """
     named = {found["metadata"]["name"]: found for found in written()}
-    return tuple(_unit(found, more.get(name), patience.get(name)) for name, found in named.items())
+    return tuple(_unit(found, more.get(name), timeouts.get(name)) for name, found in named.items())
 
 
 def written() -> Iterator[JsonObject]:
@@ -53,7 +55,7 @@ def written() -> Iterator[JsonObject]:
 
 
 def _unit(
-    found: JsonObject, more: Callable[[Lab], tuple[str, ...]] | None, patience: str | None
+    found: JsonObject, more: Callable[[Lab], tuple[str, ...]] | None, timeouts: str | None
 ) -> Unit[Lab]:
     name = found["metadata"]["name"]
     layer = Layer(part(found, "metadata", "labels").get("layer", Layer.SERVICES))
@@ -72,8 +74,8 @@ def _unit(
             observe=lambda lab: lacking(lab, name) or (more(lab) if more else ()),
             expected=f"the Kustomization {name} is applied, and works",
             # Layer 03 waits for public certificates.
-            patience=patience or ("workload" if layer is Layer.SERVICES else "test_site"),
-            hopeless=hopeless,
+            timeouts=timeouts or ("workload" if layer is Layer.SERVICES else "test_site"),
+            abort_if=abort_if,
         ),
     )
 
@@ -122,8 +124,12 @@ def _incomplete(lab: Lab, found: JsonObject) -> Iterator[str]:
         yield from rollout.lacking(lab, namespace, *names)
 
 
-def hopeless(lacks: tuple[str, ...]) -> str | None:
+def abort_if(lacks: tuple[str, ...]) -> str | None:
     """Return why waiting longer is pointless, or None."""
     # The condition may be from before the outputs existed.
     invalid = (phrase for phrase in lacks if INVALID in phrase and outputs.SUFFIX not in phrase)
-    return next(invalid, None) or rollout.hopeless(lacks)
+    return next(invalid, None) or rollout.abort_if(lacks)
+
+
+# Former names.
+hopeless = abort_if

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from clusterspec.probes.kubernetes import Workload, pods, workloads
 from clusterspec.provisioning.gates import Gate
+from clusterspec.renamed import formerly
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -22,13 +23,14 @@ An old one may have restarted as often because the API was away, and its next st
 _CRASHING = "crash-looping: "
 
 
-def complete(namespace: str, *names: str, patience: str = "workload") -> Gate[Lab]:
+@formerly(patience="timeouts")
+def complete(namespace: str, *names: str, timeouts: str = "workload") -> Gate[Lab]:
     """Return a gate that passes when each workload ("deployment/name") has rolled out its newest template."""
     return Gate(
         observe=lambda lab: lacking(lab, namespace, *names),
         expected=f"{', '.join(names)} in {namespace} rolled out",
-        patience=patience,
-        hopeless=hopeless,
+        timeouts=timeouts,
+        abort_if=abort_if,
     )
 
 
@@ -54,6 +56,10 @@ def _lacks(name: str, workload: Workload | None) -> str:
     return "" if workload.complete and workload.desired else str(workload)
 
 
-def hopeless(found: Sequence[str]) -> str | None:
+def abort_if(found: Sequence[str]) -> str | None:
     """Return why waiting longer is pointless, or None."""
     return next((phrase for phrase in found if phrase.startswith(_CRASHING)), None)
+
+
+# Former names.
+hopeless = abort_if

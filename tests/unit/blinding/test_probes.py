@@ -34,8 +34,8 @@ from clusterspec.probes.planned import Answered
 from clusterspec.probes.web.exposure import Visit
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.sessions import Announced
-from clusterspec.workbench.accounts import UNEXPECTED
-from tests.house.code import ROOT
+from clusterspec.resources.accounts import UNEXPECTED
+from tests.architecture.code import ROOT
 from tests.unit.blinding.outcomes import BAD, Outcome, blind
 from tests.unit.blinding.walk import HOST, Place, call, functions
 from tests.unit.probes.servers import Authority

@@ -19,7 +19,7 @@ from clusterspec.inventory import Planned, load
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import LocalVantage
-from tests.house.code import ROOT
+from tests.architecture.code import ROOT
 from tests.unit.blinding.outcomes import Blind, Outcome
 
 Step = Callable[..., object]
@@ -77,7 +77,7 @@ FIXTURES: Mapping[str, object] = {
     "internet": NOTHING,
     "inventory": LAB,
     "namespaces_of": lambda *names: {name: LAB.services[name].namespace for name in names},
-    "seen": lambda _what, value, _vantage=None: value,
+    "record": lambda _what, value, _vantage=None: value,
     "some": lambda kind, found: found or _unsupported(kind),
     "attach": lambda _name, _content: None,
     "unsupported": _unsupported,

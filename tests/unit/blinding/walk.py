@@ -29,7 +29,7 @@ from clusterspec.probes.oidc.walk import Page, Walker
 from clusterspec.probes.secret_stores.vault import VaultClient
 from clusterspec.probes.web.ingresses import Ingress
 from clusterspec.provisioning.secret import Secret
-from clusterspec.workbench.accounts import _Administration as Administered
+from clusterspec.resources.accounts import _Administration as Administered
 from tests.unit.blinding.outcomes import Blind
 
 HOST = "app.example.org"
@@ -115,7 +115,7 @@ URLS = frozenset({"endpoint", "issuer", "jwks_uri", "token_endpoint", "url"})
 
 
 def modules() -> Iterator[ModuleType]:
-    """Every module of the two rooms."""
+    """Every module of the two packages."""
     for package in (probes, applications):
         for found in pkgutil.walk_packages(package.__path__, f"{package.__name__}."):
             yield importlib.import_module(found.name)

@@ -17,7 +17,7 @@ from typing import Any, get_args
 from clusterspec.inventory import Inventory, load
 from clusterspec.inventory.grammar import REQUIRED, Key, adapter, bare, is_list, is_named, is_table, keys
 from clusterspec.inventory.load import checked
-from tests.house.code import ROOT
+from tests.architecture.code import ROOT
 
 LAB = ROOT / "inventories/lab.toml"
 CHOSEN = ("cluster.context", "patience", "capabilities", "nightly")

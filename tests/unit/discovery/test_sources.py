@@ -17,7 +17,7 @@ from clusterspec.discovery.fact import Fact
 from clusterspec.inventory import load
 from clusterspec.inventory.load import checked
 from clusterspec.probes.vantage import Completed
-from tests.house.code import ROOT
+from tests.architecture.code import ROOT
 from tests.unit.discovery import owners, paper
 from tests.unit.discovery.measure import measure
 from tests.unit.discovery.strangers import moved

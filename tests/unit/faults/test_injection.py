@@ -14,7 +14,7 @@ import pytest
 from clusterspec.faults import injection, journal
 from clusterspec.faults.injection import CannotInject, injected, revert_leftovers
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.waiting import Patience
+from clusterspec.probes.waiting import Timeouts
 from clusterspec.provisioning.target import Target
 from tests.unit.faults.made import Recording, fault, shows, target
 
@@ -23,8 +23,8 @@ ROOT = Path(__file__).parents[3]
 
 @pytest.fixture(autouse=True)
 def _impatient(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(injection, "SHOWS", Patience(within=1.0, every=0.01))
-    monkeypatch.setattr(injection, "REVERTS", Patience(within=1.0, every=0.01))
+    monkeypatch.setattr(injection, "SHOWS", Timeouts(within=1.0, every=0.01))
+    monkeypatch.setattr(injection, "REVERTS", Timeouts(within=1.0, every=0.01))
 
 
 def test_the_journal_has_the_fault_for_as_long_as_it_is_there(tmp_path: Path) -> None:

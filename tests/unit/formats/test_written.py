@@ -10,7 +10,7 @@ import pytest
 from clusterspec import userfiles
 from clusterspec.fixtures import pins
 from clusterspec.inventory import InventoryErrors, load
-from clusterspec.workbench import living
+from clusterspec.resources import process_locks
 
 TEXT = """\
 [cluster]
@@ -130,12 +130,12 @@ def test_spaces_in_pins_do_not_count():
 
 
 def test_each_user_has_folders_of_their_own(tmp_path, monkeypatch):
-    monkeypatch.setattr(living.tempfile, "tempdir", str(tmp_path))
-    with living.folder("trial", "abc123") as first:
+    monkeypatch.setattr(process_locks.tempfile, "tempdir", str(tmp_path))
+    with process_locks.folder("trial", "abc123") as first:
         assert first.parent.stat().st_mode & 0o777 == 0o700
         # For this other user, the folder of their name belongs to somebody else.
         monkeypatch.setattr(os, "getuid", lambda: 54321)
-        (living.place("trial") / "planted-1").mkdir(parents=True)
-        with living.folder("trial", "abc123") as second:
+        (process_locks.place("trial") / "planted-1").mkdir(parents=True)
+        with process_locks.folder("trial", "abc123") as second:
             assert second.parent == tmp_path
-        assert living.dead("trial") == ()
+        assert process_locks.dead("trial") == ()

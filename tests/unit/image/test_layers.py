@@ -19,7 +19,7 @@ from clusterspec.provisioning.image.layers import Layer
 from clusterspec.provisioning.lab.artifacts.places import Place
 from clusterspec.provisioning.lab.artifacts.progress import Task, silent
 from clusterspec.provisioning.lab.images import definitions
-from tests.house.code import ROOMS, ROOT, modules
+from tests.architecture.code import PACKAGES, ROOT, modules
 
 LOCK = """\
 linter==1 \\
@@ -64,7 +64,7 @@ def test_every_package_that_a_run_imports_is_in_the_image() -> None:
     foreign = (
         imported.keys()
         - sys.stdlib_module_names
-        - {*ROOMS, "clusterspec", *(file.stem for file in (ROOT / "clusterspec").glob("*.py"))}
+        - {*PACKAGES, "clusterspec", *(file.stem for file in (ROOT / "clusterspec").glob("*.py"))}
     )
     assert {"pytest", "playwright", "yaml"} <= foreign
     wanted = {name: {each.lower().replace("_", "-") for each in known[name]} for name in foreign}

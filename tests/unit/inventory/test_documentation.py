@@ -23,15 +23,15 @@ def test_the_example_shows_every_key_of_every_section() -> None:
     assert missing == []
 
 
-def patience_used_in(*rooms: str) -> set[str]:
-    """The names that are passed as `patience=…`, are its default, or are read as `patience["…"]`."""
-    files = [file for room in rooms for file in (INVENTORIES.parent / room).rglob("*.py")]
-    named = re.compile(r'\bpatience(?:(?:: [^=,)]+)? ?= ?|\[)"(\w+)"')
+def patience_used_in(*packages: str) -> set[str]:
+    """The names that are passed as `timeouts=…`, are its default, or are read as `timeouts["…"]`."""
+    files = [file for each in packages for file in (INVENTORIES.parent / "clusterspec" / each).rglob("*.py")]
+    named = re.compile(r'\b(?:timeouts|patience)(?:(?:: [^=,)]+)? ?= ?|\[)"(\w+)"')
     return {name for file in files for name in named.findall(file.read_text())}
 
 
 def test_an_inventory_needs_exactly_the_patience_that_steps_use() -> None:
-    assert patience_used_in("steps", "fixtures", "workbench", "faults") == {*checks_access.PATIENCE}
+    assert patience_used_in("steps", "fixtures", "resources", "faults") == {*checks_access.PATIENCE}
 
 
 def test_every_patience_of_the_bootstrap_is_in_the_lab_s_inventory() -> None:

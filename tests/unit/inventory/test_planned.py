@@ -50,7 +50,7 @@ def test_a_key_that_is_left_out_is_none_or_raises(key, tmp_path):
     assert read(inventory) is None
     for view in (Strict.of(inventory), Planned.of(inventory), Planned.of(Strict.of(inventory))):
         assert (view.cluster.name, view.vantages["workstation"].kind) == ("a", "local")
-        assert view.patience["pod_ready"].within == 120
+        assert view.timeouts["pod_ready"].within == 120
         with pytest.raises(LeftOut, match=f"^the inventory has no {key}$"):
             read(view)
     file.write_text(write(inventory))

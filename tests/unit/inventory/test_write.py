@@ -66,7 +66,7 @@ def named(values: st.SearchStrategy[T], size: int = 4) -> st.SearchStrategy[dict
 
 
 @st.composite
-def patience(draw: st.DrawFn) -> Waiting:
+def timeouts(draw: st.DrawFn) -> Waiting:
     within = draw(seconds)
     return Waiting(within, draw(st.floats(0.0005, within)), draw(st.just(0.0) | seconds))
 
@@ -208,7 +208,7 @@ def inventories(draw: st.DrawFn) -> Inventory:
         services={**known, "identity": Service("identity", "auth.example.org")},
         credentials={**draw(named(credentials)), "kubeconfig": Credential(file=draw(files))},
         probe=draw(st.none() | st.builds(Probe, namespace=labels, image=words, daemonset=labels)),
-        patience=dict.fromkeys(PATIENCE, draw(patience())),
+        timeouts=dict.fromkeys(PATIENCE, draw(timeouts())),
         capabilities=Capabilities(power=commands is not None),
         power=commands,
     )

@@ -7,7 +7,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from tests.house.code import ROOT
+from tests.architecture.code import ROOT
 
 
 def built(folder: Path) -> str:

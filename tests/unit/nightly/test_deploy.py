@@ -16,7 +16,7 @@ from clusterspec.inventory.nightly import Budgets
 from clusterspec.nightly import __main__, command, memory, metrics, session
 from clusterspec.nightly.order import TIERS
 from clusterspec.nightly.outcome import Outcome
-from tests.house.code import ROOT
+from tests.architecture.code import ROOT
 from tests.unit.nightly import example
 from tests.unit.nightly.test_channels import RED
 

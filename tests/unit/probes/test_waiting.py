@@ -13,9 +13,9 @@ from clusterspec.probes.waiting import (
     SYSTEM,
     NeverHappened,
     NeverObserved,
-    Patience,
     Progress,
     Seen,
+    Timeouts,
     eventually,
     holds,
 )
@@ -70,13 +70,13 @@ DOWN = CannotObserve("the nodes", "the workstation", "connection refused")
 
 
 def test_returns_the_observation_at_once(clock: FakeClock) -> None:
-    assert eventually(lambda: 5, lambda n: n == 5, expected="five", patience=Patience(10), clock=clock) == 5
+    assert eventually(lambda: 5, lambda n: n == 5, expected="five", timeouts=Timeouts(10), clock=clock) == 5
     assert clock.slept == []
 
 
 def test_waits_until_it_is_so(clock: FakeClock) -> None:
     observe = sequence([0, 1, 2, 3])
-    assert eventually(observe, lambda n: n == 3, expected="three", patience=Patience(10), clock=clock) == 3
+    assert eventually(observe, lambda n: n == 3, expected="three", timeouts=Timeouts(10), clock=clock) == 3
     assert clock.time == 1001.5
 
 
@@ -94,7 +94,7 @@ def test_a_failure_reports_what_changed(clock: FakeClock) -> None:
             looking,
             lambda v: v == "5 of 5",
             expected="5 of 5 nodes Ready",
-            patience=Patience(30),
+            timeouts=Timeouts(30),
             clock=clock,
         )
     assert str(caught.value) == (
@@ -112,7 +112,7 @@ def test_a_failure_reports_what_changed(clock: FakeClock) -> None:
 def test_a_long_history_is_shortened_in_the_text_only(clock: FakeClock) -> None:
     counter = itertools.count()
     with pytest.raises(NeverHappened) as caught:
-        eventually(lambda: next(counter), lambda _: False, expected="x", patience=Patience(30), clock=clock)
+        eventually(lambda: next(counter), lambda _: False, expected="x", timeouts=Timeouts(30), clock=clock)
     assert len(caught.value.history) == 61
     text = str(caught.value)
     assert "...  48 more changes" in text
@@ -123,7 +123,7 @@ def test_a_long_history_is_shortened_in_the_text_only(clock: FakeClock) -> None:
 def test_a_flapping_condition_fails_with_the_time_that_it_held(clock: FakeClock) -> None:
     flapper = timeline(clock, lambda t: "up" if t % 2 < 1 else "down")  # up half of the time
     with pytest.raises(NeverHappened) as caught:
-        eventually(flapper, is_up, expected="up", patience=Patience(30, every=0.25, hold=3), clock=clock)
+        eventually(flapper, is_up, expected="up", timeouts=Timeouts(30, every=0.25, hold=3), clock=clock)
     assert caught.value.held == 0.75
     assert "expected: up, within 30 s, and then for 3 s" in str(caught.value)
     assert "true for at most 0.8 s of 3 s" in str(caught.value)
@@ -132,14 +132,14 @@ def test_a_flapping_condition_fails_with_the_time_that_it_held(clock: FakeClock)
 def test_a_flapper_that_is_up_when_time_is_over_gets_no_more_than_the_hold(clock: FakeClock) -> None:
     flapper = timeline(clock, lambda t: "up" if t < 0.5 or 9.9 < t < 12 else "down")
     with pytest.raises(NeverHappened) as caught:
-        eventually(flapper, is_up, expected="up", patience=Patience(10, hold=3), clock=clock)
+        eventually(flapper, is_up, expected="up", timeouts=Timeouts(10, hold=3), clock=clock)
     assert clock.time == 1012.0
     assert caught.value.held == 1.5
 
 
 def test_the_hold_may_run_past_the_bound(clock: FakeClock) -> None:
     late = timeline(clock, lambda t: "up" if t >= 9.5 else "down")
-    assert eventually(late, is_up, expected="up", patience=Patience(10, hold=3), clock=clock) == "up"
+    assert eventually(late, is_up, expected="up", timeouts=Timeouts(10, hold=3), clock=clock) == "up"
     assert clock.time == 1012.5
 
 
@@ -147,14 +147,14 @@ def test_the_hold_may_run_past_the_bound(clock: FakeClock) -> None:
 @pytest.mark.parametrize("start", [0.1, 1234.567, 1e6 + 0.1])
 def test_holds_end_whatever_the_fractions(start: float, hold: float) -> None:
     clock = FakeClock(start)
-    holds(lambda: "up", is_up, expected="up", patience=Patience(0, every=0.1, hold=hold), clock=clock)
+    holds(lambda: "up", is_up, expected="up", timeouts=Timeouts(0, every=0.1, hold=hold), clock=clock)
     assert clock.time - start == pytest.approx(hold, abs=0.01)
 
 
 def test_a_condition_true_only_after_the_bound_is_red(clock: FakeClock) -> None:
     late = timeline(clock, lambda t: "up" if t > 10 else "down")
     with pytest.raises(NeverHappened):
-        eventually(late, is_up, expected="up", patience=Patience(10), clock=clock)
+        eventually(late, is_up, expected="up", timeouts=Timeouts(10), clock=clock)
 
 
 def test_gives_up_when_it_is_hopeless(clock: FakeClock) -> None:
@@ -163,8 +163,8 @@ def test_gives_up_when_it_is_hopeless(clock: FakeClock) -> None:
             sequence(["starting", "failed", "up"]),
             is_up,
             expected="up",
-            patience=Patience(600),
-            hopeless=lambda v: "it has failed for good" if v == "failed" else None,
+            timeouts=Timeouts(600),
+            abort_if=lambda v: "it has failed for good" if v == "failed" else None,
             clock=clock,
         )
     assert clock.time == 1000.5
@@ -173,13 +173,13 @@ def test_gives_up_when_it_is_hopeless(clock: FakeClock) -> None:
 
 def test_only_changed_observations_are_recorded(clock: FakeClock) -> None:
     observe = sequence([[1], [1], DOWN, CannotObserve(*DOWN.args), [1], [2]])
-    eventually(observe, lambda v: v == [2], expected="2", patience=Patience(10), clock=clock)
+    eventually(observe, lambda v: v == [2], expected="2", timeouts=Timeouts(10), clock=clock)
     with pytest.raises(NeverHappened) as caught:
         eventually(
             sequence([[1], [1], DOWN, CannotObserve(*DOWN.args), [1], [2]]),
             lambda v: v == [3],
             expected="3",
-            patience=Patience(5),
+            timeouts=Timeouts(5),
             clock=clock,
         )
     assert caught.value.history == [Seen(0.0, [1]), Seen(1.0, DOWN), Seen(2.0, [1]), Seen(2.5, [2])]
@@ -187,7 +187,7 @@ def test_only_changed_observations_are_recorded(clock: FakeClock) -> None:
 
 def test_not_observed_to_the_end_is_unknown_and_not_a_failure(clock: FakeClock) -> None:
     with pytest.raises(NeverObserved) as caught:
-        eventually(sequence([DOWN]), is_up, expected="up", patience=Patience(5), clock=clock)
+        eventually(sequence([DOWN]), is_up, expected="up", timeouts=Timeouts(5), clock=clock)
     assert not isinstance(caught.value, AssertionError)
     assert (caught.value.what, caught.value.vantage) == ("the nodes", "the workstation")
     assert caught.value.history == [Seen(0.0, DOWN)]
@@ -198,15 +198,15 @@ def test_not_observed_to_the_end_is_unknown_and_not_a_failure(clock: FakeClock) 
 
 def test_the_last_look_decides_between_failed_and_unknown(clock: FakeClock) -> None:
     with pytest.raises(NeverObserved):
-        eventually(sequence(["down", DOWN]), is_up, expected="up", patience=Patience(5), clock=clock)
+        eventually(sequence(["down", DOWN]), is_up, expected="up", timeouts=Timeouts(5), clock=clock)
     with pytest.raises(NeverHappened):
-        eventually(sequence([DOWN, "down"]), is_up, expected="up", patience=Patience(5), clock=clock)
+        eventually(sequence([DOWN, "down"]), is_up, expected="up", timeouts=Timeouts(5), clock=clock)
 
 
 def test_what_cannot_be_observed_does_not_hold(clock: FakeClock) -> None:
     blinking = sequence(["up", "up", DOWN, "up", "up", DOWN])
     with pytest.raises(NeverObserved) as caught:
-        eventually(blinking, is_up, expected="up", patience=Patience(3, hold=1), clock=clock)
+        eventually(blinking, is_up, expected="up", timeouts=Timeouts(3, hold=1), clock=clock)
     assert caught.value.held == 0.5
 
 
@@ -215,7 +215,7 @@ def test_any_other_exception_passes_through_at_once(clock: FakeClock) -> None:
         raise ZeroDivisionError
 
     with pytest.raises(ZeroDivisionError):
-        eventually(broken, is_up, expected="up", patience=Patience(5), clock=clock)
+        eventually(broken, is_up, expected="up", timeouts=Timeouts(5), clock=clock)
     assert clock.slept == []
 
 
@@ -232,22 +232,22 @@ def recorder() -> tuple[Progress, list[tuple[object, float]]]:
 def test_progress_is_silent_for_two_seconds(clock: FakeClock) -> None:
     progress, calls = recorder()
     observe = timeline(clock, lambda t: "up" if t >= 1.5 else "down")
-    eventually(observe, is_up, expected="up", patience=Patience(30), clock=clock, progress=progress)
+    eventually(observe, is_up, expected="up", timeouts=Timeouts(30), clock=clock, progress=progress)
     assert calls == []
 
 
 def test_progress_is_reported_on_change_and_every_five_seconds(clock: FakeClock) -> None:
     progress, calls = recorder()
     observe = timeline(clock, lambda t: "up" if t >= 15 else "half" if t >= 9 else "down")
-    eventually(observe, is_up, expected="up", patience=Patience(30), clock=clock, progress=progress)
+    eventually(observe, is_up, expected="up", timeouts=Timeouts(30), clock=clock, progress=progress)
     assert calls == [("down", 2.0), ("down", 7.0), ("half", 9.0), ("half", 14.0), ("up", 15.0)]
 
 
 def test_progress_is_reported_in_a_long_pause_too(clock: FakeClock) -> None:
     progress, calls = recorder()
     observe = timeline(clock, lambda t: "up" if t >= 20 else "down")
-    patience = Patience(30, every=20)
-    eventually(observe, is_up, expected="up", patience=patience, clock=clock, progress=progress)
+    timeouts = Timeouts(30, every=20)
+    eventually(observe, is_up, expected="up", timeouts=timeouts, clock=clock, progress=progress)
     assert [elapsed for _, elapsed in calls] == [2.0, 7.0, 12.0, 17.0, 20.0]
 
 
@@ -258,21 +258,21 @@ def test_progress_of_a_hold_beyond_the_deadline_has_the_end_of_the_hold(clock: F
         del expected, observed, elapsed
         ends.add(within)
 
-    holds(lambda: "up", is_up, expected="up", patience=Patience(1, hold=20), clock=clock, progress=progress)
+    holds(lambda: "up", is_up, expected="up", timeouts=Timeouts(1, hold=20), clock=clock, progress=progress)
     assert ends == {20.0}
 
 
 def test_holds_requires_it_from_the_first_observation(clock: FakeClock) -> None:
-    assert holds(lambda: "up", is_up, expected="up", patience=Patience(5, hold=10), clock=clock) == "up"
+    assert holds(lambda: "up", is_up, expected="up", timeouts=Timeouts(5, hold=10), clock=clock) == "up"
     assert clock.time == 1010.0
     with pytest.raises(NeverHappened, match="from the first observation on"):
-        holds(sequence(["down", "up"]), is_up, expected="up", patience=Patience(5, hold=10), clock=clock)
+        holds(sequence(["down", "up"]), is_up, expected="up", timeouts=Timeouts(5, hold=10), clock=clock)
 
 
 def test_holds_says_how_long_it_held(clock: FakeClock) -> None:
     breaking = timeline(clock, lambda t: "up" if t < 4 else "down")
     with pytest.raises(NeverHappened) as caught:
-        holds(breaking, is_up, expected="up", patience=Patience(5, hold=10), clock=clock)
+        holds(breaking, is_up, expected="up", timeouts=Timeouts(5, hold=10), clock=clock)
     assert caught.value.held == 3.5
     assert clock.time == 1004.0
 
@@ -286,10 +286,10 @@ def test_holds_starts_anew_after_a_failed_look_but_not_for_ever(clock: FakeClock
             raise value
         return value
 
-    holds(looking, is_up, expected="up", patience=Patience(5, hold=3), clock=clock)
+    holds(looking, is_up, expected="up", timeouts=Timeouts(5, hold=3), clock=clock)
     assert clock.time == 1005.0
     with pytest.raises(NeverObserved):
-        holds(sequence([DOWN]), is_up, expected="up", patience=Patience(5, hold=3), clock=clock)
+        holds(sequence([DOWN]), is_up, expected="up", timeouts=Timeouts(5, hold=3), clock=clock)
 
 
 def test_a_slow_look_counts_from_its_end_when_it_comes_true(clock: FakeClock) -> None:
@@ -298,21 +298,21 @@ def test_a_slow_look_counts_from_its_end_when_it_comes_true(clock: FakeClock) ->
         return "up"
 
     # Seen up at the end of the first look (2 s); the look that begins at 5 s is the first to prove 3 s.
-    eventually(slow, is_up, expected="up", patience=Patience(10, hold=3), clock=clock)
+    eventually(slow, is_up, expected="up", timeouts=Timeouts(10, hold=3), clock=clock)
     assert clock.time == 1007.0
 
 
 @pytest.mark.parametrize("bad", [(-1, 0.5, 0), (1, 0, 0), (1, -1, 0), (1, 0.5, -1)])
 def test_patience_without_sense_is_refused(bad: tuple[float, float, float]) -> None:
-    with pytest.raises(ValueError, match="patience"):
-        Patience(*bad)
+    with pytest.raises(ValueError, match="timeouts"):
+        Timeouts(*bad)
 
 
 @pytest.mark.parametrize("kind", [NeverHappened, NeverObserved])
 def test_failures_survive_pickling(kind: type[Exception], clock: FakeClock) -> None:
     values = ["down"] if kind is NeverHappened else [DOWN]
     with pytest.raises(kind) as caught:
-        eventually(sequence(values), is_up, expected="up", patience=Patience(1), clock=clock)
+        eventually(sequence(values), is_up, expected="up", timeouts=Timeouts(1), clock=clock)
     copy = pickle.loads(pickle.dumps(caught.value))
     assert str(copy) == str(caught.value)
     assert copy.history == cast("Any", caught.value).history

@@ -15,7 +15,7 @@ import pytest
 
 from clusterspec.inventory import Inventory, load
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.waiting import NeverHappened, NeverObserved, Patience
+from clusterspec.probes.waiting import NeverHappened, NeverObserved, Timeouts
 from clusterspec.provisioning import converge as module
 from clusterspec.provisioning import events
 from clusterspec.provisioning.converge import ProvisioningFailed, converge
@@ -24,9 +24,9 @@ from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, PlanError, Unit
 
 TABLE = {
-    "short": Patience(within=0.2, every=0.01),
-    "long": Patience(within=30, every=0.01),
-    "slow": Patience(within=600, every=1),
+    "short": Timeouts(within=0.2, every=0.01),
+    "long": Timeouts(within=30, every=0.01),
+    "slow": Timeouts(within=600, every=1),
 }
 INVENTORY = dataclasses.replace(
     load(Path(__file__).parents[1] / "inventory" / "good" / "minimal.toml"), patience=TABLE
@@ -89,9 +89,9 @@ def unit(
 
 
 def gate(
-    observe: Callable[[World], object], until: Callable[[object], bool] = bool, patience: str = "long"
+    observe: Callable[[World], object], until: Callable[[object], bool] = bool, timeouts: str = "long"
 ) -> Gate[World]:
-    return Gate(observe, "it is so", until, patience)
+    return Gate(observe, "it is so", until, timeouts)
 
 
 def test_needs_come_first() -> None:
@@ -171,7 +171,7 @@ def test_every_unit_leaves_an_event() -> None:
 def test_a_gate_that_never_opens_says_everything_on_one_screen() -> None:
     heard = Heard()
     units = [
-        unit("etcd", gate=gate(lambda _: ["controlplane2"], lambda sick: not sick, patience="short")),
+        unit("etcd", gate=gate(lambda _: ["controlplane2"], lambda sick: not sick, timeouts="short")),
         unit("apiserver", "etcd"),
         unit("kubelet", "apiserver"),
     ]
@@ -200,7 +200,7 @@ def test_what_could_not_be_observed_is_told_as_that() -> None:
     with pytest.raises(
         ProvisioningFailed, match="cannot observe the API from the workstation: forbidden"
     ) as failed:
-        converge([unit("a", gate=gate(blind, patience="short"))], World())
+        converge([unit("a", gate=gate(blind, timeouts="short"))], World())
     assert isinstance(failed.value.__cause__, NeverObserved)
 
 
@@ -275,7 +275,7 @@ def test_a_dead_process_ends_the_wait_long_before_its_patience() -> None:
         return False
 
     with pytest.raises(ProvisioningFailed, match="etcd on controlplane1 died 3 times; see /logs/etcd"):
-        converge([unit("a", gate=gate(observe, patience="slow"))], world, clock=clock)
+        converge([unit("a", gate=gate(observe, timeouts="slow"))], world, clock=clock)
     assert clock.time < 10
 
 
@@ -369,8 +369,8 @@ def test_an_interrupt_does_not_wait_for_ever_for_a_start_that_hangs(monkeypatch:
 
 def test_a_patience_that_the_inventory_does_not_name_is_refused_before_anything_starts() -> None:
     world = World()
-    units = [unit("a"), unit("b", "a", gate=gate(lambda _: True, patience="shrt"))]
-    with pytest.raises(PlanError, match=r"needs the patience 'shrt'.* \(did you mean 'short'\?\)"):
+    units = [unit("a"), unit("b", "a", gate=gate(lambda _: True, timeouts="shrt"))]
+    with pytest.raises(PlanError, match=r"needs the timeouts 'shrt'.* \(did you mean 'short'\?\)"):
         converge(units, world)
     assert world.happened == []
 
@@ -387,7 +387,7 @@ def test_a_listener_that_breaks_is_not_taken_for_success() -> None:
 def test_a_long_wait_is_told() -> None:
     clock, heard = Clock(), Heard()
     converge(
-        [unit("a", gate=gate(lambda _: clock.time, lambda now: now >= 8, patience="slow"))],  # type: ignore[operator]
+        [unit("a", gate=gate(lambda _: clock.time, lambda now: now >= 8, timeouts="slow"))],  # type: ignore[operator]
         World(),
         listener=heard,
         clock=clock,

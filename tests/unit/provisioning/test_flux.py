@@ -21,7 +21,7 @@ from clusterspec.provisioning.lab.units import kustomization, settings
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
 from clusterspec.provisioning.lab.units.layer_02_services import kustomizations
 from clusterspec.repository.reading.substitution import VARIABLE
-from tests.house.code import ROOT
+from tests.architecture.code import ROOT
 from tests.unit.discovery import paper
 
 HEAD = "0123456789abcdef0123456789abcdef01234567"
@@ -95,14 +95,14 @@ def test_the_reason_of_a_failed_kustomization_is_named(lab: Lab, monkeypatch: py
     answering(lab, monkeypatch, conditions=[failed])
     lacks = kustomization.lacking(lab, "storage")
     assert lacks == ("storage: BuildFailed: variable not set: domain",)
-    assert kustomization.hopeless(lacks) == lacks[0]
+    assert kustomization.abort_if(lacks) == lacks[0]
 
 
 def test_an_older_commit_does_not_count(lab: Lab, monkeypatch: pytest.MonkeyPatch) -> None:
     answering(lab, monkeypatch, conditions=[READY], lastAppliedRevision="main@sha1:ffff")
     (lack,) = kustomization.lacking(lab, "storage")
     assert re.fullmatch(f"storage: main@sha1:ffff is applied, but .* has {HEAD}", lack)
-    assert kustomization.hopeless((lack,)) is None
+    assert kustomization.abort_if((lack,)) is None
 
 
 def test_the_workloads_that_it_applied_must_be_complete_too(

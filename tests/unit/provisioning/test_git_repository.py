@@ -18,10 +18,10 @@ from clusterspec.probes.gitops import flux_history, git
 from clusterspec.probes.gitops.git import Remote
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import LocalVantage
-from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning import git_repository
-from clusterspec.workbench.branches import Branches
-from clusterspec.workbench.run import Run
+from clusterspec.resources.branches import Branches
+from clusterspec.resources.run import Run
 from tests.unit.faults.made import GOOD
 
 HERE = LocalVantage("here")
@@ -66,7 +66,7 @@ def remote(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Remote]:
             place / "known_hosts",
         )
         eventually(
-            lambda: git.branches(HERE, found), lambda _: True, expected="it answers", patience=Patience(60.0)
+            lambda: git.branches(HERE, found), lambda _: True, expected="it answers", timeouts=Timeouts(60.0)
         )
         yield found
     finally:

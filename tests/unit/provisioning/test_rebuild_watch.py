@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.rebuild import watch
 from clusterspec.provisioning.rebuild.watch import Limits, StillRunning
 
@@ -20,7 +20,7 @@ DEAF = "trap '' INT; echo begun; sleep 3"
 def await_trap(log: Path) -> None:
     """Wait until the script handles the interrupt: the time limits begin after this."""
     eventually(
-        log.read_text, bool, expected="the script has begun", patience=Patience(within=30.0, every=0.01)
+        log.read_text, bool, expected="the script has begun", timeouts=Timeouts(within=30.0, every=0.01)
     )
 
 

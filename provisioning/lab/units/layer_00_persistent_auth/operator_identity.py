@@ -32,6 +32,6 @@ UNIT: Unit[Lab] = Unit(
     gate=Gate(
         observe=lambda lab: [name for name in KEYS if not (lab.persistent / f"{name}.pub").exists()],
         expected="the ssh keys exist",
-        patience="file",
+        timeouts="file",
     ),
 )

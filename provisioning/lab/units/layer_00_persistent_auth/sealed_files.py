@@ -56,6 +56,6 @@ UNIT: Unit[Lab] = Unit(
         observe=lambda lab: file(lab).exists(),
         until=bool,
         expected="the sealed file of the binary cache exists",
-        patience="file",
+        timeouts="file",
     ),
 )

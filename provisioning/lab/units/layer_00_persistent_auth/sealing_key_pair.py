@@ -46,6 +46,6 @@ UNIT: Unit[Lab] = Unit(
         observe=expires,
         until=lambda ends: ends > dt.datetime.now(dt.UTC),
         expected="the sealing certificate is valid",
-        patience="file",
+        timeouts="file",
     ),
 )

@@ -117,6 +117,6 @@ UNIT: Unit[Lab] = Unit(
         observe=answering,
         until=lambda names: names == ("production", "staging"),
         expected="both ACME directories answer a node",
-        patience="acme",
+        timeouts="acme",
     ),
 )

@@ -45,6 +45,6 @@ UNIT: Unit[Lab] = Unit(
         observe=lambda lab: health(lab, str(lab.inventory.vips.api)),
         until=lambda answer: answer.answering,
         expected="the API is ready behind its VIP",
-        patience="apiserver",
+        timeouts="apiserver",
     ),
 )

@@ -87,6 +87,6 @@ UNIT: Unit[Lab] = Unit(
     gate=Gate(
         observe=unready,
         expected="every API server is ready",
-        patience="apiserver",
+        timeouts="apiserver",
     ),
 )

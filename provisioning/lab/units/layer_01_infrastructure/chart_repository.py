@@ -37,5 +37,5 @@ UNIT: Unit[Lab] = Unit(
     needs=("public_resolver",),
     on=HOST,
     start=start,
-    gate=Gate(observe=offers, until=bool, expected="a node reaches the Helm repository", patience="machine"),
+    gate=Gate(observe=offers, until=bool, expected="a node reaches the Helm repository", timeouts="machine"),
 )

@@ -72,6 +72,6 @@ UNIT: Unit[Lab] = Unit(
     gate=Gate(
         observe=unrouted,
         expected="every node has routes to the others' pods",
-        patience="cni",
+        timeouts="cni",
     ),
 )

@@ -43,6 +43,6 @@ UNIT: Unit[Lab] = Unit(
             if not (lab.root(host.name) / "run/containerd/containerd.sock").exists()
         ],
         expected="the container runtime of every node answers",
-        patience="containerd",
+        timeouts="containerd",
     ),
 )

@@ -38,7 +38,7 @@ def start(lab: Lab) -> None:
             f"--cluster-cidr={lab.inventory.cluster.pod_network}",
             f"--service-cluster-ip-range={lab.inventory.cluster.service_network}",
             f"--cluster-name={lab.inventory.cluster.name}",
-            # A scenario must see within its patience that a node is dead; the default is 50 s.
+            # A scenario must see within its timeouts that a node is dead; the default is 50 s.
             "--node-monitor-period=2s",
             "--node-monitor-grace-period=20s",
         )
@@ -53,6 +53,6 @@ UNIT: Unit[Lab] = Unit(
         observe=lambda lab: lease_holder(lab.api(), "kube-system", "kube-controller-manager"),
         until=bool,
         expected="a controller manager is the leader",
-        patience="controller_manager",
+        timeouts="controller_manager",
     ),
 )

@@ -72,6 +72,6 @@ UNIT: Unit[Lab] = Unit(
     gate=Gate(
         observe=leaderless,
         expected="every etcd member has a leader",
-        patience="etcd",
+        timeouts="etcd",
     ),
 )

@@ -89,5 +89,5 @@ UNIT: Unit[Lab] = Unit(
     needs=("public_resolver",),
     on=HOST,
     start=start,
-    gate=Gate(observe=listens, until=bool, expected="a node reaches the Git server", patience="machine"),
+    gate=Gate(observe=listens, until=bool, expected="a node reaches the Git server", timeouts="machine"),
 )

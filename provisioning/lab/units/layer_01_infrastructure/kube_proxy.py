@@ -52,6 +52,6 @@ UNIT: Unit[Lab] = Unit(
     gate=Gate(
         observe=without_rules,
         expected="kube-proxy is ready on every node",
-        patience="kube_proxy",
+        timeouts="kube_proxy",
     ),
 )

@@ -43,6 +43,6 @@ UNIT: Unit[Lab] = Unit(
     gate=Gate(
         observe=unregistered,
         expected="every node is registered",
-        patience="kubelet",
+        timeouts="kubelet",
     ),
 )

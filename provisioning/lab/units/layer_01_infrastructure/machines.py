@@ -63,6 +63,6 @@ UNIT: Unit[Lab] = Unit(
             {one.host for one in machine.running(lab.name)} ^ {host.name for host in lab.machines}
         ),
         expected="every machine of the topology is on",
-        patience="machine",
+        timeouts="machine",
     ),
 )

@@ -32,6 +32,6 @@ UNIT: Unit[Lab] = Unit(
         observe=lambda lab: network.namespaces(lab.name),
         until=lambda found: len(found) > 0,
         expected="the network segments exist",
-        patience="file",
+        timeouts="file",
     ),
 )

@@ -41,6 +41,6 @@ UNIT: Unit[Lab] = Unit(
     gate=Gate(
         observe=unready,
         expected="every node is Ready",
-        patience="node_ready",
+        timeouts="node_ready",
     ),
 )

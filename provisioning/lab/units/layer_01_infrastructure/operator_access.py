@@ -47,6 +47,6 @@ UNIT: Unit[Lab] = Unit(
         observe=lambda lab: identity(lab.api()),
         until=bool,
         expected="the operator is a cluster administrator",
-        patience="apiserver",
+        timeouts="apiserver",
     ),
 )

@@ -84,6 +84,6 @@ UNIT: Unit[Lab] = Unit(
         observe=delegated,
         until=bool,
         expected="the parent zone delegates to the cluster's name servers",
-        patience="name_server",
+        timeouts="name_server",
     ),
 )

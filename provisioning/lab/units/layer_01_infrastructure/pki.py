@@ -109,6 +109,6 @@ UNIT: Unit[Lab] = Unit(
         observe=lambda lab: (lab.pki / "complete").exists() and lab.kubeconfig.exists(),
         until=bool,
         expected="the cluster's certificates and kubeconfigs exist",
-        patience="file",
+        timeouts="file",
     ),
 )

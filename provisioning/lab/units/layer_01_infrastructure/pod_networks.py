@@ -24,6 +24,6 @@ UNIT: Unit[Lab] = Unit(
     gate=Gate(
         observe=lambda lab: sorted({host.name for host in lab.nodes} - of_nodes(lab).keys()),
         expected="every node has a pod network",
-        patience="kubelet",
+        timeouts="kubelet",
     ),
 )

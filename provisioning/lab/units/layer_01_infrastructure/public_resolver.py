@@ -48,6 +48,6 @@ UNIT: Unit[Lab] = Unit(
         observe=resolved,
         until=bool,
         expected="the workstation resolves a public name",
-        patience="name_server",
+        timeouts="name_server",
     ),
 )

@@ -38,6 +38,6 @@ UNIT: Unit[Lab] = Unit(
         observe=lambda lab: lease_holder(lab.api(), "kube-system", "kube-scheduler"),
         until=bool,
         expected="a scheduler is the leader",
-        patience="scheduler",
+        timeouts="scheduler",
     ),
 )

@@ -45,5 +45,5 @@ UNIT: Unit[Lab] = Unit(
     layer=Layer.INFRASTRUCTURE,
     needs=("machines",),
     start=start,
-    gate=Gate(observe=silent, expected="every ssh server accepts connections", patience="machine"),
+    gate=Gate(observe=silent, expected="every ssh server accepts connections", timeouts="machine"),
 )

@@ -71,5 +71,5 @@ UNIT: Unit[Lab] = Unit(
     needs=("pki", "public_resolver"),
     on=HOST,
     start=start,
-    gate=Gate(observe=offers, until=bool, expected="the public registry answers a node", patience="registry"),
+    gate=Gate(observe=offers, until=bool, expected="the public registry answers a node", timeouts="registry"),
 )

@@ -63,6 +63,6 @@ UNIT: Unit[Lab] = Unit(
         observe=answers,
         until=bool,
         expected="the VPS' DNS server answers the public internet",
-        patience="name_server",
+        timeouts="name_server",
     ),
 )

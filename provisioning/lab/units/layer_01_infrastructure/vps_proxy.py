@@ -55,6 +55,6 @@ UNIT: Unit[Lab] = Unit(
         observe=shown,
         until=bool,
         expected="the VPS presents its own certificate for an unknown name",
-        patience="proxy",
+        timeouts="proxy",
     ),
 )

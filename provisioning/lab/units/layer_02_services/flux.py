@@ -75,7 +75,7 @@ UNIT: Unit[Lab] = Unit(
     gate=Gate(
         observe=lacking,
         expected="Flux follows the platform's repository",
-        patience="workload",
-        hopeless=rollout.hopeless,
+        timeouts="workload",
+        abort_if=rollout.abort_if,
     ),
 )

@@ -38,5 +38,5 @@ UNIT: Unit[Lab] = Unit(
     layer=Layer.SERVICES,
     needs=("operator_access",),
     start=start,
-    gate=Gate(observe=served, until=bool, expected="the API serves Flux' objects", patience="apiserver"),
+    gate=Gate(observe=served, until=bool, expected="the API serves Flux' objects", timeouts="apiserver"),
 )

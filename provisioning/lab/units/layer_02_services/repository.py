@@ -82,6 +82,6 @@ UNIT: Unit[Lab] = Unit(
         observe=git_server.head,
         until=bool,
         expected="the Git server has the platform's repository",
-        patience="file",
+        timeouts="file",
     ),
 )

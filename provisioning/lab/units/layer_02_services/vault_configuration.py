@@ -108,6 +108,6 @@ UNIT: Unit[Lab] = Unit(
     gate=Gate(
         observe=refused,
         expected="Vault has its mounts, its policies and the client secrets",
-        patience="secrets",
+        timeouts="secrets",
     ),
 )

@@ -112,6 +112,6 @@ UNIT: Unit[Lab] = Unit(
     gate=Gate(
         observe=lacking,
         expected="three Vault servers are unsealed and vote",
-        patience="workload",
+        timeouts="workload",
     ),
 )

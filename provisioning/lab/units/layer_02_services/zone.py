@@ -150,6 +150,6 @@ UNIT: Unit[Lab] = Unit(
     gate=Gate(
         observe=silent,
         expected="the DNS VIP answers authoritatively for the zone, by UDP and by TCP",
-        patience="name_server",
+        timeouts="name_server",
     ),
 )

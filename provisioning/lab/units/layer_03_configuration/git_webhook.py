@@ -35,6 +35,6 @@ UNIT: Unit[Lab] = Unit(
         # The real path would change the GitRepository in every bootstrap.
         observe=lambda lab: publishing.unserved(lab, _SERVICE, "/", text="ok"),
         expected="the Receiver's public name answers with a trusted certificate",
-        patience="test_site",
+        timeouts="test_site",
     ),
 )

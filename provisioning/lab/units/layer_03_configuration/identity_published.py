@@ -43,6 +43,6 @@ UNIT: Unit[Lab] = Unit(
     gate=Gate(
         observe=lacking,
         expected="pods and clients on the internet read the identity provider's discovery document at its public name",
-        patience="test_site",
+        timeouts="test_site",
     ),
 )

@@ -99,6 +99,6 @@ UNIT: Unit[Lab] = Unit(
     gate=Gate(
         observe=lacking,
         expected="a login at Vault leads to the identity provider's public address",
-        patience="login_start",
+        timeouts="login_start",
     ),
 )

@@ -1,0 +1,100 @@
+"""The accounts that users get at the applications they sign in to, and their removal.
+
+The identity provider does not notify applications of a removed user, so each application's own API is used. An
+application that does not answer is no failure of the scenario: the next run removes what is left.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Mapping
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from clusterspec.applications.application import Application
+from clusterspec.applications.catalogue import APPLICATIONS
+from clusterspec.inventory import Inventory, LeftOut, RelyingParty
+from clusterspec.probes.oidc.relying_party import NOT_FOUND, Access
+from clusterspec.probes.oidc.walk import host_of
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Vantage
+from clusterspec.provisioning.secret import Secret
+from clusterspec.resources import web
+
+_SECONDS = 8.0
+_OK = range(200, 300)
+UNEXPECTED = (KeyError, TypeError, ValueError)
+"""Raised by `remove` of an application at an answer of another form."""
+MAIL = "example.org"
+"""RFC 2606: mail to this domain is not delivered."""
+_NO_HEADERS: Mapping[str, str] = {}
+
+
+@dataclass(frozen=True, slots=True)
+class _Administration:
+    """See `applications.application.Administration`. The credential is only read when it is needed."""
+
+    host: str
+    read: Callable[[], Access]
+    vantage: Vantage
+    roots: Path | None
+
+    @property
+    def access(self) -> Access:
+        return self.read()
+
+    def call(
+        self,
+        method: str,
+        path: str,
+        body: object = None,
+        headers: Mapping[str, str] = _NO_HEADERS,
+        *,
+        expected: Collection[int] = _OK,
+    ) -> tuple[int, Any]:
+        url = f"https://{self.host}{path}"
+        status, document = web.ask(
+            self.vantage, method, url, body, headers, roots=self.roots, timeout=_SECONDS
+        )
+        # An application's own 404 is JSON; another one is a proxy's.
+        if status not in expected or (status == NOT_FOUND and document is None):
+            raise OSError(f"HTTP {status}: {str(document)[:200]}")
+        return status, document
+
+    def secret(self, name: str, value: str) -> Secret:
+        return Secret(name, value)
+
+
+class Accounts:
+    """The accounts at all relying parties of the inventory."""
+
+    def __init__(
+        self, inventory: Inventory, vantage: Vantage, roots: Path | None, credential: Callable[[str], Path]
+    ) -> None:
+        """credential: returns the file of a credential by its name."""
+        self._inventory, self._vantage, self._roots, self._credential = inventory, vantage, roots, credential
+
+    def remove(self, usernames: Iterable[str]) -> list[str]:
+        """Remove the accounts of users, by their names at the identity provider; return the failures."""
+        names, failures = list(usernames), list[str]()
+        for party, planned in self._inventory.relying_parties.items():
+            application = APPLICATIONS[party]
+            for name in names:
+                username = f"{name}@{MAIL}" if planned.username_claim == "email" else name
+                try:
+                    application.api.remove(self._administration(application, planned), username)
+                except (CannotObserve, LeftOut, OSError, *UNEXPECTED) as error:
+                    failures.append(f"the account of {name} at {party}: {error}")
+                    break  # the others would wait as long for the same answer
+        return failures
+
+    def _administration(self, application: Application, planned: RelyingParty) -> _Administration:
+        name = application.removal_credential or application.credential
+        administrator = planned.administrator or application.administrator
+
+        def read() -> Access:
+            return Access(
+                administrator, Secret(name, self._credential(name).read_text(encoding="utf-8").strip())
+            )
+
+        return _Administration(host_of(planned.login_start), read, self._vantage, self._roots)

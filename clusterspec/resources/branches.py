@@ -1,0 +1,47 @@
+"""A scenario's own branches in the platform's Git repository. No other branch is changed."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from clusterspec.probes.gitops import git
+from clusterspec.probes.gitops.git import Remote
+from clusterspec.probes.vantage import Vantage
+from clusterspec.provisioning import git_repository
+from clusterspec.resources.base import Named
+from clusterspec.resources.run import PREFIX, Run
+
+
+@dataclass(frozen=True, slots=True)
+class Branch:
+    """One branch; it exists on the server once something was pushed."""
+
+    vantage: Vantage
+    remote: Remote
+    name: str
+
+    def push(self, files: Mapping[str, str]) -> str:
+        """Replace all its files by these (path and text), and return the hash of the commit. Raises CannotObserve."""
+        return git_repository.push(self.vantage, self.remote, self.name, files)
+
+
+class Branches(Named[Branch]):
+    """Creates branches, and removes them from the server."""
+
+    gone = "the scenarios' branches are removed from the Git server"
+
+    def __init__(self, vantage: Vantage, remote: Remote, run: Run) -> None:
+        """vantage: runs git, with the files of this machine."""
+        super().__init__(run)
+        self._vantage, self._remote = vantage, remote
+
+    def make(self) -> Branch:
+        """Return a branch without a commit."""
+        return Branch(self._vantage, self._remote, self._note(self.run.new_name()))
+
+    def _found(self) -> list[str]:
+        return [*git.branches(self._vantage, self._remote, f"{PREFIX}*")]
+
+    def _take_away(self, name: str) -> None:
+        git_repository.remove(self._vantage, self._remote, name)

@@ -1,0 +1,260 @@
+"""Restore drills: take a snapshot now, and restore it into a separate server.
+
+Everything runs in the namespace of the platform's CronJob, which has the volume with the snapshots, and as Jobs, which
+remove themselves after a killed run.
+"""
+
+from __future__ import annotations
+
+import copy
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import replace
+from typing import Any, cast
+
+from clusterspec.probes.cluster import backups
+from clusterspec.probes.cluster.backups import NotRestored, Snapshot
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.secret_stores import vault
+from clusterspec.probes.secret_stores.vault import VaultClient
+from clusterspec.probes.vantage import Vantage
+from clusterspec.provisioning import vantages
+from clusterspec.provisioning.secret import Secret
+from clusterspec.provisioning.target import Target
+from clusterspec.resources import objects
+from clusterspec.resources.base import Named, retry_cleanup
+from clusterspec.resources.run import Run
+from clusterspec.resources.vault import VaultServers
+
+_LONGEST = 1200
+"""Seconds after which a Job of a drill is ended."""
+_INITIALIZED = 90.0
+"""The timeout of Vault's initialization in seconds. It is not retried: only its first answer contains the keys."""
+_SCRATCH = "/scratch"
+_IDLE = ["/bin/sh", "-c", "while :; do sleep 3600; done"]
+_PEER = "http://127.0.0.1:12380"
+_ETCD = f"""
+etcdutl snapshot restore "$1" --data-dir={_SCRATCH}/etcd --name=drill \\
+  --initial-cluster=drill={_PEER} --initial-advertise-peer-urls={_PEER}
+etcd --data-dir={_SCRATCH}/etcd --name=drill --listen-peer-urls={_PEER} --initial-advertise-peer-urls={_PEER} \\
+  --initial-cluster=drill={_PEER} --listen-client-urls={backups.ENDPOINT} --advertise-client-urls={backups.ENDPOINT} \\
+  </dev/null >{_SCRATCH}/etcd.log 2>&1 &
+"""
+_VAULT = """
+read -r BAO_TOKEN && export BAO_TOKEN VAULT_TOKEN="$BAO_TOKEN"
+exec "$(command -v bao || echo vault)" operator raft snapshot restore -force "$1"
+"""
+"""OpenBao's program, or Vault's; each reads the variables with its own prefix."""
+_PRODUCTS = ("BAO", "VAULT")
+_TOOL = {"ADDR": f"https://127.0.0.1:{vault.PORT}", "CACERT": "/vault/tls/ca.crt"}
+"""What that program needs in the server's container; vault-operator sets it in its side-car only."""
+_RECOVERY = {"secret_shares": None, "secret_threshold": None, "recovery_shares": 1, "recovery_threshold": 1}
+_UNSEALER, _AUTO = ["bank-vaults", "unseal"], "--auto"
+_SHAMIR = "shamir"
+
+
+class Drill(Named[str]):
+    """Creates Jobs from the platform's CronJobs. Their snapshots are not removed."""
+
+    gone = "the API accepts the removal of the drills' Jobs"
+    cron_job: str
+
+    def __init__(self, target: Target, api: Api, namespace: str, run: Run) -> None:
+        super().__init__(run)
+        self.namespace = namespace
+        self._target, self._api = target, api
+        self._jobs = f"/apis/batch/v1/namespaces/{namespace}/jobs"
+
+    def make(self, spec: JsonObject) -> str:
+        """Start a Job; return its name. Raises CannotObserve."""
+        name, labels = self._note(self.run.new_name()), objects.labels(self.run)
+        template = copy.deepcopy(spec["template"])
+        template["metadata"] = {"labels": labels}
+        template["spec"]["restartPolicy"] = "Never"
+        # A failed drill is not retried, even if the platform's own Job is.
+        ends = {"activeDeadlineSeconds": _LONGEST, "ttlSecondsAfterFinished": 60}
+        spec = {"backoffLimit": 0, **spec, **ends, "template": template}
+        metadata = {"name": name, "namespace": self.namespace, "labels": labels}
+        job = {"apiVersion": "batch/v1", "kind": "Job", "metadata": metadata, "spec": spec}
+        objects.send(self._api, "POST", self._jobs, f"the drill {name}", job)
+        return name
+
+    def take(self) -> str:
+        """Start the platform's CronJob now; return the name of the Job."""
+        return self.make(self._job())
+
+    def place(self, job: str) -> Vantage | None:
+        """Return the vantage point in the pod of a Job; None until it runs."""
+        name = part(self._pod(job), "metadata").get("name")
+        return vantages.in_pod(self._target, self.namespace, name) if name else None
+
+    def _pod(self, job: str) -> JsonObject:
+        """Return the running pod of a Job; empty if there is none."""
+        path = f"/api/v1/namespaces/{self.namespace}/pods"
+        found = self._api.list(f"the pods of {job}", path, labelSelector=f"job-name={job}")
+        running = [one for one in found if part(one, "status").get("phase") == "Running"]
+        return running[0] if running else {}
+
+    def _job(self) -> JsonObject:
+        path = f"/apis/batch/v1/namespaces/{self.namespace}/cronjobs/{self.cron_job}"
+        found = self._api.get(f"the job {self.namespace}/{self.cron_job}", path) or {}
+        return part(found, "spec", "jobTemplate", "spec")
+
+    def _found(self) -> Iterator[str]:
+        for each in self._api.list("our own drills", self._jobs, labelSelector=objects.SELECTOR):
+            yield each["metadata"]["name"]
+
+    def _take_away(self, name: str) -> None:
+        objects.delete(self._api, f"{self._jobs}/{name}", f"the removal of the drill {name}")
+
+
+def idle(template: Mapping[str, Any]) -> JsonObject:
+    """Return this pod specification as an idle one, with a network of its own and an empty volume."""
+    spec = copy.deepcopy(dict(template))
+    spec.pop("hostNetwork", None)
+    spec["terminationGracePeriodSeconds"] = 0
+    spec.setdefault("volumes", []).append({"name": "scratch", "emptyDir": {}})
+    for container in spec["containers"]:
+        container["command"] = _IDLE
+        container.pop("args", None)
+        # The restored server needs more than the program that takes snapshots.
+        container.setdefault("resources", {}).pop("limits", None)
+        container.setdefault("volumeMounts", []).append({"name": "scratch", "mountPath": _SCRATCH})
+    return spec
+
+
+def alone(stateful_set: JsonObject, job: Mapping[str, Any], environment: Mapping[str, str]) -> JsonObject:
+    """Return the pod specification of a StatefulSet with empty volumes, a Job's snapshots and these variables.
+
+    Of its side-cars only the one remains that unseals the server.
+    """
+    spec = copy.deepcopy(part(stateful_set, "spec", "template", "spec"))
+    mount = next(
+        each
+        for one in job["containers"]
+        for each in one["volumeMounts"]
+        if each["mountPath"] == backups.FOLDER
+    )
+    volumes = [each for each in job["volumes"] if each["name"] == mount["name"]]
+    volumes += [
+        {"name": part(each, "metadata")["name"], "emptyDir": {}}
+        for each in parts(stateful_set, "spec", "volumeClaimTemplates")
+    ]
+    spec["volumes"] = [*(spec.get("volumes") or []), *volumes]
+    spec["terminationGracePeriodSeconds"] = 0
+    spec.pop("affinity", None)
+    container, *others = spec["containers"]
+    spec["containers"] = [container, *(_unsealing(each) for each in others if _unseals(each))]
+    container.setdefault("volumeMounts", []).append({**mount, "readOnly": True})
+    kept = [each for each in parts(container, "env") if each["name"] not in environment]
+    container["env"] = [*kept, *({"name": name, "value": value} for name, value in environment.items())]
+    if not any(each["name"].endswith("_CACERT") for each in kept):
+        container["env"] += [
+            {"name": name, "value": value} for name, value in _of_each_product(_TOOL).items()
+        ]
+    container.pop("readinessProbe", None)
+    container.pop("livenessProbe", None)
+    return spec
+
+
+def _unseals(container: Mapping[str, Any]) -> bool:
+    return list(container.get("command") or ())[:2] == _UNSEALER
+
+
+def _unsealing(container: Mapping[str, Any]) -> JsonObject:
+    """Return bank-vaults' side-car without --init and --raft, by which the server would join the platform's cluster."""
+    auto = [_AUTO] if _AUTO in container["command"] else []
+    return {**container, "command": [*_UNSEALER, *auto]}
+
+
+def _of_each_product(settings: Mapping[str, str]) -> dict[str, str]:
+    """Return these settings as environment variables of OpenBao and of Vault."""
+    return {f"{product}_{name}": value for product in _PRODUCTS for name, value in settings.items()}
+
+
+class EtcdDrill(Drill):
+    """Restores etcd's snapshots into a separate etcd."""
+
+    def __init__(self, target: Target, api: Api, run: Run) -> None:
+        namespace, self.cron_job = target.inventory.backups.job("etcd")
+        super().__init__(target, api, namespace, run)
+
+    def begin(self) -> str:
+        """Start an idle pod that mounts the snapshots; return the name of its Job."""
+        return self.make({"template": {"spec": idle(part(self._job(), "template", "spec"))}})
+
+    def restore(self, place: Vantage, snapshot: Snapshot) -> None:
+        """Restore a snapshot into an etcd with one member in that pod, and start it. Raises CannotObserve."""
+        done = place.run(["/bin/sh", "-euc", _ETCD, "drill", snapshot.file], timeout=120.0)
+        if done.returncode:
+            raise NotRestored("a restored etcd", place.name, str(done))
+
+
+class VaultDrill(Drill):
+    """Restores Vault's snapshots into a separate server with an empty volume."""
+
+    def __init__(self, target: Target, servers: VaultServers, run: Run) -> None:
+        super().__init__(target, servers.api, servers.namespace, run)
+        self._servers = servers
+        _, self.cron_job = target.inventory.backups.job("vault")
+
+    def begin(self) -> str:
+        """Start a server that mounts the snapshots; return the name of its Job."""
+        settings = {"RAFT_NODE_ID": "drill", "CLUSTER_ADDR": f"https://127.0.0.1:{vault.PORT + 1}"}
+        path = f"/apis/apps/v1/namespaces/{self.namespace}/statefulsets/{self._servers.workload}"
+        found = self._api.get(f"the StatefulSet {self.namespace}/{self._servers.workload}", path) or {}
+        pod = alone(found, part(self._job(), "template", "spec"), _of_each_product(settings))
+        return self.make({"template": {"spec": pod}})
+
+    def client(self, job: str, *, anonymous: bool = False) -> VaultClient:
+        """Return the client of that server, at its own address with Vault's host name. Raises CannotObserve."""
+        address = part(self._pod(job), "status").get("podIP")
+        if not address:
+            why = f"{job} has no address yet"
+            raise CannotObserve("the server of the drill", self._servers.place.name, why)
+        return self._servers.client_at(address, anonymous=anonymous)
+
+    def restore(self, job: str, place: Vantage, snapshot: Snapshot) -> None:
+        """Initialize that server, and replace its data by a snapshot. Raises CannotObserve."""
+        seal = _answer(self._servers.client(anonymous=True), place, lambda api: api.sys.read_seal_status())
+        token = initialized(replace(self.client(job, anonymous=True), timeout=_INITIALIZED), place, seal)
+        retry_cleanup(lambda: self._leads(job), "the drill's server is active")
+        done = place.run(
+            ["/bin/sh", "-c", _VAULT, "drill", snapshot.file],
+            timeout=120.0,
+            stdin=f"{token.reveal()}\n".encode(),
+        )
+        if done.returncode:
+            raise NotRestored("a restored Vault", place.name, str(done))
+
+    def _leads(self, job: str) -> None:
+        """Raise CannotObserve until the server is active: it answers earlier, but accepts no snapshot."""
+        now = vault.member(self.client(job, anonymous=True), job)
+        if not isinstance(now, vault.Member) or now.state is not vault.State.ACTIVE:
+            raise CannotObserve("a new Vault", self._servers.place.name, str(now))
+
+
+def initialized(client: VaultClient, place: Vantage, seal: JsonObject) -> Secret:
+    """Initialize and unseal a new server; return its root token. Raises CannotObserve.
+
+    seal: the seal status of the server whose snapshot will be restored. Its keys are refused by a server that was
+    initialized with another number of keys (seen in Vault 1.14).
+    """
+    shamir = seal.get("type") == _SHAMIR
+    # Any other seal has its key outside of Vault, and gives away recovery keys only.
+    shares = {"secret_shares": seal["n"], "secret_threshold": seal["t"]} if shamir else _RECOVERY
+    made = _answer(client, place, lambda api: api.sys.initialize(**shares))
+    token = Secret("the drill's root token", str(made["root_token"]))
+    keys = [*(made.get("keys_base64") or ()), *(made.get("recovery_keys_base64") or ())]
+    known = [Secret(f"the drill's key {number}", str(key)) for number, key in enumerate(keys)]
+    if shamir:
+        _answer(client, place, lambda api: api.sys.submit_unseal_keys([key.reveal() for key in known]))
+    return token
+
+
+def _answer(client: VaultClient, place: Vantage, call: Callable[[Any], Any]) -> JsonObject:
+    said = vault.ask(client, call)
+    if isinstance(said, NetworkFailure):
+        raise CannotObserve("a new Vault", place.name, str(said))
+    return cast("JsonObject", said)

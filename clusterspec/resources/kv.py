@@ -1,0 +1,81 @@
+"""A scenario's own secrets in Vault, below ``clusterspec/`` of the platform's engine."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.secret_stores import vault
+from clusterspec.probes.secret_stores.vault import VaultRefused
+from clusterspec.resources.base import Named
+from clusterspec.resources.run import Run
+from clusterspec.resources.vault import VaultServers
+
+ROOT = "clusterspec"
+_ABSENT = 404
+
+
+class ScratchKv:
+    """Secrets below one path: ``path(name)`` in the engine ``mount``. made: the folders that need a removal."""
+
+    def __init__(self, servers: VaultServers, folder: str, made: list[str]) -> None:
+        self._servers, self._folder, self._made, self.mount = servers, folder, made, servers.engine
+
+    def path(self, name: str) -> str:
+        """Return the path of a secret in the engine."""
+        return f"{ROOT}/{self._folder}/{name}"
+
+    def write(self, name: str, **values: str) -> int | NetworkFailure:
+        """Write a new version of a secret; return its number."""
+        if first := self._folder not in self._made:
+            self._made.append(self._folder)  # a write without an answer may have arrived
+        reply = _ask(self._servers, "create_or_update_secret", self.path(name), values)
+        if first and isinstance(reply, VaultRefused):
+            self._made.remove(self._folder)  # a sealed Vault would refuse its removal for the whole timeouts
+        return reply if isinstance(reply, NetworkFailure) else int(reply["data"]["version"])
+
+
+class KvFolders(Named[ScratchKv]):
+    """Creates folders for secrets; removes them with all versions of their secrets."""
+
+    gone = "the scenarios' secrets are removed from Vault"
+
+    def __init__(self, servers: VaultServers, run: Run) -> None:
+        super().__init__(run)
+        self._servers = servers
+
+    def make(self) -> ScratchKv:
+        """Return a folder; it exists in Vault once it has a secret."""
+        return ScratchKv(self._servers, self.run.new_name(), self.made)
+
+    def _found(self) -> list[str]:
+        return [each.strip("/") for each in self._listed(ROOT)]
+
+    def _take_away(self, name: str) -> None:
+        self._remove(f"{ROOT}/{name}")
+
+    def _remove(self, path: str) -> None:
+        for name in self._listed(path):
+            if name.endswith("/"):
+                self._remove(f"{path}/{name.strip('/')}")
+            else:
+                self._call("delete_metadata_and_all_versions", f"{path}/{name}")
+
+    def _listed(self, path: str) -> list[str]:
+        reply = self._call("list_secrets", path)
+        return [] if reply is None else list(reply["data"]["keys"])
+
+    def _call(self, method: str, path: str) -> Any:
+        reply = _ask(self._servers, method, path)
+        if isinstance(reply, VaultRefused) and reply.status == _ABSENT:
+            return None
+        if isinstance(reply, NetworkFailure):
+            raise CannotObserve(f"the scenarios' secrets ({method})", self._servers.place.name, str(reply))
+        return reply
+
+
+def _ask(servers: VaultServers, method: str, *arguments: object) -> Any:
+    return vault.ask(
+        servers.client(),
+        lambda client: getattr(client.secrets.kv.v2, method)(*arguments, mount_point=servers.engine),
+    )

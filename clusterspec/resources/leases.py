@@ -1,0 +1,88 @@
+"""A Lease in the cluster that each process of a run renews, so that runs on other machines know that it lives."""
+
+from __future__ import annotations
+
+import contextlib
+import threading
+from collections.abc import Callable
+from datetime import UTC, datetime, timedelta
+
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.cluster.rights import Right
+from clusterspec.probes.jsonobjects import JsonObject, part
+from clusterspec.resources import objects
+from clusterspec.resources.run import OLD, PREFIX, Run
+
+EVERY, LASTS = 60.0, 600
+"""Seconds between two renewals, and after which a Lease that is not renewed has expired."""
+_PATH = "/apis/coordination.k8s.io/v1/namespaces/default/leases"
+_WHAT = "the Leases of runs"
+RIGHTS = tuple(
+    Right(verb, "leases.coordination.k8s.io", "default") for verb in ("create", "delete", "list", "patch")
+)
+"""What creating anything needs, because the run then has a Lease."""
+
+
+class RunLease:
+    """The Lease of this process. It exists from the first object that the process creates until `end`."""
+
+    def __init__(self, run: Run, api: Callable[[], Api]) -> None:
+        """api: returns the API of the current target."""
+        self._run, self._api = run, api
+        self._path = f"{_PATH}/{PREFIX}{run.nonce}-{run.worker or 'gw'}"
+        self._ended = threading.Event()
+        self._thread: threading.Thread | None = None
+
+    def begin(self) -> None:
+        """Start to renew it, once."""
+        if self._thread is None:
+            self._thread = threading.Thread(target=self._renew, daemon=True, name="Lease of the run")
+            self._thread.start()
+
+    def end(self) -> None:
+        """Remove it, if it was begun. Raises CannotObserve."""
+        if self._thread is not None:
+            self._ended.set()
+            self._thread.join()
+            objects.delete(self._api(), self._path, "the removal of the run's Lease")
+
+    def is_renewed(self, nonce: str) -> bool:
+        """Tell whether a process of another run renews its Lease. Raises CannotObserve."""
+        return any(
+            part(one, "metadata", "labels")[objects.RUN].endswith(f"-{nonce}") and _age(one) < LASTS
+            for one in self._listed()
+        )
+
+    def sweep(self) -> None:
+        """Remove the Leases of killed runs. Raises CannotObserve."""
+        for one in self._listed():
+            if _age(one) > OLD:
+                objects.delete(
+                    self._api(), f"{_PATH}/{one['metadata']['name']}", "the removal of an old Lease"
+                )
+
+    def _listed(self) -> list[JsonObject]:
+        return self._api().list(_WHAT, _PATH, labelSelector=objects.SELECTOR)
+
+    def _renew(self) -> None:
+        while not self._ended.is_set():
+            # A scenario may have made the API unavailable, or removed the target: the next renewal is in time.
+            with contextlib.suppress(Exception):
+                self._write()
+            self._ended.wait(EVERY)
+
+    def _write(self) -> None:
+        spec = {
+            "holderIdentity": self._run.id,
+            "leaseDurationSeconds": LASTS,
+            "renewTime": f"{datetime.now(UTC):%Y-%m-%dT%H:%M:%S.%fZ}",
+        }
+        metadata = {"name": self._path.rpartition("/")[2], "labels": objects.labels(self._run)}
+        lease = {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": metadata, "spec": spec}
+        objects.apply(self._api(), self._path, "the run's Lease", lease)
+
+
+def _age(lease: JsonObject) -> float:
+    """Return the seconds since its last renewal."""
+    renewed = datetime.fromisoformat(part(lease, "spec")["renewTime"])
+    return (datetime.now(UTC) - renewed) / timedelta(seconds=1)

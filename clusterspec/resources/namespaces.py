@@ -1,0 +1,149 @@
+"""A scenario's own namespace, and the objects in it.
+
+Every object has the labels ``app.kubernetes.io/managed-by: clusterspec`` and the run's ID.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+import jinja2
+import yaml
+from urllib3 import BaseHTTPResponse
+
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.waiting import SILENT, Progress, Timeouts, eventually
+from clusterspec.resources import objects
+from clusterspec.resources.base import Named, retry_cleanup
+from clusterspec.resources.run import Run, host_label
+
+SETTLED = Timeouts(within=60.0, every=0.1)
+TAKEN = Timeouts(within=30.0, every=0.5)
+_NAMESPACES = "/api/v1/namespaces"
+
+
+@dataclass
+class Scratch:
+    """One namespace, and the objects in it."""
+
+    _api: Api
+    namespace: str
+    _labels: Mapping[str, str]
+    _templates: jinja2.Environment
+    _progress: Progress = SILENT
+    _plurals: dict[tuple[str, str], str] = field(default_factory=dict[tuple[str, str], str])
+    _made: dict[tuple[str, str], str] = field(default_factory=dict[tuple[str, str], str])
+
+    @property
+    def host_label(self) -> str:
+        """The last label of its Ingresses' host names below the domain: short and unique."""
+        return host_label(self.namespace)
+
+    def apply(self, manifest: str, **values: object) -> None:
+        """Create or change the objects of a template; an undefined value is an error.
+
+        Raises:
+            CannotObserve: the API refused an object; with its message.
+
+        """
+        text = self._templates.get_template(manifest).render(values)
+        for document in yaml.safe_load_all(text):
+            if document:
+                self.create(document)
+
+    def create(self, document: dict[str, Any]) -> None:
+        """Create or change one object; retry while the API is unavailable. Raises as ``apply``."""
+        metadata = document.setdefault("metadata", {})
+        metadata["labels"] = {**(metadata.get("labels") or {}), **self._labels}
+        kind, name = document["kind"], metadata["name"]
+        path = f"{self._collection(document['apiVersion'], kind)}/{name}"
+        query = f"?fieldManager={objects.MANAGER}&force=true"
+        self._made[kind.lower(), name] = path
+        what, content = f"applying {kind} {name}", "application/apply-patch+yaml"
+
+        def ask() -> BaseHTTPResponse:
+            return objects.answer(self._api, "PATCH", path + query, what, document, content)
+
+        expected = f"the API answers to {what}"
+        reply = eventually(ask, lambda _: True, expected=expected, timeouts=TAKEN, progress=self._progress)
+        objects.must_be_taken(self._api, reply, what)
+
+    def delete(self, kind: str, name: str) -> None:
+        """Delete an object that was applied, by its kind in any case. A missing one is ignored."""
+        path = self._made.get((kind.lower(), name))
+        if path is None:
+            made = ", ".join(f"{kind} {name}" for kind, name in self._made)
+            raise LookupError(f"no {kind} {name} was applied here; there are: {made}")
+        objects.delete(self._api, path, f"removing {kind} {name}")
+
+    def _collection(self, version: str, kind: str) -> str:
+        """Return the path of a kind's collection, from the API's discovery."""
+        base = f"/apis/{version}" if "/" in version else f"/api/{version}"
+        if (version, kind) not in self._plurals:
+            found = self._api.get(f"the kinds of {version}", base) or {}
+            for each in found.get("resources", []):
+                if "/" not in each["name"]:
+                    place = f"/namespaces/{self.namespace}" if each["namespaced"] else ""
+                    self._plurals[version, each["kind"]] = f"{base}{place}/{each['name']}"
+        if (version, kind) not in self._plurals:
+            raise CannotObserve(f"a {kind}", self._api.vantage.name, f"the API does not know it in {version}")
+        return self._plurals[version, kind]
+
+
+class Namespaces(Named[Scratch]):
+    """Creates namespaces. A removal ends when the API accepts it, before the namespace is deleted."""
+
+    gone = "the API accepts the removal of the scenarios' namespaces"
+
+    def __init__(
+        self,
+        api: Api,
+        run: Run,
+        templates: Path,
+        progress: Progress = SILENT,
+        settles: Timeouts | None = None,
+    ) -> None:
+        """templates: folder of the manifests for ``Scratch.apply``. settles: until a namespace accepts pods."""
+        super().__init__(run)
+        self._api, self._progress, self._settles = api, progress, settles
+        self._templates = jinja2.Environment(
+            loader=jinja2.FileSystemLoader(templates),
+            undefined=jinja2.StrictUndefined,
+            autoescape=False,  # noqa: S701 - YAML, not HTML
+            trim_blocks=True,
+            lstrip_blocks=True,
+        )
+
+    def make(self) -> Scratch:
+        """Create one, and wait for its default service account, without which the API refuses pods.
+
+        Raises:
+            CannotObserve: the namespace or the service account was not created.
+
+        """
+        name = self._note(self.run.new_name())
+        made = Scratch(self._api, name, objects.labels(self.run), self._templates, self._progress)
+        # The baseline pod security standard forbids the sysctls that some scenarios set.
+        metadata = {"name": name, "labels": {"pod-security.kubernetes.io/enforce": "privileged"}}
+        made.create({"apiVersion": "v1", "kind": "Namespace", "metadata": metadata})
+        expected, path = (
+            f"the namespace {name} has its default service account",
+            f"{_NAMESPACES}/{name}/serviceaccounts/default",
+        )
+        retry_cleanup(
+            lambda: self._api.get(expected, path), expected, self._progress, self._settles or SETTLED
+        )
+        return made
+
+    def _found(self) -> Iterator[str]:
+        for each in self._api.list("the scenarios' namespaces", _NAMESPACES, labelSelector=objects.SELECTOR):
+            # Skip those that are being deleted.
+            if not each["metadata"].get("deletionTimestamp"):
+                yield each["metadata"]["name"]
+
+    def _take_away(self, name: str) -> None:
+        objects.delete(self._api, f"{_NAMESPACES}/{name}", f"the removal of the namespace {name}")

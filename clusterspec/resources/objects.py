@@ -1,0 +1,70 @@
+"""Create and delete objects by the cluster's API, with labels that identify them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from urllib3 import BaseHTTPResponse
+
+from clusterspec.probes.cluster.kubeapi import Api, refusal
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.resources.run import Run
+
+MANAGER = "clusterspec"
+_OURS = "app.kubernetes.io/managed-by"
+RUN = "clusterspec/run"
+"""The label with the run's ID."""
+SELECTOR = f"{_OURS}={MANAGER},{RUN}"
+"""Selects the suite's objects, by the run's label too: the platform itself may have the same manager."""
+JSON = "application/json"
+_ABSENT = 404
+_DENIALS = (401, 403)
+_OK = range(200, 300)
+_NOT_NOW = range(500, 600)
+"""Temporary errors, such as the timeout of a webhook."""
+
+
+class Denied(CannotObserve):
+    """The operator may not do this, so a repetition would fail too."""
+
+
+def labels(run: Run) -> dict[str, str]:
+    """Return the labels of a run's objects."""
+    return {_OURS: MANAGER, RUN: run.id}
+
+
+def answer(
+    api: Api, method: str, path: str, what: str, body: Mapping[str, Any] | None, content: str = JSON
+) -> BaseHTTPResponse:
+    """Return the API's response. Raises CannotObserve for an error that a retry may solve."""
+    reply = api.request(method, path, what=what, body=body, kind=content)
+    if isinstance(reply, NetworkFailure):
+        raise CannotObserve(what, api.vantage.name, str(reply))
+    if reply.status in _NOT_NOW:
+        raise CannotObserve(what, api.vantage.name, refusal(reply))
+    return reply
+
+
+def must_be_taken(api: Api, reply: BaseHTTPResponse, what: str, *fine: int) -> None:
+    """Check that the response is a success or one of the statuses in ``fine``. Raises CannotObserve or ``Denied``."""
+    if reply.status not in {*_OK, *fine}:
+        kind = Denied if reply.status in _DENIALS else CannotObserve
+        raise kind(what, api.vantage.name, refusal(reply))
+
+
+def send(api: Api, method: str, path: str, what: str, body: Mapping[str, Any], *fine: int) -> None:
+    """Send a request that must succeed or return one of the statuses in ``fine``. Raises CannotObserve."""
+    must_be_taken(api, answer(api, method, path, what, body), what, *fine)
+
+
+def apply(api: Api, path: str, what: str, document: Mapping[str, Any]) -> None:
+    """Create or change an object. Raises CannotObserve."""
+    content = "application/apply-patch+yaml"
+    reply = answer(api, "PATCH", f"{path}?fieldManager={MANAGER}&force=true", what, document, content)
+    must_be_taken(api, reply, what)
+
+
+def delete(api: Api, path: str, what: str) -> None:
+    """Delete an object and its dependents, in the background. A missing one is ignored. Raises CannotObserve."""
+    send(api, "DELETE", path, what, {"propagationPolicy": "Background"}, _ABSENT)

@@ -1,0 +1,121 @@
+"""Users that a scenario creates at the identity provider, and the accounts that they get by signing in."""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Callable
+from pathlib import Path
+from typing import TypeVar
+
+from clusterspec.inventory import Inventory
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.waiting import Timeouts
+from clusterspec.provisioning.identity.administration import Administration, Person, administration
+from clusterspec.provisioning.secret import Secret
+from clusterspec.resources.accounts import MAIL, Accounts
+from clusterspec.resources.base import REMOVED, Named
+from clusterspec.resources.run import PREFIX, Run
+
+T = TypeVar("T")
+CREDENTIAL = "identity-admin"
+_TRIES = 3
+"""Attempts at a change whose connection is closed. It prepares a scenario; an observation is never repeated so."""
+
+
+class People(Named[Person]):
+    """Creates users and changes their groups. Raises CannotObserve where the identity provider fails."""
+
+    gone = "the users of this run are removed"
+
+    def __init__(
+        self,
+        provider: Administration,
+        vantage: Vantage,
+        allowed: str,
+        accounts: Accounts,
+        run: Run,
+        say: Callable[[str], None],
+    ) -> None:
+        """allowed: the group that may sign in. say: receives each repeated request, and each account that remains."""
+        super().__init__(run)
+        self._provider, self._vantage, self._allowed = provider, vantage, allowed
+        self._accounts, self._say = accounts, say
+        self._answers = True
+
+    def make(self, *groups: str, enabled: bool = True, outside: bool = False) -> Person:
+        """Create a user in these groups and, unless outside, in the group that may sign in."""
+        into = groups if outside else (self._allowed, *groups)
+
+        def create() -> Person:
+            # A new name each time, since an interrupted attempt may have created its user.
+            name = self._note(self.run.new_name())
+            password = Secret(f"the password of {name}", secrets.token_urlsafe(18))
+            person = Person(name, f"{name}@{MAIL}", "Ada", "Example", password)
+            self._provider.create_person(person, into, enabled=enabled)
+            return person
+
+        return self._do("a new user", create)
+
+    def join(self, person: Person, group: str) -> None:
+        """Add a user to a group."""
+        self._do(f"{person.username} in {group}", lambda: self._provider.join(person.username, group))
+
+    def leave(self, person: Person, group: str) -> None:
+        """Remove a user from a group."""
+        self._do(f"{person.username} out of {group}", lambda: self._provider.leave(person.username, group))
+
+    def disable(self, person: Person) -> None:
+        """Disable a user's account."""
+        self._do(f"{person.username} disabled", lambda: self._provider.enable(person.username, enabled=False))
+
+    def _begin(self, names: list[str]) -> None:
+        """Remove the users' accounts: one that an application keeps is no failure of the scenario."""
+        for failure in self._accounts.remove(names):
+            self._say(f"left for the next run: {failure}")
+
+    def _timeouts(self) -> Timeouts:
+        """One attempt only if the identity provider failed the last request too."""
+        return REMOVED if self._answers else Timeouts(within=0.0)
+
+    def _found(self) -> tuple[str, ...]:
+        return self._ask("the users of this run", lambda: self._provider.people(PREFIX))
+
+    def _take_away(self, name: str) -> None:
+        self._ask(f"{name} removed", lambda: self._provider.remove_person(name))
+
+    def _do(self, what: str, work: Callable[[], T]) -> T:
+        self._answers = False
+        done = self._ask(what, work)
+        self._answers = True
+        return done
+
+    def _ask(self, what: str, work: Callable[[], T], tries: int = _TRIES) -> T:
+        try:
+            return work()
+        except OSError as error:
+            if isinstance(error, ConnectionResetError) and tries > 1:
+                self._say(f"{what}: {error}; the request is repeated")
+                return self._ask(what, work, tries - 1)
+            raise CannotObserve(what, self._vantage.name, str(error)) from None
+
+
+def people(
+    inventory: Inventory,
+    vantage: Vantage,
+    credential: Callable[[str], Path],
+    run: Run,
+    say: Callable[[str], None],
+) -> People:
+    """Return what creates users at the inventory's identity provider, by its public name.
+
+    credential: returns the file of a credential by its name. say: see `People`.
+    Raises ValueError: the inventory has no [identity].
+    """
+    identity, roots = inventory.identity, inventory.public_roots
+    if identity is None:
+        raise ValueError("this inventory has no [identity]")
+    secret = Secret(CREDENTIAL, credential(CREDENTIAL).read_text(encoding="utf-8").strip())
+    provider = administration(inventory, vantage, secret, roots)
+    accounts = Accounts(inventory, vantage, roots, credential)
+    return People(provider, vantage, identity.allowed_group, accounts, run, say)

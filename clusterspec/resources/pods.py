@@ -1,0 +1,86 @@
+"""Kill a pod of the platform, and create idle pods as vantage points."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Any
+
+from clusterspec.inventory import Probe
+from clusterspec.probes import kubernetes
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.waiting import SILENT, NeverHappened, Progress, Timeouts, eventually
+from clusterspec.probes.workloads.workload_images import image_of
+from clusterspec.provisioning import vantages
+from clusterspec.provisioning.target import Target
+from clusterspec.resources import objects
+from clusterspec.resources.namespaces import Scratch
+
+READY = "pod_ready"
+"""The name in `[timeouts]` for a pod that becomes ready."""
+_DEFAULT = Timeouts(within=60.0)
+_IDLE = "idle"
+
+
+def kill(api: Api, namespace: str, pod: str) -> None:
+    """Delete a pod without a grace period; its owner creates another. Raises CannotObserve."""
+    what, path = f"killing the pod {namespace}/{pod}", f"/api/v1/namespaces/{namespace}/pods/{pod}"
+    options = {"kind": "DeleteOptions", "apiVersion": "v1", "gracePeriodSeconds": 0}
+    objects.send(api, "DELETE", path, what, options)
+
+
+class IdlePods:
+    """Idle pods in the pod network, at most one on each node; removed with their namespace."""
+
+    def __init__(
+        self, target: Target, probe: Probe, api: Api, scratch: Scratch, progress: Progress = SILENT
+    ) -> None:
+        """Look up the image of the probe pods, which every node has. Raises CannotObserve."""
+        self._target, self._api, self._scratch, self._progress = target, api, scratch, progress
+        self._image = image_of(api, probe.namespace, probe.daemonset)
+
+    def on(self, node: str) -> Vantage:
+        """Apply the pod on a node, and return the vantage point in it once it is ready. Raises CannotObserve."""
+        self._scratch.create(_idle(node, self._image))
+        namespace, pod = self._scratch.namespace, f"{_IDLE}-{node}"
+
+        def state() -> str:
+            pods = kubernetes.pods(self._api, namespace)
+            return next((str(each) for each in pods if each.name == pod and not each.ready), "")
+
+        try:
+            eventually(
+                state,
+                lambda unready: not unready,
+                expected=f"the pod {pod} is ready",
+                timeouts=self._target.inventory.patience.get(READY, _DEFAULT),
+                progress=self._progress,
+            )
+        except NeverHappened as never:
+            # The vantage point is missing, so nothing can be observed from it.
+            raise CannotObserve("anything", f"a pod on the node of {pod}", str(never)) from never
+        return replace(vantages.in_pod(self._target, namespace, pod), name=f"a pod on {node}")
+
+
+def _idle(on: str, image: str) -> dict[str, Any]:
+    """An idle pod with a nodeSelector for this node, so that the scheduler places it like any other."""
+    container = {
+        "name": _IDLE,
+        "image": image,
+        "imagePullPolicy": "IfNotPresent",
+        "command": ["/bin/sh", "-c", "while true; do sleep 3600; done"],
+        "resources": {"requests": {"cpu": "1m", "memory": "4Mi"}},
+    }
+    return {
+        "apiVersion": "v1",
+        "kind": "Pod",
+        "metadata": {"name": f"{_IDLE}-{on}"},
+        "spec": {
+            "automountServiceAccountToken": False,
+            "terminationGracePeriodSeconds": 0,
+            "nodeSelector": {"kubernetes.io/hostname": on},
+            "tolerations": [{"operator": "Exists"}],
+            "containers": [container],
+        },
+    }

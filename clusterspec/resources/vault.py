@@ -1,0 +1,111 @@
+"""Vault's servers: a client for each, as administrator or anonymous, and sealing for the time of a scenario.
+
+Clients run on a node, reach each server by its own Service under a name of its certificate, and trust only the internal
+authority.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+
+from clusterspec.inventory import Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.network.pinned import Pinned
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.pki import internal_ca
+from clusterspec.probes.secret_stores import vault
+from clusterspec.probes.secret_stores.vault import VaultClient
+from clusterspec.probes.vantage import Vantage
+from clusterspec.resources.base import Named
+from clusterspec.resources.run import Run
+
+CREDENTIAL = "vault-root"
+_NO_ADDRESS = "None"
+
+
+@dataclass(frozen=True, slots=True)
+class VaultServers:
+    """The servers of one Vault. names: of their pods and of their Services.
+
+    workload: the name of the StatefulSet and of the common Service, and the prefix of each server's name. engine: the
+    mount of the key-value engine.
+    """
+
+    api: Api
+    place: Vantage
+    namespace: str
+    workload: str
+    engine: str
+    names: tuple[str, ...]
+    roots: Path
+    token: Path | None
+
+    def client(self, name: str | None = None, *, anonymous: bool = False) -> VaultClient:
+        """Return the client of a server, by default of the common Service.
+
+        Raises:
+            CannotObserve: there is neither a Service nor a pod of this name.
+
+        """
+        name = name or self.workload
+        return self.client_at(self._address(name), name, anonymous=anonymous)
+
+    def client_at(self, address: str, name: str | None = None, *, anonymous: bool = False) -> VaultClient:
+        """Return the client of the server at an address, with this host name or the common one."""
+        url = f"https://{name or self.workload}.{self.namespace}.svc:{vault.PORT}"
+        return VaultClient(Pinned(self.place, address), url, self.roots, None if anonymous else self.token)
+
+    def _address(self, name: str) -> str:
+        service = kubernetes.service(self.api, self.namespace, name)
+        if service and service.cluster_ip not in {"", _NO_ADDRESS}:
+            return service.cluster_ip
+        pods = kubernetes.pods(self.api, self.namespace)
+        found = next((pod.ip for pod in pods if pod.name == name and pod.ip), "")
+        if not found:
+            why = f"there is neither a Service with an address nor a pod {self.namespace}/{name}"
+            raise CannotObserve(f"Vault's server {name}", self.api.vantage.name, why)
+        return found
+
+
+def servers(inventory: Planned, api: Api, place: Vantage, token: Path | None, folder: Path) -> VaultServers:
+    """Return Vault's servers as seen from a vantage point. Raises CannotObserve: there is no Vault.
+
+    token: the file of the administrator's token, or None. folder: for the root certificates.
+    """
+    namespace, planned = inventory.services["vault"].namespace, inventory.vault
+    authority = inventory.services["cert-manager"].namespace
+    workload = kubernetes.statefulset(api, namespace, planned.workload)
+    if workload is None:
+        raise CannotObserve(
+            "Vault", api.vantage.name, f"there is no StatefulSet {namespace}/{planned.workload}"
+        )
+    roots = folder / "internal-ca.pem"
+    roots.write_bytes(internal_ca.roots(api, authority, inventory.internal_ca.issuer))
+    names = tuple(f"{planned.workload}-{number}" for number in range(workload.desired))
+    return VaultServers(api, place, namespace, planned.workload, planned.engine, names, roots, token)
+
+
+class Seals(Named[None]):
+    """Seals servers. Afterwards, a server that is still sealed is restarted and unseals itself."""
+
+    gone = "sealed servers are restarted"
+
+    def __init__(self, servers: VaultServers, kill: Callable[[str, str], None], run: Run) -> None:
+        """kill: deletes a pod, by namespace and name."""
+        super().__init__(run)
+        self._servers, self._kill = servers, kill
+
+    def make(self, name: str) -> None:
+        """Seal a server. Raises CannotObserve."""
+        self._note(name)
+        done = vault.ask(self._servers.client(name), lambda client: client.sys.seal())
+        if isinstance(done, NetworkFailure):
+            raise CannotObserve(f"the sealing of {name}", self._servers.place.name, str(done))
+
+    def _take_away(self, name: str) -> None:
+        now = vault.member(self._servers.client(name), name)
+        if not isinstance(now, vault.Member) or not now.unsealed:
+            self._kill(self._servers.namespace, name)

@@ -1,0 +1,98 @@
+"""A scenario's own zone on the primary DNS server, by PowerDNS' API."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
+
+from clusterspec.inventory import Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.nameservers.powerdns import API_PORT
+from clusterspec.probes.nameservers.transfer import Record
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Vantage
+from clusterspec.provisioning.secret import Secret
+from clusterspec.resources import web
+from clusterspec.resources.base import Named
+from clusterspec.resources.run import Run
+
+CREDENTIAL = "powerdns-api"
+SUFFIX = ".invalid."
+"""Reserved by RFC 6761: no client queries names below it."""
+_TTL = 60
+_SECONDS = 60.0
+_OK = range(200, 300)
+_ABSENT = 404
+Send = Callable[[str, str, object], object]
+
+
+class ScratchZone:
+    """One zone. name: absolute."""
+
+    def __init__(self, name: str, send: Send) -> None:
+        self.name = name
+        self._send = send
+
+    def fill(self, count: int) -> frozenset[Record]:
+        """Create it with so many records, two per name; return them, without SOA and NS. Raises CannotObserve."""
+        records = frozenset(_record(self.name, number) for number in range(count))
+        sets = [_set(one) for one in sorted(records)]
+        zone = {"name": self.name, "kind": "Native", "nameservers": ["ns.invalid."], "rrsets": sets}
+        self._send("POST", "/zones", zone)
+        return records
+
+
+class Zones(Named[ScratchZone]):
+    """Creates zones."""
+
+    gone = "the scenarios' zones are removed"
+
+    def __init__(self, vantage: Vantage, server: str, key: Secret, run: Run) -> None:
+        """server: the address of PowerDNS' API."""
+        super().__init__(run)
+        self._vantage, self._key = vantage, key
+        self._base = f"http://{server}:{API_PORT}/api/v1/servers/localhost"
+
+    def make(self) -> ScratchZone:
+        """Return a zone; it exists on the server once it is filled."""
+        return ScratchZone(f"{self._note(self.run.new_name())}{SUFFIX}", self._send)
+
+    def _found(self) -> list[str]:
+        there = self._send("GET", "/zones")
+        return [name.removesuffix(SUFFIX) for each in there if (name := str(each["name"])).endswith(SUFFIX)]
+
+    def _take_away(self, name: str) -> None:
+        self._send("DELETE", f"/zones/{name}{SUFFIX}", None, _ABSENT)
+
+    def _send(self, method: str, path: str, body: object = None, *fine: int) -> Any:
+        """Return the JSON of the response, whose status must be a success or in ``fine``. Raises CannotObserve."""
+        key = {"X-API-Key": self._key.reveal()}
+        status, said = web.ask(self._vantage, method, self._base + path, body, key, timeout=_SECONDS)
+        if status not in {*_OK, *fine}:
+            why = f"HTTP {status}: {str(said)[:200]}"
+            raise CannotObserve(f"a scenario's zone ({method} {path})", self._vantage.name, why)
+        return said
+
+
+def zones(inventory: Planned, api: Api, node: Vantage, key: Secret, run: Run) -> Zones:
+    """Return the maker of zones. It calls the API from a node, the only way to it. Raises CannotObserve."""
+    namespace = inventory.services["powerdns"].namespace
+    found = kubernetes.service(api, namespace, inventory.dns.api_service)
+    if found is None:
+        raise CannotObserve(
+            "PowerDNS' API", api.vantage.name, f"there is no Service {namespace}/{inventory.dns.api_service}"
+        )
+    return Zones(node, found.cluster_ip, key, run)
+
+
+def _set(one: Record) -> dict[str, Any]:
+    records = [{"content": one.data, "disabled": False}]
+    return {"name": one.name, "type": one.rdtype, "ttl": one.ttl, "records": records}
+
+
+def _record(zone: str, number: int) -> Record:
+    name = f"host-{number // 2}.{zone}"
+    if number % 2:
+        return Record(name, "TXT", _TTL, f'"heritage=clusterspec,number={number}"')
+    return Record(name, "A", _TTL, f"198.51.100.{number // 2 % 254 + 1}")

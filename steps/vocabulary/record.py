@@ -1,0 +1,70 @@
+"""Observations are recorded in the step that makes them."""
+
+from __future__ import annotations
+
+from typing import Protocol, TypeVar
+
+import pytest
+
+from clusterspec.inventory import Planned
+from clusterspec.inventory.needs import lacking
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.wiring import Observed, SayUnsupported
+
+T = TypeVar("T")
+WORKSTATION = "the operator's workstation"
+
+
+def existing(kind: str, found: T) -> T:
+    """Return the objects of a kind; fail if there are none, of which any condition would be true."""
+    assert found, f"there is no {kind}"
+    return found
+
+
+class Some(Protocol):
+    """Like `existing`, for objects that this platform has and another cluster need not have."""
+
+    def __call__(self, kind: str, found: T) -> T:
+        """Return `found`. Without any, the scenario fails on this platform, and is unsupported elsewhere."""
+        ...
+
+
+@pytest.fixture
+def some(inventory: Planned, unsupported: SayUnsupported) -> Some:
+    """``some("PodDisruptionBudget", found)``: the positive witness of a scenario that holds on any cluster."""
+
+    def witness(kind: str, found: T) -> T:
+        if not found and lacking(inventory, ["node.services"]):
+            unsupported(f"there is no {kind}")
+        return existing(kind, found)
+
+    return witness
+
+
+class Recorder(Protocol):
+    """Records an observation and returns it."""
+
+    def __call__(self, what: str, value: T, vantage: str | Vantage = WORKSTATION) -> T:
+        """Record `value` as the observation of `what` from a vantage point; return it."""
+        ...
+
+
+@pytest.fixture
+def record(observed: Observed) -> Recorder:
+    """Record an observation and return it, so that a step asserts on what is recorded."""
+
+    def call(what: str, value: T, vantage: str | Vantage = WORKSTATION) -> T:
+        observed(what, value, vantage)
+        return value
+
+    return call
+
+
+@pytest.fixture(name="seen")
+def _former_record(record: Recorder) -> Recorder:
+    """The former name of ``record``."""
+    return record
+
+
+# Former names.
+Seen = Recorder

@@ -1,0 +1,40 @@
+"""Rules of imports that the layers in `pyproject.toml` cannot express."""
+
+from __future__ import annotations
+
+from tests.architecture.code import PACKAGE, PACKAGES, modules
+
+
+def test_every_package_is_in_a_layer() -> None:
+    assert sorted(file.parent.name for file in PACKAGE.glob("*/__init__.py")) == list(PACKAGES)
+
+
+def test_the_package_imports_neither_tests_nor_benchmarks() -> None:
+    imported = {name.partition(".")[0] for module in modules() for name, _ in module.imports()}
+    assert imported.isdisjoint({"tests", "bench"})
+
+
+def test_steps_reach_the_rest_only_through_fixtures() -> None:
+    imported = {name.partition(".")[0] for module in modules("steps") for name, _ in module.imports()}
+    assert imported.isdisjoint({"diagnosis", "provisioning", "reports"})
+
+
+def test_steps_of_one_feature_do_not_use_those_of_another() -> None:
+    shared = ("steps.vocabulary", "steps.wiring")
+    wrong = [
+        f"{module.place(node)} imports {name}"
+        for module in modules("steps")
+        for name, node in module.imports()
+        if name.startswith("steps.") and not name.startswith(shared)
+    ]
+    assert wrong == []
+
+
+def test_only_the_recorder_of_the_reports_imports_pytest() -> None:
+    wrong = [
+        module.place(node)
+        for module in modules("reports")
+        for name, node in module.imports()
+        if name.partition(".")[0] in {"pytest", "_pytest"} and module.path.name != "recorder.py"
+    ]
+    assert wrong == []

@@ -1,0 +1,173 @@
+"""The wheel has all that a run needs and nothing else, and works without a checkout and without its extras.
+
+`tests/products/test_install.py` installs it into new environments.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+import sys
+import tomllib
+import venv
+import zipfile
+from importlib.metadata import packages_distributions
+from pathlib import Path
+
+import pytest
+from hatchling.builders.wheel import WheelBuilder
+from packaging.requirements import Requirement
+
+from clusterspec import extras
+from tests.architecture.code import PACKAGE, ROOT, tracked
+
+SETTINGS = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))
+PROJECT = SETTINGS["project"]
+LINKED = [link.name for link in PACKAGE.iterdir() if link.is_symlink()]
+ONLY_DEV = ("hypothesis", "jsonschema", "hatchling", "importlinter")
+
+
+@pytest.fixture(scope="module")
+def wheel(tmp_path_factory):
+    (file,) = WheelBuilder(str(ROOT)).build(directory=str(tmp_path_factory.mktemp("dist")))
+    with zipfile.ZipFile(file) as opened:
+        yield opened
+
+
+@pytest.fixture(scope="module")
+def installed(wheel, tmp_path_factory):
+    """The packages of a new environment: the wheel, and links to those of this one except for the extras."""
+    folder = tmp_path_factory.mktemp("venv")
+    venv.create(folder, symlinks=True)
+    (site,) = folder.glob("lib/*/site-packages")
+    wheel.extractall(site)
+    hidden = ("clusterspec", *ONLY_DEV, *(name for names in extras.MODULES.values() for name in names))
+    for each in Path(pytest.__file__).parents[1].iterdir():
+        if not each.name.lstrip("_").startswith(hidden):
+            (site / each.name).symlink_to(each)
+    return site
+
+
+def python(site, folder, *arguments):
+    environment = {**os.environ, "PYTHONPATH": "", "PYTHONDONTWRITEBYTECODE": ""}
+    command = [site.parents[2] / "bin/python" if site else sys.executable, *arguments]
+    return subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True, check=False)
+
+
+def test_the_wheel_has_the_tracked_files_with_their_modes(wheel):
+    packed = {each.filename: each.external_attr >> 16 for each in wheel.infolist()}
+    wanted = {
+        f"clusterspec/{name.removeprefix('clusterspec/')}": path.stat().st_mode
+        for path in tracked()
+        for name in [path.relative_to(ROOT).as_posix()]
+        if name.partition("/")[0] in {"clusterspec", *LINKED} and not name.startswith("inventories/")
+    }
+    assert "clusterspec/platform/bootstrap.sh" in wanted
+    assert [name for name, mode in wanted.items() if packed.get(name, ~mode) & 0o100 != mode & 0o100] == []
+    assert {name.partition("/")[0].partition("-")[0] for name in packed} == {"clusterspec"}
+
+
+@pytest.mark.parametrize(
+    ("name", "packed"),
+    [
+        ("reports/out/runs/1/run.json", False),
+        ("inventories/mine.toml", False),
+        ("inventories/secrets/kubeconfig", False),
+        ("platform/terraform/terraform.tfstate.backup", False),
+        ("inventories/lab.toml", True),
+        ("inventories/example-live.toml", True),
+    ],
+)
+def test_what_a_user_keeps_in_a_checkout_is_not_packed(name, packed):
+    assert WheelBuilder(str(ROOT)).config.include_path(f"clusterspec/{name}", explicit=True) is packed
+
+
+def test_an_installed_run_has_the_settings_of_a_checkout():
+    own = tomllib.loads((PACKAGE / "pytest.toml").read_text(encoding="utf-8"))["pytest"]
+    checkout = {key: value for key, value in SETTINGS["tool"]["pytest"].items() if key != "pythonpath"}
+    more = ["-p", "clusterspec.plugin", "-p", "no:cacheprovider"]
+    assert own == {**checkout, "addopts": [*checkout["addopts"], *more]}
+
+
+def named(requirements):
+    """The distributions of a list, with those of the project's own extras in it."""
+    found = set()
+    for each in map(Requirement, requirements):
+        within = [
+            named(PROJECT["optional-dependencies"][extra])
+            for extra in each.extras
+            if each.name == "clusterspec"
+        ]
+        found.update(*within or [{each.name}])
+    return found
+
+
+def test_each_extra_installs_the_modules_that_it_is_known_by():
+    assert extras.MODULES.keys() == PROJECT["optional-dependencies"].keys()
+    known = packages_distributions()
+    for extra, modules in extras.MODULES.items():
+        installing = {each.lower().replace("_", "-") for module in modules for each in known[module]}
+        assert installing <= named(PROJECT["optional-dependencies"][extra]) - named(PROJECT["dependencies"])
+
+
+def test_the_lock_satisfies_every_requirement():
+    # Else: make lock
+    locked = dict(re.findall(r"^([\w.-]+)==(\S+)", (ROOT / "requirements.lock").read_text(), re.MULTILINE))
+    lists = [PROJECT["dependencies"], *PROJECT["optional-dependencies"].values()]
+    asked = [Requirement(one) for each in (*lists, SETTINGS["dependency-groups"]["dev"]) for one in each]
+    foreign = [each for each in asked if each.name != "clusterspec"]
+    assert [
+        str(each) for each in foreign if each.name not in locked or locked[each.name] not in each.specifier
+    ] == []
+
+
+def test_the_base_collects_the_scenarios_of_a_checkout_from_an_empty_folder(installed, tmp_path):
+    def collected(done):
+        assert done.returncode == 0, done.stdout + done.stderr
+        return [line for line in done.stdout.splitlines() if "::" in line]
+
+    here = collected(python(None, ROOT, "-m", "pytest", "--collect-only", "-q"))
+    there = python(
+        installed, tmp_path, "-m", "pytest", "--collect-only", "-q", installed / "clusterspec/steps"
+    )
+    assert len(here) > 400
+    assert sorted(collected(there)) == sorted(here)
+
+
+def test_the_base_writes_a_suite_and_collects_it_also_around_its_own_environment(installed):
+    folder = installed.parents[2]
+    cluster = '[cluster]\nname = "home"\nprovider = "existing"\ncontext = "home"'
+    (folder / "inventory.toml").write_text(f"schema = 1\n{cluster}\n")
+    assert python(installed, folder, "-m", "clusterspec", "init").returncode == 0
+    selection = ("example", "node-clocks", "--no-report", "--", "--collect-only")
+    done = python(installed, folder, "-m", "clusterspec", "run", *selection)
+    assert sorted(line.partition("::")[0] for line in done.stdout.splitlines() if "::" in line) == [
+        "clusterspec/steps/nodes/kernel.py",
+        *["steps/example.py"] * 2,
+    ], done.stdout + done.stderr
+
+
+def test_decisions_name_the_extra_that_they_lack(installed, tmp_path):
+    steps = installed / "clusterspec/steps"
+    done = python(installed, tmp_path, "-m", "pytest", "-m", "decision", "--repository=.", steps)
+    assert done.returncode == pytest.ExitCode.USAGE_ERROR
+    assert done.stderr.strip() == (
+        'ERROR: the extra "repository" is not installed: install clusterspec again as "clusterspec[repository]"'
+    )
+
+
+def test_a_browser_names_the_extra_that_it_lacks(installed, tmp_path):
+    program = (
+        "from clusterspec.probes.browser.session import Browser\n"
+        "from clusterspec.probes.vantage import LocalVantage\n"
+        "with Browser(None, None).visitor(LocalVantage('here')): pass"
+    )
+    last = python(installed, tmp_path, "-c", program).stderr.splitlines()[-1]
+    assert "CannotObserve" in last
+    assert "clusterspec[browser]" in last
+
+
+def test_only_the_absence_of_an_extra_is_explained():
+    assert "clusterspec[nightly]" in extras.explain(ModuleNotFoundError(name="minio.error"))
+    assert extras.explain(ModuleNotFoundError(name="yaml")) == ""

@@ -1,0 +1,64 @@
+"""`deploy/rbac` follows from what scenarios needed in a recorded run, and so do the tags `@readonly`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+import yaml
+from pytest_bdd.parser import FeatureParser
+
+from clusterspec import rbac as rights
+from clusterspec.inventory import load
+from clusterspec.inventory.write import flattened
+from tests.architecture.code import ROOT, features
+
+SECRETS = rights.secrets(flattened(load(ROOT / "inventories/lab.toml")))
+
+
+def granted(document: dict[str, Any]) -> Iterator[str]:
+    """Each right of a role as "verb resource.group"; of a Secret also its name."""
+    for rule in document.get("rules", ()):
+        for verb in rule["verbs"]:
+            yield from (f"{verb} {path}" for path in rule.get("nonResourceURLs", ()))
+            for resource in rule.get("resources", ()):
+                plural, slash, inner = resource.partition("/")
+                for group in rule["apiGroups"]:
+                    named = rule.get("resourceNames", [""])
+                    what = f"{verb} {plural}{group and f'.{group}'}{slash}{inner}"
+                    yield from (
+                        f"{what} {document['metadata'].get('namespace', '')} {one}".strip() for one in named
+                    )
+
+
+def recorded(profile: str) -> set[str]:
+    """The rights that the scenarios of a profile needed, in the same form."""
+    found = set[str]()
+    for each in rights.of_profile(rights.committed(), profile):
+        what, _, place = each.partition(" in ")
+        credential = place.partition("credentials.")[2]
+        found.add(" ".join((what, *SECRETS[credential])) if credential else what)
+    return found
+
+
+@pytest.mark.parametrize("profile", rights.PROFILES)
+def test_a_manifest_grants_what_was_recorded_and_nothing_else(profile: str) -> None:
+    text = (rights.FOLDER / f"{profile}.yaml").read_text(encoding="utf-8")
+    assert {right for document in yaml.safe_load_all(text) for right in granted(document)} == recorded(
+        profile
+    )
+    assert text == rights.manifest(rights.of_profile(rights.committed(), profile), SECRETS)
+
+
+def test_scenarios_are_tagged_readonly_if_and_only_if_they_were_recorded_so() -> None:
+    tags: dict[str, set[str]] = {}
+    for path in features():
+        feature = FeatureParser(str(path.parent), path.name).parse()
+        for each in feature.scenarios.values():
+            (name,) = (tag.removeprefix("id:") for tag in each.tags if tag.startswith("id:"))
+            tags[name] = each.tags | feature.tags | (each.rule.tags if each.rule else set())
+    found = {name: needed for name, needed in rights.committed()["conformance"].items() if name in tags}
+    assert found
+    reading = {name for name, needed in found.items() if not rights.beyond_reading(needed)}
+    assert {name for name, each in tags.items() if "readonly" in each} == reading

@@ -1,0 +1,31 @@
+"""The form of every feature. `tests/unit/faults` checks that faults and incidents match the specification."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from pytest_bdd.parser import FeatureParser
+
+from tests import warm
+from tests.architecture.code import ROOT, features
+
+FEATURES = {path.relative_to(ROOT).as_posix(): path for path in features()}
+STEPS = 7
+
+
+@pytest.mark.parametrize("name", FEATURES)
+def test_a_feature_has_short_scenarios_and_describes_failure_and_limits(name: str) -> None:
+    path: Path = FEATURES[name]
+    feature = FeatureParser(str(path.parent), path.name).parse()
+    assert {
+        each.name: len(each._steps) for each in feature.scenarios.values() if len(each._steps) > STEPS
+    } == {}
+    # The effect of a failure, and what a pass does not prove.
+    assert "fails" in feature.description or "Until it is built" in feature.description
+    assert "Not covered:" in feature.description
+
+
+def test_the_specification_is_collected_without_errors() -> None:
+    done = warm.run(["pytest", "--collect-only", "-q"], cwd=ROOT)
+    assert done.returncode == 0, done.stdout[-4000:] + done.stderr[-2000:]

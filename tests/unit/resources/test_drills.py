@@ -1,0 +1,170 @@
+"""The Jobs of restore drills, derived from the platform's objects."""
+
+from __future__ import annotations
+
+import copy
+import json
+import subprocess
+from pathlib import Path
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+
+from clusterspec.inventory import Backups
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.waiting import Timeouts
+from clusterspec.resources import base, drills
+from clusterspec.resources.drills import EtcdDrill
+from tests.recorded import answers
+from tests.unit.resources.notes import ALIVE, DEAD, RUN, Notes
+
+JOB: dict[str, Any] = {
+    "hostNetwork": True,
+    "nodeSelector": {"role": "controller"},
+    "containers": [
+        {
+            "name": "snapshot",
+            "image": "etcd",
+            "command": ["save"],
+            "resources": {"requests": {"cpu": "1m"}, "limits": {"memory": "64Mi"}},
+            "volumeMounts": [
+                {"name": "kept", "mountPath": "/snapshots"},
+                {"name": "pki", "mountPath": "/pki"},
+            ],
+        }
+    ],
+    "volumes": [
+        {"name": "kept", "persistentVolumeClaim": {"claimName": "c"}},
+        {"name": "pki", "hostPath": {}},
+    ],
+}
+SERVERS: dict[str, Any] = {
+    "spec": {
+        "volumeClaimTemplates": [{"metadata": {"name": "raft"}}],
+        "template": {
+            "metadata": {"labels": {"app": "vault"}},
+            "spec": {
+                "containers": [
+                    {
+                        "name": "vault",
+                        "command": ["bao", "server"],
+                        "env": [{"name": "NODE", "value": "x"}, {"name": "BAO_CACERT", "value": "y"}],
+                        "volumeMounts": [{"name": "raft", "mountPath": "/vault/file"}],
+                        "readinessProbe": {"httpGet": {}},
+                    }
+                ],
+                "volumes": [{"name": "tls", "secret": {"secretName": "tls"}}],
+            },
+        },
+    }
+}
+
+
+def test_a_pod_beside_the_job_has_its_volumes_and_does_nothing() -> None:
+    before = copy.deepcopy(JOB)
+    made = drills.idle(JOB)
+    assert before == JOB
+    assert "hostNetwork" not in made
+    (container,) = made["containers"]
+    assert container["command"][0] == "/bin/sh"
+    assert "limits" not in container["resources"]
+    assert [each["mountPath"] for each in container["volumeMounts"]] == ["/snapshots", "/pki", "/scratch"]
+    assert made["nodeSelector"] == {"role": "controller"}
+
+
+def test_a_server_alone_has_an_empty_disk_and_the_snapshots_to_read() -> None:
+    made = drills.alone(SERVERS, JOB, {"NODE": "drill"})
+    (container,) = made["containers"]
+    assert container["command"] == ["bao", "server"]
+    assert {each["name"]: each["value"] for each in container["env"]} == {"BAO_CACERT": "y", "NODE": "drill"}
+    assert container["volumeMounts"][-1] == {"name": "kept", "mountPath": "/snapshots", "readOnly": True}
+    assert [each["name"] for each in made["volumes"]] == ["tls", "kept", "raft"]
+    assert made["volumes"][-1] == {"name": "raft", "emptyDir": {}}
+    assert "readinessProbe" not in container
+
+
+def test_a_server_alone_never_joins_the_platform_s_cluster() -> None:
+    servers = copy.deepcopy(SERVERS)
+    recorded = json.loads(answers("vault_operator")["the containers besides vault"].text)
+    servers["spec"]["template"]["spec"]["containers"] += recorded
+    _, unsealer = drills.alone(servers, JOB, {})["containers"]
+    assert unsealer["command"] == ["bank-vaults", "unseal"]
+    assert unsealer["args"] == recorded[0]["args"]
+
+
+def test_the_program_in_the_server_s_container_finds_the_server() -> None:
+    def environment(*own: dict[str, str]) -> list[str]:
+        servers = copy.deepcopy(SERVERS)
+        servers["spec"]["template"]["spec"]["containers"][0]["env"] = list(own)
+        return [each["name"] for each in drills.alone(servers, JOB, {})["containers"][0]["env"]]
+
+    assert {"VAULT_ADDR", "VAULT_CACERT"} <= set(environment())
+    assert environment({"name": "BAO_CACERT", "value": "/ca.crt"}) == ["BAO_CACERT"]
+
+
+CRON_JOB = "/apis/batch/v1/namespaces/kube-system/cronjobs/etcd-snapshot"
+JOBS = "/apis/batch/v1/namespaces/kube-system/jobs"
+
+
+def drilling(api: Any) -> EtcdDrill:
+    api.objects[CRON_JOB] = {
+        "spec": {"jobTemplate": {"spec": {"template": {"spec": JOB}, "backoffLimit": 3}}}
+    }
+    target: Any = SimpleNamespace(inventory=SimpleNamespace(backups=Backups()))
+    return EtcdDrill(target, api, RUN)
+
+
+def test_a_drill_is_ours_ends_by_itself_and_is_not_tried_again() -> None:
+    before, api = copy.deepcopy(JOB), Notes()
+    drill = drilling(api)
+    taken, begun = drill.take(), drill.begin()
+    assert before == JOB
+    assert taken != begun
+    (method, path, job), (_, _, beside) = api.sent
+    assert (method, path, job["metadata"]["name"]) == ("POST", JOBS, taken)
+    for each in (job, beside):
+        assert each["spec"]["template"]["metadata"]["labels"]["clusterspec/run"] == RUN.id
+        assert each["metadata"]["labels"]["clusterspec/run"] == RUN.id
+        assert each["spec"]["activeDeadlineSeconds"] == 1200
+        assert each["spec"]["template"]["spec"]["restartPolicy"] == "Never"
+    assert (job["spec"]["backoffLimit"], beside["spec"]["backoffLimit"]) == (3, 0)
+
+
+def test_drills_are_removed_also_what_the_api_did_not_acknowledge(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(base, "REMOVED", Timeouts(within=0.0))
+    api = Notes(status=403)
+    own = drilling(api)
+    with pytest.raises(CannotObserve, match="forbidden"):
+        own.take()
+    with pytest.raises(CannotObserve, match=r"clusterspec-.* removed"):
+        own.remove()
+    api.status = 404
+    own.remove()
+    own.remove()
+    assert [method for method, _ in api.asked] == ["POST", "DELETE", "DELETE"]
+    assert api.sent[-1][2] == {"propagationPolicy": "Background"}
+
+
+def test_drills_of_dead_runs_are_swept() -> None:
+    api = Notes()
+    api.lists[JOBS] = [{"metadata": {"name": name}} for name in (DEAD, ALIVE, "etcd-snapshot-1")]
+    assert tuple(drilling(api).sweep()) == (DEAD,)
+    assert api.asked == [("DELETE", f"{JOBS}/{DEAD}")]
+
+
+@pytest.mark.parametrize(("program", "variable"), [("bao", "BAO_TOKEN"), ("vault", "VAULT_TOKEN")])
+def test_a_snapshot_is_restored_by_the_program_that_the_server_has(
+    tmp_path: Path, program: str, variable: str
+) -> None:
+    (tmp_path / program).write_text(f'#!/bin/sh\necho "${variable} $*"\n')
+    (tmp_path / program).chmod(0o755)
+    done = subprocess.run(
+        ["/bin/sh", "-c", drills._VAULT, "drill", "/snapshots/one"],
+        input="s.1\n",
+        env={"PATH": str(tmp_path)},
+        capture_output=True,
+        text=True,
+        check=True,
+    )
+    assert done.stdout == "s.1 operator raft snapshot restore -force /snapshots/one\n"
