@@ -27,7 +27,7 @@ _STEPS = 20
 
 
 def measured(root: Path) -> Path:
-    """The file in the cache with the duration of the last build of each artifact."""
+    """The file in the cache with the durations of the last build of most artifacts."""
     return root / "logs" / "durations.json"
 
 
@@ -114,6 +114,7 @@ class Watch:
     def __init__(self, display: Display, stage: Callable[[], Artifacts], root: Path) -> None:
         self._display, self._make, self._root = display, stage, root
         self._cached: list[Tick] = []
+        self._built: dict[str, Artifact] = {}
         self._noted: dict[str, float] = {}
         self.stage: Artifacts | None = None
         """None until something has to be built."""
@@ -137,7 +138,10 @@ class Watch:
                     self._noted[tick.name] = tick.elapsed + 15
                     display.note(progress.line(tick))
             if built is not None:
-                _remember(measured(self._root), tick.name, built)
+                self._built[tick.name] = built
+                # Go's build cache makes the build of a few artifacts unlike their first one.
+                if len(self._built) > max(tick.total / 2, 1):
+                    _remember(measured(self._root), self._built)
 
     def _begin(self, first: Tick) -> Artifacts:
         self.stage = self._make()
@@ -204,10 +208,7 @@ def emptied(name: str) -> Path:
     return file
 
 
-def _remember(file: Path, name: str, built: Artifact) -> None:
+def _remember(file: Path, built: Mapping[str, Artifact]) -> None:
     with contextlib.suppress(OSError):  # durations are optional
-        before: dict[str, object] = {}
-        with contextlib.suppress(FileNotFoundError, ValueError):
-            before = json.loads(file.read_bytes())
         file.parent.mkdir(parents=True, exist_ok=True)
-        file.write_text(json.dumps({**before, name: asdict(built)}))
+        file.write_text(json.dumps({name: asdict(each) for name, each in built.items()}))
