@@ -107,7 +107,9 @@ setup-lab: ## check that this machine can run the lab, then install what it need
 
 $(VENV)/.ready: setup
 
-test: setup-test lint test-own ## run the style and type checks and the project's own tests; needs no lab
+# Side by side: pyright uses one processor, and the tests often wait.
+test: setup-test ## run the style and type checks and the project's own tests; needs no lab
+	@$(MAKE) --no-print-directory --jobs=2 --old-file=setup --old-file=setup-test lint test-own
 
 test-all: setup-lab test artifacts ## run all checks, the project's own tests, the whole specification, and the proof
 	$(RUN) -m pytest $(WITHOUT_LAB)

@@ -7,6 +7,7 @@ import json
 import re
 from base64 import b64encode
 from collections.abc import Mapping
+from dataclasses import replace
 from functools import cache
 from inspect import isabstract
 from pathlib import Path
@@ -391,6 +392,7 @@ def world(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> World:
     monkeypatch.setattr(interception, "proxies", lambda _lab: list(made.proxies))
     monkeypatch.setattr(interception.subprocess, "Popen", made.popen)
     monkeypatch.setattr(interception.os, "kill", made.kill)
+    monkeypatch.setattr(secrets, "_SYNCS", replace(secrets._SYNCS, every=0.01))
     monkeypatch.setattr(secrets.vault_api, "root_token", lambda _lab: None)
     monkeypatch.setattr(secrets.vault_api, "connect", made.vault)
     other = Planned.of(target().inventory).acme.other.directory

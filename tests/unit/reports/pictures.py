@@ -26,7 +26,7 @@ PLACES = tuple((width, scheme) for width in (1300, 400) for scheme in ("light", 
 def chromium() -> Iterator[Browser]:
     """Debian's Chromium, without network."""
     with sync_playwright() as playwright:
-        program = shutil.which("chromium")
+        program = shutil.which("chromium-headless-shell") or shutil.which("chromium")
         browser = playwright.chromium.launch(
             executable_path=program, args=["--no-sandbox", "--host-resolver-rules=MAP * ~NOTFOUND"]
         )

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shutil
 from dataclasses import replace
 from pathlib import Path
 
@@ -115,7 +114,6 @@ def test_a_chart_has_gaps_and_a_limit_that_is_near() -> None:
     assert chart("a", [1.0], limit=20.0).limit_at is None
 
 
-@pytest.mark.skipif(shutil.which("chromium") is None, reason="chromium is not installed")
 def test_seven_causes_are_on_the_first_screen(history: list[Past], tmp_path: Path) -> None:
     red = replace(seven_faults.made(tmp_path), id="20251210T210411Z-0001")
     file = tmp_path / "index.html"

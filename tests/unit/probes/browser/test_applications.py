@@ -6,6 +6,7 @@ import json
 import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
+from typing import NamedTuple
 
 import pytest
 
@@ -41,21 +42,48 @@ def json_reply(status: int, document: object = None) -> Reply:
     return page(status, json.dumps(document), Content_Type="application/json")
 
 
-@contextmanager
-def app(
-    browser: Browser, replies: Mapping[str, Reply | Callable[[Mapping[str, str]], Reply]]
-) -> Iterator[Visitor]:
-    """Open a window at an application that answers so by its paths; any other path is an empty page."""
+Replies = Mapping[str, Reply | Callable[[Mapping[str, str]], Reply]]
+
+
+class Window(NamedTuple):
+    """A window, and what its application answers now."""
+
+    visitor: Visitor
+    replies: dict
+
+
+@pytest.fixture(scope="module")
+def window(browser: Browser) -> Iterator[Window]:
+    """One for all tests: to open a window takes longer than most of them."""
+    replies = {}
 
     def answer(_method: str, path: str, headers: Mapping[str, str]) -> Reply:
         reply = replies.get(path.partition("?")[0], page())
         return reply(headers) if callable(reply) else reply
 
-    with listening_site(answer) as port:
-        world = World({"app.example": port, "auth.example": port})
-        with browser.visitor(world) as visitor:
-            visitor.open("http://app.example/there")
-            yield visitor
+    with (
+        listening_site(answer) as port,
+        browser.visitor(World({"app.example": port, "auth.example": port})) as visitor,
+    ):
+        yield Window(visitor, replies)
+
+
+@contextmanager
+def app(window: Window, replies: Replies) -> Iterator[Visitor]:
+    """The window, as new, at an application that answers so by its paths; any other path is an empty page."""
+    visitor = window.visitor
+    for other in visitor.context.pages:
+        if other is not visitor.page:
+            other.close()
+    visitor.page.set_default_timeout(SECONDS * 1000)
+    window.replies.clear()
+    visitor.open("http://app.example/there")
+    visitor.page.evaluate("localStorage.clear(); sessionStorage.clear()")
+    visitor.context.clear_cookies()
+    window.replies.update(replies)
+    if "/there" in replies:
+        visitor.open("http://app.example/there")
+    yield visitor
 
 
 # Gitea
@@ -65,14 +93,14 @@ def app(
     ("reply", "said"),
     [(page(200), True), (page(403, "Forbidden"), False)],
 )
-def test_gitea_s_administration_is_open_or_refused(browser: Browser, reply: Reply, *, said: bool) -> None:
-    with app(browser, {"/-/admin": reply}) as visitor:
+def test_gitea_s_administration_is_open_or_refused(window: Window, reply: Reply, *, said: bool) -> None:
+    with app(window, {"/-/admin": reply}) as visitor:
         assert gitea.is_administrator(visitor.page, SITE) is said
 
 
 @pytest.mark.parametrize("reply", [*map(page, BROKEN), sent("/user/login"), sent("/")])
-def test_anything_else_says_nothing_of_who_administers_gitea(browser: Browser, reply: Reply) -> None:
-    with app(browser, {"/-/admin": reply}) as visitor:
+def test_anything_else_says_nothing_of_who_administers_gitea(window: Window, reply: Reply) -> None:
+    with app(window, {"/-/admin": reply}) as visitor:
         assert isinstance(gitea.is_administrator(visitor.page, SITE), Stuck)
 
 
@@ -80,22 +108,20 @@ def test_anything_else_says_nothing_of_who_administers_gitea(browser: Browser, r
     ("reply", "said"),
     [(page(200, FORM), True), (sent("/user/login?redirect_to=%2fuser%2fsettings"), False)],
 )
-def test_gitea_knows_a_window_or_sends_it_to_the_sign_in(
-    browser: Browser, reply: Reply, *, said: bool
-) -> None:
-    with app(browser, {"/user/settings": reply}) as visitor:
+def test_gitea_knows_a_window_or_sends_it_to_the_sign_in(window: Window, reply: Reply, *, said: bool) -> None:
+    with app(window, {"/user/settings": reply}) as visitor:
         assert gitea.signed_in(visitor.page, SITE) is said
 
 
 @pytest.mark.parametrize("reply", [page(200), sent("/"), *map(page, BROKEN)])
-def test_anything_else_says_nothing_of_whom_gitea_knows(browser: Browser, reply: Reply) -> None:
-    with app(browser, {"/user/settings": reply}) as visitor:
+def test_anything_else_says_nothing_of_whom_gitea_knows(window: Window, reply: Reply) -> None:
+    with app(window, {"/user/settings": reply}) as visitor:
         assert isinstance(gitea.signed_in(visitor.page, SITE), Stuck)
 
 
 @pytest.mark.parametrize("ends", [True, False])
 def test_a_session_that_gitea_only_had_forgotten_by_the_window_is_still_good(
-    browser: Browser, *, ends: bool
+    window: Window, *, ends: bool
 ) -> None:
     sessions = {"i_like_gitea=ada"}
 
@@ -112,7 +138,7 @@ def test_a_session_that_gitea_only_had_forgotten_by_the_window_is_still_good(
         "/user/settings": settings,
         "/user/logout": logout,
     }
-    with app(browser, replies) as visitor:
+    with app(window, replies) as visitor:
         visitor.open("http://app.example/callback")
         held = gitea.held(visitor.page, SITE)
         assert held
@@ -123,7 +149,7 @@ def test_a_session_that_gitea_only_had_forgotten_by_the_window_is_still_good(
         assert gitea.signed_in(visitor.page, SITE) is False
 
 
-def test_gitea_before_1_26_ends_a_session_by_a_post_with_its_token(browser: Browser) -> None:
+def test_gitea_before_1_26_ends_a_session_by_a_post_with_its_token(window: Window) -> None:
     sessions, recorded = {"i_like_gitea=ada"}, answers("gitea")
 
     def settings(headers: Mapping[str, str]) -> Reply:
@@ -141,32 +167,32 @@ def test_gitea_before_1_26_ends_a_session_by_a_post_with_its_token(browser: Brow
         "/user/settings": settings,
         "/user/logout": logout,
     }
-    with app(browser, replies) as visitor:
+    with app(window, replies) as visitor:
         visitor.open("http://app.example/callback")
         gitea.sign_out(visitor.page, SITE)
         assert gitea.signed_in(visitor.page, SITE) is False
 
 
-def test_gitea_is_entered_by_its_front_page(browser: Browser) -> None:
+def test_gitea_is_entered_by_its_front_page(window: Window) -> None:
     replies = {
         "/": page(200, HOME),
         "/user/login": page(200, f'<a href="{LOGIN}">Identity</a>'),
         LOGIN: sent("http://auth.example/realms/platform"),
     }
-    with app(browser, replies) as visitor:
-        window = gitea.begin(visitor.page, SITE)
-        assert window is visitor.page
+    with app(window, replies) as visitor:
+        opened = gitea.begin(visitor.page, SITE)
+        assert opened is visitor.page
         assert visitor.page.url == "http://auth.example/realms/platform"
 
 
 @pytest.mark.parametrize("front", [sent("/user/login"), sent(LOGIN)])
-def test_it_may_lead_on_by_itself(browser: Browser, front: Reply) -> None:
+def test_it_may_lead_on_by_itself(window: Window, front: Reply) -> None:
     replies = {
         "/": front,
         "/user/login": page(200, f'<a href="{LOGIN}">Identity</a>'),
         LOGIN: sent("http://auth.example/realms/platform"),
     }
-    with app(browser, replies) as visitor:
+    with app(window, replies) as visitor:
         assert gitea.begin(visitor.page, SITE) is visitor.page
         assert visitor.page.url == "http://auth.example/realms/platform"
 
@@ -181,17 +207,17 @@ def test_it_may_lead_on_by_itself(browser: Browser, front: Reply) -> None:
     ],
 )
 def test_a_front_page_without_a_way_in_is_no_way_in(
-    browser: Browser, replies: Mapping[str, Reply], because: str
+    window: Window, replies: Mapping[str, Reply], because: str
 ) -> None:
-    with app(browser, replies) as visitor:
+    with app(window, replies) as visitor:
         stuck = gitea.begin(visitor.page, SITE)
     assert isinstance(stuck, Stuck)
     assert stuck.because == because
 
 
 @pytest.mark.parametrize("name", ["gitea", "grafana", "harbor", "vault"])
-def test_a_broken_front_page_is_one_everywhere(browser: Browser, name: str) -> None:
-    with app(browser, {"/": page(502)}) as visitor:
+def test_a_broken_front_page_is_one_everywhere(window: Window, name: str) -> None:
+    with app(window, {"/": page(502)}) as visitor:
         visitor.page.set_default_timeout(2000)
         stuck = APPLICATIONS[name].pages.begin(visitor.page, SITE)
     assert isinstance(stuck, Stuck)
@@ -203,9 +229,9 @@ def test_a_broken_front_page_is_one_everywhere(browser: Browser, name: str) -> N
 
 @pytest.mark.parametrize(("roles", "said"), [(ADMIN, True), ([*VIEWER, *ADMIN], True), (VIEWER, False)])
 def test_grafana_s_roles_are_admin_or_viewer(
-    browser: Browser, roles: list[dict[str, str]], *, said: bool
+    window: Window, roles: list[dict[str, str]], *, said: bool
 ) -> None:
-    with app(browser, {"/api/user/orgs": json_reply(200, roles)}) as visitor:
+    with app(window, {"/api/user/orgs": json_reply(200, roles)}) as visitor:
         assert grafana.is_administrator(visitor.page, SITE) is said
 
 
@@ -221,8 +247,8 @@ def test_grafana_s_roles_are_admin_or_viewer(
         page(200),
     ],
 )
-def test_any_other_role_and_none_say_nothing(browser: Browser, reply: Reply) -> None:
-    with app(browser, {"/api/user/orgs": reply}) as visitor:
+def test_any_other_role_and_none_say_nothing(window: Window, reply: Reply) -> None:
+    with app(window, {"/api/user/orgs": reply}) as visitor:
         assert isinstance(grafana.is_administrator(visitor.page, SITE), Stuck)
 
 
@@ -233,24 +259,24 @@ def test_any_other_role_and_none_say_nothing(browser: Browser, reply: Reply) -> 
 @pytest.mark.parametrize("called", [True, False])
 @pytest.mark.parametrize(("status", "may"), [(200, True), (403, False)])
 def test_harbor_must_do_as_it_says(
-    browser: Browser, flag: str, status: int, *, called: bool, may: bool
+    window: Window, flag: str, status: int, *, called: bool, may: bool
 ) -> None:
     me = {"username": "ada", "sysadmin_flag": False, flag: called}
     replies = {"/api/v2.0/users/current": json_reply(200, me), "/api/v2.0/configurations": json_reply(status)}
-    with app(browser, replies) as visitor:
+    with app(window, replies) as visitor:
         said = harbor.is_administrator(visitor.page, SITE)
     assert said is may if called is may else isinstance(said, Stuck)
 
 
 @pytest.mark.parametrize("status", [401, *BROKEN])
-def test_a_harbor_that_neither_allows_nor_refuses_says_nothing(browser: Browser, status: int) -> None:
+def test_a_harbor_that_neither_allows_nor_refuses_says_nothing(window: Window, status: int) -> None:
     replies = {"/api/v2.0/users/current": json_reply(200, {}), "/api/v2.0/configurations": json_reply(status)}
-    with app(browser, replies) as visitor:
+    with app(window, replies) as visitor:
         assert isinstance(harbor.is_administrator(visitor.page, SITE), Stuck)
 
 
 @pytest.mark.parametrize("second", [True, False])
-def test_harbor_ends_a_session_where_it_says(browser: Browser, *, second: bool) -> None:
+def test_harbor_ends_a_session_where_it_says(window: Window, *, second: bool) -> None:
     asked = list[str]()
 
     def ends(_headers: Mapping[str, str]) -> Reply:
@@ -259,7 +285,7 @@ def test_harbor_ends_a_session_where_it_says(browser: Browser, *, second: bool) 
 
     recorded = answers("harbor")["/c/log_out"]
     refused = page(recorded.status, recorded.text)
-    with app(browser, {"/c/log_out": refused if second else ends, "/c/oidc/logout": ends}) as visitor:
+    with app(window, {"/c/log_out": refused if second else ends, "/c/oidc/logout": ends}) as visitor:
         harbor.sign_out(visitor.page, SITE)
     assert asked == ["ended"]
 
@@ -272,13 +298,13 @@ def test_harbor_ends_a_session_where_it_says(browser: Browser, *, second: bool) 
     ("status", "said"), [(200, True), (401, False), (403, None), (404, None), (500, None)]
 )
 def test_a_session_is_taken_or_refused(
-    browser: Browser,
+    window: Window,
     name: str,
     path: str,
     status: int,
     said: bool | None,  # noqa: FBT001 - what is said
 ) -> None:
-    with app(browser, {path: json_reply(status, {})}) as visitor:
+    with app(window, {path: json_reply(status, {})}) as visitor:
         seen = APPLICATIONS[name].pages.signed_in(visitor.page, SITE)
         again = APPLICATIONS[name].pages.accepts(visitor.page, SITE, Held())
     for each in (seen, again):
@@ -300,8 +326,8 @@ def test_a_session_is_taken_or_refused(
         (page(502), None),
     ],
 )
-def test_synapse_itself_must_refuse(browser: Browser, reply: Reply, said: bool | None) -> None:  # noqa: FBT001 - what is said
-    with app(browser, {"/_synapse/admin/v1/registration_tokens": reply}) as visitor:
+def test_synapse_itself_must_refuse(window: Window, reply: Reply, said: bool | None) -> None:  # noqa: FBT001 - what is said
+    with app(window, {"/_synapse/admin/v1/registration_tokens": reply}) as visitor:
         seen = matrix.is_administrator(visitor.page, SITE)
     assert isinstance(seen, Stuck) if said is None else seen is said
 
@@ -310,9 +336,9 @@ def test_synapse_itself_must_refuse(browser: Browser, reply: Reply, said: bool |
 
 
 @pytest.mark.parametrize("name", ["auth-method", "selectedAuthMethod"])
-def test_vault_s_method_is_chosen_by_its_name_of_today_or_before(browser: Browser, name: str) -> None:
+def test_vault_s_method_is_chosen_by_its_name_of_today_or_before(window: Window, name: str) -> None:
     choice = answers("vault")["/ui/vault/auth"].text.replace("selectedAuthMethod", name)
-    with app(browser, {"/": page(200, choice)}) as visitor:
+    with app(window, {"/": page(200, choice)}) as visitor:
         visitor.open("http://app.example/")
         visitor.page.set_default_timeout(2000)
         vault_pages._choose(visitor.page, SITE)
@@ -329,18 +355,18 @@ def test_vault_s_method_is_chosen_by_its_name_of_today_or_before(browser: Browse
     ids=["at once", "at the second click", "while the second click waits"],
 )
 def test_vault_s_window_is_found_whenever_it_opens(
-    browser: Browser, monkeypatch: pytest.MonkeyPatch, click: str
+    window: Window, monkeypatch: pytest.MonkeyPatch, click: str
 ) -> None:
     monkeypatch.setattr(vault_pages, "_AGAIN", 4000.0)
     button = f'<button onclick="{click}">Sign in with OIDC</button>'
-    with app(browser, {"/there": page(200, button)}) as visitor:
+    with app(window, {"/there": page(200, button)}) as visitor:
         assert vault_pages._opened(visitor.page).url == "http://app.example/provider"
 
 
-def test_vault_s_refusal_of_a_code_ends_the_login_and_an_earlier_complaint_does_not(browser: Browser) -> None:
+def test_vault_s_refusal_of_a_code_ends_the_login_and_an_earlier_complaint_does_not(window: Window) -> None:
     later = "setTimeout(() => document.querySelector('p').textContent = 'Vault login failed.', 1500)"
     text = f'<p class="hds-alert--color-critical">Missing auth_url.</p><script>{later}</script>'
-    with app(browser, {"/there": page(200, text)}) as visitor:
+    with app(window, {"/there": page(200, text)}) as visitor:
         began = time.monotonic()
         assert vault.landed(visitor.page, SITE) == Refused("Vault", "Vault login failed.")
         assert time.monotonic() - began < SECONDS
@@ -366,31 +392,31 @@ SELF = "/v1/auth/token/lookup-self"
     ],
 )
 def test_a_refusal_of_vault_s_counts_with_a_good_token_only(
-    browser: Browser,
+    window: Window,
     policies: Reply,
     itself: Reply,
     said: bool | None,  # noqa: FBT001 - what is said
 ) -> None:
     refused = json_reply(403)
     replies = {"/v1/sys/policies/acl": of_a_token(policies, refused), SELF: of_a_token(itself, refused)}
-    with app(browser, replies) as visitor:
+    with app(window, replies) as visitor:
         visitor.page.evaluate(KEEP)
         seen = vault.is_administrator(visitor.page, SITE)
     assert isinstance(seen, Stuck) if said is None else seen is said
 
 
-def test_without_a_token_nobody_is_known_to_be_no_administrator(browser: Browser) -> None:
-    with app(browser, {"/v1/sys/policies/acl": json_reply(403), SELF: json_reply(403)}) as visitor:
+def test_without_a_token_nobody_is_known_to_be_no_administrator(window: Window) -> None:
+    with app(window, {"/v1/sys/policies/acl": json_reply(403), SELF: json_reply(403)}) as visitor:
         assert isinstance(vault.is_administrator(visitor.page, SITE), Stuck)
 
 
 @pytest.mark.parametrize(("status", "said"), [(200, True), (403, False), (404, None), (503, None)])
 def test_a_token_that_the_window_forgot_is_presented(
-    browser: Browser,
+    window: Window,
     status: int,
     said: bool | None,  # noqa: FBT001 - what is said
 ) -> None:
-    with app(browser, {SELF: of_a_token(json_reply(status, {}), json_reply(403))}) as visitor:
+    with app(window, {SELF: of_a_token(json_reply(status, {}), json_reply(403))}) as visitor:
         visitor.page.evaluate(KEEP)
         held = vault.held(visitor.page, SITE)
         visitor.page.evaluate("localStorage.clear()")
