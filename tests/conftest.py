@@ -1,10 +1,14 @@
 """Settings for the project's own tests."""
 
+import os
 import signal
 
 from hypothesis import HealthCheck, settings
 
 pytest_plugins = ["pytester"]
+
+# Debian leaves these out for users other than root; pdns_server and sysctl are there.
+os.environ["PATH"] += f"{os.pathsep}/usr/sbin{os.pathsep}/sbin"
 
 # A shell without job control starts its background commands with SIGINT ignored, and so would be every child.
 if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:

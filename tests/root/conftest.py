@@ -1,4 +1,4 @@
-"""Own tests that need root, but no lab: namespaces, mounts, cgroups, priorities. `make proof` runs them."""
+"""Own tests that need root or the lab's Debian packages, but no lab. `make proof` runs them."""
 
 from __future__ import annotations
 

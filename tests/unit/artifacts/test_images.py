@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import errno
 import os
-import subprocess
 from pathlib import Path, PurePosixPath
 
 import pytest
@@ -181,33 +180,6 @@ def test_a_library_that_is_missing_is_told(tmp_path: Path) -> None:
     program.write_bytes(Path("/bin/ls").read_bytes().replace(b"libselinux.so.1", b"libselinux.so.9"))
     with pytest.raises(Problem, match=r"libselinux\.so\.9 => not found"):
         libraries.of(program)
-
-
-@pytest.mark.parametrize(
-    ("name", "command", "prints"),
-    [
-        ("powerdns", ["/usr/sbin/pdns_server", "--no-config", "--version"], "4.7"),
-        ("powerdns", ["/usr/bin/pdnsutil", "--version"], "pdnsutil"),
-        ("powerdns", ["/usr/bin/mariadb", "--version"], "10.11"),
-        ("mariadb", ["/usr/sbin/mariadbd", "--no-defaults", "--version"], "10.11"),
-        ("mariadb", ["/bin/sh", "/usr/bin/mariadb-install-db", "--help"], "datadir"),
-        ("registry", ["/usr/bin/docker-registry", "--version"], "2.8"),
-    ],
-)
-def test_linked_programs_run_in_their_images(
-    tmp_path: Path, binaries: Path, name: str, command: list[str], prints: str
-) -> None:
-    images = {image.name: image for image in definitions.load()}
-    wanted = [images["busybox"], images["runtime"], images[name]]
-    plan = staging.plan(wanted, Made(binaries, {}))
-    root = tmp_path / "root"
-    root.mkdir()
-    for image in wanted:
-        staging.stage(image, plan[image.name], root)
-    printed = subprocess.run(
-        ["chroot", str(root), *command], capture_output=True, text=True, timeout=30, check=False
-    )
-    assert prints in printed.stdout + printed.stderr
 
 
 def test_key_of_the_images_changes_with_definition_content_and_version(

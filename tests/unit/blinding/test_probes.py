@@ -45,6 +45,7 @@ BOUND = 120.0
 NOT_CALLED: Mapping[str, tuple[str, str]] = {
     "applications.*.pages.*": ("reads a page in Chromium", "browser/test_applications.py"),
     "probes.browser.*": ("reads a page in Chromium", "browser/test_login.py"),
+    "probes.cluster.kubeclient.connecting": ("returns a client that has sent nothing", "test_kubernetes.py"),
     "probes.dns.transports": ("reads the type of the vantage point", "test_dns.py"),
     "probes.expiry.of_the_operator": ("reads the kubeconfig", "test_expiry.py"),
     "probes.http.session": ("returns a client that has sent nothing", "test_http.py"),

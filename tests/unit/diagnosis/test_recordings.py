@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -52,6 +53,7 @@ ASPECTS = {
 """Causes that the repository shows by one requirement of a rule."""
 
 
+@cache
 def evidence(recording: str) -> list[Evidence]:
     """The evidence of each scenario of a recording."""
     if recording in BY_HAND:
@@ -75,6 +77,11 @@ def made(snapshots: Sequence[object], observed: Sequence[object] = ()) -> Eviden
     """The evidence of values that were written by hand, as a record would have them."""
     documents = [json.loads(json.dumps(facts.encode(each))) for each in (snapshots, observed)]
     return Evidence(Name("dns/delegation", "x"), tuple(documents[1]), looks_of(documents[0]))
+
+
+@cache
+def healthy_by_hand() -> list[Evidence]:
+    return [made(each.HEALTHY, each.HEALTHY_FACTS) for each in HAND]
 
 
 def _name(feature: str, scenario: str) -> Name:
@@ -127,7 +134,7 @@ def test_a_recording_is_matched_by_no_other_cause_of_its_chapter(recording: str)
 @pytest.mark.parametrize("one", KNOWN_ISSUES, ids=lambda one: one.slug)
 def test_no_cause_is_recognised_on_a_healthy_cluster(one: KnownIssue) -> None:
     assert not _matched(one, HEALTHY)
-    assert not any(one.matches(made(each.HEALTHY, each.HEALTHY_FACTS)) for each in HAND)
+    assert not any(map(one.matches, healthy_by_hand()))
 
 
 @pytest.mark.parametrize("cause", ["cilium-bad-value-crash", "kubeproxy-replacement-off"])
