@@ -2,7 +2,9 @@
 
 import os
 import signal
+import sys
 
+from _pytest import pytester
 from hypothesis import HealthCheck, settings
 
 pytest_plugins = ["pytester"]
@@ -17,3 +19,24 @@ if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
 # The duration of an example depends on the load of the machine.
 settings.register_profile("unhurried", deadline=None, suppress_health_check=[HealthCheck.too_slow])
 settings.load_profile("unhurried")
+
+
+class KeepingLibraries(pytester.SysModulesSnapshot):
+    """After a run in this process, forget only the modules of its specification.
+
+    Others would be imported again for each run, and caches that outlive it would hold classes of the earlier import.
+    """
+
+    def __init__(self, preserve=None):
+        del preserve
+        super().__init__(self._lasts)
+
+    @staticmethod
+    def _lasts(name):
+        if name.startswith("clusterspec."):
+            return not name.startswith("clusterspec.steps")
+        file = getattr(sys.modules[name], "__dict__", {}).get("__file__") or ""
+        return name.partition(".")[0] in sys.stdlib_module_names or "/site-packages/" in file
+
+
+pytester.SysModulesSnapshot = KeepingLibraries

@@ -20,6 +20,7 @@ from clusterspec.probes.cluster.backups import Snapshot
 from clusterspec.probes.cluster.etcd import Certificates
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.cluster.kubeobjects import Service
+from clusterspec.probes.cluster.resources import Served
 from clusterspec.probes.gitops.flux import Source
 from clusterspec.probes.gitops.git import Remote
 from clusterspec.probes.nodes.node import shell_host
@@ -164,6 +165,8 @@ def _arguments(function: Callable[..., object], place: Place) -> Iterator[tuple[
             continue
         if _kind(parameter) in FROM:
             yield name, FROM[_kind(parameter)](place)
+        elif _kind(parameter) == "Served":
+            yield name, Served("Widget", "example.com", "/apis/example.com/v1", "widgets", namespaced=True)
         elif name in files:
             yield name, files[name]
         elif name in {"timeout", "idle", "within"}:
