@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 from clusterspec import paths
-from clusterspec.inventory import load
+from clusterspec.inventory import Strict, load
 from clusterspec.probes import kubernetes
 from clusterspec.probes.leftovers import leftovers
 from clusterspec.probes.waiting import Patience, eventually
@@ -109,7 +109,7 @@ def down(provider: LabProvider, lab: Lab) -> object:
 def main(stages: list[str]) -> None:
     assert socket.gethostname() == "clusterspec-guest", "this runs only in the guest"
     os.environ[NAME_VARIABLE] = "smallest"
-    whole = load(paths.LAB_INVENTORY)
+    whole = Strict.of(load(paths.LAB_INVENTORY))
     provider = LabProvider(whole, Options())
     provider.check()
     inventory = replace(whole, nodes=whole.controlplanes[:1], patience=dict.fromkeys(whole.patience, SLOW))
