@@ -19,7 +19,6 @@ PLATFORM = ROOT / "platform"
 INVENTORIES = ROOT / "inventories"
 LAB_INVENTORY = INVENTORIES / "lab.toml"
 DEPLOY = ROOT / "deploy"
-PYTEST_SETTINGS = CHECKOUT / "pyproject.toml" if CHECKOUT else PACKAGE / "pytest.toml"
 
 
 def runs(root: Path = ROOT) -> Path:

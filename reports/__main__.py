@@ -10,8 +10,9 @@ import sys
 
 from clusterspec import paths
 from clusterspec.cli import parsing, report
+from clusterspec.cli import saved_runs as commands
 from clusterspec.cli.answer import Status, answered
-from clusterspec.reports import commands, store
+from clusterspec.reports import store
 from clusterspec.runner.causes import known_causes, named, with_causes
 
 __all__ = ["OUT", "known_causes", "main", "named", "with_causes"]

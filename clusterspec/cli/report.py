@@ -123,7 +123,8 @@ def _saved(given: argparse.Namespace) -> tuple[Path, Run]:
 
 @contextlib.contextmanager
 def _asking() -> Generator[None]:
-    from clusterspec.reports import commands, store
+    from clusterspec.cli import saved_runs as commands
+    from clusterspec.reports import store
 
     try:
         yield
@@ -179,7 +180,8 @@ def _finished(out: Path, saved: Run) -> Answer:
 
 
 def _compare(given: argparse.Namespace) -> Answer:
-    from clusterspec.reports import commands, terminal
+    from clusterspec.cli import saved_runs as commands
+    from clusterspec.reports import terminal
     from clusterspec.runner.causes import known_causes
 
     with _asking():
@@ -189,7 +191,8 @@ def _compare(given: argparse.Namespace) -> Answer:
 
 
 def _why(given: argparse.Namespace) -> Answer:
-    from clusterspec.reports import commands, terminal
+    from clusterspec.cli import saved_runs as commands
+    from clusterspec.reports import terminal
     from clusterspec.runner.causes import known_causes
 
     with _asking():
@@ -210,7 +213,7 @@ def _why(given: argparse.Namespace) -> Answer:
 
 
 def _fleet(given: argparse.Namespace) -> Answer:
-    from clusterspec.reports import commands
+    from clusterspec.cli import saved_runs as commands
     from clusterspec.runner.causes import known_causes
 
     with _asking():
@@ -219,7 +222,7 @@ def _fleet(given: argparse.Namespace) -> Answer:
 
 
 def _import(given: argparse.Namespace) -> Answer:
-    from clusterspec.reports import commands
+    from clusterspec.cli import saved_runs as commands
 
     with _asking():
         text, new, known = commands.imported(_out(given), given.places)

@@ -45,7 +45,7 @@ def words() -> dict[str, set[str]]:
     return {
         path.relative_to(ROOT).as_posix(): set(re.findall(r"[\w-]+", path.read_text("utf-8", "replace")))
         for path in tracked()
-        if path.suffix not in {".ini", ".md", ".pins", ".png"}
+        if path.suffix not in {".ini", ".md", ".pins", ".png", ".tsv"}
     }
 
 

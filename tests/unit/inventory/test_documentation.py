@@ -26,7 +26,7 @@ def test_the_example_shows_every_key_of_every_section() -> None:
 def patience_used_in(*packages: str) -> set[str]:
     """The names that are passed as `timeouts=…`, are its default, or are read as `timeouts["…"]`."""
     files = [file for each in packages for file in (INVENTORIES.parent / "clusterspec" / each).rglob("*.py")]
-    named = re.compile(r'\b(?:timeouts|patience)(?:(?:: [^=,)]+)? ?= ?|\[)"(\w+)"')
+    named = re.compile(r'\btimeouts(?:(?:: [^=,)]+)? ?= ?|\[)"(\w+)"')
     return {name for file in files for name in named.findall(file.read_text())}
 
 

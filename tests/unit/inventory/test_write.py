@@ -208,7 +208,7 @@ def inventories(draw: st.DrawFn) -> Inventory:
         services={**known, "identity": Service("identity", "auth.example.org")},
         credentials={**draw(named(credentials)), "kubeconfig": Credential(file=draw(files))},
         probe=draw(st.none() | st.builds(Probe, namespace=labels, image=words, daemonset=labels)),
-        timeouts=dict.fromkeys(PATIENCE, draw(timeouts())),
+        patience=dict.fromkeys(PATIENCE, draw(timeouts())),
         capabilities=Capabilities(power=commands is not None),
         power=commands,
     )

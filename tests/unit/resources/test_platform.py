@@ -55,7 +55,7 @@ def test_a_pod_to_look_from_is_created_on_demand_and_waited_for(monkeypatch: pyt
     found = [SimpleNamespace(name=name, ready=well) for name, well in ready.items()]
     monkeypatch.setattr(pods.kubernetes, "pods", lambda *_: found)
     inventory = SimpleNamespace(
-        timeouts={pods.READY: Timeouts(within=0.0)},
+        patience={pods.READY: Timeouts(within=0.0)},
         vantages={"workstation": SimpleNamespace(kind="local")},
     )
     target: Any = SimpleNamespace(inventory=inventory, kubeconfig="kubeconfig")
