@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+from collections import Counter
 from collections.abc import Generator, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any
@@ -77,8 +78,7 @@ class Terminal:
         reporter: Any = config.pluginmanager.getplugin("terminalreporter")
         prints = reporter is not None and self._verbosity > progress.SILENT
         outlook = Outlook(self._phases.values())
-        known = sum(each.scenario.id in durations.known(config) for each in self._selected.values())
-        outlook.guessed = known < len(self._selected) / 2
+        outlook.guessed = self._is_guessed()
         self._opened.callback(self._redact_again)
         display = Display(
             enter(streams.beside(reporter)) if prints else None,
@@ -101,6 +101,17 @@ class Terminal:
         )
         self.display = display
         return enter(display)
+
+    def _is_guessed(self) -> bool:
+        """Whether most durations are unknown, of the run or of a long phase, and too few of them were observed."""
+        known = durations.known(self._config)
+        unknown = Counter(each.phase for each in self._selected.values() if each.scenario.id not in known)
+        if unknown.total() > len(self._selected) / 2:
+            return sum(each.forecast.over for each in self._phases.values()) < _ENOUGH
+        return any(
+            unknown[name] > max(len(each.forecast.tasks) / 2, _ENOUGH) and each.forecast.over < _ENOUGH
+            for name, each in self._phases.items()
+        )
 
     def close(self) -> None:
         """Leave the terminal to pytest's summary. It may be called again."""
@@ -156,8 +167,7 @@ class Terminal:
         with self.display.lock:
             self._phases[selected.phase].forecast.ends(report.nodeid)
             self.display.ends(selected.scenario.name)
-            if sum(each.forecast.over for each in self._phases.values()) >= _ENOUGH:
-                self.display.outlook.guessed = False
+            self.display.outlook.guessed &= self._is_guessed()
         record = getattr(report, "scenario_record", {"reason": report.longreprtext})
         verdict = self._red.get(report.nodeid) or record.get("verdict", verdict)
         reason = first_line(record.get("reason", ""))

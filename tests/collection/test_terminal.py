@@ -71,3 +71,18 @@ def test_a_run_without_a_lab_renews_nothing(suite, capsys, monkeypatch):
     assert suite.run("--trouble", "broken").ret == pytest.ExitCode.TESTS_FAILED
     assert durations.main([str(suite.root / "reports/out")]) == 1
     assert "is no complete run on a new lab" in capsys.readouterr().err
+
+
+def test_no_time_is_named_while_a_long_phase_has_no_durations(suite):
+    def outline(tag, rows):
+        table = "".join(f"      | {each} |\n" for each in ("row", *range(rows)))
+        text = FEATURE.replace("conformance", tag).replace(
+            "Scenario: It is hot", "Scenario Outline: <row> is hot"
+        )
+        return f"{text}\n    Examples:\n{table}"
+
+    suite.add("water/kettle", outline("conformance", 12))
+    suite.add("water/pot", outline("disruptive", 11))
+    known = {f"water-kettle-3[{each}]": 60.0 for each in range(12)}
+    suite.write("cache/clusterspec/durations/fake.json", json.dumps(known))
+    assert "conformance: 0 of 12 scenarios finished" in suite.run().stdout.lines
