@@ -31,6 +31,7 @@ from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.pki.expiry import Validity
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.planned import Answered
+from clusterspec.probes.web import pages
 from clusterspec.probes.web.exposure import Visit
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.sessions import Announced
@@ -122,7 +123,9 @@ def failed(value: object, outcome: Outcome) -> bool:  # noqa: C901, PLR0911, PLR
             return True
         case RefusedExchange() | Refusal() | RefusedTransfer() | CutAfterOpening() | Stalled():
             return True
-        case Response() | Page() | requests.Response() | Announced() | Visit():  # the answer itself
+        case (
+            Response() | Page() | pages.Page() | requests.Response() | Announced() | Visit()
+        ):  # the answer itself
             return True
         case (
             Connected() | Handshake() | Validity()
