@@ -62,6 +62,7 @@ LEGITIMATE: Mapping[tuple[str, str], str] = {
     ("applications.*.api.session", "403"): "the application answers that there is no session",
     ("applications.harbor.api.account", "list instead of an object"): "Harbor lists no such user",
     ("applications.harbor.api.remove", "*"): "Harbor lists no such user; the next run looks again",
+    ("probes.nameservers.lookup.at_server", "*"): "its steps require an address; none is a failure",
     ("probes.oidc.authentik.asks", "*"): "the page is then read as a refusal",
     ("probes.resolvers.resolvers", "*"): "no nameserver in the file is itself the fault",
     ("probes.usage.top_nodes", "*"): "the scenario compares the names with those of the inventory",
