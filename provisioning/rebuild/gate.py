@@ -18,7 +18,8 @@ from clusterspec.inventory.rebuild import Machines, RebuildLayer
 from clusterspec.provisioning.rebuild.states import Thing
 
 FORMATS = ("1.0", "1.1", "1.2")
-_KEPT = (["no-op"], ["read"])
+KEPT = (["no-op"], ["read"], ["open"])
+"""The actions that change nothing. OpenTofu 1.11 lists each ephemeral resource as opened."""
 _DELETED = ["delete"]
 _SHOWN = 10
 
@@ -104,7 +105,7 @@ def _judged(change: object, rules: Rules) -> tuple[list[str], Deletion | None]:
         actions, before = found["change"]["actions"], found["change"]["before"]
     except (KeyError, TypeError):
         return ["a change has no address, type, mode, actions or earlier value"], None
-    if actions in _KEPT:
+    if actions in KEPT:
         return [], None
     if actions != _DELETED or mode != "managed":
         return [f"{address}: {mode} {actions}, and only deletions are allowed"], None

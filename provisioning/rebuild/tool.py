@@ -19,6 +19,7 @@ from typing import Any, cast
 from clusterspec.inventory.problem import Problem
 from clusterspec.probes import memory
 from clusterspec.provisioning.rebuild import watch
+from clusterspec.provisioning.rebuild.gate import KEPT
 from clusterspec.provisioning.rebuild.states import Layer
 from clusterspec.provisioning.rebuild.watch import Ended, Limits
 
@@ -100,7 +101,7 @@ class Tool:
         changed = [
             each["address"]
             for each in found.get("resource_changes", [])
-            if each["change"]["actions"] not in (["no-op"], ["read"])
+            if each["change"]["actions"] not in KEPT
         ]
         outputs = found.get("output_changes", {}).items()
         return changed + [f"output {name}" for name, change in outputs if change["actions"] != ["no-op"]]

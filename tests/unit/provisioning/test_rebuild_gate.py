@@ -58,7 +58,7 @@ HARMLESS: Mapping[str, Mutation] = {
     "another module of the glob": at("module.storage.terraform_data.volumes"),
     "unknown key": lambda change: change.update(action_reason="delete_because_no_resource_config"),
 }
-KEEPING: Mapping[str, Mutation] = {"no-op": actions("no-op"), "read": actions("read")}
+KEEPING: Mapping[str, Mutation] = {name: actions(name) for name in ("no-op", "read", "open")}
 HARMFUL: Mapping[str, Mutation] = {
     **{
         " ".join(words) or "no action": actions(*words)
