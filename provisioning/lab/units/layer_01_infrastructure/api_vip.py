@@ -29,6 +29,8 @@ def start(lab: Lab) -> None:
             "/usr/sbin/keepalived",
             "--dont-fork",
             "--log-console",
+            # Without a syslog daemon on the machine, each line would appear on the console of the host.
+            "--no-syslog",
             "--vrrp",
             "--use-file=/etc/keepalived/keepalived.conf",
             "--pid=/run/keepalived.pid",
