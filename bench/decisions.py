@@ -1,65 +1,68 @@
-"""The audit of a repository, compared with rendering its kustomizations by kubectl alone."""
+"""`clusterspec decisions`, compared with rendering the same folders and charts by the programs alone."""
 
 from __future__ import annotations
 
 import argparse
-import os
+import json
 import resource
 import subprocess
 import sys
 import time
-from collections.abc import Callable, Iterator, Mapping
-from concurrent.futures import ThreadPoolExecutor
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
+from unittest import mock
 
 from bench.builds import ROOT
 from clusterspec.repository.read import read
-
-_AUDIT = """
-import sys
-from datetime import date
-from pathlib import Path
-from clusterspec.repository.audit import audit
-from clusterspec.repository.read import read
-from clusterspec.repository.rule import discover
-from clusterspec.repository.waivers import Waivers
-audit(read(Path(sys.argv[1])), discover().values(), Waivers(), date.today())
-"""
+from clusterspec.repository.reading.programs import Rendered, Runner
 
 
 def measure(given: argparse.Namespace) -> Iterator[Mapping[str, float]]:
-    """Render and audit, alternately."""
+    """Render and check, alternately."""
     if given.repository is None:
         raise OSError("--repository is missing")
     root = given.repository.absolute()
-    names = ("kustomization.yaml", "kustomization.yml", "Kustomization")
-    found = sorted({root / each.path for each in read(root).renders})
-    folders = [folder for folder in found if any((folder / name).is_file() for name in names)]
-
-    def render(folder: Path) -> None:
-        command = ["kubectl", "kustomize", "--load-restrictor=LoadRestrictionsNone", str(folder)]
-        subprocess.run(command, capture_output=True, check=True)
-
-    def render_all() -> None:
-        with ThreadPoolExecutor(max_workers=os.cpu_count() or 2) as pool:
-            list(pool.map(render, folders))
-
-    def audit() -> None:
-        subprocess.run([sys.executable, "-c", _AUDIT, str(root)], cwd=ROOT, capture_output=True, check=True)
-
     for _ in range(given.runs):
-        (bare, bare_cpu), (ours, ours_cpu) = _timed(render_all), _timed(audit)
+        before = _of_children()
+        _render(root)
+        rendered, begun = _of_children(), time.perf_counter()
+        command = [sys.executable, "-m", "clusterspec", "decisions", "--output=json", str(root)]
+        done = subprocess.run(command, cwd=ROOT, capture_output=True, check=False)
+        bare, ours = rendered - before, _of_children() - rendered
+        if done.stderr:
+            raise OSError(done.stderr.decode(errors="replace"))
+        verdicts = [each for each in json.loads(done.stdout)["rules"].values() if each != "off"]
         yield {
-            f"kubectl kustomize of {len(folders)} folders, s": bare,
-            "reading the repository and judging all rules, s": ours,
-            "the second as a multiple of the first (aim: at most 1.5)": ours / bare,
-            "the same in CPU time": ours_cpu / bare_cpu,
+            "kustomize and helm alone, processor s": bare,
+            "the command, processor s": ours,
+            "the second as a multiple of the first (aim: at most 1.2)": ours / bare,
+            "the command, s": time.perf_counter() - begun,
+            "rules that are on": len(verdicts),
+            "of which unknown (aim: at most 15 %)": verdicts.count("unknown"),
         }
 
 
-def _timed(call: Callable[[], None]) -> tuple[float, float]:
-    """Wall-clock seconds, and CPU seconds of child processes."""
-    before, begun = resource.getrusage(resource.RUSAGE_CHILDREN), time.perf_counter()
-    call()
-    seconds, after = time.perf_counter() - begun, resource.getrusage(resource.RUSAGE_CHILDREN)
-    return seconds, after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
+def _render(root: Path) -> None:
+    """Run the renders of a check with Go's defaults and without origins. In the checkout, Kustomize would fetch."""
+    run, environment = Runner.run, Runner._environment  # noqa: SLF001
+
+    def bare(runner: Runner, program: str, arguments: Sequence[str]) -> Rendered:
+        if program == "kustomize":
+            around = Path(arguments[-1], "kustomization.yaml")
+            kept = {
+                key: value for key, value in json.loads(around.read_bytes()).items() if key != "buildMetadata"
+            }
+            around.write_text(json.dumps(kept))
+        return run(runner, program, arguments)
+
+    def usual(runner: Runner) -> dict[str, str]:
+        return {name: value for name, value in environment(runner).items() if name != "GOMAXPROCS"}
+
+    with mock.patch.multiple(Runner, run=bare, _environment=usual):
+        read(root)
+
+
+def _of_children() -> float:
+    """The processor seconds of all child processes that have ended."""
+    used = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return used.ru_utime + used.ru_stime

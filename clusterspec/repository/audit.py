@@ -17,7 +17,7 @@ from fnmatch import fnmatchcase
 from clusterspec.repository import baseline
 from clusterspec.repository.reading import limits
 from clusterspec.repository.reading.hcl import Block
-from clusterspec.repository.reading.paths import within
+from clusterspec.repository.reading.paths import NOT_APPLIED, within
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import Finding, Rule, Unsure
 from clusterspec.repository.values import Document, Object, Place, Unread
@@ -72,6 +72,7 @@ class Audit:
     def summary(self) -> str:
         """What was read, in one line."""
         read = self.repository
+        judged = {one.file for one in read.manifests}
         parts = {
             "files": len(read.files.names),
             "YAML documents": len(read.documents),
@@ -79,6 +80,9 @@ class Audit:
             "objects": len(read.objects),
             "objects of charts": len(read.charted),
             "objects that nothing applies": len(read.unused),
+            "objects of examples, judged only for secrets": sum(
+                one.file not in judged and bool(NOT_APPLIED.search(one.file)) for one in read.written
+            ),
             "Flux Kustomizations": len(read.kustomizations),
             "HCL blocks": len(read.blocks),
             "scripts": len(read.scripts),

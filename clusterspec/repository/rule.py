@@ -80,11 +80,11 @@ class Rule:
         """Whether a violation may be in something unread."""
         if unread.kind not in self.reads or unread.text == "":
             return False
-        if unread.text is None or (self.of_flux and FLUX in unread.text):
+        if self.of_flux and (FLUX in unread.text if unread.text else unread.kind == "yaml"):
             return True
         if self.of_flux and (unread.elsewhere or not unread.renderer):
             return False
-        return bool(re.search(self.signs, unread.text))
+        return unread.text is None or bool(re.search(self.signs, unread.text))
 
 
 def kinds(*names: str) -> str:

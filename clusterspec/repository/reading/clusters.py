@@ -46,7 +46,7 @@ class Clusters:
         reached = {first.key: first}
         everything: list[Object] = []
         settings: Settings = {}
-        waiting = [(first, self._ask(first))]
+        waiting = [(first, self._ask(first, is_root=True))]
         while waiting:
             # Flux tries a Kustomization again until its variables exist.
             at = next((at for at, (one, _) in enumerate(waiting) if _has_variables(one, settings)), 0)
@@ -89,7 +89,7 @@ class Clusters:
             self._ignored[own] = sourceignore.ignored(self.rendering.files, own)
         return self._ignored[own]
 
-    def _ask(self, one: FluxKustomization) -> Future[Rendered] | None:
+    def _ask(self, one: FluxKustomization, *, is_root: bool = False) -> Future[Rendered] | None:
         """Start the render of a Kustomization, if it has a folder with manifests."""
         if one.path is None:
             return None
@@ -103,7 +103,8 @@ class Clusters:
         elif one.path not in known.names and next(known.made_up(one.path, ignored), None) is None:
             why = f"the path {one.path or '.'} of {one} has no manifest that Flux gets"
         if why:
-            text = "" if one.path in known.files.folders else None
+            # What was meant to be there may define what others need, unless it is a cluster of its own.
+            text = "" if one.path in known.files.folders or is_root else None
             place = one.object.at("spec", "path")
             self.rendering.lacks(Unread(place, "rendered", why, text, renderer="/".join(one.key)))
             return None

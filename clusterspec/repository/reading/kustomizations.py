@@ -81,6 +81,7 @@ class Index:
     def __init__(self, files: Files, documents: Iterable[Document], unread: Iterable[Unread] = ()) -> None:
         """unread: the files that Kustomize must not be given."""
         self.files = files
+        self._reached: dict[tuple[str, tuple[str, ...], Ignored | None], Reach] = {}
         self.by_file: dict[str, list[Document]] = {}
         for each in documents:
             self.by_file.setdefault(each.file, []).append(each)
@@ -124,6 +125,12 @@ class Index:
 
     def reach(self, folder: str, more: Iterable[str] = (), ignored: Ignored | None = None) -> Reach:
         """What the render of a folder needs, with further folders; ``ignored`` tells what Flux does not get."""
+        key = (folder, tuple(more), ignored)
+        if key not in self._reached:
+            self._reached[key] = self._reach(*key)
+        return self._reached[key]
+
+    def _reach(self, folder: str, more: tuple[str, ...], ignored: Ignored | None) -> Reach:
         first = [folder] if folder in self.names else self.made_up(folder, ignored)
         waiting = [Entry(each, RESOURCE, Place(folder or ".")) for each in (*first, *more)][::-1]
         found = Reach()
@@ -149,7 +156,7 @@ class Index:
         if path in self._unread and (entry.role != DATA or path not in self.files):
             return f"it is not rendered, as {path} is unread"
         if path in self.files:
-            if self.files.size(path) > limits.LARGEST_MANIFEST:
+            if path not in self.by_file and self.files.size(path) > limits.LARGEST_MANIFEST:
                 return f"{path} is above the limit of {limits.LARGEST_MANIFEST // limits.MIB} MiB"
             return f"Flux does not get {path}: its source ignores it" if ignored and ignored(path) else ""
         if path in self.files.folders:

@@ -142,7 +142,9 @@ class Renderer:
             return
         self._staged.add(name)
         place = self._root / name
-        place.parent.mkdir(parents=True, exist_ok=True)
+        if f"{folder}/" not in self._staged:
+            self._staged.add(f"{folder}/")
+            place.parent.mkdir(parents=True, exist_ok=True)
         kept = self.known.harmless(folder) if self.known.names.get(folder) == name else None
         if kept is None:
             place.symlink_to(self._files.root.absolute() / name)

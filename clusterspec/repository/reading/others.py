@@ -52,7 +52,7 @@ class Others:
             each for each in self._known.tops() if each not in inflated and not NOT_APPLIED.search(f"{each}/")
         )
         self._tops = self._rendering.standalone(tops, tell=tell)
-        self._follow([*of_flux, *self.unused])
+        self._follow([*of_flux, *(one for one in self.unused if not NOT_APPLIED.search(one.file))])
         for folder in sorted(self._rendering.folders):
             if (document := self._known.documents.get(folder)) is not None:
                 found = list(charts.of_kustomization(document, self._helm.own, self._known.by_file))
@@ -62,7 +62,7 @@ class Others:
                 (self.releases if applied else self.unused_releases).extend(self._helm.rendered(found))
         for folder, chart in sorted(self._helm.own.items()):
             is_library = get(chart.document.body, "type") == "library"
-            if folder not in self._helm.used and not is_library and not NOT_APPLIED.search(f"{folder}/"):
+            if folder not in self._helm.used and not is_library:
                 by = charts.named_chart(chart.name, chart.document)
                 alone = charts.asked(by, folder, chart.version, chart.document.at(), (), local=chart)
                 (release,) = self._helm.rendered([alone])
@@ -72,7 +72,7 @@ class Others:
     def _follow(self, objects: Iterable[Object]) -> None:
         """Read the sources of the Applications among the objects, and of those that these yield."""
         folders = self._known.files.folders
-        waiting = [one for one in objects if not NOT_APPLIED.search(one.file)]
+        waiting = list(objects)
         for _ in range(_MOST_ROUNDS):
             sources = [
                 each for one in waiting if argo.is_application(one) for each in argo.sources(one, folders)
@@ -151,7 +151,9 @@ class Others:
         found = [
             one for one in self._written if folder_of(one.file) == path or (deep and within(one.file, path))
         ]
-        if not found:
+        if any(folder_of(name) == path for name in self._known.files.ending(".jsonnet")):
+            self._list(source, "path", f"the path {path or '.'} has Jsonnet, which is not run", None)
+        elif not found:
             self._list(source, "path", f"the path {path or '.'} of {source.object} has no manifest", "")
         self._rendering.used |= {one.file: "resource" for one in found}
         return found

@@ -10,6 +10,8 @@ from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules._words import is_off, rows, table
 from clusterspec.repository.values import Object, Place, get, maps, walk
 
+_ASKING = frozenset({"accessMode", "accessModes", "storageClass", "storageClassName"})
+
 
 @dataclass(frozen=True, slots=True)
 class Claim:
@@ -27,6 +29,10 @@ class Claim:
 
 def claims(repo: Repository) -> Iterator[Claim]:
     """The claims that reach a cluster; without a cluster, those in the files."""
+    return iter(repo.once("claims", lambda: tuple(_claims(repo))))
+
+
+def _claims(repo: Repository) -> Iterator[Claim]:
     for one in (*repo.objects, *repo.charted):
         yield from _of_object(one)
     for release in repo.releases:
@@ -61,7 +67,7 @@ def _of_values(release: HelmRelease) -> Iterator[Claim]:
     """The places in a release's values that ask for a volume."""
     for path, each in walk(release.values):
         value = table(each)
-        if not value or is_off(release.values, path):
+        if _ASKING.isdisjoint(value) or is_off(release.values, path):
             continue
         modes = rows(value.get("accessModes")) or [value[key] for key in ("accessMode",) if value.get(key)]
         key = next(

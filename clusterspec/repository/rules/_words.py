@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from ipaddress import IPv4Address, IPv4Network
-from typing import Any, cast
+from typing import Any
 
 from clusterspec.repository.reading.hcl import all_blocks
 from clusterspec.repository.reading.paths import NOT_APPLIED
@@ -21,12 +21,12 @@ PLACEHOLDER = re.compile(r"\$\{|\$\(|\{\{|^\$[A-Za-z_]|^ENC\[|<path:|^ref\+|\bop
 
 def table(value: Any) -> dict[str, Any]:
     """A mapping as it is; an empty one for anything else."""
-    return cast("dict[str, Any]", value) if isinstance(value, dict) else {}
+    return value if isinstance(value, dict) else {}
 
 
 def rows(value: Any) -> list[Any]:
     """A list as it is; an empty one for anything else."""
-    return cast("list[Any]", value) if isinstance(value, list) else []
+    return value if isinstance(value, list) else []
 
 
 def is_off(values: Any, path: tuple[str | int, ...]) -> bool:

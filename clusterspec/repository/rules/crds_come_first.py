@@ -53,14 +53,15 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
     earlier = set(_charts.beforehand(repo))
     for cluster in repo.clusters:
         before = _graph.before(cluster)
+        by_renderer = {"/".join(key): each for key, each in cluster.by_key.items()}
         used = _used(cluster)
         groups = {group for _, group in used}
         bootstrap = {group for chart in earlier for group in _charts.defined(chart, groups)}
         bootstrap |= {group for group in groups if _is_bootstrapped(repo, group)}
         providers = _providers(repo, cluster, groups)
         for (renderer, group), objects in used.items():
-            key = _graph.of_renderer(renderer)
-            above = {each.key for each in _graph.ancestors(cluster, cluster.by_key[key])}
+            own = by_renderer[renderer]
+            key, above = own.key, {each.key for each in _graph.ancestors(cluster, own)}
             if group in bootstrap or any(
                 each.in_time(key, before, above) for each in providers.get(group, ())
             ):

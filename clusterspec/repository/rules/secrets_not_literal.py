@@ -9,7 +9,7 @@ from functools import partial
 from typing import Any, TypeGuard
 
 from clusterspec.probes.secret_stores.forms import holds_secret
-from clusterspec.repository.reading import flux
+from clusterspec.repository.reading import argo, flux
 from clusterspec.repository.reading.hcl import Block, all_blocks
 from clusterspec.repository.reading.helm import HelmRelease, Layer
 from clusterspec.repository.reading.kustomizations import NAMES as KUSTOMIZATIONS
@@ -18,7 +18,7 @@ from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import Finding, Rule, kinds
 from clusterspec.repository.rules import _pods
 from clusterspec.repository.rules._words import NOT_APPLIED, PLACEHOLDER, table
-from clusterspec.repository.values import Expression, Object, Place, get, walk
+from clusterspec.repository.values import Expression, Map, Object, Place, get, maps, walk
 
 SECRET = re.compile(
     r"(?:^|[_.-]|(?<=[a-z]))(?:password|passwd|passphrase|pass|secret|token|apikey|api[_-]?key|secret[_-]?key|"
@@ -44,7 +44,7 @@ ABOUT = {
 """Below these, texts are names of keys."""
 OPEN = re.compile(
     r"(?:user(name)?|host(name)?|url|uri|endpoint|port|email|name|domain|region|bucket|database|db|"
-    r"address|client.?id|project|schema|server|type)$",
+    r"address|client.?id|project|repository|schema|server|type)$",
     re.IGNORECASE,
 )
 """Keys of a Secret that may be read by anybody."""
@@ -99,24 +99,51 @@ def _everywhere(repo: Repository) -> Iterator[Finding]:
 
 def _of_objects(repo: Repository) -> Iterator[Finding]:
     rendered = {one.at(): one for one in reversed(repo.manifests) if one.source}
-    for one in (*repo.written, *(one for one in repo.manifests if one.source is None)):
-        name = str(rendered.get(one.at(), one))
+    written: set[tuple[str, str, str]] = set()
+    secrets: set[Place] = set()
+    for one in (*repo.written, *_generated(repo)):
         is_sample = one.at() not in rendered and bool(NOT_APPLIED.search(one.file))
-        says = partial(_is_written, one.template, is_sample=is_sample)
-        if one.kind == "Secret" and not one.group:
-            yield from _secret(one, name, says)
-        elif one.kind == "HelmRelease":
-            yield from _values(one.get("spec", "values"), partial(one.at, "spec", "values"), name, says)
-        elif flux.is_kustomization(one):
-            at = ("spec", "postBuild", "substitute")
-            yield from _values(one.get(*at), partial(one.at, *at), name, says)
-        yield from _environment(one, name, says)
+        for finding in _of_object(one, str(rendered.get(one.at(), one)), is_sample=is_sample):
+            written.add((one.kind, one.name, finding.found))
+            secrets.update([one.at()] if one.kind == "Secret" and one.source else [])
+            yield finding
+    # A variable, a generator, a template or a patch within a kustomization may bring further ones.
+    for one in repo.manifests:
+        if one.kind != "Secret" or one.at() not in secrets:
+            found = _of_object(one, str(one), is_sample=False)
+            yield from (each for each in found if (one.kind, one.name, each.found) not in written)
+
+
+def _of_object(one: Object, name: str, *, is_sample: bool) -> Iterator[Finding]:
+    says = partial(_is_written, one.template, is_sample=is_sample)
+    if one.kind == "Secret" and not one.group:
+        yield from _secret(one, name, says)
+    elif one.kind == "HelmRelease":
+        yield from _values(one.get("spec", "values"), partial(one.at, "spec", "values"), name, says)
+    elif flux.is_kustomization(one):
+        at = ("spec", "postBuild", "substitute")
+        yield from _values(one.get(*at), partial(one.at, *at), name, says)
+    elif is_sample and argo.is_application(one):
+        yield from _values(one.body, one.at, name, says)
+    yield from _environment(one, name, says)
+
+
+def _generated(repo: Repository) -> Iterator[Object]:
+    """The Secrets that the literals of a kustomization stand for, if it was not rendered."""
+    rendered = {one.generated_in for one in repo.manifests}
+    for document in repo.documents:
+        for each in maps(get(document.body, "secretGenerator")) if document.file not in rendered else ():
+            body = Map()
+            body["stringData"] = dict(
+                str(one).partition("=")[::2] for one in get(each, "literals", default=[])
+            )
+            yield Object("v1", "Secret", "", str(each.get("name")), body, generated_in=document.file)
 
 
 def _of_charts(repo: Repository) -> Iterator[Finding]:
     releases = (*repo.releases, *repo.unused_releases)
     for release in releases:
-        # Without the values of a HelmRelease itself, which were read as they are written.
+        # Without the values of a HelmRelease itself, which were read with the object.
         layers = release.layers[:-1] if release.object.kind == "HelmRelease" else release.layers
         if release.object.kind != "Chart" or base_of(release.place.file) in KUSTOMIZATIONS:
             for layer in layers:

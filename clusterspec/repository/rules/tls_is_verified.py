@@ -88,6 +88,8 @@ def _is_definition(document: Document) -> bool:
 def _skips(path: tuple[str | int, ...], value: Any) -> str:
     """What is said that skips the check; "" if nothing is."""
     key = str(path[-1]) if path else ""
+    if isinstance(value, str) and len(value) > len("false") and "curl" not in value and "--" not in value:
+        return ""  # As nearly all values are.
     truth = value is True or (isinstance(value, str) and value.lower() == "true")
     false = value is False or (isinstance(value, str) and value.lower() == "false")
     if (KEYS.match(key) and truth) or (ON.match(key) and false):
@@ -103,8 +105,6 @@ def _skips(path: tuple[str | int, ...], value: Any) -> str:
     ):
         return f"{key}: {value}" if key != "NODE_TLS_REJECT_UNAUTHORIZED" else ""
     if isinstance(value, str):
-        if "curl" not in value and "--" not in value:
-            return ""
         return _flag(CURL.search(_uncommented(value)) or FLAGS.search(_uncommented(value)))
     return ""
 

@@ -114,6 +114,16 @@ def test_the_source_of_an_application_is_judged_or_unread(tmp_path, source, foun
     assert listed(checked(tmp_path, files)) == [f"a.yaml:7 {each}" for each in found]
 
 
+def test_jsonnet_may_hide_anything_but_what_flux_applies(tmp_path):
+    audit = checked(tmp_path, {"a.yaml": application(f"{HERE}, path: web"), "web/a.jsonnet": "{}"})
+    assert (listed(audit), unknown(audit) & {PINS, "one-owner"}) == (["a.yaml:7 unread?"], {PINS})
+
+
+def test_the_applications_of_a_chart_are_judged(tmp_path):
+    files = {"charts/web/templates/web.yaml": application(f"{REMOTE}, targetRevision: {{{{ .Values.tag }}}}")}
+    assert listed(checked(tmp_path, CHART | files)) == [f"charts/web/templates/web.yaml:7 {PINS}"]
+
+
 def test_values_as_a_text_have_their_lines(tmp_path):
     text = (
         "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: db}\nspec:\n  sources:\n"

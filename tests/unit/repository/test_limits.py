@@ -17,7 +17,7 @@ from clusterspec.repository.reading.substitution import Variables
 from clusterspec.repository.rule import Rule
 from clusterspec.repository.values import walk
 from clusterspec.repository.waivers import Waivers
-from tests.unit.repository.made import checked, config_map, repository, resources
+from tests.unit.repository.made import checked, config_map, flux, repository, resources, with_flux
 
 OBEYS = Path(__file__).parents[2] / "repository/obeys"
 ALL = {"clusterspec-decisions.toml": 'enable = ["all"]'}
@@ -58,6 +58,12 @@ def test_a_file_beyond_a_limit_is_unread_by_its_name(tmp_path, monkeypatch, name
 def test_a_scalar_that_is_no_value_stays_text(scalar):
     ((_, body),) = yamls.parse(f"a: {scalar}")
     assert isinstance(body["a"], str)
+
+
+def test_a_slash_in_a_namespace_breaks_no_rule(tmp_path):
+    issuer = "apiVersion: cert-manager.io/v1\nkind: ClusterIssuer\nmetadata: {name: a}\n"
+    files = {"k8s/apps.yaml": flux("apps", "./apps", namespace="a/b"), "apps/a.yaml": issuer}
+    assert_judged(tmp_path, with_flux(files))
 
 
 def test_kustomize_is_not_given_a_bomb(tmp_path):

@@ -137,6 +137,33 @@ def test_what_no_kustomization_includes_is_judged(tmp_path, name, text, found):
     assert listed(checked(tmp_path, with_flux(ONE | {name: text}))) == [f"{name}:{found}"]
 
 
+@pytest.mark.parametrize(
+    ("files", "spec", "found"),
+    [
+        (
+            {
+                "apps/a.yaml": secret("password: ${P}"),
+                "k8s/p.yaml": config_map("p", "flux-system", "P: a4711"),
+            },
+            "  postBuild: {substituteFrom: [{kind: ConfigMap, name: p}]}\n",
+            "apps/a.yaml:7",
+        ),
+        (
+            {"apps/a.yaml": secret("user: wiki")},
+            "  patches: [{target: {kind: Secret}, patch: '- {op: add, path: /stringData/token, value: a4711}'}]\n",
+            "apps/a.yaml:6",
+        ),
+        (
+            ONE | {"docs/kustomization.yaml": "secretGenerator: [{name: a, literals: [token=a4711]}]"},
+            "",
+            "docs/kustomization.yaml:1",
+        ),
+    ],
+)
+def test_a_secret_that_only_a_render_would_show_is_found(tmp_path, files, spec, found):
+    assert listed(checked(tmp_path, with_flux(files, spec))) == [f"{found} {SECRETS}"]
+
+
 def test_what_flux_applies_is_judged_in_any_folder(tmp_path):
     files = {"apps/tests/web.yaml": LATEST, "apps/.hidden/web.yaml": LATEST.replace("name: web", "name: b")}
     assert listed(checked(tmp_path, with_flux(files))) == [f"{name}:11 {PINS}" for name in sorted(files)]
