@@ -22,7 +22,9 @@ PARSE_SECONDS = 5
 QUICK_SOURCE = 16 * 1024
 """Bytes that are parsed in time, whatever they are."""
 RULE_SECONDS = 60
-RENDER_SECONDS = 60
+RENDER_SECONDS = 600
+"""By the clock, which a busy machine needs much of."""
+RENDER_PROCESSOR_SECONDS = 60
 RENDER_MEMORY = 2048 * MIB
 
 

@@ -6,6 +6,7 @@ import contextlib
 import os
 import resource
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
@@ -160,6 +161,10 @@ def _result(program: str, status: int, out: IO[bytes], said: IO[bytes]) -> Rende
     message = said.read(_LONGEST_ERROR).decode("utf-8", "replace")
     if "out of memory" in message or "cannot allocate memory" in message:
         message = f"its render is above the limit of {limits.RENDER_MEMORY >> 20} MiB of memory"
+    if status in (-signal.SIGKILL, -signal.SIGXCPU):
+        message = (
+            f"{program} was killed; a render has {limits.RENDER_PROCESSOR_SECONDS} seconds of processor time"
+        )
     return Rendered(error=message.strip() or f"{program} ended with the status {status}")
 
 
@@ -167,7 +172,7 @@ def _confine(pid: int) -> None:
     """Let the kernel keep the limits, also when this process is killed."""
     if sys.platform == "linux":
         for kind, most in (
-            (resource.RLIMIT_CPU, limits.RENDER_SECONDS),
+            (resource.RLIMIT_CPU, limits.RENDER_PROCESSOR_SECONDS),
             (resource.RLIMIT_DATA, limits.RENDER_MEMORY),
             (resource.RLIMIT_FSIZE, limits.LARGEST_RENDER),
         ):
