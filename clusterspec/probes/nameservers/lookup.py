@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from ipaddress import ip_address
 from pathlib import Path
 
 from clusterspec.probes.nameservers import dns
@@ -18,7 +19,7 @@ def addresses(vantage: Vantage, name: str) -> tuple[str, ...]:
     """Return the addresses that the vantage point's resolver has for a name, sorted; in at most 30 s.
 
     Raises:
-        CannotObserve: the vantage point does not exist, or has no program getent.
+        CannotObserve: the vantage point does not exist, or has no getent that prints addresses.
 
     """
     try:
@@ -34,7 +35,13 @@ def addresses(vantage: Vantage, name: str) -> tuple[str, ...]:
     done = vantage.run(("getent", "ahosts", "--", name))
     if done.returncode not in {0, _NOT_FOUND}:
         raise CannotObserve(f"the name {name}", vantage.name, str(done))
-    return tuple(sorted({line.split()[0] for line in done.stdout.splitlines() if line.strip()}))
+    try:
+        found = {ip_address(line.split()[0]) for line in done.stdout.splitlines() if line.strip()}
+    except ValueError:
+        raise CannotObserve(
+            f"the name {name}", vantage.name, f"getent prints {done.stdout[:100]!r}"
+        ) from None
+    return tuple(sorted(map(str, found)))
 
 
 def at_server(
