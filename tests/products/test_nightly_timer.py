@@ -11,7 +11,7 @@ import tomli_w
 
 from clusterspec.probes.waiting import Timeouts, eventually
 from tests.architecture.code import ROOT
-from tests.products.machine import Machine, booted
+from tests.products.machine import PYTHON, Machine, booted
 
 UNIT = "clusterspec-nightly@core"
 KUBECONFIG = """
@@ -70,3 +70,12 @@ def test_the_timer_starts_a_night_that_reports(machine: Machine) -> None:
     assert "problem: The heartbeat failed: no answer (ConnectionError)." in said
     figures = machine.run("sh", "-c", "stat -c %U /var/lib/clusterspec-nightly/node-exporter/*.prom")
     assert figures == "clusterspec\n"
+
+    machine.run("systemctl", "disable", "--now", f"{UNIT}.timer")
+    install = ("-m", "clusterspec", "nightly", "install", "--inventory=/etc/clusterspec/core.toml")
+    done = machine.completed(PYTHON, *install)
+    assert "as the user clusterspec" in done.stdout, done.stderr
+    assert (done.returncode, "connection refused (https://127.0.0.1:1" in done.stderr) == (1, True), (
+        done.stderr
+    )
+    assert machine.run("systemctl", "is-active", f"{UNIT}.timer") == "inactive\n"
