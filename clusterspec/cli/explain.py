@@ -20,7 +20,7 @@ def add(commands: parsing.Commands) -> None:
         "Without an ID it lists all scenarios.",
     )
     what = parser.add_argument("id", nargs="?", metavar="ID", help="as a report shows it")
-    what.completer = lambda **_: suites.names()  # pyright: ignore[reportAttributeAccessIssue]
+    parsing.offer_scenarios(what)
     parser.add_argument("--steps", action="store_true", help="list the shared steps for your own features")
     parsing.add(parser, "--inventory", help="also print what its baseline expects")
     run.add_suite(parser)

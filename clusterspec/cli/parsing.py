@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, NoReturn, TypeAlias
 
 from clusterspec.cli.answer import Answer, Handler, Status, document
-from clusterspec.suites import INVENTORY
+from clusterspec.suites import INVENTORY, names
 
 if TYPE_CHECKING:
     Commands: TypeAlias = argparse._SubParsersAction["Parser"]  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001
@@ -52,9 +52,9 @@ class Parser(argparse.ArgumentParser):
 
     def __init__(self, **settings: Any) -> None:
         # An abbreviation would be a second spelling, which the next option takes away.
-        super().__init__(
-            **{"allow_abbrev": False, "formatter_class": argparse.RawDescriptionHelpFormatter, **settings}
-        )
+        settings.setdefault("allow_abbrev", False)
+        settings.setdefault("formatter_class", argparse.RawDescriptionHelpFormatter)
+        super().__init__(**settings)
         self.subcommands: Mapping[str, Parser] = {}
         self.implied: Callable[[Sequence[str]], str | None] = lambda _: None
         self.passes = False
@@ -122,9 +122,9 @@ class Parser(argparse.ArgumentParser):
 
 def meant(word: str, known: Iterable[str]) -> str:
     """The end of a message about an unknown word: "; did you mean …?", or "" if nothing is similar."""
-    names = list(known)
-    near = difflib.get_close_matches(word, names, n=3, cutoff=0.7)
-    near = near or [each for each in names if word.strip("-") and word.strip("-") in each][:3]
+    words = list(known)
+    near = difflib.get_close_matches(word, words, n=3, cutoff=0.7)
+    near = near or [each for each in words if word.strip("-") and word.strip("-") in each][:3]
     return f"; did you mean {' or '.join(near)}?" if near else ""
 
 
@@ -165,6 +165,15 @@ def command(
 def add(parser: argparse.ArgumentParser, option: str, **changed: Any) -> None:
     """Add an option of ``SHARED``, with another help or default."""
     parser.add_argument(option, **{**SHARED[option], **changed})
+
+
+def offer_scenarios(argument: argparse.Action) -> None:
+    """Let completion offer the ids and chapters of scenarios for an argument."""
+
+    def offered(**_: object) -> list[str]:
+        return names()
+
+    argument.completer = offered  # pyright: ignore[reportAttributeAccessIssue]
 
 
 def inventory_file(given: argparse.Namespace) -> Path | None:

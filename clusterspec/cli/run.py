@@ -61,7 +61,7 @@ def add_selection(parser: parsing.Parser, profile: str) -> None:
         metavar="SCENARIOS",
         help="ids, chapters, features or paths (all of the profile)",
     )
-    what.completer = lambda **_: suites.names()  # pyright: ignore[reportAttributeAccessIssue]
+    parsing.offer_scenarios(what)
     parser.add_argument("--profile", choices=PROFILES, help=f"the kind of scenarios ({profile})")
     parser.add_argument("-m", dest="marks", metavar="TAGS", help='as in pytest: "smoke and not browser"')
     parser.add_argument("-k", dest="keywords", metavar="WORDS", help="as in pytest: by words of their names")

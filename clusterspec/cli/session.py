@@ -100,7 +100,7 @@ class _Watcher:
 
         if config.stash.get(target.REFUSED, False):
             self.status = Status.REFUSED
-        self.pinned = config.stash.get(pins.WRITTEN, {})
+        self.pinned = config.stash.get(pins.WRITTEN, self.pinned)
         chosen = config.stash.get(options.SETTINGS, None)
         if chosen is not None and (file := chosen.folder / store.RESULTS_FILE).is_file():
             self.results = json.loads(file.read_bytes())

@@ -340,7 +340,7 @@ def narrowed(config: pytest.Config) -> str:
     ]
     flags = ("lf", "stepwise", "without-refresh")
     words += [f"--{flag}" for flag in flags if config.getoption(flag.replace("-", "_"), default=False)]
-    words += [f"--scenario={each}" for each in config.getoption("scenario")]
+    words += [f"--scenario={each}" for each in config.getoption("scenario") or ()]
     words += [f"--ignore={each}" for each in config.getoption("ignore") or ()]
     words += [f"--ignore-glob={each}" for each in config.getoption("ignore_glob") or ()]
     words += [f"--deselect {each}" for each in config.getoption("deselect") or ()]
