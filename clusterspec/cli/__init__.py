@@ -64,14 +64,10 @@ class _Version(argparse.Action):
 
 
 class _Completion(argparse.Action):
-    def __call__(
-        self,
-        parser: argparse.ArgumentParser,
-        namespace: argparse.Namespace,  # noqa: ARG002 - argparse's signature
-        values: object,
-        option_string: str | None = None,  # noqa: ARG002
+    def __call__(  # pyright: ignore[reportIncompatibleMethodOverride]
+        self, parser: argparse.ArgumentParser, _namespace: argparse.Namespace, shell: object, *_: object
     ) -> None:
         from argcomplete.shell_integration import shellcode
 
-        print(shellcode([parser.prog], shell=str(values)))
+        print(shellcode([parser.prog], shell=str(shell)))
         parser.exit()

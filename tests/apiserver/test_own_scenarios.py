@@ -46,7 +46,7 @@ SENTENCES = {
     '"{extra.shop.url}/" answers': "unsupported: [extra.shop]",
     '"{extra.wiki.ulr}/" answers': "unknown: did you mean extra.wiki.url?",
     '"https://wiki.{cluster.domain}/" answers': "unsupported: cluster.domain",
-    '"https://wiki.{cluster.domian}/" answers': "unknown: cluster.domain?",
+    '"https://wiki.{cluster.domaine}/" answers': "unknown: cluster.domain?",
     '"localhost" answers': "unknown: is no URL",
     f'"{URL}/missing" answers with the status 404': "pass",
     f'"{URL}/" answers with the status 200': "fail: HTTP 302",

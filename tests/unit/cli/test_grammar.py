@@ -58,8 +58,8 @@ def test_the_words_of_another_program_are_kept_as_they_are():
 @pytest.mark.parametrize(
     ("words", "said"),
     [
-        ("reprot", "there is no command reprot; did you mean report?"),
-        ("report comapre", "did you mean compare?"),
+        ("reporx", "there is no command reporx; did you mean report?"),
+        ("report compaer", "did you mean compare?"),
         ("run --invntory x", "there is no option --invntory; did you mean --inventory?"),
         ("run --inv x", "did you mean --inventory?"),
         ("run --profile smok", "did you mean smoke?"),
