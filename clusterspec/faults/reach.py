@@ -9,6 +9,7 @@ from __future__ import annotations
 import os
 import subprocess
 
+from clusterspec.inventory.errors import LeftOut
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab import network, supervisor, topology
@@ -29,7 +30,7 @@ def lab_of(target: Target) -> Lab | None:
         if os.access(identity, os.R_OK) and identity.read_text() == target.identity:
             try:
                 plan = topology.from_inventory(target.inventory)
-            except ValueError:  # an inventory of its cluster alone, as `inventory discover` drafts it
+            except (ValueError, LeftOut):  # an inventory of its cluster alone, such as a draft
                 return None
             return Lab(folder.name, target.inventory, plan, Artifacts.read(folder / RECORD))
     return None

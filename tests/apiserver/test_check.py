@@ -21,7 +21,7 @@ SECRET = "canary-of-the-check"
 
 def check(server, user, folder, *options):
     """Run it, and require of every run what it promises. Returns the process, and the paths that it requested."""
-    before, watched = len(server.audited()), folder / "watched.json"
+    watched = folder / "watched.json"
     command = [
         sys.executable,
         Path(__file__).with_name("watched.py"),
@@ -36,9 +36,16 @@ def check(server, user, folder, *options):
         "PYTHONDONTWRITEBYTECODE": "",
         "KUBECONFIG": str(server.kubeconfig_of(user)),
         "CLUSTERSPEC_CACHE": str(folder / "cache"),
+        "XDG_STATE_HOME": str(folder / "state"),
     }
+    identity = server.request("GET", "/api/v1/namespaces/kube-system")["metadata"]["uid"]
+    left = folder / "state/clusterspec/faults" / identity / "of-a-killed-run.json"
+    left.parent.mkdir(parents=True, exist_ok=True)
+    left.write_text(json.dumps({"fault": "coredns_absent", "memo": {}, "started": 0, "identity": "rebuilt"}))
+    before = len(server.audited())
     done = subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True, check=False)
     assert watched.exists(), done.stdout + done.stderr
+    assert left.exists(), "a check leaves even the journal of faults alone"
     seen = json.loads(watched.read_text())
     assert seen["addresses"] == [f"127.0.0.1:{server.port}"]
     assert set(seen["programs"]) <= {"git", "uname"}  # for the versions in the record
