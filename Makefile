@@ -76,7 +76,7 @@ proof: artifacts ## kill builds, blind the suite and inject some faults; check t
 proof-all: artifacts ## inject every fault; check that the right scenarios fail (about 90 minutes)
 	CLUSTERSPEC_PROOF=all $(RUN) -m pytest -v --durations=0 tests/proof
 
-proof-variants: setup-lab ## run what is too heavy for make test: NAME=cgroup_v2, cold_start, gitea, image, install, nightly, rebuild, talos or vault
+proof-variants: setup-lab ## run what is too heavy for CI; NAME: one of the files tests/products/test_NAME.py
 	$(RUN) -m pytest tests/products $(if $(NAME),-k test_$(NAME))
 
 quick: setup-test lint ## run the style and type checks, and the tests that need no lab

@@ -41,11 +41,11 @@ def test_no_package_but_those_of_faults_and_causes_names_a_scenario() -> None:
 
 
 def words() -> dict[str, set[str]]:
-    """The words of each file, without documents, pins and recorded rights."""
+    """The words of each file, without documents, pins, and recorded rights and durations."""
     return {
         path.relative_to(ROOT).as_posix(): set(re.findall(r"[\w-]+", path.read_text("utf-8", "replace")))
         for path in tracked()
-        if path.suffix not in {".ini", ".md", ".pins", ".png", ".tsv"}
+        if path.suffix not in {".ini", ".md", ".pins", ".png", ".tsv"} and path.name != "reference.json"
     }
 
 

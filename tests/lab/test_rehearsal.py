@@ -19,7 +19,7 @@ def provider() -> LabProvider:
 
 
 def test_the_rebuild_was_killed_and_has_survived_the_hazards(kept: Kept) -> None:
-    """In `make test` it is that of the specification."""
+    """In `make test-all` it is that of the specification."""
     if not _complete():
         done = labs.provisioning(kept.lab, "rehearse")
         kept.describe()

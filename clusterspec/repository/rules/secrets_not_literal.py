@@ -134,9 +134,8 @@ def _generated(repo: Repository) -> Iterator[Object]:
     for document in repo.documents:
         for each in maps(get(document.body, "secretGenerator")) if document.file not in rendered else ():
             body = Map()
-            body["stringData"] = dict(
-                str(one).partition("=")[::2] for one in get(each, "literals", default=[])
-            )
+            literals = (str(one).partition("=") for one in get(each, "literals", default=[]))
+            body["stringData"] = {key: value for key, _, value in literals}
             yield Object("v1", "Secret", "", str(each.get("name")), body, generated_in=document.file)
 
 
@@ -255,7 +254,7 @@ def _values(
             # A variable of a container.
             if _says_secret((value["name"],), value.get("value")) and says(str(value["value"])):
                 yield Finding(at(*path), name, f"{value['name']} is written out in its values", SATISFIES)
-        elif path and _says_secret(path, value) and says(value):
+        elif path and _says_secret(path, value) and says(str(value)):
             yield Finding(at(*path), name, f"{_dotted(path)} is written out in its values", SATISFIES)
 
 

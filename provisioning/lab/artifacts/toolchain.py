@@ -29,7 +29,7 @@ class Go:
 
 def find(wanted: Toolchain) -> Go:
     """The toolchain of this Python environment, else the one on PATH; Problem if it is not the pinned one."""
-    change = f"run `make bootstrap`, or install the Python package {wanted.package}=={wanted.version}"
+    change = f"run `make setup`, or install the Python package {wanted.package}=={wanted.version}"
     beside = Path(sys.prefix, "bin", "go")
     program = str(beside) if beside.exists() else shutil.which("go")
     if program is None:
