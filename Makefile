@@ -18,6 +18,8 @@ OWN := -n auto --dist worksteal
 WITHOUT_LAB := -n 2 --dist loadfile --no-loadscope-reorder -k 'not two_labs' tests/lab/test_kill.py tests/rebuild tests/root
 PROOF := -k 'not test_kill.py or two_labs' \
 	tests/lab tests/proof/test_blinding.py tests/proof/test_matrix.py::test_conformance_notices
+# It judges the rebuild of the whole specification; after `make run` it would have to rebuild the lab itself.
+REHEARSAL := tests/lab/test_rehearsal.py::test_the_rebuild_was_killed_and_has_survived_the_hazards
 # The tests start hundreds of processes, each of which would compile the project again.
 unexport PYTHONDONTWRITEBYTECODE
 
@@ -71,7 +73,7 @@ plan: setup ## print the units of the bootstrap
 
 proof: artifacts ## kill builds, blind the suite and inject some faults; check that the right scenarios fail
 	$(RUN) -m pytest $(WITHOUT_LAB)
-	$(RUN) -m pytest $(PROOF)
+	$(RUN) -m pytest $(PROOF) --deselect $(REHEARSAL)
 
 proof-all: artifacts ## inject every fault; check that the right scenarios fail (about 90 minutes)
 	CLUSTERSPEC_PROOF=all $(RUN) -m pytest -v --durations=0 tests/proof
