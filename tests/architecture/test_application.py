@@ -75,9 +75,10 @@ def test_an_application_is_found_by_its_files_alone(tmp_path: Path) -> None:
         if path.suffix not in {".json", ".md", ".png"} and path.relative_to(ROOT).parts[0] != "docs":
             copy = tmp_path / path.relative_to(ROOT)
             copy.parent.mkdir(parents=True, exist_ok=True)
-            shutil.copy(path, copy)
+            shutil.copy(path, copy, follow_symlinks=False)
     for link in filter(Path.is_symlink, (ROOT / "clusterspec").iterdir()):
-        (tmp_path / "clusterspec" / link.name).symlink_to(link.readlink())
+        if link.is_dir():
+            (tmp_path / "clusterspec" / link.name).symlink_to(link.readlink())
     for name in NEW:
         made = tmp_path / name.replace("gitea", "wiki")
         made.parent.mkdir(exist_ok=True)

@@ -54,7 +54,7 @@ def name(kind: type) -> str:
     return f"{aliases.stored(kind.__module__)}.{kind.__qualname__}"
 
 
-KINDS = [kind for kind in kinds() if name(kind) not in LEFT_OUT]
+KINDS = [kind for kind in dict.fromkeys(kinds()) if name(kind) not in LEFT_OUT]
 
 
 def made(hint: Any) -> Any:  # noqa: PLR0911 - a table
@@ -103,6 +103,9 @@ def filled(kind: Any) -> Any:
 def shown(value: Any) -> dict[str, Any]:
     """The fields that are recorded as they are: neither kept out of the repr, nor bytes."""
     found = {each.name: getattr(value, each.name) for each in dataclasses.fields(value) if each.repr}
+    found = {
+        key: (type(one), shown(one)) if dataclasses.is_dataclass(one) else one for key, one in found.items()
+    }
     return {key: one for key, one in found.items() if not isinstance(one, bytes)}
 
 
