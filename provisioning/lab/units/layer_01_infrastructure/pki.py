@@ -30,9 +30,8 @@ def start(lab: Lab) -> None:
     shutil.rmtree(lab.pki, ignore_errors=True)
     lab.pki.mkdir(parents=True, mode=0o700)
     first, *others = lab.controlplanes
-    _kubeadm(lab, first, lab.pki / "shared", "certs", "ca")
-    for name in ("front-proxy-ca", "etcd-ca", "sa"):
-        _kubeadm(lab, first, lab.pki / "shared", "certs", name)
+    # Only _SHARED is taken from there. In 1.30 the phase `sa` alone reads no configuration, and asks the internet.
+    _kubeadm(lab, first, lab.pki / "shared", "certs", "all")
     for host in (first, *others):
         folder = _etc_kubernetes(lab, host) / "pki"
         for name in _SHARED:
