@@ -31,7 +31,7 @@ from clusterspec.probes.secret_stores import external_secrets
 from clusterspec.probes.web import anonymous, exposure, http
 from clusterspec.probes.web.exposure import Visit
 from clusterspec.probes.web.http import Response
-from clusterspec.probes.workloads import restarts
+from clusterspec.probes.workloads import restarts, rollouts
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.target import Target
 
@@ -302,6 +302,15 @@ def drawn(namespace: str, name: str, *, seconds: int) -> Gate[Target]:
         return (datetime.fromisoformat(again) - datetime.fromisoformat(made)).total_seconds() > seconds
 
     return _felt(f"{name} is generated again {seconds} s after a refresh was requested", observe)
+
+
+def rolling(name: str) -> Gate[Target]:
+    """The status of a workload counts a pod of an earlier version; a busy controller writes it late."""
+
+    def observe(target: Target) -> bool:
+        return any(one.name == name and one.old for one in rollouts.rollouts(reach.api(target)))
+
+    return _felt(f"{name} has a pod of an earlier version", observe)
 
 
 def unscheduled(namespace: str, name: str) -> Gate[Target]:

@@ -51,6 +51,10 @@ ROLLOUT_STUCK = Fault(
     ),
     says="the new pod of a Deployment never runs, and the old one serves on",
     cause="rollout-stuck",
+    shows=symptoms.both(
+        symptoms.rolling("never-updated"),
+        symptoms.unscheduled("{services.test-app.namespace}", "never-updated"),
+    ),
     must_fail=("rollouts-finished", "workloads-available"),
     may_fail=(_ORDER,),
 )
