@@ -38,8 +38,10 @@ class UnreadableRun(Exception):
 
 
 def new_run_id(now: datetime | None = None) -> str:
-    """``20251210T210411Z-9f3ce1``: sorts by time, unique if two runs start in the same second."""
-    return f"{(now or datetime.now(UTC)).astimezone(UTC):%Y%m%dT%H%M%SZ}-{secrets.token_hex(3)}"
+    """``20251210T210411Z-9f3ce1``: unique, and sorts by time; without ``now``, also within a second."""
+    moment = (now or datetime.now(UTC)).astimezone(UTC)
+    ending = secrets.token_hex(3) if now else f"{moment.microsecond:05x}{secrets.randbelow(16):x}"
+    return f"{moment:%Y%m%dT%H%M%SZ}-{ending}"
 
 
 def run_folder(out: Path, run_id: str) -> Path:

@@ -334,7 +334,8 @@ def test_events_before_the_start_are_a_mistake(tmp_path: Path) -> None:
 
 def test_run_ids_sort_by_time() -> None:
     assert store.run_folder(Path("out"), store.new_run_id())
-    assert store.new_run_id() != store.new_run_id()
+    ids = [store.run_folder(Path("out"), store.new_run_id()).name for _ in range(50)]
+    assert ids == sorted(set(ids))
 
 
 def test_a_fact_is_redacted_in_keys_and_values_and_capped(recorder: Recorder, tmp_path: Path) -> None:
