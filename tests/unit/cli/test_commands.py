@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from clusterspec import paths, rbac
-from clusterspec.cli import main, parser, report, run
+from clusterspec.cli import lab_run, main, parser, report, run
 from clusterspec.reports.model import Verdict
 from tests import warm
 from tests.unit.provisioning.kubeconfigs import written
@@ -115,6 +115,19 @@ def test_a_selection_becomes_options_of_pytest(line, options):
 
 
 @pytest.mark.usefixtures("own")
+@pytest.mark.parametrize(
+    ("line", "options"),
+    [
+        ("--keep", ["-m", "not disruptive and not destroys", "-n", "6", "--keep"]),
+        ("--profile all -n 2", ["-n", "2"]),
+        ("-m smoke", ["-m", "smoke", "-n", "6"]),
+        ("destroy-leaves-no-trace", ["-n", "6", "--scenario=destroy-leaves-no-trace"]),
+    ],
+)
+def test_the_lab_is_built_once_unless_more_is_asked_for(line, options):
+    assert lab_run.selection(parser().read(["lab", "run", *line.split()])) == options
+
+
 def test_a_cluster_that_is_down_is_unknown_for_the_run_and_for_its_report(ask):
     answer = runs("features/wiki.feature")
     assert (answer["exit_status"], answer["counts"]["not-run"]) == (2, 1), answer["said"]
