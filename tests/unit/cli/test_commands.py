@@ -114,7 +114,6 @@ def test_a_selection_becomes_options_of_pytest(line, options):
     assert " ".join(run.selection(parser().read(["run", *line.split()]))) == options
 
 
-@pytest.mark.usefixtures("own")
 @pytest.mark.parametrize(
     ("line", "options"),
     [
@@ -128,6 +127,7 @@ def test_the_lab_is_built_once_unless_more_is_asked_for(line, options):
     assert lab_run.selection(parser().read(["lab", "run", *line.split()])) == options
 
 
+@pytest.mark.usefixtures("own")
 def test_a_cluster_that_is_down_is_unknown_for_the_run_and_for_its_report(ask):
     answer = runs("features/wiki.feature")
     assert (answer["exit_status"], answer["counts"]["not-run"]) == (2, 1), answer["said"]
