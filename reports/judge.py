@@ -104,7 +104,10 @@ def judge(run: Run, history: Sequence[Past] = ()) -> Judged:
     if passing:
         names = text.listed([f"“{each.scenario.name}”" for each in passing])
         what = "A planned scenario passes" if len(passing) == 1 else f"{len(passing)} planned scenarios pass"
-        notes = [f"{what}: {names}. Remove the tag @planned to enforce it.", *notes]
+        notes = [
+            f"{what}: {names}. Remove the tag @planned, or the entry of cluster.planned, to enforce it.",
+            *notes,
+        ]
     verdict = _overall(counts, structural)
     return Judged(
         verdict=verdict,

@@ -54,6 +54,9 @@ class Cluster(Table):
     context: kinds.Text | None = None
     """the context of the kubeconfig; default: the one that is current when the run begins. Without `kubeconfig` it is
     looked up as by kubectl, in `$KUBECONFIG` or `~/.kube/config`"""
+    planned: tuple[kinds.Text, ...] = ()
+    """what is not built on this cluster yet: scenarios by their id, feature (`"platform/backups"`) or chapter. They run
+    in their profile, and are *planned* instead of red; the report says when one passes"""
 
 
 @dataclass(frozen=True, slots=True)

@@ -27,6 +27,9 @@ CHANGING = frozenset({"bootstrap", "disruptive"})
 TOUCHES, BROWSER = "touches", "browser"
 FOOTPRINTS = frozenset({"etcd", "ingress", "powerdns", "registry", "services-pool", "tailnet", "vault"})
 """Values of ``@touches:``: what a disruptive scenario breaks, and what must not be broken at the same time."""
+PLANNED_HERE = pytest.StashKey[bool]()
+"""Whether the inventory's ``cluster.planned`` names a scenario. It then has the tag ``planned``, but not the marker,
+so that it stays in its profile."""
 
 
 def prepare(file: Path, inventory: Callable[[], Inventory]) -> None:
@@ -126,7 +129,8 @@ def tags(item: pytest.Item) -> frozenset[str]:
     of_table = {
         tag for table in found.examples if dict(row(item)) in table.as_contexts() for tag in _tags_of(table)
     }
-    return frozenset(found.tags | found.feature.tags | of_rule | of_table)
+    of_inventory = {PLANNED} if item.stash.get(PLANNED_HERE, False) else set[str]()
+    return frozenset(found.tags | found.feature.tags | of_rule | of_table | of_inventory)
 
 
 def phase(item: pytest.Item) -> str:
@@ -149,8 +153,8 @@ def footprint(phase: str, tags: Iterable[str]) -> frozenset[str] | None:
 
 
 def is_planned(item: pytest.Item) -> bool:
-    """Whether it is an item of the roadmap that is not built yet."""
-    return item.get_closest_marker(PLANNED) is not None
+    """Whether it is an item of the roadmap that is not built yet, anywhere or on this cluster."""
+    return item.get_closest_marker(PLANNED) is not None or item.stash.get(PLANNED_HERE, False)
 
 
 def file_of(item: pytest.Item) -> str:

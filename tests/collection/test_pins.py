@@ -279,3 +279,29 @@ def test_an_unknown_need_is_refused_before_anything_is_built(suite: Suite) -> No
     done = suite.run()
     done.stdout.fnmatch_lines(["*the tag @needs:dsn is not known; did you mean @needs:dns?"])
     assert (done.ret != 0, suite.built) == (True, 0)
+
+
+def plan(suite: Suite, *words: str) -> None:
+    text = (suite.root / "inventories/lab.toml").read_text()
+    suite.write("inventories/lab.toml", text.replace("[cluster]\n", f"[cluster]\nplanned = {list(words)}\n"))
+
+
+def test_what_the_inventory_plans_stays_in_its_profile_and_is_not_red(pots: Suite) -> None:
+    pots.add("water/pot", FEATURE.replace("It is hot", "It is warm"), STEPS.replace("100", "20"))
+    plan(pots, "water/pot")
+    assert pots.run("--pin").ret == 0
+    assert pots.pins == [f"{KETTLE}: run", f"{POT}: planned"]
+    result = pots.run("-m", "conformance")
+    assert result.ret == 0, result.stdout.str()
+    assert {one["id"]: one["verdict"] for one in pots.results()["scenarios"]} == {
+        KETTLE: "pass",
+        POT: "planned",
+    }
+
+
+def test_a_plan_that_names_no_scenario_is_refused(pots: Suite) -> None:
+    plan(pots, "water/pots")
+    result = pots.run()
+    assert (result.ret, pots.built) == (COLLECTION_FAILED, 0)
+    said = "cluster.planned: no scenario, feature or chapter is called water/pots; did you mean water/pot"
+    assert said in result.stdout.str()
