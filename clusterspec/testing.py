@@ -18,6 +18,7 @@ from clusterspec.inventory import LeftOut
 from clusterspec.inventory import Planned as Inventory
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import resources
+from clusterspec.probes.findings import Finding
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nameservers import dns, lookup
 from clusterspec.probes.network import tcp
@@ -27,7 +28,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.probes.web import http, pages
 from clusterspec.runner.verdicts import NotRun, Unsupported
-from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.record import Recorder, no_findings
 from clusterspec.steps.vocabulary.sentences import Sentence
 from clusterspec.steps.wiring import CredentialFile, Scratch, Wait
 
@@ -37,6 +38,7 @@ __all__ = [
     "Api",
     "CannotObserve",
     "CredentialFile",
+    "Finding",
     "Inventory",
     "LeftOut",
     "NetworkFailure",
@@ -53,6 +55,7 @@ __all__ = [
     "http",
     "kubernetes",
     "lookup",
+    "no_findings",
     "pages",
     "resources",
     "tcp",

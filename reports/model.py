@@ -131,6 +131,48 @@ class Finding:
 
 
 @dataclass(frozen=True, slots=True)
+class Hop:
+    """One link of the path from a user to a cause. ``state`` is ``ok``, ``broken``, ``affected`` or ``unknown``."""
+
+    name: str
+    state: str = "unknown"
+    detail: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Cause:
+    """An object, the reason why it fails, and the evidence.
+
+    ``object`` is ``Kind namespace/name`` or ``Kind name``. ``message`` and ``evidence`` are in the product's own
+    words. ``suspect``: no observation confirms that it causes the failure. ``slug`` is that of the known issue, if it
+    is one. ``change`` is the commit or edit that came just before. ``affects`` is what users cannot use, and ``path``
+    leads from there to the object.
+    """
+
+    object: str
+    reason: str
+    message: str = ""
+    remediation: str = ""
+    evidence: tuple[str, ...] = ()
+    suspect: bool = False
+    slug: str = ""
+    change: str = ""
+    affects: tuple[str, ...] = ()
+    path: tuple[Hop, ...] = ()
+
+    @property
+    def name(self) -> str:
+        """Its name in ``Scenario.causes``."""
+        return self.slug or self.reason
+
+    @property
+    def headline(self) -> str:
+        """Object, reason and message in one line."""
+        said = ": ".join(filter(None, (self.object, self.reason, self.message.partition("\n")[0])))
+        return f"Suspect: {said}" if self.suspect else said
+
+
+@dataclass(frozen=True, slots=True)
 class Scenario:
     """One scenario, or one row of a scenario outline.
 
@@ -168,6 +210,10 @@ class Scenario:
     node: str = ""
     broken: bool = False
     rights: tuple[str, ...] = ()
+    diagnosis: tuple[Cause, ...] = ()
+    """Why it is red; ``causes`` has their slugs, or else their reasons."""
+    also_broken: tuple[Cause, ...] = ()
+    """What else was wrong at that time, off the path of this failure."""
 
 
 @dataclass(frozen=True, slots=True)

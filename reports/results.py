@@ -24,7 +24,7 @@ def render(run: Run, judged: Judged, _folder: Path, _redactor: Redactor) -> str:
 
 def results(run: Run, judged: Judged) -> dict[str, Any]:
     """The document as JSON values; the schema describes each field."""
-    since = judged.changes.since
+    since, found = judged.changes.since, roots.roots(run, judged)
     return {
         "schema": VERSION,
         "run_id": run.id,
@@ -73,9 +73,12 @@ def results(run: Run, judged: Judged) -> dict[str, Any]:
                 "shown": [each.scenario.id for each in root.shown],
                 "consequences": [each.scenario.id for each in root.consequences],
                 "clean_ups": root.clean_ups,
+                "certainty": root.certainty,
+                "cause": codec.to_json(root.cause),
             }
-            for root in roots.roots(run, judged)
+            for root in found
         ],
+        "also_broken": [codec.to_json(each) for each in roots.also_broken(judged, found)],
         "unsupported": {capability: list(names) for capability, names in judged.unsupported.items()},
         "stand_ins": [codec.to_json(each) for each in run.stand_ins],
         "facts": codec.to_json(run.facts),
@@ -132,6 +135,7 @@ def _scenario(result: Result) -> dict[str, Any]:
         "vantage": result.vantage,
         "incidents": list(scenario.incidents),
         "causes": list(scenario.causes),
+        "diagnosis": [codec.to_json(each) for each in scenario.diagnosis],
         "findings": [codec.to_json(each) for each in scenario.findings],
         "measures": [
             {"what": what, "seconds": codec.to_json(seconds), "within": codec.to_json(within)}

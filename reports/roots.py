@@ -4,13 +4,16 @@ from __future__ import annotations
 
 import shlex
 from collections import Counter
-from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
 from typing import Any, cast
 
 from clusterspec import text
 from clusterspec.reports.judge import Judged, Result
-from clusterspec.reports.model import Incident, Run, Scenario, Verdict
+from clusterspec.reports.model import Cause, Incident, Run, Scenario, Verdict
+
+CONFIRMED, SUSPECT, UNKNOWN = "confirmed", "suspect", "unknown"
+_CAUSE = "cause"
 
 
 @dataclass(frozen=True, slots=True)
@@ -19,7 +22,7 @@ class Root:
 
     incident: the identified cause; None if none is known, and then ``title`` is the scenarios' common reason.
     shown: the scenarios whose facts show the cause. consequences: those that fail because of it.
-    again: the command that runs the first scenario again.
+    again: the command that runs the first scenario again. cause: its object and evidence; None in former runs.
     """
 
     title: str
@@ -28,6 +31,19 @@ class Root:
     consequences: tuple[Result, ...]
     again: str
     since: str
+    cause: Cause | None = None
+
+    @property
+    def certainty(self) -> str:
+        """``confirmed``, ``suspect``, or ``unknown`` without a cause."""
+        return (
+            UNKNOWN if self.incident is None else SUSPECT if self.cause and self.cause.suspect else CONFIRMED
+        )
+
+    @property
+    def affects(self) -> tuple[str, ...]:
+        """What users cannot use because of it."""
+        return self.cause.affects if self.cause else ()
 
     @property
     def results(self) -> tuple[Result, ...]:
@@ -46,15 +62,45 @@ class Root:
 
 
 def roots(run: Run, judged: Judged) -> tuple[Root, ...]:
-    """Every red scenario once, under its root: known causes first, then those that explain most."""
+    """Every red scenario under each of its causes.
+
+    First come the causes that users notice, then the other known ones; among these, those that explain most.
+    """
     known = {each.slug: each for each in run.incidents}
     since = {one.scenario.id: each.since for each in judged.failures for one in each.results}
+    red = [each for each in judged.results if each.red]
     groups: dict[tuple[str, ...], list[Result]] = {}
-    for each in judged.results:
-        if each.red:
-            groups.setdefault(_key(each), []).append(each)
-    found = [_root(run, key, group, known, since) for key, group in groups.items()]
-    return tuple(sorted(found, key=lambda one: (one.incident is None, -len(one.results))))
+    causes: dict[tuple[str, ...], list[Cause]] = {}
+    for each in red:
+        for key, cause in {(_CAUSE, one.name, one.object): one for one in each.scenario.diagnosis}.items():
+            groups.setdefault(key, []).append(each)
+            causes.setdefault(key, []).append(cause)
+    for each in (each for each in red if not each.scenario.diagnosis):
+        key = _key(each)
+        groups.setdefault(next((one for one in causes if one[:2] == key), key), []).append(each)
+    found = [
+        _root(run, key, group, known, since, _merged(causes.get(key, []))) for key, group in groups.items()
+    ]
+    return tuple(sorted(found, key=_rank))
+
+
+def also_broken(judged: Judged, found: Iterable[Root]) -> tuple[Cause, ...]:
+    """What else was wrong when scenarios failed, and explains none of them."""
+    named = {each.cause.object for each in found if each.cause}
+    others = (one for each in judged.results if each.red for one in each.scenario.also_broken)
+    return tuple({each.object: each for each in others if each.object not in named}.values())
+
+
+def _rank(root: Root) -> tuple[object, ...]:
+    return root.incident is None, root.certainty == SUSPECT, not root.affects, -len(root.results)
+
+
+def _merged(causes: Sequence[Cause]) -> Cause | None:
+    """One cause as several scenarios found it: the most certain, with the longest path, and all that it affects."""
+    if not causes:
+        return None
+    best = min(causes, key=lambda each: (each.suspect, -len(each.path), -len(each.evidence)))
+    return replace(best, affects=tuple(dict.fromkeys(one for each in causes for one in each.affects)))
 
 
 def own_reasons(judged: Judged, found: Iterable[Root]) -> tuple[str, ...]:
@@ -79,11 +125,16 @@ def _root(
     group: list[Result],
     known: Mapping[str, Incident],
     since: Mapping[str, str],
+    cause: Cause | None,
 ) -> Root:
-    slug = _cause(group[0].scenario)
-    incident = (known.get(slug) or Incident(slug)) if slug else None
     first = group[0]
-    title = (incident.cause or slug) if incident else first.reason if len(key) == 1 else text.sentence(key[0])
+    slug = cause.name if cause else _cause(first.scenario)
+    incident = (known.get(slug) or Incident(slug)) if slug else None
+    if cause and incident:
+        incident = replace(incident, cause=cause.headline, cure=cause.remediation or incident.cure)
+    title = (
+        (incident.cause or slug) if incident else _observed(first) if len(key) == 1 else text.sentence(key[0])
+    )
     return Root(
         title=title,
         incident=incident,
@@ -91,7 +142,15 @@ def _root(
         consequences=tuple(each for each in group if slug and not each.scenario.causes),
         again=_again(run, first.scenario),
         since=since.get(first.scenario.id, ""),
+        cause=cause,
     )
+
+
+def _observed(result: Result) -> str:
+    """The reason of a failure; in former runs that of a wait has only what was expected."""
+    if result.reason.lower().startswith("expected: ") and result.observed:
+        return text.sentence(f"Observed {result.observed}; expected: {result.expected}")
+    return result.reason
 
 
 def _cause(scenario: Scenario) -> str:
@@ -101,7 +160,7 @@ def _cause(scenario: Scenario) -> str:
 def _key(result: Result) -> tuple[str, ...]:
     """What scenarios of one root have in common; a failure without a known cause is alone."""
     if slug := _cause(result.scenario):
-        return "cause", slug
+        return _CAUSE, slug
     if result.verdict is Verdict.FAIL:
         return (result.scenario.id,)
     unseen = next((found for each in result.scenario.steps if (found := _unseen(each.fact))), None)

@@ -76,7 +76,7 @@ class Fault:
     slug: its name, a past participle ("kubelet_paused").
     kind: how it is injected.
     says: its effect in one sentence, without a capital and a full stop.
-    cause: the slug of the incident that the report must name (`diagnosis.chapters`).
+    cause: what the report must name: the reason of a finding, or the slug of a known issue (`diagnosis.chapters`).
     must_fail: the scenarios that must fail, as patterns of `diagnosis.scenario.Name.matches`. No other conformance
         scenario may fail.
     may_fail: scenarios that may also fail, depending on chance or on the current leader. One named here by its id need
@@ -84,6 +84,8 @@ class Fault:
     shows: the symptom to wait for before scenarios run; None if the effect is immediate.
     alone: its effect is so wide that no other fault can be recognised at the same time.
     harmless: it only adds one object that nothing uses, so that `nightly/` may plant it in an owner's cluster.
+    object: the object that the report must name, with names in braces and `*` for any text:
+        "Deployment {services.gitea.namespace}/*". Only a fault with a known issue may omit it.
     """
 
     slug: str
@@ -95,6 +97,7 @@ class Fault:
     shows: Gate[Target] | None = None
     alone: bool = False
     harmless: bool = False
+    object: str = ""
 
     def turns(self, scenario: Name) -> bool:
         """Return whether this scenario must fail."""

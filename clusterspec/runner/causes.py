@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
+from dataclasses import asdict, replace
 from pathlib import Path
 
+from clusterspec.diagnosis import facts
 from clusterspec.diagnosis.causes import Naming, candidates, discover, name_of
 from clusterspec.faults.fault import causes, relation
+from clusterspec.probes.findings import Finding
 from clusterspec.reports import attachments
-from clusterspec.reports.model import Attachment, Incident, Run, Scenario
+from clusterspec.reports.model import Attachment, Cause, Incident, Run, Scenario
 
 
 def with_causes(run: Run, folder: Path) -> Run:
@@ -37,7 +39,19 @@ def named(scenario: Scenario, naming: Naming) -> Scenario:
     root = found[0] if found else naming.root(scenario)
     tagged = (tag.partition(":")[2] for tag in scenario.tags if tag.startswith("incident:"))
     possible = tuple(dict.fromkeys((*candidates(name, causes(name)), *tagged)))
+    if own := handed(scenario):
+        reasons = tuple(dict.fromkeys((*(each.reason for each in own), *found)))
+        return replace(scenario, causes=reasons, root=reasons[0], diagnosis=own)
     return replace(scenario, causes=found, root=root, incidents=possible)
+
+
+def handed(scenario: Scenario) -> tuple[Cause, ...]:
+    """The findings with which a step failed: those of its error or its wait, or else those that it recorded."""
+    for step in (each for each in scenario.steps if each.error):
+        for document in (step.fact, [each.fact for each in step.observations]):
+            if found := dict.fromkeys(facts.facts(document, Finding)):
+                return tuple(Cause(**asdict(each)) for each in found)
+    return ()
 
 
 def _has_facts(scenario: Scenario) -> bool:

@@ -16,6 +16,7 @@ from pytest_bdd.parser import Step as BddStep
 from clusterspec import text
 from clusterspec.diagnosis import facts
 from clusterspec.probes.describe import describe
+from clusterspec.probes.findings import Found
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import NeverHappened, NeverObserved
 from clusterspec.reports.model import Attachment, Finding, Observation, Scenario, Step, Verdict
@@ -95,6 +96,8 @@ class Log:
             }
         elif isinstance(error, CannotObserve):
             details = {"fact": facts.encode(error)}
+        elif isinstance(error, Found):
+            details = {"observed": describe(error.findings, _SHORT), "fact": facts.encode(error.findings)}
         elif isinstance(error, AssertionError):
             details, message = self._asserted(verdicts.message_of(error), compared)
         self._change(verdict=verdicts.of(error), error=message, **details)

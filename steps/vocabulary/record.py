@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Protocol, TypeVar
 
 import pytest
 
 from clusterspec.inventory import Planned
 from clusterspec.inventory.needs import lacking
+from clusterspec.probes.findings import Finding, Found
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.wiring import Observed, SayUnsupported
 
@@ -19,6 +21,12 @@ def existing(kind: str, found: T) -> T:
     """Return the objects of a kind; fail if there are none, of which any condition would be true."""
     assert found, f"there is no {kind}"
     return found
+
+
+def no_findings(findings: Iterable[Finding]) -> None:
+    """Fail if there is a finding; the report names each one as a cause."""
+    if found := tuple(findings):
+        raise Found(found)
 
 
 class Some(Protocol):

@@ -168,6 +168,7 @@ def test_a_then_may_judge_in_another_way(suite: Suite) -> None:
     bodies = {
         "eventually": 'eventually(lambda: 1, bool, expected="one", patience="quick")',
         "holds": 'holds(lambda: 1, bool, expected="one", patience="quick")',
+        "findings": "no_findings([])",
         "raises": "with pytest.raises(KeyError):\n        kettle[1]",
     }
     for name, body in bodies.items():

@@ -8,13 +8,16 @@ fault. The report of each run stays in `reports/out/proof/`, under the name of i
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
+from fnmatch import fnmatchcase
+from typing import Any
 
 import pytest
 
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.faults.fault import Fault, discover
 from clusterspec.faults.symptoms import API_SILENT
+from clusterspec.faults.words import filled
 from clusterspec.fixtures import pins
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.reports.pins import UNSUPPORTED
@@ -22,6 +25,7 @@ from tests import shared_lab as labs
 from tests.proof.batches import Batch, batches, observers
 from tests.shared_lab import INVENTORY, Kept, Outcome
 from tests.unit.faults.test_catalogue import SCENARIOS
+from tests.unit.faults.test_catalogue import TARGET as LAB
 
 FAULTS = discover()
 BOOTSTRAP, CONFORMANCE, DISRUPTIVE = (
@@ -155,6 +159,17 @@ def _judge(outcome: Outcome, batch: Batch) -> None:
     assert outcome.code != 0
 
 
+def _named(fault: Fault, scenario: Mapping[str, Any]) -> bool:
+    """Whether the report names the fault's cause, and its object."""
+    if not fault.object:
+        return fault.cause in scenario["causes"][:1]
+    wanted = filled(LAB, fault.object)
+    return any(
+        fault.cause in {each["slug"], each["reason"]} and fnmatchcase(each["object"], wanted)
+        for each in scenario["diagnosis"]
+    )
+
+
 def _mismatch(outcome: Outcome, known: str, batch: Batch) -> str:
     scenario, name = outcome.scenarios[known], NAMES[known]
     verdict, called = scenario["verdict"], scenario["causes"]
@@ -163,8 +178,9 @@ def _mismatch(outcome: Outcome, known: str, batch: Batch) -> str:
         return ""
     if verdict not in RED:
         return f"{verdict}, although it must be red because of {causes}" if causes else verdict
-    if causes and causes.isdisjoint(called[:1]):
-        return f"red because of {causes}, and called {called}: {scenario['reason']}"
+    if causes and not any(_named(fault, scenario) for fault in batch if fault.turns(name)):
+        objects = [each["object"] for each in scenario["diagnosis"]]
+        return f"red because of {causes}, and called {called} of {objects}: {scenario['reason']}"
     if all(fault.must_pass(name) for fault in batch):
         return f"{verdict}, although nothing is wrong with it: {scenario['reason']}"
     return ""

@@ -172,9 +172,10 @@ def test_every_fault_of_a_converted_cause_has_a_recording() -> None:
     assert set(map(fault_of, RECORDINGS)) == shown | (alone - ASPECTS.keys())
 
 
-def test_every_fault_is_recorded_from_a_real_run() -> None:
+def test_every_fault_of_a_known_issue_is_recorded_from_a_real_run() -> None:
     """After `make proof-all`, `python -m tests.proof.record` makes the recording of a new fault."""
-    assert FAULTS.keys() <= {fault_of(name) for name, each in RECORDED.items() if not each["handwritten"]}
+    by_hand = {slug for slug, each in FAULTS.items() if each.cause in discover()}
+    assert by_hand <= {fault_of(name) for name, each in RECORDED.items() if not each["handwritten"]}
 
 
 def test_every_cause_without_a_fault_says_why() -> None:

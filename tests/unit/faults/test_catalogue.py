@@ -137,8 +137,12 @@ def test_every_scenario_that_a_fault_names_exists(fault: Fault) -> None:
 
 
 @pytest.mark.parametrize("fault", FAULTS.values(), ids=FAULTS.keys())
-def test_the_cause_of_a_fault_is_a_known_one_that_can_be_recognised(fault: Fault) -> None:
-    assert INCIDENTS[fault.cause].matches is not never
+def test_the_cause_of_a_fault_is_a_known_issue_or_the_reason_of_an_object(fault: Fault) -> None:
+    if fault.cause in INCIDENTS:
+        assert INCIDENTS[fault.cause].matches is not never
+    else:
+        assert re.fullmatch(r"[A-Z]\w+", fault.cause)
+        assert filled(TARGET, fault.object)
 
 
 @pytest.mark.parametrize("slug", FAULTS)

@@ -1,0 +1,56 @@
+"""The findings with which a step fails are the causes of its scenario."""
+
+from __future__ import annotations
+
+import pytest
+
+from clusterspec.diagnosis import facts
+from clusterspec.diagnosis.causes import Naming
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.waiting import Timeouts, eventually
+from clusterspec.reports.judge import judge
+from clusterspec.reports.model import Run, Scenario, Step, Verdict
+from clusterspec.reports.roots import roots
+from clusterspec.runner.causes import named
+from clusterspec.runner.log import Log
+from clusterspec.runner.verdicts import Outcome
+from clusterspec.steps.vocabulary.record import no_findings
+
+OPEN = Finding("Application gitea", "SignUpOpen", "a visitor can register", "Turn registration off.")
+FULL = Finding("PersistentVolumeClaim wiki/data", "AlmostFull", "95 % used", suspect=True)
+
+
+def raises(_log):
+    no_findings([OPEN, FULL])
+
+
+def waits(_log):
+    eventually(lambda: [OPEN, FULL], lambda found: not found, expected="none", timeouts=Timeouts(0))
+
+
+def records(log):
+    log.observe("findings", "two", fact=facts.encode({"all": [OPEN, FULL]}))
+    raise AssertionError
+
+
+def failed(step):
+    log = Log(Scenario("mine", "Mine", "Mine works", steps=(Step("Then", "it works"),)), keep=None)
+    log.step_begins()
+    with pytest.raises(AssertionError) as error:
+        step(log)
+    log.step_ends(error.value)
+    return named(log.finished(Outcome(Verdict.FAIL), worker=""), Naming({}))
+
+
+@pytest.mark.parametrize("step", [raises, waits, records])
+def test_each_finding_is_a_cause(step):
+    run = Run("1", "c", "t", "", scenarios=(failed(step),))
+    assert run.scenarios[0].causes == ("SignUpOpen", "AlmostFull")
+    assert [(each.title, each.certainty, each.incident.cure) for each in roots(run, judge(run))] == [
+        ("Application gitea: SignUpOpen: a visitor can register", "confirmed", "Turn registration off."),
+        ("Suspect: PersistentVolumeClaim wiki/data: AlmostFull: 95 % used", "suspect", ""),
+    ]
+
+
+def test_a_step_without_findings_passes():
+    assert no_findings(iter(())) is None
