@@ -28,7 +28,7 @@ def add(commands: parsing.Commands) -> None:
 
     def of_a_lab(name: str, about: str, handler: Handler) -> parsing.Parser:
         parser = parsing.command(below, name, about, handler)
-        parsing.add(parser, "--inventory", default=paths.LAB_INVENTORY, help="another inventory of the lab")
+        lab_run.add_inventory(parser)
         parser.set_defaults(interrupted=INTERRUPTED)
         return parser
 
@@ -38,6 +38,7 @@ def add(commands: parsing.Commands) -> None:
     of_a_lab("status", "show the machines and their services", status)
     add_shell(of_a_lab("shell", "open a shell on a host, or run a command there", shell))
     of_a_lab("kubeconfig", "print the path of the administrator's kubeconfig", kubeconfig)
+    of_a_lab("inventory", "print the path of the inventory with its variants, for `--inventory`", inventory)
     of_a_lab("plan", "print the units of the bootstrap by layer, with needs and gates", plan)
     parsing.command(below, "list", "list the labs on this machine, complete or not", labs, aliases=["labs"])
     add_layers(of_a_lab("layers", "run ./bootstrap.sh or tofu in the lab's checkout of platform/", layers))
@@ -80,7 +81,7 @@ def _provider(given: argparse.Namespace) -> LabProvider:
 
     # SIGTERM cleans up like Ctrl-C.
     signal.signal(signal.SIGTERM, _interrupt)
-    return LabProvider(load(given.inventory), Options(build="up", listener=Console()))
+    return LabProvider(load(lab_run.inventory_of(given)), Options(build="up", listener=Console()))
 
 
 def _interrupt(_signal: int, _frame: object) -> NoReturn:
@@ -150,12 +151,19 @@ def labs(_given: argparse.Namespace) -> Answer:
     )
 
 
-def plan(_given: argparse.Namespace) -> Answer:
+def inventory(given: argparse.Namespace) -> Answer:
+    """The path of the lab's inventory with its variants."""
+    file = lab_run.inventory_of(given)
+    return Answer(str(file), {"inventory": file})
+
+
+def plan(given: argparse.Namespace) -> Answer:
     """The units of the bootstrap."""
+    from clusterspec.inventory import load
     from clusterspec.provisioning.graph import picture
     from clusterspec.provisioning.lab.units import discovery
 
-    units = discovery.discover()
+    units = discovery.discover(load(lab_run.inventory_of(given)).cluster.variants)
     listed = [{"unit": each.name, "layer": str(each.layer), "needs": list(each.needs)} for each in units]
     return Answer(picture(units), {"units": listed})
 

@@ -6,6 +6,7 @@ import argparse
 import os
 import subprocess
 import sys
+from pathlib import Path
 
 from clusterspec import extras, paths
 from clusterspec.cli import parsing, run
@@ -23,10 +24,26 @@ def add(commands: parsing.Commands) -> None:
     """Declare the command."""
     about = "install what is missing, build the lab from nothing, check it, and write the report"
     parser = parsing.command(commands, "run", about, _run, "--run-dir", more=_MORE)
-    parsing.add(parser, "--inventory", default=paths.LAB_INVENTORY, help="another inventory of the lab")
+    add_inventory(parser)
     run.add_selection(parser, "all")
     parser.set_defaults(workers=_WORKERS)
     parser.add_argument("--keep", action="store_true", help="keep the lab after the run")
+
+
+def add_inventory(parser: argparse.ArgumentParser) -> None:
+    """Declare the options that say which lab is meant."""
+    parsing.add(parser, "--inventory", default=paths.LAB_INVENTORY, help="another inventory of the lab")
+    about = "a variant of the lab, such as `owner`; may be repeated"
+    parser.add_argument("--variant", action="append", default=[], metavar="NAME", help=about)
+
+
+def inventory_of(given: argparse.Namespace) -> Path:
+    """The file of the inventory that these options choose."""
+    if not getattr(given, "variant", None):
+        return given.inventory
+    from clusterspec.provisioning.lab.variants import composition
+
+    return composition.inventory(given.variant, given.inventory)
 
 
 def selection(given: argparse.Namespace) -> list[str]:
@@ -43,6 +60,7 @@ def _run(given: argparse.Namespace) -> Answer | Status:
     from clusterspec.provisioning.lab import fixed
     from clusterspec.provisioning.lab.artifacts import build, watching
 
+    given.inventory = inventory_of(given)
     inventory = load(given.inventory)
     if inventory.cluster.provider != "lab":
         raise Problem(f"{given.inventory} does not describe a lab", "run it by `clusterspec run`")
@@ -53,7 +71,9 @@ def _run(given: argparse.Namespace) -> Answer | Status:
         return Status.USAGE
     os.environ.setdefault(watching.THEN, "run")
     with watching.shown() as progress:
-        made = build.ensure(progress, kubernetes=inventory.cluster.kubernetes_version)
+        made = build.ensure(
+            progress, kubernetes=inventory.cluster.kubernetes_version, variants=inventory.cluster.variants
+        )
     # Scenarios use kubectl, which this machine need not have.
     os.environ["PATH"] += f"{os.pathsep}{made.bin}"
     return session.run(["--no-header", *session.options_of(given), *selection(given)]).answer

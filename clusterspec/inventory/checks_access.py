@@ -234,6 +234,8 @@ def _patience(patience: Mapping[str, Timeouts]) -> Iterator[Finding]:
 def _capabilities(cluster: Cluster, capabilities: Capabilities) -> Iterator[Finding]:
     if cluster.provider == "lab":
         return
+    if cluster.variants:
+        yield Finding("cluster.variants", ", ".join(cluster.variants), "nothing: only the lab has variants")
     for name in ("rebuild", "processes"):
         if getattr(capabilities, name):
             yield Finding(

@@ -57,6 +57,8 @@ class Cluster(Table):
     planned: tuple[kinds.Text, ...] = ()
     """what is not built on this cluster yet: scenarios by their id, feature (`"platform/backups"`) or chapter. They run
     in their profile, and are *planned* instead of red; the report says when one passes"""
+    variants: tuple[kinds.Label, ...] = ()
+    """only in the lab: its [variants](../docs/lab.md#variants), such as `"owner"`"""
 
 
 @dataclass(frozen=True, slots=True)

@@ -63,7 +63,7 @@ def as_existing(
     return dataclasses.replace(
         lab,
         cluster=dataclasses.replace(
-            lab.cluster, provider="existing", identity=identity, kubeconfig=LAB_KUBECONFIG
+            lab.cluster, provider="existing", identity=identity, kubeconfig=LAB_KUBECONFIG, variants=()
         ),
         credentials={**lab.credentials, LAB_KUBECONFIG: Credential(file=kubeconfig.absolute())},
         vantages=vantages,

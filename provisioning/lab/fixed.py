@@ -6,6 +6,7 @@ from clusterspec.inventory import Inventory, load
 from clusterspec.inventory.problem import Problem
 from clusterspec.provisioning.lab.artifacts import pins
 from clusterspec.provisioning.lab.lab import REPOSITORY
+from clusterspec.provisioning.lab.variants import composition
 
 DESCRIBED = REPOSITORY.parent / "inventories/lab.toml"
 
@@ -13,15 +14,18 @@ DESCRIBED = REPOSITORY.parent / "inventories/lab.toml"
 def check(inventory: Inventory) -> None:
     """Raise a Problem that names the keys in which an inventory contradicts the repository or the pins."""
     given = _fixed(inventory)
-    versions = [one.version for one in pins.load().condas if one.name == "kubernetes"]
+    versions = [
+        one.version
+        for one in pins.load(variants=inventory.cluster.variants).condas
+        if one.name == "kubernetes"
+    ]
     if inventory.cluster.kubernetes_version not in versions:
         raise Problem(
             f"the lab has no Kubernetes {inventory.cluster.kubernetes_version}",
             f"set cluster.kubernetes_version to one of {', '.join(versions)}",
         )
-    if wrong := [
-        f"{key} must be {value}" for key, value in _fixed(load(DESCRIBED)).items() if given.get(key) != value
-    ]:
+    described = _fixed(load(composition.inventory(inventory.cluster.variants, DESCRIBED)))
+    if wrong := [f"{key} must be {value}" for key, value in described.items() if given.get(key) != value]:
         raise Problem(
             f"the lab is built from platform/k8s, so {'; '.join(wrong)}",
             "correct the inventory, or change platform/k8s together with inventories/lab.toml",

@@ -16,7 +16,8 @@ import jinja2
 from clusterspec import paths
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.vantage import NamespaceVantage
-from clusterspec.provisioning.lab import machine, network, supervisor
+from clusterspec.provisioning.lab import machine, network, supervisor, variants
+from clusterspec.provisioning.lab.variants import composition
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
@@ -65,6 +66,21 @@ class Lab:
     def workspace(self) -> Path:
         """The folder of what a rebuild keeps and a sweep removes: the repository, its checkout and the states."""
         return self.persistent / WORKSPACE
+
+    @property
+    def variants(self) -> tuple[str, ...]:
+        """The names of its variants."""
+        return self.inventory.cluster.variants
+
+    @property
+    def repository(self) -> Path:
+        """The files of the platform's repository, as its variants have changed them."""
+        return composition.repository(self.variants)
+
+    @property
+    def _manifests(self) -> list[Path]:
+        """The folders of templates, the first of which overrules the others."""
+        return [*reversed(variants.having(self.variants, MANIFESTS.name)), MANIFESTS]
 
     @property
     def git_storage(self) -> Path:
@@ -204,7 +220,7 @@ class Lab:
     def render(self, template: str, **values: object) -> str:
         """Fill in a template of `manifests/`; an undefined name is an error."""
         environment = jinja2.Environment(
-            loader=jinja2.FileSystemLoader(MANIFESTS),
+            loader=jinja2.FileSystemLoader(self._manifests),
             undefined=jinja2.StrictUndefined,
             keep_trailing_newline=True,
             autoescape=False,  # noqa: S701 - YAML and configuration files, not HTML
@@ -253,7 +269,7 @@ class Lab:
         shutil.rmtree(folder, ignore_errors=True)
         for product in products:
             shutil.copytree(self.artifacts.manifests / product, folder / "upstream" / product)
-        for template in (MANIFESTS / name).iterdir():
+        for template in (file for one in self._manifests for file in one.glob(f"{name}/*")):
             # The values may contain keys, so only root may read the folder.
             (folder / template.name).write_text(self.render(f"{name}/{template.name}", **values))
         return self.run(["kubectl", "kustomize", folder])

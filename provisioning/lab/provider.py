@@ -31,6 +31,7 @@ from clusterspec.provisioning.lab import (
     supervisor,
     sweep,
     topology,
+    variants,
 )
 from clusterspec.provisioning.lab.artifacts import build as artifacts
 from clusterspec.provisioning.lab.artifacts import progress
@@ -43,6 +44,7 @@ from clusterspec.provisioning.target import Target
 if TYPE_CHECKING:
     from collections.abc import Generator, Sequence
 
+    from clusterspec.provisioning.graph import Unit
     from clusterspec.provisioning.provider import Options
 
 NAME_VARIABLE = "CLUSTERSPEC_LAB_NAME"
@@ -167,6 +169,23 @@ class LabProvider:
     @property
     def stand_ins(self) -> dict[str, tuple[str, str]]:
         """The lab's stand-ins: for each the product that it stands for, and the reason."""
+        found = dict(self._stand_ins)
+        for one in variants.load(self.variants):
+            found = {name: why for name, why in found.items() if name not in one.without_stand_ins}
+            found |= one.stand_ins
+        return found
+
+    @property
+    def variants(self) -> tuple[str, ...]:
+        """The names of the lab's variants."""
+        return self.inventory.cluster.variants
+
+    def units(self) -> tuple[Unit[Lab], ...]:
+        """Return the units of its bootstrap."""
+        return discovery.discover(self.variants)
+
+    @property
+    def _stand_ins(self) -> dict[str, tuple[str, str]]:
         return {
             "Debian in namespaces, with s6": ("Talos", "a Talos node is a virtual machine of its own"),
             "a plain link of MTU 1280": ("Tailscale", "its control server is not a part of the lab yet"),
@@ -222,6 +241,17 @@ class LabProvider:
         preconditions.check(self.state)
         fixed.check(self.inventory)
 
+    def _check_variants(self) -> None:
+        """Raise Problem if the running lab has other variants: it has other machines and images then."""
+        file = self.state / "variants"
+        built = file.read_text().split() if file.exists() else []
+        if self.generation() and built != list(self.variants):
+            options = " ".join(f"--variant={name}" for name in built)
+            raise Problem(
+                f"the lab {self.name} runs with {options or 'no variant'}",
+                f"choose the same, or remove it by `clusterspec lab down`, or set {NAME_VARIABLE} for another lab",
+            )
+
     def generation(self) -> str:
         """Return the identifier of this build of the lab; empty if the lab is incomplete."""
         with contextlib.suppress(FileNotFoundError):
@@ -263,7 +293,8 @@ class LabProvider:
 
     def _operations(self) -> Operations:
         """Prepare this machine for the layers, and check the graph of all units."""
-        units = {unit.name: unit for batch in plan(discovery.discover()) for unit in batch}
+        self._check_variants()
+        units = {unit.name: unit for batch in plan(self.units()) for unit in batch}
         host_settings.prepare()
         lab = self._lab(verified=True)
         listener = Everyone((PhaseLog(self.state / "phases.jsonl"), self.options.listener))
@@ -275,6 +306,7 @@ class LabProvider:
         identity = kubernetes.identity(lab.api())
         self._recorded.write_text(json.dumps(asdict(lab.artifacts), default=str))
         (self.state / "identity").write_text(identity)
+        (self.state / "variants").write_text(" ".join(self.variants))
         attached = as_existing(
             self.inventory,
             kubeconfig=lab.kubeconfig,
@@ -306,6 +338,7 @@ class LabProvider:
         """
         if not self.generation():
             raise Problem(f"the lab {self.name} is not running", "build it: `clusterspec lab up`")
+        self._check_variants()
         lab = self._lab()
         return Target(
             name=self.inventory.cluster.name,
@@ -337,7 +370,9 @@ class LabProvider:
                 artifacts.Artifacts.read(self._recorded)
                 if known
                 else artifacts.ensure(
-                    progress.Console(), kubernetes=self.inventory.cluster.kubernetes_version
+                    progress.Console(),
+                    kubernetes=self.inventory.cluster.kubernetes_version,
+                    variants=self.variants,
                 )
             )
         lab = Lab(self.name, self.inventory, topology.from_inventory(self.inventory), self._artifacts)

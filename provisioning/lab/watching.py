@@ -11,7 +11,6 @@ from pathlib import Path
 from clusterspec.provisioning import secret
 from clusterspec.provisioning.lab.artifacts import watching as artifacts
 from clusterspec.provisioning.lab.provider import LabProvider
-from clusterspec.provisioning.lab.units import discovery
 from clusterspec.provisioning.terminal import reference, units
 from clusterspec.provisioning.terminal.display import Display
 from clusterspec.provisioning.terminal.forecast import Outlook, Units
@@ -21,7 +20,7 @@ from clusterspec.redaction.redactor import Redactor
 @contextlib.contextmanager
 def shown(provider: LabProvider) -> Generator[Path]:
     """Show what the provider builds in this block on the standard error; yields the file with the details."""
-    total, runs, known = len(discovery.discover()), bool(provider.generation()), Redactor()
+    total, runs, known = len(provider.units()), bool(provider.generation()), Redactor()
     stage = Units("converging the lab that runs", 0.0, {}, total) if runs else units.stage(total)
     outlook = Outlook(slowness=reference.slowness())
     outlook.guessed = runs

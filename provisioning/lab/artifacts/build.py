@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import shutil
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -29,6 +29,7 @@ from clusterspec.provisioning.lab.artifacts.places import Place, obtain
 from clusterspec.provisioning.lab.artifacts.progress import Progress, Task, silent
 from clusterspec.provisioning.lab.images import definitions, layout, seed
 from clusterspec.provisioning.lab.images.staging import Made
+from clusterspec.provisioning.lab.variants import names as variant_names
 
 Versions = Mapping[str, str]
 RECORD = "artifacts.json"
@@ -72,15 +73,20 @@ class Status:
         return f"{self.name:<24} {self.version:<10} {'cached' if self.cached else 'to build':<9} {self.entry}"
 
 
-def ensure(progress: Progress = silent, root: Path | None = None, kubernetes: str | None = None) -> Artifacts:
+def ensure(
+    progress: Progress = silent,
+    root: Path | None = None,
+    kubernetes: str | None = None,
+    variants: Sequence[str] = (),
+) -> Artifacts:
     """Return all artifacts, verified if cached, otherwise downloaded and built side by side.
 
     Raises Problem if a Debian package or the toolchain is missing or a build fails; finished artifacts stay in the
     cache. ``root`` is the cache folder, by default ``cache.default_root()``; ``kubernetes`` is a version of pins.toml,
-    by default its first.
+    by default its first; ``variants`` are those of the lab.
     """
     place = Place(root or cache.default_root())
-    pins = pinned.load()
+    pins = pinned.load(variants=variants)
     installed = pins.installed(kubernetes)
     packages = debian.versions(pins.packages)
     go = toolchain.find(pins.toolchain)
@@ -106,7 +112,7 @@ def ensure(progress: Progress = silent, root: Path | None = None, kubernetes: st
     made = Made(_gather(pins, entries, place), {tree.name: entries[tree.name] for tree in folders})
     pinned_here = (*installed, *pins.modules, *pins.wheels, *pins.pythons, *pins.mavens)
     versions = {**packages, **{pin.name: pin.version for pin in pinned_here}}
-    images = definitions.load()
+    images = definitions.load(variants=variants)
     archive = _archive(images, made, versions, place, task("images"))
     planted = _seed(archive, versions, place, task("image-seed"))
     gobuild.discard(place.build_cache)
@@ -132,16 +138,25 @@ def _downloads(pins: Pins, go: toolchain.Go, place: Place, lanes: Lanes) -> list
 
 def only(name: str, progress: Progress = silent, root: Path | None = None) -> Path:
     """Build or download the programs of one artifact, by its name in pins.toml; return their folder."""
-    pins = pinned.load()
+    pins = _having(name)
     place, task = Place(root or cache.default_root()), Task(progress, name, 1, 1)
     if name in {one.name for one in (*pins.condas, *pins.tools)}:
         return conda.obtain(pins.conda(name), place, task)
     return program(pins.module(name), toolchain.find(pins.toolchain), place, task)
 
 
+def _having(name: str) -> Pins:
+    """Return the lab's pins, with those of a variant if the artifact is its own."""
+    every = (pinned.load(variants=chosen) for chosen in ([], *([one] for one in variant_names())))
+    named = (
+        pins for pins in every if name in {one.name for one in (*pins.condas, *pins.tools, *pins.modules)}
+    )
+    return next(named, pinned.load())
+
+
 def laid_out(name: str, root: Path | None = None) -> Path:
     """Return the permanent folder in which one Go artifact is built, with the changed modules of its go.mod."""
-    pins = pinned.load()
+    pins = _having(name)
     place = Place(root or cache.default_root())
     module = pins.module(name)
     if not module.changed:

@@ -6,12 +6,13 @@ import hashlib
 import json
 import re
 import tomllib
-from collections.abc import Mapping
-from dataclasses import asdict, dataclass, field, replace
+from collections.abc import Mapping, Sequence
+from dataclasses import asdict, dataclass, field, fields, replace
 from pathlib import Path
 from typing import Any
 
 from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.lab.variants import having
 
 HERE = Path(__file__).parent
 PINS = HERE / "pins.toml"
@@ -283,14 +284,21 @@ class Pins:
         raise Problem(f"no artifact is called {name!r}", f"use one of: {names}")
 
 
-def load(path: Path = PINS, modules: Path = MODULES) -> Pins:
-    """Read ``path`` and check it against the go.mod folders in ``modules``.
+def load(path: Path = PINS, modules: Path = MODULES, variants: Sequence[str] = ()) -> Pins:
+    """Read ``path`` and check it against the go.mod folders in ``modules``; add the pins of these variants.
 
     Raises one Problem that lists all errors, each with its key.
     """
+    pins = _load(path, modules, None)
+    for file in having(variants, PINS.name):
+        pins = _load(file, file.with_name(MODULES.name), pins)
+    return pins
+
+
+def _load(path: Path, modules: Path, before: Pins | None) -> Pins:
     try:
         data = tomllib.loads(path.read_text())
-        pins = _parse(data, modules)
+        pins = _parse(data, modules) if before is None else _added(before, data, modules)
     except (OSError, tomllib.TOMLDecodeError, KeyError, TypeError, AttributeError) as error:
         raise Problem(
             f"{path} cannot be read: {type(error).__name__}: {error}", "correct that file"
@@ -301,6 +309,16 @@ def load(path: Path = PINS, modules: Path = MODULES) -> Pins:
             f"{path} is inconsistent:\n  " + "\n  ".join(mistakes), "correct that file or the go.mod folder"
         )
     return pins
+
+
+def _added(before: Pins, data: Mapping[str, Any], modules: Path) -> Pins:
+    """Return these pins and those of a variant, which has the lab's toolchain and settings."""
+    common = tomllib.loads(PINS.read_text())
+    more = _parse(
+        {"wheel": (), "debian": (), **{key: common[key] for key in ("toolchain", "build")}, **data}, modules
+    )
+    tables = (one.name for one in fields(Pins) if one.name != "toolchain")
+    return replace(before, **{name: getattr(before, name) + getattr(more, name) for name in tables})
 
 
 def _parse(data: Mapping[str, Any], modules: Path) -> Pins:

@@ -11,13 +11,14 @@ Keys of a definition: ``description``; ``version_of`` (the artifact or Debian pa
 from __future__ import annotations
 
 import tomllib
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from graphlib import CycleError, TopologicalSorter
 from pathlib import Path, PurePosixPath
 from typing import Any
 
 from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.lab.variants import having
 
 _HERE = Path(__file__).parent
 REGISTRY = "clusterspec.lab"
@@ -71,9 +72,10 @@ class Image:
         return f"{REGISTRY}/{self.name}:{versions[self.version_of]}"
 
 
-def load(folder: Path = _HERE) -> tuple[Image, ...]:
+def load(folder: Path = _HERE, variants: Sequence[str] = ()) -> tuple[Image, ...]:
     """All images, each after its base, otherwise by name. Problem names an invalid file."""
-    images = {path.stem: _read(path) for path in sorted(folder.glob("*.toml"))}
+    folders = (folder, *having(variants, _HERE.name))
+    images = {path.stem: _read(path) for one in folders for path in sorted(one.glob("*.toml"))}
     bases = {name: image.base for name, image in images.items() if image.base}
     if lost := [f"{name}.toml: {base}" for name, base in bases.items() if base not in images]:
         raise Problem(f"an image's base is missing: {', '.join(lost)}", f"use one of: {', '.join(images)}")

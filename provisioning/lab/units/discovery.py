@@ -1,4 +1,4 @@
-"""Find the lab's units: the `UNIT`, or the `UNITS`, of every module in a layer's folder."""
+"""Find the lab's units: the `UNIT`, or the `UNITS`, of every module in a layer's folder or in a variant's."""
 
 from __future__ import annotations
 
@@ -6,26 +6,54 @@ import importlib
 import pkgutil
 from typing import TYPE_CHECKING, Any
 
-from clusterspec.provisioning.lab import units
+from clusterspec.provisioning.lab import units, variants
+from clusterspec.provisioning.lab.units import kustomization
+from clusterspec.provisioning.lab.variants import composition
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterator, Sequence
 
     from clusterspec.provisioning.graph import Unit
     from clusterspec.provisioning.lab.lab import Lab
 
 
-def discover() -> tuple[Unit[Lab], ...]:
-    """Return all units."""
-    return (*declared("UNIT"), *(unit for units in declared("UNITS") for unit in units))
+def discover(chosen: Sequence[str] = ()) -> tuple[Unit[Lab], ...]:
+    """Return all units of a lab with these variants."""
+    found = (*declared("UNIT"), *(unit for units in declared("UNITS") for unit in units))
+    if not chosen:
+        return found
+    of_flux = {unit.name for unit in kustomization.units({}, {})}
+    more = _joined("MORE", chosen)
+    anew = kustomization.units(more, _joined("TIMEOUTS", chosen), composition.repository(chosen))
+    named = {unit.name: unit for unit in (*(one for one in found if one.name not in of_flux), *anew)}
+    for variant in variants.load(chosen):
+        several = (unit for units in of_variants("UNITS", [variant.name]) for unit in units)
+        named = {name: unit for name, unit in named.items() if name not in variant.without_units}
+        named |= {unit.name: unit for unit in (*of_variants("UNIT", [variant.name]), *several)}
+    return tuple(named.values())
 
 
 def declared(name: str) -> Iterator[Any]:
     """Yield the value of a constant of each module that has it, in the same order."""
     for layer in sorted(pkgutil.iter_modules(units.__path__), key=lambda found: found.name):
         if layer.ispkg and layer.name.startswith("layer_"):
-            package = importlib.import_module(f"{units.__name__}.{layer.name}")
-            for found in sorted(pkgutil.iter_modules(package.__path__), key=lambda one: one.name):
-                module = importlib.import_module(f"{package.__name__}.{found.name}")
-                if hasattr(module, name):
-                    yield getattr(module, name)
+            yield from _below(f"{units.__name__}.{layer.name}", name)
+
+
+def of_variants(name: str, chosen: Sequence[str]) -> Iterator[Any]:
+    """Likewise, of the modules of these variants."""
+    for variant in variants.load(chosen):
+        yield from _below(f"{variants.__name__}.{variant.name}", name)
+
+
+def _joined(name: str, chosen: Sequence[str]) -> dict[str, Any]:
+    tables = (*_below(f"{units.__name__}.layer_02_services", name), *of_variants(name, chosen))
+    return {key: value for table in tables for key, value in table.items()}
+
+
+def _below(package: str, name: str) -> Iterator[Any]:
+    folders = importlib.import_module(package).__path__
+    for found in sorted(pkgutil.iter_modules(folders), key=lambda one: one.name):
+        module = importlib.import_module(f"{package}.{found.name}")
+        if hasattr(module, name):
+            yield getattr(module, name)

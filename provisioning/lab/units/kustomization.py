@@ -25,6 +25,7 @@ from clusterspec.renamed import formerly
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
+    from pathlib import Path
 
     from clusterspec.provisioning.lab.lab import Lab
 
@@ -37,20 +38,22 @@ _WORKLOADS = ("DaemonSet", "Deployment", "StatefulSet")
 
 @formerly(patience="timeouts")
 def units(
-    more: Mapping[str, Callable[[Lab], tuple[str, ...]]], timeouts: Mapping[str, str]
+    more: Mapping[str, Callable[[Lab], tuple[str, ...]]],
+    timeouts: Mapping[str, str],
+    repository: Path = REPOSITORY,
 ) -> tuple[Unit[Lab], ...]:
     """Return a unit for each Kustomization of the repository.
 
     more: for names of Kustomizations, functions that return what else they lack. timeouts: for slow ones, its name.
     """
-    named = {found["metadata"]["name"]: found for found in written()}
+    named = {found["metadata"]["name"]: found for found in written(repository)}
     return tuple(_unit(found, more.get(name), timeouts.get(name)) for name, found in named.items())
 
 
-def written() -> Iterator[JsonObject]:
+def written(repository: Path = REPOSITORY) -> Iterator[JsonObject]:
     """Yield the Kustomizations as they are in the repository, without the root."""
     for pattern in ("*/flux-kustomization.yaml", "applications.yaml", "applications/*.yaml"):
-        for file in sorted((REPOSITORY / "k8s").glob(pattern)):
+        for file in sorted((repository / "k8s").glob(pattern)):
             yield from (one for one in yaml.safe_load_all(file.read_text()) if one["kind"] == "Kustomization")
 
 

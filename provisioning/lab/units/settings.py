@@ -11,7 +11,7 @@ import yaml
 
 from clusterspec.provisioning.identity.administration import origin
 from clusterspec.provisioning.lab.images.definitions import REGISTRY
-from clusterspec.provisioning.lab.lab import REPOSITORY
+from clusterspec.provisioning.lab.units import discovery
 from clusterspec.provisioning.lab.units.layer_00_persistent_auth import sealed_files
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import (
     acme,
@@ -35,6 +35,8 @@ _CHARTS = ("cert-manager", "external-dns", "external-secrets", "metallb", "seale
 def values(lab: Lab) -> dict[str, str]:
     """Return the values by name. Lists and texts of several lines are JSON: Flux removes line breaks."""
     found = _of_cluster(lab) | _of_services(lab)
+    for more in discovery.of_variants("variables", lab.variants):
+        found |= more(lab)
     return found | _checksums(lab, found)
 
 
@@ -91,7 +93,7 @@ def _of_services(lab: Lab) -> dict[str, str]:
 def _checksums(lab: Lab, values: Mapping[str, str]) -> dict[str, str]:
     """Return FOLDER_checksum for each folder that uses it: as an annotation, it replaces pods after any change."""
     found: dict[str, str] = {}
-    for folder in sorted((REPOSITORY / "k8s").iterdir()):
+    for folder in sorted((lab.repository / "k8s").iterdir()):
         name = f"{_variable(folder.name)}_checksum"
         text = "".join(file.read_text() for file in sorted(folder.glob("*.yaml")))
         if f"${{{name}}}" in text:

@@ -7,7 +7,11 @@ from pathlib import Path
 from clusterspec.inventory import checks_access, grammar, reference
 
 INVENTORIES = Path(__file__).parents[3] / "inventories"
-LAB_ONLY = {"VantageSpec": {"namespace", "nameservers", "whole"}, "Capabilities": {"rebuild", "processes"}}
+LAB_ONLY = {
+    "Cluster": {"variants"},
+    "VantageSpec": {"namespace", "nameservers", "whole"},
+    "Capabilities": {"rebuild", "processes"},
+}
 
 
 def test_the_example_shows_every_key_of_every_section() -> None:

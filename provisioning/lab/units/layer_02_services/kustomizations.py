@@ -44,4 +44,5 @@ MORE: Mapping[str, Callable[[Lab], tuple[str, ...]]] = {
     "vault-ingress": lambda lab: publishing.unserved(lab, "vault", "/v1/sys/health?standbyok=true"),
     "vault-snapshot": lambda lab: first_run.lacking(lab, "vault", "vault-snapshot"),
 }
-UNITS = kustomization.units(MORE, timeouts={"authentik": "identity_provider"})
+TIMEOUTS = {"authentik": "identity_provider"}
+UNITS = kustomization.units(MORE, TIMEOUTS)

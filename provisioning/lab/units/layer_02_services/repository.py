@@ -10,7 +10,6 @@ from typing import TYPE_CHECKING
 
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
-from clusterspec.provisioning.lab.lab import REPOSITORY
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
 
 if TYPE_CHECKING:
@@ -50,17 +49,18 @@ def uninstall(lab: Lab) -> str:
 
 def _commit(lab: Lab, author: str, subject: str, *edit: str) -> str:
     """Commit the effect of a Git command on the branch's files, if it has one. Raises OSError."""
+    files = lab.repository
     with TemporaryDirectory(prefix="index-", dir=lab.workspace) as folder:
         environment = {
             "GIT_CONFIG_NOSYSTEM": "1",
             "GIT_DIR": str(git_server.repository(lab)),
             "GIT_INDEX_FILE": f"{folder}/index",
-            "GIT_WORK_TREE": str(REPOSITORY),
+            "GIT_WORK_TREE": str(files),
             **{f"GIT_{role}_{key}": author for role in ("AUTHOR", "COMMITTER") for key in ("NAME", "EMAIL")},
         }
 
         def git(*arguments: str) -> str:
-            return lab.run(["git", "-C", REPOSITORY, *arguments], environment=environment).strip()
+            return lab.run(["git", "-C", files, *arguments], environment=environment).strip()
 
         parent = git("for-each-ref", "--format=%(objectname)", _BRANCH)
         git("read-tree", parent or "--empty")

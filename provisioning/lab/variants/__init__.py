@@ -1,0 +1,90 @@
+"""The variants of the lab, which `cluster.variants` of an inventory chooses: each is a folder beside this file.
+
+`variant.toml` has the keys of `Variant`. All else in the folder is optional, and is added to the lab's own or replaces
+what has the same name:
+
+    platform/            files of the platform's repository; a new Kustomization of Flux is listed in the root
+    *.py                 `UNIT` or `UNITS`; `MORE`, further gates of Kustomizations; `variables(lab)`, those of Flux
+    manifests/           templates of units
+    pins.toml, modules/  further programs
+    images/              definitions of images
+"""
+
+from __future__ import annotations
+
+import tomllib
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from clusterspec.inventory.problem import Problem
+
+HERE = Path(__file__).parent
+FILE = "variant.toml"
+
+
+@dataclass(frozen=True, slots=True)
+class Edit:
+    """The replacement of a text that occurs once in a file of the platform's repository.
+
+    With ``until``, all up to the next occurrence of that text is replaced too; an empty one is the end of the file.
+    """
+
+    file: str
+    text: str
+    by: str = ""
+    until: str | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Variant:
+    """One variant."""
+
+    folder: Path
+    description: str
+    inventory: Mapping[str, Any] = field(default_factory=dict[str, Any])
+    """Keys that the lab's inventory gets. An array of tables is appended."""
+    without_keys: Iterable[str] = ()
+    """Keys that it loses, such as `identity.allowed_group`."""
+    without_files: Iterable[str] = ()
+    """Files and folders of `platform/` that are left out."""
+    without_units: Iterable[str] = ()
+    edits: Iterable[Edit] = ()
+    stand_ins: Mapping[str, tuple[str, str]] = field(default_factory=dict[str, tuple[str, str]])
+    """For each the product that it stands for, and the reason."""
+    without_stand_ins: Iterable[str] = ()
+    """Those of the lab that this variant replaces by the product."""
+
+    @property
+    def name(self) -> str:
+        """Its name in an inventory."""
+        return self.folder.name
+
+
+def names() -> list[str]:
+    """Return the names of all variants."""
+    return sorted(file.parent.name for file in HERE.glob(f"*/{FILE}"))
+
+
+def load(chosen: Iterable[str]) -> tuple[Variant, ...]:
+    """Return these variants, each once; a later one overrules an earlier one. Raises Problem."""
+    return tuple(map(_read, dict.fromkeys(chosen)))
+
+
+def having(chosen: Iterable[str], name: str) -> list[Path]:
+    """Return the file or folder of this name of each variant that has it."""
+    return [one.folder / name for one in load(chosen) if (one.folder / name).exists()]
+
+
+def _read(name: str) -> Variant:
+    if name not in names():
+        raise Problem(f"the lab has no variant {name!r}", f"use one of: {', '.join(names())}")
+    file = HERE / name / FILE
+    try:
+        data = tomllib.loads(file.read_text(encoding="utf-8"))
+        data["edits"] = [Edit(**edit) for edit in data.get("edits", ())]
+        data["stand_ins"] = {one: (of, why) for one, (of, why) in data.get("stand_ins", {}).items()}
+        return Variant(file.parent, **data)
+    except (ValueError, TypeError) as error:
+        raise Problem(f"{file} cannot be read: {error}", "correct that file") from error

@@ -1,0 +1,128 @@
+"""Variants of the lab: each fits the platform, and one changes only what it names."""
+
+import pytest
+import yaml
+
+from clusterspec import paths
+from clusterspec.inventory import InventoryErrors, as_existing, load, write
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.graph import plan
+from clusterspec.provisioning.lab import fixed, provider, variants
+from clusterspec.provisioning.lab.artifacts import pins
+from clusterspec.provisioning.lab.images import definitions
+from clusterspec.provisioning.lab.units import discovery
+from clusterspec.provisioning.lab.variants import composition
+from clusterspec.provisioning.provider import Options
+
+MADE = """
+description = "made"
+without_keys = ["identity.foreign_audience"]
+without_files = ["k8s/nix-cache"]
+without_stand_ins = ["Pebble"]
+stand_ins.cardboard = ["a wall", "it is cheaper"]
+edits = [{ file = "k8s/flux-system/gotk-sync.yaml", text = "interval: 20s", by = "interval: 1m" }]
+
+[inventory]
+nodes = [{ name = "worker9", role = "worker", address = "10.0.2.9" }]
+ingress.replicas = 3
+"""
+
+
+@pytest.fixture(autouse=True)
+def _cache(tmp_path, monkeypatch):
+    monkeypatch.setenv("CLUSTERSPEC_CACHE", str(tmp_path / "cache"))
+
+
+@pytest.fixture
+def made(tmp_path, monkeypatch):
+    folder = tmp_path / "variants/made"
+    (folder / "platform/k8s/wiki").mkdir(parents=True)
+    probe = (paths.PLATFORM / "k8s/probe/flux-kustomization.yaml").read_text()
+    (folder / "platform/k8s/wiki/flux-kustomization.yaml").write_text(probe.replace("probe", "wiki"))
+    (folder / "variant.toml").write_text(MADE)
+    monkeypatch.setattr(variants, "HERE", folder.parent)
+    monkeypatch.setattr(variants, "__path__", [str(folder.parent)])
+    return folder
+
+
+def provider_of(*chosen):
+    return provider.LabProvider(load(composition.inventory(chosen)), Options())
+
+
+@pytest.mark.parametrize("name", variants.names())
+def test_a_variant_fits_the_lab(name):
+    fixed.check(load(composition.inventory([name])))
+    assert plan(discovery.discover([name]))
+    pinned = pins.load(variants=[name])
+    versions = {one.name for one in (*pinned.condas, *pinned.modules, *pinned.wheels, *pinned.pythons)}
+    versions |= {one.name for one in pinned.mavens} | {one.package for one in pinned.packages}
+    assert {image.version_of for image in definitions.load(variants=[name])} <= versions
+
+
+@pytest.mark.usefixtures("made")
+def test_a_variant_changes_the_inventory_once():
+    file = composition.inventory(["made"])
+    found = load(composition.inventory(["made", "made"], file))
+    assert [node.name for node in found.workers] == ["worker0", "worker1", "worker9"]
+    assert (found.ingress.replicas, found.ingress.class_name) == (3, "nginx")
+    assert (found.identity.foreign_audience, found.cluster.variants) == (None, ("made",))
+
+
+@pytest.mark.usefixtures("made")
+def test_a_variant_changes_the_repository_and_its_units():
+    folder = composition.repository(["made"])
+    listed = yaml.safe_load((folder / "k8s/kustomization.yaml").read_text())["resources"]
+    before = yaml.safe_load((paths.PLATFORM / "k8s/kustomization.yaml").read_text())["resources"]
+    assert {*listed} ^ {*before} == {"wiki/flux-kustomization.yaml", "nix-cache/flux-kustomization.yaml"}
+    assert "interval: 1m" in (folder / "k8s/flux-system/gotk-sync.yaml").read_text()
+    assert (folder / "bootstrap.sh").stat().st_mode & 0o100
+    units = [{unit.name for unit in discovery.discover(chosen)} for chosen in (["made"], [])]
+    assert units[0] ^ units[1] == {"wiki", "nix_cache"}
+
+
+@pytest.mark.usefixtures("made")
+def test_reports_name_the_stand_ins_of_a_variant():
+    found = provider_of("made").stand_ins
+    assert found.keys() ^ provider_of().stand_ins.keys() == {"cardboard", "Pebble"}
+    assert found["cardboard"] == ("a wall", "it is cheaper")
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "says"),
+    [
+        ("k8s/nix-cache", "k8s/nix", "platform/k8s/nix does not exist"),
+        ("interval: 20s", "interval: 21s", "has 'interval: 21s' 0 times"),
+        ("without_keys", "without_key", "without_key"),
+    ],
+)
+def test_a_variant_that_does_not_fit_is_refused(made, old, new, says):
+    (made / "variant.toml").write_text(MADE.replace(old, new))
+    with pytest.raises(Problem, match=says):
+        composition.repository(["made"])
+
+
+def test_an_unknown_variant_is_refused():
+    with pytest.raises(Problem, match="no variant 'onwer'"):  # codespell:ignore onwer
+        composition.inventory(["onwer"])  # codespell:ignore onwer
+
+
+def test_a_running_lab_keeps_its_variants(tmp_path, monkeypatch):
+    monkeypatch.setattr(provider, "HOME", tmp_path)
+    lab = provider_of()
+    lab.state.mkdir()
+    (lab.state / "generation").write_text("1")
+    (lab.state / "variants").write_text("owner")
+    with pytest.raises(Problem, match="runs with --variant=owner"):
+        lab.attach()
+
+
+def test_only_the_lab_has_variants(tmp_path):
+    lab, file = load(composition.inventory(["owner"])), tmp_path / "attached.toml"
+    (tmp_path / "kubeconfig").touch()
+    identity, namespaces = "8c1f1f0e-0000-4000-8000-000000000000", dict.fromkeys(lab.vantages, "made")
+    text = write(
+        as_existing(lab, kubeconfig=tmp_path / "kubeconfig", identity=identity, namespaces=namespaces)
+    )
+    file.write_text(text.replace("variants = []", 'variants = ["owner"]'))
+    with pytest.raises(InventoryErrors, match="only the lab has variants"):
+        load(file)
