@@ -1,0 +1,185 @@
+"""``python -m bench.blind HALF [INCIDENT …]``: injects incidents into the running lab, and scores the suite.
+
+HALF is `development` or a folder of incidents. Those with a namespace of their own are injected at once, those that
+disturb a shared component in a second round; each round has an unrelated broken pod. Exit status 1: an incident has not
+taken effect, or the suite has not run. A miss of the suite is a figure, not an error.
+"""
+
+from __future__ import annotations
+
+import argparse
+import json
+import os
+import signal
+import subprocess
+import sys
+import time
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from dataclasses import asdict
+from pathlib import Path
+
+from bench.blind import incidents, scoring
+from bench.blind.incidents import Incident
+from bench.blind.lab import Failed, RunningLab
+from clusterspec import paths
+from clusterspec.inventory import InventoryErrors
+from clusterspec.inventory.problem import Problem
+
+
+def _arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="python -m bench.blind", description=__doc__)
+    parser.add_argument("half", help="development, or a folder")
+    parser.add_argument("incident", nargs="*", help="only these, by the names of their files")
+    parser.add_argument(
+        "--suite",
+        action="append",
+        choices=("check", "readonly", "none"),
+        help="what to run, repeatable (check and readonly); none only tries the injections",
+    )
+    parser.add_argument(
+        "--scenario", action="append", default=[], help="also run this id, feature or chapter (repeatable)"
+    )
+    parser.add_argument("--round", choices=("isolated", "shared"), help="only this round")
+    parser.add_argument(
+        "--before", metavar="COMMAND", help="run it on the healthy lab, as to accept a baseline"
+    )
+    parser.add_argument("--during", metavar="COMMAND", help="run it while the incidents are in the lab")
+    parser.add_argument("--patience", type=int, default=180, metavar="SECONDS", help="for each wait (180)")
+    parser.add_argument("-n", type=int, default=2, dest="workers", help="processes for scenarios (2)")
+    parser.add_argument(
+        "--run-dir", type=Path, default=paths.ROOT / "reports/out/blind", help="for runs and scores.json"
+    )
+    parser.add_argument("--remove", action="store_true", help="only remove what a killed run left")
+    return parser.parse_args()
+
+
+def _commands(lab: RunningLab, given: argparse.Namespace) -> Mapping[str, Sequence[str]]:
+    """The commands of an owner, by name. `check` has no inventory, so it runs where the API is reached."""
+    program = (sys.executable, "-m", "clusterspec")
+    parallel = ("-n", str(given.workers)) if given.workers > 1 else ()
+    run = (*program, "run", f"--inventory={lab.inventory}", "--without-refresh", *parallel)
+    known = {
+        "check": (*lab.workstation, *program, "check", f"--kubeconfig={lab.kubeconfig}"),
+        "readonly": (*run, "--profile=readonly"),
+    }
+    chosen = {name: known[name] for name in given.suite or known if name in known}
+    return {**chosen, "scenarios": (*run, *given.scenario)} if given.scenario else chosen
+
+
+def _results(command: Sequence[str], folder: Path, log: Path) -> scoring.Document:
+    began = time.time()
+    with log.open("wb") as output:
+        subprocess.run(
+            [*command, f"--run-dir={folder}"], cwd=paths.ROOT, stdout=output, stderr=output, check=False
+        )
+    for file in folder.rglob("results.json"):
+        if file.stat().st_mtime >= began:
+            return json.loads(file.read_text(encoding="utf-8"))
+    raise Problem("the suite has left no results", f"read {log}")
+
+
+def _own(command: str | None, lab: RunningLab) -> None:
+    if command:
+        environment = {**os.environ, "KUBECONFIG": str(lab.kubeconfig)}
+        if status := subprocess.run(["bash", "-c", command], env=environment, check=False).returncode:
+            _say(f"{command}: exit status {status}")
+
+
+def _say(text: str) -> None:
+    print(f"{time.strftime('%H:%M:%S')} {text}", flush=True)
+
+
+def _round(
+    name: str, chosen: Sequence[Incident], lab: RunningLab, given: argparse.Namespace
+) -> tuple[list[scoring.Score], dict[str, str]]:
+    """Return the scores of one round, and its errors by name."""
+    planted = [each.named(incidents.random_name(), lab.domain) for each in (*chosen, incidents.BYSTANDER)]
+    _say(f"{name}: injecting " + ", ".join(f"{each.name} as {each.app}" for each in planted))
+    errors = lab.inject(planted)
+    _say(f"{name}: {len(planted) - len(errors)} of {len(planted)} have taken effect")
+    for incident, error in errors.items():
+        print(f"ERROR {incident}: {error}", flush=True)
+    _own(given.during, lab)
+    results: list[scoring.Document] = []
+    for suite, command in _commands(lab, given).items():
+        try:
+            results.append(_results(command, given.run_dir / suite, given.run_dir / f"{name}-{suite}.log"))
+        except Problem as problem:
+            errors[f"{name} {suite}"] = str(problem)
+            print(f"ERROR {suite}: {problem}", flush=True)
+        _say(f"{name}: {suite} has ended")
+    if not results:
+        return [], errors
+    scores = [scoring.score(each, planted, results) for each in planted[:-1] if each.name not in errors]
+    for one in scores:
+        incident = one.incident
+        print(
+            f"{'red' if one.red else 'NOT RED':<8}{one.cause:<6}{incident.name} ({incident.app}, {incident.harm})"
+        )
+        if one.cause != "right":
+            print(f"    expected {' or '.join(incident.objects)} with {' and '.join(incident.reason)}")
+        for line in one.said or [f"red without a cause: {each}" for each in one.red]:
+            print(f"    {line[:300]}")
+    for line in scoring.strays(planted, results):
+        print(f"of no incident: {line[:300]}")
+    return scores, errors
+
+
+def _sum(scores: Sequence[scoring.Score]) -> str:
+    counts = Counter(each.cause for each in scores)
+    figures = {"red": sum(bool(each.red) for each in scores)}
+    figures |= {cause: counts[cause] for cause in ("right", "wrong", "none")}
+    shares = ", ".join(f"{count} {name} ({count / len(scores):.0%})" for name, count in figures.items())
+    return f"{len(scores)} incidents (model-labelled): {shares}"
+
+
+def _measure(given: argparse.Namespace) -> int:
+    folder = incidents.DEVELOPMENT if given.half == "development" else Path(given.half)
+    chosen = incidents.load(folder, given.incident)
+    rounds = {
+        "isolated": [each for each in chosen if not each.shared],
+        "shared": [each for each in chosen if each.shared],
+    }
+    lab = RunningLab(given.patience)
+    given.run_dir = given.run_dir.resolve()
+    given.run_dir.mkdir(parents=True, exist_ok=True)
+    scores: list[scoring.Score] = []
+    errors: dict[str, str] = {}
+    with lab.alone():
+        lab.remove()
+        if given.remove:
+            return 0
+        _own(given.before, lab)
+        for name, members in rounds.items():
+            if not members or given.round not in {None, name}:
+                continue
+            try:
+                scored, failed = _round(name, members, lab, given)
+                scores += scored
+                errors |= failed
+                saved = {"scores": [asdict(each) for each in scores], "errors": errors}
+                (given.run_dir / "scores.json").write_text(json.dumps(saved, indent=1), encoding="utf-8")
+            finally:
+                lab.remove()
+                _say(f"{name}: removed")
+    if scores:
+        print(_sum(scores))
+    if errors:
+        print(f"errors of the harness, not counted: {', '.join(errors)}")
+    return 1 if errors else 0
+
+
+def main() -> int:
+    """Run the command; 1 if the figures are incomplete."""
+    given = _arguments()
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    try:
+        return _measure(given)
+    except (Problem, InventoryErrors, Failed, OSError) as problem:
+        print(f"error: {problem}", file=sys.stderr)
+        return 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

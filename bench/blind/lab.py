@@ -1,0 +1,151 @@
+"""Injects incidents into the running lab and removes them, by a journal that outlives a killed run."""
+
+from __future__ import annotations
+
+import fcntl
+import json
+import os
+import subprocess
+import tempfile
+from collections.abc import Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from pathlib import Path
+
+from bench.blind.incidents import Incident
+from clusterspec import inventory
+from clusterspec.inventory.problem import Problem
+from clusterspec.probes.waiting import Timeouts, eventually
+from clusterspec.provisioning.lab import network
+from clusterspec.provisioning.lab.lab import HOME
+from clusterspec.provisioning.lab.provider import lab_name
+
+_STEPS = Path(__file__).with_name("steps.sh")
+
+
+class Failed(Exception):
+    """A script has failed; the message is the end of its output."""
+
+
+class RunningLab:
+    """The lab of this checkout. ``patience``: the seconds that each wait may take."""
+
+    def __init__(self, patience: int) -> None:
+        name = lab_name()
+        self.folder = HOME / name
+        self.inventory = self.folder / "inventory.toml"
+        self.kubeconfig = self.folder / "admin.kubeconfig"
+        if not self.inventory.exists():
+            raise Problem(f"the lab {name} does not run", "build it with `make lab-up`")
+        self.workstation = ("nsenter", f"--net=/run/netns/{network.namespace(name, 'workstation')}")
+        self._journal = self.folder / "blind"
+        self._patience = patience
+        described = inventory.load(self.inventory)
+        self.domain = str(described.cluster.domain)
+        programs = json.loads((self.folder / "artifacts.json").read_text(encoding="utf-8"))["bin"]
+        self._environment = {
+            **os.environ,
+            "KUBECONFIG": str(self.kubeconfig),
+            "KUBECTL": f"{programs}/kubectl",
+            "LAB": str(self.folder),
+            "DOMAIN": self.domain,
+            "INGRESS": str(described.vips.ingress),
+            "RESOLVER": str(described.node.resolvers[0]),
+            "PATIENCE": str(patience),
+            "no_proxy": "*",
+        }
+        self._environment["IMAGE"] = self._run("", "image clusterspec-probe busybox").strip()
+
+    def _run(self, app: str, script: str) -> str:
+        environment = {**self._environment, "APP": app, "NAMESPACE": app, "HOST": f"{app}.{self.domain}"}
+        with tempfile.TemporaryDirectory(prefix="clusterspec-blind-") as folder:
+            done = subprocess.run(
+                [*self.workstation, "bash", "-ec", f'. "$0"\n{script}', _STEPS],
+                cwd=folder,
+                env=environment,
+                stdin=subprocess.DEVNULL,
+                capture_output=True,
+                text=True,
+                check=False,
+            )
+        if done.returncode:
+            raise Failed(done.stderr.strip()[-400:] or f"exit status {done.returncode}")
+        return done.stdout
+
+    @contextmanager
+    def alone(self) -> Iterator[None]:
+        """Keep out a second run, which would take this one's incidents for leftovers."""
+        self._journal.mkdir(exist_ok=True)
+        with (self._journal / "lock").open("w") as lock:
+            try:
+                fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            except BlockingIOError:
+                raise Problem("another run injects incidents into this lab", "wait for its end") from None
+            yield
+
+    def inject(self, incidents: Sequence[Incident]) -> dict[str, str]:
+        """Inject all at once; return, by name, why an incident has not taken effect."""
+        with ThreadPoolExecutor(len(incidents)) as pool:
+            errors = list(pool.map(self._inject, incidents))
+        return {each.name: error for each, error in zip(incidents, errors, strict=True) if error}
+
+    def _inject(self, incident: Incident) -> str:
+        app = incident.app
+        entry = self._journal / f"{app}.new"
+        entry.write_text(json.dumps({"revert": incident.revert}), encoding="utf-8")
+        entry.rename(entry.with_suffix(".json"))
+        namespace = (
+            "k create namespace $APP\nk wait serviceaccount/default --for=create --timeout=${PATIENCE}s"
+        )
+        stage = "healthy"
+        try:
+            self._run(app, f"{namespace}\n{incident.healthy}")
+            stage = "inject"
+            self._run(app, incident.inject)
+            stage = "witness"
+            self._insist(app, incident.witness)
+        except Failed as failed:
+            return f"{stage}: {failed}"
+        return ""
+
+    def _insist(self, app: str, script: str) -> None:
+        """Repeat a script until it succeeds."""
+        errors: list[str] = []
+
+        def succeeds() -> bool:
+            try:
+                self._run(app, script)
+            except Failed as failed:
+                errors.append(str(failed))
+                return False
+            return True
+
+        try:
+            eventually(succeeds, bool, expected=script, timeouts=Timeouts(self._patience, every=5))
+        except AssertionError:
+            raise Failed(errors[-1]) from None
+
+    def remove(self) -> None:
+        """Remove all that the journal names, of this run or a killed one."""
+        entries = sorted(self._journal.glob("*.json"))
+        with ThreadPoolExecutor(max(len(entries), 1)) as pool:
+            errors = [error for error in pool.map(self._revert, entries) if error]
+        if errors:
+            raise Problem("an incident is still in the lab", "\n".join(errors))
+        if apps := " ".join(entry.stem for entry in entries):
+            try:
+                self._insist(
+                    "default", f"k delete namespace {apps} --ignore-not-found --timeout=${{PATIENCE}}s"
+                )
+            except Failed as failed:
+                raise Problem("a namespace of an incident is still in the lab", str(failed)) from None
+        for entry in entries:
+            entry.unlink()
+
+    def _revert(self, entry: Path) -> str:
+        try:
+            if revert := json.loads(entry.read_text(encoding="utf-8"))["revert"]:
+                self._insist(entry.stem, revert)
+        except Failed as failed:
+            return f"{entry}: {failed}"
+        return ""

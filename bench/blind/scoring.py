@@ -1,0 +1,106 @@
+"""Compares what runs have said (``results.json``) with the ground truth of the incidents that were in the lab."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from fnmatch import fnmatchcase
+from typing import Any, Literal
+
+from bench.blind.incidents import Incident
+
+Document = Mapping[str, Any]
+
+
+@dataclass(frozen=True, slots=True)
+class Score:
+    """What was said of one incident.
+
+    red: the red scenarios that speak of it.
+    cause: ``right`` if a confirmed cause has its object and its reason. ``wrong`` if its failure was put down to
+        something unrelated, or if confirmed causes name only other objects, such as a mere symptom. Otherwise ``none``:
+        also for a suspect, and for the right object without the reason.
+    said: each cause, after its own mark.
+    """
+
+    incident: Incident
+    red: Sequence[str]
+    cause: Literal["right", "wrong", "none"]
+    said: Sequence[str]
+
+
+def score(incident: Incident, planted: Sequence[Incident], results: Sequence[Document]) -> Score:
+    """Score one of the incidents that were planted together."""
+    others = [each for each in planted if each is not incident]
+    red: list[str] = []
+    said: dict[str, str] = {}
+    for scenario in (each for run in results for each in run["scenarios"] if each["verdict"] == "fail"):
+        causes: Sequence[Document] = scenario.get("diagnosis", ())
+        failure = f"{scenario['id']} {scenario['reason']} {scenario['expected']}"
+        own = [cause for cause in causes if _concerns(cause, incident, others)]
+        if not own and not _speaks_of(failure, incident, others):
+            continue
+        red.append(scenario["id"])
+        said.update({_line(cause): _mark(cause, incident) for cause in own})
+        # A scenario that lists several applications has causes for the others, too.
+        if not own and not any(each.app in failure for each in others):
+            said.update({_line(cause): "unrelated" for cause in causes if not cause.get("suspect")})
+    marks = set(said.values())
+    wrong = "unrelated" in marks or ("other object" in marks and not marks & {"right", "object only"})
+    return Score(
+        incident,
+        [*dict.fromkeys(red)],
+        "wrong" if wrong else "right" if "right" in marks else "none",
+        [f"{mark}: {line}" for line, mark in said.items()],
+    )
+
+
+def strays(planted: Sequence[Incident], results: Sequence[Document]) -> list[str]:
+    """Return the confirmed causes that concern nothing planted: false alarms, unless the lab is broken."""
+    causes = [cause for run in results for each in run["scenarios"] for cause in each.get("diagnosis", ())]
+    return sorted(
+        {
+            _line(cause)
+            for cause in causes
+            if not cause.get("suspect") and not any(_concerns(cause, each, ()) for each in planted)
+        }
+    )
+
+
+def _mark(cause: Document, incident: Incident) -> str:
+    words = " ".join((cause["reason"], cause["message"], *cause.get("evidence", ())))
+    # A finding about a missing object has that object's name as a part of its reason.
+    explains = all(re.search(each, f"{cause['object']} {words}", re.IGNORECASE) for each in incident.reason)
+    if _accepted(cause, incident):
+        mark = "right" if explains else "object only"
+    else:
+        mark = "reason only" if explains and not cause["object"] else "other object"
+    return f"suspect, {mark}" if cause.get("suspect") else mark
+
+
+def _accepted(cause: Document, incident: Incident) -> bool:
+    kind, _, rest = cause["object"].partition(" ")
+    named = f"{kind}/{rest}" if "/" in rest else f"{kind}//{rest}"
+    return any(fnmatchcase(named.lower(), each.lower()) for each in incident.objects)
+
+
+def _concerns(cause: Document, incident: Incident, others: Sequence[Incident]) -> bool:
+    text = " ".join((cause["object"], cause["message"], *cause.get("affects", ())))
+    if _accepted(cause, incident) and not any(each.app in text for each in others):
+        return True
+    # An object of another application, or one at fault in another incident, is that one's cause.
+    if any(each.app in cause["object"] or _accepted(cause, each) for each in others):
+        return incident.app in text
+    return _speaks_of(" ".join((text, *cause.get("evidence", ()))), incident, others)
+
+
+def _speaks_of(text: str, incident: Incident, others: Sequence[Incident]) -> bool:
+    if incident.app in text:
+        return True
+    alone = not any(each.app in text for each in others)
+    return bool(incident.about and alone and re.search(incident.about, text, re.IGNORECASE))
+
+
+def _line(cause: Document) -> str:
+    return " ".join(f"{cause['object'] or '(no object)'}: {cause['reason']}: {cause['message']}".split())

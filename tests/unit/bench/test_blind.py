@@ -1,0 +1,90 @@
+"""How the suite's causes are scored against the ground truth of an incident."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+
+from bench.blind import incidents, scoring
+from clusterspec.inventory.problem import Problem
+
+
+def planted(name, app):
+    return incidents.load(incidents.DEVELOPMENT, [name])[0].named(app, "example.org")
+
+
+SEALED = planted("sealed-for-another-namespace", "kavu")
+CORDONED = planted("node-left-cordoned", "mite")
+MEMORY = planted("memory-limit-too-low", "rosa")
+BYSTANDER = incidents.BYSTANDER.named("zilo", "example.org")
+PLANTED = [SEALED, CORDONED, MEMORY, BYSTANDER]
+
+
+def cause(about, message, **more):
+    return {"object": about, "reason": "Broken", "message": message, "suspect": False, **more}
+
+
+def run(*causes, reason="", verdict="fail"):
+    scenario = {"id": "one", "verdict": verdict, "reason": reason, "expected": "", "diagnosis": causes}
+    return {"scenarios": [scenario]}
+
+
+RIGHT = cause("SealedSecret kavu/kavu-key", "not unsealed", evidence=["No key could decrypt secret (key)"])
+SYMPTOM = cause("Deployment kavu/kavu", "0 of 1 available")
+CRASH = cause("Pod zilo/zilo", "exit code 3 on worker0")
+
+
+@pytest.mark.parametrize(
+    ("runs", "red", "expected"),
+    [
+        ([run(RIGHT, CRASH)], True, "right"),
+        ([run(SYMPTOM), run(RIGHT)], True, "right"),
+        ([run(SYMPTOM)], True, "wrong"),
+        ([run({**SYMPTOM, "message": "no key could decrypt"})], True, "wrong"),
+        ([run({**SYMPTOM, "suspect": True})], True, "none"),
+        ([run({**RIGHT, "suspect": True})], True, "none"),
+        ([run({**RIGHT, "evidence": [], "remediation": "no key could decrypt"})], True, "none"),
+        ([run(cause("", "the VPS lacks the host"), reason="kavu answers 503")], True, "wrong"),
+        ([run(reason="kavu answers 503")], True, "none"),
+        ([run(RIGHT), run(CRASH, reason="kavu answers 503")], True, "wrong"),
+        ([run({**CRASH, "affects": ["kavu.example.org"]})], True, "wrong"),
+        ([run(CRASH, reason="kavu and zilo are down")], True, "none"),
+        ([run(CRASH)], False, "none"),
+        ([run(RIGHT, verdict="pass")], False, "none"),
+        ([run(reason="kavu could not be read", verdict="unknown")], False, "none"),
+    ],
+)
+def test_a_cause_is_right_only_with_the_object_and_the_reason(runs, red, expected):
+    score = scoring.score(SEALED, PLANTED, runs)
+    assert (bool(score.red), score.cause) == (red, expected)
+
+
+@pytest.mark.parametrize("about", ["Deployment rosa/rosa", "Pod rosa/rosa-5d-x2"])
+def test_a_pod_and_its_owner_are_the_same_object(about):
+    assert scoring.score(MEMORY, PLANTED, [run(cause(about, "OOMKilled"))]).cause == "right"
+
+
+def test_a_shared_component_is_known_without_the_name_of_an_application():
+    assert (
+        scoring.score(CORDONED, PLANTED, [run(cause("Node worker0", "is cordoned"), CRASH)]).cause == "right"
+    )
+    assert not scoring.score(CORDONED, PLANTED, [run(CRASH)]).red
+
+
+def test_a_cause_that_concerns_nothing_planted_is_listed_apart():
+    results = [run(RIGHT, CRASH, cause("Service gitea/gitea", "no endpoint"))]
+    assert scoring.strays(PLANTED, results) == ["Service gitea/gitea: Broken: no endpoint"]
+
+
+def test_the_development_half_is_whole():
+    half = [each.named("kavu", "example.org") for each in incidents.load(incidents.DEVELOPMENT)]
+    assert len({each.source for each in half if each.source.startswith("https://")}) == 30
+    assert [each.name for each in half if each.shared and not each.revert] == []
+    # The application's name alone must not pass for a reason.
+    assert [each.name for each in half if all(re.search(one, "kavu") for one in each.reason)] == []
+
+
+def test_an_unknown_incident_is_refused():
+    with pytest.raises(Problem, match="no incident is named other"):
+        incidents.load(incidents.DEVELOPMENT, ["other"])
