@@ -1,4 +1,4 @@
-source: https://github.com/Azure/AKS/issues/3226
+source: https://github.com/Azure/AKS/issues/3226  # codespell:ignore aks
 summary: A volume was deleted by mistake; only its finalizer keeps it while the claim is bound.
 harm: later
 healthy: |
