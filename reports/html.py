@@ -7,7 +7,7 @@ import hashlib
 from pathlib import Path
 
 from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import charts, graphs, pages, results, roots, timeline, trends, view
+from clusterspec.reports import charts, graphs, pages, results, roots, summary, timeline, trends, view
 from clusterspec.reports.judge import Judged
 from clusterspec.reports.model import Run, Verdict
 from clusterspec.reports.past import past
@@ -35,6 +35,8 @@ def render(run: Run, judged: Judged, folder: Path, redactor: Redactor) -> str:
         run=run,
         judged=judged,
         roots=found,
+        down=summary.down(found),
+        also_broken=roots.also_broken(judged, found),
         run_reasons=roots.own_reasons(judged, found),
         pinned=pinned(run),
         mood="red" if judged.red else "attention" if judged.planned_passing else "green",
@@ -52,7 +54,7 @@ def render(run: Run, judged: Judged, folder: Path, redactor: Redactor) -> str:
         scenario_of=names,
         pytest_page=PYTEST_PAGE if (folder / PYTEST_PAGE).is_file() else "",
         verdicts=_SHOWN_ORDER,
-        style=pages.file("shared.css") + pages.file("style.css"),
+        style=pages.file("shared.css") + pages.file("style.css") + pages.file("causes.css"),
         script=pages.file("script.js"),
         script_hash=_hash(pages.file("script.js")),
     )

@@ -168,7 +168,8 @@ class Cause:
     @property
     def headline(self) -> str:
         """Object, reason and message in one line."""
-        said = ": ".join(filter(None, (self.object, self.reason, self.message.partition("\n")[0])))
+        reason = "" if self.reason == self.slug else self.reason
+        said = ": ".join(filter(None, (self.object, reason, self.message.partition("\n")[0])))
         return f"Suspect: {said}" if self.suspect else said
 
 

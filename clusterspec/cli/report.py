@@ -136,7 +136,7 @@ def judge(given: argparse.Namespace) -> Answer:
     """Judge a saved run again, and write its documents."""
     from clusterspec.cli.verdict import status_of
     from clusterspec.redaction.redactor import Redactor
-    from clusterspec.reports import publish, results, roots
+    from clusterspec.reports import publish, results, roots, summary
     from clusterspec.runner.causes import with_causes
 
     folder, saved = _saved(given)
@@ -154,11 +154,8 @@ def judge(given: argparse.Namespace) -> Answer:
     reasons = (*roots.own_reasons(judged, found), *judged.why_red[len(judged.run_reasons) :])
     lines = [
         f"{saved.cluster}, {saved.id}: {judged.sentence}",
+        *(f"  {line}" for line in summary.lines(found, roots.also_broken(judged, found))),
         *(f"  red: {reason}" for reason in reasons),
-        *(
-            f"  {len(one.results):>4}  {'' if one.incident else 'no known cause: '}{one.title}"
-            for one in found
-        ),
         *(f"  note: {note}" for note in judged.attention),
         str(folder / publish.PAGE),
     ]

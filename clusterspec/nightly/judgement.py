@@ -12,10 +12,12 @@ from clusterspec.nightly.order import Order
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.nightly.profiles import PROFILES
 from clusterspec.nightly.session import Ended
-from clusterspec.reports import pins, store
+from clusterspec.reports import pins, store, summary
 from clusterspec.reports.judge import Judged, judge
 from clusterspec.reports.model import Run, Verdict
 from clusterspec.reports.roots import own_reasons, roots
+
+_UNPINNED = "No scenario is pinned, so that a missing one would not be noticed: run `clusterspec report pin`."
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,17 +104,10 @@ def concluded(run: Run, blind: Sequence[str], selection: str, *, failed: bool = 
         blind.append("The run did not finish.")
     if failed and not found.red and not fewer:
         blind.append("pytest failed, although no verdict is red.")
-    unknown = [*blind]
-    if not run.pins:
-        unknown.append(
-            "No scenario is pinned, so that a missing one would not be noticed: run `clusterspec report pin`."
-        )
-    reasons = (
-        *unknown,
-        *(_counted(root.title, len(root.results)) for root in causes),
-        *fewer,
-        *own_reasons(found, causes),
-    )
+    unpinned = [] if run.pins else [_UNPINNED]
+    # What is not pinned could hide a failure, but cannot put one in doubt.
+    unknown = [*blind, *(() if found.counts[Verdict.FAIL] else unpinned)]
+    reasons = (*unknown, *map(summary.sentence, causes), *fewer, *own_reasons(found, causes), *unpinned)
     return Judgement(_outcome(found, unknown, fewer), tuple(dict.fromkeys(reasons)), run, found, tuple(blind))
 
 
@@ -122,7 +117,3 @@ def _outcome(found: Judged, unknown: list[str], fewer: list[str]) -> Outcome:
     if found.counts[Verdict.FAIL] or fewer:
         return Outcome.RED
     return Outcome.UNKNOWN if found.red else Outcome.GREEN
-
-
-def _counted(title: str, number: int) -> str:
-    return title if number == 1 else f"{title} ({text.counted(number, 'scenario')})"

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from collections.abc import Set as AbstractSet
 from typing import Any, cast
 
@@ -43,6 +43,24 @@ def compared(op: str, left: object, right: object) -> tuple[str, str]:
         found, wanted = cast("AbstractSet[object]", left), cast("AbstractSet[object]", right)
         return _listed(found - wanted), _listed(wanted - found)
     return _listed(left), _WORDS.get(op, "") + _listed(right)
+
+
+def failing(value: object, until: Callable[[Any], bool]) -> object:
+    """Return the elements of a collection that do not meet a condition alone; without any such, the value itself."""
+
+    def meets(part: object) -> bool:
+        try:
+            return until(part)
+        except Exception:  # noqa: BLE001 - the condition needs the whole
+            return False
+
+    if isinstance(value, Mapping):
+        held = cast("Mapping[object, object]", value)
+        return {key: each for key, each in held.items() if not meets({key: each})} or held
+    if type(value) in {list, tuple, set, frozenset}:
+        whole = cast("Any", value)
+        return [each for each in whole if not meets(type(whole)([each]))] or whole
+    return value
 
 
 def _entries(one: Mapping[Any, object], other: Mapping[Any, object]) -> str:

@@ -36,6 +36,8 @@ class Log:
     def __init__(self, scenario: Scenario, keep: Keep) -> None:
         self.scenario = scenario
         self.rights = set[str]()
+        self.failing: object = None
+        """Of the last observation of a failed wait, the part that does not meet the condition."""
         self._keep = keep
         self._steps = list(scenario.steps)
         self._at = -1
@@ -71,6 +73,7 @@ class Log:
     def step_begins(self) -> None:
         """Continue with the next step."""
         self._at += 1
+        self.failing = None
         self._running = True
         self._step_begun = time.monotonic()
         self._change(verdict=Verdict.UNKNOWN)
@@ -91,7 +94,7 @@ class Log:
             last = error.history[-1].value if error.history else "nothing"
             details = {
                 "expected": text.first_line(error.expected),
-                "observed": describe(last, _SHORT),
+                "observed": describe(last if self.failing is None else self.failing, _SHORT),
                 "fact": facts.encode(last),
             }
         elif isinstance(error, CannotObserve):
@@ -143,9 +146,11 @@ class Log:
         )
 
     def _contradiction(self, outcome: Outcome) -> str:
-        """The observation that contradicts the specification; "" for another verdict."""
-        found = (each.error for each in self._steps if each.verdict is outcome.verdict is Verdict.FAIL)
-        return text.first_line(next(found, ""))
+        """The observation that contradicts the specification, or that ended a wait; else ""."""
+        step = next((each for each in self._steps if each.error and each.verdict is outcome.verdict), None)
+        if step and step.error.startswith("expected: ") and step.observed:
+            return f"observed {text.first_line(step.observed)}; {text.first_line(step.error)}"
+        return text.first_line(step.error) if step and step.verdict is Verdict.FAIL else ""
 
     def _change(self, **changes: Any) -> None:
         self._steps[self._at] = replace(self._steps[self._at], **changes)

@@ -43,12 +43,12 @@ SKIPPED = "a step skipped the rest (?); only @requires:… and unsupported(…) 
 ENDS = {
     "holds": End("pass", "", "passed"),
     "is_otherwise": End("fail", "100, expected more than 190", "failed", then(HOT.replace("90", "190"))),
-    "never_happens": End("fail", "expected: hot water, within 0.3 s", "failed", then(WAIT)),
+    "never_happens": End("fail", "observed 20; expected: hot water, within 0.3 s", "failed", then(WAIT)),
     "raises_nothing": End("fail", "DID NOT RAISE", "failed", then("with pytest.raises(KeyError): kettle")),
     "is_not_seen": End("unknown", DARK, "errors", given(UNSEEN)),
     "is_never_seen": End(
         "unknown",
-        "expected: hot water",
+        f"observed {DARK}; expected: hot water",
         "errors",
         then(f"def look(): {UNSEEN}\n    {WAIT.replace('lambda: 20', 'look')}"),
     ),

@@ -11,6 +11,7 @@ from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.reports.judge import judge
 from clusterspec.reports.model import Run, Scenario, Step, Verdict
 from clusterspec.reports.roots import roots
+from clusterspec.runner.asserted import failing
 from clusterspec.runner.causes import named
 from clusterspec.runner.log import Log
 from clusterspec.runner.verdicts import Outcome
@@ -54,3 +55,17 @@ def test_each_finding_is_a_cause(step):
 
 def test_a_step_without_findings_passes():
     assert no_findings(iter(())) is None
+
+
+@pytest.mark.parametrize(
+    ("value", "until", "part"),
+    [
+        ((1, -2, 3), lambda found: bool(found) and min(found) > 0, [-2]),
+        ({"a": 1, "b": -2}, lambda found: min(found.values()) > 0, {"b": -2}),
+        ([1, 2], lambda found: found[1] > 2, [1, 2]),
+        ((), bool, ()),
+        ("text", str.isupper, "text"),
+    ],
+)
+def test_of_a_failed_wait_only_the_elements_that_fail_are_observed(value, until, part):
+    assert failing(value, until) == part

@@ -11,7 +11,7 @@ import pytest
 
 from clusterspec.faults.fault import Fault, discover
 from clusterspec.nightly import gate, planting, session
-from clusterspec.nightly.judgement import Shelf, judged
+from clusterspec.nightly.judgement import Shelf, concluded, judged
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.nightly.publication import publication
 from clusterspec.nightly.session import Ended
@@ -19,7 +19,7 @@ from clusterspec.provisioning.target import Target
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import publish
 from clusterspec.reports.judge import judge
-from clusterspec.reports.model import Run, Verdict
+from clusterspec.reports.model import Cause, Run, Verdict
 from tests.unit.faults.made import Recording
 from tests.unit.reports.made import earlier, pins, run, save, scenario
 
@@ -164,3 +164,16 @@ def test_the_difference_decides_about_an_upgrade(after: list[Any], outcome: Outc
     found, said = gate.compared(earlier(then), earlier(now))
     assert found is outcome
     assert said.startswith(reason)
+
+
+def test_a_failure_is_red_without_pins_and_leads_with_what_is_down() -> None:
+    cause = Cause(
+        "Secret wiki/db", "KeyMissing", "it has no key url", "Add it", affects=("wiki.example.org",)
+    )
+    red = scenario("a", Verdict.FAIL, causes=("KeyMissing",), diagnosis=(cause,))
+    found = concluded(run(*GREEN[1:], red), [], "")
+    assert found.outcome is Outcome.RED
+    assert found.reasons[0] == (
+        "Down for users: wiki.example.org. Secret wiki/db: KeyMissing: it has no key url. To do: Add it."
+    )
+    assert found.reasons[-1].startswith("No scenario is pinned")

@@ -1,0 +1,37 @@
+"""Prints each cause once, as soon as any process of the run knows it."""
+
+from __future__ import annotations
+
+import contextlib
+import hashlib
+import time
+from collections.abc import Iterable
+
+import pytest
+
+from clusterspec.reports.model import Cause
+from clusterspec.runner.progress import say
+from clusterspec.runner.shared import Shared
+from clusterspec.text import clean, listed
+
+_TOPIC = "causes"
+_MOST = 10
+
+
+def announce(config: pytest.Config, meeting: Shared, causes: Iterable[Cause]) -> None:
+    """Print the confirmed causes that are new."""
+    for cause in causes:
+        # A digest, because this file is not redacted.
+        key = hashlib.sha256(f"{cause.object} {cause.reason}".encode(errors="replace")).hexdigest()
+        told = {each["key"] for each in meeting.records(_TOPIC)}
+        if cause.suspect or key in told or len(told) >= _MOST:
+            continue
+        with contextlib.suppress(OSError):  # progress is optional
+            meeting.add_record(_TOPIC, {"key": key, "at": time.time()})
+        down = f"{listed(list(cause.affects))} down: " if cause.affects else ""
+        say(config, clean(f"CAUSE {down}{cause.headline}"))
+
+
+def first(meeting: Shared) -> float:
+    """Return the Unix time of the first cause; 0 without one."""
+    return min((each["at"] for each in meeting.records(_TOPIC)), default=0.0)

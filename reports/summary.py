@@ -1,0 +1,60 @@
+"""The causes of a run as text: what is down for users, which object, why, and what to do."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from clusterspec import text
+from clusterspec.reports.model import Cause
+from clusterspec.reports.roots import Root
+
+_MARKS = {"ok": "", "broken": " [BROKEN]", "affected": " [fails]", "unknown": " [?]"}
+_SHOWN = 10
+_QUOTED = 3
+"""Pieces of evidence, and the last lines of each."""
+_LONGEST = 600
+
+
+def down(found: Sequence[Root]) -> str:
+    """What users cannot use, in a sentence; "" if nothing is known to be down."""
+    hosts = list(dict.fromkeys(host for root in found for host in root.affects))
+    return f"Down for users: {text.listed(hosts)}." if hosts else ""
+
+
+def sentence(root: Root) -> str:
+    """One cause in one line, for a notification."""
+    many = f" ({text.counted(len(root.results), 'scenario')})" if root.results[1:] else ""
+    if root.cause is None:
+        return f"{root.title}{many}"
+    change = root.cause.change and f"Changed before: {text.sentence(root.cause.change)}"
+    cure = f"To do: {text.sentence(root.incident.cure)}" if root.incident and root.incident.cure else ""
+    return " ".join(filter(None, (down([root]), text.sentence(f"{_cut(root.title)}{many}"), change, cure)))
+
+
+def lines(found: Sequence[Root], others: Sequence[Cause] = (), most: int = _SHOWN) -> Iterator[str]:
+    """The first causes, each with its evidence; then what else is broken. Free of control characters."""
+    said = [down(found)] if down(found) else []
+    for root in found[:most]:
+        said += [f"{'cause' if root.incident else 'cause unknown'}: {_cut(root.title)}"]
+        said += [f"  {label + ':':<9} {_cut(value)}" for label, value in _details(root) if value]
+    if found[most:]:
+        said += [f"and {len(found) - most:,} more, which the report has"]
+    said += [f"also broken, but no cause of these: {_cut(each.headline)}" for each in others[:most]]
+    return map(text.clean, said)
+
+
+def _details(root: Root) -> Iterator[tuple[str, str]]:
+    if cause := root.cause:
+        yield "down", ", ".join(cause.affects)
+        yield "path", " > ".join(f"{hop.name}{_MARKS.get(hop.state, '')}" for hop in cause.path)
+        for each in cause.evidence[:_QUOTED]:
+            first, *rest = each.splitlines() or [""]
+            yield from (("evidence", line) for line in (first, *rest[-_QUOTED:]))
+        yield "changed", cause.change
+    yield "to do", root.incident.cure if root.incident else ""
+    yield "red", text.listed([each.scenario.id for each in root.results])
+
+
+def _cut(line: str) -> str:
+    line = " ".join(line.split())
+    return line if len(line) <= _LONGEST else f"{line[: _LONGEST - 2]} …"
