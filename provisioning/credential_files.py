@@ -11,6 +11,7 @@ from clusterspec.inventory.problem import Problem
 from clusterspec.probes import memory
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.secret_stores import printed
 from clusterspec.provisioning import credentials
 
 
@@ -30,6 +31,6 @@ def file(inventory: Inventory, api: Api, name: str, stack: ExitStack) -> Path:
         raise CannotObserve(what, api.vantage.name, str(problem)) from problem
     if kept:
         return kept
-    made = memory.File(name, secret.reveal().encode())
+    made = memory.File(name, printed.content(secret.reveal()))
     stack.callback(made.close)
     return made.path

@@ -4,15 +4,18 @@ from __future__ import annotations
 
 import os
 from base64 import b64decode
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
 from clusterspec import userfiles
 from clusterspec.inventory import Credential, Inventory
 from clusterspec.inventory.problem import Problem
+from clusterspec.probes import memory
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.jsonobjects import part
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.secret_stores import printed
 from clusterspec.provisioning.kubeconfig import VARIABLE, Kubeconfig, files, find, learn
 from clusterspec.provisioning.secret import Secret
 
@@ -24,7 +27,8 @@ def secret(inventory: Inventory, name: str, read_secret: ReadSecret) -> Secret:
     """Return the secret of one name in ``[credentials]``; ``read_secret`` is called only if it is needed.
 
     Raises:
-        Problem: the name, the file, the variable or the Secret's key does not exist, or it is empty.
+        Problem: the name, the file, the variable or the Secret's key does not exist, the command fails, or it is
+            empty.
 
     """
     credential = _named(inventory, name)
@@ -90,10 +94,12 @@ def _kubeconfigs(inventory: Inventory) -> tuple[Path, ...]:
         return files()
     if credential.environment is not None:
         return files(_variable(credential.environment, name), f"${credential.environment}")
+    if credential.command is not None:
+        return (memory.kept(name, _printed(credential.command, name).encode()),)
     if credential.file is None:
         raise Problem(
             "the kubeconfig is stored in the cluster that it opens",
-            f"use file or environment in credentials.{name}",
+            f"use file, environment or command in credentials.{name}",
         )
     return files(credential.file, f"credentials.{name}")
 
@@ -112,7 +118,19 @@ def _variable(variable: str, name: str) -> str:
     return value
 
 
+def _printed(command: Sequence[str], name: str) -> str:
+    try:
+        return printed.text(name, command)
+    except CannotObserve as error:
+        raise Problem(
+            f"the credential '{name}' cannot be read: {error.because}",
+            f"run credentials.{name}.command by hand to see why",
+        ) from None
+
+
 def _value(credential: Credential, name: str, read_secret: ReadSecret) -> str:
+    if credential.command is not None:
+        return _printed(credential.command, name)
     if credential.environment is not None:
         return _variable(credential.environment, name)
     if credential.kubernetes_secret is not None:

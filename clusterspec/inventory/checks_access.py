@@ -74,7 +74,7 @@ def _kubeconfig(cluster: Cluster, credentials: Mapping[str, Credential]) -> Iter
         yield Finding(
             f"credentials.{cluster.kubeconfig}",
             "kubernetes_secret, kept inside the cluster that it opens",
-            "file or environment, for the credential that cluster.kubeconfig names",
+            "file, environment or command, for the credential that cluster.kubeconfig names",
         )
 
 
@@ -85,7 +85,7 @@ def _sources(credentials: Mapping[str, Credential]) -> Iterator[Finding]:
             yield Finding(
                 f"credentials.{name}",
                 " and ".join(given) if given else "no source",
-                "exactly one of file, environment, kubernetes_secret",
+                "exactly one of file, environment, kubernetes_secret, command",
             )
         if credential.environment is not None and _VARIABLE.fullmatch(credential.environment) is None:
             # Not shown: anything but a variable's name here is most likely the pasted secret.
@@ -275,7 +275,7 @@ def _nightly(cluster: Cluster, credentials: Mapping[str, Credential], nightly: N
             yield Finding(
                 f"credentials.{name}",
                 "kubernetes_secret, which cannot be read while the cluster is down",
-                f"file or environment, for the credential that nightly.{key} names",
+                f"file, environment or command, for the credential that nightly.{key} names",
             )
     for number, window in enumerate(nightly.maintenance):
         if window.end <= window.start or window.end - window.start > LONGEST_WINDOW:

@@ -175,6 +175,17 @@ def _folder(path: Path, info: ValidationInfo) -> Path:
     return _placed(path, info, Path.is_dir, "folder")
 
 
+def _command(words: tuple[str, ...], info: ValidationInfo) -> tuple[str, ...]:
+    """No shell expands the words, and the command may run in any folder."""
+    if not words:
+        raise ValueError
+    folder = cast("Origin", info.context).folder
+    return tuple(
+        str(folder / Path(word).expanduser()) if word.startswith(("./", "../", "~/")) else word
+        for word in words
+    )
+
+
 _SECONDS = PlainValidator(_duration, json_schema_input_type=str)
 _WRITTEN = PlainSerializer(_emit_duration)
 _PATH = "a path, relative to the inventory's folder, of a"
@@ -236,6 +247,11 @@ File = Annotated[
     BeforeValidator(_text),
     AfterValidator(_file),
     Field(description=f"{_PATH} file that can be read"),
+]
+Command = Annotated[
+    tuple[Text, ...],
+    AfterValidator(_command),
+    Field(description='a program and its arguments; "./…" and "../…" start at the inventory\'s folder'),
 ]
 Folder = Annotated[
     Path, BeforeValidator(_text), AfterValidator(_folder), Field(description=f"{_PATH} folder")

@@ -34,7 +34,7 @@ from clusterspec.inventory.kinds import Origin
 from clusterspec.inventory.model import Inventory
 from clusterspec.inventory.spellings import TIMEOUTS
 
-_REFERENCE = "a reference in [credentials]: file, environment or kubernetes_secret"
+_REFERENCE = "a reference in [credentials]: file, environment, kubernetes_secret or command"
 MOST = 100
 """Errors that are explained."""
 _UNKNOWN = "unexpected_keyword_argument"

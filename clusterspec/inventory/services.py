@@ -302,3 +302,6 @@ class Credential(Table):
     """an environment variable (for a kubeconfig: it contains the path, as `KUBECONFIG` does)"""
     kubernetes_secret: SecretRef | None = None
     """`{ namespace = …, name = …, key = … }`: one `key` of a Secret in the cluster"""
+    command: kinds.Command | None = None
+    """a command that prints the secret (for a kubeconfig: the kubeconfig), such as `["pass", "show", "cluster/gitea"]`.
+    It runs on this machine whenever the secret is needed"""

@@ -146,7 +146,7 @@ class LabProvider:
         )
 
     def _credentials(self, inventory: Inventory) -> dict[str, Credential]:
-        """Return the files that an owner has: etcd's client certificate, the sealing key pair and the keys for Git."""
+        """Return what an owner has: etcd's client certificate, the sealing key pair and the keys for Git."""
         first = HOME / self.name / "hosts" / inventory.controlplanes[0].name / "root"
         etcd = first / "etc/kubernetes/pki/etcd"
         files = {
@@ -157,9 +157,10 @@ class LabProvider:
             "git-known-hosts": self.state / "git_known_hosts",
             "git-push": self.persistent / "operator",
             "sealing_certificate": self.persistent / "sealing.crt",
-            "sealing_key": self.persistent / "sealing.key",
         }
-        return {name: Credential(file=file) for name, file in files.items()}
+        # An owner keeps this key in a keyring, which only a command can read.
+        key = Credential(command=("cat", str(self.persistent / "sealing.key")))
+        return {**{name: Credential(file=file) for name, file in files.items()}, "sealing_key": key}
 
     @property
     def capabilities(self) -> frozenset[str]:

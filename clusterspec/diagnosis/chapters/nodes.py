@@ -19,6 +19,7 @@ from clusterspec.probes.nodes import node
 from clusterspec.probes.nodes.node import ClockOffset, Interface
 from clusterspec.probes.nodes.supervised import NodeService
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut, Unreachable
+from clusterspec.probes.secret_stores import printed
 from clusterspec.probes.together import at_once
 from clusterspec.probes.web import anonymous
 from clusterspec.probes.web.http import Response
@@ -142,13 +143,16 @@ def _programs(context: Context) -> Mapping[str, tuple[NodeService, ...]]:
     if context.programs is not None:
         return {name: found for name, found in context.programs().items() if name in planned}
     configuration = context.inventory.credentials.get("talosconfig")
-    if configuration is None or configuration.file is None:
+    file = configuration.file if configuration else None
+    if configuration and configuration.command:
+        file = printed.file("talosconfig", configuration.command)
+    if file is None:
         raise LookupError("the inventory has no file of the credential talosconfig")
     host = node.shell_host(context.vantages["workstation"], timeout=ON_NODE)
 
     def ask(name: str) -> tuple[NodeService, ...]:
         with contextlib.suppress(CannotObserve):
-            return node.services(host, "talos", node=planned[name], talosconfig=configuration.file)
+            return node.services(host, "talos", node=planned[name], talosconfig=file)
         return ()
 
     return {name: found for name, found in at_once(ask, planned).items() if found}

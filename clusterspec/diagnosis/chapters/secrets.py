@@ -14,7 +14,7 @@ from clusterspec.probes.cluster.kubeobjects import Workload
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import certificates
 from clusterspec.probes.pki.certificates import Pair
-from clusterspec.probes.secret_stores import external_secrets, seal, sealed_secrets
+from clusterspec.probes.secret_stores import external_secrets, printed, seal, sealed_secrets
 from clusterspec.probes.secret_stores.external_secrets import ExternalSecret, Store
 from clusterspec.probes.secret_stores.seal import SealStatus
 from clusterspec.probes.secret_stores.sealed_secrets import Key, SealedSecret
@@ -61,6 +61,8 @@ def _pair(context: Context) -> Pair:
 
 def _file(context: Context, credential: str) -> Path:
     reference = context.inventory.credentials.get(credential)
+    if reference and reference.command:
+        return printed.file(credential, reference.command)
     if reference is None or reference.file is None:
         raise LookupError(f"the inventory has no file of the credential {credential}")
     return reference.file

@@ -15,9 +15,10 @@ from typing import Any, cast
 import tomli_w
 
 from clusterspec import paths, userfiles
-from clusterspec.inventory import VantageSpec, write
+from clusterspec.inventory import Credential, VantageSpec, write
 from clusterspec.inventory.problem import Problem
 from clusterspec.nightly.install.plan import STATE, Plan
+from clusterspec.probes.secret_stores import printed
 
 CREDENTIALS = "/run/secrets/credentials"
 _KUBECONFIG = "kubeconfig"
@@ -47,6 +48,11 @@ class Contents:
         return _within_limit(found, "the credentials")
 
 
+def _portable(name: str, credential: Credential) -> Credential:
+    """A pod has neither the program nor the keyring of a command, so it receives what that prints."""
+    return Credential(file=printed.file(name, credential.command)) if credential.command else credential
+
+
 def contents(plan: Plan) -> Contents:
     """Raises ``Problem`` if the inventory needs what a pod cannot have."""
     inventory, settings = plan.inventory, plan.inventory.nightly
@@ -56,7 +62,9 @@ def contents(plan: Plan) -> Contents:
     vantages = {name: each for name, each in inventory.vantages.items() if name != "workstation"}
     moved = dataclasses.replace(
         inventory,
-        credentials={name: each for name, each in inventory.credentials.items() if name != own},
+        credentials={
+            name: _portable(name, each) for name, each in inventory.credentials.items() if name != own
+        },
         vantages=vantages,
         rebuild=None,
         nightly=dataclasses.replace(settings, metrics=None),

@@ -113,6 +113,7 @@ def pools(draw: st.DrawFn) -> tuple[Pool, ...]:
 
 credentials = st.one_of(
     st.builds(Credential, file=files),
+    st.builds(Credential, command=st.tuples(labels, labels)),
     st.builds(Credential, environment=st.from_regex(r"[A-Z_][A-Z0-9_]{0,8}", fullmatch=True)),
     st.builds(Credential, kubernetes_secret=st.builds(SecretRef, namespace=labels, name=labels, key=words)),
 )

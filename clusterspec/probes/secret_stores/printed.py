@@ -1,0 +1,49 @@
+"""A secret that a command prints, such as `secret-tool lookup`, `pass show` or `sops decrypt`."""
+
+from __future__ import annotations
+
+import subprocess
+from collections.abc import Sequence
+from pathlib import Path
+
+from clusterspec import userfiles
+from clusterspec.probes import memory, sent
+from clusterspec.probes.outcomes import CannotObserve
+
+SECONDS = 120
+"""Enough to type a passphrase."""
+
+
+def text(name: str, command: Sequence[str]) -> str:
+    """Return what the command prints, without the last line ends. Takes at most `SECONDS`.
+
+    Raises:
+        CannotObserve: it fails. The error has none of its output, which may be the secret.
+
+    """
+    try:
+        done = subprocess.run(
+            command, stdin=subprocess.DEVNULL, capture_output=True, timeout=SECONDS, check=False
+        )
+        if done.returncode == 0 and len(done.stdout) <= userfiles.LARGEST:
+            value = userfiles.decoded(done.stdout).rstrip("\n")
+            sent.announce(name, value)
+            return value
+        why = f"ended with {done.returncode}" if done.returncode else "printed too much for a secret"
+    except subprocess.TimeoutExpired:
+        why = f"did not end within {SECONDS} s"
+    except OSError as error:
+        why = f"cannot start: {error.strerror}"
+    except ValueError:
+        why = "printed no text"
+    raise CannotObserve(f"the credential {name}", "this machine", f"`{command[0]}` {why}")
+
+
+def content(value: str) -> bytes:
+    """Return a secret as a file has it. OpenSSH refuses a key whose last line has no end."""
+    return (f"{value.rstrip()}\n" if "\n" in value else value).encode()
+
+
+def file(name: str, command: Sequence[str]) -> Path:
+    """Return a file in memory with what the command prints; it lasts as long as this process. Raises as `text`."""
+    return memory.kept(name, content(text(name, command)))
