@@ -17,6 +17,7 @@ from clusterspec.faults.fault import discover
 from clusterspec.inventory import load
 from clusterspec.probes.pki.certificates import private_key
 from clusterspec.probes.pki.tls import trusting
+from clusterspec.probes.secret_stores import printed
 from clusterspec.provisioning.lab.lab import HOME
 from clusterspec.provisioning.lab.provider import lab_name
 from clusterspec.reports import pages
@@ -32,7 +33,7 @@ trusting(None)
 pages.template("index.html")
 for recording in PLACE.glob("*.json"):
     facts.decode(json.loads(recording.read_bytes()))
-if key := load(_INVENTORY).credentials["sealing_key"].file:
-    private_key(key.read_bytes())
+if command := load(_INVENTORY).credentials["sealing_key"].command:
+    private_key(printed.file("sealing_key", command).read_bytes())
 inspect.getmodule(discover.__code__)  # indexes the files of all modules, which pytest needs for a traceback
 gc.freeze()
