@@ -30,7 +30,7 @@ from clusterspec.probes.outcomes import CannotObserve
 T = TypeVar("T")
 JSON = Any
 """Dicts with string keys, lists, strings, numbers, booleans, None."""
-_ROOMS = ("probes", "inventory", "diagnosis")
+_ROOMS = ("probes", "inventory", "diagnosis", "health")
 _TYPE, _FIELDS = "type", "fields"
 _STORED = {"Snapshot": "Look", "Unavailable": "Unseen"}
 """Classes of this package by the names that records have for them, and that their modules keep."""

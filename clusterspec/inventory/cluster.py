@@ -190,6 +190,20 @@ class Capabilities(Table):
 
 
 @dataclass(frozen=True, slots=True)
+class Accepted(Table):
+    """One finding on one object that fails no scenario, until a date."""
+
+    object: kinds.ObjectName
+    """the object, as the finding names it"""
+    finding: kinds.Word
+    """the word after the object in the finding"""
+    reason: kinds.Text
+    """why it is accepted"""
+    expires: kinds.Day
+    """the last day on which it is accepted"""
+
+
+@dataclass(frozen=True, slots=True)
 class PowerCommands(Table):
     """The commands that switch a node of an existing cluster off and on; `{node}` stands for its name."""
 

@@ -10,6 +10,7 @@ import re
 import uuid
 from collections.abc import Callable
 from dataclasses import dataclass
+from datetime import date
 from decimal import Decimal
 from ipaddress import IPv4Address, IPv4Network
 from pathlib import Path
@@ -67,6 +68,11 @@ def _text(raw: object) -> str:
     if not isinstance(raw, str) or not raw.strip():
         raise ValueError
     return raw
+
+
+def _day(raw: object) -> date:
+    """A number would be read as seconds since 1970."""
+    return raw if isinstance(raw, date) else date.fromisoformat(_text(raw))
 
 
 def _network(raw: object) -> IPv4Network:
@@ -212,6 +218,12 @@ UrlPath = Annotated[str, Field(strict=True, pattern=r"^/[^\s?#]*$", description=
 _VERSION = r"^v\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?(\+[0-9A-Za-z.-]+)?$"
 _RELEASE = 'a Kubernetes version, for example "v1.36.3"'
 Version = Annotated[str, Field(strict=True, pattern=_VERSION, description=_RELEASE)]
+_OBJECT = 'a kind and a name, for example "Deployment shop/wiki" or "Node worker-1"'
+ObjectName = Annotated[str, Field(strict=True, pattern=r"^\S+ +\S", description=_OBJECT)]
+Word = Annotated[
+    str, Field(strict=True, pattern=r"^\S+$", description='one word, for example "CrashLoopBackOff"')
+]
+Day = Annotated[date, BeforeValidator(_day), Field(description="a date, for example 2030-06-30")]
 Address = Annotated[
     IPv4Address, BeforeValidator(_text), Field(description='an IPv4 address, for example "10.0.1.1"')
 ]

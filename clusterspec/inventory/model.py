@@ -14,6 +14,7 @@ from clusterspec.inventory import timeouts
 from clusterspec.inventory.cluster import (
     CONTROLPLANE,
     WORKER,
+    Accepted,
     Capabilities,
     Cluster,
     Node,
@@ -130,6 +131,8 @@ class Inventory(Table):
     """how the owner builds the cluster"""
     extra: Mapping[str, Any] = field(default_factory=dict[str, Any])
     """any keys and tables for [your own scenarios](../docs/your-scenarios.md), but no secret"""
+    accepted: tuple[Accepted, ...] = ()
+    """findings that fail no scenario"""
 
     def __post_init__(self) -> None:
         if "workstation" not in self.vantages:

@@ -6,6 +6,7 @@ must be able to see; nor is its dynamic client, which would add the requests of 
 
 from __future__ import annotations
 
+import copy
 import json
 from http import HTTPStatus
 from pathlib import Path
@@ -111,6 +112,12 @@ class Api:
         self._configuration.cert_file, self._configuration.key_file = files.values()
         self._pools.connection_pool_kw.update(files)
         return now.authorization
+
+    def unrecorded(self) -> Api:
+        """The same API, for requests whose rights no scenario needs."""
+        other = copy.copy(self)
+        other._recorded = False  # noqa: SLF001 - of this class
+        return other
 
     @property
     def server(self) -> str:

@@ -1,0 +1,138 @@
+"""What the analyzers and the walk return."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import Literal
+
+from clusterspec.probes import findings
+
+Check = Literal["workloads", "services", "references", "jobs", "terminating", "conditions", "other"]
+"""The scenario that reports a finding; "other" for those that come from elsewhere than a snapshot."""
+Certainty = Literal["cause", "suspect", "unknown"]
+Symptom = Literal["", "tls", "http", "timeout", "dns"]
+"""How a host failed: its certificate, an answer with an error, no answer, or its name. "": not known."""
+
+
+@dataclass(frozen=True, slots=True, order=True)
+class Ref:
+    """An object. namespace: "" for one of the whole cluster.
+
+    kind: "Deployment"; with its group if it has the name of a better known kind: "Node.longhorn.io". A host name or an
+    address is of the kind "Host".
+    """
+
+    kind: str
+    namespace: str
+    name: str
+
+    @classmethod
+    def parse(cls, text: str) -> Ref:
+        """Read "Deployment shop/wiki" or "Node worker-1". Raises ValueError."""
+        kind, _, place = " ".join(text.split()).partition(" ")
+        namespace, slash, name = place.partition("/")
+        if not place or (slash and not (namespace and name)):
+            raise ValueError(f'{text!r} is not like "Deployment shop/wiki" or "Node worker-1"')
+        return cls(kind, namespace, name) if slash else cls(kind, "", place)
+
+    def __str__(self) -> str:
+        return f"{self.kind} {self.namespace}/{self.name}" if self.namespace else f"{self.kind} {self.name}"
+
+
+@dataclass(frozen=True, slots=True)
+class Evidence:
+    """The product's own words. source: where they stand, such as "event Unhealthy of Pod shop/wiki-0"."""
+
+    source: str
+    text: str
+
+    def __str__(self) -> str:
+        return f"{self.source}: {self.text}"
+
+
+@dataclass(frozen=True, slots=True)
+class Finding:
+    """What is wrong with one object. Two findings are equal if object and reason are.
+
+    Attributes:
+        object: what is broken or missing; for a pod, its workload.
+        reason: one word in CamelCase; Kubernetes' own where that tells the mechanism.
+        message: what was observed, in one line.
+        evidence: quotations, without secrets.
+        remediation: what to do.
+        check: the scenario that reports it.
+        related: other objects that it names: the pods, or what refers to a missing object.
+        because: objects whose own findings, if they have any, explain this one.
+        needed_by: if not empty, it harms only these of the objects that refer to it.
+        latent: it does no harm yet, but will at the next start, renewal or drain.
+        young: it may be a start or a rollout that is still in time; only a walk considers it.
+        since: when it began, in ISO 8601; "" if that is not known.
+
+    """
+
+    object: Ref
+    reason: str
+    message: str = field(default="", compare=False)
+    evidence: tuple[Evidence, ...] = field(default=(), compare=False)
+    remediation: str = field(default="", compare=False)
+    check: Check = field(default="other", compare=False)
+    related: tuple[Ref, ...] = field(default=(), compare=False)
+    because: tuple[Ref, ...] = field(default=(), compare=False)
+    needed_by: tuple[Ref, ...] = field(default=(), compare=False)
+    latent: bool = field(default=False, compare=False)
+    young: bool = field(default=False, compare=False)
+    since: str = field(default="", compare=False)
+
+    def stated(self, *, suspect: bool = False) -> findings.Finding:
+        """Return it as a step hands it to the report."""
+        quoted = tuple(map(str, self.evidence))
+        return findings.Finding(
+            str(self.object), self.reason, self.message, self.remediation, quoted, suspect
+        )
+
+    def __str__(self) -> str:
+        return ": ".join(filter(None, (str(self.object), self.reason, self.message)))
+
+
+@dataclass(frozen=True, slots=True)
+class Change:
+    """A change to an object. at: ISO 8601. by: its field manager. revision: the commit, if GitOps applied it."""
+
+    object: Ref
+    at: str
+    what: str
+    by: str = ""
+    revision: str = ""
+
+    def __str__(self) -> str:
+        by, revision = self.by and f" by {self.by}", self.revision and f", at revision {self.revision}"
+        return f"{self.object}: {self.what}{by} at {self.at}{revision}"
+
+
+@dataclass(frozen=True, slots=True)
+class Cause:
+    """The result of a walk.
+
+    Attributes:
+        start: what failed.
+        certainty: "cause": the finding breaks this path. "suspect": it may. "unknown": there is no finding.
+        finding: the deepest one on the path.
+        path: from the start to the finding's object; without a finding, the healthy path to the pods.
+        symptoms: the findings on the path above it, which it explains.
+        also: further causes that lie behind the same start.
+        apart: all other findings of the snapshot.
+        change: the last change on the path before it broke.
+
+    """
+
+    start: Ref
+    certainty: Certainty
+    finding: Finding | None = None
+    path: tuple[Ref, ...] = ()
+    symptoms: tuple[Finding, ...] = ()
+    also: tuple[Finding, ...] = ()
+    apart: tuple[Finding, ...] = ()
+    change: Change | None = None
+
+    def __str__(self) -> str:
+        return f"{self.certainty}: {self.finding or f'no object behind {self.start} shows a failure'}"

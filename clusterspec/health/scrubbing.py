@@ -1,0 +1,263 @@
+"""Removes the secrets from objects and logs.
+
+No pattern recognises every secret, so wherever people write free values only what the analyzers need is kept: names,
+small numbers and the hosts that a value refers to. Of a Secret and a ConfigMap the keys are kept. Messages and logs are
+kept, without what looks like a secret and without the values of the cluster's Secrets.
+"""
+
+from __future__ import annotations
+
+import base64
+import re
+from collections.abc import Collection, Iterable, Iterator
+from contextlib import suppress
+from dataclasses import replace
+from typing import Any, cast
+
+from cryptography import x509
+
+from clusterspec.health.addresses import addresses
+from clusterspec.health.snapshot import Log
+from clusterspec.probes.jsonobjects import JsonObject, part
+from clusterspec.redaction.redactor import STRONG, Redactor
+
+REDACTED = "[redacted]"
+_BUILT_IN = re.compile(r"(?:(?:apps|batch|policy|autoscaling|[a-z.]+\.k8s\.io)/)?v\w+")
+_TELLING = (
+    r"(?:pass(?:w(?:or)?d|phrase)?|pwd|secret|token|credentials?|(?:api|access|private|unseal)[-_]?key|dsn)"
+)
+_SECRET_NAME = re.compile(rf"(?i){_TELLING}|key$|auth|salt")
+_ASSIGNED = re.compile(
+    rf"(?i)(?P<keep>{_TELLING}(?:[-_]?(?:id|key))?[\"']?(?:\s*=\s*|:\s*(?=[\"']|\S*[\d_!@#$%-]))[\"']?"
+    rf"|--[\w-]*{_TELLING}\s+|{_TELLING} is (?=\S*\d))(?!\[redacted|[/\s])[^\s\"',;&]+"
+)
+_PUBLIC_KEY = re.compile(
+    r"(?i)(?:^|[-_.])(?:user(?:name)?|host(?:name)?|port|(?:db)?name|database|namespace|type)$"
+)
+_PASSWORD_IN_URL = re.compile(r"://[^\s:/@]*:(\S+)@")
+_HARMLESS = re.compile(r"(?i)\d{0,5}|true|false|\[redacted\](?: //\S+)*")
+_OPTION = re.compile(r"--[a-z][a-z.-]{0,60}(?:=|$)|-[a-zA-Z]$")
+_PROGRAM = re.compile(r"[\w./+-]{1,80}")
+_KEPT_ANNOTATION = re.compile(
+    r"(?:[\w.-]+\.)?(?:kubernetes\.io|k8s\.io|cert-manager\.io|fluxcd\.io|helm\.sh|metallb\.(?:io|universe\.tf)|"
+    r"argoproj\.io|bitnami\.com)/(?!.*(?:snippet|change-cause|description|url|header|config|auth))"
+)
+_KEPT_FIELD = re.compile(
+    r"(?i:.*(?:name|names|namespace|namespaces|ref|kind|class|policy|interval|timeout|version|hosts?|port|mode|"
+    r"schedule|selector|labels|time|timestamp))|key|property|group|apiGroup|type|path|chart|branch|tag|semver|"
+    r"operator|from|image|protocol|provider|duration|renewBefore|addresses|ipAddressPools|match|storage|size|role"
+)
+_DROPPED = frozenset(
+    {
+        "values",
+        "valuesObject",
+        "parameters",
+        "substitute",
+        "patches",
+        "encryptedData",
+        "stringData",
+        "volumeAttributes",
+        "options",
+        "mountOptions",
+        "httpHeaders",
+        "openAPIV3Schema",
+        "caBundle",
+        "request",
+        "certificate",
+        "images",
+    }
+)
+_TEXTS = frozenset({"message", "note", "error", "lastError", "reason"})
+_WEAK, _LONGEST = 4, 8192
+
+
+class Scrubber:
+    """Give it all objects by `objects`, then call `finish` once. It changes the objects themselves."""
+
+    def __init__(self) -> None:
+        self._services: set[str] = set()
+        self._names: set[str] = set()
+        self._values: dict[str, str] = {}
+        self._texts: list[tuple[JsonObject, str]] = []
+        self._reduced: dict[str, str] = {}
+
+    def objects(self, items: Collection[JsonObject]) -> None:
+        """Remove all free values."""
+        for item in items:
+            metadata = item["metadata"]
+            self._names.update((metadata["name"], metadata.get("namespace") or ""))
+            if item["kind"] == "Service":
+                self._services.update((metadata["name"], f"{metadata['name']}.{metadata.get('namespace')}"))
+        for item in items:
+            self._object(item)
+
+    def finish(self, logs: Iterable[Log] = ()) -> tuple[Log, ...]:
+        """Redact the messages in the objects; return the redacted logs."""
+        logs = tuple(logs)
+        whole = "\n".join({*(place[key] for place, key in self._texts), *(one.text for one in logs)})
+        # Only those that occur: to learn all forms of thousands of values would take seconds.
+        redactor = Redactor(
+            (name, value)
+            for value, name in self._values.items()
+            if value not in self._names and (value in whole or _encoded(value) in whole)
+        )
+
+        def redacted(text: str) -> str:
+            return _ASSIGNED.sub(rf"\g<keep>{REDACTED}", redactor.text(text))
+
+        done: dict[str, str] = {}
+        for place, key in self._texts:
+            text = place[key]
+            place[key] = done.get(text) or done.setdefault(text, redacted(text))
+        return tuple(replace(one, text=redacted(one.text)) for one in logs)
+
+    def _object(self, item: JsonObject) -> None:
+        metadata, version = item["metadata"], str(item.get("apiVersion") or "v1")
+        managers = [_manager(one) for one in metadata.pop("managedFields", None) or ()]
+        if item["kind"] in {"Secret", "ConfigMap"} and version == "v1":
+            self._data(item)
+        foreign = not _BUILT_IN.fullmatch(version)
+        self._walk(metadata, free=False, prose=False)
+        rest = {key: item[key] for key in item.keys() - {"apiVersion", "kind", "metadata", "status"}}
+        if item["kind"] == "Event":
+            self._walk(item, free=False, prose=False)
+        elif foreign or item["kind"] not in {"Secret", "ConfigMap"}:
+            self._walk(rest, free=foreign, prose=False)
+            item.update(rest)
+            for key in _DROPPED & item.keys():
+                del item[key]
+        if isinstance(item.get("status"), dict):
+            self._walk(item["status"], free=False, prose=foreign)
+        elif "status" in item:
+            del item["status"]
+        if managers and item["kind"] not in {"Pod", "Event"}:
+            metadata["managedFields"] = managers
+
+    def _data(self, item: JsonObject) -> None:
+        if item["kind"] == "ConfigMap":
+            item["data"] = {key: self._setting(key, str(value)) for key, value in part(item, "data").items()}
+            item["data"].update(dict.fromkeys(item.pop("binaryData", None) or (), REDACTED))
+            return
+        if "data" not in item and "stringData" not in item:
+            return
+        plain = {key: _decoded(str(value or "")) for key, value in part(item, "data").items()}
+        plain.update((key, str(value)) for key, value in (item.pop("stringData", None) or {}).items())
+        for key, value in plain.items():
+            self._learn(key, value, secret=True)
+        if validity := _validity(plain.get("tls.crt", "")):
+            item["status"] = validity
+        item["data"] = {key: value and REDACTED for key, value in plain.items()}
+
+    def _learn(self, name: str, value: str, *, secret: bool) -> None:
+        self._values.update(dict.fromkeys(_PASSWORD_IN_URL.findall(value[:_LONGEST]), name))
+        telling = _SECRET_NAME.search(name) is not None and not _HARMLESS.fullmatch(value)
+        public = _PUBLIC_KEY.search(name) or value.startswith((REDACTED, "/", "-----BEGIN CERT", "$("))
+        if (secret or telling) and not public and (_WEAK if telling else STRONG) <= len(value) <= _LONGEST:
+            self._values[value.strip()] = name
+
+    def _setting(self, name: str, value: str) -> str:
+        self._learn(name, value, secret=False)
+        if _SECRET_NAME.search(name) and "://" not in value:
+            return value and REDACTED
+        if value not in self._reduced:
+            hosts = (f"//{host}{f':{port}' * bool(port)}" for host, port in addresses(value, self._services))
+            self._reduced[value] = value if _HARMLESS.fullmatch(value) else " ".join((REDACTED, *hosts))
+        return self._reduced[value]
+
+    def _words(self, words: Iterable[object], *, program: bool) -> Iterator[str]:
+        """Keep the program and the names of options."""
+        before, texts = "", [str(one) for one in words]
+        for number, word in enumerate(texts):
+            if program and not number and _PROGRAM.fullmatch(word):
+                yield word
+            elif option := _OPTION.match(word):
+                yield option[0] + self._setting(option[0].rstrip("="), word[option.end() :])
+            else:
+                yield self._setting(before if before.startswith("--") and "=" not in before else "", word)
+            before = word
+
+    def _walk(self, node: JsonObject, *, free: bool, prose: bool) -> None:
+        """free: people write any values here. prose: a controller does."""
+        for key, value in tuple(node.items()):
+            if isinstance(value, str):
+                if free and not _KEPT_FIELD.fullmatch(key):
+                    node[key] = self._setting(key, value)
+                elif prose and _SECRET_NAME.search(key) and not _KEPT_FIELD.fullmatch(key):
+                    node[key] = REDACTED
+                elif key in _TEXTS or "://" in value or (prose and not value.isalnum() and value[-1:] != "Z"):
+                    self._texts.append((node, key))
+            elif key in _DROPPED and not (key == "values" and "operator" in node):
+                del node[key]
+            elif isinstance(value, dict):
+                self._mapping(key, cast("JsonObject", value), free=free, prose=prose)
+            elif isinstance(value, list):
+                node[key] = self._list(key, cast("list[Any]", value), free=free, prose=prose)
+
+    def _mapping(self, key: str, value: JsonObject, *, free: bool, prose: bool) -> None:
+        if key == "annotations":
+            value.pop("kubectl.kubernetes.io/last-applied-configuration", None)
+            for name, text in value.items():
+                if _KEPT_ANNOTATION.match(name) and not _SECRET_NAME.search(name):
+                    value[name] = str(text)
+                    self._texts.append((value, name))
+                else:
+                    value[name] = self._setting(name, str(text))
+        elif key in {"data", "env", "config"} and (free or prose):
+            value.update({name: self._setting(name, str(each)) for name, each in value.items()})
+        elif key not in {"labels", "matchLabels", "nodeSelector"}:
+            self._walk(value, free=free, prose=prose)
+
+    def _list(self, key: str, values: list[Any], *, free: bool, prose: bool) -> list[Any]:
+        if key in {"args", "command"}:
+            return list(self._words(values, program=key == "command"))
+        for number, one in enumerate(values):
+            if isinstance(one, dict):
+                entry = cast("JsonObject", one)
+                if (key == "env" or free or prose) and isinstance(entry.get("value"), str):
+                    entry["value"] = self._setting(str(entry.get("name", "")), entry["value"])
+                self._walk(entry, free=free, prose=prose)
+            elif isinstance(one, list):
+                values[number] = self._list(key, cast("list[Any]", one), free=free, prose=prose)
+            elif (
+                isinstance(one, str)
+                and (free or prose)
+                and key != "values"
+                and not _KEPT_FIELD.fullmatch(key)
+            ):
+                values[number] = self._setting(key, one)
+        return values
+
+
+def _manager(entry: JsonObject) -> JsonObject:
+    """Who wrote when, and the fields that it owns to the second level."""
+    fields = [
+        f"{top[2:]}.{inner[2:]}"
+        for top, below in part(entry, "fieldsV1").items()
+        for inner in cast("JsonObject", below or {})
+        if inner.startswith("f:") and top != "f:status"
+    ]
+    kept = {key: entry[key] for key in ("manager", "time", "subresource", "fields") if key in entry}
+    return {"fields": fields, **kept}
+
+
+def _decoded(value: str) -> str:
+    try:
+        return base64.b64decode(value, validate=True).decode(errors="replace")
+    except ValueError:
+        return value
+
+
+def _encoded(value: str) -> str:
+    return base64.b64encode(value.encode(errors="replace")).decode()[:-4] or value
+
+
+def _validity(pem: str) -> JsonObject:
+    """What every client is told of a certificate."""
+    with suppress(ValueError, x509.InvalidVersion, x509.DuplicateExtension):
+        leaf = x509.load_pem_x509_certificate(pem.encode())
+        found: JsonObject = {"notAfter": leaf.not_valid_after_utc.strftime("%Y-%m-%dT%H:%M:%SZ")}
+        with suppress(x509.ExtensionNotFound):
+            names = leaf.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
+            found["dnsNames"] = names.get_values_for_type(x509.DNSName)
+        return found
+    return {}
