@@ -16,9 +16,12 @@ resources:
   - flux-receiver/flux-kustomization.yaml
   - harbor/flux-kustomization.yaml
   - ingress-nginx/flux-kustomization.yaml
+  - loki/flux-kustomization.yaml
   - metallb/flux-kustomization.yaml
   - metallb-config/flux-kustomization.yaml
   - metrics-server/flux-kustomization.yaml
+  - monitoring-namespace/flux-kustomization.yaml
+  - monitoring-stack/flux-kustomization.yaml
   - nix-cache/flux-kustomization.yaml
   - powerdns/flux-kustomization.yaml
   - probe/flux-kustomization.yaml

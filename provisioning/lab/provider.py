@@ -220,6 +220,15 @@ class LabProvider:
                 "authentik",
                 "it is not available as a package; Keycloak supports OpenID Connect too",
             ),
+            "VictoriaLogs and vlagent": (
+                "Loki and Promtail",
+                "they are not available as packages or modules",
+            ),
+            "Prometheus with its configuration in ConfigMaps": (
+                "kube-prometheus-stack",
+                "Grafana and kube-state-metrics are not available, and the operator runs only in a variant",
+            ),
+            "a webhook that keeps its notifications": ("the receiver of alerts", "it pages a person"),
             "a machine with Git and sshd": ("GitHub", "it is public"),
             "docker-registry": (
                 "Harbor's cache and Docker Hub",

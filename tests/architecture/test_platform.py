@@ -67,8 +67,7 @@ OTHERS = {
     "its product is in no registry from which the lab is built": (
         *("authentik-blueprint-grafana-provider", "authentik-blueprint-grafana-secret"),
         *("authentik-blueprint-harbor-provider", "authentik-blueprint-harbor-secret"),
-        *("authentik-blueprint-kagent", "harbor-proxy-cache", "loki", "monitoring-namespace"),
-        "monitoring-stack",
+        *("authentik-blueprint-kagent", "harbor-proxy-cache"),
     ),
 }
 """Why the lab's repository lacks the others."""
@@ -84,17 +83,24 @@ LEFT_OUT = {
     "authentik-blueprint-matrix-secret": ("matrix", "Synapse must not start before its Secrets exist"),
     "core": ("cert-manager", "nothing in the lab's core has a certificate"),
     "external-secrets-operator": ("vault", "it generates Keycloak's password, which needs no Vault"),
-    "harbor": ("external-secrets-config authentik vault", "docker-registry has no login"),
+    "harbor": ("external-secrets-config monitoring-stack", "docker-registry has no login and no monitor"),
+    "loki": ("ingress-nginx", "the log store has no public address"),
+    "monitoring-stack": (
+        "ingress-nginx cert-manager-environment external-secrets-config authentik vault",
+        "they are for Grafana",
+    ),
     "powerdns": ("external-secrets-config", "the unit platform_secrets generates its keys"),
 }
 """Dependencies that the lab lacks, and why it can. With them, Vault, PowerDNS and Keycloak would start in turn."""
 
 ADDED = {
     "harbor": "external-dns",
+    "loki": "monitoring-namespace",
     "matrix": "authentik-blueprint-matrix-secret",
     "test-app": "cert-manager-environment external-dns",
 }
-"""Dependencies that only the lab has: its gates wait for public names, and its pods for no Secret."""
+"""Dependencies that only the lab has: its gates wait for public names, its pods for no Secret, and
+the log store shares the namespace of the metrics."""
 
 
 def repository() -> dict[str, set[str]]:

@@ -15,6 +15,7 @@ from clusterspec.provisioning.lab.units import discovery
 from clusterspec.provisioning.lab.units.layer_00_persistent_auth import sealed_files
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import (
     acme,
+    alert_receiver,
     registry_mirrors,
     upstream_registry,
 )
@@ -74,6 +75,7 @@ def _of_services(lab: Lab) -> dict[str, str]:
     return {
         "acme_authority": encoded(acme.https_authority(lab)),
         "acme_directory": lab.acme.chosen.directory,
+        "alert_receiver": alert_receiver.URL,
         "attic_sealed": sealed["spec"]["encryptedData"][sealed_files.KEY],
         "clients": json.dumps(clients),
         "identity_administrator": identity.administrator,

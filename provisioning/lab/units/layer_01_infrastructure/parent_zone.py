@@ -9,7 +9,11 @@ from clusterspec.probes.nameservers import dns
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
-from clusterspec.provisioning.lab.units.layer_01_infrastructure import chart_repository, git_server
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import (
+    alert_receiver,
+    chart_repository,
+    git_server,
+)
 
 if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
@@ -40,6 +44,7 @@ def zone(lab: Lab, name: str) -> list[str]:
     servers = lab.dns.nameservers
     if name == "example":
         hosts = {urlsplit(one.directory).hostname for one in (lab.acme.production, lab.acme.staging)}
+        hosts.add(alert_receiver.NAME)
         hosts.update(lab.inventory.registry.mirrored if lab.inventory.registry else ())
         return [
             f"{SERVER} IN A {lab.inventory.lab.parent}",

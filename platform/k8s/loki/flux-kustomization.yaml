@@ -1,0 +1,14 @@
+# VictoriaLogs and its collector stand for Loki and Promtail.
+apiVersion: kustomize.toolkit.fluxcd.io/v1
+kind: Kustomization
+metadata: {name: loki, namespace: flux-system}
+spec:
+  interval: 1h
+  retryInterval: 5s
+  timeout: 5m
+  path: ./k8s/loki
+  prune: true
+  wait: true
+  sourceRef: {kind: GitRepository, name: flux-system}
+  postBuild: {substituteFrom: [{kind: ConfigMap, name: cluster-settings}]}
+  dependsOn: [{name: monitoring-namespace}]

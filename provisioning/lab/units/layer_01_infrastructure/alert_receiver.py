@@ -1,0 +1,44 @@
+"""A webhook outside the cluster that keeps Alertmanager's notifications. Stands for the owner's pager."""
+
+from __future__ import annotations
+
+from http import HTTPStatus
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.web import http
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+
+if TYPE_CHECKING:
+    from clusterspec.provisioning.lab.lab import Lab
+
+HOST, NAME = "internet", "alerts.example"
+URL = f"http://{NAME}/cgi-bin/notifications"
+_SERVED, _RECEIVED = "/srv/alerts", "/var/lib/alerts"
+_KEPT = 300
+
+
+def start(lab: Lab) -> None:
+    """Write the script, and declare its web server."""
+    (lab.root(HOST) / _RECEIVED.lstrip("/")).mkdir(parents=True, exist_ok=True)
+    script = lab.render("public/alerts.sh", folder=_RECEIVED, kept=_KEPT)
+    lab.write(HOST, f"{_SERVED}/cgi-bin/notifications", script, mode=0o755)
+    lab.declare(HOST, "alert-receiver", "/bin/busybox", "httpd", "-f", "-h", _SERVED)
+
+
+def answers(lab: Lab) -> bool:
+    """Return whether a node gets the list of notifications, by the receiver's name."""
+    reply = http.get(lab.vantage(lab.nodes[-1].name), URL, timeout=5.0)
+    return isinstance(reply, http.Response) and reply.status == HTTPStatus.OK
+
+
+UNIT: Unit[Lab] = Unit(
+    name="alert_receiver",
+    layer=Layer.INFRASTRUCTURE,
+    needs=("public_resolver",),
+    on=HOST,
+    start=start,
+    gate=Gate(
+        observe=answers, until=bool, expected="a node reaches the receiver of alerts", timeouts="machine"
+    ),
+)
