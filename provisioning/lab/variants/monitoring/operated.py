@@ -1,0 +1,58 @@
+"""The definitions and the role of prometheus-operator, from its own module, and the lab's alert rules as its object."""
+
+from __future__ import annotations
+
+import json
+from typing import TYPE_CHECKING
+
+import yaml
+
+from clusterspec import paths
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.units import rollout
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+
+    from clusterspec.provisioning.lab.lab import Lab
+
+_KINDS = ("podmonitors", "probes", "prometheuses", "prometheusrules", "servicemonitors")
+"""The others would cost each API server memory; the operator starts no controller for them."""
+
+
+def start(lab: Lab) -> None:
+    """Apply them."""
+    folder = lab.artifacts.manifests / "prometheus-operator"
+    names = (
+        *(f"monitoring.coreos.com_{kind}.yaml" for kind in _KINDS),
+        "prometheus-operator-cluster-role.yaml",
+    )
+    lab.apply("\n---\n".join((folder / name).read_text() for name in names))
+
+
+def served(lab: Lab) -> bool:
+    """Return True; raises CannotObserve while the API does not serve them."""
+    return all(lab.api().get(kind, f"/apis/monitoring.coreos.com/v1/{kind}") for kind in _KINDS)
+
+
+def variables(_lab: Lab) -> dict[str, str]:
+    """Return the groups of the default lab's rule files."""
+    files = yaml.safe_load((paths.PLATFORM / "k8s/monitoring-stack/rules.yaml").read_text())["data"]
+    return {
+        "alert_rules": json.dumps([one for text in files.values() for one in yaml.safe_load(text)["groups"]])
+    }
+
+
+UNIT: Unit[Lab] = Unit(
+    name="monitoring_definitions",
+    layer=Layer.INFRASTRUCTURE,
+    needs=("operator_access",),
+    start=start,
+    gate=Gate(
+        observe=served, until=bool, expected="the API serves the operator's objects", timeouts="apiserver"
+    ),
+)
+MORE: Mapping[str, Callable[[Lab], tuple[str, ...]]] = {
+    "monitoring-stack": lambda lab: rollout.lacking(lab, "monitoring", "statefulset/prometheus-platform")
+}

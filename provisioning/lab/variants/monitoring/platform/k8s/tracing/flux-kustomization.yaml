@@ -1,0 +1,13 @@
+apiVersion: kustomize.toolkit.fluxcd.io/v1
+kind: Kustomization
+metadata: {name: tracing, namespace: flux-system}
+spec:
+  interval: 1h
+  retryInterval: 5s
+  timeout: 5m
+  path: ./k8s/tracing
+  prune: true
+  wait: true
+  sourceRef: {kind: GitRepository, name: flux-system}
+  postBuild: {substituteFrom: [{kind: ConfigMap, name: cluster-settings}]}
+  dependsOn: [{name: monitoring-namespace}]
