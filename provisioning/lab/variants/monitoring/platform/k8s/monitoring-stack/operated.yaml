@@ -5,7 +5,7 @@ spec:
   image: ${image_prometheus}
   imagePullPolicy: IfNotPresent
   # The operator chooses flags and keys by it.
-  version: v2.42.0
+  version: v2.34.0
   serviceAccountName: prometheus
   securityContext: {runAsNonRoot: true, runAsUser: 65534, runAsGroup: 65534, fsGroup: 65534}
   resources: {requests: {cpu: 10m, memory: 96Mi}, limits: {memory: 400Mi}}
