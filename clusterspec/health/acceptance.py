@@ -7,10 +7,10 @@ from dataclasses import dataclass, replace
 from datetime import date
 from typing import Generic, Protocol, TypeVar
 
-from clusterspec.health.model import Finding
+from clusterspec.health.model import Defect
 from clusterspec.probes import findings
 
-F = TypeVar("F", Finding, findings.Finding)
+F = TypeVar("F", Defect, findings.Finding)
 
 
 class Acceptance(Protocol):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from datetime import UTC, datetime
@@ -11,6 +12,7 @@ from typing import Literal
 from urllib.parse import urlencode
 
 from clusterspec.health.model import Ref
+from clusterspec.health.reading import containers, created, is_ready
 from clusterspec.health.scrubbing import Scrubber
 from clusterspec.health.snapshot import EVERYWHERE, Log, Snapshot, kind_of, ref_of
 from clusterspec.probes.cluster import objects
@@ -27,6 +29,9 @@ TAIL = 40
 """Lines of each log."""
 LOGS = 40
 """The most containers whose logs are read: one for each owner and name, the crashing ones first."""
+FORBIDDEN = re.compile(r'User \\*"system:serviceaccount:([\w-]+):([\w.-]+)\\*" cannot .*')
+"""How the API refuses a pod. Of a container that is ready, only such lines of its last minute are kept."""
+_OFTEN = 3
 _DISCOVERY = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json"
 _TABLE = "application/json;as=Table;g=meta.k8s.io;v=v1"
 _SILENT = frozenset(
@@ -203,7 +208,7 @@ def _names_of_secrets(api: Api, namespace: str) -> list[JsonObject]:
 
 
 def _logs(api: Api, items: list[JsonObject]) -> list[Log]:
-    def read(place: tuple[Ref, str, bool]) -> str:
+    def read(place: tuple[Ref, str, bool], **more: int) -> str:
         pod, container, previous = place
         query = {
             "container": container,
@@ -211,15 +216,30 @@ def _logs(api: Api, items: list[JsonObject]) -> list[Log]:
             "limitBytes": 32_000,
             "previous": str(previous).lower(),
         }
-        path = f"/api/v1/namespaces/{pod.namespace}/pods/{pod.name}/log?{urlencode(query)}"
+        path = f"/api/v1/namespaces/{pod.namespace}/pods/{pod.name}/log?{urlencode(query | more)}"
         try:
             text = _asked(api, f"the log of {pod}", path, "*/*")[0].decode(errors="replace")
         except CannotObserve:
             return ""
         return "" if text.startswith("unable to retrieve container logs") else text
 
+    def refusals(place: tuple[Ref, str, bool]) -> str:
+        return "\n".join(one for one in read(place, sinceSeconds=60).splitlines() if FORBIDDEN.search(one))
+
     found = at_once(read, worth_reading(items), most=objects.AT_ONCE)
+    found |= at_once(refusals, [one for one in _newest(items) if one not in found], most=objects.AT_ONCE)
     return [Log(pod, name, text, previous) for (pod, name, previous), text in found.items() if text.strip()]
+
+
+def _newest(items: list[JsonObject]) -> list[tuple[Ref, str, bool]]:
+    """Return the first container of a ready pod of those owners whose pods are the newest."""
+    pods = sorted((one for one in items if one["kind"] == "Pod" and is_ready(one)), key=created, reverse=True)
+    chosen: dict[object, tuple[Ref, str, bool]] = {}
+    for pod in pods:
+        owners = parts(pod, "metadata", "ownerReferences")
+        if owners and owners[0]["kind"] != "Node":
+            chosen.setdefault(owners[0].get("uid"), (ref_of(pod), containers(pod)[0]["name"], False))
+    return list(chosen.values())[:LOGS]
 
 
 def worth_reading(items: list[JsonObject]) -> Iterator[tuple[Ref, str, bool]]:
@@ -245,6 +265,3 @@ def worth_reading(items: list[JsonObject]) -> Iterator[tuple[Ref, str, bool]]:
         yield ref, one["name"], False
         if one.get("restartCount"):
             yield ref, one["name"], True
-
-
-_OFTEN = 3

@@ -8,7 +8,7 @@ from typing import Literal
 from clusterspec.probes import findings
 
 Check = Literal["workloads", "services", "references", "jobs", "terminating", "conditions", "other"]
-"""The scenario that reports a finding; "other" for those that come from elsewhere than a snapshot."""
+"""The scenario that reports a finding; "other" for what may be meant, and counts only on the path of a failure."""
 Certainty = Literal["cause", "suspect", "unknown"]
 Symptom = Literal["", "tls", "http", "timeout", "dns"]
 """How a host failed: its certificate, an answer with an error, no answer, or its name. "": not known."""
@@ -51,8 +51,8 @@ class Evidence:
 
 
 @dataclass(frozen=True, slots=True)
-class Finding:
-    """What is wrong with one object. Two findings are equal if object and reason are.
+class Defect:
+    """A finding, with what the walk needs to know of it. Two are equal if object and reason are.
 
     Attributes:
         object: what is broken or missing; for a pod, its workload.
@@ -66,6 +66,7 @@ class Finding:
         needed_by: if not empty, it harms only these of the objects that refer to it.
         latent: it does no harm yet, but will at the next start, renewal or drain.
         young: it may be a start or a rollout that is still in time; only a walk considers it.
+        suspect: the objects allow it, and nothing shows that it happens.
         since: when it began, in ISO 8601; "" if that is not known.
 
     """
@@ -81,13 +82,14 @@ class Finding:
     needed_by: tuple[Ref, ...] = field(default=(), compare=False)
     latent: bool = field(default=False, compare=False)
     young: bool = field(default=False, compare=False)
+    suspect: bool = field(default=False, compare=False)
     since: str = field(default="", compare=False)
 
     def stated(self, *, suspect: bool = False) -> findings.Finding:
         """Return it as a step hands it to the report."""
         quoted = tuple(map(str, self.evidence))
         return findings.Finding(
-            str(self.object), self.reason, self.message, self.remediation, quoted, suspect
+            str(self.object), self.reason, self.message, self.remediation, quoted, suspect or self.suspect
         )
 
     def __str__(self) -> str:
@@ -119,7 +121,7 @@ class Cause:
         finding: the deepest one on the path.
         path: from the start to the finding's object; without a finding, the healthy path to the pods.
         symptoms: the findings on the path above it, which it explains.
-        also: further causes that lie behind the same start.
+        others: further causes that lie behind the same start.
         apart: all other findings of the snapshot.
         change: the last change on the path before it broke.
 
@@ -127,11 +129,11 @@ class Cause:
 
     start: Ref
     certainty: Certainty
-    finding: Finding | None = None
+    finding: Defect | None = None
     path: tuple[Ref, ...] = ()
-    symptoms: tuple[Finding, ...] = ()
-    also: tuple[Finding, ...] = ()
-    apart: tuple[Finding, ...] = ()
+    symptoms: tuple[Defect, ...] = ()
+    others: tuple[Cause, ...] = ()
+    apart: tuple[Defect, ...] = ()
     change: Change | None = None
 
     def __str__(self) -> str:

@@ -16,7 +16,7 @@ from typing import Any, cast
 
 from cryptography import x509
 
-from clusterspec.health.addresses import addresses
+from clusterspec.health.addresses import addresses, listening
 from clusterspec.health.snapshot import Log
 from clusterspec.probes.jsonobjects import JsonObject, part
 from clusterspec.redaction.redactor import STRONG, Redactor
@@ -35,7 +35,7 @@ _PUBLIC_KEY = re.compile(
     r"(?i)(?:^|[-_.])(?:user(?:name)?|host(?:name)?|port|(?:db)?name|database|namespace|type)$"
 )
 _PASSWORD_IN_URL = re.compile(r"://[^\s:/@]*:(\S+)@")
-_HARMLESS = re.compile(r"(?i)\d{0,5}|true|false|\[redacted\](?: //\S+)*")
+_HARMLESS = re.compile(r"(?i)\d{0,5}|true|false|\[redacted\](?: //[a-z0-9.:-]+| :\d+)*")
 _OPTION = re.compile(r"--[a-z][a-z.-]{0,60}(?:=|$)|-[a-zA-Z]$")
 _PROGRAM = re.compile(r"[\w./+-]{1,80}")
 _KEPT_ANNOTATION = re.compile(
@@ -150,7 +150,7 @@ class Scrubber:
 
     def _learn(self, name: str, value: str, *, secret: bool) -> None:
         self._values.update(dict.fromkeys(_PASSWORD_IN_URL.findall(value[:_LONGEST]), name))
-        telling = _SECRET_NAME.search(name) is not None and not _HARMLESS.fullmatch(value)
+        telling = _SECRET_NAME.search(name) and "://" not in value and not _HARMLESS.fullmatch(value)
         public = _PUBLIC_KEY.search(name) or value.startswith((REDACTED, "/", "-----BEGIN CERT", "$("))
         if (secret or telling) and not public and (_WEAK if telling else STRONG) <= len(value) <= _LONGEST:
             self._values[value.strip()] = name
@@ -161,7 +161,8 @@ class Scrubber:
             return value and REDACTED
         if value not in self._reduced:
             hosts = (f"//{host}{f':{port}' * bool(port)}" for host, port in addresses(value, self._services))
-            self._reduced[value] = value if _HARMLESS.fullmatch(value) else " ".join((REDACTED, *hosts))
+            kept = " ".join((REDACTED, *hosts, *(f":{port}" for port in listening(value))))
+            self._reduced[value] = value if _HARMLESS.fullmatch(value) else kept
         return self._reduced[value]
 
     def _words(self, words: Iterable[object], *, program: bool) -> Iterator[str]:

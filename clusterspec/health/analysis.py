@@ -1,0 +1,81 @@
+"""All findings of a snapshot, one for each object and reason."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Mapping
+from dataclasses import replace
+
+from clusterspec.health import conditions, jobs, lifecycle, missing, services, workloads
+from clusterspec.health.model import Defect, Ref
+from clusterspec.health.snapshot import Snapshot
+
+_ANALYZERS = (missing, workloads, jobs, services, conditions, lifecycle)
+_SETTLED = frozenset(
+    {
+        "AdmissionDenied",
+        "BuildFailed",
+        "CertificateExpired",
+        "ClaimLost",
+        "ErrImageNeverPull",
+        "InvalidImageName",
+        "PodSecurityViolation",
+        "ProgressDeadlineExceeded",
+        "QuotaNeedsResources",
+        "ServicePortNotFound",
+        "TargetPortNotFound",
+        "VolumeNodeConflict",
+    }
+)
+_QUOTED = 6
+
+
+def by_object(snapshot: Snapshot) -> Mapping[Ref, list[Defect]]:
+    """Return every finding, also the young ones and those of no scenario; of one object the gravest first."""
+    merged: dict[Defect, Defect] = {}
+    for one in (each for analyzer in _ANALYZERS for each in analyzer.analyze(snapshot)):
+        merged[one] = _merged(merged[one], one) if one in merged else one
+    found = defaultdict[Ref, list[Defect]](list)
+    for one in sorted(merged.values(), key=lambda each: (each.object, *_rank(each), each.reason)):
+        found[one.object].append(one)
+    return dict(found)
+
+
+def _rank(one: Defect) -> tuple[bool, ...]:
+    # What a pod says is nearer to the cause than what its operator says of it.
+    return (
+        one.suspect,
+        one.young,
+        one.latent,
+        one.check == "other",
+        one.check == "conditions",
+        one.reason.endswith("NotReady") or one.reason == "ReadinessProbeFailed",
+    )
+
+
+def _merged(one: Defect, other: Defect) -> Defect:
+    first, second = sorted((one, other), key=_rank)
+    sources = {each.source.split()[0] for each in first.evidence}
+    return replace(
+        first,
+        evidence=(
+            *first.evidence,
+            *(each for each in second.evidence if each.source.split()[0] not in sources),
+        )[:_QUOTED],
+        related=tuple(dict.fromkeys((*first.related, *second.related))),
+        because=tuple(dict.fromkeys((*first.because, *second.because))),
+        needed_by=tuple(dict.fromkeys((*first.needed_by, *second.needed_by)))
+        if first.needed_by and second.needed_by
+        else (),
+    )
+
+
+def settled(finding: Defect) -> bool:
+    """Whether a cause will not pass until somebody changes something. Pass the deepest finding of a walk."""
+    if finding.young or finding.suspect or finding.latent:
+        return False
+    text = " ".join((finding.message, *(one.source for one in finding.evidence)))
+    absent = finding.reason == "ImagePullBackOff" and ("not found" in text or "manifest unknown" in text)
+    # What a controller writes may yet come.
+    unwritten = finding.reason == "KeyNotFound" and not finding.because
+    return finding.reason in _SETTLED or absent or unwritten or "Stalled=True" in text

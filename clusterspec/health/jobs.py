@@ -1,0 +1,151 @@
+"""Jobs that failed or cannot start, and CronJobs that no longer start any."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import replace
+from datetime import UTC, timedelta
+from zoneinfo import ZoneInfo
+
+from cronsim import CronSim, CronSimError
+
+from clusterspec.health.containers import Container
+from clusterspec.health.model import Defect, Ref
+from clusterspec.health.reading import Pods, condition, created, labels, line, of_condition, of_event
+from clusterspec.health.snapshot import Snapshot, moment
+from clusterspec.health.workloads import START, of_pods, refused
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+
+_MACROS = {
+    "@hourly": "0 * * * *",
+    "@daily": "0 0 * * *",
+    "@midnight": "0 0 * * *",
+    "@weekly": "0 0 * * 0",
+    "@monthly": "0 0 1 * *",
+    "@yearly": "0 0 1 1 *",
+    "@annually": "0 0 1 1 *",
+}
+_DAY = 86400
+_LATE = timedelta(hours=1)
+"""A Job may outlast some starts of a CronJob that forbids a second one."""
+_SUFFIX = re.compile(r"-[^-]*$")
+
+
+def analyze(snapshot: Snapshot) -> Iterator[Defect]:
+    """Yield the findings of CronJobs, and of the Jobs that have none."""
+    pods = snapshot.derived(Pods)
+    for ref, item in snapshot.of("CronJob").items():
+        jobs = sorted(
+            (one for one in pods.owned.get(ref, ()) if one.kind == "Job"),
+            key=lambda one: (created(snapshot.get(one)), one),
+        )
+        if part(item, "spec").get("suspend"):
+            yield Defect(ref, "Suspended", "it starts no Jobs", (), "Resume it, if that is not meant.")
+            continue
+        found = [*_active(snapshot, ref, jobs), *_last(snapshot, ref, item, jobs)]
+        yield from found
+        if all(one.young for one in found):
+            yield from _missed(snapshot, ref, item)
+    for ref, item in snapshot.of("Job").items():
+        if pods.top(ref).kind != "CronJob" and not part(item, "spec").get("suspend"):
+            yield from _active(snapshot, ref, [ref])
+            if _end(item).get("type") == "Failed" and _still_counts(snapshot, ref, item):
+                yield from _failed(snapshot, ref, ref)
+
+
+def _end(job: JsonObject) -> JsonObject:
+    return next(
+        (one for name in ("Failed", "Complete") if (one := condition(job, name)).get("status") == "True"), {}
+    )
+
+
+def _still_counts(snapshot: Snapshot, ref: Ref, item: JsonObject) -> bool:
+    """A Job that somebody ran once is history after a day, or after a later one of its name."""
+    later = (
+        other
+        for other, each in snapshot.of("Job", ref.namespace).items()
+        if created(each) > created(item) and _end(each).get("type") == "Complete"
+    )
+    if any(_SUFFIX.sub("", one.name) == _SUFFIX.sub("", ref.name) for one in later):
+        return False
+    applied = any("toolkit.fluxcd.io/" in key or key.endswith("/managed-by") for key in labels(item))
+    return applied or snapshot.age(_end(item).get("lastTransitionTime") or created(item)) < _DAY
+
+
+def _active(snapshot: Snapshot, ref: Ref, jobs: list[Ref]) -> Iterator[Defect]:
+    found = [*of_pods(snapshot, ref)]
+    found += (each for one in jobs if not _end(snapshot.get(one)) for each in refused(snapshot, one))
+    return (replace(one, check="jobs") if one.object == ref else one for one in found)
+
+
+def _last(snapshot: Snapshot, ref: Ref, item: JsonObject, jobs: list[Ref]) -> Iterator[Defect]:
+    status, ended = part(item, "status"), [one for one in jobs if _end(snapshot.get(one))]
+    success, start = status.get("lastSuccessfulTime") or "", status.get("lastScheduleTime") or ""
+    if ended and _end(last := snapshot.get(ended[-1]))["type"] == "Failed" and success <= created(last):
+        yield from _failed(snapshot, ref, ended[-1])
+    elif (
+        success < start
+        and not status.get("active")
+        and all(created(snapshot.get(one)) < start for one in jobs)
+    ):
+        # The Job itself has been removed, or the snapshot has none.
+        message = f"its Job of {start} did not succeed; the last success was {success or 'never'}"
+        to_do = f"Run one by `kubectl create job -n {ref.namespace} --from=cronjob/{ref.name} NAME`, and read its log."
+        yield Defect(
+            ref, "JobFailed", message, (), to_do, "jobs", young=snapshot.age(start) < START, since=start
+        )
+
+
+def _failed(snapshot: Snapshot, ref: Ref, job: Ref) -> Iterator[Defect]:
+    said = _end(snapshot.get(job))
+    own = sorted(snapshot.derived(Pods).owned.get(job, ()), key=lambda one: (created(snapshot.get(one)), one))
+    crashes = [
+        found
+        for pod in own[-1:]
+        for field in ("initContainerStatuses", "containerStatuses")
+        for status in parts(snapshot.get(pod), "status", field)
+        if (one := Container(snapshot, ref, pod, status, 0)).ended.get("exitCode")
+        for found in one.crash()
+    ]
+    why = crashes[0] if crashes else Defect(ref, "")
+    yield Defect(
+        ref,
+        "OOMKilled" if why.reason == "OOMKilled" else "JobFailed",
+        "; ".join(
+            filter(None, (f"{job} failed: {said.get('reason')}", why.message or line(said.get("message"))))
+        ),
+        (of_condition(job, said), *why.evidence),
+        why.remediation or "Run it again, and read its log.",
+        "jobs",
+        (job, *why.related),
+        why.because,
+        since=created(snapshot.get(job)),
+    )
+    yield from (one for one in crashes if one.object != ref)
+
+
+def _missed(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Defect]:
+    spec, status = part(item, "spec"), part(item, "status")
+    last = moment(status.get("lastScheduleTime") or created(item))
+    try:
+        zone = ZoneInfo(spec["timeZone"]) if spec.get("timeZone") else UTC
+        starts = CronSim(
+            _MACROS.get(spec["schedule"], spec["schedule"]), (last or snapshot.taken).astimezone(zone)
+        )
+        # Two, as the controller's own time zone is not known.
+        first, second = next(starts), next(starts)
+    except (CronSimError, KeyError, ValueError, StopIteration):
+        return
+    if second + _LATE < snapshot.taken:
+        active = tuple(Ref("Job", ref.namespace, one.get("name", "")) for one in parts(status, "active"))
+        events = [of_event(ref, one) for one in snapshot.events(ref)[:1]]
+        why = f"; {active[0]} still runs" if active else f"; {events[0].text}" if events else ""
+        since = first.astimezone(UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
+        to_do = (
+            "End that Job, and set activeDeadlineSeconds."
+            if active
+            else "Check startingDeadlineSeconds and the controller."
+        )
+        message = f"it has started no Job since the one due at {since} was missed{why}"
+        yield Defect(ref, "ScheduleMissed", message, tuple(events), to_do, "jobs", active, since=since)
