@@ -62,7 +62,7 @@ def start(lab: Lab) -> None:
             "--audit-log-maxbackup=1",
             files={AUDIT_POLICY: lab.render("audit_policy.yaml")},
             # Unlike the machine's other programs, it has a large heap and many clients.
-            GOGC="100",
+            GOGC="75",
             GOMAXPROCS="2",
         )
 

@@ -46,7 +46,9 @@ def start(lab: Lab) -> None:
             "--election-timeout=2500",
             # All members share one disk with everything else, and a lab machine's power cut loses no written page.
             "--unsafe-no-fsync",
-            "--snapshot-count=10000",
+            # The entries since the last snapshot stay in memory.
+            "--snapshot-count=2000",
+            "--snapshot-catchup-entries=1000",
             "--logger=zap",
             "--log-level=warn",
         )
