@@ -23,7 +23,7 @@ REHEARSAL := tests/lab/test_rehearsal.py::test_the_rebuild_was_killed_and_has_su
 # The tests start hundreds of processes, each of which would compile the project again.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: architecture artifacts bench bootstrap help image lab-down lab-up lint lock pin plan proof proof-all proof-variants quick reference report rights run setup setup-image setup-lab setup-test test test-all test-own
+.PHONY: architecture artifacts bench bootstrap help image lab-down lab-up lint lock pin plan proof proof-all proof-builds proof-faults proof-variants quick reference report rights run setup setup-image setup-lab setup-test test test-all test-own
 
 architecture: setup ## generate the diagrams in docs/architecture.md from the code
 	$(RUN) -m tests.architecture.diagrams
@@ -71,8 +71,12 @@ pin: setup ## write the expected verdict of every scenario beside INVENTORY; FRO
 plan: setup ## print the units of the bootstrap
 	@$(RUN) -m provisioning plan
 
-proof: artifacts ## kill builds, blind the suite and inject some faults; check that the right scenarios fail
+proof: proof-builds proof-faults ## the short proof: proof-builds and proof-faults
+
+proof-builds: artifacts ## kill builds and rebuilds, and check what they leave; needs no running lab
 	$(RUN) -m pytest $(WITHOUT_LAB)
+
+proof-faults: artifacts ## blind the suite and inject some faults; check that the right scenarios fail
 	$(RUN) -m pytest $(PROOF) --deselect $(REHEARSAL)
 
 proof-all: artifacts ## inject every fault; check that the right scenarios fail (about 90 minutes)
