@@ -11,5 +11,5 @@ witness: |
 revert: |
   client=$(realm GET '/clients?clientId=gitea' | jq -r '.[0].id')
   realm GET /clients/$client | jq -c '{redirectUris: [.redirectUris[] | sub("//code[.]"; "//git.")]}' | realm PUT /clients/$client
-objects: ['*client*/*/*gitea*', '*/*/*client*gitea*', '*/*/*gitea*client*', '*party*/*/gitea']
+objects: ['*client*gitea*', '*gitea*client*', '*party*gitea']
 reason: ['redirect.?uri']
