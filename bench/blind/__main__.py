@@ -45,7 +45,7 @@ def _arguments() -> argparse.Namespace:
         "--before", metavar="COMMAND", help="run it on the healthy lab, as to accept a baseline"
     )
     parser.add_argument("--during", metavar="COMMAND", help="run it while the incidents are in the lab")
-    parser.add_argument("--patience", type=int, default=180, metavar="SECONDS", help="for each wait (180)")
+    parser.add_argument("--patience", type=int, default=300, metavar="SECONDS", help="for each wait (300)")
     parser.add_argument("-n", type=int, default=2, dest="workers", help="processes for scenarios (2)")
     parser.add_argument(
         "--run-dir", type=Path, default=paths.ROOT / "reports/out/blind", help="for runs and scores.json"

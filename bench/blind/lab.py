@@ -121,7 +121,7 @@ class RunningLab:
             return True
 
         try:
-            eventually(succeeds, bool, expected=script, timeouts=Timeouts(self._patience, every=5))
+            eventually(succeeds, bool, expected=script, timeouts=Timeouts(self._patience, every=10))
         except AssertionError:
             raise Failed(errors[-1]) from None
 
