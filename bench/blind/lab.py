@@ -133,10 +133,9 @@ class RunningLab:
         if errors:
             raise Problem("an incident is still in the lab", "\n".join(errors))
         if apps := " ".join(entry.stem for entry in entries):
+            # Thirty namespaces take minutes on a loaded lab, however impatient the run is.
             try:
-                self._insist(
-                    "default", f"k delete namespace {apps} --ignore-not-found --timeout=${{PATIENCE}}s"
-                )
+                self._insist("default", f"k delete namespace {apps} --ignore-not-found --timeout=600s")
             except Failed as failed:
                 raise Problem("a namespace of an incident is still in the lab", str(failed)) from None
         for entry in entries:
