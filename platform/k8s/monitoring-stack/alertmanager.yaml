@@ -12,7 +12,7 @@ data:
       routes:
         - {matchers: [alertname="Watchdog"], receiver: owner, repeat_interval: 1m}
         # The alerts that scenarios cause page nobody.
-        - {matchers: ['namespace=~"clusterspec-.*"'], receiver: clusterspec, group_wait: 0s, group_interval: 2s}
+        - {matchers: ['namespace=~"clusterspec-[0-9a-f]{8}-.*"'], receiver: clusterspec, group_wait: 0s, group_interval: 2s}
     receivers:
       - name: owner
         webhook_configs: [{url: "${alert_receiver}", send_resolved: true}]

@@ -27,7 +27,6 @@ data:
         relabel_configs: [{action: keep, source_labels: *port, regex: victoria-logs;http}, *namespace, *pod, *node]
         metric_relabel_configs: &few [{action: keep, source_labels: [__name__], regex: (vl|vlagent|vm_persistentqueue)_.*}]
       - job_name: log-collector
-        scrape_interval: 30s
         kubernetes_sd_configs: *own
         relabel_configs: [{action: keep, source_labels: *port, regex: log-collector;http}, *namespace, *pod, *node]
         metric_relabel_configs: *few
