@@ -26,6 +26,8 @@ REPEAT = 5.0
 """After that, it reports every change, and at least once in so many seconds."""
 _CHANGES = 12
 """The number of changes in a report; of a longer history, the first two and the latest."""
+_LONG, _SHARE, _SLOWEST = 600.0, 0.02, 60.0
+"""A wait of more than ten minutes pauses for 2 % of the time that it has taken, but at most for a minute."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,7 +36,7 @@ class Timeouts:
 
     within: the condition must become true within this time after the first observation. An observation that starts
         in time counts, so a wait takes at most within + hold and the time of one observation.
-    every: the pause between observations.
+    every: the pause between observations; a long wait makes it longer (`pause_after`).
     hold: the condition must then stay true for this time; a false or failed observation restarts it.
     """
 
@@ -45,6 +47,10 @@ class Timeouts:
     def __post_init__(self) -> None:
         if self.within < 0 or self.every <= 0 or self.hold < 0:
             raise ValueError(f"timeouts must have within >= 0, every > 0 and hold >= 0, in seconds: {self!r}")
+
+    def pause_after(self, elapsed: float) -> float:
+        """Return the pause after a false observation, so that a wait of hours is no load for what it asks."""
+        return max(self.every, min(elapsed * _SHARE, _SLOWEST)) if self.within > _LONG else self.every
 
     def __str__(self) -> str:
         return f"within {self.within:g} s" + (f", and then for {self.hold:g} s" if self.hold else "")
@@ -262,7 +268,8 @@ class _Wait:
             if since is None and self._elapsed() >= self.timeouts.within:
                 raise self._failure()
             self.end = self.timeouts.within if since is None else since + self.timeouts.hold
-            self._pause(min(self._elapsed() + self.timeouts.every, self.end))
+            every = self.timeouts.pause_after(self._elapsed()) if since is None else self.timeouts.every
+            self._pause(min(self._elapsed() + every, self.end))
 
     def _elapsed(self) -> float:
         return self.clock.now() - self.start

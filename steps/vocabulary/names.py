@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, replace
+from functools import partial
 
 import pytest
 from pytest_bdd import when
@@ -195,8 +196,10 @@ def await_at_vps(
     eventually: Wait, names: Names, hosts: Collection[str], timeouts: Timeouts
 ) -> Mapping[str, str]:
     """Wait until the VPS serves exactly its own address for each host; return the hosts without it: none."""
+    ask = partial(lacking, names.internet, names.vps, address=names.vps)
     return eventually(
-        lambda: lacking(names.internet, names.vps, hosts, names.vps),
+        # A transfer brings all names at once, so one of them is asked for until then.
+        lambda: ask([*hosts][-1:]) or ask(hosts),
         lambda found: not found,
         expected=f"the VPS serves its own address for {_some(hosts)}",
         timeouts=timeouts,

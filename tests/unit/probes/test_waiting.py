@@ -322,3 +322,17 @@ def test_the_system_clock_goes() -> None:
     before = SYSTEM.now()
     SYSTEM.sleep(0.01)
     assert SYSTEM.now() - before >= 0.01
+
+
+def test_a_wait_of_hours_slows_down_and_ends_on_time(clock: FakeClock) -> None:
+    with pytest.raises(NeverHappened) as failed:
+        eventually(bool, bool, expected="a name", timeouts=Timeouts(3 * 3600), clock=clock)
+    assert failed.value.story.elapsed == pytest.approx(3 * 3600, abs=0.01)
+    assert failed.value.story.looks < 500
+
+
+@pytest.mark.parametrize(
+    ("within", "elapsed", "pause"), [(600, 599, 0.5), (10800, 10, 0.5), (10800, 500, 10), (10800, 9000, 60)]
+)
+def test_only_a_long_wait_slows_down(within: float, elapsed: float, pause: float) -> None:
+    assert Timeouts(within).pause_after(elapsed) == pause

@@ -1,0 +1,29 @@
+"""The PersistentVolumes of scenarios: those of a class with the reclaim policy Retain outlive their namespace."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.jsonobjects import part
+from clusterspec.resources import objects
+from clusterspec.resources.run import Run
+
+_VOLUMES = "/api/v1/persistentvolumes"
+_DELETE = {"spec": {"persistentVolumeReclaimPolicy": "Delete"}}
+
+
+def sweep(api: Api, run: Run) -> Iterator[str]:
+    """Let the provisioner delete the volumes of ended runs, with their disks; yield their names.
+
+    Only a volume that was provisioned for a scenario's claim has that claim's UID in its name. Any other may have
+    had data before. Raises CannotObserve.
+    """
+    for each in api.list("the volumes of earlier runs", _VOLUMES):
+        name, claim = each["metadata"]["name"], part(each, "spec", "claimRef")
+        retained = each["spec"].get("persistentVolumeReclaimPolicy") == "Retain"
+        if retained and name == f"pvc-{claim.get('uid')}" and run.is_left(claim.get("namespace", "")):
+            what, kind = f"the removal of the volume {name}", "application/merge-patch+json"
+            reply = objects.answer(api, "PATCH", f"{_VOLUMES}/{name}", what, _DELETE, kind)
+            objects.must_be_taken(api, reply, what)
+            yield name
