@@ -28,7 +28,8 @@ _COMMIT = (
 def remote(inventory: Inventory, api: Api, stack: ExitStack, *, pushes: bool = False) -> Remote:
     """Return the repository with the inventory's login, whose files exist until the stack is closed.
 
-    pushes: with the login for pushes, if there is one of its own.
+    pushes: with the login for pushes, if there is one of its own. Without any login, a repository at an HTTP address is
+    taken for public.
 
     Raises:
         LeftOut: the inventory has no [gitops], or no credential for the repository.
@@ -39,8 +40,12 @@ def remote(inventory: Inventory, api: Api, stack: ExitStack, *, pushes: bool = F
         raise LeftOut("[gitops]")
     url = inventory.gitops.url or _url(api, inventory.gitops.namespace, inventory.gitops.source)
     own = PUSH if pushes and PUSH in inventory.credentials else ""
-    if TOKEN in inventory.credentials:
-        return Remote(url, token=credential_files.file(inventory, api, own or TOKEN, stack))
+    if TOKEN in inventory.credentials or (KEY not in inventory.credentials and url.startswith("http")):
+        token, hosts = (
+            credential_files.file(inventory, api, name, stack) if name in inventory.credentials else None
+            for name in (own or TOKEN, KNOWN_HOSTS)
+        )
+        return Remote(url, token=token, known_hosts=hosts)
     key, hosts = (credential_files.file(inventory, api, name, stack) for name in (own or KEY, KNOWN_HOSTS))
     return Remote(url, key=key, known_hosts=hosts)
 

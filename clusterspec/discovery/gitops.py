@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import Known
 from clusterspec.discovery.reading import place
-from clusterspec.probes.gitops.flux import OWNER
+from clusterspec.probes.gitops.flux import OWNER, branch
 from clusterspec.probes.jsonobjects import JsonObject, part
 
 _LOGIN = {"identity": "git-key", "known_hosts": "git-known-hosts", "password": "git-token"}
@@ -40,7 +40,10 @@ def _of_source(known: Known, repository: JsonObject) -> Iterator[Fact]:
     where = f"the GitRepository {namespace}/{name}"
     yield Fact("gitops.namespace", namespace, where)
     yield Fact("gitops.source", name, where)
-    yield Fact("gitops.branch", str(part(spec, "ref").get("branch", "master")), where)
+    if followed := branch(spec):
+        yield Fact("gitops.branch", followed, where)
+    else:
+        yield Fact("gitops.branch", "main", f"{where} follows no branch", guess=True)
     yield Fact("gitops.helm", bool(known.reading.of("helmreleases")), "the HelmReleases of the cluster")
     yield Fact("gitops.webhook", bool(known.reading.of("receivers")), "the Receivers of the cluster")
     secret = str(part(spec, "secretRef").get("name", ""))

@@ -187,7 +187,8 @@ def _etcd(inventory: Inventory) -> object:
 
 def _git_login(inventory: Inventory) -> None:
     _all(inventory, "gitops")
-    if "git-token" not in inventory.credentials:
+    public = inventory.gitops is not None and (inventory.gitops.url or "").startswith("http")
+    if "git-token" not in inventory.credentials and not public:
         _all(inventory, "credentials.git-key", "credentials.git-known-hosts")
 
 

@@ -50,17 +50,35 @@ class Scratch:
             CannotObserve: the API refused an object; with its message.
 
         """
-        text = self._templates.get_template(manifest).render(values)
-        for document in yaml.safe_load_all(text):
-            if document:
-                self.create(document)
+        for document in self._rendered(manifest, values):
+            self.create(document)
+
+    def apply_in(self, namespace: str, manifest: str, **values: object) -> None:
+        """The same in another namespace. This one owns the objects, so Kubernetes deletes them with it."""
+        own = self._api.get(f"the namespace {self.namespace}", f"{_NAMESPACES}/{self.namespace}") or {}
+        owner = {
+            "apiVersion": "v1",
+            "kind": "Namespace",
+            "name": self.namespace,
+            "uid": own["metadata"]["uid"],
+        }
+        for document in self._rendered(manifest, values):
+            document["metadata"]["ownerReferences"] = [owner]
+            self._create(document, namespace)
+
+    def _rendered(self, manifest: str, values: Mapping[str, object]) -> Iterator[dict[str, Any]]:
+        return filter(None, yaml.safe_load_all(self._templates.get_template(manifest).render(values)))
 
     def create(self, document: dict[str, Any]) -> None:
         """Create or change one object; retry while the API is unavailable. Raises as ``apply``."""
+        self._create(document, self.namespace)
+
+    def _create(self, document: dict[str, Any], namespace: str) -> None:
         metadata = document.setdefault("metadata", {})
         metadata["labels"] = {**(metadata.get("labels") or {}), **self._labels}
         kind, name = document["kind"], metadata["name"]
-        path = f"{self._collection(document['apiVersion'], kind)}/{name}"
+        collection = self._collection(document["apiVersion"], kind)
+        path = f"{collection.replace(f'/{self.namespace}/', f'/{namespace}/')}/{name}"
         query = f"?fieldManager={objects.MANAGER}&force=true"
         self._made[kind.lower(), name] = path
         what, content = f"applying {kind} {name}", "application/apply-patch+yaml"

@@ -18,6 +18,10 @@ Feature: Flux applies the platform's Git repository
       | kind          |
       | HelmRelease   |
 
+  @id:custom-resources-ready
+  Scenario: Terraform objects and other custom resources are ready
+    Then every custom resource that Flux applies is ready by its own condition
+
   @id:latest-commit-applied
   @needs:git-login
   Scenario: Flux has applied the latest commit
@@ -32,6 +36,8 @@ Feature: Flux applies the platform's Git repository
 
   @id:fetched-manifests-available
   Scenario: Fetched manifests are available
+    Where a NetworkPolicy keeps the API server out, the latest downloads of Flux itself count.
+
     Then what every source has fetched can be downloaded
 
   @id:flux-running @readonly @health
@@ -45,4 +51,4 @@ Feature: Flux applies the platform's Git repository
   @id:upgrades-need-commits
   @needs:gitops.helm
   Scenario: HelmReleases are upgraded only by commits
-    Then no HelmRelease was upgraded without a commit
+    Then no HelmRelease was upgraded without a commit within 2 days

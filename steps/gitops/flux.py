@@ -7,9 +7,9 @@ from datetime import UTC, datetime, timedelta
 from pytest_bdd import given, parsers, scenarios, then
 
 from clusterspec.probes import kubernetes
+from clusterspec.probes.gitops import custom_resources, flux_history, flux_troubles, git
 from clusterspec.probes.gitops import flux as probe
-from clusterspec.probes.gitops import flux_history, git
-from clusterspec.probes.gitops.flux import Kustomization, Source
+from clusterspec.probes.gitops.flux import Download, Kustomization, Source
 from clusterspec.probes.gitops.git import Remote
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary.flux import KINDS, Flux, called, within
@@ -27,6 +27,19 @@ def all_are_ready(flux: Flux, eventually: Wait, kind: str) -> None:
         lambda: flux.every(kind),
         lambda found: bool(found) and all(one.ready and not one.suspended for one in found),
         expected=f"at least one {kind} exists, and all are Ready and not suspended",
+        timeouts="workload",
+    )
+
+
+@then("every custom resource that Flux applies is ready by its own condition")
+def custom_resources_are_ready(flux: Flux, eventually: Wait, unsupported: SayUnsupported) -> None:
+    applied = flux.kustomizations()
+    if not custom_resources.conditions(flux.api, applied):
+        unsupported("Flux applies no further custom resource with a condition")
+    eventually(
+        lambda: custom_resources.conditions(flux.api, applied),
+        lambda found: bool(found.ready) and not found.unready,
+        expected="every custom resource of Flux is ready",
         timeouts="workload",
     )
 
@@ -79,8 +92,24 @@ def history_is_kept(
 @then("what every source has fetched can be downloaded")
 def artifacts_are_there(flux: Flux, record: Recorder) -> None:
     fetched = existing("fetched source", [one for one in probe.sources(flux.api) if one.artifact])
-    found = record("the downloads", [probe.download(flux.api, one) for one in fetched])
+    found = record("the downloads", _downloads(flux, fetched))
     assert [str(one) for one in found if one.failure] == []
+
+
+def _downloads(flux: Flux, fetched: list[Source]) -> list[Download]:
+    """Download each artifact; where only Flux can reach them, return its own downloads."""
+    found: list[Download] = []
+    for source in fetched:
+        found.append(probe.download(flux.api, source))
+        if found[-1].blocked:
+            users = (*flux.kustomizations(), *(probe.helm_releases(flux.api) if flux.planned.helm else ()))
+            return [
+                Download(
+                    f"{one.kind} {one.key}", one.said if one.trouble == flux_troubles.NO_ARTIFACT else ""
+                )
+                for one in users
+            ]
+    return found
 
 
 @then("every Deployment of Flux is ready")
@@ -99,8 +128,8 @@ def alerts_are_delivered(flux: Flux, record: Recorder, unsupported: SayUnsupport
     assert [str(one) for one in found if one.failed] == []
 
 
-@then("no HelmRelease was upgraded without a commit")
-def upgrades_have_commits(flux: Flux, record: Recorder) -> None:
-    commit = flux.source().fetched or _LONG_AGO
+@then(parsers.parse("no HelmRelease was upgraded without a commit within {days:d} days"))
+def upgrades_have_commits(flux: Flux, record: Recorder, days: int) -> None:
+    commit, since = flux.source().fetched or _LONG_AGO, datetime.now(UTC) - timedelta(days=days)
     found = existing("HelmRelease", record("the HelmReleases", probe.helm_releases(flux.api)))
-    assert [str(one) for one in found if one.restless(commit)] == []
+    assert [str(one) for one in found if one.restless(commit, since)] == []

@@ -5,7 +5,7 @@ metadata: {name: {{ name }}}
 spec:
   # What it applies belongs to the scenario too.
   commonMetadata: {labels: {app.kubernetes.io/managed-by: clusterspec}}
-  sourceRef: {kind: GitRepository, name: {{ source }}}
+  sourceRef: {kind: GitRepository, name: {{ source }}, namespace: {{ source_namespace | default(namespace) }}}
   path: {{ path }}
   targetNamespace: {{ namespace }}
   dependsOn: [{% if needs %}{name: {{ needs }}}{% endif %}]

@@ -2,22 +2,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass
+import contextlib
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import dataclass, field
 from datetime import timedelta
 from typing import TypeVar
 
 import pytest
 import yaml
 
-from clusterspec.inventory import Gitops, Planned
+from clusterspec.inventory import Gitops, LeftOut, Planned
+from clusterspec.inventory.planned import as_written
 from clusterspec.probes.cluster.kubeapi import OURS
-from clusterspec.probes.gitops import applied, flux, git, ownership
+from clusterspec.probes.gitops import applied, flux, flux_settings, git, ownership
 from clusterspec.probes.gitops.applied import Applied
 from clusterspec.probes.gitops.flux import Kustomization, Reconciled, Source
 from clusterspec.probes.gitops.git import Remote
 from clusterspec.probes.gitops.ownership import Holdings
 from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary.record import existing
 from clusterspec.steps.wiring import Scratch
@@ -52,10 +55,14 @@ def within(interval: timedelta) -> Timeouts:
 
 @dataclass(frozen=True, slots=True)
 class Flux:
-    """Flux, as it applies the platform's repository. planned: the inventory's table [gitops]."""
+    """Flux, as it applies the platform's repository. planned: the inventory's table [gitops].
+
+    ours: patterns of what the owner installs for this suite.
+    """
 
     api: Api
     planned: Gitops
+    ours: tuple[str, ...] = ()
 
     def every(self, kind: str) -> tuple[Reconciled, ...]:
         """Return all objects of a kind ("source", "Kustomization", "HelmRelease")."""
@@ -73,30 +80,56 @@ class Flux:
 
     def beside_git(self) -> Holdings:
         """Return what differs from Git, without what the inventory allows."""
-        return ownership.beside_git(self.api, self.kustomizations()).without(self.planned.unowned)
+        return ownership.beside_git(self.api, self.kustomizations()).without(
+            (*self.planned.unowned, *self.ours)
+        )
 
 
 @dataclass(frozen=True, slots=True)
 class OwnFlux:
-    """Creates sources and Kustomizations, with the inventory's login at the Git server."""
+    """Creates sources and Kustomizations.
+
+    No login is copied, as it may be the owner's own key: a source that needs it is created beside the platform's, and
+    names the same Secret. beside: the names of these.
+    """
 
     platform: Flux
     scratch: Scratch
     git_remote: Remote
+    beside: dict[str, str] = field(default_factory=dict[str, str])
 
     def source(self, name: str, branch: str = "", url: str = "", login: str = LOGIN) -> None:
-        """Create a GitRepository, by default of the platform's branch."""
-        self.scratch.apply("flux_login.yaml", name=login, data=self._login(known=login == LOGIN))
-        where = {"url": url or self.platform.source().url, "branch": branch or self.platform.planned.branch}
-        self.scratch.apply("flux_source.yaml", name=name, login=login, interval=_written(INTERVAL), **where)
+        """Create a GitRepository, by default of the platform's branch. One with another url has no login."""
+        planned, known = self.platform.planned, self.platform.source()
+        about = {"url": url or known.url, "branch": branch or planned.branch, "interval": _written(INTERVAL)}
+        if url:
+            self.scratch.apply("flux_source.yaml", name=name, **about)
+        elif login != LOGIN:
+            self.scratch.apply("flux_login.yaml", name=login, data=self._unknown_login(known))
+            self.scratch.apply("flux_source.yaml", name=name, login=login, **about)
+        elif flux_settings.isolates_namespaces(self.platform.api, planned.namespace):
+            raise LeftOut("Flux that lets a Kustomization use the source of another namespace")
+        else:
+            self.beside[name] = f"{self.scratch.namespace}-{name}"
+            access = flux_settings.access(self.platform.api, known)
+            self.scratch.apply_in(
+                planned.namespace, "flux_source.yaml", name=self.beside[name], access=access, **about
+            )
 
     def kustomization(
         self, name: str, source: str, path: str = "./", needs: str = "", timeout: timedelta = _WORK
     ) -> None:
         """Create a Kustomization."""
-        about = {"name": name, "source": source, "path": path, "needs": needs}
+        space, source = self.place(source)
+        about = {"name": name, "source": source, "source_namespace": space, "path": path, "needs": needs}
         lasts = {"interval": _written(INTERVAL), "timeout": _written(timeout)}
         self.scratch.apply("flux_kustomization.yaml", namespace=self.scratch.namespace, **about, **lasts)
+
+    def place(self, source: str) -> tuple[str, str]:
+        """Return the namespace and the name of one of its sources."""
+        if source in self.beside:
+            return self.platform.planned.namespace, self.beside[source]
+        return self.scratch.namespace, source
 
     def objects(self) -> Mapping[str, Applied]:
         """Return the ConfigMaps and pods of the scenario's namespace."""
@@ -104,28 +137,40 @@ class OwnFlux:
 
     def troubles(self, kind: str, name: str) -> tuple[str, ...]:
         """Return why the scenario's object is not Ready (`probes.gitops.flux_troubles`); nothing while it is."""
-        listed = flux.kustomizations if kind == "Kustomization" else flux.sources
-        found = called(listed(self.platform.api, OURS), self.scratch.namespace, name)
+        if kind == "Kustomization":
+            found = called(flux.kustomizations(self.platform.api, OURS), self.scratch.namespace, name)
+        else:
+            found = called(flux.sources(self.platform.api, OURS), *self.place(name))
         return tuple(one.trouble for one in found if not one.ready)
 
-    def _login(self, *, known: bool) -> Mapping[str, str]:
-        remote = self.git_remote
-        if remote.token is not None:
-            return {"username": "git", "password": remote.token.read_text().strip() if known else "unknown"}
-        hosts = {} if remote.known_hosts is None else {"known_hosts": remote.known_hosts.read_text()}
-        return {"identity": remote.key.read_text() if known and remote.key else git.unknown_key(), **hosts}
+    def _unknown_login(self, source: Source) -> Mapping[str, str]:
+        if source.url.startswith("http"):
+            if not flux_settings.access(self.platform.api, source):
+                raise LeftOut("Git repository that needs a login")
+            return {"username": "git", "password": "unknown"}
+        if self.git_remote.known_hosts is None:
+            raise LeftOut("[credentials.git-known-hosts]")
+        return {"identity": git.unknown_key(), "known_hosts": self.git_remote.known_hosts.read_text()}
 
 
 @pytest.fixture(name="flux")
 def _flux(api: Api, inventory: Planned) -> Flux:
     """Flux, as it applies the platform's repository."""
-    return Flux(api, inventory.gitops)
+    probe = as_written(inventory).probe
+    return Flux(
+        api, inventory.gitops, (f"DaemonSet.apps {probe.namespace}/{probe.daemonset}",) if probe else ()
+    )
 
 
 @pytest.fixture
-def own_flux(flux: Flux, git_remote: Remote, scratch: Scratch) -> OwnFlux:
-    """Sources and Kustomizations in the scenario's namespace."""
-    return OwnFlux(flux, scratch, git_remote)
+def own_flux(flux: Flux, git_remote: Remote, scratch: Scratch) -> Iterator[OwnFlux]:
+    """Sources and Kustomizations of the scenario."""
+    own = OwnFlux(flux, scratch, git_remote)
+    yield own
+    # Its namespace takes a while to go, in which a source without its branch would raise the owner's Alerts.
+    for name in own.beside.values():
+        with contextlib.suppress(CannotObserve, LookupError):
+            scratch.delete("GitRepository", name)
 
 
 def called(found: Iterable[R], namespace: str, name: str) -> tuple[R, ...]:

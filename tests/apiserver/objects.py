@@ -1,7 +1,9 @@
 """Nodes, workloads and pods, with the status that their controllers and a kubelet would write."""
 
+import contextlib
 from dataclasses import dataclass, field
 
+from clusterspec.probes.waiting import Timeouts, eventually
 from tests.apiserver.server import ApiServer
 
 RUNNING = {"running": {"startedAt": "2026-01-01T00:00:00Z"}}
@@ -83,6 +85,23 @@ def let_read(server, user, resources, namespace=""):
         "subjects": [{"kind": "User", "name": user}],
     }
     server.request("POST", f"{path}bindings", {"metadata": metadata, **binding})
+
+
+def define(server, group, version, kind, plural="", scope="Namespaced"):
+    """Let the server store a custom kind, with any fields and a status that is written like them."""
+    plural, path = plural or f"{kind.lower()}s", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
+    schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
+    versions = [{"name": version, "served": True, "storage": True, "schema": schema}]
+    spec = {"group": group, "scope": scope, "names": {"kind": kind, "plural": plural}, "versions": versions}
+    server.request("POST", path, {"metadata": {"name": f"{plural}.{group}"}, "spec": spec})
+
+    def served():
+        groups = [one["name"] for one in server.request("GET", "/apis")["groups"]]
+        with contextlib.suppress(AssertionError):
+            return group in groups and plural in str(server.request("GET", f"/apis/{group}/{version}"))
+
+    eventually(served, bool, expected=f"{kind} is served", timeouts=Timeouts(60, every=0.05))
+    return f"{path}/{plural}.{group}"
 
 
 @dataclass

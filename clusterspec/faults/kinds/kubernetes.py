@@ -136,16 +136,18 @@ class ObjectAdded(FaultKind):
 
     collection: its path in the API, without the object's name. then: a merge patch, sent when the workload runs. Names
     in braces are replaced in all of these (`faults.words`). by: the field manager, "" for that of the suite.
+    new_kind: an earlier part of the fault defines its kind.
     """
 
     collection: str
     manifest: Mapping[str, Any]
     then: Mapping[str, Any] = field(default_factory=dict[str, Any])
     by: str = ""
+    new_kind: bool = False
 
     def _why_not(self, target: Target) -> str | None:
         (path,) = self._where(target)
-        return f"{path} exists already" if get(target, path) is not None else None
+        return f"{path} exists already" if not self.new_kind and get(target, path) is not None else None
 
     def _where(self, target: Target) -> Iterable[str]:
         return (f"{filled(target, self.collection)}/{quote(self.manifest['metadata']['name'])}",)
@@ -155,6 +157,11 @@ class ObjectAdded(FaultKind):
 
     def _harm(self, target: Target, at: str, _was: None) -> None:
         collection = at.rpartition("/")[0] + (f"?fieldManager={self.by}" if self.by else "")
+        if self.new_kind:
+            served = Timeouts(within=30.0, every=0.2)
+            eventually(
+                lambda: get(target, collection), bool, expected=f"{collection} is served", timeouts=served
+            )
         send(target, "POST", collection, filled_in(target, self.manifest), fine=(CONFLICT,))
         if self.then and not holds(get(target, at) or {}, self.then):
             _await_rollout(target, at)
@@ -164,7 +171,8 @@ class ObjectAdded(FaultKind):
         send(target, "DELETE", at, None, fine=(NOT_FOUND,))
 
     def _undone(self, target: Target, at: str, _was: None) -> bool:
-        return get(target, at) is None and not self._pods(target, at)
+        # An object of a new kind ends with its definition.
+        return self.new_kind or (get(target, at) is None and not self._pods(target, at))
 
     def _pods(self, target: Target, at: str) -> Iterable[Json]:
         """Return the pods of a deleted workload that still exist."""

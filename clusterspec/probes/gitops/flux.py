@@ -5,13 +5,15 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
+from http import HTTPStatus
+from itertools import pairwise
 from typing import TYPE_CHECKING, Any
 
 from clusterspec.probes.cluster import kubestate, objects
 from clusterspec.probes.cluster.kubeapi import NOT_OURS, refusal
 from clusterspec.probes.gitops.flux_troubles import trouble
 from clusterspec.probes.jsonobjects import JsonObject, duration, part, parts
-from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -22,9 +24,12 @@ GROUP = "toolkit.fluxcd.io"
 OWNER = f"kustomize.{GROUP}/name"
 """The label by which an object names its Kustomization."""
 OWNER_SPACE = f"kustomize.{GROUP}/namespace"
+HEADS = "refs/heads/"
 SOURCES = ("gitrepositories", "ocirepositories", "helmrepositories", "helmcharts", "buckets")
 _ARTIFACT = re.compile(r"http://([^./:]+)\.([^./:]+)\.svc[^/:]*(:\d+)?(/.+)")
 _OK = range(200, 300)
+_NO_WAY = range(502, 505)
+_SUCCEEDED = frozenset({"deployed", "superseded"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,19 +108,36 @@ class Upgrade:
 
 @dataclass(frozen=True, slots=True)
 class HelmRelease(Reconciled):
-    """A HelmRelease. upgrades: its latest revision, and the last one before that was deployed; the latest first."""
+    """A HelmRelease. upgrades: its revisions back to the previous one that was deployed; the latest first.
+
+    edited: when its specification was last changed, in UTC; None if never.
+    """
 
     upgrades: tuple[Upgrade, ...] = ()
+    edited: datetime | None = field(default=None, compare=False)
 
     @property
     def repeated(self) -> bool:
-        """Whether its latest revision has the same chart and values as the one before."""
-        made = [(one.chart, one.values) for one in self.upgrades[:2]]
-        return len(set(made)) < len(made)
+        """Whether its latest revision repeats a successful one, and no change of the specification explains it.
 
-    def restless(self, commit: datetime) -> bool:
-        """Tell whether it was upgraded twice after this commit was fetched, or once without any change."""
-        return self.repeated or any(one.number > 1 and one.deployed > commit for one in self.upgrades[1:2])
+        postRenderers and commonMetadata cause an upgrade, and are not in the digest of the values.
+        """
+        return any(
+            (latest.chart, latest.values, latest.number) == (before.chart, before.values, before.number + 1)
+            and before.status in _SUCCEEDED
+            and not (self.edited and self.edited >= before.deployed)
+            for latest, before in pairwise(self.upgrades[:2])
+        )
+
+    def restless(self, commit: datetime, since: datetime | None = None) -> bool:
+        """Tell whether it was upgraded twice after this commit was fetched, or once without any change.
+
+        since: earlier upgrades do not count, as only a further one would remove them from the history.
+        """
+        if since and not any(one.deployed > since for one in self.upgrades):
+            return False
+        before = [one for one in self.upgrades[1:2] if one.status in _SUCCEEDED]
+        return self.repeated or any(one.number > 1 and one.deployed > commit for one in before)
 
     def __str__(self) -> str:
         return f"{Reconciled.__str__(self)}; " + (
@@ -139,10 +161,14 @@ class Alert:
 
 @dataclass(frozen=True, slots=True)
 class Download:
-    """An attempt to download what a source has fetched. failure: "" if it succeeded."""
+    """An attempt to download what a source has fetched. failure: "" if it succeeded.
+
+    blocked: the API server did not reach source-controller, which Flux' default NetworkPolicies prevent.
+    """
 
     source: str
     failure: str = ""
+    blocked: bool = False
 
 
 def sources(api: Api, selector: str = NOT_OURS) -> tuple[Source, ...]:
@@ -183,8 +209,13 @@ def download(api: Api, source: Source) -> Download:
     service, namespace, port, path = found.groups()
     proxy = f"/api/v1/namespaces/{namespace}/services/{service}{port or ':80'}/proxy{path}"
     reply = api.request("GET", proxy, what=f"the artifact of {source.key}", extra={"Range": "bytes=0-0"})
-    if isinstance(reply, NetworkFailure):
-        raise CannotObserve(f"the artifact of {source.key}", api.vantage.name, str(reply))
+    if isinstance(reply, TimedOut):
+        return Download(source.key, str(reply), blocked=True)
+    if isinstance(reply, NetworkFailure) or reply.status in {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN}:
+        why = str(reply) if isinstance(reply, NetworkFailure) else refusal(reply)
+        raise CannotObserve(f"the artifact of {source.key}", api.vantage.name, why)
+    if reply.status in _NO_WAY and b"no endpoints available" not in reply.data:
+        return Download(source.key, refusal(reply), blocked=True)
     # A proxy's page has more bytes than were asked for.
     return Download(source.key, "" if reply.status in _OK and len(reply.data) == 1 else refusal(reply))
 
@@ -251,11 +282,21 @@ def _source(item: JsonObject) -> Source:
     return Source(
         **_reconciled(item, str(artifact.get("revision", ""))),
         url=str(spec.get("url", "")),
-        branch=str(part(spec, "ref").get("branch", "")),
+        branch=branch(spec) if item["kind"] == "GitRepository" else "",
         artifact=str(artifact.get("url", "")),
         fetched=datetime.fromisoformat(fetched) if fetched else None,
         asked=str(status.get("lastHandledReconcileAt", "")),
     )
+
+
+def branch(spec: JsonObject) -> str:
+    """Return the branch that a GitRepository follows; "" for a tag, a range of versions or another reference."""
+    ref = part(spec, "ref")
+    if name := str(ref.get("name") or ""):
+        return name.removeprefix(HEADS) if name.startswith(HEADS) else ""
+    if ref.get("semver") or ref.get("tag"):
+        return ""
+    return str(ref.get("branch") or ("" if ref.get("commit") else "master"))
 
 
 def _kustomization(item: JsonObject) -> Kustomization:
@@ -282,7 +323,10 @@ def applied(entry: str) -> tuple[str, str, str, str]:
 def _helm_release(item: JsonObject) -> HelmRelease:
     upgrades = sorted(map(_upgrade, parts(item, "status", "history")), key=lambda one: -one.number)
     chart = f"{upgrades[0].chart}" if upgrades else ""
-    return HelmRelease(**_reconciled(item, chart), upgrades=tuple(upgrades))
+    written = [one for one in parts(item, "metadata", "managedFields") if "f:spec" in part(one, "fieldsV1")]
+    times = [datetime.fromisoformat(one["time"]) for one in written if one.get("time")]
+    edited = max(times) if times and item["metadata"].get("generation", 1) > 1 else None
+    return HelmRelease(**_reconciled(item, chart), upgrades=tuple(upgrades), edited=edited)
 
 
 def _upgrade(item: JsonObject) -> Upgrade:

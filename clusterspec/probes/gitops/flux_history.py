@@ -50,7 +50,9 @@ def revisions(api: Api, url: str, since: datetime) -> frozenset[str]:
             for one in parts(item, "status", "history")
             if datetime.fromisoformat(one["lastReconciled"]) > since
         )
-        applied = (part(item, "status").get("lastAppliedRevision", ""), *earlier)
+        latest = part(item, "status").get("lastAppliedRevision", "")
+        # A source with spec.ref.name has the whole reference in its revisions.
+        applied = (one.removeprefix(flux.HEADS) for one in (latest, *earlier))
         found |= {one for one in applied if branch and one.startswith(f"{branch}@")}
     return frozenset(found)
 

@@ -25,8 +25,13 @@ if TYPE_CHECKING:
     from clusterspec.probes.gitops.flux import Kustomization
     from clusterspec.probes.jsonobjects import JsonObject
 
-_TOOLS = re.compile(r"(kubectl|helm(?!-controller)|k9s|Lens|Mozilla|curl|Terraform|terraform|pulumi)\b.*")
-"""The names that tools of persons give themselves as field managers."""
+_TOOLS = re.compile(r"helm(\.exe)?|(kubectl|k9s|Lens|Mozilla|curl)\b.*")
+"""The names that tools of persons give themselves as field managers.
+
+Terraform, Pulumi and their providers are none: they apply files too, and do so again in a rebuild.
+"""
+_FOR_THE_SUITE = re.compile(r"clusterspec(-.+)?")
+"""The names of what the manual lets an owner apply for this suite: roles, the nights' Jobs, the probe's namespace."""
 _OURS = ("app.kubernetes.io/managed-by", "clusterspec")
 _OF_HELM = "helm.toolkit.fluxcd.io/name"
 """The label of what helm-controller installs."""
@@ -157,6 +162,10 @@ def _held(every: Collection[tuple[Kind, JsonObject]], owners: dict[str, str]) ->
         key = object_key(kind.name, _group(kind), metadata.get("namespace", ""), metadata["name"])
         named = _owner(labels)
         tools = tuple(sorted(set(_tools(metadata))))
+        if not named and any(
+            _FOR_THE_SUITE.fullmatch(metadata.get(each, "")) for each in ("namespace", "name")
+        ):
+            continue
         if tools or (named and key not in owners):
             pruned = bool(named) and key not in owners and "deletionTimestamp" in metadata
             yield Held(key, owners.get(key, named), tools, tracked=key in owners, pruned=pruned)

@@ -117,6 +117,21 @@ def test_downloads_one_byte_of_an_artifact(
     assert flux.download(api, nowhere).failure
 
 
+@pytest.mark.parametrize(
+    ("status", "message", "blocked"),
+    [
+        (503, "error trying to reach service: dial tcp 10.244.3.7:9090: i/o timeout", True),
+        (502, "proxy error from 127.0.0.1:6443 while dialing 10.42.0.9:9090", True),
+        (503, 'no endpoints available for service "source-controller:80"', False),
+    ],
+)
+def test_a_policy_that_keeps_the_api_server_out_is_no_lost_artifact(api, web, status, message, blocked):
+    source = flux.Source("GitRepository", "a", "b", ready=True, artifact="http://source.a.svc/b.tar.gz")
+    answer = {"kind": "Status", "message": message}
+    web.replies["/api/v1/namespaces/a/services/source:80/proxy/b.tar.gz"] = status, answer
+    assert flux.download(api, source).blocked is blocked
+
+
 GIT = "failed to checkout and determine revision: unable to list remote for 'ssh://git@git.example.org/cluster': "
 
 

@@ -13,7 +13,7 @@ from socket import socket
 
 import pytest
 
-from clusterspec.inventory import Credential, Gitops, LeftOut, load
+from clusterspec.inventory import Credential, Gitops, LeftOut, load, needs
 from clusterspec.probes.gitops import flux_history, git
 from clusterspec.probes.gitops.git import Remote
 from clusterspec.probes.outcomes import CannotObserve
@@ -116,6 +116,14 @@ def test_a_token_is_read_by_git_and_is_not_an_argument(tmp_path: Path) -> None:
     done = HERE.run(command, stdin=b"protocol=https\nhost=git.example.org\n\n")
     assert "password=t0ken" in done.stdout.splitlines()
     assert "t0ken" not in " ".join(command)
+
+
+def test_a_public_repository_needs_no_credential() -> None:
+    url = "https://git.example.org/cluster.git"
+    inventory = replace(load(GOOD), gitops=Gitops("main", url=url), credentials={})
+    assert needs.lacking(inventory, ["git-login"]) == ""
+    with ExitStack() as stack:
+        assert git_repository.remote(inventory, None, stack) == Remote(url)
 
 
 def test_the_inventory_s_login_is_used(remote: Remote) -> None:

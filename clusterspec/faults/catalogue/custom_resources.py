@@ -1,0 +1,45 @@
+"""Faults of custom resources whose controllers the lab does not run: the object has the status that one would write."""
+
+from __future__ import annotations
+
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds.kubernetes import ObjectAdded
+from clusterspec.faults.kinds.together import Together
+
+_GROUP, _VERSION = "infra.contrib.fluxcd.io", "v1alpha2"
+_ANYTHING = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
+_DEFINITION = {
+    "apiVersion": "apiextensions.k8s.io/v1",
+    "kind": "CustomResourceDefinition",
+    "metadata": {"name": f"terraforms.{_GROUP}"},
+    "spec": {
+        "group": _GROUP,
+        "scope": "Namespaced",
+        "names": {"kind": "Terraform", "plural": "terraforms"},
+        "versions": [{"name": _VERSION, "served": True, "storage": True, "schema": _ANYTHING}],
+    },
+}
+_FAILED = {"type": "Ready", "status": "False", "reason": "TFExecPlanFailed", "message": "403 Forbidden"}
+
+TERRAFORM_FAILED = Fault(
+    slug="terraform_failed",
+    kind=Together(
+        (
+            ObjectAdded("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", _DEFINITION),
+            ObjectAdded(
+                f"/apis/{_GROUP}/{_VERSION}/namespaces/{{gitops.namespace}}/terraforms",
+                {
+                    "apiVersion": f"{_GROUP}/{_VERSION}",
+                    "kind": "Terraform",
+                    "metadata": {"name": "refused"},
+                    "status": {"conditions": [_FAILED]},
+                },
+                new_kind=True,
+            ),
+        )
+    ),
+    says="a Terraform object of tofu-controller reports a failed plan",
+    cause="TFExecPlanFailed",
+    object="Terraform {gitops.namespace}/refused",
+    must_fail=("custom-resources-ready",),
+)

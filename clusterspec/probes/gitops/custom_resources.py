@@ -1,0 +1,85 @@
+"""The custom resources that Flux applies, by their own conditions.
+
+A Kustomization without `wait` is Ready whatever they report, and one with it does not repeat their message.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.cluster import objects
+from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.gitops import flux
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+
+if TYPE_CHECKING:
+    from collections.abc import Collection
+
+    from clusterspec.probes.cluster.kubeapi import Api
+
+TERRAFORM = "infra.contrib.fluxcd.io"
+"""The group of tofu-controller. Its objects count also if no Kustomization has them."""
+_ELSEWHERE = (flux.GROUP, ".k8s.io", "cert-manager.io", "external-secrets.io")
+"""Endings of the groups that have scenarios of their own."""
+_TYPES = ("Ready", "Available")
+
+
+@dataclass(frozen=True, slots=True)
+class Conditions:
+    """ready: the objects that are ready, as "Kind NAMESPACE/NAME". unready: the others that have such a condition."""
+
+    ready: tuple[str, ...] = ()
+    unready: tuple[Finding, ...] = ()
+
+    def __bool__(self) -> bool:
+        return bool(self.ready or self.unready)
+
+    def __str__(self) -> str:
+        return "; ".join((*map(str, self.unready), f"{len(self.ready)} ready"))
+
+
+def conditions(api: Api, kustomizations: Collection[flux.Kustomization]) -> Conditions:
+    """Read the custom resources of these Kustomizations, with one request for each kind. Raises CannotObserve."""
+    applied = {key for one in kustomizations for key in one.objects}
+    kinds = {key.partition(" ")[0] for key in applied}
+    groups = {kind.partition(".")[2] for kind in kinds} | {TERRAFORM}
+    found: dict[str, Finding | None] = {}
+    for group in sorted(groups & objects.versions(api).keys()):
+        for kind in objects.kinds(api, group) if "." in group and not group.endswith(_ELSEWHERE) else ():
+            if group == TERRAFORM or f"{kind.name}.{group}" in kinds:
+                for item in api.list(
+                    f"the {kind.plural}", f"{kind.group}/{kind.plural}", labelSelector=NOT_OURS
+                ):
+                    place = item["metadata"].get("namespace", ""), item["metadata"]["name"]
+                    if group == TERRAFORM or (
+                        flux.object_key(kind.name, group, *place) in applied and _ready(item)
+                    ):
+                        name = flux.object_key(kind.name, "", *place)
+                        found[name] = _finding(name, item)
+    ready = sorted(name for name, one in found.items() if one is None)
+    return Conditions(tuple(ready), tuple(sorted(filter(None, found.values()))))
+
+
+def _ready(item: JsonObject) -> JsonObject:
+    """Return the condition that says whether it works; nothing if it has none."""
+    every = {one.get("type"): one for one in parts(item, "status", "conditions")}
+    return next((every[each] for each in _TYPES if each in every), {})
+
+
+def _finding(name: str, item: JsonObject) -> Finding | None:
+    ready = _ready(item)
+    if part(item, "spec").get("suspend") is True:
+        return Finding(name, "Suspended", "commits do not change it", "Remove spec.suspend.")
+    if not ready:
+        return Finding(
+            name, "NeverReconciled", "it has no condition Ready", "Check that its controller runs."
+        )
+    if ready.get("status") == "True":
+        return None
+    # During each retry Ready is only "Progressing"; the condition of the step that failed stays.
+    failed = (one for one in parts(item, "status", "conditions") if "Fail" in str(one.get("reason")))
+    said = ready if ready.get("status") == "False" else next(failed, ready)
+    reason, message = str(said.get("reason") or "NotReady"), str(said.get("message", ""))
+    return Finding(name, reason, message, "Correct what the message names; its controller's log has more.")

@@ -1,0 +1,33 @@
+"""How Flux is set up: what a further source needs in order to work like the platform's."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.gitops import flux
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+
+if TYPE_CHECKING:
+    from clusterspec.probes.cluster.kubeapi import Api
+
+_ACCESS = ("secretRef", "proxySecretRef", "provider", "serviceAccountName")
+_ISOLATED = frozenset({"--no-cross-namespace-refs", "--no-cross-namespace-refs=true"})
+
+
+def access(api: Api, source: flux.Source) -> JsonObject:
+    """Return the fields by which a GitRepository logs in: names, no secret. Raises CannotObserve."""
+    version = flux.version(api, "source", "gitrepositories")
+    path = f"/apis/{version}/namespaces/{source.namespace}/gitrepositories/{source.name}"
+    spec = part(api.get(f"GitRepository {source.key}", path) or {}, "spec")
+    return {name: spec[name] for name in _ACCESS if spec.get(name) not in (None, "generic")}
+
+
+def isolates_namespaces(api: Api, namespace: str) -> bool:
+    """Tell whether a Kustomization may use only sources of its own namespace. Raises CannotObserve."""
+    found = api.list("the Deployments of Flux", f"/apis/apps/v1/namespaces/{namespace}/deployments")
+    return any(
+        not _ISOLATED.isdisjoint(container.get("args") or ())
+        for one in found
+        if one["metadata"]["name"] == "kustomize-controller"
+        for container in parts(one, "spec", "template", "spec", "containers")
+    )

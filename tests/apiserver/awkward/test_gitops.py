@@ -1,0 +1,163 @@
+"""Flux beside Terraform, tofu-controller and flux-operator."""
+
+import base64
+from datetime import UTC, datetime, timedelta
+
+import jinja2
+import pytest
+
+from clusterspec import paths
+from clusterspec.inventory import Gitops
+from clusterspec.probes.gitops import custom_resources, flux, flux_history, git, ownership
+from clusterspec.resources import volumes
+from clusterspec.resources.namespaces import Scratch
+from clusterspec.resources.objects import labels
+from clusterspec.resources.run import Run
+from clusterspec.steps.vocabulary.flux import UNKNOWN_LOGIN, Flux, OwnFlux, called
+from tests.apiserver.objects import Namespace, condition
+
+URL = "ssh://git@git.example.org/cluster"
+NOW = datetime.now(UTC)
+
+
+def test_a_scenario_s_sources_copy_no_login(api, server, space, tmp_path):
+    space.custom("GitRepository", "flux-system", {"url": URL, "secretRef": {"name": "personal"}})
+    key, hosts = tmp_path / "key", tmp_path / "hosts"
+    key.write_text("the owner's key")
+    hosts.write_text(git.other_host())
+    templates = jinja2.Environment(loader=jinja2.FileSystemLoader(paths.PACKAGE / "steps/manifests"))
+    scratch = Scratch(api, Namespace(server, "clusterspec-own").name, labels(Run("run-own")), templates)
+    own = OwnFlux(Flux(api, Gitops("main", space.name)), scratch, git.Remote(URL, key, hosts))
+    own.source("known")
+    own.source("lost", url="https://git.invalid/nothing")
+    own.source("refused", login=UNKNOWN_LOGIN)
+    own.kustomization("first", "known")
+
+    name, listed = (
+        own.scratch.namespace,
+        "/apis/source.toolkit.fluxcd.io/v1/namespaces/{}/gitrepositories".format,
+    )
+    beside = server.request("GET", f"{listed(space.name)}/{name}-known")
+    assert beside["spec"]["secretRef"] == {"name": "personal"}
+    assert [(one["kind"], one["name"]) for one in beside["metadata"]["ownerReferences"]] == [
+        ("Namespace", name)
+    ]
+    assert "secretRef" not in server.request("GET", f"{listed(name)}/lost")["spec"]
+    (first,) = called(flux.kustomizations(api, ""), name, "first")
+    assert first.source == f"GitRepository {space.name}/{name}-known"
+    (secret,) = server.request("GET", f"/api/v1/namespaces/{name}/secrets")["items"]
+    assert base64.b64decode(secret["data"]["identity"]).startswith(b"-----BEGIN")
+
+
+@pytest.mark.parametrize(
+    ("ref", "branch"),
+    [
+        ({"name": "refs/heads/release/2"}, "release/2"),
+        ({"name": "refs/heads/main", "branch": "old"}, "main"),
+        ({"branch": "main"}, "main"),
+        ({}, "master"),
+        ({"name": "refs/tags/v1"}, ""),
+        ({"semver": "1.x", "branch": "main"}, ""),
+    ],
+)
+def test_the_branch_is_the_reference_that_flux_prefers(ref, branch):
+    assert flux.branch({"ref": ref}) == branch
+
+
+def test_a_source_of_flux_operator_has_its_history(api, space):
+    url = f"{URL}/{space.name}"
+    space.custom("GitRepository", "all", {"url": url, "ref": {"name": "refs/heads/main"}})
+    spec = {"sourceRef": {"kind": "GitRepository", "name": "all"}}
+    space.custom("Kustomization", "all", spec, lastAppliedRevision="refs/heads/main@sha1:abc")
+    assert flux.repository(api, space.name, "all").branch == "main"
+    assert flux_history.revisions(api, url, NOW) == {"main@sha1:abc"}
+
+
+def revision(number, status, hours, values="same"):
+    deployed = (NOW - timedelta(hours=hours)).isoformat()
+    return {"version": number, "status": status, "configDigest": values, "lastDeployed": deployed}
+
+
+@pytest.mark.parametrize(
+    ("history", "edited", "restless"),
+    [
+        ([revision(3, "deployed", 1), revision(2, "superseded", 9)], False, True),
+        ([revision(3, "deployed", 1), revision(2, "superseded", 9)], True, False),
+        (
+            [revision(4, "deployed", 1), revision(3, "failed", 2), revision(2, "superseded", 9, "old")],
+            False,
+            False,
+        ),
+        ([revision(3, "deployed", 90), revision(2, "superseded", 99)], False, False),
+    ],
+    ids=["forced", "post-renderer", "retry", "long-ago"],
+)
+def test_only_an_upgrade_without_a_reason_is_restless(api, server, space, history, edited, restless):
+    space.custom("HelmRelease", "app", {"interval": "1h"}, history=history)
+    if edited:
+        path = f"/apis/helm.toolkit.fluxcd.io/v2/namespaces/{space.name}/helmreleases/app"
+        change = {"spec": {"postRenderers": [{"kustomize": {}}]}}
+        server.request("PATCH", path, change, content_type="application/merge-patch+json")
+    (release,) = called(flux.helm_releases(api), space.name, "app")
+    assert release.restless(NOW - timedelta(hours=3), NOW - timedelta(days=2)) is restless
+
+
+def test_a_custom_resource_is_named_with_its_own_message(api, space):
+    failed = condition("Apply", "False", "TerraformAppliedFail", "503 Service Unavailable")
+    unchanged = condition("Plan", "False", "TerraformPlannedNoChanges")
+    space.custom("Terraform", "fine", conditions=[unchanged, condition("Ready", "True")])
+    space.custom("Terraform", "refused", conditions=[condition("Ready", "False", "TFExecPlanFailed", "403")])
+    space.custom("Terraform", "again", conditions=[condition("Ready", "Unknown", "Progressing"), failed])
+    space.custom("Terraform", "unseen")
+    for name in ("twice", "of-another"):
+        space.custom(
+            "Zone", name, conditions=[condition("Available", "False", "ZoneDuplicated", "it exists")]
+        )
+    space.custom("Zone", "silent")
+    applied = frozenset(f"Zone.dns.example.org {space.name}/{name}" for name in ("twice", "silent"))
+    found = custom_resources.conditions(
+        api, [flux.Kustomization("Kustomization", "a", "b", ready=True, objects=applied)]
+    )
+    assert found.ready == (f"Terraform {space.name}/fine",)
+    assert list(map(str, found.unready)) == [
+        f"Terraform {space.name}/again: TerraformAppliedFail: 503 Service Unavailable",
+        f"Terraform {space.name}/refused: TFExecPlanFailed: 403",
+        f"Terraform {space.name}/unseen: NeverReconciled: it has no condition Ready",
+        f"Zone {space.name}/twice: ZoneDuplicated: it exists",
+    ]
+
+
+def test_only_tools_of_persons_leave_objects_beside_git(api, space):
+    managers = {
+        "cilium": "terraform-provider-helm_v3.1.0_x5",
+        "manifest": "Terraform",
+        "operated": "helm-operator",
+        "clusterspec-secrets": "kubectl-client-side-apply",
+        "installed": "helm",
+        "typed": "kubectl-create",
+    }
+    for name, manager in managers.items():
+        space.create(f"configmaps?fieldManager={manager}", {"metadata": {"name": name}, "data": {"a": "b"}})
+    found = [one.key for one in ownership.beside_git(api, ()).unowned if space.name in one.key]
+    assert found == [f"ConfigMap {space.name}/installed", f"ConfigMap {space.name}/typed"]
+
+
+def test_the_disk_of_a_killed_run_is_freed_and_no_other(api, server):
+    claims = {
+        "pvc-1": ("clusterspec-00000001-dead-gwx1", "1"),
+        "pvc-2": ("clusterspec-00000001-alive-gwx1", "2"),
+        "pvc-3": ("gitea", "3"),
+        "photos": ("clusterspec-00000001-dead-gwx1", "4"),
+    }
+    for name, (namespace, uid) in claims.items():
+        spec = {
+            "capacity": {"storage": "1Mi"},
+            "accessModes": ["ReadWriteOnce"],
+            "hostPath": {"path": "/data"},
+        }
+        spec |= {"claimRef": {"namespace": namespace, "name": "kept", "uid": uid}}
+        server.request("POST", "/api/v1/persistentvolumes", {"metadata": {"name": name}, "spec": spec})
+    assert list(volumes.sweep(api, Run("run-mine", is_over=lambda nonce: nonce == "dead"))) == ["pvc-1"]
+    found = server.request("GET", "/api/v1/persistentvolumes")["items"]
+    policies = {one["metadata"]["name"]: one["spec"]["persistentVolumeReclaimPolicy"] for one in found}
+    assert policies == dict.fromkeys(claims, "Retain") | {"pvc-1": "Delete"}
