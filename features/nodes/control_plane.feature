@@ -63,4 +63,6 @@ Feature: The control plane is complete and rejects anonymous requests
 
   @id:bootstrap-tokens-expire
   Scenario: Every bootstrap token expires
+    The one token of Talos' machine configuration cannot expire, and does not count.
+
     Then every token that lets a node join has an expiration

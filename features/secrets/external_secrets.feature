@@ -2,7 +2,7 @@
 @needs:product=external-secrets
 Feature: External Secrets copies values from Vault into Secrets
   When this fails, pods wait for missing Secrets, or logins fail after a value changes.
-  Not covered: restarts after a change (rotation.feature); templated values; excess permissions of the stores.
+  Not covered: restarts after a change (rotation.feature); values that a template changes; excess permissions of the stores.
 
   @id:secret-stores-ready @readonly @health
   Scenario: Secret stores are Ready

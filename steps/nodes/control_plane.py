@@ -185,4 +185,4 @@ def _is_healthy(api: Api, node: str) -> bool:
 @then("every token that lets a node join has an expiration")
 def tokens_expire(api: Api, record: Recorder) -> None:
     found = record("the bootstrap tokens", access.bootstrap_tokens(api))
-    assert [str(one) for one in found if one.ends is None] == []
+    assert [str(one) for one in access.needlessly_permanent(found)] == []

@@ -82,7 +82,7 @@ def _is_complete(found: SecretDigests | None) -> bool:
 class Comparison:
     """Secrets ("NAMESPACE/NAME") compared with Vault.
 
-    from_vault: all that copy values from Vault unchanged. compared: those whose version in Vault is old enough.
+    from_vault: all that copy values from Vault unchanged. compared: all but those that differ from a later version.
     """
 
     compared: frozenset[str]
@@ -119,27 +119,28 @@ def relying_parties_are_compared(comparison: Comparison, inventory: Planned) -> 
 
 def _compare(api: Api, client: VaultClient) -> Comparison:
     stores = [one for one in external_secrets.stores(api) if one.provider == "vault"]
-    # Another scenario reports an ExternalSecret that was never synced; templated values are not Vault's.
+    # Another scenario reports an ExternalSecret that was never synced.
     copied = {
-        one: store.mount
+        one: store
         for one in _of_the_platform(api)
         for store in stores
         if one.is_from(store) and one.synced and one.sources
     }
-    paths = {(mount, source.path) for one, mount in copied.items() for source in one.sources}
-    stored = {path: vault.read_secret(client, *path) for path in paths}
-    pairs = [
-        (one, source, stored[mount, source.path]) for one, mount in copied.items() for source in one.sources
-    ]
-    return Comparison(
-        frozenset(_name(one) for one, _, found in pairs if _is_comparable(found, one)),
-        tuple(
-            f"{_name(one)}: {difference}"
-            for one, source, found in pairs
-            for difference in _differences(_target(api, one), found, source, one)
-        ),
-        frozenset(map(_name, copied)),
-    )
+    places = {store.place(source.path) for one, store in copied.items() for source in one.sources}
+    stored = {place: vault.read_secret(client, *place) for place in places}
+    undecided, differing = set[str](), list[str]()
+    for one, store in copied.items():
+        target = _target(api, one)
+        for source in one.sources:
+            found = stored[store.place(source.path)]
+            differences = [f"{_name(one)}: {each}" for each in _differences(target, found, source, one)]
+            # A later version in Vault may differ, and proves nothing then.
+            if differences and not _is_comparable(found, one):
+                undecided.add(_name(one))
+            if _is_comparable(found, one) or not isinstance(found, KvSecret):
+                differing += differences
+    names = frozenset(map(_name, copied))
+    return Comparison(names - undecided, tuple(differing), names)
 
 
 def _is_comparable(stored: KvSecret | NetworkFailure | None, one: ExternalSecret) -> bool:
@@ -158,8 +159,11 @@ def _differences(
     """Yield the names of the keys that differ from Vault, never a value."""
     if not isinstance(stored, KvSecret):
         yield f"{source.path} in Vault: {stored or 'does not exist'}"
-    elif _is_comparable(stored, one):
-        wanted = stored.digests if not source.key else {source.key: stored.digests.get(source.property, "")}
+    elif source.property in stored.digests or "." not in source.property:  # else a path into a nested value
+        wanted = {source.key: stored.digests.get(source.property, "")}
+        if not source.key:
+            named = {each.key for each in one.sources}
+            wanted = {key: digest for key, digest in stored.digests.items() if key not in named}
         actual = target.digests if target else {}
         yield from (f"{key} differs from {source.path}" for key in wanted if actual.get(key) != wanted[key])
 
@@ -222,5 +226,5 @@ def _with_generated(api: Api) -> list[tuple[SecretUse, datetime]]:
 
 @then("every ExternalSecret with values from a store has a refresh interval")
 def values_are_refreshed(api: Api, record: Recorder) -> None:
-    found = [one for one in record("the ExternalSecrets", _of_the_platform(api)) if one.sources]
+    found = [one for one in record("the ExternalSecrets", _of_the_platform(api)) if one.reads_store]
     assert [str(one) for one in existing("ExternalSecret from a store", found) if one.refresh is None] == []

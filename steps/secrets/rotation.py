@@ -146,7 +146,7 @@ def _with_a_secret_from_vault(api: Api) -> tuple[Consumer, ...]:
     from_vault = {
         (one.namespace, one.target)
         for one in external_secrets.external_secrets(api, selector=NOT_OURS)
-        if any(map(one.is_from, stores))
+        if one.reads_store and any(map(one.is_from, stores))
     }
     return tuple(one for each in secrets.consumers(api) if (one := each.only(from_vault)).secrets)
 

@@ -116,10 +116,20 @@ def _read_anonymously(servers: VaultServers, scratch_kv: ScratchKv) -> Mapping[s
 
 
 @then(parsers.parse("the auth method {method} is enabled"))
-def auth_method_is_enabled(administered_vault: VaultServers, record: Recorder, method: str) -> None:
+def auth_method_is_enabled(
+    administered_vault: VaultServers, api: Api, unsupported: SayUnsupported, record: Recorder, method: str
+) -> None:
+    require_use(api, method, unsupported)
     enabled = record("the auth methods", vault.logins(administered_vault.client()))
-    assert not isinstance(enabled, NetworkFailure), enabled
-    assert enabled.kinds.get(f"{method}/") == method
+    assert not isinstance(enabled, NetworkFailure) and enabled.kinds.get(f"{method}/") == method, enabled  # noqa: PT018 - one claim
+
+
+def require_use(api: Api, method: str, unsupported: SayUnsupported) -> None:
+    """A store may as well have a token, an AppRole or a certificate."""
+    stores = external_secrets.stores(api) if method == "kubernetes" else ()
+    logins = {one.login for one in stores if one.provider == "vault"}
+    if logins and method not in logins:
+        unsupported(f"the secret stores sign in to Vault otherwise than at auth/{method}")
 
 
 @then(parsers.parse("{method} accepts the platform's role and rejects an unknown role"))

@@ -73,10 +73,11 @@ class Denied:
 
 @dataclass(frozen=True, slots=True)
 class BootstrapToken:
-    """A token by which nodes join. secret: its Secret; ends: UTC, None for never."""
+    """A token by which nodes join. secret: its Secret; ends: UTC, None for never. groups: those that it adds."""
 
     secret: str
     ends: datetime | None = None
+    groups: str = ""
 
     def __str__(self) -> str:
         return f"{self.secret}: " + (f"until {self.ends:%Y-%m-%d %H:%M}" if self.ends else "permanent")
@@ -119,11 +120,20 @@ def bootstrap_tokens(api: Api) -> tuple[BootstrapToken, ...]:
     """Return the tokens by which nodes join the cluster."""
     what, path = "the bootstrap tokens", "/api/v1/namespaces/kube-system/secrets"
     found = api.list(what, path, fieldSelector="type=bootstrap.kubernetes.io/token")
-    ends = ((item, b64decode(part(item, "data").get("expiration") or "").decode()) for item in found)
-    return tuple(
-        BootstrapToken(item["metadata"]["name"], datetime.fromisoformat(text) if text else None)
-        for item, text in ends
-    )
+    return tuple(map(_token, found))
+
+
+def needlessly_permanent(tokens: tuple[BootstrapToken, ...]) -> list[BootstrapToken]:
+    """Talos keeps the token of its machine configuration for ever. If two look like that, one is left over."""
+    permanent = [one for one in tokens if one.ends is None]
+    of_talos = [one for one in permanent if one.groups == "system:bootstrappers:nodes"]
+    return [one for one in permanent if [one] != of_talos]
+
+
+def _token(item: dict[str, Any]) -> BootstrapToken:
+    data = part(item, "data")
+    ends, groups = (b64decode(data.get(key) or "").decode() for key in ("expiration", "auth-extra-groups"))
+    return BootstrapToken(item["metadata"]["name"], datetime.fromisoformat(ends) if ends else None, groups)
 
 
 def _ask(

@@ -135,7 +135,16 @@ class Api:
             CannotObserve: there was no answer, or an error.
 
         """
-        return self._object(what, self._ask(what, path, metadata=metadata), optional=optional)
+        reply = self._ask(what, path, metadata=metadata)
+        # For a group that it does not serve, the API server has no Status, only the page of Go's router.
+        is_group = path.rpartition("/")[0] == "/apis"
+        if (
+            optional
+            and is_group
+            and (reply.status, reply.data) == (HTTPStatus.NOT_FOUND, b"404 page not found\n")
+        ):
+            return None
+        return self._object(what, reply, optional=optional)
 
     def _ask(self, what: str, path: str, *, metadata: bool) -> urllib3.BaseHTTPResponse:
         reply = self.request("GET", path, what=what, extra={"Accept": _METADATA} if metadata else None)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import TYPE_CHECKING
@@ -10,11 +11,15 @@ from clusterspec.probes.jsonobjects import JsonObject, duration, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:
+    from collections.abc import Iterator
+
     from clusterspec.probes.cluster.kubeapi import Api
 
 GROUP = "external-secrets.io"
 _DEFAULT = timedelta(hours=1)
 """The operator's default refresh interval."""
+_CHANGES = ("decodingStrategy", "metadataPolicy", "version")
+_ONE_VALUE = re.compile(r'\{\{-?\s*(?:\.(\w+)|index\s+\.\s+"([^"]+)")\s*(?:\|\s*toString\s*)?-?\}\}')
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,6 +42,12 @@ class Store:
     role: str = ""
     version: str = "v2"
 
+    def place(self, key: str) -> tuple[str, str]:
+        """Return the mount and the path in Vault. A key may repeat the mount, and has it if the store has none."""
+        mount = self.mount or key.partition("/")[0]
+        rest = key.removeprefix(f"{mount}/")
+        return mount, rest if rest == key else rest.removeprefix("data/")
+
     def __str__(self) -> str:
         where = f"{self.namespace}/{self.name}" if self.namespace else self.name
         return f"{self.kind} {where} of {self.provider}: " + (
@@ -58,7 +69,8 @@ class ExternalSecret:
     """An ExternalSecret.
 
     target: the Secret's name. store: "KIND/NAME", "" if it only has generators.
-    sources: of each key that is copied unchanged; none with a template. generators: "KIND/NAME".
+    sources: of each key that is copied unchanged, also through a template. generators: "KIND/NAME".
+    reads_store: some value is from a store; one with only generators may name a store too.
     refresh: the interval; None for never. synced: the last refresh, UTC. reason: of the condition Ready; not compared.
     """
 
@@ -72,6 +84,7 @@ class ExternalSecret:
     generators: tuple[str, ...] = ()
     refresh: timedelta | None = None
     synced: datetime | None = field(default=None, compare=False)
+    reads_store: bool = field(default=False, compare=False)
 
     def is_from(self, store: Store) -> bool:
         """Tell whether it reads this store; a SecretStore must be in its own namespace."""
@@ -156,7 +169,6 @@ def _external_secret(item: JsonObject) -> ExternalSecret:
     metadata, spec = part(item, "metadata"), part(item, "spec")
     ready, reason = _ready(item)
     synced = part(item, "status").get("refreshTime")
-    templated = bool(part(spec, "target", "template").get("data"))
     store = part(spec, "secretStoreRef")
     return ExternalSecret(
         namespace=metadata["namespace"],
@@ -165,26 +177,51 @@ def _external_secret(item: JsonObject) -> ExternalSecret:
         ready=ready,
         reason=reason,
         store=f"{store.get('kind') or 'SecretStore'}/{store['name']}" if store.get("name") else "",
-        sources=() if templated else tuple(_sources(spec)),
+        sources=tuple(_through(part(spec, "target", "template"), spec)),
         generators=tuple(_generators(spec)),
         refresh=_refresh(spec),
         synced=datetime.fromisoformat(synced) if synced else None,
+        reads_store=any({"remoteRef", "extract", "find"} & one.keys() for one in _entries(spec)),
     )
 
 
-def _sources(spec: JsonObject) -> list[Source]:
-    found = [
-        Source(str(one.get("secretKey", "")), str(remote.get("key", "")), str(remote.get("property") or ""))
-        for one in parts(spec, "data")
-        if (remote := part(one, "remoteRef"))
-    ]
-    extracted = (part(one, "extract") for one in parts(spec, "dataFrom") if not one.get("rewrite"))
-    return found + [Source("", str(one["key"]), "") for one in extracted if one.get("key")]
+def _entries(spec: JsonObject) -> list[JsonObject]:
+    return [*parts(spec, "dataFrom"), *parts(spec, "data")]
+
+
+def _is_unchanged(entry: JsonObject, remote: JsonObject) -> bool:
+    """Tell whether an entry takes the latest values of its ExternalSecret's store as they are."""
+    changed = any(remote.get(each) not in {None, "", "None"} for each in _CHANGES)
+    return bool(remote.get("key")) and not (changed or entry.get("rewrite") or entry.get("sourceRef"))
+
+
+def _sources(spec: JsonObject) -> Iterator[Source]:
+    """Yield the sources of the values before the template."""
+    for one in parts(spec, "data"):
+        if _is_unchanged(one, remote := part(one, "remoteRef")) and remote.get("property"):
+            yield Source(str(one.get("secretKey", "")), str(remote["key"]), str(remote["property"]))
+    # Only the last one, which replaces the keys of earlier ones.
+    for one in parts(spec, "dataFrom")[-1:]:
+        if _is_unchanged(one, remote := part(one, "extract")) and not remote.get("property"):
+            yield Source("", str(remote["key"]), "")
+
+
+def _through(template: JsonObject, spec: JsonObject) -> Iterator[Source]:
+    """Yield the sources of the Secret's keys: with a template, of those whose text is nothing but one value."""
+    sources, texts = list(_sources(spec)), part(template, "data")
+    if not template.get("templateFrom") and (not texts or template.get("mergePolicy") == "Merge"):
+        yield from (one for one in sources if not texts or (one.key and one.key not in texts))
+    named = {one.get("secretKey") for one in parts(spec, "data")}
+    for key, text in texts.items():
+        only = _ONE_VALUE.fullmatch(str(text))
+        name = only and (only[1] or only[2])
+        if name and (name in named or len(parts(spec, "dataFrom")) == 1):
+            wanted = (one for one in sources if one.key == (name if name in named else ""))
+            yield from (Source(key, one.path, one.property or name) for one in wanted)
 
 
 def _generators(spec: JsonObject) -> list[str]:
-    every = [*parts(spec, "dataFrom"), *parts(spec, "data")]
-    found = (part(one, "sourceRef", "generatorRef") for one in every)
+    found = (part(one, "sourceRef", "generatorRef") for one in _entries(spec))
     return [f"{one.get('kind', '')}/{one['name']}" for one in found if one.get("name")]
 
 

@@ -24,8 +24,8 @@ if TYPE_CHECKING:
 SHORTEST = 12
 """Shorter values, in characters, may be ordinary words."""
 _PUBLIC_KEYS = re.compile(
-    r"(^|[._-])(ca|cert|certificate|crt|client.?id|database|db|email|host|hostname|issuer|login|name|namespace|port"
-    r"|provider|role|type|uri|url|user|username)$",
+    r"(^|[._-])(ca|cert|certificate|crt|client.?id|database|db|email|groups?|host|hostname|issuer|login|name"
+    r"|namespace|port|provider|role|type|uri|url|user|username)$",
     re.IGNORECASE,
 )
 _PUBLIC_VALUES = (
@@ -36,6 +36,8 @@ _PUBLIC_VALUES = (
     "ssh-rsa ",
     "ssh-ed25519 ",
 )
+_BOOTSTRAP = "bootstrap.kubernetes.io/token"
+"""Of a Secret of this type only token-secret is secret; it also has groups, a description and a date."""
 _PASSWORD_NAMES = re.compile(r"PASSWORD|PASSWD|PASSPHRASE|(?<!BY)(?<!COM)PASS(_|\d|$)|PWD(_|\d|$)")
 _SECRET_NAMES = re.compile(
     r"SECRET|TOKEN|CREDENTIAL|CREDS|(_|^)AUTH$"
@@ -159,6 +161,8 @@ def _needles(secret: JsonObject) -> Iterator[tuple[str, str]]:
     """Yield each value to search for, with its key and Secret."""
     metadata = part(secret, "metadata")
     for key, encoded in part(secret, "data").items():
+        if secret.get("type") == _BOOTSTRAP and key != "token-secret":
+            continue
         try:
             value = base64.b64decode(str(encoded)).decode()
         except (binascii.Error, UnicodeDecodeError):

@@ -6,6 +6,8 @@ only as digests.
 
 from __future__ import annotations
 
+import json
+import re
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
@@ -257,7 +259,7 @@ def read_secret(
     if isinstance(data, NetworkFailure):
         return data
     about = part(data, "metadata")
-    values = {key: digest(_text(value)) for key, value in part(data, "data").items()}
+    values = {key: _digest(value) for key, value in part(data, "data").items()}
     return KvSecret(int(about.get("version", 0)), values, _moment(about.get("created_time")))
 
 
@@ -290,9 +292,18 @@ def _json(client: VaultClient, call: Callable[[Any], Any]) -> JsonObject | Netwo
     return cast("JsonObject", found) if isinstance(found, dict) else Malformed("not a JSON object")
 
 
+def _digest(value: object) -> str:
+    """Return the digest that a Secret with this value has; that of an empty one is ""."""
+    return (text := _text(value)) and digest(text)
+
+
 def _text(value: object) -> str:
     """Return a value as External Secrets writes it into a Secret."""
-    return value if isinstance(value, str) else str(value)
+    if value is None or isinstance(value, str):
+        return value or ""
+    # Go's json.Marshal sorts keys, and escapes what HTML or JavaScript would read.
+    text = json.dumps(value, separators=(",", ":"), sort_keys=True, ensure_ascii=False)
+    return re.sub("[<>&\u2028\u2029]", lambda found: f"\\u{ord(found[0]):04x}", text)
 
 
 def _moment(text: str | None) -> datetime | None:

@@ -1,12 +1,14 @@
 """The dependencies of workloads at their start, through Secrets and the objects that create these.
 
-A workload needs the non-optional Secrets of its pods. A Secret needs the ExternalSecret, Certificate or SealedSecret
+A workload needs the non-optional Secrets of its pods, and those from which Flux takes its values.
+A Secret needs the ExternalSecret, Certificate or SealedSecret
 that creates it. Each of these needs its operator, an ExternalSecret also its store with the servers behind it, and a
 Certificate its issuer. Objects are named "KIND NAMESPACE/NAME", or "KIND NAME" without a namespace.
 """
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
@@ -27,6 +29,13 @@ _CREATORS = {
     "SealedSecret": ("bitnami.com", "sealedsecrets", "sealed-secrets"),
 }
 """The kinds that create Secrets: API group, plural, and their operator's service in the inventory."""
+_OPERATOR = r"(.+-)?{}(-(controller|webhook|cainjector|cert-controller))?"
+"""The workloads of an operator's own chart. Its add-ons, such as cert-manager-webhook-pdns, depend on it."""
+_OF_FLUX = {
+    "HelmRelease": ("helm.toolkit.fluxcd.io", "helmreleases", ("valuesFrom",)),
+    "Kustomization": ("kustomize.toolkit.fluxcd.io", "kustomizations", ("postBuild", "substituteFrom")),
+}
+"""The kinds that write values of Secrets into what they install: API group, plural, and the field of the references."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,6 +86,7 @@ def needs(api: Api, namespaces: Mapping[str, str]) -> Needs:
         _of_creators(api, workloads, namespaces),
         _of_stores(api, workloads),
         _of_issuers(api),
+        _of_flux(api, workloads),
     ):
         for name, needed in edges:
             found[name].add(needed)
@@ -87,6 +97,21 @@ def _of_workloads(workloads: list[tuple[str, JsonObject]]) -> Edges:
     for kind, item in workloads:
         for secret in _required(part(item, "spec", "template", "spec")):
             yield _name(kind, item), f"Secret {part(item, 'metadata')['namespace']}/{secret}"
+
+
+def _of_flux(api: Api, workloads: list[tuple[str, JsonObject]]) -> Edges:
+    for kind, (group, plural, field) in _OF_FLUX.items():
+        for item in _all(api, group, plural):
+            namespace, name = part(item, "metadata")["namespace"], part(item, "metadata")["name"]
+            references = parts(item, "spec", *field)
+            secrets = [
+                one["name"] for one in references if one.get("kind") == "Secret" and not one.get("optional")
+            ]
+            yield from ((_name(kind, item), f"Secret {namespace}/{secret}") for secret in secrets)
+            labels = {f"{group}/namespace": namespace, f"{group}/name": name}.items()
+            for of, workload in workloads if secrets else ():
+                if labels <= part(workload, "metadata", "labels").items():
+                    yield _name(of, workload), _name(kind, item)
 
 
 def _required(template: JsonObject) -> Iterator[str]:
@@ -109,7 +134,7 @@ def _of_creators(api: Api, workloads: list[tuple[str, JsonObject]], namespaces: 
             _name(of, item)
             for of, item in workloads
             if part(item, "metadata")["namespace"] == namespaces.get(service)
-            and part(item, "metadata")["name"].startswith(service)
+            and re.fullmatch(_OPERATOR.format(service), part(item, "metadata")["name"])
         ]
         for item in _all(api, group, plural):
             creator, namespace = _name(kind, item), part(item, "metadata")["namespace"]

@@ -163,7 +163,9 @@ def _next_pod(api: Api, kind: str, item: JsonObject) -> NextPod:
     what = f"{kind} {metadata['namespace']}/{metadata['name']}"
     claims = [part(one, "metadata")["name"] for one in parts(item, "spec", "volumeClaimTemplates")]
     empty: JsonObject = {}
-    volumes = [*parts(template, "spec", "volumes"), *({"name": name, "emptyDir": empty} for name in claims)]
+    # The controller lets a claim replace the template's volume of the same name.
+    kept = (one for one in parts(template, "spec", "volumes") if one.get("name") not in claims)
+    volumes = [*kept, *({"name": name, "emptyDir": empty} for name in claims)]
     pod: JsonObject = {
         "apiVersion": "v1",
         "kind": "Pod",
