@@ -59,13 +59,19 @@ _NAMES = frozenset({"username", "admin-user"})
 def of_credentials(known: Known) -> Iterator[Fact]:
     """The credentials that scenarios use."""
     found = {name: reference for name, sought in SOUGHT.items() if (reference := _found(known, sought))}
-    for name, reference in found.items():
+    for name, reference in (found | _tokens(known)).items():
         yield _fact("identity-admin" if name == known.provider else name, reference)
     for name, application in APPLICATIONS.items():
         if reference := client_secret(known, name):
             yield _fact(f"{name}-client", reference)
         if application.administrator and application.credential in found:
             yield from _administrator(known, name, application.administrator, found[application.credential])
+
+
+def _tokens(known: Known) -> dict[str, Reference]:
+    """An access token of Gitea's administrator stays valid when the Secret with the password is generated anew."""
+    token = _found(known, Sought("gitea", secret=("gitea.*admin.*/token",)))
+    return {"gitea-admin": token} if token else {}
 
 
 def _administrator(known: Known, name: str, usual: str, reference: Reference) -> Iterator[Fact]:

@@ -27,7 +27,6 @@ from clusterspec.probes.together import at_once
 from clusterspec.probes.vantage import Vantage
 
 _SCOPES = ("openid", "email", "profile")
-_GROUP = "platform-users"
 """The group that the examples use."""
 _REALM = re.compile(r"/realms/[^/\s\"']+")
 _TIMEOUT = 5.0
@@ -80,8 +79,6 @@ def _provider(known: Known, host: str, seen: list[Start]) -> Iterator[Fact]:
     for text, source in texts:
         if match := _REALM.search(text):
             yield Fact("identity.issuer", f"https://{host}{match[0]}", source)
-    said = "no object says so: create this group, or name yours"
-    yield Fact("identity.allowed_group", _GROUP, said, guess=True)
     for one in known.settings(known.provider, "ADMIN_USERNAME|KEYCLOAK_ADMIN")[:1]:
         yield Fact("identity.administrator", one.value, one.source)
 

@@ -32,12 +32,12 @@ class People(Named[Person]):
         self,
         provider: Administration,
         vantage: Vantage,
-        allowed: str,
+        allowed: str | None,
         accounts: Accounts,
         run: Run,
         say: Callable[[str], None],
     ) -> None:
-        """allowed: the group that may sign in. say: receives each repeated request, and each account that remains."""
+        """allowed: the group that may sign in, if any. say: receives each repeated request and remaining account."""
         super().__init__(run)
         self._provider, self._vantage, self._allowed = provider, vantage, allowed
         self._accounts, self._say = accounts, say
@@ -45,7 +45,7 @@ class People(Named[Person]):
 
     def make(self, *groups: str, enabled: bool = True, outside: bool = False) -> Person:
         """Create a user in these groups and, unless outside, in the group that may sign in."""
-        into = groups if outside else (self._allowed, *groups)
+        into = groups if outside or self._allowed is None else (self._allowed, *groups)
 
         def create() -> Person:
             # A new name each time, since an interrupted attempt may have created its user.

@@ -17,6 +17,7 @@ Feature: The identity provider rejects users without permission
       | <party> |
 
   @id:outsider-refused
+  @needs:identity.allowed_group
   Scenario Outline: A user outside the allowed group cannot sign in to <party>
     Given a user outside the allowed group
     When the user signs in to <party> with the right password

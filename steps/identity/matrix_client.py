@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from functools import partial
 
 from pytest_bdd import scenarios, then, when
 
@@ -11,6 +12,7 @@ from clusterspec.probes.oidc.relying_party import CODE, Refusal, SignedIn
 from clusterspec.probes.oidc.walk import Page
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.steps.vocabulary.people import Person
+from clusterspec.steps.vocabulary.rate_limits import admitted
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.relying_parties import GetParty, Party, SignIn
 
@@ -22,10 +24,11 @@ Offered = tuple[str, ...] | Page | NetworkFailure
 
 @dataclass(frozen=True, slots=True)
 class Client:
-    """A user's client. answer: its login token, or an error."""
+    """A user's client. answer: its login token, or an error. exchanges: the answers when it sent the token twice."""
 
     party: Party
     answer: str | Refusal | NetworkFailure
+    exchanges: tuple[SignedIn | Refusal | NetworkFailure, ...] = ()
 
     def exchange(self) -> SignedIn | Refusal | NetworkFailure:
         """Exchange the login token for a session."""
@@ -48,8 +51,19 @@ def provider_is_offered(offered: Offered, relying_party: GetParty) -> None:
 
 @when("the user signs in to Matrix by a client", target_fixture="client")
 def signs_in_by_client(sign_in: SignIn, relying_party: GetParty, person: Person) -> Client:
-    attempt = sign_in(relying_party(MATRIX), person)
-    return Client(attempt.party, api.login_token(attempt.visitor, attempt.callback.url))
+    party = relying_party(MATRIX)
+    once = partial(_client, sign_in, party, person)
+    return admitted(once(), once, party.eventually, lambda one: next(reversed(one.exchanges), None), logins=2)
+
+
+def _client(sign_in: SignIn, party: Party, person: Person) -> Client:
+    """Sign in, and send the login token twice at once: later it would be rejected for its age."""
+    attempt = sign_in(party, person)
+    client = Client(party, api.login_token(attempt.visitor, attempt.callback.url))
+    if not isinstance(client.answer, str):
+        return client
+    first = client.exchange()
+    return replace(client, exchanges=(first, client.exchange() if isinstance(first, SignedIn) else first))
 
 
 @then("the client gets a login token")
@@ -61,11 +75,11 @@ def client_has_login_token(client: Client) -> None:
 
 @then("Matrix exchanges it for a session of the user")
 def token_opens_session(client: Client, person: Person, record: Recorder) -> None:
-    session = record("the session of the login token", client.exchange(), client.party.internet)
+    session = record("the session of the login token", client.exchanges[0], client.party.internet)
     assert session == SignedIn(client.party.username_of(person))
 
 
 @then("Matrix rejects a second exchange")
 def second_exchange_is_rejected(client: Client, record: Recorder) -> None:
-    answer = record("the second exchange", client.exchange(), client.party.internet)
+    answer = record("the second exchange", client.exchanges[1], client.party.internet)
     assert isinstance(answer, Refusal) and answer.why == CODE, str(answer)  # noqa: PT018 - one claim

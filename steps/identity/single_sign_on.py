@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from functools import partial
 
 import pytest
 from pytest_bdd import given, parsers, scenarios, then, when
@@ -20,6 +21,7 @@ from clusterspec.probes.oidc.relying_party import Account
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary.people import People, Person, Windows
+from clusterspec.steps.vocabulary.rate_limits import admitted
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.relying_parties import GetParty, Party
 from clusterspec.steps.wiring import SayUnsupported
@@ -60,7 +62,11 @@ class Browse:
         self._provider = PROVIDERS[identity.kind]
 
     def sign_in(self, member: Member) -> Session:
-        """Sign in, in a new window without cookies."""
+        """Sign in, in a new window without cookies; a rate limit is waited out."""
+        once = partial(self._sign_in, member)
+        return admitted(once(), once, member.party.eventually, lambda session: session.outcome)
+
+    def _sign_in(self, member: Member) -> Session:
         party, person = member.party, member.person
         visitor, pages = self._windows.open(self._internet), party.application.pages
         password = person.password.reveal()

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
 
@@ -23,6 +23,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import SYSTEM, Timeouts
 from clusterspec.renamed import formerly
 from clusterspec.steps.vocabulary.people import People, Person
+from clusterspec.steps.vocabulary.rate_limits import admitted
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.wiring import CredentialFile, SayUnsupported, Wait
 
@@ -105,7 +106,7 @@ class Party:
 class Attempt:
     """A login. ended: its result at the identity provider; at: when that was, by `SYSTEM`.
 
-    outcome: the relying party's answer to the callback; None before the user returns.
+    outcome: the relying party's answer to the callback; None before the user returns. again: the same login anew.
     """
 
     party: Party
@@ -113,6 +114,7 @@ class Attempt:
     ended: Callback | Denied | NetworkFailure
     at: float
     outcome: SignedIn | Refusal | NetworkFailure | None = None
+    again: Callable[[], Attempt] | None = field(default=None, compare=False, repr=False)
 
     @property
     def callback(self) -> Callback:
@@ -122,8 +124,14 @@ class Attempt:
         return self.ended
 
     def returns(self) -> SignedIn | Refusal | NetworkFailure:
-        """Follow the redirect to the relying party."""
-        return self.party.finish(self.visitor, self.callback.url)
+        """Follow the redirect to the relying party; behind a rate limit, that of a later login."""
+
+        def finish(attempt: Attempt) -> SignedIn | Refusal | NetworkFailure:
+            return attempt.party.finish(attempt.visitor, attempt.callback.url)
+
+        return admitted(
+            finish(self), lambda: finish(self.again() if self.again else self), self.party.eventually
+        )
 
     def forged(self, **changed: str) -> Attempt:
         """Follow the redirect to the relying party with changed parameters."""
@@ -196,7 +204,8 @@ class SignIn:
         url = codes.altered(start.location, scope=scopes) if besides else start.location
         ended = codes.sign_in(visitor, self._identity.kind, url, person.username, password)
         self._seen("the provider's answer", ended, party.internet)
-        return Attempt(party, visitor, ended, SYSTEM.now())
+        again = partial(self, party, person, wrongly=wrongly, besides=besides)
+        return Attempt(party, visitor, ended, SYSTEM.now(), again=again)
 
 
 @pytest.fixture

@@ -25,6 +25,7 @@ from clusterspec.probes.oidc.relying_party import (
     basic,
     reason,
     started,
+    unread,
     unseen,
 )
 from clusterspec.probes.oidc.walk import Page, Walker, host_of
@@ -95,7 +96,7 @@ def account(
         return None
     found = page.json if isinstance(page, Page) and page.status == OK else None
     if found is None or "is_admin" not in found:
-        raise unseen(what, vantage, page)
+        raise unread(what, vantage, page)
     source = f"source {found.get('source_id')}" if found.get("source_id") else ""
     return Account(str(found["login"]), str(found.get("email", "")), bool(found["is_admin"]), source)
 

@@ -28,6 +28,7 @@ from clusterspec.probes.oidc.relying_party import (
     reason,
     started,
     texts,
+    unread,
     unseen,
 )
 from clusterspec.probes.oidc.walk import Page, Walker, host_of
@@ -87,7 +88,7 @@ def account(
     whole = page if number is None else walker.get(f"https://{host}/api/users/{number}", headers)
     found = whole.json if isinstance(whole, Page) and whole.status == OK else None
     if found is None or "login" not in found:
-        raise unseen(what, vantage, whole)
+        raise unread(what, vantage, whole)
     orgs = walker.get(f"https://{host}/api/users/{found['id']}/orgs", headers)
     roles = {str(each.get("role")) for each in objects_of(orgs, what, vantage)}
     return Account(

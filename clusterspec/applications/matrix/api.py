@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 import hmac
 import secrets
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, cast
 from urllib.parse import parse_qs, quote, urlencode, urlsplit
 
 from clusterspec.probes.jsonobjects import parts
@@ -77,9 +77,18 @@ def exchange(walker: Walker, host: str, token: str) -> SignedIn | Refusal | Netw
     opened = (login.json or {}).get("access_token")
     if not opened:
         said = errors(login.json)
-        return Refusal(login.status, said, why=reason(said, _INVALID))
+        return Refusal(login.status, said, why=reason(said, _INVALID), retry_after=retry_after(login.json))
     user = _user_of(walker, host, {"Authorization": f"Bearer {opened}"})
     return SignedIn(user) if isinstance(user, str) else user
+
+
+def retry_after(error: object) -> float:
+    """Return the seconds that an error asks to wait. By default an address gets five logins, then one in 333 s."""
+    found = cast("Mapping[str, object]", error if isinstance(error, dict) else {})
+    asked = found.get("retry_after_ms")
+    if found.get("errcode") != "M_LIMIT_EXCEEDED":
+        return 0.0
+    return max(asked / 1000, 1.0) if isinstance(asked, int | float) else 1.0
 
 
 def login_token(walker: Walker, url: str) -> str | Refusal | NetworkFailure:

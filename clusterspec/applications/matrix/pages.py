@@ -12,6 +12,7 @@ import json
 from typing import TYPE_CHECKING
 from urllib.parse import parse_qs, urlencode, urlsplit
 
+from clusterspec.applications.matrix.api import retry_after
 from clusterspec.probes.browser.outcomes import Greeted, Refused, Stuck
 from clusterspec.probes.browser.session import place
 from clusterspec.probes.browser.site import FORBIDDEN, OK, UNAUTHORIZED, Held, Site, allowed, ask, halted
@@ -49,7 +50,7 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
     body = json.dumps({"type": "m.login.token", "token": token})
     status, found = ask(page, f"{_API}/login", method="POST", body=body)
     if status != OK or not isinstance(found, dict):
-        return Refused("Synapse", f"HTTP {status}: {found}")
+        return Refused("Synapse", f"HTTP {status}: {found}", retry_after(found))
     page.evaluate(_KEEP, found["access_token"])
     return Greeted(str(found["user_id"]).removeprefix("@").partition(":")[0])
 

@@ -17,10 +17,14 @@ class SignedIn:
 
 @dataclass(frozen=True, slots=True)
 class Refused:
-    """A refusal. by: "the identity provider", or the application; message: its error."""
+    """A refusal. by: "the identity provider", or the application; message: its error.
+
+    retry_after: the seconds until a rate limit admits another login; 0 for any other refusal.
+    """
 
     by: str
     message: str
+    retry_after: float = 0.0
 
     def __str__(self) -> str:
         return f"refused by {self.by}: {self.message!r}"

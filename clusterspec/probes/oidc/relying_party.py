@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from base64 import b64encode
 from dataclasses import dataclass, field
+from http import HTTPStatus
 from typing import TYPE_CHECKING, Protocol, cast
 from urllib.parse import parse_qs, urlsplit
 
@@ -117,12 +118,14 @@ class Refusal:
 
     message: its own error; session: the username of the session that exists nevertheless. why: `STATE`, `CODE`,
     `AUDIENCE`; "" if the error can also have another reason, as the network or the client secret.
+    retry_after: the seconds until a rate limit admits another login; 0 for any other refusal.
     """
 
     status: int
     message: str
     session: str = ""
     why: str = ""
+    retry_after: float = 0.0
 
     def __str__(self) -> str:
         session = f"but has a session of {self.session}" if self.session else "no session"
@@ -161,6 +164,17 @@ def unseen(what: str, vantage: Vantage, seen: object) -> CannotObserve:
     return CannotObserve(what, vantage.name, str(seen))
 
 
+def unread(what: str, vantage: Vantage, seen: object) -> CannotObserve:
+    """The same for a request of the administrator, whose password may be the cause."""
+    if getattr(seen, "status", None) != HTTPStatus.UNAUTHORIZED:
+        return unseen(what, vantage, seen)
+    why = (
+        "the administrator's credential is refused (401). An application keeps its password when the Secret is "
+        "generated anew: set it there again, or give the inventory an access token (Gitea)"
+    )
+    return CannotObserve(what, vantage.name, why)
+
+
 def basic(access: Access) -> dict[str, str]:
     """Return the header for HTTP Basic authentication (RFC 7617)."""
     both = f"{access.name}:{access.secret.reveal()}"
@@ -192,7 +206,7 @@ def objects_of(page: Page | NetworkFailure, what: str, vantage: Vantage) -> list
     try:
         return listed(json.loads(page.text) if isinstance(page, Page) and page.status == OK else None)
     except ValueError:
-        raise unseen(what, vantage, page) from None
+        raise unread(what, vantage, page) from None
 
 
 def texts(item: JsonObject, key: str) -> list[str]:

@@ -20,7 +20,7 @@ from clusterspec.inventory.load import checked
 from tests.architecture.code import ROOT
 
 LAB = ROOT / "inventories/lab.toml"
-CHOSEN = ("cluster.context", "patience", "capabilities", "nightly")
+CHOSEN = ("cluster.context", "cluster.planned", "gitops.url", "patience", "capabilities", "nightly")
 """What the owner chooses, and no cluster shows."""
 
 

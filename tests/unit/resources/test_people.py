@@ -116,6 +116,11 @@ def test_a_person_is_in_the_allowed_group_unless_outside(own: People, provider: 
     assert provider.locked == {locked.username, member.username}
 
 
+def test_without_an_allowed_group_a_person_is_in_none(provider: Any, everywhere: Any) -> None:
+    person = People(provider, HERE, None, everywhere, RUN, print).make()
+    assert provider.known == {person.username: set()}
+
+
 def test_whoever_hears_of_secrets_hears_of_every_password(own: People) -> None:
     heard: dict[str, str] = {}
     with secret.heard_by(heard.__setitem__):

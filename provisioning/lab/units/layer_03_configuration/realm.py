@@ -76,14 +76,16 @@ def start(lab: Lab) -> str:
             "accessCodeLifespan": round(identity.code_lifetime),
         }
     )
-    keycloak.put_group(identity.allowed_group, identity.allowed_group)
+    if identity.allowed_group is not None:
+        keycloak.put_group(identity.allowed_group, identity.allowed_group)
     administrators = {party.admin_group for party in lab.inventory.relying_parties.values()} - {None}
     for group in sorted(map(str, administrators)):
         keycloak.put_group(group)
     keycloak.put_scope(GROUPS)
     if identity.foreign_audience is not None:
         keycloak.put_scope(foreign_audience(identity.foreign_audience))
-    put_browser_flow(keycloak, ALLOWED_ONLY, allowed_only(identity.allowed_group))
+    if identity.allowed_group is not None:
+        put_browser_flow(keycloak, ALLOWED_ONLY, allowed_only(identity.allowed_group))
     return f"realm {keycloak.realm_name}, {1 + len(administrators)} groups"
 
 
