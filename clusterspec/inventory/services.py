@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from ipaddress import ip_address
 from typing import Literal
 from urllib.parse import urlsplit
 
 from clusterspec.inventory import kinds
 from clusterspec.inventory.cluster import Table
+
+_RESERVED = (".example", ".test", ".localhost", ".local", ".internal", ".home.arpa", ".lan", ".svc")
+"""Endings of names that no public server has."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,6 +73,19 @@ class AcmeEnvironment(Table):
     organization: kinds.Text = "Let's Encrypt"
     """without `roots`: the organization (O) that its certificates name as their issuer, as the roots of the vantage
     point include those of other authorities"""
+    rate_limits: kinds.Flag | None = None
+    """`false`: a scenario may have a certificate renewed again and again. Default: `true`, unless the directory has a
+    private address or a reserved name, such as one in `.internal` or `.example`"""
+
+    @property
+    def is_limited(self) -> bool:
+        """Whether its certificates must be spared. `roots` does not tell: Let's Encrypt's staging needs them too."""
+        if self.rate_limits is not None:
+            return self.rate_limits
+        try:
+            return ip_address(self.host).is_global
+        except ValueError:
+            return "." in self.host.rstrip(".") and not self.host.rstrip(".").endswith(_RESERVED)
 
     @property
     def host(self) -> str:
@@ -170,8 +187,8 @@ class Identity(Table):
     issuer: kinds.Url
     """the issuer of its tokens, at `services.identity.host`. `{client}` stands for the client ID, where each client
     has an issuer of its own (authentik: `https://auth.example.org/application/o/{client}/`)"""
-    allowed_group: kinds.Text
-    """the group whose members may sign in"""
+    allowed_group: kinds.Text | None = None
+    """the group whose members may sign in. Without it every user may, and refusals of outsiders are *unsupported*"""
     code_lifetime: kinds.Duration = 60.0
     """the lifetime of an authorization code; at most ten minutes (RFC 6749, 4.1.2)"""
     administrator: kinds.Text = "admin"
@@ -232,7 +249,8 @@ class Gitops(Table):
     kustomization: kinds.Label = "flux-system"
     """the root Kustomization, which creates the others, in this namespace"""
     url: kinds.Text | None = None
-    """the address by which `git` reaches the repository from the workstation; default: that of the GitRepository"""
+    """the address by which `git` reaches the repository from the workstation; default: that of the GitRepository.
+    A public repository needs no credential at its `https://` address"""
     helm: kinds.Flag = True
     """`false`: the cluster has no helm-controller, and scenarios about HelmReleases are *unsupported*"""
     webhook: kinds.Flag = False
@@ -278,6 +296,9 @@ class Service(Table):
     """likewise, the paths at which an anonymous client must be rejected or sent to a login"""
     upload_megabytes: kinds.Count | None = None
     """the size of a request that its host must accept, such as a `git push` or an image layer"""
+    path: kinds.UrlPath | None = None
+    """where its website is requested instead of `/`. Default: `/`; but if its Ingresses lack that, one of their paths,
+    unless it has an `answer`, or is the test website, the identity provider or an application with pages"""
 
 
 @dataclass(frozen=True, slots=True)

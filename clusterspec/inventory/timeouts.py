@@ -19,7 +19,8 @@ DEFAULTS: Mapping[str, Waiting] = {
     "no_writes": Waiting(30.0, every=1.0, hold=5.0),
     "node_ready": Waiting(600.0, every=2.0, hold=5.0),
     "pod_ready": Waiting(120.0),
-    "record_written": Waiting(60.0),
+    # ingress-nginx gives an Ingress its address once a minute, and external-dns looks once a minute by default.
+    "record_written": Waiting(150.0),
     "reload": Waiting(180.0),
     "restored": Waiting(600.0),
     "sealed_secret": Waiting(60.0),
@@ -32,6 +33,17 @@ DEFAULTS: Mapping[str, Waiting] = {
     "website_answers": Waiting(60.0, every=1.0, hold=2.0),
     "workload": Waiting(600.0, every=2.0, hold=5.0),
     "zone_transfer": Waiting(120.0),
+    # After a failure; of these only `within` counts.
+    "balancer_recovers": Waiting(30.0),
+    "cold_start": Waiting(600.0),
+    "ingress_node_lost": Waiting(90.0),
+    "ingress_pod_lost": Waiting(15.0),
+    "node_missed": Waiting(90.0),
+    "quorum_returns": Waiting(90.0),
+    "route_returns": Waiting(10.0),
+    "vault_leader_lost": Waiting(30.0),
+    # On Talos the VIP is free when its owner's session in etcd has expired, after a minute.
+    "vip_moves": Waiting(90.0),
 }
 """By the names that the specification uses."""
 

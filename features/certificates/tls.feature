@@ -11,6 +11,6 @@ Feature: testssl.sh finds no weakness in the websites' TLS
     Given the websites of the cluster
     When testssl.sh scans the website whose certificate expires first
     Then it reports the same certificate as our own probe
-    And it reports exactly these findings of severity MEDIUM or above:
-      | finding         | because                                |
-      | cert_revocation | the authorities have no OCSP since 2025 |
+    And it reports no other findings of severity MEDIUM or above than these:
+      | finding         | because                                            |
+      | cert_revocation | a private authority may name neither CRL nor OCSP  |

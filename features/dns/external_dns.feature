@@ -9,14 +9,14 @@ Feature: external-dns publishes exactly the hosts of Ingresses
   @needs:ingress @needs:services.powerdns
   Scenario: A new Ingress gets DNS records
     When an Ingress is created
-    Then within 60 seconds the primary has its A record and its ownership TXT record
+    Then the primary has its A record and its ownership TXT record in time
 
   @id:removed-ingress-name-gone @conformance
   @needs:ingress @needs:services.powerdns
   Scenario: Deleting an Ingress deletes only its records
     Given two Ingresses with A records at the primary and the VPS
     When the first is deleted
-    Then within 60 seconds the primary has none of its records
+    Then the primary deletes its records in time
     And within the refresh interval the VPS answers NXDOMAIN
     And the second keeps its A record at both
 

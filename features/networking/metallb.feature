@@ -44,5 +44,5 @@ Feature: MetalLB assigns addresses to LoadBalancer Services
     Given every node of the inventory is Ready
     And a LoadBalancer Service answers the operator's workstation
     When the node that announces its address is powered off
-    Then within 30 seconds it answers again
+    Then it answers again in time
     And another node announces its address

@@ -8,7 +8,7 @@ Feature: An Ingress makes a website public
   @needs:acme @needs:dns @needs:ingress @needs:probe @needs:vantages.vps.address @needs:vips.dns
   Scenario: A new website becomes public
     When an Ingress for a new host is created
-    Then within 60 seconds the primary resolves the host to the VPS
+    Then the primary resolves the host to the VPS in time
     And within the zone's refresh interval the VPS resolves it too
     And cert-manager issues its certificate
     And it answers the public internet with a trusted certificate
@@ -20,7 +20,7 @@ Feature: An Ingress makes a website public
     Given the websites of the cluster
     And the VPS resolves the hosts of two new Ingresses
     When the first Ingress is deleted
-    Then within 60 seconds the primary answers NXDOMAIN for its host
+    Then the primary answers NXDOMAIN for its host in time
     And within the zone's refresh interval the VPS answers NXDOMAIN too
     And both servers keep all other records
 

@@ -14,14 +14,14 @@ Feature: Websites recover from lost pods, nodes and routes
   @needs:services.ingress @needs:worker-per-ingress-replica
   Scenario: Websites recover from a lost ingress pod
     When an ingress pod is killed
-    Then within 15 seconds every website answers again
+    Then every website recovers from the lost pod in time
     And all ingress pods run again, each on another node
 
   @id:ingress-node-lost @requires:power
   @needs:workers=2
   Scenario: Websites recover when the ingress VIP's node fails
     When the node that announces the ingress VIP is powered off
-    Then within 90 seconds every website answers again
+    Then every website recovers from the lost node in time
     And another node announces the ingress VIP
     When the node is powered on again
     Then every node of the inventory is Ready again
@@ -32,4 +32,4 @@ Feature: Websites recover from lost pods, nodes and routes
     When the VPS loses the tailnet route
     Then no website answers
     When the tailnet route is restored
-    Then within 10 seconds every website answers again
+    Then every website recovers from the lost route in time

@@ -12,7 +12,7 @@ Feature: The control plane survives the loss of one control-plane node
   @needs:control-planes=3 @needs:etcd @needs:vips.api
   Scenario Outline: Without the <nth> control-plane node the API accepts writes
     When the <nth> control-plane node is powered off
-    Then within 30 seconds each, the API VIP answers and accepts writes
+    Then the API VIP answers and accepts writes in time
     When the power returns
     Then all nodes and etcd members are healthy again
 
@@ -28,14 +28,14 @@ Feature: The control plane survives the loss of one control-plane node
     Then 1 of 3 etcd members answers, without a leader
     And no API server accepts a write
     When the power returns
-    Then within 90 seconds the API VIP accepts writes
+    Then the API VIP accepts writes again in time
     And all nodes and etcd members are healthy again
 
   @id:worker-lost
   @needs:workers=1
   Scenario Outline: The <nth> worker is NotReady while off
     When the <nth> worker is powered off
-    Then within 90 seconds it alone is NotReady
+    Then it alone becomes NotReady in time
     When the power returns
     Then every node of the inventory is Ready again
 

@@ -13,8 +13,8 @@ Feature: The platform starts by itself after a power cut
   @needs:application=vault @needs:services.cert-manager @needs:services.vault @needs:workers=1
   Scenario: All nodes lose power
     When all nodes lose power, and it returns
-    Then within 10 minutes the user signs in to every application
-    And within 10 minutes every workload has new, ready pods
+    Then the user signs in to every application in time
+    And every workload has new, ready pods in time
     And all Vault servers are running and unsealed
     And Flux fetches the platform's repository
 
@@ -22,8 +22,8 @@ Feature: The platform starts by itself after a power cut
   Scenario: The internet returns after the nodes
     When the router is off
     And all nodes lose power, and it returns
-    Then within 10 minutes these have new, ready pods: coredns, metallb, ingress, powerdns, vault, identity
+    Then these have new, ready pods in time: coredns, metallb, ingress, powerdns, vault, identity
     When the router is on again
-    Then within 10 minutes the user signs in to every application
-    And within 10 minutes every workload has new, ready pods
+    Then the user signs in to every application in time
+    And every workload has new, ready pods in time
     And Flux fetches the platform's repository

@@ -14,7 +14,7 @@ Feature: Vault survives the loss of one server
   Scenario: Killing the leader loses no acknowledged write
     Given several secrets are written to Vault
     When the leader's pod is killed between writes
-    Then another leader accepts writes within 30 seconds
+    Then another leader accepts writes in time
     And every acknowledged secret still exists
     And all servers are unsealed voters again
 
@@ -27,6 +27,6 @@ Feature: Vault survives the loss of one server
   Scenario: Another server takes over when the leader is sealed
     When an administrator seals the leader
     Then only that server is sealed, or has unsealed itself
-    And another leader accepts writes within 30 seconds
+    And another leader accepts writes in time
     When its pod is killed
     Then its replacement is Ready and unsealed

@@ -62,8 +62,7 @@ def no_renewal_is_overdue(resources: tuple[CertificateResource, ...]) -> None:
 
 @given("an ACME environment without rate limits")
 def environment_without_limits(acme: Acme, unsupported: SayUnsupported) -> None:
-    """Public authorities have rate limits; others need roots of their own."""
-    if acme.chosen.roots is None:
+    if acme.chosen.is_limited:
         unsupported("a public authority limits the certificates for one name")
 
 

@@ -75,7 +75,7 @@ def _as_testssl(shown: object) -> dict[str, list[str]]:
     return {check: sorted(words.split()) for check, words in zip(_CHECKS, found, strict=True)}
 
 
-@then(parsers.parse("it reports exactly these findings of severity {severity:w} or above:"))
+@then(parsers.parse("it reports no other findings of severity {severity:w} or above than these:"))
 def findings_are_known(scan: Scan, severity: str, datatable: list[list[str]]) -> None:
-    known = sorted(finding for finding, _why in datatable[1:])
-    assert sorted({one.check for one in scan.report.of_severity(severity)} - _NOT_COVERED) == known
+    known = _NOT_COVERED | {finding for finding, _why in datatable[1:]}
+    assert [str(one) for one in scan.report.of_severity(severity) if one.check not in known] == []

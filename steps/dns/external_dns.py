@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from pytest_bdd import given, parsers, scenarios, then, when
+from pytest_bdd import given, scenarios, then, when
 
 from clusterspec.inventory import Planned
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
@@ -18,6 +18,7 @@ from clusterspec.steps.vocabulary.names import (
     Names,
     PublishedIngress,
     PublishIngress,
+    Table,
     ZoneRecords,
     await_at_primary,
     await_at_vps,
@@ -55,18 +56,16 @@ def create_ingress(publish_ingress: PublishIngress) -> PublishedIngress:
     return publish_ingress("new")
 
 
-@then(
-    parsers.parse("within {seconds:d} seconds the primary has its A record and its ownership TXT record"),
-)
+@then("the primary has its A record and its ownership TXT record in time")
 def primary_has_records(
     eventually: Wait,
     names: Names,
     ingress: PublishedIngress,
     zone_records: ZoneRecords,
     record: Recorder,
-    seconds: int,
+    timeouts: Table,
 ) -> None:
-    await_at_primary(eventually, names, ingress.hosts, Timeouts(within=seconds))
+    await_at_primary(eventually, names, ingress.hosts, Timeouts(within=timeouts["record_written"].within))
     (host,) = ingress.hosts
     assert record("the ownership TXT records", ingress.ownership_records(zone_records(), host))
 
@@ -92,13 +91,13 @@ def delete_first(scratch: Scratch, pair: Pair) -> None:
     scratch.delete("Ingress", pair[0].name)
 
 
-@then(parsers.parse("within {seconds:d} seconds the primary has none of its records"))
-def records_are_deleted(eventually: Wait, zone_records: ZoneRecords, pair: Pair, seconds: int) -> None:
+@then("the primary deletes its records in time")
+def records_are_deleted(eventually: Wait, zone_records: ZoneRecords, pair: Pair, timeouts: Table) -> None:
     eventually(
         lambda: sorted(str(one) for host in pair[0].hosts for one in _of(zone_records(), host)),
         lambda left: not left,
         expected=f"the primary has no record of {', '.join(pair[0].hosts)}",
-        timeouts=Timeouts(within=seconds, every=1.0),
+        timeouts=Timeouts(within=timeouts["record_written"].within, every=1.0),
     )
 
 

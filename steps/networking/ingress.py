@@ -117,7 +117,10 @@ def websites_are_published(websites: Websites) -> None:
 def http_is_redirected(
     workstation: Vantage, inventory: Planned, websites: Websites, record: Recorder
 ) -> None:
-    found = {host: request_at(workstation, str(inventory.vips.ingress), host) for host in websites.hosts}
+    found = {
+        host: request_at(workstation, str(inventory.vips.ingress), host, websites.path(host))
+        for host in websites.hosts
+    }
     record("the answers to HTTP", found, workstation)
     assert {host: str(one) for host, one in found.items() if not redirected(host, one)} == {}
 

@@ -12,6 +12,7 @@ from clusterspec.probes.kubernetes import AddressPool, Api
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary.load_balancers import AUTO_ASSIGNED, INGRESS, LoadBalancers
+from clusterspec.steps.vocabulary.names import Table
 from clusterspec.steps.vocabulary.pods import Greeters, StartGreeters
 from clusterspec.steps.vocabulary.power import switch
 from clusterspec.steps.vocabulary.record import Recorder
@@ -131,12 +132,12 @@ def announcer_off(power: Power, announced: Announced) -> None:
     switch(power, (announced.announcer,), "off")
 
 
-@then(parsers.parse("within {seconds:d} seconds it answers again"))
+@then("it answers again in time")
 def answers_again(
-    load_balancers: LoadBalancers, workstation: Vantage, announced: Announced, seconds: int
+    load_balancers: LoadBalancers, workstation: Vantage, announced: Announced, timeouts: Table
 ) -> None:
-    timeouts = Timeouts(within=seconds, every=0.25)
-    answer = load_balancers.answered(workstation, announced.address, announced.greeters, timeouts)
+    bound = Timeouts(within=timeouts["balancer_recovers"].within, every=0.25)
+    answer = load_balancers.answered(workstation, announced.address, announced.greeters, bound)
     assert getattr(answer, "node", None) != announced.announcer.name, "a pod of the failed node answers"
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 
-from pytest_bdd import given, parsers, scenarios, then, when
+from pytest_bdd import given, scenarios, then, when
 
 from clusterspec.inventory import Acme, Planned
 from clusterspec.probes.cluster.kubeapi import OURS
@@ -24,7 +24,7 @@ from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.ingresses import Ingress
 from clusterspec.probes.web.sessions import Announced
 from clusterspec.steps.vocabulary.logins import Visits, answers_of, is_answer, unprotected, visits_of
-from clusterspec.steps.vocabulary.names import ZoneRecords
+from clusterspec.steps.vocabulary.names import Table, ZoneRecords
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.websites import (
     MakeWebsites,
@@ -41,8 +41,6 @@ from clusterspec.steps.wiring import Scratch, Wait
 
 scenarios("networking/public_path.feature")
 
-WRITTEN = 60.0
-"""Seconds until a new host is at the primary at the latest, as the feature promises."""
 WITHDRAWN = Timeouts(within=15.0, every=1.0)
 """Another scenario's host still has its record and its route for a moment after its Ingress was deleted."""
 HOPS = ("resolved by the primary", "resolved by the VPS", "certificate issued", "answers the public internet")
@@ -88,15 +86,15 @@ def create_ingress(make_website: MakeWebsites) -> Publication:
     return Publication(make_website("new", secret=SECRET, asks=True))
 
 
-@then(parsers.parse("within {seconds:d} seconds the primary resolves the host to the VPS"))
+@then("the primary resolves the host to the VPS in time")
 def primary_resolves(
-    eventually: Wait, workstation: Vantage, inventory: Planned, publication: Publication, seconds: int
+    eventually: Wait, workstation: Vantage, inventory: Planned, publication: Publication, timeouts: Table
 ) -> None:
     eventually(
         lambda: resolve(workstation, _primary(inventory), publication.website.host),
         lambda answer: resolves_to(answer, _vps(inventory)),
         expected=f"the primary resolves {publication.website.host} to the VPS",
-        timeouts=Timeouts(within=seconds, every=0.5),
+        timeouts=Timeouts(within=timeouts["record_written"].within, every=0.5),
         vantage=workstation.name,
     )
     publication.passes(HOPS[0])
@@ -163,9 +161,16 @@ def two_ingresses(
     inventory: Planned,
     websites: Websites,
     within_refresh: Timeouts,
+    timeouts: Table,
 ) -> Neighbours:
     first, second = make_website("first"), make_website("second")
-    _await_both(eventually, internet, inventory, (first, second), within_refresh)
+    _await_both(
+        eventually,
+        internet,
+        inventory,
+        (first, second),
+        timeouts["record_written"].within + within_refresh.within,
+    )
     return Neighbours(
         first,
         _records(workstation, internet, inventory, (second.host, *websites.hosts)),
@@ -173,13 +178,13 @@ def two_ingresses(
 
 
 def _await_both(
-    eventually: Wait, internet: Vantage, inventory: Planned, sites: tuple[Website, ...], refresh: Timeouts
+    eventually: Wait, internet: Vantage, inventory: Planned, sites: tuple[Website, ...], within: float
 ) -> None:
     eventually(
         lambda: {one.host: resolve(internet, _vps(inventory), one.host) for one in sites},
         lambda found: all(resolves_to(answer, _vps(inventory)) for answer in found.values()),
         expected="the VPS resolves the hosts of both Ingresses",
-        timeouts=Timeouts(within=WRITTEN + refresh.within, every=refresh.every),
+        timeouts=Timeouts(within),
         vantage=internet.name,
     )
 
@@ -213,15 +218,15 @@ def delete_first(scratch: Scratch, neighbours: Neighbours) -> None:
     scratch.delete("Ingress", neighbours.first.name)
 
 
-@then(parsers.parse("within {seconds:d} seconds the primary answers NXDOMAIN for its host"))
+@then("the primary answers NXDOMAIN for its host in time")
 def host_is_gone_at_primary(
-    eventually: Wait, workstation: Vantage, inventory: Planned, neighbours: Neighbours, seconds: int
+    eventually: Wait, workstation: Vantage, inventory: Planned, neighbours: Neighbours, timeouts: Table
 ) -> None:
     eventually(
         lambda: resolve(workstation, _primary(inventory), neighbours.first.host),
         _gone,
         expected=f"the primary answers {GONE} for {neighbours.first.host}",
-        timeouts=Timeouts(within=seconds, every=0.5),
+        timeouts=Timeouts(within=timeouts["record_written"].within, every=0.5),
         vantage=workstation.name,
     )
 
@@ -256,7 +261,10 @@ def other_records_are_unchanged(
 def websites_are_public(
     internet: Vantage, websites: Websites, own_answers: OwnAnswers, acme: Acme, record: Recorder
 ) -> None:
-    found = {host: request_https(internet, host, acme.chosen.roots) for host in websites.hosts}
+    found = {
+        host: request_https(internet, host, acme.chosen.roots, path=websites.path(host))
+        for host in websites.hosts
+    }
     record("the websites", found, internet)
     assert {host: str(one) for host, one in found.items() if not own_answers.own(host, one)} == {}
 
@@ -295,7 +303,9 @@ def only_planned_hosts_are_public(
 ) -> None:
     vps = Pinned(internet, _vps(inventory))
     eventually(
-        lambda: _by_sni(vps, _unplanned(websites, zone_records(), ingresses.ingresses(api, selector=OURS))),
+        lambda: _by_sni(
+            vps, websites, _unplanned(websites, zone_records(), ingresses.ingresses(api, selector=OURS))
+        ),
         lambda answers: all(
             alike(one, own_answers.unknown) for one in answers.values() if isinstance(one, Response)
         ),
@@ -305,9 +315,11 @@ def only_planned_hosts_are_public(
     )
 
 
-def _by_sni(vps: Pinned, hosts: Iterable[str]) -> Mapping[str, Response | NetworkFailure]:
+def _by_sni(vps: Pinned, websites: Websites, hosts: Iterable[str]) -> Mapping[str, Response | NetworkFailure]:
     """Request hosts from the VPS, which forwards a host without a DNS record as well."""
-    return at_once(lambda host: anonymous.get(vps, f"https://{host}/", timeout=5.0), hosts)
+    return at_once(
+        lambda host: anonymous.get(vps, f"https://{host}{websites.path(host)}", timeout=5.0), hosts
+    )
 
 
 def _unplanned(websites: Websites, records: Iterable[Record], ours: Iterable[Ingress]) -> list[str]:

@@ -11,6 +11,7 @@ from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary.change import Breaking
 from clusterspec.steps.vocabulary.ingress import controller_pods, ingress_service, spread_as_planned
 from clusterspec.steps.vocabulary.load_balancers import announcer
+from clusterspec.steps.vocabulary.names import Table
 from clusterspec.steps.vocabulary.power import switch
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.websites import UP, Monitor, OwnAnswers, Websites, all_up
@@ -46,13 +47,20 @@ def kill_ingress_pod(kill_pod: KillPod, api: Api, inventory: Planned, monitor: M
     monitor.restart()
 
 
-@then(parsers.parse("within {seconds:d} seconds every website answers again"))
-def websites_are_up_again(eventually: Wait, monitor: Monitor, record: Recorder, seconds: int) -> None:
+@then(parsers.parse("every website recovers from the lost {part:w} in time"))
+def websites_are_up_again(
+    eventually: Wait, monitor: Monitor, record: Recorder, timeouts: Table, part: str
+) -> None:
+    bounds = {
+        "pod": timeouts["ingress_pod_lost"],
+        "node": timeouts["ingress_node_lost"],
+        "route": timeouts["route_returns"],
+    }
     eventually(
         monitor.check,
         all_up,
         expected="every website answers again",
-        timeouts=Timeouts(within=seconds, every=0.5, hold=HOLD),
+        timeouts=Timeouts(within=bounds[part].within, every=0.5, hold=HOLD),
         vantage=monitor.internet.name,
     )
     record("the downtime", monitor.downtime, monitor.internet)

@@ -16,6 +16,7 @@ from clusterspec.probes.together import at_once
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary import etcd, platform
+from clusterspec.steps.vocabulary.names import Table
 from clusterspec.steps.vocabulary.power import Outages
 from clusterspec.steps.wiring import Scratch, Target, Wait
 
@@ -53,22 +54,26 @@ def lease_for_writes(scratch: Scratch, workstation: Vantage, target: Target) -> 
     return LeaseWriter(workstation, target, scratch.namespace)
 
 
-@then(parsers.parse("within {seconds:d} seconds each, the API VIP answers and accepts writes"))
-def vip_answers(eventually: Wait, writer: LeaseWriter, inventory: Planned, seconds: int) -> None:
+@then("the API VIP answers and accepts writes in time")
+def vip_answers(eventually: Wait, writer: LeaseWriter, inventory: Planned, timeouts: Table) -> None:
     vip, kubeconfig = str(inventory.vips.api), writer.target.kubeconfig
     eventually(
         lambda: kubernetes.api_health(writer.workstation, kubeconfig, vip, timeout=2.0),
         lambda health: health.answering,
         expected="the API is ready at its VIP",
-        timeouts=Timeouts(within=seconds, every=0.25, hold=HOLD),
+        timeouts=Timeouts(within=timeouts["vip_moves"].within, every=0.25, hold=HOLD),
         vantage=writer.workstation.name,
     )
-    vip_accepts_writes(eventually, writer, inventory, seconds)
+    vip_accepts_writes(eventually, writer, inventory, timeouts["vip_moves"].within)
 
 
-@then(parsers.parse("within {seconds:d} seconds the API VIP accepts writes"))
-def vip_accepts_writes(eventually: Wait, writer: LeaseWriter, inventory: Planned, seconds: int) -> None:
-    eventually(
+@then("the API VIP accepts writes again in time")
+def quorum_returns(eventually: Wait, writer: LeaseWriter, inventory: Planned, timeouts: Table) -> None:
+    assert vip_accepts_writes(eventually, writer, inventory, timeouts["quorum_returns"].within)
+
+
+def vip_accepts_writes(eventually: Wait, writer: LeaseWriter, inventory: Planned, seconds: float) -> object:
+    return eventually(
         lambda: writer.write(str(inventory.vips.api)),
         lambda outcome: isinstance(outcome, Written),
         expected="the API accepts a write at its VIP",
@@ -141,14 +146,14 @@ def _refusing(outcomes: Mapping[str, Outcome]) -> list[str]:
     return [name for name, outcome in outcomes.items() if isinstance(outcome, WriteRefused)]
 
 
-@then(parsers.parse("within {seconds:d} seconds it alone is NotReady"))
+@then("it alone becomes NotReady in time")
 def only_this_one_is_not_ready(
-    eventually: Wait, api: Api, inventory: Planned, switched: tuple[Node, ...], seconds: int
+    eventually: Wait, api: Api, inventory: Planned, switched: tuple[Node, ...], timeouts: Table
 ) -> None:
     wanted = {node.name: node not in switched for node in inventory.nodes}
     eventually(
         lambda: {node.name: node.ready for node in kubernetes.nodes(api)},
         lambda ready: ready == wanted,
         expected=f"only {', '.join(node.name for node in switched)} is NotReady",
-        timeouts=Timeouts(within=seconds, every=1.0, hold=HOLD),
+        timeouts=Timeouts(within=timeouts["node_missed"].within, every=1.0, hold=HOLD),
     )

@@ -5,15 +5,20 @@ from __future__ import annotations
 from collections.abc import Mapping
 from ipaddress import IPv4Network
 from itertools import combinations
+from pathlib import Path
 
 import pytest
 from pytest_bdd import scenarios, then
 
 from clusterspec.inventory import Acme, Planned
+from clusterspec.inventory.planned import as_written
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api, Condition
 from clusterspec.probes.nameservers import resolvers
-from clusterspec.probes.nodes import node
+from clusterspec.probes.network.pod_ranges import pod_ranges
+from clusterspec.probes.nodes import node, talos
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary.pods import Greeters
 from clusterspec.steps.vocabulary.record import Recorder, Some, existing
 from clusterspec.steps.wiring import At, InPod, OnNode, Wait
@@ -109,20 +114,23 @@ def planned_versions(api: Api, inventory: Planned, record: Recorder) -> None:
 
 @then("all pod CIDRs are in the pod network, without overlap")
 def planned_pod_cidrs(api: Api, inventory: Planned, record: Recorder) -> None:
-    cidrs = record("the pod CIDRs", {one.name: one.pod_cidr for one in kubernetes.nodes(api)})
-    assert {name: _inside(one, inventory) for name, one in cidrs.items()} == {
+    cidrs = record("the pod CIDRs", pod_ranges(api))
+    assert {name: _inside(each, inventory) for name, each in cidrs.items()} == {
         one.name: True for one in inventory.nodes
     }
-    assert [
-        pair
-        for pair in combinations(cidrs.items(), 2)
-        if IPv4Network(pair[0][1]).overlaps(IPv4Network(pair[1][1]))
-    ] == []
+    assert _overlapping(cidrs) == []
 
 
-def _inside(pod_cidr: str, inventory: Planned) -> bool:
-    """Tell whether a node has a pod CIDR of IPv4, and whether it is part of the pod network."""
-    return "." in pod_cidr and inventory.cluster.pod_network.supernet_of(IPv4Network(pod_cidr))
+def _inside(cidrs: tuple[str, ...], inventory: Planned) -> bool:
+    """Tell whether a node has pod CIDRs, and whether they are part of the pod network."""
+    return bool(cidrs) and all(inventory.cluster.pod_network.supernet_of(IPv4Network(one)) for one in cidrs)
+
+
+def _overlapping(cidrs: Mapping[str, tuple[str, ...]]) -> list[tuple[tuple[str, str], ...]]:
+    every = [(name, one) for name, each in cidrs.items() for one in each]
+    return [
+        pair for pair in combinations(every, 2) if IPv4Network(pair[0][1]).overlaps(IPv4Network(pair[1][1]))
+    ]
 
 
 @then("no node has a condition that reports a problem")
@@ -145,8 +153,23 @@ def workers_announce_addresses(api: Api, inventory: Planned, record: Recorder) -
 
 
 @pytest.fixture
-def node_resolvers(at_node: At, inventory: Planned, acme: Acme, record: Recorder) -> Resolvers:
-    found = {one.name: resolvers.resolvers(at_node(one.name), acme.chosen.host) for one in inventory.nodes}
+def node_resolvers(
+    at_node: At,
+    workstation: Vantage,
+    talosconfig: Path | None,
+    inventory: Planned,
+    acme: Acme,
+    record: Recorder,
+) -> Resolvers:
+    on_talos = as_written(inventory).node.services == "talos"
+    found = {
+        one.name: resolvers.resolvers(
+            at_node(one.name),
+            acme.chosen.host,
+            talos.dns_servers(workstation, str(one.address), talosconfig) if on_talos else None,
+        )
+        for one in inventory.nodes
+    }
     return record(f"the answers for {acme.chosen.host}", found, "every node")
 
 
@@ -159,4 +182,12 @@ def nodes_resolve_public_names(node_resolvers: Resolvers) -> None:
 @then("every node has a resolver outside the cluster")
 def resolvers_are_outside(node_resolvers: Resolvers, inventory: Planned) -> None:
     own = inventory.own_networks
-    assert [name for name, each in node_resolvers.items() if all(one.is_in(own) for one in each)] == []
+    assert [name for name, each in node_resolvers.items() if only_in(own, name, each)] == []
+
+
+def only_in(networks: tuple[IPv4Network, ...], name: str, found: tuple[resolvers.Resolver, ...]) -> bool:
+    """A cache on the node itself is no resolver outside the cluster: those behind it count."""
+    behind, what = [one for one in found if not one.is_local], "the resolvers"
+    if found and not behind:
+        raise CannotObserve(what, name, f"those behind {found[0].address} are not known")
+    return all(one.is_in(networks) for one in behind)

@@ -20,6 +20,7 @@ from clusterspec.probes.oidc.relying_party import SignedIn, Start
 from clusterspec.probes.oidc.signin import Callback
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary.flux import INTERVAL, OwnFlux, called, within
+from clusterspec.steps.vocabulary.names import Table
 from clusterspec.steps.vocabulary.people import Person
 from clusterspec.steps.vocabulary.power import Outages, switch
 from clusterspec.steps.vocabulary.record import Recorder
@@ -43,9 +44,9 @@ class ColdStart:
     began: datetime = field(default_factory=lambda: datetime.now(UTC))
     logins: dict[str, int] = field(default_factory=dict[str, int])
 
-    def within(self, minutes: int, hold: float = 0.0) -> Timeouts:
-        """Return what is left of so many minutes."""
-        return Timeouts(within=max(minutes * 60 - self.seconds(datetime.now(UTC)), 1), every=2.0, hold=hold)
+    def left(self, bound: Timeouts, hold: float = 0.0) -> Timeouts:
+        """Return what is left of a bound."""
+        return Timeouts(within=max(bound.within - self.seconds(datetime.now(UTC)), 1), every=2.0, hold=hold)
 
     def seconds(self, until: datetime) -> int:
         return round((until - self.began).total_seconds())
@@ -94,13 +95,13 @@ def power_is_cut(
     return ColdStart(api, power)
 
 
-@then(parsers.parse("within {minutes:d} minutes these have new, ready pods: {services}"))
+@then(parsers.parse("these have new, ready pods in time: {services}"))
 def services_start(
     cold: ColdStart,
     namespaces_of: NamespacesOf,
     eventually: Wait,
     record: Recorder,
-    minutes: int,
+    timeouts: Table,
     services: str,
 ) -> None:
     namespaces = set(namespaces_of(*services.split(", ")).values())
@@ -108,7 +109,7 @@ def services_start(
         lambda: cold.pending(namespaces),
         lambda pending: not pending,
         expected=f"every workload of {services} has new, ready pods",
-        timeouts=cold.within(minutes, HOLD),
+        timeouts=cold.left(timeouts["cold_start"], HOLD),
     )
     record("what has not started without the internet", cold.pending())
 
@@ -119,7 +120,7 @@ def router_on(router: Router, cold: ColdStart, record: Recorder) -> None:
     record("seconds from the power until the internet", cold.seconds(datetime.now(UTC)))
 
 
-@then(parsers.parse("within {minutes:d} minutes the user signs in to every application"))
+@then("the user signs in to every application in time")
 def user_signs_in(
     cold: ColdStart,
     relying_party: GetParty,
@@ -127,26 +128,26 @@ def user_signs_in(
     person: Person,
     eventually: Wait,
     record: Recorder,
-    minutes: int,
+    timeouts: Table,
 ) -> None:
     parties = [relying_party(name) for name in inventory.relying_parties]
     eventually(
         lambda: {one.name: cold.sign_in(one, inventory.identity.kind, person) for one in parties},
         lambda found: bool(found) and all(isinstance(each, SignedIn) for each in found.values()),
         expected="the user has signed in to every application",
-        timeouts=cold.within(minutes),
+        timeouts=cold.left(timeouts["cold_start"]),
         vantage="the public internet",
     )
     record("seconds from the power until the first login", cold.logins, "the public internet")
 
 
-@then(parsers.parse("within {minutes:d} minutes every workload has new, ready pods"))
-def workloads_start(cold: ColdStart, eventually: Wait, record: Recorder, minutes: int) -> None:
+@then("every workload has new, ready pods in time")
+def workloads_start(cold: ColdStart, eventually: Wait, record: Recorder, timeouts: Table) -> None:
     eventually(
         cold.pending,
         lambda pending: not pending,
         expected="every workload has new, ready pods",
-        timeouts=cold.within(minutes, HOLD),
+        timeouts=cold.left(timeouts["cold_start"], HOLD),
     )
     record("seconds from the power until each namespace was ready", cold.order())
 
@@ -162,7 +163,7 @@ def flux_fetches(own_flux: OwnFlux, eventually: Wait) -> None:
     # That may be from before the power cut.
     own_flux.source(SOURCE)
     eventually(
-        lambda: called(flux.sources(own_flux.platform.api, OURS), own_flux.scratch.namespace, SOURCE),
+        lambda: called(flux.sources(own_flux.platform.api, OURS), *own_flux.place(SOURCE)),
         lambda found: any(one.ready for one in found),
         expected="a new GitRepository of the platform's branch is Ready",
         timeouts=within(INTERVAL),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 
 import pytest
-from pytest_bdd import given, parsers, scenarios, then, when
+from pytest_bdd import given, scenarios, then, when
 
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
@@ -15,6 +15,7 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.secret_stores import vault
 from clusterspec.probes.secret_stores.vault import KvSecret, Member, State, VaultClient
 from clusterspec.probes.waiting import Timeouts
+from clusterspec.steps.vocabulary.names import Table
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.vault import (
     Members,
@@ -156,15 +157,15 @@ def kill_it(kill_pod: KillPod, disturbed: Disturbed) -> None:
     kill_pod(disturbed.pod.namespace, disturbed.pod.name)
 
 
-@then(parsers.parse("another leader accepts writes within {seconds:d} seconds"))
+@then("another leader accepts writes in time")
 def elected_anew(
-    administered_vault: VaultServers, eventually: Wait, disturbed: Disturbed, writer: Writer, seconds: int
+    administered_vault: VaultServers, eventually: Wait, disturbed: Disturbed, writer: Writer, timeouts: Table
 ) -> None:
     eventually(
         lambda: (writer.write(), cluster(administered_vault)),
         lambda seen: seen[0] and seen[1].leader not in (None, disturbed.leader),
         expected=f"another leader than {disturbed.leader} accepts a write",
-        timeouts=Timeouts(within=seconds, every=0.25),
+        timeouts=Timeouts(within=timeouts["vault_leader_lost"].within, every=0.25),
     )
 
 

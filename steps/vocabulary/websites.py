@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import secrets
 from collections.abc import Mapping
 from dataclasses import dataclass, field
@@ -31,6 +32,8 @@ from clusterspec.steps.wiring import Scratch
 
 CLIENT_ERRORS, UNAUTHORIZED, SERVER_ERRORS = 400, 401, 500
 UP = "up"
+_WITHOUT_PAGES = frozenset({"matrix"})
+"""Relying parties that are only an API. The others are broken for a person without "/"."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,18 +41,33 @@ class Websites:
     """The websites that the inventory plans, and those of the cluster's Ingresses, without those of scenarios.
 
     planned: the hosts in the inventory. texts: what the answers of some of them must contain, by host.
+    pages: where some of them must answer, by host.
     """
 
     ingresses: tuple[Ingress, ...]
     planned: frozenset[str] = frozenset()
     texts: Mapping[str, str] = field(default_factory=dict[str, str])
+    pages: Mapping[str, str] = field(default_factory=dict[str, str])
 
     @classmethod
     def of(cls, ingresses: tuple[Ingress, ...], inventory: Planned) -> Websites:
         """Return those of an inventory and of these Ingresses."""
         services = [one for one in inventory.services.values() if one.host]
         texts = {str(one.host): one.answer for one in services if one.answer}
-        return cls(ingresses, frozenset(str(one.host) for one in services), texts)
+        browsed = {"test-app", "identity", *inventory.relying_parties} - _WITHOUT_PAGES
+        pages = {one.host: "/" for name, one in inventory.services.items() if one.host and name in browsed}
+        pages |= dict.fromkeys(texts, "/") | {str(one.host): one.path for one in services if one.path}
+        return cls(ingresses, frozenset(str(one.host) for one in services), texts, pages)
+
+    def path(self, host: str) -> str:
+        """Return where a host is requested: at "/", unless it need not have that, and no Ingress has."""
+        own = self._ingresses_of(host)
+        rules = {host, f"*.{host.partition('.')[2]}"}
+        if host in self.pages or any(rules.isdisjoint(one.rootless) for one in own):
+            return self.pages.get(host, "/")
+        paths = [path.partition("/") for one in own for path in one.paths]
+        # Of a regular expression, the text before it.
+        return next((f"/{re.split(r'[(*?+$^|[]', rest)[0]}" for name, _, rest in paths if name in rules), "/")
 
     @property
     def hosts(self) -> tuple[str, ...]:
@@ -77,10 +95,24 @@ class Websites:
 
 @dataclass(frozen=True, slots=True)
 class OwnAnswers:
-    """Tells the answer of a website from that of a proxy. unknown: the ingress VIP's answer for an unknown host."""
+    """Tells the answer of a website from that of a proxy. unknown: the ingress VIP's answer for an unknown host.
+
+    prefixes: the hosts that are requested at a prefix of their Ingress, at which a website need not have a page.
+    """
 
     texts: Mapping[str, str]
     unknown: Response | NetworkFailure
+    paths: Mapping[str, str] = field(default_factory=dict[str, str])
+    prefixes: frozenset[str] = frozenset()
+
+    @classmethod
+    def of(cls, websites: Websites, unknown: Response | NetworkFailure) -> OwnAnswers:
+        """Return those of these websites."""
+        paths = {host: websites.path(host) for host in websites.hosts}
+        prefixes = frozenset(
+            host for host, path in paths.items() if path != "/" and host not in websites.pages
+        )
+        return cls(websites.texts, unknown, paths, prefixes)
 
     def own(self, host: str, answer: Response | NetworkFailure) -> bool:
         """Return whether an answer is the website's own."""
@@ -88,9 +120,10 @@ class OwnAnswers:
             return False
         if host in self.texts:
             return self.texts[host] in f"{answer.headers.get('location', '')}\n{answer.text}"
-        return (answer.status < CLIENT_ERRORS or answer.status == UNAUTHORIZED) and not alike(
-            answer, self.unknown
-        )
+        served = answer.status < CLIENT_ERRORS or answer.status == UNAUTHORIZED
+        # Without the controller's own answer, a 404 may be that one.
+        routed = host in self.prefixes and isinstance(self.unknown, Response)
+        return (served or routed) and not alike(answer, self.unknown)
 
 
 def alike(one: Response | NetworkFailure, other: Response | NetworkFailure) -> bool:
@@ -181,7 +214,9 @@ class Monitor:
         return "none" if self._last_failure is None else f"{self._last_failure - self._began:.1f} s"
 
     def _check(self, host: str) -> str:
-        answer = request_https(self.internet, host, self.roots, timeout=3.0)
+        answer = request_https(
+            self.internet, host, self.roots, timeout=3.0, path=self.answers.paths.get(host, "/")
+        )
         return UP if self.answers.own(host, answer) else str(answer)
 
 
@@ -191,15 +226,15 @@ def all_up(found: Mapping[str, str]) -> bool:
 
 
 def request_https(
-    vantage: Vantage, host: str, roots: Path | None, *, timeout: float = 10.0
+    vantage: Vantage, host: str, roots: Path | None, *, timeout: float = 10.0, path: str = "/"
 ) -> Response | NetworkFailure:
     """Request a host over HTTPS. roots: the trusted CA certificates; None for those of the machine."""
-    return http.get(vantage, f"https://{host}/", verify=roots or True, timeout=timeout)
+    return http.get(vantage, f"https://{host}{path}", verify=roots or True, timeout=timeout)
 
 
-def request_at(vantage: Vantage, address: str, host: str) -> Response | NetworkFailure:
+def request_at(vantage: Vantage, address: str, host: str, path: str = "/") -> Response | NetworkFailure:
     """Request a host over plain HTTP at one address, without DNS."""
-    return http.get(Pinned(vantage, address), f"http://{host}/", timeout=5.0)
+    return http.get(Pinned(vantage, address), f"http://{host}{path}", timeout=5.0)
 
 
 @pytest.fixture
@@ -215,7 +250,7 @@ def own_answers(
     """Tells the answers of the scenario's `websites` from that of the ingress controller."""
     vip = Pinned(workstation, str(inventory.vips.ingress))
     unknown = http.get(vip, f"https://{unknown_host}/", verify=False)
-    return OwnAnswers(websites.texts, record("the answer for an unknown host", unknown, workstation))
+    return OwnAnswers.of(websites, record("the answer for an unknown host", unknown, workstation))
 
 
 def greeted(answer: Response | NetworkFailure) -> Greeting | NetworkFailure:

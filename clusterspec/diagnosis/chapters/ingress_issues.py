@@ -40,9 +40,13 @@ def _without_tls(evidence: Evidence) -> bool:
     return any(not each.covers(host) for each in evidence.facts(Ingress) for host in each.hosts)
 
 
+def _is_of_matrix(ingress: Ingress) -> bool:
+    return any(ingress.routes(host, "/_matrix/client") for host in ingress.rootless)
+
+
 def _without_root(evidence: Evidence) -> bool:
-    """The scenario observed a host for which no Ingress has the path "/"."""
-    found = evidence.facts(Ingress)
+    """The scenario observed a host for which no Ingress has the path "/". A server of Matrix needs none."""
+    found = [each for each in evidence.facts(Ingress) if not _is_of_matrix(each)]
     rooted = {host for each in found for host in each.hosts if host not in each.rootless}
     return any(host not in rooted for each in found for host in each.rootless)
 

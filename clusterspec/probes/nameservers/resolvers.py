@@ -18,6 +18,7 @@ if TYPE_CHECKING:
 
 _FILE = "/proc/1/root/etc/resolv.conf"
 """The root of PID 1 is the node's file system."""
+_BEHIND_RESOLVED = "/proc/1/root/run/systemd/resolve/resolv.conf"
 _SERVER = re.compile(r"^\s*nameserver\s+(\S+)", re.MULTILINE)
 
 
@@ -33,6 +34,11 @@ class Resolver:
         """Whether it returned an address."""
         return isinstance(self.answer, Answer) and bool(self.answer.data("A"))
 
+    @property
+    def is_local(self) -> bool:
+        """Whether it is a cache on the node itself."""
+        return _is_local(self.address)
+
     def is_in(self, networks: Iterable[IPv4Network]) -> bool:
         """Whether its address is in one of these IPv4 networks."""
         return ":" not in self.address and any(IPv4Address(self.address) in each for each in networks)
@@ -41,8 +47,14 @@ class Resolver:
         return f"{self.address}: {self.answer}"
 
 
-def resolvers(node: Vantage, name: str) -> tuple[Resolver, ...]:
+def _is_local(address: str) -> bool:
+    return address.startswith("127.") or address == "::1"
+
+
+def resolvers(node: Vantage, name: str, upstream: Iterable[str] | None = None) -> tuple[Resolver, ...]:
     """Ask each resolver of a node for a name. node: a vantage point in its network that sees its processes.
+
+    upstream: the resolvers behind a cache on the node, which are asked too; default: those of systemd-resolved.
 
     Raises:
         CannotObserve: the node has no readable resolv.conf.
@@ -51,5 +63,9 @@ def resolvers(node: Vantage, name: str) -> tuple[Resolver, ...]:
     done = node.run(["cat", _FILE])
     if done.returncode:
         raise CannotObserve("the resolvers of the node", node.name, done.stderr.strip())
-    servers = _SERVER.findall(done.stdout)
+    servers: list[str] = _SERVER.findall(done.stdout)
+    if any(map(_is_local, servers)):
+        servers += (
+            _SERVER.findall(node.run(["cat", _BEHIND_RESOLVED]).stdout) if upstream is None else upstream
+        )
     return tuple(Resolver(server, dns.query(node, server, name, "A", tcp=True)) for server in servers)

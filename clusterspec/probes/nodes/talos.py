@@ -14,6 +14,7 @@ from itertools import pairwise
 from typing import TYPE_CHECKING
 
 from clusterspec.probes.cluster.etcd import EtcdRefused, Member, Status
+from clusterspec.probes.jsonobjects import parsed, part
 from clusterspec.probes.network import tcp
 from clusterspec.probes.nodes.supervised import NodeService, ServiceState
 from clusterspec.probes.outcomes import CannotObserve, Malformed, NetworkFailure
@@ -96,6 +97,19 @@ def _service(row: tuple[str, ...], now: datetime) -> NodeService:
     ago = sum(int(number) * _SECONDS[unit] for number, unit in parts)
     detail = event.strip() if word in _STATES else f"{word}: {event.strip()}"
     return NodeService(name, state, now - timedelta(seconds=ago) if parts else None, None, detail)
+
+
+def dns_servers(
+    vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = 10.0
+) -> tuple[str, ...]:
+    """Return the resolvers of a node; with host DNS its resolv.conf has only 127.0.0.53. Raises CannotObserve."""
+    done = vantage.run(
+        [*_talosctl(node, talosconfig), "get", "resolvers", "--output", "json"], timeout=timeout
+    )
+    spec = part(parsed(done.stdout.encode()) or {}, "spec")
+    if done.returncode or "dnsServers" not in spec:
+        raise CannotObserve(f"the resolvers of {node}", vantage.name, str(done))
+    return tuple(map(str, spec["dnsServers"] or ()))
 
 
 @dataclass(frozen=True, slots=True)

@@ -223,3 +223,29 @@ def test_only_websites_that_need_a_login_are_requested() -> None:
         _ = replace(LAB, services=services).logins
     services["shop"] = Service("shop", f"shop.{LAB.cluster.domain}", public_paths=("/about",))
     assert [*replace(LAB, services=services).logins.values()] == [Paths({"/": True, "/about": False})]
+
+
+MATRIX, GIT = (f"{name}.{LAB.cluster.domain}" for name in ("matrix", "git"))
+
+
+def at(host, *paths):
+    return Ingress("n", host, (host,), rootless=(host,), paths=tuple(host + path for path in paths))
+
+
+def test_a_host_without_root_is_requested_where_it_has_a_path() -> None:
+    found = (at(MATRIX, "/_matrix", "/_synapse"), at("api.example", "/v1(/|$)(.*)"), at(GIT, "/api"))
+    websites = Websites.of(found, LAB)
+    assert [websites.path(host) for host in (MATRIX, "api.example", GIT)] == ["/_matrix", "/v1", "/"]
+    own, unrecognized = OwnAnswers.of(websites, DEFAULT).own, Response(404, {}, b"M_UNRECOGNIZED")
+    assert [own(MATRIX, one) for one in (unrecognized, DEFAULT, Response(503))] == [True, False, False]
+    assert not own(GIT, unrecognized)
+    assert not OwnAnswers.of(websites, TimedOut()).own(MATRIX, DEFAULT)
+    rooted = Ingress("n", "element", (MATRIX,), paths=(f"{MATRIX}/",))
+    assert Websites.of((*found, rooted), LAB).path(MATRIX) == "/"
+
+
+def test_the_inventory_s_path_must_have_a_page() -> None:
+    services = {"matrix": Service("matrix", MATRIX, path="/_matrix/client/versions")}
+    websites = Websites.of((at(MATRIX, "/_matrix"),), replace(LAB, services=services))
+    assert websites.path(MATRIX) == "/_matrix/client/versions"
+    assert not OwnAnswers.of(websites, DEFAULT).own(MATRIX, Response(404, {}, b"M_UNRECOGNIZED"))

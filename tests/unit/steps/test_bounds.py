@@ -1,0 +1,84 @@
+"""What depends on the products is no failure of a cluster, and no reason to call it healthy either."""
+
+import re
+from ipaddress import IPv4Network
+from types import SimpleNamespace
+
+import pytest
+
+from clusterspec import paths
+from clusterspec.applications.matrix.api import retry_after
+from clusterspec.inventory import timeouts
+from clusterspec.probes.nameservers import dns, resolvers
+from clusterspec.probes.nodes import talos
+from clusterspec.probes.oidc.relying_party import Refusal, SignedIn, unread
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.pki.testssl import Finding, Report
+from clusterspec.steps.certificates.tls import Scan, findings_are_known
+from clusterspec.steps.nodes.nodes import only_in
+from clusterspec.steps.vocabulary.rate_limits import admitted
+
+LIMITED = Refusal(429, "", retry_after=retry_after({"errcode": "M_LIMIT_EXCEEDED", "retry_after_ms": 332000}))
+
+
+def test_no_feature_has_the_bound_of_a_wait():
+    features = (paths.PACKAGE / "features").rglob("*.feature")
+    bound = re.compile(r"^ *(?:Then|And) within \d+ (?:seconds|minutes).*", re.MULTILINE)
+    assert [line for file in features for line in bound.findall(file.read_text())] == []
+
+
+def test_a_new_name_may_wait_for_the_ingress_controller_and_then_for_external_dns():
+    assert timeouts.DEFAULTS["record_written"].within > 60 + 60
+
+
+def test_a_rate_limit_is_waited_out_and_the_login_repeated():
+    holds, answers = [], iter([LIMITED, SignedIn("anna")])
+
+    def eventually(*_, timeouts, **__):
+        holds.append(timeouts.hold)
+
+    assert admitted(LIMITED, lambda: next(answers), eventually) == SignedIn("anna")
+    assert holds == [333, 333]
+    refused = Refusal(403, "", retry_after=retry_after({"errcode": "M_FORBIDDEN"}))
+    assert admitted(refused, pytest.fail, pytest.fail) == refused
+    with pytest.raises(CannotObserve, match="a rate limit refuses it"):
+        admitted(LIMITED, lambda: LIMITED, eventually)
+
+
+def test_a_refused_administrator_is_named_as_the_cause():
+    here = SimpleNamespace(name="here")
+    assert "credential is refused" in unread("an account", here, SimpleNamespace(status=401)).because
+    assert "credential" not in unread("an account", here, SimpleNamespace(status=502)).because
+
+
+def test_testssl_need_not_report_the_finding_of_a_private_authority():
+    def judge(*checks):
+        report = Report(tuple(Finding(check, "HIGH", "") for check in checks))
+        findings_are_known(Scan(None, report), "MEDIUM", [["finding", "because"], ["cert_revocation", ""]])
+
+    judge()
+    judge("cert_revocation")
+    with pytest.raises(AssertionError):
+        judge("heartbleed")
+
+
+def machine(**outputs):
+    """Its commands print the output whose name is in their last word."""
+
+    def run(argv, **_):
+        found = [text for word, text in outputs.items() if word in argv[-1]]
+        return SimpleNamespace(returncode=int(not found), stdout="".join(found), stderr="")
+
+    return SimpleNamespace(name="node", run=run)
+
+
+@pytest.mark.parametrize(("behind", "inside"), [("10.96.0.10", True), ("1.1.1.1", False)])
+def test_the_resolvers_behind_a_node_s_cache_count(monkeypatch, behind, inside):
+    monkeypatch.setattr(dns, "query", lambda *_, **__: None)
+    own, stub = (IPv4Network("10.96.0.0/12"),), "nameserver 127.0.0.53\n"
+    upstream = talos.dns_servers(machine(json=f'{{"spec": {{"dnsServers": ["{behind}"]}}}}'), "node", None)
+    assert only_in(own, "node", resolvers.resolvers(machine(etc=stub), "a", upstream)) is inside
+    resolved = machine(etc=stub, systemd=f"nameserver {behind}\n")
+    assert only_in(own, "node", resolvers.resolvers(resolved, "a")) is inside
+    with pytest.raises(CannotObserve, match=r"behind 127\.0\.0\.53"):
+        only_in(own, "node", resolvers.resolvers(machine(etc=stub), "a"))
