@@ -220,7 +220,7 @@ def test_lists_external_secrets(api: Api, operator: WebServer) -> None:
         refresh=timedelta(minutes=90),
     )
     assert (password.generators, password.refresh, password.target) == (("Password/long",), None, "password")
-    assert values.sources == (), "a template makes the values"
+    assert values.sources == (Source("values.yaml", "sso/gitea", "client_id"),), "its template is one value"
     assert str(client) == (
         "n/client from ClusterSecretStore/vault-backend: synced at 2026-11-24 21:00:00, every 1:30:00"
     )
