@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
+from pathlib import Path
+from typing import Literal
 
 from clusterspec.inventory.problem import Problem, Refusal
 from clusterspec.probes.kubernetes import Api, identity
@@ -17,11 +19,17 @@ PLAN_OPTION = "--confirm-plan"
 
 @dataclass(frozen=True, slots=True)
 class Consent:
-    """What the command line says about a rebuild. name: of the cluster; plan: the SHA-256 of what is destroyed."""
+    """What the command line says about a rebuild. name: of the cluster; plan: the SHA-256 of what is destroyed.
+
+    procedure: what `resume` does with a procedure that has run; None: it is repeated unless it has built every layer.
+    inventory: the file, for the commands in messages.
+    """
 
     name: str | None
     plan: str | None = None
     resume: bool = False
+    procedure: Literal["repeat", "skip"] | None = None
+    inventory: Path | None = None
 
 
 def identity_now(target: Target) -> str:

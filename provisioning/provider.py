@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import importlib
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Protocol
@@ -27,6 +27,7 @@ class Options:
     rebuild: the consent of the command line to rebuild an owner's cluster; None: it is only attached to.
     identity: of the cluster, if another process of this run has verified it; attaching then needs no API.
     kubeconfig: with ``identity``, that process' copy, which leads there even if the files no longer do.
+    obstacles: finds what in the files of a checkout would let its rebuild fail.
     """
 
     keep: bool = False
@@ -35,6 +36,7 @@ class Options:
     rebuild: Consent | None = None
     identity: str = ""
     kubeconfig: Path | None = None
+    obstacles: Callable[[Path], Sequence[str]] | None = None
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,7 +11,12 @@ from clusterspec.cli import parsing
 from clusterspec.cli.answer import Answer, Failure, Status
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
+    from pathlib import Path
+
+    from clusterspec.inventory import Inventory
     from clusterspec.provisioning.rebuild.agreement import Agreement
+    from clusterspec.provisioning.rebuild.run import Run
 
 INTERRUPTED = "if something was destroyed, repeat the command with --resume"
 _TYPED = 8
@@ -25,7 +30,7 @@ def add(commands: parsing.Commands) -> None:
             "rebuild",
             "destroy a cluster of yours and build it again, by your own layers and procedure",
             rebuild,
-            more="The first run only plans. It prints what would be deleted, and by which options you agree to it.",
+            more="The first run only plans. It prints what would be deleted and lost, and how you agree to it.",
         )
     )
 
@@ -38,6 +43,17 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--confirm-plan", metavar="SHA256", help="the hash that the first run printed")
     parser.add_argument("--resume", action="store_true", help="continue a rebuild that was cut")
     parser.add_argument("--destroy-only", action="store_true", help="stop before the procedure")
+    parser.add_argument(
+        "--procedure",
+        choices=("repeat", "skip"),
+        help="with --resume: run the procedure again although it has built every layer, or not although it has not",
+    )
+    parser.add_argument(
+        "--draft", type=parsing.path, metavar="FOLDER", help="print a draft of [rebuild] for this checkout"
+    )
+    parser.add_argument(
+        "--ephemeral", action="append", metavar="LAYER", help="with --draft: a layer that a rebuild destroys"
+    )
 
 
 def rebuild(given: argparse.Namespace) -> Answer:
@@ -47,20 +63,58 @@ def rebuild(given: argparse.Namespace) -> Answer:
     from clusterspec.provisioning.consent import Consent
     from clusterspec.provisioning.events import Console
     from clusterspec.provisioning.rebuild import start
+    from clusterspec.repository import obstacles
 
+    asked, ephemeral, root = (getattr(given, name, None) for name in ("procedure", "ephemeral", "draft"))
+    if asked and not given.resume:
+        raise Failure("--procedure needs --resume")
+    if ephemeral and not root:
+        raise Failure("--ephemeral needs --draft")
     inventory = load(given.inventory, destroyed=given.resume)
-    consent = Consent(given.confirm_target, given.confirm_plan, resume=given.resume)
-    with start.rebuild(inventory, consent, Console(), _agrees) as run:
+    if root:
+        return _draft(root, ephemeral or (), inventory)
+    consent = Consent(given.confirm_target, given.confirm_plan, given.resume, asked, given.inventory)
+    with start.rebuild(inventory, consent, Console(), _agrees, obstacles.of) as run:
         try:
             run.go((*run.destruction, *(() if given.destroy_only else run.construction)))
         except Problem as problem:
             raise Failure(str(problem), Status.RED) from problem
-    name = inventory.cluster.name
-    data = {"cluster": name, "destroyed": True, "rebuilt": not given.destroy_only}
-    if given.destroy_only:
-        return Answer(f"{name} was destroyed. To build it, replace --destroy-only by --resume.", data)
-    judge = shlex.join(["clusterspec", "run", f"--inventory={given.inventory}"])
-    return Answer(f"{name} was rebuilt. Now update cluster.identity, and judge it:\n  {judge}", data)
+        except KeyboardInterrupt:
+            given.interrupted = str(run.explained(Problem("the rebuild is not complete", "")))
+            raise
+    return _destroyed(run) if given.destroy_only else _rebuilt(run)
+
+
+def _draft(root: Path, ephemeral: Sequence[str], inventory: Inventory) -> Answer:
+    from clusterspec.provisioning.rebuild import draft
+
+    if not root.is_dir():
+        raise Failure(f"{root} is not a folder")
+    text = draft.draft(root, ephemeral, inventory.rebuild)
+    return Answer(text, {"cluster": inventory.cluster.name, "draft": text})
+
+
+def _destroyed(run: Run) -> Answer:
+    from clusterspec.provisioning.rebuild import onward
+
+    name, then = run.site.name, onward.command(run.site, run.file, run.agreement.digest, "--resume")
+    data = {"cluster": name, "destroyed": True, "rebuilt": False}
+    return Answer(f"{name} was destroyed. To build it:\n    {then}", data)
+
+
+def _rebuilt(run: Run) -> Answer:
+    """Red if the procedure has failed after it had built everything: it needed help."""
+    from clusterspec.provisioning.rebuild import procedure
+
+    name, identity = run.site.name, (run.journal.last("built") or {}).get("identity")
+    attempt = procedure.last(run.site, run.journal)
+    failed = f", but {attempt.end} ({attempt.log})" if attempt and attempt.code != 0 else ""
+    judge = shlex.join(["clusterspec", "run", f"--inventory={run.file}"])
+    return Answer(
+        f'{name} was rebuilt{failed}. Now update cluster.identity to "{identity}", and judge it:\n    {judge}',
+        {"cluster": name, "destroyed": True, "rebuilt": True, "identity": identity},
+        Status.RED if failed else Status.OK,
+    )
 
 
 def _agrees(agreement: Agreement) -> bool:

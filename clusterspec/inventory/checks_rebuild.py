@@ -45,7 +45,7 @@ def _commands(rebuild: Rebuild | None) -> Iterator[Finding]:
 
 def _layer(layer: RebuildLayer) -> Iterator[Finding]:
     place = f"rebuild.layers[{layer.name}]"
-    for key in ("deletes", "most", "volatile", "forgets"):
+    for key in ("deletes", "most", "volatile", "forgets", "refresh"):
         given = bool(getattr(layer, key))
         if given and layer.lifecycle == "persistent":
             yield Finding(f"{place}.{key}", "a value", "nothing: a persistent layer is only read")

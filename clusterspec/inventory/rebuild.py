@@ -47,6 +47,9 @@ class RebuildLayer(Table):
     forgets: tuple[Glob, ...] = ()
     """for `ephemeral`: each `null_resource` and `terraform_data` whose command fails when it is destroyed and there is
     nothing to remove. It is then removed from the state, and the rest of the layer is planned again"""
+    refresh: kinds.Flag | None = None
+    """for `ephemeral`: whether its data sources are read again just before its destroy, as `terraform destroy` does;
+    default: if it has any. A provider that takes a token from one needs that"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,6 +105,13 @@ class Rebuild(Table):
     and print nothing"""
     sentinels: Mapping[SentinelName, Sentinel] = field(default_factory=dict[SentinelName, Sentinel])
     """data that must survive, by its kind: `volume`, `database`, `vault`, `git`, `sealed-secret`"""
+    environment: tuple[kinds.Text, ...] = ()
+    """what runs a command in the checkout's own environment, such as `["direnv", "exec", "."]` or
+    `["nix", "develop", "--command"]`. Every command of the rebuild gets the variables that it sets"""
+    check: tuple[kinds.Text, ...] = ()
+    """a command that changes nothing, and fails if the procedure could not begin; it runs in `root` beforehand"""
+    repeatable: kinds.Flag = False
+    """`true`: the scenario about a second bootstrap may run the procedure on the running cluster"""
 
     @property
     def ephemeral(self) -> tuple[RebuildLayer, ...]:

@@ -11,6 +11,8 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 from typing import Any, cast
 
+from clusterspec.inventory import LeftOut
+from clusterspec.inventory.services import ASSUMED_BACKUPS
 from clusterspec.probes.cluster import backups
 from clusterspec.probes.cluster.backups import NotRestored, Snapshot
 from clusterspec.probes.cluster.kubeapi import Api
@@ -99,6 +101,8 @@ class Drill(Named[str]):
     def _job(self) -> JsonObject:
         path = f"/apis/batch/v1/namespaces/{self.namespace}/cronjobs/{self.cron_job}"
         found = self._api.get(f"the job {self.namespace}/{self.cron_job}", path) or {}
+        if not found and self._target.inventory.backups is ASSUMED_BACKUPS:
+            raise LeftOut("[backups]")
         return part(found, "spec", "jobTemplate", "spec")
 
     def _found(self) -> Iterator[str]:

@@ -55,7 +55,8 @@ class Settings:
     @property
     def rebuild(self) -> Consent | None:
         """The consent to rebuild an owner's cluster, if the run may do that."""
-        return Consent(self.confirmed, self.plan) if self.provider == "terraform" else None
+        consent = Consent(self.confirmed, self.plan, inventory=self.inventory)
+        return consent if self.provider == "terraform" else None
 
     @property
     def folder(self) -> Path:

@@ -165,7 +165,7 @@ class LabProvider:
     @property
     def capabilities(self) -> frozenset[str]:
         """Every capability, and `units`: its bootstrap is the graph of units that scenarios name."""
-        return self.inventory.capabilities.granted() | {"units"}
+        return self.inventory.capabilities.granted() | {"units", "second-bootstrap"}
 
     @property
     def stand_ins(self) -> dict[str, tuple[str, str]]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import json
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, cast
@@ -13,7 +13,7 @@ from clusterspec import formats
 from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import Problem, Refusal, readable
 from clusterspec.provisioning.consent import OPTION, PLAN_OPTION
-from clusterspec.provisioning.rebuild import gate, sentinels, watch
+from clusterspec.provisioning.rebuild import gate, live, sentinels, shell, watch
 from clusterspec.provisioning.rebuild.gate import Deletion
 from clusterspec.provisioning.rebuild.journal import Journal
 from clusterspec.provisioning.rebuild.site import Site
@@ -21,7 +21,17 @@ from clusterspec.provisioning.rebuild.states import Layer
 from clusterspec.provisioning.rebuild.tool import sealed
 
 SCHEMA = 1
+Obstacles = Callable[[Path], Sequence[str]]
+"""Finds what in the files of a checkout would let its rebuild fail."""
 _FILE = "agreement.json"
+_HEADINGS = {
+    "volumes": "the data of these volumes is lost, unless you restore it:",
+    "without_backup": "these have NO BACKUP; by agreeing you accept that they are lost:",
+    "procedure": "the procedure:",
+    "obstacles": "by the files of the repository, the rebuild is LIKELY TO FAIL after the destroy:",
+}
+"""The lists of an agreement besides its layers. One of an earlier release has none of them."""
+_STORES = {"etcd": "etcd: every object that is not in Git", "vault": "Vault: every secret in it"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,7 +39,7 @@ class Agreement:
     """What the owner agrees to, by the SHA-256 of the file that lists it.
 
     content: the cluster, its identity, the commit, the fingerprints of the persistent layers, and for each ephemeral
-    layer its state, the digest of its plan and what that deletes.
+    layer its state, the digest of its plan and what that deletes; and what the owner was told of losses and obstacles.
     """
 
     digest: str
@@ -45,10 +55,13 @@ class Agreement:
             lines.append(f"{name}: {len(layer['deletes'])} resources are deleted")
             lines += [f"  {address}" for address, _ in layer["deletes"]]
             lines += [f"  not covered: {each}" for each in layer["uncovered"]]
-        without = ", ".join(self.content["untested"])
-        return "\n".join(
-            [*lines, *([f"no sentinel tests whether these survive: {without}"] if without else [])]
-        )
+            lines += ["  its data sources are read again before the destroy"] * layer.get("refresh", False)
+        for key, heading in _HEADINGS.items():
+            if listed := self.content.get(key):
+                lines += [heading, *(f"  {_STORES.get(each, each)}" for each in listed)]
+        if without := ", ".join(self.content["untested"]):
+            lines.append(f"no sentinel tests whether these survive: {without}")
+        return "\n".join(lines)
 
 
 def plan_file(journal: Journal, layer: Layer) -> Path:
@@ -56,33 +69,15 @@ def plan_file(journal: Journal, layer: Layer) -> Path:
     return journal.folder / f"{layer.name}.tfplan"
 
 
-def propose(site: Site, identity: str) -> Agreement:
-    """Plan the destroy of every ephemeral layer, judge the plans, and save them.
+def propose(site: Site, identity: str, obstacles: Obstacles | None = None) -> Agreement:
+    """Plan the destroy of every ephemeral layer, judge the plans, and save them with all that is known beforehand.
 
     Raises:
         Problem: a plan is refused, or leaves a machine of the inventory alone.
 
     """
-    journal = Journal.new(site.name)
-    layers: dict[str, Any] = {}
-    plans: list[Mapping[str, Any]] = []
-    kept = site.intact()
-    for layer in site.doomed:
-        state, file = layer.state(), plan_file(journal, layer)
-        site.tool.plan_destroy(layer, file)
-        with sealed(file) as plan:
-            found = site.tool.show(layer, plan)
-            deletes = gate.judge(found, site.rules(layer))
-            digest = plan.digest
-        if layer.state() != state:
-            raise Problem(f"the state of {layer.name} changed while it was planned", "try again")
-        plans.append(found)
-        layers[layer.name] = {
-            "state": state.digest,
-            "plan": digest,
-            "deletes": [[each.address, each.id] for each in deletes],
-            "uncovered": list(gate.uncovered(found)),
-        }
+    journal, kept = Journal.new(site.name), site.intact()
+    layers, plans = _plans(site, journal)
     if site.rebuild.machines and (spared := gate.missing_machines(plans, site.rebuild.machines)):
         raise Problem(
             f"no plan deletes the machines {', '.join(spared)}, which the inventory names",
@@ -99,11 +94,77 @@ def propose(site: Site, identity: str) -> Agreement:
         "kept": kept,
         "layers": layers,
         "untested": sentinels.missing(site.rebuild),
+        "procedure": shell.remarks(site.rebuild, site.tool.environment),
+        "obstacles": list(obstacles(site.checkout.root)) if obstacles else [],
+        **live.losses(site.inventory),
     }
-    data = json.dumps(content, indent=1, sort_keys=True).encode()
-    with watch.private(journal.folder / _FILE) as file, open(file, "wb", closefd=False) as out:
+    return _saved(journal, content)
+
+
+def renew(site: Site, journal: Journal) -> Agreement:
+    """Plan what a rebuild has left to destroy. The result replaces its agreement. Raises as `propose`."""
+    layers, _ = _plans(site, journal)
+    # What was said about the old cluster has been agreed to.
+    before = {key: value for key, value in of(journal).content.items() if key not in _HEADINGS}
+    for name, layer in layers.items():
+        layer["refresh"] |= before["layers"].get(name, {}).get("refresh", False)
+    return _saved(journal, {**before, "layers": layers})
+
+
+def still_true(site: Site, agreed: Agreement) -> None:
+    """Raise Refusal if more would be lost than was agreed to, or something else would be built."""
+    changed = [
+        f"the state of {layer.name} has changed"
+        for layer in site.doomed
+        if layer.state().digest != agreed.content["layers"][layer.name]["state"]
+    ]
+    if site.checkout.published() != agreed.content["commit"]:
+        changed.append("the repository has changed")
+    now = live.losses(site.inventory)
+    for key, said in {"volumes": "the volume {} is new", "without_backup": "{} has lost its backup"}.items():
+        changed += [said.format(each) for each in now[key] if each not in agreed.content.get(key, now[key])]
+    if changed:
+        raise Refusal(f"{', and '.join(changed)} since the plan was made", f"leave out {PLAN_OPTION}")
+
+
+def _plans(site: Site, journal: Journal) -> tuple[dict[str, Any], list[Mapping[str, Any]]]:
+    """Return what an agreement says of each layer, and the plans. Without a refresh, these have no effects."""
+    layers: dict[str, Any] = {}
+    plans: list[Mapping[str, Any]] = []
+    for layer in site.doomed:
+        state, file = layer.state(), plan_file(journal, layer)
+        site.tool.plan_destroy(layer, file)
+        with sealed(file) as plan:
+            found = site.tool.show(layer, plan)
+            deletes = gate.judge(found, site.rules(layer))
+            digest = plan.digest
+        if layer.state() != state:
+            raise Problem(f"the state of {layer.name} changed while it was planned", "try again")
+        plans.append(found)
+        layers[layer.name] = {
+            "state": state.digest,
+            "plan": digest,
+            "deletes": [[each.address, each.id] for each in deletes],
+            "uncovered": list(gate.uncovered(found)),
+            "refresh": layer.refreshes,
+        }
+    return layers, plans
+
+
+def _saved(journal: Journal, content: Mapping[str, Any]) -> Agreement:
+    data, new = json.dumps(content, indent=1, sort_keys=True).encode(), journal.folder / f"{_FILE}.new"
+    new.unlink(missing_ok=True)
+    with watch.private(new) as file, open(file, "wb", closefd=False) as out:
         out.write(data)
+    new.replace(journal.folder / _FILE)
     journal.write("planned")
+    return Agreement(hashlib.sha256(data).hexdigest(), content)
+
+
+def of(journal: Journal) -> Agreement:
+    """Return the agreement of a rebuild that has begun."""
+    data = (journal.folder / _FILE).read_bytes()
+    readable(journal.folder / _FILE, content := json.loads(data), SCHEMA)
     return Agreement(hashlib.sha256(data).hexdigest(), content)
 
 

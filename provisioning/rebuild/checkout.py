@@ -55,7 +55,7 @@ class Checkout:
             if not _FLUX_COMMIT.fullmatch(subject) or not all(map(_FLUX_FILE.fullmatch, files)):
                 raise Problem(
                     f"the commit {commit[:9]} ({subject}) was pushed during the rebuild, and not by Flux' provider",
-                    f"check it, run `git merge --ff-only` in {self.root}, and use --resume",
+                    f"check it, run `git merge --ff-only` in {self.root}",
                 )
             subjects.append(subject)
         if subjects:

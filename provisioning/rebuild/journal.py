@@ -21,6 +21,8 @@ _PRIVATE_FOLDER = 0o700
 SCHEMA = 1
 """The version of the journal, in its first entry."""
 COMPLETE = "complete"
+UNDONE = "undone"
+"""The entry by which a phase that was done has to be done again."""
 APPLIES = "applies "
 """Begins the entry before a destroy plan is applied; the layer's name follows."""
 
@@ -29,6 +31,13 @@ def home(cluster: str) -> Path:
     """The folder with the journals of one cluster. Its plans and streams contain secrets."""
     base = os.environ.get("XDG_STATE_HOME") or str(Path.home() / ".local/state")
     return Path(base, "clusterspec", "rebuild", cluster)
+
+
+def private_home(cluster: str) -> Path:
+    """Create that folder, which only its owner can read."""
+    home(cluster).mkdir(parents=True, exist_ok=True)
+    home(cluster).chmod(_PRIVATE_FOLDER)
+    return home(cluster)
 
 
 @dataclass(slots=True)
@@ -41,10 +50,8 @@ class Journal:
     @classmethod
     def new(cls, cluster: str) -> Journal:
         """Begin a journal."""
-        folder = home(cluster) / f"{datetime.now(UTC):%Y%m%dT%H%M%S%f}"
-        folder.mkdir(parents=True, mode=_PRIVATE_FOLDER)
-        for each in (folder.parent, folder):
-            each.chmod(_PRIVATE_FOLDER)
+        folder = private_home(cluster) / f"{datetime.now(UTC):%Y%m%dT%H%M%S%f}"
+        folder.mkdir(mode=_PRIVATE_FOLDER)
         return cls(folder)
 
     @classmethod
@@ -96,17 +103,22 @@ class Journal:
 
     def done(self, phase: str) -> bool:
         """Whether a phase has ended well."""
-        return any(each["what"] == "done" and each["phase"] == phase for each in self.entries)
+        said = [each["what"] for each in self.entries if each.get("phase") == phase]
+        return [what for what in said if what in {"done", UNDONE}][-1:] == ["done"]
 
     def begun(self, phase: str) -> bool:
         """Whether a phase was begun."""
         return any(each["what"] == "begins" and each["phase"] == phase for each in self.entries)
 
     @property
+    def applied(self) -> bool:
+        """Whether a plan was applied: something may be destroyed."""
+        return any(each["what"].startswith(APPLIES) for each in self.entries)
+
+    @property
     def incomplete(self) -> bool:
-        """Whether a plan was applied, and the cluster is not there again."""
-        applied = any(each["what"].startswith(APPLIES) for each in self.entries)
-        return applied and self.last(COMPLETE) is None
+        """Whether a plan was applied, and a phase is left."""
+        return self.applied and self.last(COMPLETE) is None
 
     @property
     def seconds(self) -> Mapping[str, float]:
@@ -115,8 +127,15 @@ class Journal:
 
 
 def unfinished(cluster: str) -> Journal | None:
-    """The newest rebuild that has to be resumed."""
-    return next((each for each in reversed(Journal.all(cluster)) if each.incomplete), None)
+    """The last rebuild, if it can be resumed."""
+    newest = next((each for each in reversed(Journal.all(cluster)) if each.applied), None)
+    return newest if newest and newest.incomplete else None
+
+
+def absent(cluster: str) -> Journal | None:
+    """The rebuild that has destroyed the cluster, as long as the new one is not there with all its nodes."""
+    cut = unfinished(cluster)
+    return None if cut is None or cut.done("converge") else cut
 
 
 def server(cluster: str) -> str:

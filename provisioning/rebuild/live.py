@@ -10,19 +10,23 @@ from datetime import UTC, datetime, timedelta
 from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import Problem
 from clusterspec.inventory.rebuild import Rebuild
+from clusterspec.inventory.services import ASSUMED_BACKUPS
 from clusterspec.probes import kubernetes
-from clusterspec.probes.cluster import backups
+from clusterspec.probes.cluster import backups, storage
+from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.gitops import settling
 from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.pki import cert_manager
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
+from clusterspec.probes.waiting import SILENT, NeverHappened, Progress, Timeouts, eventually
 from clusterspec.provisioning import credentials, kubeconfig, vantages
 from clusterspec.provisioning.consent import require_consent
 from clusterspec.provisioning.existing import ExistingProvider, WrongCluster
 from clusterspec.provisioning.rebuild import journal
 
+_STORES = ("etcd", "vault")
 _KUBELET = 10250
 _DIAL_SECONDS = 2.0
 _WEEK = timedelta(days=7)
@@ -83,16 +87,37 @@ def risks(inventory: Inventory, rebuild: Rebuild, rebuilt: Sequence[datetime]) -
 
 
 def _old_backups(api: Api, inventory: Inventory, rebuild: Rebuild) -> Iterator[Problem]:
-    for store in ("etcd", "vault"):
+    """An owner may have no backups. One who has them relies on them."""
+    for store in _STORES:
         namespace, name = inventory.backups.job(store)
         job = backups.cron_job(api, namespace, name)
-        last = job.last if job else None
-        if last is None or (datetime.now(UTC) - last).total_seconds() > rebuild.backup_age:
-            when = f"is of {last:%Y-%m-%d %H:%M}" if last else "does not exist"
+        if job is None:
+            if (namespace, name) != ASSUMED_BACKUPS.job(store):
+                yield Problem(
+                    f"there is no CronJob {namespace}/{name}",
+                    f"correct backups.{store}, or leave it out if {store} has no backup",
+                )
+        elif job.last is None or (datetime.now(UTC) - job.last).total_seconds() > rebuild.backup_age:
+            when = f"is of {job.last:%Y-%m-%d %H:%M}" if job.last else "does not exist"
             yield Problem(
                 f"the newest snapshot of {store} by {namespace}/{name} {when}",
                 f"take one: `kubectl --namespace={namespace} create job --from=cronjob/{name} before-the-rebuild`",
             )
+
+
+def losses(inventory: Inventory) -> dict[str, list[str]]:
+    """The data of the cluster: `volumes` by their claims, and the stores that are `without_backup`. Raises Problem."""
+    stores = [store for store in _STORES if store == "etcd" or store in inventory.services]
+    try:
+        api = _api(inventory)
+        return {
+            "volumes": [f"{each.namespace}/{each.name}" for each in storage.claims(api, selector=NOT_OURS)],
+            "without_backup": [
+                store for store in stores if backups.cron_job(api, *inventory.backups.job(store)) is None
+            ],
+        }
+    except CannotObserve as error:
+        raise Problem(str(error), "repair the cluster first: what it would lose cannot be listed") from error
 
 
 def old_drill(rebuild: Rebuild) -> Problem | None:
@@ -147,9 +172,40 @@ def converged(inventory: Inventory) -> str:
         _ours(api, inventory)
         return kubernetes.identity(api)
     except (NeverHappened, CannotObserve) as error:
+        raise Problem(f"the cluster was built and is not healthy: {error}", "repair it") from error
+
+
+def settled(inventory: Inventory, seconds: float, progress: Progress = SILENT) -> str:
+    """Wait until all that Flux applies is Ready, and every workload available; return how much that is.
+
+    Raises:
+        Problem: with the objects that are not.
+
+    """
+    gitops = inventory.gitops
+    root, helm = (f"{gitops.namespace}/{gitops.kustomization}", gitops.helm) if gitops else ("", False)
+    try:
+        found = eventually(
+            lambda: settling.observe(_api(inventory), root, helm=helm),
+            lambda found: not found.pending,
+            expected="all that Flux applies is Ready" if gitops else "every workload is available",
+            timeouts=Timeouts(within=seconds, every=_DEFAULT.every),
+            progress=progress,
+        )
+    except NeverHappened as error:
         raise Problem(
-            f"the cluster was built and is not healthy: {error}", "repair it, and use --resume"
+            f"after {seconds:g} s the cluster has not settled: {error.history[-1].value}", "repair that"
         ) from error
+    return str(found)
+
+
+def answers(inventory: Inventory) -> bool:
+    """Whether the API answers."""
+    try:
+        kubernetes.identity(_api(inventory))
+    except CannotObserve:
+        return False
+    return True
 
 
 def _ours(api: Api, inventory: Inventory) -> None:
@@ -161,7 +217,7 @@ def _ours(api: Api, inventory: Inventory) -> None:
     if not all(str(node.address) in found.get(node.name, ()) for node in inventory.nodes):
         raise WrongCluster(
             f"the kubeconfig now leads to {api.server} instead of {before}, and the nodes there have other addresses",
-            "put the rebuilt cluster into the kubeconfig, and use --resume",
+            "put the rebuilt cluster into the kubeconfig",
         )
 
 

@@ -6,12 +6,13 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from clusterspec.inventory import Inventory
+from clusterspec.inventory.problem import Problem
 from clusterspec.provisioning import credentials
 from clusterspec.provisioning.consent import Consent
 from clusterspec.provisioning.existing import ExistingProvider
 from clusterspec.provisioning.kubeconfig import Kubeconfig
 from clusterspec.provisioning.provider import Options, Residue
-from clusterspec.provisioning.rebuild import agreement, journal, run, start
+from clusterspec.provisioning.rebuild import agreement, journal, run, start, states
 from clusterspec.provisioning.rebuild.site import Site
 from clusterspec.provisioning.target import Target
 
@@ -42,20 +43,20 @@ class RebuildProvider(ExistingProvider):
     @property
     def capabilities(self) -> frozenset[str]:
         """Those of an existing cluster, and that it can be rebuilt."""
-        return super().capabilities | {"rebuild"}
+        repeatable = self._described.rebuild is not None and self._described.rebuild.repeatable
+        return super().capabilities | {"rebuild", *(["second-bootstrap"] if repeatable else [])}
 
     def _found(self) -> Kubeconfig:
         return credentials.access(self.inventory, server=journal.server(self._described.cluster.name))
 
     def generation(self) -> str:
         """The identity of the cluster; "" while it is destroyed."""
-        return (
-            "" if journal.unfinished(self._described.cluster.name) else self.inventory.cluster.identity or ""
-        )
+        return "" if journal.absent(self._described.cluster.name) else self.inventory.cluster.identity or ""
 
     def check(self) -> None:
         """Check that a rebuild may begin. Raises Problem; without consent to the plans, with these."""
-        with start.rebuild(self._described, self._consent, self._options.listener):
+        options = self._options
+        with start.rebuild(self._described, self._consent, options.listener, obstacles=options.obstacles):
             pass
 
     def destroy(self) -> None:
@@ -65,11 +66,13 @@ class RebuildProvider(ExistingProvider):
             work.go(work.destruction)
 
     def build(self) -> Target:
-        """Build the cluster by the owner's procedure, or run that again; return the new target."""
-        cut = journal.unfinished(self._described.cluster.name)
+        """Build the destroyed cluster by the owner's procedure, or run that on the running one; return the target."""
+        cut = journal.absent(self._described.cluster.name)
         begin = start.rebuild if cut else start.again
         with begin(self._described, replace(self._consent, resume=True), self._options.listener) as work:
-            work.build = self._options.build
+            if cut and cut.begun("procedure") and not self._consent.resume:
+                raise work.explained(Problem("the procedure has run, and is not repeated unasked", ""))
+            work.build, work.thorough = self._options.build, True
             phases = [phase.name for phase in work.construction]
             self._made = [Built(name, phases[:number]) for number, name in enumerate(phases)]
             try:
@@ -82,6 +85,16 @@ class RebuildProvider(ExistingProvider):
     def units(self) -> Sequence[Built]:
         """What the last build of this provider had to do."""
         return self._made
+
+    def persistent_layers(self) -> dict[str, str]:
+        """The fingerprint of the state of each persistent layer."""
+        rebuild = self._described.rebuild
+        kept = (
+            layer
+            for layer in (states.resolve(rebuild) if rebuild else ())
+            if layer.spec.lifecycle == "persistent"
+        )
+        return {layer.name: layer.state().digest[:16] for layer in kept}
 
     def residue(self) -> Residue:
         """What is left of the ephemeral layers."""

@@ -3,24 +3,23 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Sequence
-from dataclasses import dataclass, field, replace
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
 
 from clusterspec.inventory.problem import Problem
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.provisioning.consent import PLAN_OPTION
-from clusterspec.provisioning.events import Listener, Outcome, PhaseEvent, Silence
-from clusterspec.provisioning.rebuild import gate, live, sentinels, streams, watch
-from clusterspec.provisioning.rebuild.agreement import Agreement, plan_file
-from clusterspec.provisioning.rebuild.gate import Refused
-from clusterspec.provisioning.rebuild.journal import APPLIES, COMPLETE, Journal
+from clusterspec.provisioning.events import Listener, Outcome, PhaseEvent, Silence, Wait
+from clusterspec.provisioning.rebuild import gate, live, onward, procedure, sentinels, streams
+from clusterspec.provisioning.rebuild.agreement import Agreement
+from clusterspec.provisioning.rebuild.destroy import Destroy
+from clusterspec.provisioning.rebuild.journal import COMPLETE, UNDONE, Journal
+from clusterspec.provisioning.rebuild.onward import stopped
 from clusterspec.provisioning.rebuild.site import Site
 from clusterspec.provisioning.rebuild.states import Layer
-from clusterspec.provisioning.rebuild.streams import Stream, Streams
-from clusterspec.provisioning.rebuild.tool import sealed
-from clusterspec.provisioning.rebuild.watch import Ended, Limits
+from clusterspec.provisioning.rebuild.streams import Stream
+from clusterspec.provisioning.rebuild.watch import Limits
 
 LAYER = "rebuild"
 """The layer of the phases that belong to no layer."""
@@ -41,7 +40,8 @@ class Phase:
 class Run:
     """One rebuild, by what the owner agreed to.
 
-    grace: seconds for an interrupted tool to save its state.
+    grace: seconds for an interrupted tool to save its state. asked: as `Consent.procedure`. file: of the inventory.
+    thorough: after a failure that leaves the cluster in place, do the other phases, and raise at the end.
     """
 
     site: Site
@@ -52,6 +52,9 @@ class Run:
     grace: float = 900.0
     planned: set[str] = field(default_factory=set[str])
     """The names of the units that this run had to build."""
+    asked: str | None = None
+    file: Path | None = None
+    thorough: bool = False
 
     @property
     def destruction(self) -> tuple[Phase, ...]:
@@ -68,6 +71,7 @@ class Run:
         return (
             Phase("procedure", LAYER, self._procedure),
             Phase("converge", LAYER, self._converge),
+            Phase("services", LAYER, self._services),
             Phase("again", LAYER, self._again),
             Phase("judge", LAYER, self._judge),
         )
@@ -76,22 +80,53 @@ class Run:
         """Do the phases that are not over. after: phases that must be.
 
         Raises:
-            Problem: one failed; or a persistent layer has changed, which stops everything.
+            Problem: one failed; or a persistent layer has changed, which stops everything. It has the state of the
+                cluster, and the command that goes on.
 
         """
+        try:
+            self._go(phases, after)
+        except (Problem, CannotObserve) as problem:
+            raise self.explained(problem) from problem
+
+    def explained(self, problem: Problem | CannotObserve) -> Problem:
+        """Return a problem with the state of the cluster, and the command that goes on."""
+        return onward.explained(problem, self.site, self.journal, self.file)
+
+    def _go(self, phases: Sequence[Phase], after: Sequence[Phase]) -> None:
         if group := self.journal.working:
             raise Problem(
                 f"the process group {group} of this rebuild still works",
                 "wait until it has ended; do not kill it",
             )
         if waiting := [phase.name for phase in after if not self.journal.done(phase.name)]:
-            raise Problem(
-                f"the destroy is not complete: {waiting[0]}",
-                f"use `clusterspec rebuild --resume {PLAN_OPTION}={self.agreement.digest} …`",
-            )
-        for phase in phases:
-            if not self.journal.done(phase.name):
+            raise Problem(f"the destroy is not complete: {waiting[0]}", "")
+        if self.asked == "repeat":
+            for phase in (each for each in self.construction if self.journal.done(each.name)):
+                self.journal.write(UNDONE, phase=phase.name)
+        if failed := [*self._failures(phases)]:
+            says, cures = (dict.fromkeys(each.args[part] for each in failed) for part in (0, 1))
+            raise Problem("\n".join(says), "; ".join(cures)) if failed[1:] else failed[0]
+        if self.journal.last(COMPLETE) is None and all(
+            self.journal.done(each.name) for each in self.construction
+        ):
+            self.journal.write(COMPLETE)
+
+    def _failures(self, phases: Sequence[Phase]) -> Iterator[Problem]:
+        for phase in (each for each in phases if not self.journal.done(each.name)):
+            try:
                 self._do(phase)
+            except Problem as problem:
+                yield problem
+                if not (self.thorough and self._passable(phase)):
+                    return
+
+    def _passable(self, phase: Phase) -> bool:
+        """Whether the next phases can be done although this one has failed. An interrupt ends all."""
+        if phase.name != "procedure":
+            return self.journal.done("converge")
+        attempt = procedure.last(self.site, self.journal)
+        return bool(attempt and attempt.built and not self.journal.last("stopped"))
 
     def _do(self, phase: Phase) -> None:
         self.site.resting()
@@ -117,12 +152,8 @@ class Run:
     def _limits(self) -> Limits:
         return Limits(self.site.rebuild.deadline, self.site.rebuild.silence, self.grace)
 
-    def _note(self, group: int) -> None:
-        """Record the process group that works; 0 for none."""
-        self.journal.write("process", group=group)
-
     def _plant(self) -> str:
-        planted = sentinels.plant(self.site.rebuild)
+        planted = sentinels.plant(self.site.rebuild, self.site.tool.environment)
         self.journal.write("sentinels", planted=planted)
         return f"{len(planted)} planted"
 
@@ -131,101 +162,34 @@ class Run:
         return lambda: layer.state().empty
 
     def _destroy(self, layer: Layer) -> str:
-        """Apply the saved plan; after a cut or a resource that had to be forgotten, a new plan of the rest."""
-        allowed, file = self.agreement.deletions(layer), plan_file(self.journal, layer)
-        agreed = self.agreement.content["layers"][layer.name]
-        first = layer.state().digest == agreed["state"]
-        if not first and not self.journal.last(f"{APPLIES}{layer.name}"):
-            raise Problem(f"the state of {layer.name} changed after it was planned", "make a new plan")
-        # Each round without an end has forgotten at least one resource.
-        for round_ in range(len(allowed) + 1):
-            if not first or round_:
-                file = self.journal.folder / f"{layer.name}-{time.time_ns()}.tfplan"
-                self.site.tool.plan_destroy(layer, file)
-            with sealed(file) as plan:
-                if first and not round_ and plan.digest != agreed["plan"]:
-                    raise Problem(f"{file} is not the plan that was agreed to", "make a new plan")
-                deletes = gate.judge(self.site.tool.show(layer, plan), self.site.rules(layer))
-                if more := sorted(set(deletes) - allowed):
-                    raise Refused(layer.name, [f"{each.address} was not agreed to" for each in more])
-                log = self.journal.folder / f"{layer.name}-{time.time_ns()}.jsonl"
-                self.journal.write(f"{APPLIES}{layer.name}")
-                ended = self.site.tool.apply(layer, plan, log, self._limits(), self._note)
-            said = streams.messages(log)
-            forgotten = [
-                each for each in streams.failed_commands(said) if gate.matches(each, layer.spec.forgets)
-            ]
-            for event in streams.phases(said, self.build, layer.name):
-                # A failure that the inventory expects does not make the run red.
-                expected = replace(event, outcome=Outcome.READY, detail="its command failed; it is forgotten")
-                self.listener.finished(expected if event.unit in forgotten else event)
-            if ended.code == 0 and not ended.stopped and layer.state().empty:
-                self._note(0)
-                return f"{len(deletes)} deleted"
-            self._stopped(ended, layer.name, [said])
-            self.site.resting()
-            self._forget(layer, sorted(forgotten), said, log)
-        raise Problem(f"{layer.name} could not be destroyed", f"read the streams in {self.journal.folder}")
-
-    def _stopped(self, ended: Ended, what: str, said: Sequence[Stream]) -> None:
-        self._note(0)
-        if ended.stopped:
-            self.journal.write("stopped", why=ended.stopped)
-            waits = "".join(f"\n  it waited for {each}" for one in said for each in streams.unfinished(one))
-            raise Problem(
-                f"{what} was interrupted: {ended.stopped}{waits}",
-                f"repair the cause, and repeat the command with --resume (output: {self.journal.folder})",
-            )
-
-    def _forget(self, layer: Layer, forgotten: Sequence[str], stream: Stream, log: Path) -> None:
-        """Remove resources from the state whose only task, a command, has failed. Raises Problem if there is none."""
-        if not forgotten:
-            said = "; ".join(streams.errors(stream)) or "the tool gave no reason"
-            raise Problem(
-                f"{layer.name} was not destroyed: {said}", f"read {log}, repair it, and use --resume"
-            )
-        for address in forgotten:
-            self.journal.write("forgets", layer=layer.name, address=address)
-            self.site.tool.forget(layer, address)
+        work = Destroy(self.site, self.journal, self.agreement, self._limits(), self.listener, self.build)
+        return work.layer(layer)
 
     def _look(self) -> str:
         commits = self.site.checkout.follow()
         if left := residue(self.site):
             listed = "".join(f"\n  {each}" for each in left)
-            raise Problem(f"the destroy has left:{listed}", "remove it by hand, and use --resume")
+            raise Problem(f"the destroy has left:{listed}", "remove it by hand")
         return "; ".join(["nothing", *commits])
 
     def _procedure(self) -> str:
-        found, log = Streams(self.journal.folder), self.journal.folder / f"procedure-{time.time_ns()}.log"
-        found.forget()
-        flag = f"-json-into={found.into}" if self.site.tool.streams else "-json"
-        environment = {**self.site.tool.environment, "TF_CLI_ARGS_apply": flag}
-        ended = watch.run(
-            self.site.rebuild.procedure,
-            self.site.rebuild.root,
-            environment,
-            log,
-            self._limits(),
-            started=self._note,
-            tick=found.tick,
-        )
-        said = [each for file in found.taken or [log] for each in streams.applies(file)]
-        errors = [error for each in said for error in streams.errors(each)]
-        self.journal.write("ended", code=ended.code, errors=errors)
-        self._report(said)
-        self._stopped(ended, "the procedure", said)
+        """Run it, unless it has run: a second apply may harm the nodes that the first one has made."""
+        before, asked, self.asked = procedure.last(self.site, self.journal), self.asked, None
+        if asked == "skip":
+            return "it is skipped"
+        if before and asked is None:
+            if before.built:
+                self.site.checkout.follow()
+                return f"{before.end}, and has built every layer; it is not repeated"
+            if not before.reported:
+                procedure.note(self.journal, before)
+                raise before.problem()
+        attempt, ended = procedure.run(self.site, self.journal, self._limits())
+        self._report(attempt.streams)
+        stopped(self.journal, ended, "the procedure", attempt.streams)
         self.site.checkout.follow()
-        if ended.code or errors:
-            raise Problem(
-                f"the procedure ended with {ended.code}: {'; '.join(errors) or 'it gave no reason'}\n"
-                f"  {live.state(self.site.inventory)}",
-                f"read {log}, repair it, and use --resume; import what exists and is in no state",
-            )
-        if empty := [layer.name for layer in self.site.doomed if layer.state().empty]:
-            raise Problem(
-                f"the procedure ended with 0 and did not build {', '.join(empty)}",
-                f"read {log}, repair it, and use --resume",
-            )
+        if attempt.code or attempt.errors or attempt.unbuilt:
+            raise attempt.problem()
         return f"it ended with 0 after {ended.seconds:.0f} s"
 
     def _report(self, found: Sequence[Stream]) -> None:
@@ -233,10 +197,12 @@ class Run:
         known = {layer.name: layer.state().addresses for layer in self.site.layers}
         for stream in found:
             planned = streams.planned(stream)
-            bare = {address.partition("[")[0] for address in planned}
+            bare = {address.rpartition("[")[0] if address.endswith("]") else address for address in planned}
             layer = max(known, key=lambda name: len(known[name] & bare))
-            self.planned |= planned
-            for event in streams.phases(stream, self.build, layer):
+            events = list(streams.phases(stream, self.build, layer))
+            # An update whose values were unknown may turn out to change nothing, and has no event then.
+            self.planned |= {event.unit for event in events} if streams.complete(stream) else planned
+            for event in events:
                 self.listener.finished(event)
 
     def _converge(self) -> str:
@@ -247,6 +213,14 @@ class Run:
             )
         self.journal.write("built", identity=identity)
         return f'set identity = "{identity}" in [cluster]'
+
+    def _services(self) -> str:
+        """A procedure may end as soon as Flux is installed."""
+
+        def waiting(expected: str, observed: object, elapsed: float, within: float) -> None:
+            self.listener.waiting(Wait(LAYER, "services", expected, observed, elapsed, within))
+
+        return live.settled(self.site.inventory, self.site.rebuild.deadline, waiting)
 
     def _again(self) -> str:
         """A layer that was just built needs no change."""
@@ -265,7 +239,7 @@ class Run:
 
     def _judge(self) -> str:
         planted = self.journal.last("sentinels") or {"planted": {}}
-        if lost := sentinels.lost(self.site.rebuild, planted["planted"]):
+        if lost := sentinels.lost(self.site.rebuild, planted["planted"], self.site.tool.environment):
             raise Problem(
                 f"these sentinels did not survive: {', '.join(lost)}", "restore the backup, and correct it"
             )
@@ -274,7 +248,6 @@ class Run:
             for name, seconds in self.journal.seconds.items()
             if (usual := _usual(self.site.name, name)) and seconds > _SLOWER * usual
         ]
-        self.journal.write(COMPLETE)
         return "; ".join([f"{len(planted['planted'])} sentinels survived", *slower])
 
 
@@ -283,7 +256,7 @@ def residue(site: Site) -> tuple[str, ...]:
     return (
         *(f"the kubelet of {node} still answers" for node in _answering(site)),
         *(f"{layer.name} has resources" for layer in site.doomed if not layer.state().empty),
-        *sentinels.residue(site.rebuild),
+        *sentinels.residue(site.rebuild, site.tool.environment),
     )
 
 

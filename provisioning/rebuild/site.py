@@ -6,12 +6,13 @@ import shutil
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from datetime import datetime
+from functools import partial
 
 from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import Problem
 from clusterspec.inventory.rebuild import Rebuild
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.provisioning.rebuild import journal, live, states
+from clusterspec.provisioning.rebuild import journal, live, shell, states
 from clusterspec.provisioning.rebuild.checkout import Checkout
 from clusterspec.provisioning.rebuild.gate import Rules
 from clusterspec.provisioning.rebuild.journal import Journal
@@ -39,7 +40,7 @@ class Site:
         rebuild = inventory.rebuild
         if rebuild is None:
             raise Problem("the inventory has no [rebuild]", "write it: docs/rebuild.md")
-        tool = Tool.find(rebuild.binary)
+        tool = Tool.find(rebuild.binary, shell.variables(rebuild))
         checkout = Checkout(rebuild.root.resolve(), tool.environment)
         return cls(inventory, rebuild, states.resolve(rebuild), tool, checkout)
 
@@ -113,7 +114,10 @@ def refuse(site: Site, confirmed: str | None) -> str:
 
 def _reasons(site: Site) -> Iterator[Problem]:
     yield from _risks(site)
-    checks: tuple[Callable[[], object], ...] = (site.resting, site.intact, site.checkout.published)
+    log = journal.private_home(site.name) / "check.log"
+    can_begin = partial(shell.check, site.rebuild, site.tool.environment, log)
+    # The checkout last: the owner's check may be a formatter, which changes files.
+    checks: tuple[Callable[[], object], ...] = (site.resting, site.intact, can_begin, site.checkout.published)
     for check in checks:
         try:
             check()
@@ -121,8 +125,7 @@ def _reasons(site: Site) -> Iterator[Problem]:
             yield problem
     if old := live.old_drill(site.rebuild):
         yield old
-    home = journal.home(site.name)
-    for place in (site.rebuild.root, next(path for path in (home, *home.parents) if path.exists())):
+    for place in (site.rebuild.root, log.parent):
         if shutil.disk_usage(place).free < _FREE:
             yield Problem(
                 f"less than 1 GiB is free at {place}", "free some: states and plans are written there"

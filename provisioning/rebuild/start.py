@@ -9,11 +9,13 @@ from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import Problem, Refusal
 from clusterspec.provisioning.consent import OPTION, PLAN_OPTION, Consent
 from clusterspec.provisioning.events import Everyone, Listener, PhaseLog
-from clusterspec.provisioning.rebuild import agreement, journal, live, site
-from clusterspec.provisioning.rebuild.agreement import Agreement
+from clusterspec.provisioning.rebuild import agreement, journal, live, onward, site
+from clusterspec.provisioning.rebuild.agreement import Agreement, Obstacles
 from clusterspec.provisioning.rebuild.journal import Journal
 from clusterspec.provisioning.rebuild.run import Run
 from clusterspec.provisioning.rebuild.site import Site
+
+Agrees = Callable[[Agreement], bool]
 
 
 def _never(_agreement: Agreement) -> bool:
@@ -22,7 +24,11 @@ def _never(_agreement: Agreement) -> bool:
 
 @contextlib.contextmanager
 def rebuild(
-    inventory: Inventory, consent: Consent, listener: Listener, agrees: Callable[[Agreement], bool] = _never
+    inventory: Inventory,
+    consent: Consent,
+    listener: Listener,
+    agrees: Agrees = _never,
+    obstacles: Obstacles | None = None,
 ) -> Generator[Run]:
     """Yield a rebuild that may begin, or continue. agrees: asks the user, on a terminal.
 
@@ -32,8 +38,8 @@ def rebuild(
     """
     here = _named(inventory, consent)
     with journal.alone(here.checkout.root):
-        run = _resumed(here, consent) if consent.resume else _new(here, consent, agrees)
-        run.listener = Everyone((PhaseLog(run.journal.phases), listener))
+        run = _resumed(here, consent, agrees) if consent.resume else _new(here, consent, agrees, obstacles)
+        run.listener, run.file = Everyone((PhaseLog(run.journal.phases), listener)), consent.inventory
         yield run
 
 
@@ -43,7 +49,7 @@ def again(inventory: Inventory, consent: Consent, listener: Listener) -> Generat
     here = _named(inventory, consent)
     with journal.alone(here.checkout.root):
         _, agreed = agreement.find(here, consent.plan or "")
-        yield Run(here, Journal.new(here.name), agreed, listener)
+        yield Run(here, Journal.new(here.name), agreed, listener, file=consent.inventory)
 
 
 def _named(inventory: Inventory, consent: Consent) -> Site:
@@ -55,36 +61,44 @@ def _named(inventory: Inventory, consent: Consent) -> Site:
     return Site.of(inventory)
 
 
-def _new(here: Site, consent: Consent, agrees: Callable[[Agreement], bool]) -> Run:
-    if cut := journal.unfinished(here.name):
-        raise Problem(
-            f"the rebuild that began at {cut.entries[0]['at'][:16]} is not complete",
-            f"repeat its command with --resume; if you completed it by hand, remove {cut.folder}",
-        )
+def _new(here: Site, consent: Consent, agrees: Agrees, obstacles: Obstacles | None) -> Run:
+    if cut := journal.absent(here.name):
+        began = f"the rebuild that began at {cut.entries[0]['at'][:16]} is not complete"
+        raise onward.explained(Problem(began, ""), here, cut, consent.inventory)
     identity = site.refuse(here, consent.name)
     server = live.server(here.inventory, identity)
     digest = consent.plan
     if digest is None:
-        proposed = agreement.propose(here, identity)
+        proposed = agreement.propose(here, identity, obstacles)
         if not agrees(proposed):
             raise agreement.ask(here, proposed)
         digest = proposed.digest
     record, agreed = agreement.find(here, digest)
-    if here.checkout.published() != agreed.content["commit"]:
-        raise Refusal("the repository has changed since the plan was made", f"leave out {PLAN_OPTION}")
+    agreement.still_true(here, agreed)
     record.write("consent", plan=digest, server=server)
     return Run(here, record, agreed)
 
 
-def _resumed(here: Site, consent: Consent) -> Run:
+def _resumed(here: Site, consent: Consent, agrees: Agrees) -> Run:
     cut = journal.unfinished(here.name)
     if cut is None:
         raise Problem(f"no rebuild of {here.name} was cut", "leave out --resume")
-    record, agreed = agreement.find(here, consent.plan or "")
-    if record.folder != cut.folder:
-        raise Problem(
-            f"{PLAN_OPTION} does not name the plan of the rebuild that was cut", "repeat its command"
-        )
-    if not record.begun("procedure"):
+    if not cut.begun("procedure"):
         live.same_or_gone(here.inventory)
-    return Run(here, record, agreed)
+    digest = consent.plan
+    if digest is None and not cut.working and not cut.begun("residue"):
+        here.resting()
+        proposed = agreement.renew(here, cut)
+        if not agrees(proposed):
+            raise Refusal(
+                f"this is left to destroy of {here.name}:\n{proposed}",
+                f"to agree, run:\n    {onward.command(here, consent.inventory, proposed.digest, '--resume')}",
+            )
+        digest = proposed.digest
+    if digest != agreement.of(cut).digest:
+        wrong = Problem(f"{PLAN_OPTION} does not name the plan of the rebuild that was cut", "")
+        raise onward.explained(wrong, here, cut, consent.inventory)
+    record, agreed = agreement.find(here, digest or "")
+    if (consented := record.last("consent") or {}).get("plan") != digest:
+        record.write("consent", plan=digest, server=consented.get("server", ""))
+    return Run(here, record, agreed, asked=consent.procedure)

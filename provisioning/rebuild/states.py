@@ -34,6 +34,7 @@ class State:
     """One state file. digest: SHA-256 of its bytes. prints: fingerprints of its outputs and resources, by name.
 
     addresses: of the managed resources, without the index. things: their objects.
+    size: their number, with each instance. reads: whether it has a data source.
     """
 
     lineage: str
@@ -42,6 +43,8 @@ class State:
     prints: Mapping[str, str] = field(repr=False)
     addresses: frozenset[str] = field(repr=False)
     things: frozenset[Thing] = field(repr=False)
+    size: int = 0
+    reads: bool = False
 
     @property
     def empty(self) -> bool:
@@ -86,6 +89,11 @@ class Layer:
     def state(self) -> State:
         """Read the state. Raises Problem if it is not a plain state of version 4."""
         return read(self.state_file)
+
+    @property
+    def refreshes(self) -> bool:
+        """Whether its destroy needs a refresh: any plan since the last apply may have replaced a token in its state."""
+        return self.state().reads if self.spec.refresh is None else self.spec.refresh
 
     def busy(self) -> bool:
         """Whether a process holds the lock of the state. The file beside it with the lock's owner may be a remnant."""
@@ -142,9 +150,10 @@ def _state(document: Mapping[str, Any], digest: str) -> State:
             for each in resource["instances"]
             if part(each, "attributes").get("id") is not None
         }
-    return State(
-        document["lineage"], document["serial"], digest, prints, frozenset(addresses), frozenset(things)
-    )
+    size = sum(len(each["instances"]) for each in document["resources"] if each["mode"] == "managed")
+    reads = any(each["mode"] == "data" for each in document["resources"])
+    found = (prints, frozenset(addresses), frozenset(things), size, reads)
+    return State(document["lineage"], document["serial"], digest, *found)
 
 
 def _print(value: str) -> str:

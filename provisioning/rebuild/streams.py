@@ -17,8 +17,8 @@ from typing import Any, cast
 from clusterspec.provisioning.events import Outcome, PhaseEvent
 
 _ENDS = {"apply_complete": Outcome.READY, "apply_errored": Outcome.FAILED}
-
-
+_NO_WORK = frozenset({"read", "noop", "move", "import", "remove", "forget", "open", "renew", "close"})
+"""Actions that a plan lists, and that change no object. A data source is one if it is read during the apply."""
 _RUNS_ONLY_COMMANDS = ("null_resource", "terraform_data")
 Stream = Sequence[Mapping[str, Any]]
 """The messages of one or more commands."""
@@ -76,14 +76,19 @@ def applies(log: Path) -> Iterator[Stream]:
 
 
 def phases(stream: Stream, build: str, layer: str) -> Iterator[PhaseEvent]:
-    """A phase for each resource that was created, changed or deleted."""
+    """One phase for each resource that was created, changed, replaced or deleted."""
+    found: dict[str, PhaseEvent] = {}
     for message in stream:
         outcome = _ENDS.get(message["type"])
-        if outcome and (hook := message["hook"])["action"] != "read":
+        if outcome and (hook := message["hook"])["action"] not in _NO_WORK:
             seconds = float(hook.get("elapsed_seconds", 0))
             ended = datetime.fromisoformat(message["@timestamp"]).timestamp()
             address = hook["resource"]["addr"]
-            yield PhaseEvent(build, layer, address, ended - seconds, seconds, outcome, hook["action"])
+            started, action = ended - seconds, hook["action"]
+            if half := found.get(address):
+                started, seconds, action = half.started, ended - half.started, "replace"
+            found[address] = PhaseEvent(build, layer, address, started, seconds, outcome, action)
+    yield from found.values()
 
 
 def errors(stream: Stream) -> list[str]:
@@ -114,6 +119,11 @@ def unfinished(stream: Stream) -> list[str]:
 
 def planned(stream: Stream) -> frozenset[str]:
     """The addresses that an `apply` meant to change: they tell which layer a stream belongs to."""
-    return frozenset(
-        message["change"]["resource"]["addr"] for message in stream if message["type"] == "planned_change"
-    )
+    changes = (message["change"] for message in stream if message["type"] == "planned_change")
+    return frozenset(each["resource"]["addr"] for each in changes if each.get("action") not in _NO_WORK)
+
+
+def complete(stream: Stream) -> bool:
+    """Whether an `apply` has reached its end."""
+    summaries = (message.get("changes", {}) for message in stream if message["type"] == "change_summary")
+    return any(each.get("operation") in {"apply", "destroy"} for each in summaries)

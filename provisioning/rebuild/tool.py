@@ -62,10 +62,10 @@ class Tool:
     """Whether it has `-json-into`, as OpenTofu has since 1.12."""
 
     @classmethod
-    def find(cls, name: str) -> Tool:
-        """The program of this name or path. Raises Problem."""
-        clean = environment(os.environ)
-        path = shutil.which(name)
+    def find(cls, name: str, variables: Mapping[str, str] | None = None) -> Tool:
+        """The program of this name or path. variables: its environment, if not this process'. Raises Problem."""
+        clean = environment(os.environ if variables is None else variables)
+        path = shutil.which(name, path=clean.get("PATH"))
         if path is None:
             raise Problem(f"there is no program {name}", "install it, or correct rebuild.binary")
         # Not resolved: version managers install links, and look at the name by which they are called.
@@ -75,16 +75,15 @@ class Tool:
         recent = tuple(map(int, version.partition("-")[0].split(".")[:2])) >= (1, 12)
         return cls(tool.program, clean, streams="OpenTofu" in printed and recent)
 
-    def plan_destroy(self, layer: Layer, to: Path) -> None:
+    def plan_destroy(self, layer: Layer, to: Path, *, refresh: bool = False) -> None:
         """Save the plan to destroy a layer.
 
-        Without a refresh: it would run the layer's external data sources, and an API that does not answer would make
-        objects disappear from the state that still exist.
+        Without a refresh it has no effects, but gives the providers what the data sources returned at the last apply.
+        With one it runs external programs, and lacks the objects that a provider no longer finds.
         """
         _ephemeral(layer)
-        self._output(
-            layer.folder, "plan", "-destroy", "-refresh=false", "-input=false", "-no-color", f"-out={to}"
-        )
+        options = (f"-refresh={str(refresh).lower()}", "-input=false", "-no-color", f"-out={to}")
+        self._output(layer.folder, "plan", "-destroy", *options)
         to.chmod(watch.PRIVATE)
 
     def changes(self, layer: Layer, to: Path) -> list[str]:

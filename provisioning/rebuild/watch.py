@@ -47,7 +47,7 @@ class StillRunning(Problem):
     def __init__(self, command: subprocess.Popen[bytes], why: str, grace: float) -> None:
         super().__init__(
             f"a command was interrupted ({why}) and still runs after {grace:g} s",
-            f"do not kill it; when the process group {command.pid} has ended, use --resume",
+            f"do not kill it; wait until the process group {command.pid} has ended",
         )
         self.command = command
 

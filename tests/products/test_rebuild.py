@@ -21,7 +21,7 @@ from tests.shared_lab import Kept
 KILLS = 20
 PHASES = (
     *("sentinels", "destroy 03-configuration", "destroy 02-services", "destroy 01-infrastructure"),
-    *("residue", "procedure", "converge", "again", "judge"),
+    *("residue", "procedure", "converge", "services", "again", "judge"),
 )
 LATEST = 1.5
 """Seconds after the beginning of a phase; most take longer."""

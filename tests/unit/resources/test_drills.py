@@ -11,7 +11,8 @@ from typing import Any
 
 import pytest
 
-from clusterspec.inventory import Backups
+from clusterspec.inventory import Backups, LeftOut
+from clusterspec.inventory.services import ASSUMED_BACKUPS
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.resources import base, drills
@@ -113,6 +114,13 @@ def drilling(api: Any) -> EtcdDrill:
     }
     target: Any = SimpleNamespace(inventory=SimpleNamespace(backups=Backups()))
     return EtcdDrill(target, api, RUN)
+
+
+def test_a_cluster_without_backups_has_no_drill() -> None:
+    api: Any = Notes()
+    target: Any = SimpleNamespace(inventory=SimpleNamespace(backups=ASSUMED_BACKUPS))
+    with pytest.raises(LeftOut, match="backups"):
+        EtcdDrill(target, api, RUN).begin()
 
 
 def test_a_drill_is_ours_ends_by_itself_and_is_not_tried_again() -> None:

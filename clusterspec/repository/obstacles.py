@@ -1,0 +1,48 @@
+"""What in the files of a checkout would let a bootstrap from scratch fail."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from pathlib import Path
+
+from clusterspec import extras
+
+_HEALTH_CHECKS = "health-checks-name-what-exists"
+RULES = (
+    "gates-wait-for-what-exists",
+    "gates-count-the-nodes",
+    "cni-after-first-controller",
+    "dependencies-lead-somewhere",
+    "crds-come-first",
+    _HEALTH_CHECKS,
+    "stores-resolve",
+    "issuers-exist",
+    "storage-classes-exist",
+)
+"""The rules whose violation lets the script, or something that Flux applies, wait for ever."""
+
+
+def of(root: Path) -> list[str]:
+    """Return the violations of `RULES`, whether the repository has switched these on or not.
+
+    Waivers count. The baseline does not: it only says that a violation is old.
+    """
+    if missing := extras.lacking("repository"):
+        return [f"not judged: {missing}"]
+    # Their libraries are an extra.
+    from clusterspec.repository import checking, stored, waivers  # noqa: PLC0415
+
+    try:
+        terms = checking.terms(root, root / waivers.NAME, None, RULES)
+    except stored.BadFile as wrong:
+        return [f"not judged: {wrong}"]
+    terms = replace(terms, rules=tuple(each for each in terms.rules if each.slug in RULES))
+    checked = terms.judge(terms.read())
+    # Flux ignores the health checks of a Kustomization that waits for all its objects.
+    ignored = {(_HEALTH_CHECKS, str(each)) for each in checked.repository.kustomizations if each.wait}
+    return [
+        f"{each.place}: {each.object}: {each.found} ({slug})"
+        for slug in RULES
+        for each in checked.judgements[slug].findings
+        if (slug, each.object) not in ignored
+    ]

@@ -1,0 +1,128 @@
+"""Destroy one layer by plans that delete nothing but what the owner agreed to."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.events import Listener, Outcome
+from clusterspec.provisioning.rebuild import gate, live, streams
+from clusterspec.provisioning.rebuild.agreement import Agreement, plan_file
+from clusterspec.provisioning.rebuild.gate import Deletion, Refused
+from clusterspec.provisioning.rebuild.journal import APPLIES, Journal
+from clusterspec.provisioning.rebuild.onward import Outdated, stopped
+from clusterspec.provisioning.rebuild.site import Site
+from clusterspec.provisioning.rebuild.states import Layer
+from clusterspec.provisioning.rebuild.streams import Stream
+from clusterspec.provisioning.rebuild.tool import Sealed, sealed
+from clusterspec.provisioning.rebuild.watch import Limits
+
+
+@dataclass(frozen=True, slots=True)
+class Destroy:
+    """The destroy of one rebuild. build: the label of its events."""
+
+    site: Site
+    journal: Journal
+    agreement: Agreement
+    limits: Limits
+    listener: Listener
+    build: str
+
+    def layer(self, layer: Layer) -> str:
+        """Apply the saved plan; after a cut, a forgotten resource or a refresh, a new one. Raises Problem."""
+        if not self.journal.applied:
+            self._rehearse(layer)
+        # Each round without an end has forgotten at least one resource.
+        for _ in range(len(self.agreement.deletions(layer)) + 1):
+            file = self._plan(layer)
+            with sealed(file) as plan:
+                if file == plan_file(self.journal, layer) and plan.digest != self._agreed(layer, "plan"):
+                    raise Outdated(f"{file} is not the plan that was agreed to", "")
+                deletes = self._judged(layer, plan)
+                log = self.journal.folder / f"{layer.name}-{time.time_ns()}.jsonl"
+                # Only a layer that forgets needs to know it, and an API that is gone takes its time to fail.
+                answers = bool(layer.spec.forgets) and live.answers(self.site.inventory)
+                self.journal.write(f"{APPLIES}{layer.name}", answers=answers)
+                ended = self.site.tool.apply(layer, plan, log, self.limits, self._note)
+            said = streams.messages(log)
+            failed = sorted(
+                each for each in streams.failed_commands(said) if gate.matches(each, layer.spec.forgets)
+            )
+            self._report(layer, said, failed if self._may_forget(layer) else ())
+            stopped(self.journal, ended, layer.name, [said])
+            if ended.code == 0 and layer.state().empty:
+                return f"{len(deletes)} deleted"
+            self.site.resting()
+            self._forget(layer, failed, said, log)
+        raise Problem(f"{layer.name} could not be destroyed", f"read the streams in {self.journal.folder}")
+
+    def _agreed(self, layer: Layer, key: str) -> str:
+        return self.agreement.content["layers"][layer.name][key]
+
+    def _untouched(self, layer: Layer) -> bool:
+        return layer.state().digest == self._agreed(layer, "state")
+
+    def _note(self, group: int) -> None:
+        self.journal.write("process", group=group)
+
+    def _rehearse(self, first: Layer) -> None:
+        """Make the plans with a refresh of the later layers now: if one fails, the cluster is still whole."""
+        for layer in self.site.doomed:
+            if layer != first and layer.refreshes:
+                with sealed(self._plan(layer)) as plan:
+                    self._judged(layer, plan)
+
+    def _plan(self, layer: Layer) -> Path:
+        # A destroy that was cut may have removed the data sources from the state.
+        had: bool = self.agreement.content["layers"][layer.name].get("refresh", False)
+        refresh = layer.refreshes or (had and layer.spec.refresh is None)
+        if self._untouched(layer) and not refresh:
+            return plan_file(self.journal, layer)
+        file = self.journal.folder / f"{layer.name}-{time.time_ns()}.tfplan"
+        self.site.tool.plan_destroy(layer, file, refresh=refresh)
+        return file
+
+    def _judged(self, layer: Layer, plan: Sealed) -> tuple[Deletion, ...]:
+        """Return what a plan deletes. Raises Problem for more than was agreed to, or for a machine less."""
+        deletes = gate.judge(self.site.tool.show(layer, plan), self.site.rules(layer))
+        allowed, machines = self.agreement.deletions(layer), self.site.rebuild.machines
+        if more := sorted(set(deletes) - allowed):
+            raise Refused(layer.name, [f"{each.address} was not agreed to" for each in more])
+        # After a cut, the state may still have machines that were deleted.
+        if machines and not self.journal.last(f"{APPLIES}{layer.name}") and self._untouched(layer):
+            left = sorted(each.address for each in allowed - set(deletes))
+            if lost := [each for each in left if gate.matches(each, (machines.resources,))]:
+                raise Problem(
+                    f"the refresh of {layer.name} does not find {', '.join(lost)}, which would stay",
+                    "repair the way to the hypervisor; if the machine is gone, set the layer's `refresh = false`",
+                )
+        return deletes
+
+    def _report(self, layer: Layer, said: Stream, forgotten: Sequence[str]) -> None:
+        for event in streams.phases(said, self.build, layer.name):
+            # A failure that the inventory expects does not make the run red.
+            expected = replace(event, outcome=Outcome.READY, detail="its command failed; it is forgotten")
+            self.listener.finished(expected if event.unit in forgotten else event)
+
+    def _may_forget(self, layer: Layer) -> bool:
+        """A clean-up also fails if it cannot ask the cluster what to remove. Then only the hypervisor can tell."""
+        begun = (each for each in self.journal.entries if each["what"] == f"{APPLIES}{layer.name}")
+        return any(each.get("answers", True) for each in begun) or "volumes" in self.site.rebuild.residue
+
+    def _forget(self, layer: Layer, failed: Sequence[str], stream: Stream, log: Path) -> None:
+        """Remove resources from the state whose only task, a command, has failed. Raises Problem if there is none."""
+        if not failed:
+            said = "; ".join(streams.errors(stream)) or "the tool gave no reason"
+            raise Problem(f"{layer.name} was not destroyed: {said}", f"read {log}, and repair the cause")
+        if not self._may_forget(layer):
+            raise Problem(
+                f"{', '.join(failed)} failed while the cluster's API did not answer, so it may have left volumes",
+                "make the API answer, or let rebuild.residue.volumes look for them",
+            )
+        for address in failed:
+            self.journal.write("forgets", layer=layer.name, address=address)
+            self.site.tool.forget(layer, address)

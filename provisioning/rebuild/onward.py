@@ -1,0 +1,89 @@
+"""After a failure: the state of the cluster, and the one command that goes on."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Sequence
+from pathlib import Path
+
+from clusterspec.inventory.problem import Problem
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.provisioning.consent import OPTION, PLAN_OPTION
+from clusterspec.provisioning.rebuild import agreement, live, procedure, streams
+from clusterspec.provisioning.rebuild.gate import Refused
+from clusterspec.provisioning.rebuild.journal import Journal
+from clusterspec.provisioning.rebuild.site import Site
+from clusterspec.provisioning.rebuild.streams import Stream
+from clusterspec.provisioning.rebuild.watch import Ended
+
+
+class Outdated(Problem):
+    """What was agreed to no longer fits; it takes a new plan."""
+
+
+def command(site: Site, file: Path | None, plan: str | None, *options: str) -> str:
+    """Return the command line of a rebuild. file: of the inventory, if it is known."""
+    named = (f"--inventory={file.absolute() if file else 'FILE'}", f"{OPTION}={site.name}")
+    return shlex.join(
+        ("clusterspec", "rebuild", *named, *([f"{PLAN_OPTION}={plan}"] if plan else []), *options)
+    )
+
+
+def explained(problem: Problem | CannotObserve, site: Site, journal: Journal, file: Path | None) -> Problem:
+    """Return the problem with the state of the cluster, and the command that goes on."""
+    says, cure = (
+        (problem.says, problem.change) if isinstance(problem, Problem) else (str(problem), "repair that")
+    )
+    try:
+        state, onward = _state(site, journal), _onward(problem, site, journal, file)
+    except Problem as unreadable:
+        state = f"not known, since {unreadable.says}"
+        onward = f"go on by:\n    {command(site, file, _agreed(journal), *['--resume'] * journal.applied)}"
+    return Problem(f"{says}\n  state: {state}", "; then ".join(filter(None, (cure, onward))))
+
+
+def _agreed(journal: Journal) -> str | None:
+    """The plan that was agreed to; None if a newer one has replaced it."""
+    plan = (journal.last("consent") or {}).get("plan")
+    return plan if plan and plan == agreement.of(journal).digest else None
+
+
+def _state(site: Site, journal: Journal) -> str:
+    sizes = ", ".join(f"{layer.name} has {layer.state().size}" for layer in reversed(site.doomed))
+    if not journal.applied:
+        stage = "nothing was destroyed"
+    elif journal.begun("procedure"):
+        stage = "the new cluster is there" if journal.done("converge") else "the old cluster is destroyed"
+    else:
+        whole = all(layer.state().empty for layer in site.doomed)
+        stage = f"the cluster is {'destroyed' if whole else 'partly destroyed'}"
+    return f"{stage}; resources: {sizes}; {live.state(site.inventory)}"
+
+
+def _onward(problem: Exception, site: Site, journal: Journal, file: Path | None) -> str:
+    plan = _agreed(journal)
+    if not journal.applied and journal.begun("procedure"):  # a second bootstrap: no rebuild is left to go on
+        judge = shlex.join(("clusterspec", "run", f"--inventory={file or 'FILE'}"))
+        return f"update cluster.identity, and judge the cluster:\n    {judge}"
+    resume = ["--resume"] * journal.applied
+    if plan is None or isinstance(problem, Outdated | Refused):
+        return f"read a new plan, which destroys nothing:\n    {command(site, file, None, *resume)}"
+    attempt = None if journal.done("procedure") else procedure.last(site, journal)
+    if attempt and attempt.built:
+        how = "go on without running the procedure again"
+    elif attempt and not journal.working:
+        how, resume = "run the procedure again, on what it has built", [*resume, "--procedure=repeat"]
+    else:
+        how = "go on"
+    return f"{how}:\n    {command(site, file, plan, *resume)}"
+
+
+def stopped(journal: Journal, ended: Ended, what: str, said: Sequence[Stream]) -> None:
+    """Record that a command has ended. Raises Problem if it was interrupted."""
+    journal.write("process", group=0)
+    if ended.stopped:
+        journal.write("stopped", why=ended.stopped)
+        waits = "".join(f"\n  it waited for {each}" for one in said for each in streams.unfinished(one))
+        raise Problem(
+            f"{what} was interrupted: {ended.stopped}{waits}", f"read the output in {journal.folder}"
+        )

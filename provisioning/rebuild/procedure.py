@@ -1,0 +1,112 @@
+"""The owner's procedure: one run of it, and what that has built, even if the rebuild was killed meanwhile."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.rebuild import streams, watch
+from clusterspec.provisioning.rebuild.journal import Journal
+from clusterspec.provisioning.rebuild.site import Site
+from clusterspec.provisioning.rebuild.streams import Stream, Streams
+from clusterspec.provisioning.rebuild.watch import Ended, Limits
+
+# A shell that outlives an interrupt and this process, and writes the status to the file $0.
+_NOTING = ("sh", "-c", 'trap : INT; "$@"; status=$?; umask 77; echo $status > "$0"; exit $status')
+_TIMEOUT = 124
+"""The status of timeout(1) after its time."""
+
+
+@dataclass(frozen=True, slots=True)
+class Attempt:
+    """One run. code: its status; None if it never ended. unbuilt: the ephemeral layers without resources.
+
+    reported: the owner was told of its end.
+    """
+
+    log: Path
+    code: int | None
+    streams: Sequence[Stream]
+    unbuilt: Sequence[str]
+    reported: bool
+
+    @property
+    def errors(self) -> list[str]:
+        """Those of its applies."""
+        return [error for each in self.streams for error in streams.errors(each)]
+
+    @property
+    def built(self) -> bool:
+        """Whether it has applied every layer to its end, whatever happened afterwards."""
+        return not self.unbuilt and not self.errors and all(map(streams.complete, self.streams))
+
+    @property
+    def end(self) -> str:
+        """How it ended."""
+        return "the procedure was cut" if self.code is None else f"the procedure ended with {self.code}"
+
+    def problem(self) -> Problem:
+        """Why it has failed."""
+        if self.errors:
+            why = f": {'; '.join(self.errors)}"
+        elif self.unbuilt:
+            why = f" and did not build {', '.join(self.unbuilt)}"
+        else:
+            why = " after it had applied every layer" if self.built else " during an apply"
+        late = f"; {_TIMEOUT} is the status of a wait by `timeout` that ran out" * (self.code == _TIMEOUT)
+        cure = (
+            "correct it for the next time" if self.built else "repair the cause, and import what no state has"
+        )
+        return Problem(f"{self.end}{why}{late}", f"read {self.log}, {cure}")
+
+
+def run(site: Site, journal: Journal, limits: Limits) -> tuple[Attempt, Ended]:
+    """Run it. Raises as `watch.run`."""
+    found, log = Streams(journal.folder), journal.folder / f"procedure-{time.time_ns()}.log"
+    found.forget()
+    # Terraform splits this variable as a shell does.
+    flag = f"'-json-into={found.into}'" if site.tool.streams else "-json"
+    ended = watch.run(
+        (*_NOTING, str(_status(log)), *site.rebuild.procedure),
+        site.rebuild.root,
+        {**site.tool.environment, "TF_CLI_ARGS_apply": flag},
+        log,
+        limits,
+        started=lambda group: journal.write("process", group=group),
+        tick=found.tick,
+    )
+    attempt = _attempt(site, log, found.taken, ended.code, reported=True)
+    note(journal, attempt)
+    return attempt, ended
+
+
+def note(journal: Journal, attempt: Attempt) -> None:
+    """Record that the owner is told of its end."""
+    journal.write("ended", code=attempt.code, errors=attempt.errors, log=attempt.log.name)
+
+
+def last(site: Site, journal: Journal) -> Attempt | None:
+    """The last run in this rebuild, if there was one."""
+    log = max(journal.folder.glob("procedure-*.log"), default=None)
+    if log is None:
+        return None
+    ended = journal.last("ended") or {"log": ""}
+    reported = ended.get("log", log.name) == log.name
+    written = _status(log).read_text().strip() if _status(log).exists() else ""
+    code = ended["code"] if reported else int(written) if written.isdecimal() else None
+    begun = int(log.stem.partition("-")[2])
+    own = [file for file in journal.folder.glob("stream*.jsonl") if file.stat().st_mtime_ns >= begun]
+    return _attempt(site, log, own, code, reported=reported)
+
+
+def _status(log: Path) -> Path:
+    return log.with_suffix(".status")
+
+
+def _attempt(site: Site, log: Path, files: Sequence[Path], code: int | None, *, reported: bool) -> Attempt:
+    said = [each for file in files or [log] for each in streams.applies(file)]
+    unbuilt = [layer.name for layer in reversed(site.doomed) if layer.state().empty]
+    return Attempt(log, code, said, unbuilt, reported)

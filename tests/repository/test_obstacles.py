@@ -1,0 +1,29 @@
+"""What a dry run says of a repository."""
+
+from clusterspec.repository import obstacles
+
+KUSTOMIZATION = """
+apiVersion: kustomize.toolkit.fluxcd.io/v1
+kind: Kustomization
+metadata: {name: flux-system, namespace: flux-system}
+spec:
+  path: ./k8s
+  interval: 1m
+  sourceRef: {kind: GitRepository, name: flux-system}
+  healthChecks: [{kind: Deployment, namespace: wiki, name: absent}]
+"""
+
+
+def test_a_health_check_is_no_obstacle_where_flux_ignores_it(tmp_path):
+    file = tmp_path / "k8s/flux-system/gotk-sync.yaml"
+    file.parent.mkdir(parents=True)
+    file.write_text(KUSTOMIZATION)
+    (found,) = obstacles.of(tmp_path)
+    assert "it checks Deployment wiki/absent" in found
+    file.write_text(f"{KUSTOMIZATION}  wait: true\n")
+    assert obstacles.of(tmp_path) == []
+
+
+def test_settings_that_cannot_be_read_are_said(tmp_path):
+    (tmp_path / "clusterspec-decisions.toml").write_text("enable = ")
+    assert obstacles.of(tmp_path)[0].startswith("not judged: ")
