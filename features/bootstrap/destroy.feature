@@ -1,5 +1,4 @@
 @bootstrap @destroys @requires:rebuild
-@needs:credentials.sealing_certificate @needs:credentials.sealing_key
 Feature: A destroy removes everything but layer 00
   Layer 00-persistent-auth holds what survives a rebuild, such as the sealing key pair.
 

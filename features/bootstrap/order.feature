@@ -6,7 +6,7 @@ Feature: The bootstrap starts everything after its dependencies
   Background:
     Given the platform was bootstrapped from scratch
 
-  @id:units-start-after-their-needs
+  @id:units-start-after-their-needs @requires:units
   Scenario: Every unit of the plan starts after the units that it needs
     Then no unit started before the units that it needs were ready
 

@@ -1,6 +1,8 @@
-@bootstrap @requires:rebuild
-@needs:credentials.sealing_certificate @needs:credentials.sealing_key @needs:node.services @needs:nodes @needs:probe
+@bootstrap @requires:rebuild @requires:second-bootstrap
+@needs:node.services @needs:nodes @needs:probe
 Feature: A second bootstrap changes nothing
+  On an owner's cluster it runs only with `rebuild.repeatable`, since a second apply may harm running nodes.
+
   When this fails, the second run has rotated a credential, replaced an object or restarted a service.
   Not covered: memory of containers, leases, events, CronJobs.
 

@@ -1,7 +1,7 @@
 @bootstrap @requires:rebuild
 Feature: One command bootstraps the platform from scratch
   When this fails, the report's timeline ends at the failed unit.
-  Not covered: the time for downloads and compilation.
+  Not covered: the time for downloads and compilation; a service of Talos that died and runs again, which Talos does not count.
 
   Background:
     Given the platform was bootstrapped from scratch
@@ -11,10 +11,12 @@ Feature: One command bootstraps the platform from scratch
     Then the layers 00-persistent-auth, 01-infrastructure, 02-services, 03-configuration completed in this order
 
   @id:units-converge-without-help
-  @needs:nodes
+  @needs:accounts=gitea @needs:acme @needs:credentials.identity-admin @needs:gitops @needs:internet @needs:nodes
   Scenario: Bootstrap from scratch succeeds
     Then every unit of the plan was ready at the first attempt
     And every node of the inventory is Ready
+    And all that Flux applies is Ready
+    And a new user can sign in to Gitea
 
   @id:bootstrap-without-crash
   @needs:node.services @needs:nodes @needs:probe

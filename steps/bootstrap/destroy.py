@@ -15,6 +15,7 @@ from clusterspec.probes.pki.certificates import Pair
 from clusterspec.probes.secret_stores.secrets import SecretDigests
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary import sealed
+from clusterspec.steps.vocabulary.persistent_auth import Layer00
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.wiring import Provider, Target, Wait
 
@@ -29,19 +30,21 @@ class OldCluster:
 
     identity: str
     config_map: str
-    sealing_pair: Pair
+    sealing_pair: Pair | None
     opened: Mapping[str, SecretDigests | None]
 
     def __str__(self) -> str:
         secrets = ", ".join(self.opened) or "none"
-        return (
-            f"cluster {self.identity} with {self.config_map}; {self.sealing_pair}; SealedSecrets: {secrets}"
-        )
+        pair = self.sealing_pair or "no key pair"
+        return f"cluster {self.identity} with {self.config_map}; {pair}; SealedSecrets: {secrets}"
 
 
 @pytest.fixture
 def built_again(provider: Provider) -> Iterator[None]:
-    """Bootstrap the platform for the next scenario, whatever the result of this one."""
+    """Bootstrap the platform for the next scenario, whatever the result of this one.
+
+    The provider of an owner's cluster refuses to run the procedure a second time, and says how to go on.
+    """
     yield
     if not provider.generation():
         provider.build()
@@ -49,12 +52,12 @@ def built_again(provider: Provider) -> Iterator[None]:
 
 @given("a ConfigMap that the operator created", target_fixture="before")
 def operator_creates_config_map(
-    target: Target, workstation: Vantage, api: Api, nonce: str, sealing_pair_before: Pair, record: Recorder
+    target: Target, workstation: Vantage, api: Api, nonce: str, layer_00_before: Layer00, record: Recorder
 ) -> OldCluster:
     done = workstation.run(_create(target, f"note-{nonce}"))
     assert done.returncode == 0, done
     return record(
-        "the cluster", OldCluster(target.identity, f"note-{nonce}", sealing_pair_before, sealed.opened(api))
+        "the cluster", OldCluster(target.identity, f"note-{nonce}", layer_00_before.pair, sealed.opened(api))
     )
 
 

@@ -63,6 +63,8 @@ def _later(first: Phase | None, then: Phase | None) -> float:
 @then("no pod of Vault, the identity provider or an application lacked a Secret or ConfigMap")
 def nothing_was_missing(api: Api, inventory: Planned, namespaces_of: NamespacesOf, record: Recorder) -> None:
     namespaces = sorted(set(namespaces_of("identity", "vault", *inventory.relying_parties).values()))
+    started = {pod.namespace for pod in kubernetes.pods(api)}
+    assert not (empty := sorted(set(namespaces) - started)), f"no pod has started in {', '.join(empty)}"
     waited = record("what pods lacked", {one: restarts.waited_for(api, one) for one in namespaces})
     assert waited == dict.fromkeys(namespaces, ())
 

@@ -14,6 +14,8 @@ from clusterspec.probes.describe import describe
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nodes.supervised import NodeService
 from clusterspec.probes.pki.certificates import Pair
+from clusterspec.steps.vocabulary.bootstraps import troubles
+from clusterspec.steps.vocabulary.persistent_auth import Layer00
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.wiring import Bootstrap, Provider, ServicesOn
 
@@ -29,18 +31,18 @@ class Platform:
 
     objects: Mapping[str, Object]
     services: Mapping[str, tuple[NodeService, ...]]
-    sealing_pair: Pair
+    sealing_pair: Pair | None
 
     def __str__(self) -> str:
-        return f"{len(self.objects)} objects; {describe(self.services)}; {self.sealing_pair}"
+        return f"{len(self.objects)} objects; {describe(self.services)}; {self.sealing_pair or 'no key pair'}"
 
 
 @given("the state of the platform", target_fixture="before")
 def state_of_the_platform(
-    api: Api, inventory: Planned, services_on: ServicesOn, sealing_pair_before: Pair, record: Recorder
+    api: Api, inventory: Planned, services_on: ServicesOn, layer_00_before: Layer00, record: Recorder
 ) -> Platform:
     services = {node.name: services_on(node.name) for node in inventory.nodes}
-    return record("the platform", Platform(objects.everything(api), services, sealing_pair_before))
+    return record("the platform", Platform(objects.everything(api), services, layer_00_before.pair))
 
 
 @when("the platform is bootstrapped again")
@@ -51,8 +53,8 @@ def bootstrap_again(provider: Provider) -> None:
 @then("every unit of the plan is ready")
 def every_unit_is_ready(bootstrap_runs: Sequence[Bootstrap], record: Recorder) -> None:
     second = bootstrap_runs[-1]
-    outcomes = record("the units", sorted((phase.unit, str(phase.outcome)) for phase in second.phases))
-    assert (second.from_nothing, outcomes) == (False, sorted((unit, "ready") for unit in second.planned))
+    record("the units", sorted((phase.unit, str(phase.outcome)) for phase in second.phases))
+    assert (second.from_nothing, troubles(second)) == (False, [])
 
 
 @then("no object was created, changed, replaced or deleted")

@@ -8,9 +8,14 @@ from pytest_bdd import parsers, scenarios, then
 
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
+from clusterspec.probes.gitops import settling
 from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.oidc.relying_party import SignedIn, Start
+from clusterspec.steps.vocabulary.bootstraps import troubles
+from clusterspec.steps.vocabulary.people import People
 from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.wiring import Bootstrap, ServicesOn
+from clusterspec.steps.vocabulary.relying_parties import GetParty, Party, SignIn
+from clusterspec.steps.wiring import Bootstrap, ServicesOn, Wait
 
 scenarios("bootstrap/turnkey.feature")
 
@@ -30,9 +35,42 @@ def _completed(bootstrap: Bootstrap) -> Mapping[str, float]:
 
 @then("every unit of the plan was ready at the first attempt")
 def every_unit_was_ready(bootstrap: Bootstrap, record: Recorder) -> None:
-    outcomes = record("the units", sorted((phase.unit, str(phase.outcome)) for phase in bootstrap.phases))
-    assert outcomes
-    assert outcomes == sorted((unit, "ready") for unit in bootstrap.planned)
+    record("the units", sorted((phase.unit, str(phase.outcome)) for phase in bootstrap.phases))
+    assert bootstrap.phases
+    assert not (found := troubles(bootstrap)), "\n".join(found)
+
+
+@then("all that Flux applies is Ready")
+def flux_has_finished(api: Api, inventory: Planned, eventually: Wait) -> None:
+    gitops = inventory.gitops
+    eventually(
+        lambda: settling.observe(api, f"{gitops.namespace}/{gitops.kustomization}", helm=gitops.helm),
+        lambda found: not found.pending,
+        expected="all that Flux applies is Ready, and every workload has its pods",
+        timeouts="workload",
+    )
+
+
+@then(parsers.parse("a new user can sign in to {name:w}"))
+def new_user_signs_in(
+    relying_party: GetParty, people: People, sign_in: SignIn, eventually: Wait, record: Recorder, name: str
+) -> None:
+    party = _reachable(relying_party(name), eventually)
+    person = people.make()
+    outcome = record(f"the login to {name}", sign_in(party, person).returns(), party.internet)
+    assert outcome == SignedIn(party.username_of(person)), str(outcome)
+
+
+def _reachable(party: Party, eventually: Wait) -> Party:
+    """A new cluster gets its names and certificates after Flux has finished."""
+    eventually(
+        lambda: party.begin(party.visitor()),
+        lambda start: isinstance(start, Start),
+        expected=f"a login to {party.name} redirects to the provider",
+        timeouts="certificate_issued",
+        vantage=party.internet.name,
+    )
+    return party
 
 
 @then("no service of a node has died")

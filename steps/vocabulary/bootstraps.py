@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 
 from pytest_bdd import given
@@ -19,3 +20,19 @@ def bootstrapped_from_scratch(target: Target, bootstrap_runs: Sequence[Bootstrap
             "a bootstrap from scratch", "this run", f"{target.name} existed before: destroy it"
         )
     return found[-1]
+
+
+def troubles(bootstrap: Bootstrap) -> list[str]:
+    """Return the units that failed, ran twice, never ran or were not planned. Two layers may have units of one name."""
+    ran = Counter((phase.layer, phase.unit) for phase in bootstrap.phases)
+    names, planned = {unit for _, unit in ran}, set(bootstrap.planned)
+    return [
+        *(
+            f"{one.unit} {one.outcome}: {one.detail}"
+            for one in bootstrap.phases
+            if str(one.outcome) != "ready"
+        ),
+        *(f"{unit} ran {times} times" for (_, unit), times in ran.items() if times > 1),
+        *(f"{unit} never ran" for unit in sorted(planned - names)),
+        *(f"{unit} was not planned" for unit in sorted(names - planned)),
+    ]

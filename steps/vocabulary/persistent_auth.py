@@ -1,14 +1,18 @@
-"""Layer 00: the sealing key pair, which survives a rebuild; compared by fingerprints."""
+"""Layer 00: the sealing key pair and the states that survive a rebuild; compared by fingerprints."""
 
 from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
 
 import pytest
 from pytest_bdd import then
 
+from clusterspec.inventory import Planned
 from clusterspec.probes.pki import certificates
 from clusterspec.probes.pki.certificates import Pair
 from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.wiring import CredentialFile
+from clusterspec.steps.wiring import CredentialFile, Provider
 
 
 def sealing_pair(credential: CredentialFile) -> Pair:
@@ -22,6 +26,36 @@ def sealing_pair_before(credential: CredentialFile) -> Pair:
     return sealing_pair(credential)
 
 
+@dataclass(frozen=True, slots=True)
+class Layer00:
+    """pair: None if the inventory does not name it. states: of an owner's persistent layers, by their names."""
+
+    pair: Pair | None
+    states: Mapping[str, str]
+
+    def __str__(self) -> str:
+        states = (f"the state of {name}: {found}" for name, found in self.states.items())
+        return "; ".join([*([str(self.pair)] if self.pair else []), *states]) or "nothing of it is known"
+
+
+def _layer_00(inventory: Planned, credential: CredentialFile, provider: Provider) -> Layer00:
+    named = {"sealing_certificate", "sealing_key"} <= set(inventory.credentials)
+    return Layer00(sealing_pair(credential) if named else None, provider.persistent())
+
+
+@pytest.fixture
+def layer_00_before(inventory: Planned, credential: CredentialFile, provider: Provider) -> Layer00:
+    """Layer 00 at the start of the scenario."""
+    return _layer_00(inventory, credential, provider)
+
+
 @then("layer 00 is unchanged")
-def layer_00_is_unchanged(credential: CredentialFile, sealing_pair_before: Pair, record: Recorder) -> None:
-    assert record("the sealing key pair", sealing_pair(credential)) == sealing_pair_before
+def layer_00_is_unchanged(
+    inventory: Planned,
+    credential: CredentialFile,
+    provider: Provider,
+    layer_00_before: Layer00,
+    record: Recorder,
+) -> None:
+    assert layer_00_before.pair or layer_00_before.states, layer_00_before
+    assert record("layer 00", _layer_00(inventory, credential, provider)) == layer_00_before
