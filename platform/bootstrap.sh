@@ -30,6 +30,7 @@ while [ "$1" != "$first" ]; do
     [ $# -gt 0 ] || refuse "unknown layer: $first"
 done
 : "${LAB_API:?run this by: python -m provisioning layers ./bootstrap.sh}"
+preflight # in scripts/, which ./enter puts on the PATH
 
 for layer; do
     tofu -chdir="$layer" init -input=false
@@ -41,3 +42,6 @@ for layer; do
     curl --disable --silent --show-error --fail-with-body --noproxy lab --unix-socket "$LAB_API" \
         --request POST "http://lab/converge/$layer"
 done
+
+# For rehearsals of a script that fails when everything is built.
+exit "${BOOTSTRAP_STATUS:-0}"

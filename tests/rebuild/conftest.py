@@ -16,6 +16,8 @@ from clusterspec.inventory.problem import Problem
 from clusterspec.provisioning.consent import Consent
 from clusterspec.provisioning.events import PhaseEvent, Silence
 from clusterspec.provisioning.lab.artifacts import build
+from clusterspec.provisioning.lab.lab import REPOSITORY
+from clusterspec.provisioning.lab.layers import token
 from clusterspec.provisioning.rebuild import start, tool
 from clusterspec.provisioning.rebuild.agreement import Agreement
 from clusterspec.provisioning.rebuild.run import Run
@@ -42,6 +44,7 @@ def built(tmp_path_factory: pytest.TempPathFactory, tools: Path) -> Path:
     """The repository `cluster`, its remote `origin.git`, and what its layers have made `outside`."""
     folder = tmp_path_factory.mktemp("owner")
     shutil.copytree(HERE / "owner", folder / "cluster")
+    shutil.copy(REPOSITORY / "scripts/token-is-valid", folder / "cluster/scripts")
     (folder / "outside").mkdir()
     environment = {**tool.environment(os.environ), "PATH": f"{tools}:{os.environ['PATH']}"}
 
@@ -57,7 +60,9 @@ def built(tmp_path_factory: pytest.TempPathFactory, tools: Path) -> Path:
     run("git", "branch", "--set-upstream-to=origin/main")
     for layer in LAYERS:
         run("tofu", f"-chdir=terraform/{layer}", "init", "-input=false")
-    run("./bootstrap.sh")
+    with token.rotating(folder / "outside/token"):
+        run("./enter", "./bootstrap.sh")
+    (folder / "outside/runs").write_text("")
     run("git", "pull", "--quiet")
     return folder
 
@@ -131,6 +136,10 @@ class Owner:
             run.go((*run.destruction, *run.construction))
         return run
 
+    def runs(self) -> int:
+        """How often the procedure has begun."""
+        return len((self.outside / "runs").read_text().split())
+
     def machines(self) -> list[str]:
         return sorted(path.name for path in self.outside.glob("machine-*"))
 
@@ -152,7 +161,7 @@ def owner(built: Path, tools: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPa
         'kubeconfig = "kubeconfig"', f'kubeconfig = "kubeconfig"\nidentity = "{made.identity}"'
     )
     file.write_text(text + (HERE / "rebuild.toml").read_text())
-    with api.served(made.outside) as port:
+    with api.served(made.outside) as port, token.rotating(made.outside / "token"):
         (tmp_path / "kubeconfig").write_text(kubeconfig(port))
         identity = made.identity
         yield made

@@ -66,9 +66,8 @@ def test_a_cluster_that_runs_after_a_failed_procedure_is_reported_and_kept(owner
     with pytest.raises(Problem, match=r"(?s)ended with 1.*2 of 2 nodes are Ready"):
         owner.rebuild(plan)
     made = owner.identity
-    owner.edit(fails, works)
     owner.rebuild(plan, resume=True)
-    assert owner.identity == made
+    assert (owner.identity, owner.runs()) == (made, 1)
 
 
 def test_data_that_the_new_cluster_lacks_is_named_after_a_pause_without_a_credential(

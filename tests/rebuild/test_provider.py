@@ -2,17 +2,23 @@
 
 from __future__ import annotations
 
+from datetime import UTC, datetime
+
 import pytest
 
+from clusterspec.fixtures.building import Bootstrap
 from clusterspec.inventory.problem import Problem
 from clusterspec.provisioning.consent import Consent
 from clusterspec.provisioning.provider import Options, provider_for
+from clusterspec.provisioning.rebuild import journal
 from clusterspec.provisioning.rebuild.provider import RebuildProvider
-from tests.rebuild.conftest import NAME, Owner
+from clusterspec.steps.vocabulary.bootstraps import troubles
+from tests.rebuild.conftest import NAME, Collector, Owner
 
 
-def provider(owner: Owner, plan: str | None) -> RebuildProvider:
-    made = provider_for(owner.inventory(), Options(rebuild=Consent(NAME, plan)))
+def provider(owner: Owner, plan: str | None, *, resume: bool = False) -> RebuildProvider:
+    options = Options(listener=Collector(owner.seen), rebuild=Consent(NAME, plan, resume))
+    made = provider_for(owner.inventory(), options)
     assert isinstance(made, RebuildProvider)
     return made
 
@@ -29,8 +35,43 @@ def test_scenarios_destroy_and_build_a_cluster(owner: Owner) -> None:
     chosen.destroy()
     assert (chosen.generation(), chosen.residue().nothing, owner.machines()) == ("", True, [])
 
+    owner.seen.clear()
     built = chosen.build()
     assert built.identity == built.inventory.cluster.identity == owner.identity != before
     assert of_a_worker.generation() == of_a_worker.attach().identity == owner.identity
     assert {"procedure", "terraform_data.flux"} <= {unit.name for unit in chosen.units()}
-    assert provider(owner, plan).build().identity == owner.identity, "the procedure made another cluster"
+    assert troubles(bootstrap(owner, chosen)) == [], "a data source counts as a unit"
+    assert "second-bootstrap" not in chosen.capabilities
+
+    again = provider(owner, plan)
+    assert again.build().identity == owner.identity, "the procedure made another cluster"
+    assert troubles(bootstrap(owner, again)) == [], "a replaced resource counts twice"
+
+
+def bootstrap(owner: Owner, made: RebuildProvider) -> Bootstrap:
+    """The last build, as scenarios get it."""
+    phases = tuple(each for each in owner.seen if each.build == "bootstrap")
+    owner.seen.clear()
+    planned = tuple(unit.name for unit in made.units())
+    return Bootstrap(from_nothing=True, planned=planned, phases=phases, finished=datetime.now(UTC))
+
+
+def test_a_procedure_that_fails_is_never_repeated_and_its_cluster_is_judged(owner: Owner) -> None:
+    chosen = provider(owner, owner.planned().digest)
+    chosen.destroy()
+    (owner.outside / "untidy").touch()
+    with pytest.raises(Problem, match="did not build"):
+        chosen.build()
+    (owner.outside / "untidy").unlink()
+    (owner.outside / "dead-wait").touch()
+    with pytest.raises(Problem, match=r"(?s)not repeated unasked.*state: .*--procedure=repeat"):
+        chosen.build()  # as the clean-up of the scenario does
+    assert (owner.runs(), chosen.generation()) == (0, "")
+
+    owner.seen.clear()
+    asked = provider(owner, journal.unfinished(NAME).last("consent")["plan"], resume=True)
+    with pytest.raises(Problem, match="ended with 124"):
+        asked.build()
+    assert (owner.runs(), asked.generation(), asked.attach().identity) == (1, owner.identity, owner.identity)
+    (failed,) = troubles(bootstrap(owner, asked))
+    assert failed.startswith("procedure failed: the procedure ended with 124")

@@ -46,7 +46,7 @@ def test_a_rebuild_that_is_killed_after_every_entry_of_its_journal_is_resumed(ow
         assert killed(owner, plan, resume=unfinished(NAME) is not None) == -signal.SIGKILL
         settle()
         kills += 1
-    assert kills > 20
+    assert (kills > 20, owner.runs()) == (True, 1)
     assert owner.identity != before
     assert owner.machines() == ["machine-1500", "machine-2000"]
     assert owner.state(0).read_bytes() == kept

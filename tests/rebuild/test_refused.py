@@ -75,6 +75,25 @@ def unpushed(owner: Owner) -> None:
 
 WRONG: dict[str, tuple[Callable[[Owner], object], str]] = {
     "not committed": (lambda owner: more(owner, "new.txt", ""), "not committed"),
+    "a check that fails": (lambda owner: (owner.outside / "untidy").touch(), "the check `lint` ended with 1"),
+    "not in its environment": (
+        lambda owner: owner.edit('environment = ["./enter"]', ""),
+        "lint cannot start",
+    ),
+    "an environment that fails": (lambda owner: owner.edit('"./enter"', '"false"'), "`false` ended with 1"),
+    "no procedure": (lambda owner: owner.edit("./bootstrap.sh", "./build.sh"), "is not an executable file"),
+    "no interpreter": (
+        lambda owner: more(owner, "bootstrap.sh", "#!/usr/bin/env no-such-shell\n"),
+        "needs 'no-such-shell'",
+    ),
+    "an old backup": (
+        lambda owner: (owner.outside / "backups").write_text("2020-01-01T00:00:00Z"),
+        "is of 2020",
+    ),
+    "a backup that was named and is missing": (
+        lambda owner: owner.edit("[rebuild]\n", '[backups]\netcd = "a/b"\n\n[rebuild]\n'),
+        "there is no CronJob a/b",
+    ),
     "not pushed": (unpushed, "its upstream branch at"),
     "linked layer": (link_layer, "the same folder"),
     "copied state": (copy_state, "the same lineage"),
@@ -93,7 +112,7 @@ WRONG: dict[str, tuple[Callable[[Owner], object], str]] = {
         lambda owner: owner.edit('"2000"]', '"2000", "2001"]'),
         "no plan deletes the machines 2001",
     ),
-    "too many resources": (lambda owner: owner.edit("most = 4", "most = 3"), "deletes 4 resources"),
+    "too many resources": (lambda owner: owner.edit("most = 6", "most = 5"), "deletes 6 resources"),
     "a resource that is not allowed": (
         lambda owner: owner.edit('["terraform_data.*"]', '["terraform_data.machine*"]'),
         "is not among the layer's `deletes`",

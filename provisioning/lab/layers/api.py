@@ -36,6 +36,7 @@ class Operations:
     units: by name. complete: called when the last layer has converged.
     ready: the units that ran for this apply; each runs once, however many resources it makes.
     failure: the first error of this apply.
+    hurried: the script does not wait for the last layer. owed: it has asked for that, and not got it yet.
     """
 
     lab: Lab
@@ -45,6 +46,18 @@ class Operations:
     complete: Callable[[], None]
     ready: set[str] = field(default_factory=set[str])
     failure: Exception | None = None
+    hurried: bool = False
+    owed: bool = False
+
+    def hurry(self) -> None:
+        """Let the script end while Flux still works: the last gate answers at once."""
+        self.hurried = True
+
+    def catch_up(self) -> None:
+        """Converge the last layer, if a hurried script has left that."""
+        if self.owed:
+            self.owed = self.hurried = False
+            self.converge(str(max(Layer)))
 
     def begin(self) -> None:
         """A plan or an apply begins."""
@@ -60,7 +73,8 @@ class Operations:
         if how.create:
             how.create(self.lab, name)
         else:
-            self._run(unit.layer, None if how.whole_layer else self._with_needs(unit))
+            whole = how.whole_layer and not (self.hurried and unit.layer is max(Layer))
+            self._run(unit.layer, None if whole else self._with_needs(unit))
         if not (made := self.read(kind, name)):
             raise ProvisioningFailed(unit, f"it has not made the {kind} {name}")
         return made
@@ -96,6 +110,9 @@ class Operations:
     def converge(self, layer: str) -> None:
         """Run the units of a layer that its apply has not run, and wait for their gates."""
         self.lab.state.mkdir(parents=True, exist_ok=True, mode=0o700)
+        if self.hurried and Layer(layer) is max(Layer):
+            self.owed = True
+            return
         self._run(Layer(layer))
         self.ready.clear()
         if Layer(layer) is max(Layer):
@@ -137,7 +154,14 @@ class _Server(socketserver.UnixStreamServer):
 
 def server(socket: Path, operations: Operations) -> socketserver.UnixStreamServer:
     """Listen. `handle_request` answers one request, or returns after a moment without one."""
-    offered = (operations.begin, operations.create, operations.read, operations.delete, operations.converge)
+    offered = (
+        operations.begin,
+        operations.create,
+        operations.read,
+        operations.delete,
+        operations.converge,
+        operations.hurry,
+    )
     methods: dict[str, Callable[..., str | None]] = {method.__name__: method for method in offered}
 
     class Handler(BaseHTTPRequestHandler):

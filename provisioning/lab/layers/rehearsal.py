@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING
 from clusterspec import paths
 from clusterspec.provisioning import events
 from clusterspec.provisioning.consent import OPTION, PLAN_OPTION
+from clusterspec.provisioning.lab.layers.workspace import path_outside
 from clusterspec.provisioning.rebuild.journal import Journal
 
 if TYPE_CHECKING:
@@ -77,6 +78,7 @@ class Rehearsal:
         """Run the command once; return its status and its output. kill: as in `Shell.run`."""
         program = (
             "env",
+            f"PATH={path_outside(self._lab)}",
             f"PYTHONPATH={paths.PACKAGE.parent}",
             sys.executable,
             "-m",

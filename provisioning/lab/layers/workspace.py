@@ -14,7 +14,7 @@ from clusterspec.inventory.problem import Problem
 from clusterspec.provisioning.identity.administration import realm_of
 from clusterspec.provisioning.lab import machine
 from clusterspec.provisioning.lab.lab import needed
-from clusterspec.provisioning.lab.layers import api
+from clusterspec.provisioning.lab.layers import api, token
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
 from clusterspec.provisioning.lab.units.layer_02_services import repository
 
@@ -89,6 +89,7 @@ class Shell:
         """Answer requests as long as something works."""
         while busy():
             self.server.handle_request()
+            self.operations.catch_up()
 
 
 @contextlib.contextmanager
@@ -100,7 +101,7 @@ def shell(operations: api.Operations) -> Generator[Shell]:
     socket = lab.workspace / f"api-{os.getpid()}.sock"
     socket.unlink(missing_ok=True)
     try:
-        with api.server(socket, operations) as server:
+        with api.server(socket, operations) as server, token.rotating(lab.workspace / "token"):
             yield Shell(operations, server, folder, _environment(lab, socket, _install(lab, folder)))
     finally:
         socket.unlink(missing_ok=True)
@@ -156,6 +157,11 @@ def _install(lab: Lab, folder: Path) -> Path:
     return file
 
 
+def path_outside(lab: Lab) -> str:
+    """Return the PATH of a shell that has not entered the checkout's environment."""
+    return f"{lab.artifacts.bin}:{os.environ['PATH']}"
+
+
 def _environment(lab: Lab, socket: Path, configuration: Path) -> dict[str, str]:
     # A killed provider leaves its socket behind; here a sweep removes it.
     temporary = lab.workspace / "tmp"
@@ -170,7 +176,7 @@ def _environment(lab: Lab, socket: Path, configuration: Path) -> dict[str, str]:
         },
         machine.MARK: lab.name,
         "LAB_API": str(socket),
-        "PATH": f"{lab.artifacts.bin}:{os.environ['PATH']}",
+        "PATH": f"{lab.workspace / 'platform/scripts'}:{path_outside(lab)}",
         "TMPDIR": str(temporary),
         "XDG_STATE_HOME": str(lab.workspace / "state"),
         "TF_CLI_CONFIG_FILE": str(configuration),
@@ -181,4 +187,5 @@ def _environment(lab: Lab, socket: Path, configuration: Path) -> dict[str, str]:
         "TF_VAR_machines": json.dumps([host.name for host in lab.machines]),
         "TF_VAR_persistent_state": str(lab.persistent / "terraform.tfstate"),
         "TF_VAR_realm": realm_of(needed(inventory.identity, "identity")),
+        "TF_VAR_token": str(lab.workspace / "token"),
     }

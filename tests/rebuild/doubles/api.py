@@ -21,11 +21,16 @@ def served(outside: Path) -> Iterator[int]:
     class Page(BaseHTTPRequestHandler):
         def do_GET(self) -> None:
             identity = outside / "identity"
-            if not identity.exists():
+            if not identity.exists() or (outside / "api-is-down").exists():
                 self.close_connection = True
                 return
-            found = _answers(identity.read_text().strip()).get(self.path.partition("?")[0])
-            data = json.dumps(found or {"kind": "Status", "message": "not found"}).encode()
+            found = _answers(outside).get(self.path.partition("?")[0])
+            missing = {
+                "kind": "Status",
+                "reason": "NotFound",
+                "details": {"name": self.path.rpartition("/")[2]},
+            }
+            data = json.dumps(found or missing).encode()
             self.send_response(200 if found else 404)
             self.send_header("Content-Length", str(len(data)))
             self.end_headers()
@@ -42,14 +47,37 @@ def served(outside: Path) -> Iterator[int]:
         thread.join()
 
 
-def _answers(identity: str) -> dict[str, Any]:
+def _answers(outside: Path) -> dict[str, Any]:
+    """The file `backups` has the time of the last snapshots; each `claim-NAME` is a claim."""
     now = datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
-    job = {"spec": {"schedule": "@daily"}, "status": {"lastSuccessfulTime": now}}
+    identity = (outside / "identity").read_text().strip()
     ready = {"conditions": [{"type": "Ready", "status": "True"}]}
-    return {
+    claims = [{"metadata": {"namespace": "git", "name": each.name}} for each in outside.glob("claim-*")]
+    found: dict[str, Any] = {
         "/version": {"gitVersion": "v1.36.3"},
         "/api/v1/namespaces/kube-system": {"metadata": {"uid": identity, "creationTimestamp": now}},
         "/api/v1/nodes": {"items": [{"metadata": {"name": name}, "status": ready} for name in NODES]},
-        "/apis/batch/v1/namespaces/kube-system/cronjobs/etcd-snapshot": job,
-        "/apis/batch/v1/namespaces/vault/cronjobs/vault-snapshot": job,
+        "/api/v1/persistentvolumeclaims": {"items": claims},
+        "/api/v1/pods": {"items": []},
+        "/api/v1/events": {"items": []},
+        "/apis/apps/v1/deployments": {"items": [_deployment(outside)]},
+        "/apis/apps/v1/statefulsets": {"items": []},
+        "/apis/apps/v1/daemonsets": {"items": []},
     }
+    if (outside / "backups").exists():
+        job = {
+            "spec": {"schedule": "@daily"},
+            "status": {"lastSuccessfulTime": (outside / "backups").read_text() or now},
+        }
+        found["/apis/batch/v1/namespaces/kube-system/cronjobs/etcd-snapshot"] = job
+    return found
+
+
+def _deployment(outside: Path) -> dict[str, Any]:
+    """It has no pod while the file `starting` exists, which each request makes one character shorter."""
+    starting = outside / "starting"
+    left = starting.read_text() if starting.exists() else ""
+    if left:
+        starting.write_text(left[1:])
+    status = {"readyReplicas": 0 if left else 1, "availableReplicas": 0 if left else 1}
+    return {"metadata": {"namespace": "git", "name": "gitea"}, "spec": {"replicas": 1}, "status": status}

@@ -4,6 +4,16 @@ data "terraform_remote_state" "persistent" {
   config  = { path = "../00-persistent-auth/terraform.tfstate" }
 }
 
+variable "token" {
+  type = string
+}
+
+# Whoever reads this gets a new token, and the last one is void.
+data "terraform_remote_state" "token" {
+  backend = "local"
+  config  = { path = var.token }
+}
+
 resource "terraform_data" "machine" {
   for_each         = toset(["1500", "2000"])
   input            = each.key
@@ -18,8 +28,35 @@ resource "terraform_data" "machine" {
   }
 }
 
-resource "terraform_data" "cluster" {
+# Every plan changes it. Without a valid token the machines cannot be deleted.
+resource "terraform_data" "login" {
+  input      = sha256(data.terraform_remote_state.token.outputs.token)
   depends_on = [terraform_data.machine]
+
+  provisioner "local-exec" {
+    when    = destroy
+    command = "exec token-is-valid"
+  }
+}
+
+# Is read during the apply.
+data "terraform_remote_state" "late" {
+  backend    = "local"
+  config     = { path = "../00-persistent-auth/terraform.tfstate" }
+  depends_on = [terraform_data.login]
+}
+
+# Every plan replaces this, and changes the output.
+resource "terraform_data" "applied" {
+  triggers_replace = timestamp()
+}
+
+output "ready_at" {
+  value = timestamp()
+}
+
+resource "terraform_data" "cluster" {
+  depends_on = [terraform_data.login]
 
   provisioner "local-exec" {
     command = "cat /proc/sys/kernel/random/uuid > ../../../outside/identity"

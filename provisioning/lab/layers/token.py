@@ -1,0 +1,55 @@
+"""A token that is replaced whenever it is read, as by an external data source that deletes one and makes another.
+
+The source is a named pipe that `terraform_remote_state` reads as a state, so that it takes no provider.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import secrets
+import threading
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from collections.abc import Generator
+    from pathlib import Path
+
+
+@contextlib.contextmanager
+def rotating(source: Path) -> Generator[None]:
+    """Serve the pipe. The one token that is valid is in the file `SOURCE.valid`."""
+    ended = threading.Event()
+    _renew(source)
+    thread = threading.Thread(target=_serve, args=(source, ended), daemon=True, name="token")
+    thread.start()
+    try:
+        yield
+    finally:
+        ended.set()
+        with contextlib.suppress(FileNotFoundError):
+            while thread.is_alive():
+                os.close(os.open(source, os.O_RDONLY | os.O_NONBLOCK))
+                thread.join(0.05)
+        source.unlink(missing_ok=True)
+
+
+def _serve(source: Path, ended: threading.Event) -> None:
+    while not ended.is_set():
+        with contextlib.suppress(BrokenPipeError), os.fdopen(os.open(source, os.O_WRONLY), "w") as reader:
+            if ended.is_set():
+                return
+            # The next reader must not open the pipe of this one.
+            _renew(source)
+            token = secrets.token_hex(16)
+            source.with_suffix(".valid").write_text(token)
+            outputs = {"token": {"value": token, "type": "string"}}
+            json.dump({"version": 4, "serial": 1, "lineage": "token", "outputs": outputs}, reader)
+
+
+def _renew(source: Path) -> None:
+    following = source.with_suffix(".next")
+    following.unlink(missing_ok=True)
+    os.mkfifo(following, 0o600)
+    following.replace(source)
