@@ -15,15 +15,18 @@ from urllib.parse import urlencode, urlsplit
 
 import urllib3
 
+from clusterspec.probes import sent
 from clusterspec.probes.cluster import kubeauth, kubeclient, rights
 from clusterspec.probes.cluster import kubeconfig as kubeconfigs
 from clusterspec.probes.cluster.kubefiles import Unusable
 from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
+from clusterspec.probes.network import pools
 from clusterspec.probes.network.pools import Bounded
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut, classify
 from clusterspec.probes.waiting import pause
 
 if TYPE_CHECKING:
+    import socket
     from collections.abc import Mapping
 
     from clusterspec.probes.vantage import Vantage
@@ -221,6 +224,22 @@ class Api:
         if not isinstance(reply, NetworkFailure) and reply.status == HTTPStatus.UNAUTHORIZED:
             kubeauth.refused(self._access)
         return reply
+
+    def connect(self, what: str) -> tuple[socket.socket, list[tuple[str, str]]]:
+        """Return a new connection to the server, for another protocol, and the headers that identify the user.
+
+        Raises:
+            CannotObserve: it could not be opened.
+
+        """
+        authorization = self._sign_in()
+        sent.announce_request({"authorization": authorization}, None)
+        try:
+            opened = pools.opened(self._pools, self.server, min(_CONNECT_TIMEOUT, self._timeout))
+        except (urllib3.exceptions.HTTPError, OSError) as error:
+            raise CannotObserve(what, self.vantage.name, str(classify(error) or error)) from error
+        own = [("Authorization", authorization)] if authorization else []
+        return opened, [*own, *kubeauth.impersonation(self._access)]
 
     def _send(
         self, method: str, path: str, what: str, body: Mapping[str, Any] | None, headers: dict[str, str]

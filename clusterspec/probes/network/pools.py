@@ -71,6 +71,19 @@ def dial_from(pools: urllib3.PoolManager, vantage: Vantage, *, reuse: bool) -> N
     cast("Any", pools).pool_classes_by_scheme = classes
 
 
+def opened(pools: urllib3.PoolManager, url: str, timeout: float) -> socket.socket:
+    """Return a new connection as the manager would use it for a URL: through its proxy, and after the TLS handshake."""
+    pool: Any = pools.connection_from_url(url)
+    connection = pool._new_conn()  # noqa: SLF001 - urllib3 offers no connection without a request
+    connection.timeout = timeout
+    if pool.proxy is not None:
+        pool._prepare_proxy(connection)  # noqa: SLF001
+    pool._validate_conn(connection)  # noqa: SLF001
+    if connection.is_closed:
+        connection.connect()
+    return connection.sock
+
+
 def _secure(conn: Any) -> None:
     """Give a connection a kept context. urllib3 would load the files, or the system's authorities, for each one."""
     verify = resolve_cert_reqs(conn.cert_reqs) != ssl.CERT_NONE

@@ -1,0 +1,126 @@
+"""Connections to a pod's port through the API server, as `kubectl port-forward` makes them.
+
+They begin inside the pod, on its loopback. So they need no address, and no NetworkPolicy applies to them, which would
+stop the API server's proxy for Services.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import select
+import socket
+import ssl
+import threading
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any
+
+import websocket
+
+from clusterspec.probes.cluster import rights
+from clusterspec.probes.outcomes import CannotObserve
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from clusterspec.probes.cluster.kubeapi import Api
+    from clusterspec.probes.vantage import Completed
+
+_PROTOCOL = "v4.channel.k8s.io"
+_DATA, _ERROR = b"\x00", b"\x01"
+"""The first byte of a message is its channel. The first message of each has only the number of the port."""
+_PIECE = 65536
+
+
+@dataclass(frozen=True, slots=True)
+class Forwarded:
+    """The vantage point on a pod's loopback. errors: what the container runtime said of failed connections."""
+
+    api: Api
+    namespace: str
+    pod: str
+    errors: list[str] = field(default_factory=list[str], compare=False)
+
+    @property
+    def name(self) -> str:
+        """See `Vantage.name`."""
+        return self.api.vantage.name
+
+    def run(self, argv: Sequence[str], *, timeout: float = 30.0, stdin: bytes | None = None) -> Completed:
+        """See `Vantage.run`. Programs run where the connections to the API start."""
+        return self.api.vantage.run(argv, timeout=timeout, stdin=stdin)
+
+    def dial(self, host: str, port: int, *, timeout: float = 5.0) -> socket.socket:
+        """Connect to a port of the pod, whatever the host. A closed port reads as a connection that ends at once.
+
+        Raises:
+            CannotObserve: the API server does not answer, or refuses.
+
+        """
+        del host
+        what = f"port {port} of the pod {self.namespace}/{self.pod}"
+        # An API server may check a WebSocket for either verb.
+        rights.need(*(rights.Right(verb, "pods/portforward", self.namespace) for verb in ("create", "get")))
+        path = f"/api/v1/namespaces/{self.namespace}/pods/{self.pod}/portforward?ports={port}"
+        try:
+            tunnel = self._upgraded(what, path, timeout)
+        except (websocket.WebSocketException, OSError) as error:
+            raise CannotObserve(what, self.name, _refusal(error)) from None
+        ours, theirs = socket.socketpair()
+        ours.settimeout(timeout)
+        threading.Thread(target=self._relay, args=(tunnel, theirs), daemon=True).start()
+        return ours
+
+    def _upgraded(self, what: str, path: str, timeout: float) -> websocket.WebSocket:
+        sock, headers = self.api.connect(what)
+        try:
+            sock.settimeout(timeout)
+            tunnel: Any = websocket.WebSocket(skip_utf8_validation=True)
+            tunnel.connect(
+                f"ws{self.api.server.removeprefix('http')}{path}",
+                socket=sock,
+                header=[f"{name}: {value}" for name, value in headers],
+                subprotocols=[_PROTOCOL],
+                redirect_limit=0,
+            )
+        except BaseException:
+            sock.close()
+            raise
+        return tunnel
+
+    def _relay(self, tunnel: Any, local: socket.socket) -> None:
+        """Copy in both directions until either side ends; in one thread, because TLS allows no more."""
+        begun = set[bytes]()
+        with (
+            local,
+            contextlib.closing(tunnel.sock),
+            contextlib.suppress(websocket.WebSocketException, OSError),
+        ):
+            while True:
+                buffered = isinstance(tunnel.sock, ssl.SSLSocket) and tunnel.sock.pending()
+                ready = [tunnel.sock] if buffered else select.select([tunnel.sock, local], [], [])[0]
+                if local in ready:
+                    if not (data := local.recv(_PIECE)):
+                        return
+                    tunnel.send_binary(_DATA + data)
+                    continue
+                kind, message = tunnel.recv_data(control_frame=True)
+                channel, data = bytes(message[:1]), message[1:]
+                if kind == websocket.ABNF.OPCODE_CLOSE:
+                    return
+                if kind != websocket.ABNF.OPCODE_BINARY:
+                    continue
+                if channel not in begun:
+                    begun.add(channel)
+                elif channel == _ERROR:
+                    self.errors.append(data.decode(errors="replace"))
+                    return
+                else:
+                    local.sendall(data)
+
+
+def _refusal(error: Exception) -> str:
+    """Without the headers of the answer, which the library's message has."""
+    if not isinstance(error, websocket.WebSocketBadStatusException):
+        return f"{type(error).__name__}: {error}"
+    body: bytes = getattr(error, "resp_body", None) or b""
+    return f"HTTP {error.status_code}: {' '.join(body.decode(errors='replace').split())[:400]}"
