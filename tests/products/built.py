@@ -27,6 +27,14 @@ def programs(name: str) -> Path:
 
 
 @cache
+def of_the_lab(name: str) -> Path:
+    """Return the folder with the programs of one of the lab's own Go modules."""
+    lab = pins.load()
+    place, task = Place(default_root()), Task(silent, name, 1, 1)
+    return build.program(lab.module(name), toolchain.find(lab.toolchain), place, task)
+
+
+@cache
 def debian(*packages: str) -> Path:
     """Return the folder with the programs of Debian packages, which are not installed: no service starts."""
     folder = default_root() / "debian" / "+".join(packages)

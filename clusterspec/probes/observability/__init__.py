@@ -1,0 +1,1 @@
+"""Metrics, alerts, logs, traces and dashboards."""

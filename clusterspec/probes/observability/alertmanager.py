@@ -1,0 +1,156 @@
+"""Alertmanager's routes, alerts and silences, by its API v2."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.observability import routing, rules
+from clusterspec.probes.observability.routing import Matcher
+from clusterspec.probes.observability.servers import Server, loaded, span, total, unix
+
+_OF_ALL = frozenset({"severity", "cluster", "prometheus", "prometheus_replica", "env", "environment"})
+"""Labels that name neither an alert nor its object."""
+_ANYTHING = "Zq7 any_value-0.9"
+
+
+def configuration(server: Server) -> JsonObject:
+    """Return the configuration in effect; it has no secret."""
+    return loaded(part(server.json("/api/v2/status"), "config").get("original", ""))
+
+
+def alerts(server: Server, labels: Mapping[str, str]) -> list[JsonObject]:
+    """Return its alerts with these labels, also suppressed ones."""
+    found: list[JsonObject] = server.json("/api/v2/alerts")
+    return [one for one in found if labels.items() <= one["labels"].items()]
+
+
+def not_firing(prometheus: Server, name: str, labels: Mapping[str, str]) -> Iterator[Finding]:
+    """Yield that no alert of this name fires with these labels."""
+    if any(one.name == name and labels.items() <= one.labels.items() for one in rules.firing(prometheus)):
+        return
+    if any(one["name"] == name for group in rules.groups(prometheus) for one in parts(group, "rules")):
+        advice = "Check that its expression has a result: the metric exists, with these labels."
+        yield Finding(f"Alert {name}", "NotFiring", f"it does not fire{_for(labels)}", advice)
+    else:
+        yield _without_rule(name)
+
+
+def not_active(prometheus: Server, server: Server, name: str, labels: Mapping[str, str]) -> Iterator[Finding]:
+    """Yield why an alert that fires is not active in Alertmanager."""
+    found = alerts(server, {"alertname": name, **labels})
+    # Alertmanager keeps an alert for minutes after it last heard of it.
+    known = parts(prometheus.json("/api/v1/alertmanagers"), "data", "activeAlertmanagers")
+    if not found or not known:
+        sent = ", ".join(one["url"] for one in known) or "no Alertmanager"
+        message = f"{name} fires, and does not reach {server.object}; alerts are sent to {sent}"
+        yield Finding(prometheus.object, "NotSent", message, "Correct `alerting` in its configuration.")
+    for status in (one["status"] for one in found):
+        for silence in status.get("silencedBy") or ():
+            yield Finding(
+                f"Silence {silence}", "Silenced", f"it mutes {name}{_for(labels)}", _expire(silence)
+            )
+        if status.get("inhibitedBy"):
+            advice = "Narrow the inhibit rule, or resolve the alert that inhibits it."
+            yield Finding(f"Alert {name}", "Inhibited", "another alert mutes it", advice)
+
+
+def inactive(prometheus: Server, server: Server, name: str) -> Iterable[Finding]:
+    """Return where an alert gets stuck between its rule and Alertmanager."""
+    return tuple(not_firing(prometheus, name, {})) or not_active(prometheus, server, name, {})
+
+
+def unrouted(prometheus: Server, server: Server) -> Iterator[Finding]:
+    """Yield each receiver at which critical alerts end although it sends nothing."""
+    routes, lost = configuration(server), dict[str, set[str]]()
+    critical = [one for one in rules.alerting(prometheus) if one.labels.get("severity") == rules.CRITICAL]
+    if not critical:
+        yield rules.without_critical_rule(prometheus)
+    for rule in critical:
+        chosen = routing.receivers(routes, rule.labels)
+        if not any(one.integrations for one in chosen):
+            lost.setdefault(chosen[0].name, set()).add(rule.name)
+    for name, names in sorted(lost.items()):
+        said = f"it sends nothing, and gets {len(names)} critical alerts: {', '.join(sorted(names)[:5])}"
+        yield Finding(f"Receiver {name}", "NoRoute", said, "Route them to a receiver that reaches a person.")
+
+
+def misrouted(
+    prometheus: Server, server: Server, name: str, labels: Mapping[str, str], receiver: str
+) -> Iterator[Finding]:
+    """Yield why the alert for a pod with these labels would not reach this receiver, or would page someone else."""
+    routes, found = configuration(server), rules.alerting(prometheus)
+    if not any(one.name == name for one in found):
+        yield _without_rule(name)
+    advice = f'Make the first route one to {receiver} for namespace =~ "clusterspec-[0-9a-f]{{8}}-.*".'
+    # A failing pod also fires the other alerts about pods.
+    for rule in (one for one in found if one.name == name or "kube_pod_" in one.expression):
+        chosen = [one for one in routing.receivers(routes, {**rule.labels, **labels}) if one.integrations]
+        others = ", ".join(one.name for one in chosen if one.name != receiver)
+        if others or (rule.name == name and not chosen):
+            said = (
+                f"{rule.name} of the scenario's pod would reach {others or 'nobody'}, so no pod was started"
+            )
+            yield Finding(f"Receiver {receiver}", "NoRoute", said, advice)
+            return
+        if rule.name == name and not chosen[0].resolves:
+            said = "it would not be told when an alert ends"
+            yield Finding(f"Receiver {receiver}", "ResolvedNotSent", said, "Set send_resolved: true.")
+
+
+def silences(server: Server, longest: float) -> Iterator[Finding]:
+    """Yield each silence that names no alert and no object, or lasts more than so many seconds."""
+    for one in server.json("/api/v2/silences"):
+        if one["status"]["state"] == "expired":
+            continue
+        matchers, lasts = (
+            [_matcher(each) for each in one["matchers"]],
+            unix(one["endsAt"]) - unix(one["startsAt"]),
+        )
+        name, by = f"Silence {one['id']}", (f"by {one['createdBy']}: {one['comment']}",)
+        said = f"it mutes {', '.join(map(str, matchers))} for {span(lasts)}, until {one['endsAt']}"
+        if not any(map(_narrows, matchers)):
+            yield Finding(
+                name, "Silenced", f"{said}; that names no alert and no object", _expire(one["id"]), by
+            )
+        elif lasts > longest:
+            yield Finding(name, "Silenced", f"{said}; {span(longest)} are allowed", _expire(one["id"]), by)
+
+
+def not_reloaded(servers: Sequence[Server]) -> Iterator[Finding]:
+    """Yield that a replica has rejected its configuration, or does not know the others."""
+    for server in servers:
+        if total(server.metrics().get("alertmanager_config_last_reload_successful")) != 1:
+            said = "it runs with an earlier configuration, and would not start again"
+            yield Finding(server.object, "ReloadFailed", said, "Its log names the error; correct it.")
+        members = max(len(parts(server.json("/api/v2/status"), "cluster", "peers")), 1)
+        if members < len(servers):
+            said = f"a replica knows {members} of {len(servers)}, so notifications are doubled and silences differ"
+            yield Finding(
+                server.object, "ClusterSplit", said, "Allow port 9094, TCP and UDP, between its pods."
+            )
+
+
+def _matcher(item: JsonObject) -> Matcher:
+    equal, regex = item.get("isEqual", True), item.get("isRegex")
+    return Matcher(
+        item["name"], ("=~" if equal else "!~") if regex else ("=" if equal else "!="), item["value"]
+    )
+
+
+def _narrows(matcher: Matcher) -> bool:
+    return matcher.label not in _OF_ALL and not matcher.accepts("") and not matcher.accepts(_ANYTHING)
+
+
+def _without_rule(name: str) -> Finding:
+    advice = "Load the rule, or correct its name in [alerts] of the inventory."
+    return Finding(f"Alert {name}", "NoRule", "Prometheus has no such rule", advice)
+
+
+def _expire(silence: str) -> str:
+    return f"End it: amtool silence expire {silence}"
+
+
+def _for(labels: Mapping[str, str]) -> str:
+    return "".join(f" for the {key} {value}" for key, value in labels.items())

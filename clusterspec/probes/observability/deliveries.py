@@ -1,0 +1,137 @@
+"""One alert on its way from Prometheus' rule to a receiver."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any, cast
+
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.observability import alertmanager
+from clusterspec.probes.observability.servers import Failed, Server, total
+
+if TYPE_CHECKING:
+    from clusterspec.probes.vantage import Vantage
+
+FIRING = "firing"
+
+
+@dataclass(frozen=True, slots=True)
+class Sent:
+    """The requests that all replicas have made to all receivers; Alertmanager does not count by receiver."""
+
+    delivered: float = 0.0
+    failed: float = 0.0
+
+
+def sent(servers: Iterable[Server]) -> Sent:
+    """Return the counters."""
+    found = [server.metrics() for server in servers]
+    tried = sum(total(one.get("alertmanager_notification_requests_total")) for one in found)
+    failed = sum(total(one.get("alertmanager_notification_requests_failed_total")) for one in found)
+    return Sent(tried - failed, failed)
+
+
+def inbox(vantage: Vantage, url: str) -> Server:
+    """Return the server that lists what a receiver got."""
+    return Server("its inbox", vantage, url)
+
+
+@dataclass(slots=True)
+class Followed:
+    """The alert of this name with these labels, which is to reach this receiver.
+
+    inbox: lists what the receiver got. Without it, the evidence is that Alertmanager has delivered something since the
+    alert was last seen in its earlier state (`before`), and has failed with nothing.
+    """
+
+    prometheus: Callable[[], Server]
+    alertmanagers: Callable[[], Sequence[Server]]
+    name: str
+    labels: Mapping[str, str]
+    receiver: str
+    inbox: Server | None = None
+    before: Sent = Sent()
+
+    def misrouted(self, more: Mapping[str, str]) -> Iterator[Finding]:
+        """Yield why the alert, with these labels too, would not reach the receiver, or would page someone else."""
+        servers = self.alertmanagers()
+        self.before = sent(servers)
+        labels = {**self.labels, **more}
+        return alertmanager.misrouted(self.prometheus(), servers[0], self.name, labels, self.receiver)
+
+    def not_firing(self) -> tuple[Finding, ...]:
+        """Return that it does not fire."""
+        counted = sent(self.alertmanagers())
+        if found := tuple(alertmanager.not_firing(self.prometheus(), self.name, self.labels)):
+            self.before = counted
+        return found
+
+    def still_firing(self) -> Iterator[Finding]:
+        """Yield that it fires."""
+        counted = sent(self.alertmanagers())
+        if not any(alertmanager.not_firing(self.prometheus(), self.name, self.labels)):
+            self.before = counted
+            advice = "Check for how long its expression looks back."
+            yield Finding(f"Alert {self.name}", "NotResolved", "it fires although its cause is gone", advice)
+
+    def undelivered(self, state: str) -> Iterable[Finding]:
+        """Return why the receiver was not told that it is "firing" or "resolved"."""
+        servers = self.alertmanagers()
+        if state == FIRING and (
+            stuck := tuple(alertmanager.not_active(self.prometheus(), servers[0], self.name, self.labels))
+        ):
+            return stuck
+        now, evidence = sent(servers), ()
+        failed = now.failed > self.before.failed
+        try:
+            if (
+                state in self._received(self.inbox)
+                if self.inbox
+                else now.delivered > self.before.delivered and not failed
+            ):
+                return ()
+        except Failed as unread:
+            evidence = (f"its inbox{unread.finding.message}",)
+        why = "Alertmanager's requests fail" if failed else "no request of Alertmanager has failed"
+        advice = (
+            "Alertmanager's log has the error."
+            if failed
+            else "Check the route's intervals, and the receiver's URL."
+        )
+        said = f"it was not told that the alert is {state}; {why}"
+        return (Finding(f"Receiver {self.receiver}", "NotDelivered", said, advice, evidence),)
+
+    def _received(self, listing: Server) -> set[str]:
+        wanted = {**self.labels, "alertname": self.name}.items()
+        return {str(one["status"]) for one in _alerts(listing.text("")) if wanted <= one["labels"].items()}
+
+
+def _alerts(value: object) -> Iterator[dict[str, Any]]:
+    """Yield the alerts at any depth, also in texts: a service such as ntfy wraps the body as its message."""
+    if isinstance(value, str):
+        yield from _alerts(_documents(value))
+    elif isinstance(value, list):
+        for each in cast("list[object]", value):
+            yield from _alerts(each)
+    elif isinstance(value, dict):
+        item = cast("dict[str, Any]", value)
+        if isinstance(item.get("labels"), dict) and "status" in item:
+            yield item
+        else:
+            yield from _alerts(list(item.values()))
+
+
+def _documents(text: str) -> list[object]:
+    """Return the JSON in a text: one document, or one in each line."""
+    if not text.lstrip().startswith(("{", "[")):
+        return []
+    with contextlib.suppress(ValueError):
+        return [json.loads(text)]
+    found = list[object]()
+    for line in text.splitlines():
+        with contextlib.suppress(ValueError):
+            found.append(json.loads(line))
+    return found

@@ -1,0 +1,153 @@
+"""Grafana's data sources and dashboards, by its HTTP API. Written from its description: the lab has no Grafana."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from http import HTTPStatus
+from typing import Any, cast
+
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
+from clusterspec.probes.observability.servers import Server
+
+_THROUGH = {"alertmanager": "/api/v2/status", "loki": "/loki/api/v1/labels"}
+"""What decides after a failed health check: Alertmanager's plugin has none, and Loki 2.6 does not know its query."""
+_NO_CHECK = frozenset({"plugin.unavailable", "plugin.notImplemented"})
+_VARIABLE = re.compile(r"\$\{(\w+)(?::\w+)?\}|\$(\w+)|\[\[(\w+)\]\]")
+_LABEL_VALUES = re.compile(r"\s*label_values\((?:(.+),)?\s*(\w+)\s*\)\s*", re.DOTALL)
+
+
+def unhealthy(server: Server) -> Iterator[Finding]:
+    """Yield each data source that does not work; also that there is none."""
+    sources: list[JsonObject] = server.json("/api/datasources")
+    if not sources:
+        yield Finding(server.object, "NoDataSource", "it has no data source", "Check its provisioning.")
+    for source in sources:
+        reply = server.ask(f"/api/datasources/uid/{source['uid']}/health")
+        said = parsed(reply.body) or {}
+        if said.get("status") == "OK":
+            continue
+        if path := _THROUGH.get(source["type"]):
+            if server.ask(f"/api/datasources/proxy/uid/{source['uid']}{path}").status == HTTPStatus.OK:
+                continue
+        elif said.get("messageId") in _NO_CHECK:
+            continue
+        message = f"{source.get('url')}: {said.get('message') or f'HTTP {reply.status}'}"
+        yield Finding(
+            f"DataSource {source['name']}", "Unhealthy", message, "Correct its URL, or start its server."
+        )
+
+
+def without_data(
+    server: Server, titles: Iterable[str], nodes: Mapping[str, str], now: float
+) -> Iterator[Finding]:
+    """Yield each of these dashboards that lacks a node, or has an empty panel for one. nodes: addresses by name."""
+    sources: list[JsonObject] = server.json("/api/datasources")
+    for title in titles:
+        name = f"Dashboard {title}"
+        hits = [
+            one for one in server.json("/api/search", type="dash-db", query=title) if one["title"] == title
+        ]
+        if not hits:
+            advice = "Check its provisioning, or correct dashboards.of_nodes in the inventory."
+            yield Finding(name, "NotFound", f"{server.object} does not have it", advice)
+            continue
+        board = _Dashboard(
+            server, part(server.json(f"/api/dashboards/uid/{hits[0]['uid']}"), "dashboard"), sources, now
+        )
+        for node, address in nodes.items():
+            chosen = board.variables({node, address})
+            if chosen is None:
+                yield Finding(
+                    name, "NodeMissing", f"no variable offers {node}", "Check that its exporter is scraped."
+                )
+            elif empty := board.empty(chosen):
+                advice = "Compare the labels in their queries with those of the metrics."
+                yield Finding(name, "NoData", f"for {node}, no data in: {', '.join(empty)}", advice)
+
+
+@dataclass(frozen=True, slots=True)
+class _Dashboard:
+    """What a browser does with a dashboard of Prometheus' queries."""
+
+    server: Server
+    model: JsonObject
+    sources: list[JsonObject]
+    now: float
+
+    def variables(self, names: set[str]) -> dict[str, str] | None:
+        """Return each variable's value for the node with this name or address, else its first; None if none has it."""
+        chosen, offered = dict[str, str](), False
+        for variable in parts(self.model, "templating", "list"):
+            values = self._values(variable, chosen)
+            own = [one for one in values if not names.isdisjoint({one, one.rpartition(":")[0]})]
+            chosen[variable["name"]] = next(iter(own or values), "")
+            offered = offered or bool(own)
+        return chosen if offered else None
+
+    def _values(self, variable: JsonObject, chosen: Mapping[str, str]) -> list[str]:
+        written: Any = variable.get("query") or ""
+        query = str(cast("JsonObject", written).get("query", "") if isinstance(written, dict) else written)
+        if variable["type"] == "datasource":
+            return [one["uid"] for one in self._default_first() if one["type"] == query]
+        if variable["type"] == "query" and (match := _LABEL_VALUES.fullmatch(_filled(query, chosen))):
+            uid = self._source(variable.get("datasource"), chosen)
+            path = f"/api/datasources/uid/{uid}/resources/api/v1/label/{match[2]}/values"
+            series = {"match[]": match[1]} if match[1] else {}
+            return (
+                self.server.json(path, start=int(self.now - 3600), end=int(self.now), **series).get("data")
+                or []
+            )
+        current: Any = part(variable, "current").get("value", query)
+        return [str(one) for one in cast("list[object]", current if isinstance(current, list) else [current])]
+
+    def empty(self, chosen: Mapping[str, str]) -> list[str]:
+        """Return the titles of the panels of which no query has data of the last ten minutes."""
+        top = parts(self.model, "panels") or parts(self.model, "rows")
+        panels = [*top, *(one for row in top for one in parts(row, "panels"))]
+        asked = [(one, queries) for one in panels if (queries := self._queries(one, chosen))]
+        if not asked:
+            return ["any panel"]
+        return [str(panel.get("title")) for panel, queries in asked if not self._has_data(queries)]
+
+    def _queries(self, panel: JsonObject, chosen: Mapping[str, str]) -> list[JsonObject]:
+        return [
+            {
+                "refId": f"Q{number}",
+                "datasource": {"uid": self._source(one.get("datasource") or panel.get("datasource"), chosen)},
+                # The server replaces $__rate_interval and the like.
+                "expr": _filled(one["expr"], chosen),
+                "range": True,
+                "intervalMs": 60_000,
+                "maxDataPoints": 10,
+            }
+            for number, one in enumerate(parts(panel, "targets"))
+            if one.get("expr") and not one.get("hide")
+        ]
+
+    def _has_data(self, queries: list[JsonObject]) -> bool:
+        path = "/api/ds/query"
+        reply = self.server.ask(path, {"from": "now-10m", "to": "now", "queries": queries})
+        # If a query fails, the status is 400 or 207, and the others have their results.
+        results = part(parsed(reply.body) or {}, "results")
+        if not results:
+            raise self.server.unusable(path, reply)
+        frames = (frame for result in results.values() for frame in parts(result, "frames"))
+        columns = (column for frame in frames for column in parts(frame, "data", "values")[1:])
+        return any(value is not None for column in columns for value in cast("list[object]", column))
+
+    def _source(self, reference: object, chosen: Mapping[str, str]) -> str:
+        """Return the UID of the data source with this UID or name; of the default one for nothing."""
+        text = cast("JsonObject", reference).get("uid") if isinstance(reference, dict) else reference
+        wanted = _filled(str(text or ""), chosen)
+        found = (one["uid"] for one in self._default_first() if wanted in {"", one["uid"], one["name"]})
+        return next(found, wanted)
+
+    def _default_first(self) -> list[JsonObject]:
+        return sorted(self.sources, key=lambda one: not one.get("isDefault"))
+
+
+def _filled(text: str, chosen: Mapping[str, str]) -> str:
+    return _VARIABLE.sub(lambda match: chosen.get(match[1] or match[2] or match[3], match[0]), text)

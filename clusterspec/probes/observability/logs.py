@@ -1,0 +1,218 @@
+"""One question to a log store, in the dialect of Loki or of VictoriaLogs: lines with labels and a text, in a window."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections import Counter
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from datetime import UTC, datetime
+from typing import Protocol
+
+from clusterspec.probes.jsonobjects import part, parts
+from clusterspec.probes.observability.servers import Server, loaded, seconds, total, unix
+from clusterspec.probes.outcomes import CannotObserve
+
+_NANO = 10**9
+_PAGE = 5000
+"""Loki's default `max_entries_limit_per_query`."""
+_LIMIT = re.compile(r"max entries limit per query exceeded.*> ([1-9]\d*)\)")
+_RANGE = "/loki/api/v1/query_range"
+
+
+@dataclass(frozen=True, slots=True)
+class Question:
+    """labels: a value of None stands for any. start, end: Unix times, the end excluded. most: how many lines."""
+
+    labels: Mapping[str, str | None]
+    start: float
+    end: float
+    text: str = ""
+    most: int = 50_000
+
+
+@dataclass(frozen=True, slots=True)
+class Line:
+    """A line. at: Unix time in nanoseconds."""
+
+    at: int
+    text: str
+    labels: Mapping[str, str] = field(default_factory=dict[str, str])
+
+
+class Store(Protocol):
+    """A log store. Every method raises `servers.Failed` without a usable answer."""
+
+    @property
+    def server(self) -> Server:
+        """Its server."""
+        ...
+
+    def lines(self, question: Question) -> list[Line]:
+        """Return the lines, the oldest first. Of more than `most`, the store chooses."""
+        ...
+
+    def values(self, label: str, start: float, end: float) -> frozenset[str]:
+        """Return the values of a label in a window."""
+        ...
+
+    def retention(self) -> float | None:
+        """Return for how many seconds it is configured to keep and return lines; None: for ever."""
+        ...
+
+    def dropped(self) -> Mapping[str, float]:
+        """Return how many lines it has refused since its start, by reason."""
+        ...
+
+
+def headers(kind: str, tenant: str | None) -> dict[str, str]:
+    """Return the headers that choose a tenant."""
+    if tenant and kind == "victorialogs":
+        return dict(zip(("AccountID", "ProjectID"), tenant.split(":"), strict=True))
+    return {"X-Scope-OrgID": tenant} if tenant else {}
+
+
+def store(kind: str, server: Server) -> Store:
+    """Return the store of this product."""
+    return Loki(server) if kind == "loki" else VictoriaLogs(server)
+
+
+@dataclass(frozen=True, slots=True)
+class Loki:
+    """Loki 2.6 or later. See `Store`."""
+
+    server: Server
+
+    def lines(self, question: Question) -> list[Line]:
+        """See `Store.lines`. A page begins at the time of the last line, which more lines may have."""
+        found, size, start = list[Line](), min(_PAGE, question.most), int(question.start * _NANO)
+        while len(found) < question.most:
+            page, size = self._page(question, start, size)
+            known = Counter(_key(one) for one in found[-size:] if one.at == start)
+            found += _without(page, known)
+            if len(page) < size:
+                break
+            if page[-1].at == start and len(found) < question.most:
+                why = f"{size} lines have the same time, which is Loki's limit for one answer"
+                raise CannotObserve("all lines", self.server.vantage.name, why)
+            start = page[-1].at
+        return found[: question.most]
+
+    def _page(self, question: Question, start: int, size: int) -> tuple[list[Line], int]:
+        """Return a page, and the size that the server allows."""
+        labels = question.labels.items()
+        selector = ",".join(
+            f'{key}=~".+"' if value is None else f"{key}={_quoted(value)}" for key, value in labels
+        )
+        query = f"{{{selector}}}" + (f" |= {_quoted(question.text)}" if question.text else "")
+        end = int(question.end * _NANO)
+        reply = self.server.ask(_RANGE, query=query, start=start, end=end, limit=size, direction="forward")
+        if reply.status == 400 and (limit := _LIMIT.search(reply.text)) and int(limit[1]) < size:  # noqa: PLR2004
+            return self._page(question, start, int(limit[1]))
+        streams = parts(self.server.parsed(_RANGE, reply), "data", "result")
+        found = (Line(int(entry[0]), entry[1], one["stream"]) for one in streams for entry in one["values"])
+        return sorted(found, key=lambda one: one.at), size
+
+    def values(self, label: str, start: float, end: float) -> frozenset[str]:
+        """See `Store.values`. The index may also have values from around the window."""
+        path = f"/loki/api/v1/label/{label}/values"
+        return frozenset(
+            self.server.json(path, start=int(start * _NANO), end=int(end * _NANO)).get("data") or ()
+        )
+
+    def retention(self) -> float | None:
+        """See `Store.retention`: the shortest of its limits. Those of single tenants and streams are not read."""
+        found = loaded(self.server.text("/config"))
+        limits, tables = part(found, "limits_config"), part(found, "table_manager")
+        periods = (
+            part(found, "compactor").get("retention_enabled") and limits.get("retention_period"),
+            tables.get("retention_deletes_enabled") and tables.get("retention_period"),
+            limits.get("max_query_lookback"),
+            part(found, "chunk_store_config").get("max_look_back_period"),
+        )
+        return min((seconds(each) for each in periods if seconds(each)), default=None)
+
+    def dropped(self) -> Mapping[str, float]:
+        """See `Store.dropped`."""
+        return _by_reason(self.server, "loki_discarded_samples_total")
+
+
+@dataclass(frozen=True, slots=True)
+class VictoriaLogs:
+    """VictoriaLogs. See `Store`."""
+
+    server: Server
+
+    def lines(self, question: Question) -> list[Line]:
+        """See `Store.lines`."""
+        filters = [
+            _window(question.start, question.end),
+            *(
+                f"{_quoted(key)}:{'*' if value is None else f'={_quoted(value)}'}"
+                for key, value in question.labels.items()
+            ),
+            # A phrase would match whole words only.
+            *([f"_msg:~{_quoted(re.escape(question.text))}"] if question.text else ()),
+        ]
+        path = "/select/logsql/query"
+        reply = self.server.ask(path, query=f"{' '.join(filters)} | limit {question.most}")
+        try:
+            # Not splitlines, which also splits at characters that JSON does not escape.
+            rows = [json.loads(row) for row in reply.text.split("\n") if row]
+            found = [Line(_nanoseconds(row.pop("_time")), row.pop("_msg", ""), row) for row in rows]
+        except (ValueError, KeyError):
+            raise self.server.unusable(path, reply) from None
+        if reply.status != 200:  # noqa: PLR2004
+            raise self.server.unusable(path, reply)
+        return sorted(found, key=lambda one: one.at)
+
+    def values(self, label: str, start: float, end: float) -> frozenset[str]:
+        """See `Store.values`."""
+        found = self.server.json("/select/logsql/field_values", query=_window(start, end), field=label)
+        return frozenset(one["value"] for one in parts(found, "values"))
+
+    def retention(self) -> float | None:
+        """See `Store.retention`. A number without a unit is months."""
+        period = self.flags().get("retentionPeriod", "")
+        return seconds(period) or seconds(f"{period}M") or None
+
+    def flags(self) -> Mapping[str, str]:
+        """Return the values of its command-line flags."""
+        return {one.labels["name"]: one.labels["value"] for one in self.server.metrics().get("flag", ())}
+
+    def dropped(self) -> Mapping[str, float]:
+        """See `Store.dropped`."""
+        return _by_reason(self.server, "vl_rows_dropped_total")
+
+
+def _by_reason(server: Server, metric: str) -> dict[str, float]:
+    found = server.metrics().get(metric, [])
+    reasons = {one.labels.get("reason", "") for one in found}
+    return {why: total(one for one in found if one.labels.get("reason", "") == why) for why in reasons}
+
+
+def _key(line: Line) -> tuple[object, ...]:
+    return line.at, line.text, *sorted(line.labels.items())
+
+
+def _without(page: list[Line], known: Counter[tuple[object, ...]]) -> Iterator[Line]:
+    for line in page:
+        if known and known[key := _key(line)] > 0:
+            known[key] -= 1
+        else:
+            yield line
+
+
+def _quoted(text: str) -> str:
+    return json.dumps(text, ensure_ascii=False)
+
+
+def _window(start: float, end: float) -> str:
+    first, last = (f"{datetime.fromtimestamp(each, UTC):%Y-%m-%dT%H:%M:%S.%fZ}" for each in (start, end))
+    return f"_time:[{first}, {last})"
+
+
+def _nanoseconds(text: str) -> int:
+    whole, _, fraction = text.removesuffix("Z").partition(".")
+    return int(unix(f"{whole}Z")) * _NANO + int(fraction.ljust(9, "0"))

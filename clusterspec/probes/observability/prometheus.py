@@ -1,0 +1,176 @@
+"""Prometheus' targets, samples and configuration, by its HTTP API."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+from urllib.parse import urlsplit
+
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.observability.servers import SCENARIOS, Sample, Server, custom, loaded, seconds, span
+
+if TYPE_CHECKING:
+    from clusterspec.probes.cluster.kubeapi import Api
+
+OPERATOR = "monitoring.coreos.com/v1"
+_MONITORS = {
+    "serviceMonitor": "ServiceMonitor",
+    "podMonitor": "PodMonitor",
+    "probe": "Probe",
+    "scrapeConfig": "ScrapeConfig",
+}
+"""The operator names a scrape pool "serviceMonitor/NAMESPACE/NAME/NUMBER"."""
+_NODE = (
+    "node",
+    "__meta_kubernetes_pod_node_name",
+    "__meta_kubernetes_node_name",
+    "__meta_kubernetes_endpoint_node_name",
+    "__meta_kubernetes_endpointslice_endpoint_node_name",
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Target:
+    """What Prometheus scrapes. health: "up", "down" or "unknown". node, pod: "" if it has none. interval: seconds."""
+
+    pool: str
+    job: str
+    url: str
+    health: str
+    error: str
+    node: str
+    pod: str
+    interval: float
+
+    @property
+    def down(self) -> Finding:
+        """The finding for a target that is not up."""
+        return Finding(
+            f"Target {self.job}/{self.pod or self.node or urlsplit(self.url).netloc}",
+            "TargetDown",
+            f"{self.url}{self.node and f' on {self.node}'}: {self.error or 'not scraped yet'}",
+            f"Make it answer at this address, or correct {_monitor(self.pool)}.",
+        )
+
+
+def query(server: Server, expression: str, at: float | None = None) -> list[Sample]:
+    """Return the result of an expression that gives a vector. at: Unix time; by default the server's now."""
+    found = server.json("/api/v1/query", query=expression, **({} if at is None else {"time": at}))
+    return [Sample(one["metric"], float(one["value"][1])) for one in parts(found, "data", "result")]
+
+
+def configuration(server: Server) -> JsonObject:
+    """Return the configuration in effect; it has no secret."""
+    return loaded(part(server.json("/api/v1/status/config"), "data").get("yaml", ""))
+
+
+def targets(server: Server) -> tuple[Target, ...]:
+    """Return the active targets outside the scenarios' namespaces."""
+    found = parts(server.json("/api/v1/targets", state="active"), "data", "activeTargets")
+    labelled = ((one, part(one, "discoveredLabels") | part(one, "labels")) for one in found)
+    return tuple(
+        Target(
+            one["scrapePool"],
+            labels.get("job", ""),
+            one["scrapeUrl"].partition("?")[0],
+            one["health"],
+            one.get("lastError", ""),
+            next((labels[key] for key in _NODE if labels.get(key)), ""),
+            labels.get("__meta_kubernetes_pod_name", ""),
+            seconds(one.get("scrapeInterval", "1m")),
+        )
+        for one, labels in labelled
+        if not SCENARIOS.fullmatch(labels.get("__meta_kubernetes_namespace", ""))
+    )
+
+
+def down(server: Server) -> Iterator[Finding]:
+    """Yield each target that is not up; also that there is none."""
+    found = targets(server)
+    if not found:
+        yield _without_targets(server)
+    yield from (one.down for one in found if one.health != "up")
+
+
+def unexported(server: Server, nodes: Mapping[str, str], jobs: Iterable[str]) -> Iterator[Finding]:
+    """Yield where a job has no target on a node, or one that is down. nodes: the address of each, by name."""
+    found = targets(server)
+    for job in jobs:
+        for node, address in nodes.items():
+            own = [
+                one
+                for one in found
+                if one.job == job and (one.node == node or urlsplit(one.url).hostname == address)
+            ]
+            yield from (one.down for one in own if one.health != "up")
+            if not own:
+                advice = (
+                    "Check that its DaemonSet tolerates the node's taints, and the selector of its monitor."
+                )
+                yield Finding(f"Node {node}", "NoTarget", f"the job {job} has no target on it", advice)
+
+
+def monitors(api: Api) -> tuple[str, ...]:
+    """Return the ServiceMonitors and PodMonitors of the cluster, as "Kind NAMESPACE/NAME"."""
+    return tuple(
+        f"{kind} {one['metadata']['namespace']}/{one['metadata']['name']}"
+        for kind in ("ServiceMonitor", "PodMonitor")
+        for one in custom(api, OPERATOR, f"{kind.lower()}s")
+    )
+
+
+def idle(server: Server, declared: Collection[str]) -> Iterator[Finding]:
+    """Yield each scrape pool without a target, and each of these monitors of which Prometheus knows nothing."""
+    pools = [str(one["job_name"]) for one in parts(configuration(server), "scrape_configs")]
+    used = {one.pool for one in targets(server)}
+    if not pools:
+        yield _without_targets(server)
+    for pool in pools:
+        if pool not in used and not any(map(SCENARIOS.fullmatch, pool.split("/"))):
+            advice = "Compare its selector, namespaces and port name with the Service or pod; or remove it."
+            yield Finding(_monitor(pool), "SelectsNothing", f"the scrape pool {pool} has no target", advice)
+    for monitor in sorted(set(declared) - set(map(_monitor, pools))):
+        advice = "Give it the labels that the Prometheus selects; the operator's log says if it rejects it."
+        yield Finding(monitor, "NotLoaded", f"{server.object} has no scrape pool for it", advice)
+
+
+def stale(server: Server) -> Iterator[Finding]:
+    """Yield each job whose newest sample is overdue."""
+    found = query(server, "time() - max by (job) (timestamp(up))")
+    ages = {one.labels.get("job", ""): one.value for one in found}
+    intervals = {one.job: one.interval for one in sorted(targets(server), key=lambda one: one.interval)}
+    if not intervals:
+        yield _without_targets(server)
+    # A query sees only the last five minutes, so a job that is scraped less often is mostly absent.
+    often = {job: interval for job, interval in intervals.items() if interval < seconds("5m")}
+    for job, interval in sorted(often.items()):
+        if job not in ages or ages[job] > overdue(interval):
+            said = f"is {span(ages[job])} old" if job in ages else "is not from the last 5 min"
+            advice = "Read its log: a full or read-only volume stops it from storing samples."
+            message = f"the newest sample of the job {job} {said}; it is scraped every {span(interval)}"
+            yield Finding(server.object, "StaleSamples", message, advice)
+
+
+def overdue(interval: float) -> float:
+    """Return after how many seconds something that is repeated at this interval has stopped."""
+    return 3 * interval + 30
+
+
+def not_reloaded(server: Server) -> Iterator[Finding]:
+    """Yield that the last reload of the configuration failed."""
+    state = part(server.json("/api/v1/status/runtimeinfo"), "data")
+    if state.get("reloadConfigSuccess") is not True:
+        said = f"it runs with its configuration of {state.get('lastConfigTime')}, and would not start again"
+        yield Finding(server.object, "ReloadFailed", said, "Its log names the file and the line; correct it.")
+
+
+def _without_targets(server: Server) -> Finding:
+    advice = "Check its scrape configuration, and that its service account may list pods and endpoints."
+    return Finding(server.object, "NoTarget", "it scrapes nothing", advice)
+
+
+def _monitor(pool: str) -> str:
+    kind, *place = pool.split("/")
+    return f"{_MONITORS[kind]} {'/'.join(place[:2])}" if kind in _MONITORS and place else f"ScrapeJob {pool}"

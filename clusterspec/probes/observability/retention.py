@@ -1,0 +1,184 @@
+"""Whether the stores keep what is promised, and have room for it.
+
+A store cannot have data from before its installation. That time is taken from its Service and not from its oldest data,
+so that a store which has lost its data does not pass for a young one.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import part
+from clusterspec.probes.observability import prometheus
+from clusterspec.probes.observability.logs import Question, Store, VictoriaLogs
+from clusterspec.probes.observability.servers import Server, seconds, span, total
+
+if TYPE_CHECKING:
+    from clusterspec.probes.cluster.kubeapi import Api
+
+HOUR, DAY = 3600.0, 86400.0
+_SIZE = re.compile(r"([0-9.]+(?:e[0-9]+)?)(?:([kKMGTP])(i?))?B?")
+
+
+@dataclass(frozen=True, slots=True)
+class Usage:
+    """The space of a store, in bytes.
+
+    held: what it occupies. growth: per second. working: what it needs beside the data. kept: its retention in seconds;
+    None: for ever. limit: at this size it deletes the oldest data. volume: the most that it can occupy.
+    """
+
+    object: str
+    held: float
+    growth: float
+    working: float = 0.0
+    kept: float | None = None
+    limit: float | None = None
+    volume: float | None = None
+    refusing: bool = False
+
+    def __str__(self) -> str:
+        bounds = {"limit": self.limit, "volume": self.volume}
+        said = "".join(f", {name} {size(value)}" for name, value in bounds.items() if value is not None)
+        return f"{self.object} holds {size(self.held)}, and grows by {size(self.growth * DAY)} a day{said}"
+
+
+def oldest(server: Server, age: float, now: float) -> float:
+    """Return the Unix time by which a store must have data that is to be so old. A new one has an hour to start."""
+    return min(now, max(now - age + min(HOUR, age / 2), server.created + HOUR))
+
+
+def metrics_lost(server: Server, promised: float, now: float) -> Iterator[Finding]:
+    """Yield that Prometheus keeps samples for less than so many seconds, or has none that is so old."""
+    yield from _shorter(server, _metrics_retention(server), promised)
+    at = oldest(server, promised, now)
+    if not prometheus.query(server, "count(count_over_time(up[1d]))", at):
+        yield _lost(server, "sample", now - at, now)
+
+
+def logs_lost(store: Store, label: str, promised: float, now: float) -> Iterator[Finding]:
+    """Yield that a store keeps lines for less than so many seconds, or lacks last night's or ones that old."""
+    yield from _shorter(store.server, store.retention(), promised)
+    for age in sorted({min(DAY / 2 + HOUR, promised), promised}):
+        at = oldest(store.server, age, now)
+        if not store.lines(Question({label: None}, at - DAY, at, most=1)):
+            yield _lost(store.server, "line", now - at, now)
+            return
+
+
+def _metrics_retention(server: Server) -> float | None:
+    """It says "1w", "15GiB" or "1w or 15GiB"."""
+    said = str(part(server.json("/api/v1/status/runtimeinfo"), "data").get("storageRetention", ""))
+    return seconds(" ".join(word for word in said.split() if not word.endswith("B"))) or None
+
+
+def _shorter(server: Server, kept: float | None, promised: float) -> Iterator[Finding]:
+    if kept is not None and kept < promised:
+        said = f"it keeps its data for {span(kept)}, and {span(promised)} are promised"
+        yield Finding(
+            server.object, "RetentionShort", said, "Raise its retention, or lower it in the inventory."
+        )
+
+
+def _lost(server: Server, what: str, age: float, now: float) -> Finding:
+    return Finding(
+        server.object,
+        "HistoryLost",
+        f"it has no {what} from the day that ended {span(age)} ago; it was installed {span(now - server.created)} ago",
+        "Check that its data is on a persistent volume, and that no size limit deletes it early.",
+    )
+
+
+def of_metrics(server: Server, now: float) -> Usage:
+    """Return Prometheus' space: by its blocks, or before it has a few by the least size of a sample, one byte."""
+    own = server.metrics()
+
+    def tsdb(name: str) -> float:
+        return total(own.get(f"prometheus_tsdb_{name}"))
+
+    blocks, covered = (
+        tsdb("storage_blocks_bytes"),
+        tsdb("head_min_time_seconds") - tsdb("lowest_timestamp_seconds"),
+    )
+    running = max(now - total(own.get("process_start_time_seconds")), 60.0)
+    growth = blocks / covered if covered >= DAY / 4 else tsdb("head_samples_appended_total") / running
+    working = tsdb("wal_storage_size_bytes") + tsdb("head_chunks_storage_size_bytes")
+    limit = tsdb("retention_limit_bytes") or None
+    return Usage(server.object, blocks + working, growth, working, _metrics_retention(server), limit)
+
+
+def of_logs(store: Store, metrics: Server | None, now: float) -> Usage | None:
+    """Return a log store's space; None if neither it nor Prometheus knows how much it holds."""
+    server, kept = store.server, store.retention()
+    # The lines of a start are no measure of a day.
+    age = max(min(now - server.created, kept or now), DAY)
+    if isinstance(store, VictoriaLogs):
+        own = server.metrics()
+        held = total(own.get("vl_data_size_bytes"))
+        return Usage(
+            server.object,
+            held,
+            held / age,
+            kept=kept,
+            limit=_bytes(store.flags().get("retention.maxDiskSpaceUsageBytes", "")) or None,
+            volume=held + total(own.get("vl_free_disk_space_bytes")),
+            refusing=bool(total(own.get("vl_storage_is_read_only"))),
+        )
+    used = _volumes(metrics, server, "used")
+    return None if used is None else Usage(server.object, used, used / age, kept=kept)
+
+
+def on_volume(usage: Usage, api: Api, server: Server, metrics: Server | None) -> Usage:
+    """Return it with the size of its volumes: by the kubelet's figures in Prometheus, or else as they are claimed."""
+    free = _volumes(metrics, server, "available")
+    if free is not None:
+        return replace(usage, volume=usage.held + free)
+    if usage.volume is not None or not server.claims:
+        return usage
+    path = f"/api/v1/namespaces/{server.namespace}/persistentvolumeclaims"
+    claims = [one for one in api.list("the claims", path) if one["metadata"]["name"] in server.claims]
+    return replace(
+        usage, volume=sum(_bytes(part(one, "status", "capacity").get("storage", "")) for one in claims)
+    )
+
+
+def cramped(usage: Usage, promised: float) -> Iterator[Finding]:
+    """Yield that a store is full, or will be before it has the data of its retention."""
+    needs = usage.working + usage.growth * promised
+    grows_to = usage.working + usage.growth * max(promised, usage.kept or 0.0)
+    advice = "Enlarge its volume, or collect less."
+    if usage.refusing or (usage.volume is not None and usage.held >= usage.volume):
+        yield Finding(usage.object, "StoreFull", f"it accepts no more data, at {size(usage.held)}", advice)
+    elif usage.limit is not None and needs > usage.limit:
+        said = f"{span(promised)} need {size(needs)}, and it deletes what exceeds {size(usage.limit)}"
+        yield Finding(usage.object, "NoRoom", said, "Raise its size limit, or collect less.")
+    elif usage.volume is not None and min(grows_to, usage.limit or grows_to) > usage.volume:
+        said = f"it grows to {size(min(grows_to, usage.limit or grows_to))}, and has room for {size(usage.volume)}"
+        yield Finding(usage.object, "NoRoom", said, advice)
+
+
+def size(count: float) -> str:
+    """Return bytes as text."""
+    power = next((each for each in (4, 3, 2) if count >= 1024**each), 1)
+    return f"{count / 1024**power:.1f} {' KMGT'[power]}iB"
+
+
+def _volumes(metrics: Server | None, server: Server, which: str) -> float | None:
+    if metrics is None or not server.claims:
+        return None
+    selector = f'namespace="{server.namespace}",persistentvolumeclaim=~"{"|".join(server.claims)}"'
+    found = prometheus.query(
+        metrics, f"max by (persistentvolumeclaim) (kubelet_volume_stats_{which}_bytes{{{selector}}})"
+    )
+    return total(found) if found else None
+
+
+def _bytes(text: str) -> float:
+    """Return a quantity of Kubernetes ("20Gi") or a size of VictoriaLogs ("20GiB"); 0 for anything else."""
+    if (match := _SIZE.fullmatch(text)) is None:
+        return 0.0
+    return float(match[1]) * (1024 if match[3] else 1000) ** " KMGTP".index((match[2] or " ").upper())

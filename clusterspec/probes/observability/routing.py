@@ -1,0 +1,90 @@
+"""Which receivers Alertmanager chooses for the labels of an alert, as `amtool config routes test` says it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.outcomes import CannotObserve
+
+_MATCHER = re.compile(r'"?([^"=!]+)"?(=~|!~|!=|=)"(.*)"', re.DOTALL)
+"""As Alertmanager prints one, however it was written."""
+_CLASSES = {
+    "alpha": "A-Za-z",
+    "digit": "0-9",
+    "alnum": "A-Za-z0-9",
+    "lower": "a-z",
+    "upper": "A-Z",
+    "xdigit": "0-9A-Fa-f",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Matcher:
+    """A condition on one label. operator: "=", "!=", "=~" or "!~"."""
+
+    label: str
+    operator: str
+    value: str
+
+    def accepts(self, value: str) -> bool:
+        """Return whether a value of the label meets it; a missing label is "". Raises CannotObserve."""
+        same = self._matches(value) if "~" in self.operator else value == self.value
+        return same is not self.operator.startswith("!")
+
+    def _matches(self, value: str) -> bool:
+        pattern = re.sub(r"\[:(\w+):\]", lambda name: _CLASSES.get(name[1], name[0]), self.value)
+        try:
+            return re.fullmatch(pattern, value) is not None
+        except re.error as error:
+            raise CannotObserve(f"the matcher {self}", "this machine", f"not understood: {error}") from None
+
+    def __str__(self) -> str:
+        return f'{self.label}{self.operator}"{self.value}"'
+
+
+@dataclass(frozen=True, slots=True)
+class Receiver:
+    """integrations: "webhook", "email"; none if it drops all. resolves: one of them reports the end of an alert."""
+
+    name: str
+    integrations: frozenset[str]
+    resolves: bool
+
+
+def receivers(configuration: JsonObject, labels: Mapping[str, str]) -> tuple[Receiver, ...]:
+    """Return the receivers of an alert. configuration: as Alertmanager prints it."""
+    known = {one["name"]: _receiver(one) for one in parts(configuration, "receivers")}
+    return tuple(known[name] for name in _routed(part(configuration, "route"), labels, ""))
+
+
+def _receiver(item: JsonObject) -> Receiver:
+    kinds = {
+        key.removesuffix("_configs"): item[key] for key in item if key.endswith("_configs") and item[key]
+    }
+    resolves = any(one.get("send_resolved") for each in kinds.values() for one in each)
+    return Receiver(item["name"], frozenset(kinds), resolves)
+
+
+def _routed(route: JsonObject, labels: Mapping[str, str], inherited: str) -> list[str]:
+    if not all(one.accepts(labels.get(one.label, "")) for one in _matchers(route)):
+        return []
+    own, found = route.get("receiver") or inherited, list[str]()
+    for child in parts(route, "routes"):
+        chosen = _routed(child, labels, own)
+        found += chosen
+        if chosen and not child.get("continue"):
+            break
+    return found or [own]
+
+
+def _matchers(route: JsonObject) -> Iterator[Matcher]:
+    for key, operator in (("match", "="), ("match_re", "=~")):
+        yield from (Matcher(label, operator, str(value)) for label, value in part(route, key).items())
+    for text in map(str, route.get("matchers") or ()):
+        if (match := _MATCHER.fullmatch(text)) is None:
+            raise CannotObserve(f"the matcher {text}", "this machine", "not understood")
+        value = re.sub(r"\\(.)", lambda escape: "\n" if escape[1] == "n" else escape[1], match[3])
+        yield Matcher(match[1], match[2], value)

@@ -1,0 +1,158 @@
+"""Prometheus' rules, and the alerts that fire."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from pathlib import PurePosixPath
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.observability import prometheus
+from clusterspec.probes.observability.servers import SCENARIOS, Server, custom, span, unix
+
+if TYPE_CHECKING:
+    from clusterspec.probes.cluster.kubeapi import Api
+
+CRITICAL = "critical"
+_NAMESPACED = {
+    "persistentvolumeclaim": "PersistentVolumeClaim",
+    "deployment": "Deployment",
+    "statefulset": "StatefulSet",
+    "daemonset": "DaemonSet",
+    "cronjob": "CronJob",
+    "job_name": "Job",
+    "horizontalpodautoscaler": "HorizontalPodAutoscaler",
+    "pod": "Pod",
+}
+_OTHERS = {"node": "Node", "namespace": "Namespace", "instance": "Instance", "job": "ScrapeJob"}
+"""The labels that name the object of an alert, the most telling first."""
+
+
+@dataclass(frozen=True, slots=True)
+class Alert:
+    """An alert that fires. says: its description."""
+
+    labels: Mapping[str, str]
+    says: str = ""
+
+    @property
+    def name(self) -> str:
+        """The name of its rule."""
+        return self.labels.get("alertname", "")
+
+    @property
+    def object(self) -> str:
+        """What it is about, by its labels."""
+        namespace = self.labels.get("namespace")
+        names = (
+            *(
+                f"{kind} {namespace}/{self.labels[key]}"
+                for key, kind in _NAMESPACED.items()
+                if namespace and key in self.labels
+            ),
+            *(f"{kind} {self.labels[key]}" for key, kind in _OTHERS.items() if key in self.labels),
+        )
+        return next(iter(names), f"Alert {self.name}")
+
+
+@dataclass(frozen=True, slots=True)
+class AlertingRule:
+    """labels: those that each of its alerts has when it reaches Alertmanager."""
+
+    labels: Mapping[str, str]
+    expression: str
+
+    @property
+    def name(self) -> str:
+        """The name of its alerts."""
+        return self.labels["alertname"]
+
+
+def groups(server: Server) -> list[JsonObject]:
+    """Return the groups of rules."""
+    return parts(server.json("/api/v1/rules"), "data", "groups")
+
+
+def alerting(server: Server) -> tuple[AlertingRule, ...]:
+    """Return the alerting rules."""
+    external = part(prometheus.configuration(server), "global", "external_labels")
+    return tuple(
+        AlertingRule({**external, **part(rule, "labels"), "alertname": rule["name"]}, rule["query"])
+        for group in groups(server)
+        for rule in parts(group, "rules")
+        if rule["type"] == "alerting"
+    )
+
+
+def firing(server: Server) -> tuple[Alert, ...]:
+    """Return the alerts that fire."""
+    return tuple(
+        Alert(
+            one["labels"],
+            next(filter(None, map(part(one, "annotations").get, ("description", "summary"))), ""),
+        )
+        for one in parts(server.json("/api/v1/alerts"), "data", "alerts")
+        if one["state"] == "firing"
+    )
+
+
+def critical(server: Server) -> Iterator[Finding]:
+    """Yield the object of each critical alert that fires; also that no rule is critical."""
+    for one in firing(server):
+        if one.labels.get("severity") == CRITICAL and not SCENARIOS.fullmatch(
+            one.labels.get("namespace", "")
+        ):
+            yield Finding(
+                one.object, one.name, one.says or "this critical alert fires", "Follow its runbook."
+            )
+    if not any(one.labels.get("severity") == CRITICAL for one in alerting(server)):
+        yield without_critical_rule(server)
+
+
+def without_critical_rule(server: Server) -> Finding:
+    """Return the finding for a Prometheus in which no critical alert can fire."""
+    advice = "Load the rules, and give those that need a person the label severity=critical."
+    return Finding(server.object, "NoRule", "no alerting rule has the severity critical", advice)
+
+
+def declared(api: Api) -> list[JsonObject]:
+    """Return the PrometheusRules that have a rule."""
+    found = custom(api, prometheus.OPERATOR, "prometheusrules")
+    return [one for one in found if any(parts(group, "rules") for group in parts(one, "spec", "groups"))]
+
+
+def failing(server: Server, objects: Iterable[JsonObject]) -> Iterator[Finding]:
+    """Yield the rules with an error, the groups that are overdue, and those PrometheusRules that are not loaded."""
+    found, now = groups(server), prometheus.query(server, "vector(time())")[0].value
+    if not found:
+        yield Finding(server.object, "NoRule", "it has no rule", "Check its rule files, or its ruleSelector.")
+    for group in found:
+        yield from _of_group(group, now)
+    files = {PurePosixPath(group["file"]).stem for group in found}
+    for metadata in (one["metadata"] for one in objects):
+        # Older operators leave out the UID.
+        stem = f"{metadata['namespace']}-{metadata['name']}"
+        if files.isdisjoint({stem, f"{stem}-{metadata['uid']}"}):
+            yield Finding(
+                f"PrometheusRule {metadata['namespace']}/{metadata['name']}",
+                "NotLoaded",
+                f"{server.object} has none of its rules",
+                "Give it the labels of the Prometheus' ruleSelector; the operator's log says if it is invalid.",
+            )
+
+
+def _of_group(group: JsonObject, now: float) -> Iterator[Finding]:
+    for rule in parts(group, "rules"):
+        if rule["health"] == "err":
+            advice = f"Correct its expression in {group['file']}."
+            yield Finding(
+                f"Rule {group['name']}/{rule['name']}", "RuleFailed", rule.get("lastError", ""), advice
+            )
+    # A group that was never evaluated has the year 1, also in the first interval after a start.
+    last = max(unix(group["lastEvaluation"]), 0) if group["lastEvaluation"] > "1970" else 0
+    if now - last > prometheus.overdue(group["interval"]):
+        said = f"was last evaluated {span(now - last)} ago" if last else "has not been evaluated"
+        message = f"it {said}; its interval is {span(group['interval'])}"
+        yield Finding(f"RuleGroup {group['name']}", "NotEvaluated", message, "Look for slow queries in it.")

@@ -1,0 +1,234 @@
+"""The HTTP servers behind a Service, reached by port forwarding. A server that does not answer is a finding."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass, field
+from datetime import datetime
+from http import HTTPStatus
+from typing import TYPE_CHECKING, Any
+from urllib.parse import urlencode
+
+import yaml
+
+from clusterspec.probes.cluster.forwarding import Forwarded
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.web import http
+
+if TYPE_CHECKING:
+    from clusterspec.probes.cluster.kubeapi import Api
+    from clusterspec.probes.vantage import Vantage
+
+NO_POD, NO_ANSWER = "NoReadyPod", "NoAnswer"
+SCENARIOS = re.compile(r"clusterspec-[0-9a-f]{8}-.*")
+"""The namespaces of scenarios, in which things fail on purpose."""
+_TIMEOUT = 30.0
+_SAMPLE = re.compile(r"^([A-Za-z_:][\w:]*)(?:\{(.*)\})? (\S+)", re.MULTILINE)
+_LABEL = re.compile(r'(\w+)="((?:[^"\\]|\\.)*)"')
+_UNITS = {"ms": 0.001, "s": 1, "m": 60, "h": 3600, "d": 86400, "w": 604800, "M": 2678400, "y": 31536000}
+_DURATION = re.compile(rf"([0-9.]+)({'|'.join(_UNITS)})(?![a-zB])")
+
+
+class Failed(Exception):
+    """A server gave no usable answer."""
+
+    def __init__(self, finding: Finding) -> None:
+        super().__init__(finding)
+        self.finding = finding
+
+
+def findings(look: Callable[[], Iterable[Finding]]) -> tuple[Finding, ...]:
+    """Return what a look finds, each finding once; if a server fails, that is the last one."""
+    found = list[Finding]()
+    try:
+        found.extend(look())
+    except Failed as failed:
+        found.append(failed.finding)
+    return tuple(dict.fromkeys(found))
+
+
+@dataclass(frozen=True, slots=True)
+class Sample:
+    """The value of one series."""
+
+    labels: Mapping[str, str]
+    value: float
+
+
+@dataclass(frozen=True, slots=True)
+class Server:
+    """One server. Each request takes at most 30 s, and raises `Failed` without a usable answer.
+
+    object: in findings. created: the Unix time of its installation, which a loss of its data does not change.
+    claims: the PersistentVolumeClaims of its pod, in `namespace`.
+    """
+
+    object: str
+    vantage: Vantage
+    url: str
+    headers: Mapping[str, str] = field(default_factory=dict[str, str], repr=False)
+    created: float = 0.0
+    namespace: str = ""
+    claims: tuple[str, ...] = ()
+
+    def ask(self, path: str, body: object = None, /, **query: object) -> http.Response:
+        """Return the answer with any status: to a GET, or with a body to a POST of it as JSON."""
+        url = f"{self.url}{path}{'?' if query else ''}{urlencode(query, doseq=True)}"
+        method, data = ("GET", None) if body is None else ("POST", json.dumps(body).encode())
+        headers = {"Accept": "application/json", "Content-Type": "application/json", **self.headers}
+        reply = http.request(self.vantage, method, url, headers=headers, body=data, timeout=_TIMEOUT)
+        if isinstance(reply, NetworkFailure):
+            said = tuple(self.vantage.errors[-1:]) if isinstance(self.vantage, Forwarded) else ()
+            advice = "Read the log of its pod, and compare the port in the inventory."
+            raise Failed(Finding(self.object, NO_ANSWER, f"{path}: {reply}", advice, said))
+        return reply
+
+    def text(self, path: str, /, **query: object) -> str:
+        """Return the body of a successful answer."""
+        return self._successful(path, self.ask(path, **query)).text
+
+    def json(self, path: str, /, **query: object) -> Any:
+        """Return the body of a successful answer, parsed."""
+        return self.parsed(path, self.ask(path, **query))
+
+    def parsed(self, path: str, reply: http.Response) -> Any:
+        """Return the body of this answer, parsed, if it is a success."""
+        try:
+            return self._successful(path, reply).json()
+        except ValueError:
+            raise self.unusable(path, reply) from None
+
+    def metrics(self) -> Mapping[str, list[Sample]]:
+        """Return its own metrics by name."""
+        found = dict[str, list[Sample]]()
+        for name, labels, value in _SAMPLE.findall(self.text("/metrics")):
+            found.setdefault(name, []).append(Sample(dict(_LABEL.findall(labels)), float(value)))
+        return found
+
+    def unusable(self, path: str, reply: http.Response) -> Failed:
+        """Return the error for an answer that is not what the product gives."""
+        said = f"{path}: HTTP {reply.status}: {' '.join(reply.text[:300].split())}"
+        advice = "Compare the inventory with this server: its product, port, path, tenant and credential."
+        return Failed(Finding(self.object, NO_ANSWER if reply.status >= 500 else "Refused", said, advice))  # noqa: PLR2004
+
+    def _successful(self, path: str, reply: http.Response) -> http.Response:
+        if reply.status != HTTPStatus.OK:
+            raise self.unusable(path, reply)
+        return reply
+
+
+@dataclass(frozen=True, slots=True)
+class Backend:
+    """A port of a Service, "NAMESPACE/NAME". path: the prefix of all requests."""
+
+    api: Api
+    service: str
+    port: int
+    path: str = "/"
+    headers: Mapping[str, str] = field(default_factory=dict[str, str], repr=False)
+
+    def __call__(self) -> Server:
+        """Return the server in its first ready pod. Raises as `servers`."""
+        return self.servers()[0]
+
+    def servers(self) -> tuple[Server, ...]:
+        """Return the servers in its ready pods. Raises `Failed` without any, and CannotObserve."""
+        name, namespace = f"Service {self.service}", self.service.partition("/")[0]
+        service = self.found()
+        ports = [one for one in parts(service, "spec", "ports") if one["port"] == self.port]
+        if not ports:
+            has = ", ".join(str(one["port"]) for one in parts(service, "spec", "ports"))
+            advice = "Correct the port in the Service or in the inventory."
+            raise Failed(Finding(name, "NoSuchPort", f"it has no port {self.port}, but {has}", advice))
+        selector = ",".join(f"{key}={value}" for key, value in part(service, "spec", "selector").items())
+        path = f"/api/v1/namespaces/{namespace}/pods"
+        pods = self.api.list(f"the pods of {name}", path, labelSelector=selector) if selector else []
+        servers = tuple(
+            Server(
+                name,
+                Forwarded(self.api, namespace, pod["metadata"]["name"]),
+                f"http://localhost:{port}{self.path.rstrip('/')}",
+                self.headers,
+                unix(service["metadata"]["creationTimestamp"]),
+                namespace,
+                _claims(pod),
+            )
+            for pod in pods
+            if is_ready(pod) and (port := _port(pod, ports[0].get("targetPort") or self.port))
+        )
+        if not servers:
+            said = f"of {len(pods)} pods that it selects, none is ready with its port {self.port}"
+            raise Failed(Finding(name, NO_POD, said, "Start its workload, or correct its selector."))
+        return servers
+
+    def found(self) -> JsonObject:
+        """Return the Service. Raises as `servers`."""
+        name, (namespace, _, short) = f"Service {self.service}", self.service.partition("/")
+        service = self.api.get(name, f"/api/v1/namespaces/{namespace}/services/{short}", optional=True)
+        if service is None:
+            raise Failed(
+                Finding(name, "NotFound", "it does not exist", "Install it, or correct the inventory.")
+            )
+        return service
+
+
+def is_ready(pod: JsonObject) -> bool:
+    """Return whether a pod is ready, and not being deleted."""
+    states = {one["type"]: one["status"] for one in parts(pod, "status", "conditions")}
+    return states.get("Ready") == "True" and "deletionTimestamp" not in pod["metadata"]
+
+
+def custom(api: Api, group: str, plural: str) -> list[JsonObject]:
+    """Return the objects of a kind outside the scenarios' namespaces; none if the cluster does not know the kind."""
+    path = f"/apis/{group}/{plural}"
+    probe = api.request("GET", f"{path}?limit=1", what=f"the {plural}")
+    if not isinstance(probe, NetworkFailure) and probe.status == HTTPStatus.NOT_FOUND:
+        return []
+    found = api.list(f"the {plural}", path)
+    return [one for one in found if not SCENARIOS.fullmatch(one["metadata"]["namespace"])]
+
+
+def total(samples: Iterable[Sample] | None) -> float:
+    """Return the sum of samples; 0 for a metric that does not exist."""
+    return sum(one.value for one in samples or ())
+
+
+def loaded(text: str) -> JsonObject:
+    """Return a configuration that a server prints as YAML. Raises CannotObserve."""
+    try:
+        return yaml.load(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader)) or {}  # noqa: S506 - both are safe
+    except yaml.YAMLError as error:
+        raise CannotObserve(
+            "a server's configuration", "this machine", f"it is not YAML ({type(error).__name__})"
+        ) from None
+
+
+def unix(text: str) -> float:
+    """Return the Unix time of a time in RFC 3339."""
+    return datetime.fromisoformat(text).timestamp()
+
+
+def seconds(text: object) -> float:
+    """Return the duration in a text, as Prometheus writes it ("1w2d"); 0 without one."""
+    return sum(float(number) * _UNITS[unit] for number, unit in _DURATION.findall(str(text)))
+
+
+def span(duration: float) -> str:
+    """Return seconds as text, in the largest unit of which they are at least two."""
+    unit = next((each for each in "dhm" if duration >= 2 * _UNITS[each]), "s")
+    return f"{round(duration / _UNITS[unit], 1):g} {'min' if unit == 'm' else unit}"
+
+
+def _port(pod: JsonObject, target: int | str) -> int | None:
+    named = (port for one in parts(pod, "spec", "containers") for port in parts(one, "ports"))
+    numbers = (int(one["containerPort"]) for one in named if one.get("name") == target)
+    return target if isinstance(target, int) else next(numbers, None)
+
+
+def _claims(pod: JsonObject) -> tuple[str, ...]:
+    names = (part(one, "persistentVolumeClaim").get("claimName") for one in parts(pod, "spec", "volumes"))
+    return tuple(filter(None, names))

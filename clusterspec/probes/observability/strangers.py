@@ -1,0 +1,124 @@
+"""What a client without credentials gets from the stores, at every address that their namespaces publish."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from http import HTTPStatus
+from typing import TYPE_CHECKING
+from urllib.parse import quote
+
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.observability.servers import Server, custom
+from clusterspec.probes.together import at_once
+from clusterspec.probes.web import http
+
+if TYPE_CHECKING:
+    from clusterspec.probes.cluster.kubeapi import Api
+    from clusterspec.probes.vantage import Vantage
+
+QUESTIONS: Mapping[str, tuple[str, str]] = {
+    "prometheus": ("/api/v1/query?query=count(up)", '"resultType"'),
+    "alertmanager": ("/api/v2/status", '"versionInfo"'),
+    "loki": ("/loki/api/v1/labels", '"success"'),
+    "victorialogs": (f"/select/logsql/field_names?query={quote('_time:5m')}", '"values"'),
+    "jaeger": ("/api/services", '"total"'),
+    "tempo": ("/api/search/tags", "{"),
+    "grafana": ("/api/search?limit=1", '"dash-'),
+}
+"""A request for data to each product, and a text that its answer has."""
+_TENANT = frozenset({"X-Scope-OrgID", "AccountID", "ProjectID"})
+"""Headers that anyone can send."""
+
+
+@dataclass(frozen=True, slots=True)
+class Entrance:
+    """An address that an object publishes. public: it has a host name, and is tried from the internet."""
+
+    object: str
+    url: str
+    public: bool
+
+
+def entrances(api: Api, namespace: str, node: str) -> tuple[Entrance, ...]:
+    """Return all that a namespace publishes, since a proxy may stand before a store. node: an address of one."""
+    ingresses = api.list("the ingresses", f"/apis/networking.k8s.io/v1/namespaces/{namespace}/ingresses")
+    routes = custom(api, "gateway.networking.k8s.io/v1", "httproutes")
+    services = api.list("the services", f"/api/v1/namespaces/{namespace}/services")
+    found = (
+        *(each for one in ingresses for each in _of_ingress(one)),
+        *(each for one in routes if one["metadata"]["namespace"] == namespace for each in _of_route(one)),
+        *(each for one in services for each in _of_service(one, node)),
+    )
+    return tuple(dict.fromkeys(found))
+
+
+def open_to_all(
+    product: str, server: Server, among: Iterable[Entrance], *, internet: Vantage, lan: Vantage
+) -> Iterator[Finding]:
+    """Yield each entrance at which a stranger gets data; also that the server itself does not answer the request."""
+    path, mark = QUESTIONS[product]
+    if not _has_data(witness := server.ask(path), mark):
+        raise server.unusable(path, witness)
+    tenant = {name: value for name, value in server.headers.items() if name in _TENANT}
+
+    def ask(entrance: Entrance) -> bool:
+        place = internet if entrance.public else lan
+        # The request has no secret, and a stranger does not mind the certificate.
+        return _has_data(
+            http.get(place, entrance.url + path, verify=False, headers=tenant, timeout=5.0), mark
+        )
+
+    for entrance, answers in at_once(ask, among, most=8).items():
+        if answers:
+            said = f"{entrance.url}{path} answers without a login, with the data of {server.object}"
+            yield Finding(entrance.object, "OpenToStrangers", said, "Require a login there, or remove it.")
+
+
+def _has_data(reply: object, mark: str) -> bool:
+    if not isinstance(reply, http.Response) or reply.status != HTTPStatus.OK:
+        return False
+    return reply.text.startswith(("{", "[")) and mark in reply.text
+
+
+def _named(kind: str, item: JsonObject) -> str:
+    return f"{kind} {item['metadata']['namespace']}/{item['metadata']['name']}"
+
+
+def _websites(name: str, hosts: Iterable[str], paths: Iterable[str]) -> Iterator[Entrance]:
+    # What follows a bracket is a regular expression.
+    prefixes = [path.partition("(")[0].rstrip("/") for path in paths] or [""]
+    for host in (one for one in hosts if one and "*" not in one):
+        yield from (
+            Entrance(name, f"{scheme}://{host}{path}", public=True)
+            for scheme in ("https", "http")
+            for path in prefixes
+        )
+
+
+def _of_ingress(item: JsonObject) -> Iterator[Entrance]:
+    for rule in parts(item, "spec", "rules"):
+        paths = (one.get("path") or "/" for one in parts(rule, "http", "paths"))
+        yield from _websites(_named("Ingress", item), [rule.get("host", "")], paths)
+
+
+def _of_route(item: JsonObject) -> Iterator[Entrance]:
+    matches = (one for rule in parts(item, "spec", "rules") for one in parts(rule, "matches"))
+    paths = (part(one, "path").get("value", "/") for one in matches)
+    return _websites(_named("HTTPRoute", item), part(item, "spec").get("hostnames") or (), paths)
+
+
+def _of_service(item: JsonObject, node: str) -> Iterator[Entrance]:
+    balanced = (
+        one.get("ip") or one.get("hostname") for one in parts(item, "status", "loadBalancer", "ingress")
+    )
+    addresses = [*balanced, *(part(item, "spec").get("externalIPs") or ())]
+    for port in (one for one in parts(item, "spec", "ports") if one.get("protocol", "TCP") == "TCP"):
+        places = [(address, port["port"]) for address in addresses] + [(node, port.get("nodePort"))]
+        for host, number in ((str(host), number) for host, number in places if host and number):
+            yield Entrance(
+                _named("Service", item),
+                f"http://{f'[{host}]' if ':' in host else host}:{number}",
+                public=False,
+            )

@@ -1,0 +1,142 @@
+"""A trace on its way: sent by OTLP over HTTP, and found by its ID in Jaeger or Tempo."""
+
+from __future__ import annotations
+
+import base64
+import json
+import re
+import secrets
+import time
+from collections.abc import Iterator
+from dataclasses import dataclass
+from http import HTTPStatus
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.web import http
+
+if TYPE_CHECKING:
+    from clusterspec.probes.observability.servers import Server
+    from clusterspec.probes.vantage import Vantage
+
+_NOTE = "clusterspec.note"
+
+
+@dataclass(frozen=True, slots=True)
+class Span:
+    """A span. id, parent: hexadecimal; "" for no parent. duration: microseconds. note: the value of one attribute."""
+
+    id: str
+    parent: str
+    name: str
+    duration: int
+    note: str
+
+
+@dataclass(frozen=True, slots=True)
+class Trace:
+    """A trace. began: Unix time in nanoseconds."""
+
+    id: str
+    began: int
+    spans: tuple[Span, ...]
+
+    @classmethod
+    def new(cls) -> Trace:
+        """Return a trace of three spans, each a child of the one before."""
+        # Stores print an ID without leading zeros.
+        ids = [f"c{secrets.token_hex(8)[1:]}" for _ in range(3)]
+        spans = (
+            Span(own, parent, f"step {number}", 1000 * (3 - number), f"note {number}")
+            for number, (parent, own) in enumerate(zip(["", *ids], ids, strict=False))
+        )
+        return cls(f"c{secrets.token_hex(16)[1:]}", time.time_ns(), tuple(spans))
+
+    def __str__(self) -> str:
+        return f"the trace {self.id} with {len(self.spans)} spans"
+
+
+def refused(vantage: Vantage, collector: str, url: str, trace: Trace) -> Iterator[Finding]:
+    """Send a trace, and yield that it was not accepted whole. collector: the object at this URL."""
+    service = {"key": "service.name", "value": {"stringValue": "clusterspec"}}
+    spans = [_encoded(trace, one) for one in trace.spans]
+    body = json.dumps(
+        {"resourceSpans": [{"resource": {"attributes": [service]}, "scopeSpans": [{"spans": spans}]}]}
+    )
+    headers = {"Content-Type": "application/json"}
+    reply = http.request(vantage, "POST", f"{url}/v1/traces", headers=headers, body=body.encode())
+    if isinstance(reply, NetworkFailure):
+        advice = (
+            "Let its OTLP receiver listen on the pod's address, and allow the port in the NetworkPolicies."
+        )
+        yield Finding(collector, "OtlpClosed", f"{url} from {vantage.name}: {reply}", advice)
+    elif reply.status != HTTPStatus.OK or int(
+        part(parsed(reply.body) or {}, "partialSuccess").get("rejectedSpans", 0)
+    ):
+        yield Finding(collector, "SpansRejected", str(reply), "Read the collector's log.")
+
+
+def incomplete(kind: str, server: Server, trace: Trace) -> Iterator[Finding]:
+    """Yield that a store lacks the trace, or has other spans of it than were sent."""
+    path = f"/api/traces/{trace.id}"
+    reply = server.ask(path)
+    if reply.status == HTTPStatus.NOT_FOUND:
+        advice = "Check the collector's exporter to this store, and its sampling."
+        yield Finding(server.object, "TraceNotFound", f"it does not have {trace}", advice)
+        return
+    found = set((_of_jaeger if kind == "jaeger" else _of_tempo)(server.parsed(path, reply)))
+    if wrong := [one.name for one in trace.spans if one not in found]:
+        said = f"of {trace}, these are missing or changed: {', '.join(wrong)}"
+        yield Finding(
+            server.object,
+            "TraceIncomplete",
+            said,
+            "Check the collector's processors, and the store's limits.",
+        )
+
+
+def _encoded(trace: Trace, span: Span) -> JsonObject:
+    return {
+        "traceId": trace.id,
+        "spanId": span.id,
+        "parentSpanId": span.parent,
+        "name": span.name,
+        "kind": 1,
+        "startTimeUnixNano": str(trace.began),
+        "endTimeUnixNano": str(trace.began + 1000 * span.duration),
+        "attributes": [{"key": _NOTE, "value": {"stringValue": span.note}}],
+    }
+
+
+def _of_jaeger(answer: JsonObject) -> Iterator[Span]:
+    for one in (each for trace in parts(answer, "data") for each in parts(trace, "spans")):
+        parent = next((each["spanID"] for each in parts(one, "references")), "")
+        note = next((each["value"] for each in parts(one, "tags") if each["key"] == _NOTE), "")
+        yield Span(one["spanID"], parent, one["operationName"], one["duration"], note)
+
+
+def _of_tempo(answer: JsonObject) -> Iterator[Span]:
+    batches = parts(answer, "batches") or parts(answer, "resourceSpans")
+    scopes = (
+        one
+        for each in batches
+        for key in ("scopeSpans", "instrumentationLibrarySpans")
+        for one in parts(each, key)
+    )
+    for one in (each for scope in scopes for each in parts(scope, "spans")):
+        notes = (
+            part(each, "value").get("stringValue", "")
+            for each in parts(one, "attributes")
+            if each["key"] == _NOTE
+        )
+        duration = (int(one["endTimeUnixNano"]) - int(one["startTimeUnixNano"])) // 1000
+        yield Span(
+            _hex(one["spanId"]), _hex(one.get("parentSpanId", "")), one["name"], duration, next(notes, "")
+        )
+
+
+def _hex(text: str) -> str:
+    """Tempo prints the bytes of an ID in base64."""
+    return text if re.fullmatch(r"[0-9a-f]{16}", text) else base64.b64decode(text).hex()

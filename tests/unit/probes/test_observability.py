@@ -1,0 +1,350 @@
+"""Loki, Tempo and Grafana as their APIs are described; the way to a server; what a store needs."""
+
+import base64
+import json
+import re
+from dataclasses import replace
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from urllib.parse import parse_qsl, urlsplit
+
+import pytest
+
+from clusterspec.probes.observability import grafana, logs, retention, shipping, strangers, traces
+from clusterspec.probes.observability.logs import Question
+from clusterspec.probes.observability.retention import DAY, HOUR, Usage
+from clusterspec.probes.observability.servers import Backend, Failed, Server, findings
+from clusterspec.probes.observability.shipping import Labels, Pipeline, Printed
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import LocalVantage
+from tests import recorded
+from tests.unit.probes.servers import serving
+
+HERE = LocalVantage("this machine")
+NOW, NANO, WEEK, GIB = 1_800_000_000, 10**9, 7 * DAY, 1024**3
+LOKI, GRAFANA, TEMPO = map(recorded.answers, ("loki", "grafana", "tempo"))
+NODES = {"worker0": "10.0.2.1", "worker1": "10.0.2.2"}
+
+
+def said(found):
+    return [f"{one.object}: {one.reason}" for one in found]
+
+
+@pytest.fixture(scope="module")
+def listening():
+    """`listening(answer)`: a server whose answers are `answer(path, query, headers, body)`."""
+    now = []
+
+    class Handler(BaseHTTPRequestHandler):
+        def do_GET(self):
+            url, body = urlsplit(self.path), self.rfile.read(int(self.headers.get("Content-Length") or 0))
+            reply = now[0](url.path, dict(parse_qsl(url.query)), self.headers, body)
+            reply = reply if isinstance(reply, recorded.Answer) else recorded.Answer(json.dumps(reply))
+            self.send_response(reply.status)
+            self.end_headers()
+            self.wfile.write(reply.text.encode())
+
+        do_POST = do_GET  # noqa: N815 - http.server's name
+
+        def log_message(self, *_):
+            pass
+
+    def start(answer):
+        now[:] = [answer]
+        return Server("Service it/it", HERE, f"http://127.0.0.1:{port}", created=NOW - 30 * DAY)
+
+    with serving(ThreadingHTTPServer(("127.0.0.1", 0), Handler)) as port:
+        yield start
+
+
+def loki(entries, *, most=5000, tenant=None, metrics=""):
+    """Loki with these (labels, nanoseconds, line): the start of a range is included, and its end is not."""
+
+    def answer(path, query, headers, _body):
+        if path in LOKI or path == "/metrics":
+            return LOKI.get(path, recorded.Answer(metrics))
+        if tenant and headers["X-Scope-OrgID"] != tenant:
+            return LOKI["any, without a tenant"]
+        within = [one for one in entries if int(query["start"]) <= one[1] < int(query["end"])]
+        if path.endswith("/values"):
+            found = sorted({labels[path.split("/")[-2]] for labels, _, _ in within})
+            return {"status": "success", "data": found} if found else LOKI["/label/NAME/values, none"]
+        if (limit := int(query.get("limit", 100))) > most:
+            refusal = LOKI["/query_range, beyond the limit"]
+            return replace(refusal, text=refusal.text.replace("(5000 > 1000)", f"({limit} > {most})"))
+        selector, _, text = query["query"].partition(" |= ")
+        wanted = re.findall(r'(\w+)(=~?)"([^"]*)"', selector)
+        found = [
+            one
+            for one in sorted(within, key=lambda one: one[1], reverse=query.get("direction") != "forward")
+            if all(re.fullmatch(value, one[0].get(key, "")) for key, _, value in wanted)
+            and json.loads(text or '""') in one[2]
+        ]
+        streams = {}
+        for labels, at, line in found[:limit]:
+            streams.setdefault(str(labels), {"stream": labels, "values": []})["values"].append(
+                [str(at), line]
+            )
+        return {"status": "success", "data": {"resultType": "streams", "result": [*streams.values()]}}
+
+    return answer
+
+
+def printed(pod, node, texts):
+    labels = {"namespace": "own", "pod": pod, "node_name": node}
+    return [(labels, NOW * NANO + number // 3, text) for number, text in enumerate(texts)]
+
+
+def numbered(*numbers):
+    return [f"numbered line {number} ends" for number in numbers]
+
+
+@pytest.mark.parametrize("most", [5000, 50, 7])
+def test_loki_is_read_page_by_page_within_its_limit(listening, most):
+    entries = [*printed("a", "worker0", numbered(*range(60))), *printed("b", "worker1", ["same"] * 60)]
+    store = logs.store("loki", listening(loki(entries, most=most)))
+    found = store.lines(Question({"namespace": "own"}, NOW, NOW + 1))
+    assert sorted(one.text for one in found) == sorted(text for _, _, text in entries)
+    assert len(store.lines(Question({"pod": None}, NOW, NOW + 1, text="line 5"))) == 11
+    assert store.lines(Question({"namespace": "own"}, NOW - 1, NOW)) == []
+
+
+def test_more_lines_of_one_time_than_loki_returns_are_not_called_lost(listening):
+    store = logs.store("loki", listening(loki(printed("a", "worker0", numbered(*range(9))), most=2)))
+    with pytest.raises(CannotObserve, match="2 lines have the same time"):
+        store.lines(Question({"namespace": "own"}, NOW, NOW + 1))
+
+
+def test_loki_is_asked_as_the_tenant(listening):
+    server = listening(loki(printed("a", "worker0", ["x"]), tenant="home"))
+    with pytest.raises(Failed, match="HTTP 401: no org id"):
+        logs.store("loki", server).values("namespace", NOW, NOW + 1)
+    store = logs.store("loki", replace(server, headers=logs.headers("loki", "home")))
+    assert (store.values("namespace", NOW, NOW + 1), store.values("namespace", 0, 1)) == ({"own"}, set())
+
+
+@pytest.mark.parametrize(
+    ("ages", "installed", "promised", "found"),
+    [
+        ((WEEK, DAY), 30 * DAY, WEEK, []),
+        ((600,), 900, WEEK, []),
+        ((2 * DAY, DAY), 2 * DAY + 900, WEEK, []),
+        ((WEEK, 600), 30 * DAY, WEEK, ["HistoryLost"]),
+        ((2 * DAY, DAY), 30 * DAY, WEEK, ["HistoryLost"]),
+        ((600,), 5 * HOUR, WEEK, ["HistoryLost"]),
+        ((8 * DAY, DAY), 30 * DAY, 8 * DAY, ["RetentionShort"]),
+    ],
+)
+def test_a_store_must_have_lines_as_old_as_its_promise_or_itself(listening, ages, installed, promised, found):
+    server = listening(loki([({"namespace": "a"}, int(NOW - age) * NANO, "x") for age in ages]))
+    store = logs.store("loki", replace(server, created=NOW - installed))
+    assert [one.reason for one in retention.logs_lost(store, "namespace", promised, NOW)] == found
+
+
+@pytest.mark.parametrize(
+    ("numbers", "node", "refused", "found"),
+    [
+        ((1, 2, 3), "worker0", 4, []),
+        ((1, 3), "worker0", 4, ["LinesLost"]),
+        ((1, 3), "worker0", 5, ["RateLimited"]),
+        ((1, 2, 2, 3), "worker0", 4, ["LinesDoubled"]),
+        ((1, 2, 3), "", 4, ["WrongLabels"]),
+    ],
+)
+def test_numbered_lines(listening, api, numbers, node, refused, found):
+    metrics = f'loki_discarded_samples_total{{reason="rate_limited",tenant="fake"}} {refused}\n'
+    store = logs.store("loki", listening(loki(printed("a", node, numbered(*numbers)), metrics=metrics)))
+    pods = Printed("own", {"worker0": "a"}, NOW, {"rate_limited": 4})
+    pipeline = Pipeline(api, store, Labels("namespace", "pod", "node_name"))
+    assert [one.reason for one in pipeline.numbered(pods, 3, NOW + 60)] == found
+
+
+@pytest.mark.parametrize(
+    ("texts", "found"),
+    [
+        ([*shipping.TRACE, shipping.LONG], []),
+        (["\n".join(shipping.TRACE), json.dumps({"log": shipping.LONG})], []),
+        ([*shipping.TRACE, shipping.LONG[:16384], shipping.LONG[16384:]], ["LineCut"]),
+        ([*shipping.TRACE], ["LinesLost"]),
+        ([*reversed(shipping.TRACE), shipping.LONG], ["LinesMixed"]),
+        ([*map(str.strip, shipping.TRACE), shipping.LONG], ["LinesLost"]),
+    ],
+)
+def test_long_lines(listening, api, texts, found):
+    store = logs.store("loki", listening(loki(printed("a", "worker0", texts))))
+    pipeline = Pipeline(api, store, Labels("namespace", "pod", "node_name"))
+    assert [one.reason for one in pipeline.long(Printed("own", {"worker0": "a"}, NOW, {}), NOW)] == found
+
+
+@pytest.mark.parametrize(
+    ("more", "found"),
+    [
+        ({"volume": 20 * GIB, "limit": 15 * GIB}, []),
+        ({"volume": 20 * GIB, "limit": 7 * GIB}, ["NoRoom"]),
+        ({"volume": 7 * GIB, "limit": 15 * GIB}, ["NoRoom"]),
+        ({"volume": 20 * GIB, "kept": 31 * DAY}, ["NoRoom"]),
+        ({"volume": 20 * GIB, "kept": 31 * DAY, "limit": 15 * GIB}, []),
+        ({"volume": 2 * GIB}, ["StoreFull"]),
+        ({"refusing": True}, ["StoreFull"]),
+    ],
+)
+def test_room_for_a_week_at_a_gibibyte_a_day(more, found):
+    usage = Usage("it", held=2 * GIB, growth=GIB / DAY, working=GIB, **more)
+    assert [one.reason for one in retention.cramped(usage, WEEK)] == found
+
+
+def a_grafana(*, loki_answers=True, instances=("10.0.2.1:9100", "10.0.2.2:9100"), lacking="nothing"):
+    def answer(path, query, _headers, body):
+        if path == "/api/ds/query":
+            asked = json.loads(body)["queries"]
+            assert all(
+                one["datasource"]["uid"] == "prometheus" and 'cluster=""' in one["expr"] for one in asked
+            )
+            results = {
+                one["refId"]: GRAFANA[f"{path}, {'empty' if lacking in one['expr'] else 'data'}"]
+                for one in asked
+            }
+            return {"results": {key: one.json for key, one in results.items()}}
+        if path.endswith("/values"):
+            assert query["match[]"].startswith("node_uname_info{")
+            return {"status": "success", "data": instances if "/instance/" in path else []}
+        if path.startswith("/api/datasources/proxy/"):
+            return recorded.Answer("{}", 200 if loki_answers or "/loki/" not in path else 502)
+        return GRAFANA[path]
+
+    return answer
+
+
+def test_a_data_source_that_answers_is_healthy_without_a_health_check(listening):
+    assert said(grafana.unhealthy(listening(a_grafana()))) == []
+    assert said(grafana.unhealthy(listening(a_grafana(loki_answers=False)))) == ["DataSource Loki: Unhealthy"]
+
+
+@pytest.mark.parametrize(
+    ("title", "how", "found"),
+    [
+        ("Node Exporter / Nodes", {}, []),
+        ("Node Exporter / Nodes", {"lacking": "node_load1{"}, []),
+        (
+            "Node Exporter / Nodes",
+            {"instances": ["10.0.2.1:9100", "10.0.2.22:9100"]},
+            ["no variable offers worker1"],
+        ),
+        ("Node Exporter / Nodes", {"lacking": "10.0.2.2"}, ["for worker1, no data in: Load, Network"]),
+        ("Nodes", {}, ["Service it/it does not have it"]),
+    ],
+)
+def test_node_dashboards(listening, title, how, found):
+    assert [
+        one.message for one in grafana.without_data(listening(a_grafana(**how)), [title], NODES, NOW)
+    ] == found
+
+
+def test_a_wrong_password_of_grafana_is_said(listening):
+    server = listening(lambda *_: GRAFANA["any, wrong password"])
+    (found,) = findings(lambda: grafana.unhealthy(server))
+    assert (found.reason, "Invalid username or password" in found.message) == ("Refused", True)
+
+
+def test_a_trace_is_found_in_tempo(listening):
+    stored, trace = [], traces.Trace.new()
+
+    def answer(path, _query, _headers, body):
+        if path == "/v1/traces":
+            stored.extend(json.loads(body)["resourceSpans"][0]["scopeSpans"][0]["spans"])
+            return {"partialSuccess": {}}
+        found = TEMPO["/api/traces/ID"].json
+        ids = ("traceId", "spanId", "parentSpanId")
+        spans = [
+            one | {key: base64.b64encode(bytes.fromhex(one[key])).decode() for key in ids} for one in stored
+        ]
+        found["batches"][0]["scopeSpans"][0]["spans"] = spans
+        return found if stored and path == f"/api/traces/{trace.id}" else TEMPO["/api/traces/ID, unknown"]
+
+    server = listening(answer)
+    assert said(traces.incomplete("tempo", server, trace)) == ["Service it/it: TraceNotFound"]
+    assert said(traces.refused(HERE, "Service it/otlp", server.url, trace)) == []
+    assert said(traces.incomplete("tempo", server, trace)) == []
+    stored[1]["attributes"] = []
+    assert said(traces.incomplete("tempo", server, trace)) == ["Service it/it: TraceIncomplete"]
+    listening(lambda *_: {"partialSuccess": {"rejectedSpans": "1"}})
+    assert said(traces.refused(HERE, "Service it/otlp", server.url, trace)) == [
+        "Service it/otlp: SpansRejected"
+    ]
+
+
+def test_only_an_entrance_that_gives_data_is_open(listening):
+    def answer(path, _query, headers, _body):
+        if path.startswith("/login"):
+            return recorded.Answer('<html>"success"</html>')
+        closed = path.startswith("/closed") or ("Authorization" in headers and path.startswith("/open"))
+        return (
+            LOKI["any, without a tenant"] if closed or not headers["X-Scope-OrgID"] else {"status": "success"}
+        )
+
+    server = replace(listening(answer), headers={"X-Scope-OrgID": "home", "Authorization": "Basic eDp5"})
+    among = [
+        strangers.Entrance(name, f"{server.url}/{name}", public=True) for name in ("closed", "login", "open")
+    ]
+    assert said(strangers.open_to_all("loki", server, among, internet=HERE, lan=HERE)) == [
+        "open: OpenToStrangers"
+    ]
+    with pytest.raises(Failed):
+        [*strangers.open_to_all("loki", replace(server, headers={}), among, internet=HERE, lan=HERE)]
+
+
+def test_every_published_address_of_a_namespace_is_an_entrance(web, api):
+    metadata = {"namespace": "loki", "name": "it"}
+    rules = [
+        {"host": "logs.example", "http": {"paths": [{"path": "/store(/|$)(.*)"}]}},
+        {"host": "*.example"},
+    ]
+    balanced = {"loadBalancer": {"ingress": [{"ip": "10.0.3.9"}]}}
+    web.replies = {
+        "/apis/networking.k8s.io/v1/namespaces/loki/ingresses?limit=500": (
+            200,
+            {"items": [{"metadata": metadata, "spec": {"rules": rules}}]},
+        ),
+        "/api/v1/namespaces/loki/services?limit=500": (
+            200,
+            {
+                "items": [
+                    {
+                        "metadata": metadata,
+                        "spec": {"ports": [{"port": 80, "nodePort": 30080}]},
+                        "status": balanced,
+                    }
+                ]
+            },
+        ),
+    }
+    assert [(one.url, one.public) for one in strangers.entrances(api, "loki", "10.0.2.1")] == [
+        ("https://logs.example/store", True),
+        ("http://logs.example/store", True),
+        ("http://10.0.3.9:80", False),
+        ("http://10.0.2.1:30080", False),
+    ]
+
+
+def test_a_service_leads_to_the_port_of_a_ready_pod(web, api):
+    def pod(name, ready):
+        spec = {"containers": [{"ports": [{"name": "web", "containerPort": 3000}]}]}
+        status = {"conditions": [{"type": "Ready", "status": str(ready)}]}
+        return {"metadata": {"name": name}, "spec": spec, "status": status}
+
+    def reasons(backend):
+        return [one.reason for one in findings(lambda: backend() and ())]
+
+    backend, pods = Backend(api, "shop/it", 80, "/below/"), [pod("old", ready=False)]
+    assert reasons(backend) == ["NotFound"]
+    spec = {"selector": {"app": "it"}, "ports": [{"port": 80, "targetPort": "web"}]}
+    service = {"metadata": {"creationTimestamp": "2027-01-01T00:00:00Z"}, "spec": spec}
+    web.replies["/api/v1/namespaces/shop/services/it"] = 200, service
+    web.replies["/api/v1/namespaces/shop/pods?limit=500&labelSelector=app%3Dit"] = 200, {"items": pods}
+    assert reasons(backend) + reasons(replace(backend, port=81)) == ["NoReadyPod", "NoSuchPort"]
+    pods.append(pod("new", ready=True))
+    assert backend().url == "http://localhost:3000/below"
+    path = "/api/v1/namespaces/shop/pods/new/portforward?ports=3000"
+    web.replies[path] = 403, {"message": 'cannot get resource "pods/portforward"'}
+    with pytest.raises(CannotObserve, match=r"port 3000 of the pod shop/new.*HTTP 403.*pods/portforward"):
+        backend().ask("/")
+    assert web.asked[-1][2]["Authorization"] == "Bearer s3cr3t"
