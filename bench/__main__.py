@@ -1,8 +1,9 @@
 """``python -m bench [PART]``: prints the medians of several measurements.
 
 builds (the default) builds and removes labs, and measures the API outage after a power cut; transfers needs PowerDNS;
-decisions needs --repository; logins and websites need --inventory, the inventory of a running lab. first-login builds a
-lab unless it gets one. fleet simulates many clusters from a recorded run. check starts an API server of its own.
+decisions needs --repository; logins, observability and websites need --inventory, the inventory of a running lab.
+first-login builds a lab unless it gets one. fleet simulates many clusters from a recorded run. check starts an API
+server of its own.
 """
 
 from __future__ import annotations
@@ -16,7 +17,7 @@ import sys
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 
-from bench import builds, check, decisions, fleet, logins, transfers, websites
+from bench import builds, check, decisions, fleet, logins, observability, transfers, websites
 from clusterspec.inventory import InventoryErrors
 from clusterspec.inventory.problem import Problem
 
@@ -27,6 +28,7 @@ PARTS: Mapping[str, Callable[[argparse.Namespace], Iterator[Mapping[str, float]]
     "fleet": fleet.measure,
     "first-login": logins.first,
     "logins": logins.measure,
+    "observability": observability.measure,
     "transfers": transfers.measure,
     "websites": websites.measure,
 }
@@ -59,9 +61,9 @@ def main() -> int:
         print(f"error: {problem}", file=sys.stderr)
         return 1
     medians = {name: statistics.median(run[name] for run in runs) for name in runs[0]}
-    print(f"{given.part}: medians of {len(runs)}")
+    print(f"{given.part}: medians of {len(runs)}, and the highest")
     for name, median in medians.items():
-        print(f"  {name:<64} {median:9.2f}")
+        print(f"  {name:<64} {median:9.2f} {max(run[name] for run in runs):9.2f}")
     if given.json:
         machine = {"system": platform.platform(), "processors": os.cpu_count()}
         document = {"schema": 1, "machine": machine, "medians": medians, "runs": runs}

@@ -21,6 +21,7 @@ from clusterspec.discovery import (
     machines,
     names,
     networks,
+    observability,
     platform,
 )
 from clusterspec.discovery.document import Document, is_default
@@ -51,6 +52,10 @@ _FIXED = (
     platform.of_registry,
     platform.of_probe,
     platform.of_services,
+    observability.of_metrics,
+    observability.of_logs,
+    observability.of_traces,
+    observability.of_dashboards,
     credentials.of_credentials,
     gitops.of_flux,
 )

@@ -21,6 +21,9 @@ SavedState = Mapping[str, Any]
 """What ``revert`` needs, as JSON: another process can revert the fault with it alone. Never contains a secret."""
 _ANY_POD = "workloads-available"
 """The scenario that fails whenever a pod does. It names that pod's own reason, so faults do not list it."""
+_WATCHING = tuple(
+    f"observability/{feature}" for feature in ("alerts", "grafana", "logs", "metrics", "strangers", "traces")
+)
 
 
 class Kind(Protocol):
@@ -86,6 +89,8 @@ class Fault:
     harmless: it only adds one object that nothing uses, so that `nightly/` may plant it in an owner's cluster.
     object: the object that the report must name, with names in braces and `*` for any text:
         "Deployment {services.gitea.namespace}/*". Only a fault with a known issue may omit it.
+    watched: the monitoring may notice it, as it does any outage, so its scenarios need not be listed.
+    variant: the variant of the lab that has its object; "" for the default lab.
     """
 
     slug: str
@@ -98,6 +103,8 @@ class Fault:
     alone: bool = False
     harmless: bool = False
     object: str = ""
+    watched: bool = True
+    variant: str = ""
 
     def turns(self, scenario: Name) -> bool:
         """Return whether this scenario must fail."""
@@ -108,7 +115,8 @@ class Fault:
     def must_pass(self, scenario: Name) -> bool:
         """Return whether this scenario must pass."""
         beside = () if self.harmless else (_ANY_POD,)
-        return not any(map(scenario.matches, (*self.must_fail, *self.may_fail, *beside)))
+        watching = _WATCHING if self.watched and not self.harmless else ()
+        return not any(map(scenario.matches, (*self.must_fail, *self.may_fail, *beside, *watching)))
 
 
 def _is_id(pattern: str) -> bool:

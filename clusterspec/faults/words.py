@@ -175,6 +175,10 @@ _DERIVED: Mapping[str, Callable[[Strict], object]] = {
     "name server": lambda inventory: _relative(inventory, _there(inventory, "dns").nameservers[-1]),
     "etcd snapshots": lambda inventory: "/cronjobs/".join(inventory.backups.job("etcd")),
     "vault snapshots": lambda inventory: "/cronjobs/".join(inventory.backups.job("vault")),
+    # the namespaces of Prometheus and of the log store
+    "of metrics": lambda inventory: _there(inventory, "metrics.service").partition("/")[0],
+    "of logs": lambda inventory: _there(inventory, "logs.service").partition("/")[0],
+    "first worker": lambda inventory: inventory.workers[0].name,
     "beyond the route": _beyond,  # unused addresses outside the advertised route
 }
 _ASKED_FOR: Mapping[str, Callable[[Target, str], str]] = {

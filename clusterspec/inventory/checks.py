@@ -13,6 +13,7 @@ from clusterspec.inventory import (
     checks_extra,
     checks_identity,
     checks_network,
+    checks_observability,
     checks_public,
     checks_rebuild,
 )
@@ -23,6 +24,7 @@ CHECKS = (
     *checks_network.CHECKS,
     *checks_public.CHECKS,
     *checks_identity.CHECKS,
+    *checks_observability.CHECKS,
     *checks_rebuild.CHECKS,
     *checks_extra.CHECKS,
 )

@@ -98,10 +98,10 @@ def _range(raw: object) -> AddressRange:
     return ends
 
 
-def _url(text: str) -> str:
+def _url(text: str, schemes: tuple[str, ...] = ("https",)) -> str:
     parts = urlsplit(text)
     # `user@` in a URL usually precedes a password.
-    if parts.scheme != "https" or not parts.hostname or parts.port == 0 or "@" in parts.netloc:
+    if parts.scheme not in schemes or not parts.hostname or parts.port == 0 or "@" in parts.netloc:
         raise ValueError
     return text
 
@@ -251,6 +251,11 @@ DurationOrNone = Annotated[
 ]
 Url = Annotated[
     Text, AfterValidator(_url), Field(description='an address with "https://" and without a user')
+]
+WebUrl = Annotated[
+    Text,
+    AfterValidator(lambda text: _url(text, ("http", "https"))),
+    Field(description='an address with "http://" or "https://" and without a user'),
 ]
 _UUID = "a UUID, as `kubectl get namespace kube-system` shows it"
 Uuid = Annotated[Text, AfterValidator(_uuid), Field(description=_UUID)]

@@ -32,6 +32,7 @@ from clusterspec.inventory.cluster import (
 )
 from clusterspec.inventory.errors import LeftOut
 from clusterspec.inventory.nightly import Nightly
+from clusterspec.inventory.observability import Alerts, Dashboards, Logs, Metrics, Traces
 from clusterspec.inventory.parts import ControlPlane, Paths, Tables, Workers
 from clusterspec.inventory.rebuild import Rebuild
 from clusterspec.inventory.services import (
@@ -133,6 +134,16 @@ class Inventory(Table):
     """any keys and tables for [your own scenarios](../docs/your-scenarios.md), but no secret"""
     accepted: tuple[Accepted, ...] = ()
     """findings that fail no scenario"""
+    metrics: Metrics | None = None
+    """Prometheus"""
+    alerts: Alerts | None = None
+    """Alertmanager"""
+    logs: Logs | None = None
+    """the log store"""
+    traces: Traces | None = None
+    """the trace store"""
+    dashboards: Dashboards | None = None
+    """Grafana"""
 
     def __post_init__(self) -> None:
         if "workstation" not in self.vantages:

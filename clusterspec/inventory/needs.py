@@ -252,6 +252,11 @@ def _udp(place: str, inventory: Inventory) -> None:
         raise _Lacks(f"{_SPOKEN[place]} can send DNS queries over TCP only")
 
 
+def _without(section: str, inventory: Inventory) -> None:
+    if not lacking(inventory, [section]):
+        raise _Lacks(f"the inventory has [{section}], so it is not planned but built")
+
+
 WITH_VALUE: Mapping[str, WithValue] = {
     "admin-group": WithValue(partial(_application, admin_group=True), APPLICATIONS),
     "application": WithValue(_application, APPLICATIONS),
@@ -262,6 +267,7 @@ WITH_VALUE: Mapping[str, WithValue] = {
     "etcd-members": WithValue(lambda number, inventory: inventory.controlplanes.exactly(int(number))),
     "product": WithValue(_product, _PRODUCTS),
     "udp": WithValue(_udp, tuple(_SPOKEN)),
+    "without": WithValue(_without, ("traces",)),
     PROGRAM: WithValue(
         lambda _name, _inventory: None, ("ip", "kubectl", "tcpdump", "testssl", "zonemaster-cli")
     ),

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, Literal, cast
 from clusterspec.inventory.cluster import Cluster, NodeKind, Probe, Routes, Vips
 from clusterspec.inventory.errors import LeftOut
 from clusterspec.inventory.model import Inventory
+from clusterspec.inventory.observability import Alerts, Dashboards, Logs, Metrics, Traces
 from clusterspec.inventory.services import Acme, Dns, Gitops, Identity, Ingress, Registry, Storage, Vps
 
 
@@ -86,6 +87,11 @@ class Planned(Strict):
     gitops: Gitops
     registry: Registry
     probe: Probe
+    metrics: Metrics
+    alerts: Alerts
+    logs: Logs
+    traces: Traces
+    dashboards: Dashboards
 
     @classmethod
     def of(cls, inventory: Inventory) -> Planned:

@@ -10,11 +10,13 @@ from clusterspec.inventory.services import Dns
 
 DEFAULTS: Mapping[str, Waiting] = {
     "address_assigned": Waiting(60.0),
+    "alert": Waiting(1500.0, every=10.0),
     "announcement_moves": Waiting(60.0, hold=3.0),
     "certificate_issued": Waiting(600.0, every=10.0),
     "etcd": Waiting(60.0),
     "image_pulled": Waiting(300.0),
     "leader": Waiting(30.0),
+    "line_found": Waiting(60.0, every=1.0, hold=1.0),
     "metrics": Waiting(90.0),
     "no_writes": Waiting(30.0, every=1.0, hold=5.0),
     "node_ready": Waiting(600.0, every=2.0, hold=5.0),
@@ -23,6 +25,7 @@ DEFAULTS: Mapping[str, Waiting] = {
     "record_written": Waiting(150.0),
     "reload": Waiting(180.0),
     "restored": Waiting(600.0),
+    "scraped": Waiting(90.0, every=5.0),
     "sealed_secret": Waiting(60.0),
     "secret_synced": Waiting(120.0),
     "service_answers": Waiting(30.0),

@@ -1,1 +1,1 @@
-"""Metrics of the platform."""
+"""Metrics, alerts, logs, traces and dashboards."""

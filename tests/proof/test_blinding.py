@@ -26,7 +26,8 @@ LOOKS_AT_THE_API = (
     "no-rights-no-secrets",
     "nodes/nodes",
     "nodes/kernel",
-    "observability/*",
+    "observability/metrics",
+    "observability/metrics_server",
     "platform/workloads",
 )
 

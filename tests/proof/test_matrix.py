@@ -27,7 +27,8 @@ from tests.shared_lab import INVENTORY, Kept, Outcome
 from tests.unit.faults.test_catalogue import SCENARIOS
 from tests.unit.faults.test_catalogue import TARGET as LAB
 
-FAULTS = discover()
+FAULTS = {slug: fault for slug, fault in discover().items() if not fault.variant}
+"""The tests of a variant in `tests/products` prove its faults."""
 BOOTSTRAP, CONFORMANCE, DISRUPTIVE = (
     [name for name, text in SCENARIOS.items() if {profile, "planned"} & text.tags == {profile}]
     for profile in ("bootstrap", "conformance", "disruptive")

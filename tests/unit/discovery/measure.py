@@ -20,7 +20,10 @@ from clusterspec.inventory.load import checked
 from tests.architecture.code import ROOT
 
 LAB = ROOT / "inventories/lab.toml"
-CHOSEN = ("cluster.context", "cluster.planned", "gitops.url", "patience", "capabilities", "nightly")
+CHOSEN = (
+    *("cluster.context", "cluster.planned", "gitops.url", "patience", "capabilities", "nightly"),
+    *("alerts.test_receiver", "alerts.inbox"),
+)
 """What the owner chooses, and no cluster shows."""
 
 

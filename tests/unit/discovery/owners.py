@@ -54,6 +54,7 @@ def built(owner: Inventory) -> Objects:
             known = objects.get(("/api/v1/secrets", found.namespace, found.name), {}).get("data", {})
             _put(objects, "v1/Secret", found.namespace, found.name, data={**known, found.key: ""})
     _flux(objects, owner)
+    _monitoring(objects)
     assert owner.acme
     assert owner.storage
     issuer = _put(objects, "cert-manager.io/v1/ClusterIssuer", "", owner.acme.issuer)
@@ -61,6 +62,83 @@ def built(owner: Inventory) -> Objects:
     default = {"storageclass.kubernetes.io/is-default-class": "true"}
     _put(objects, "storage.k8s.io/v1/StorageClass", "", owner.storage.class_name, annotations=default)
     return objects
+
+
+def _monitoring(objects: Objects) -> None:
+    """kube-prometheus-stack 69 and loki-stack 2.10. The operator adds a headless Service to each StatefulSet."""
+    stack = "kube-prometheus-stack"
+    retention = ["--storage.tsdb.retention.time=7d", "--web.route-prefix=/"]
+    for namespace, kind, name, image, port, arguments, services in (
+        (
+            "monitoring",
+            "StatefulSet",
+            f"prometheus-{stack}-prometheus",
+            "prometheus/prometheus",
+            9090,
+            retention,
+            {"prometheus-operated": 9090, f"{stack}-prometheus": 9090},
+        ),
+        (
+            "monitoring",
+            "StatefulSet",
+            f"alertmanager-{stack}-alertmanager",
+            "prometheus/alertmanager",
+            9093,
+            [],
+            {"alertmanager-operated": 9093, f"{stack}-alertmanager": 9093},
+        ),
+        (
+            "monitoring",
+            "Deployment",
+            f"{stack}-operator",
+            "prometheus-operator/prometheus-operator",
+            10250,
+            [],
+            {f"{stack}-operator": 443},
+        ),
+        (
+            "monitoring",
+            "Deployment",
+            f"{stack}-kube-state-metrics",
+            "kube-state-metrics/kube-state-metrics",
+            8080,
+            [],
+            {},
+        ),
+        (
+            "monitoring",
+            "Deployment",
+            f"{stack}-grafana",
+            "grafana/grafana",
+            3000,
+            [],
+            {f"{stack}-grafana": 80},
+        ),
+        (
+            "loki",
+            "StatefulSet",
+            "loki-stack",
+            "grafana/loki",
+            3100,
+            [],
+            {"loki-stack-headless": 3100, "loki-stack": 3100},
+        ),
+        ("loki", "DaemonSet", "loki-stack-promtail", "grafana/promtail", 3101, [], {}),
+    ):
+        labels = {LABELS["name"]: image.partition("/")[2]}
+        container = {
+            "image": f"{image}:1",
+            "args": arguments,
+            "ports": [{"name": "web", "containerPort": port}],
+        }
+        template = {"metadata": {"labels": labels}, "spec": {"containers": [container]}}
+        _put(objects, f"apps/v1/{kind}", namespace, name)["spec"] = {"template": template}
+        for service, number in services.items():
+            _put(objects, "v1/Service", namespace, service)["spec"] = {
+                "selector": labels,
+                "ports": [{"port": number, "targetPort": "web"}],
+                "clusterIP": "None" if service.endswith(("-operated", "-headless")) else "10.96.0.9",
+            }
 
 
 def _flux(objects: Objects, owner: Inventory) -> None:

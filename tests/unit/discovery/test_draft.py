@@ -37,6 +37,9 @@ def test_most_keys_are_right_and_almost_none_is_wrong(cluster: Stranger) -> None
     right, wrong = found.shares
     assert right >= RIGHT, str(found)
     assert wrong <= WRONG, str(found)
+    assert [
+        key for key in (*found.missing, *found.wrong) if key.startswith(("metrics.", "alerts.", "logs."))
+    ] == []
 
 
 def test_the_cluster_is_only_read_and_no_secret_leaves_it(cluster: Stranger) -> None:

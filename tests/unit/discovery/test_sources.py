@@ -43,6 +43,9 @@ def test_the_products_are_recognised_as_their_charts_install_them(tmp_path: Path
     wrong = {key for key in found.wrong if key not in GIVEN and not key.endswith(".workload")}
     assert wrong == set(), str(found)
     assert found.shares[0] >= 0.8, str(found)
+    assert [
+        key for key in found.missing if key.startswith(("metrics.", "alerts.", "logs.", "dashboards."))
+    ] == []
 
 
 PRINTED = {

@@ -166,6 +166,16 @@ def test_every_scenario_is_turned_red_by_some_fault() -> None:
     assert set(map(str, promised - proven - excused)) == set(NOT_TO_BE_BROKEN)
 
 
+def test_every_alerting_rule_of_the_lab_is_the_symptom_of_a_fault() -> None:
+    rules = (ROOT / "platform/k8s/monitoring-stack/rules.yaml").read_text()
+    awaited = {fault.shows.expected for fault in FAULTS.values() if fault.shows}
+    unproven = {
+        name for name in re.findall(r"alert: (\w+)", rules) if f"the alert {name} fires" not in awaited
+    }
+    # Scenarios wait for the first two. The last needs a notification to be due: tests/products lets it fire.
+    assert unproven == {LAB.alerts.watchdog, LAB.alerts.failing_pod, "AlertmanagerFailedToSendAlerts"}
+
+
 def test_every_refusal_is_missed_by_some_fault_that_lets_somebody_in() -> None:
     chapters = ("identity/refusals", "identity/forgeries", "identity/codes")
     refusals = [name for name in SCENARIOS if name.feature in chapters]

@@ -24,6 +24,7 @@ from clusterspec.faults.kinds import (
     identity,
     interception,
     kubernetes,
+    monitoring,
     network,
     process,
     secrets,
@@ -83,6 +84,14 @@ class World:
         self.objects: dict[str, Any] = {
             f"{APPS}/app": deployment("app"),
             f"{CORE}/configmaps/config": {"metadata": {"name": "config"}, "data": {"text": "to=10.0.3.3"}},
+            f"{APPS}/reloads": merged(
+                deployment("reloads"),
+                {
+                    "metadata": {"namespace": "space"},
+                    "spec": {"selector": {"matchLabels": {"app": "reloads"}}},
+                },
+            ),
+            f"{CORE}/pods/reloads": {"metadata": {"name": "reloads", "labels": {"app": "reloads"}}},
             f"{CORE}/configmaps/other": {"metadata": {"name": "other"}, "data": {}},
             f"{CORE}/ingresses/site": {
                 "metadata": {"name": "site"},
@@ -147,6 +156,7 @@ class World:
         }
         self.down: set[str] = set()
         self.proxies: list[int] = []
+        self.silences: dict[str, Any] = {}
         self.folder = folder
         self.limit = 1000
         for file in ("etc/conf", "etc/s6/prog/run", "run/service/prog/run"):
@@ -208,6 +218,15 @@ class World:
                     "data": {"key": "b25l"},
                 }
         return SimpleNamespace(status=200)
+
+    def alertmanager(self, _target: object, method: str, path: str, body: Any = None) -> Any:
+        if method != "GET":
+            self.change()
+        if method == "POST":
+            name = str(len(self.silences))
+            self.silences[name] = {**body, "id": name, "status": {"state": "active"}}
+        self.silences.pop(path.removeprefix("/api/v2/silence/"), None)
+        return [*self.silences.values()]
 
     # hosts
 
@@ -400,6 +419,7 @@ def world(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> World:
         certificates, "_shows_other", lambda *_asked: made.objects[ISSUER]["spec"]["acme"]["server"] == other
     )
     monkeypatch.setattr(zones.powerdns, "zone_kind", lambda *_asked: made.zone_kind)
+    monkeypatch.setattr(monitoring, "call", made.alertmanager)
     monkeypatch.setattr(identity, "keycloak", lambda _target: made)
     monkeypatch.setattr(identity, "steps", lambda known: [dict(known.provider["step"])])
     return made
@@ -416,6 +436,8 @@ KINDS: Mapping[str, Kind] = {
     "object": kubernetes.ObjectChanged(f"{APPS}/app", {"metadata": {"labels": {"a": "b"}}}),
     "object made anew": kubernetes.ObjectChanged(f"{APPS}/app", {"spec": {"paused": True}}, anew=True),
     "every object": kubernetes.ObjectChanged(f"{CORE}/ingresses/*", {"spec": {"tls": ["{cluster.domain}"]}}),
+    "reloaded text": monitoring.Reconfigured(f"{CORE}/configmaps/config", EDIT, rolls=f"{APPS}/reloads"),
+    "silence": monitoring.Silenced({"alertname": ".+"}, days=1, comment="why"),
     "objects with a text": kubernetes.ObjectChanged(f"{CORE}/configmaps/*", EDIT),
     "object of a host": kubernetes.ObjectChanged("/api/v1/nodes/{node}", {"a": "b"}, on="first worker"),
     "text of an object": kubernetes.ObjectChanged(f"{CORE}/configmaps/config", EDIT, rolls=f"{APPS}/app"),
@@ -665,7 +687,18 @@ def test_the_bases_cannot_be_made() -> None:
 
 
 def test_every_kind_is_tried_here() -> None:
-    modules = (certificates, files, identity, interception, kubernetes, network, process, secrets, zones)
+    modules = (
+        certificates,
+        files,
+        identity,
+        interception,
+        kubernetes,
+        monitoring,
+        network,
+        process,
+        secrets,
+        zones,
+    )
     made = {
         each
         for module in modules

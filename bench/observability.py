@@ -1,0 +1,99 @@
+"""How long an alert and a log line take in a running lab, and how many lines of a burst are lost."""
+
+from __future__ import annotations
+
+import argparse
+import secrets
+import time
+from collections.abc import Callable, Iterable, Iterator, Mapping
+
+from clusterspec import paths
+from clusterspec.inventory import Planned, load
+from clusterspec.probes import kubernetes
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.observability import deliveries, logs, servers, shipping
+from clusterspec.probes.observability.shipping import Labels, Pipeline, Printed
+from clusterspec.probes.waiting import Timeouts, eventually
+from clusterspec.probes.workloads.workload_images import image_of
+from clusterspec.provisioning.provider import Options, provider_for
+from clusterspec.resources.namespaces import Namespaces, Scratch
+from clusterspec.resources.run import Run
+from clusterspec.steps.vocabulary.monitoring import Monitoring
+
+BURST = 10_000
+_SOON = Timeouts(within=120.0, every=0.25)
+
+
+def measure(given: argparse.Namespace) -> Iterator[Mapping[str, float]]:
+    """Let a pod fail, a pod on every node print, and one print a burst."""
+    if given.inventory is None:
+        raise OSError("--inventory is missing")
+    target = provider_for(load(given.inventory), Options()).attach()
+    inventory, api = Planned.of(target.inventory), Api(target.kubeconfig, target.vantages["workstation"])
+    monitoring = Monitoring(api, inventory, lambda name: paths.PACKAGE / name)
+    image = image_of(api, inventory.probe.namespace, inventory.probe.daemonset)
+    namespaces = Namespaces(api, Run(secrets.token_hex(3)), paths.PACKAGE / "steps/manifests")
+    for _ in range(given.runs):
+        try:
+            fired, resolved = _alert(monitoring, namespaces.make(), image)
+            slowest, _ = _lines(monitoring, namespaces.make(), image, list(monitoring.nodes), 1)
+            last, lost = _lines(monitoring, namespaces.make(), image, [inventory.workers[0].name], BURST)
+        finally:
+            namespaces.remove()
+        yield {
+            "from the start of a failing pod to its alert at the receiver, s": fired,
+            "from its deletion to the resolution there, s": resolved,
+            "from print to found, on the slowest node, s": slowest,
+            f"from print to found, all of {BURST:,} lines, s": last,
+            f"lines lost of {BURST:,}": lost,
+        }
+
+
+def _until(look: Callable[[], Iterable[Finding]]) -> float:
+    """Return the Unix time at which a look finds nothing."""
+    eventually(lambda: servers.findings(look), lambda found: not found, expected="no finding", timeouts=_SOON)
+    return time.time()
+
+
+def _alert(monitoring: Monitoring, scratch: Scratch, image: str) -> tuple[float, float]:
+    table, api = monitoring.inventory.alerts, monitoring.api
+    inbox = deliveries.inbox(api.vantage, str(table.inbox))
+    labels, receiver = {"namespace": scratch.namespace}, str(table.test_receiver)
+    alert = deliveries.Followed(
+        monitoring.metrics, monitoring.alerts.servers, table.failing_pod, labels, receiver, inbox
+    )
+    _until(lambda: alert.misrouted({}))
+    scratch.apply("failing.yaml", name="failing", image=image)
+    eventually(
+        lambda: kubernetes.pods(api, scratch.namespace),
+        lambda pods: any(pod.phase == "Running" for pod in pods),
+        expected="the pod has started",
+        timeouts=_SOON,
+    )
+    started, fired = time.time(), _until(lambda: alert.undelivered("firing"))
+    scratch.delete("pod", "failing")
+    return fired - started, _until(lambda: alert.undelivered("resolved")) - fired
+
+
+def _lines(
+    monitoring: Monitoring, scratch: Scratch, image: str, nodes: list[str], count: int
+) -> tuple[float, int]:
+    """Return the longest time for which a line that was printed could not be found, and how many never are."""
+    table, pods = monitoring.inventory.logs, {node: f"printer-{node}" for node in nodes}
+    labels = Labels(table.namespace_label, table.pod_label, table.node_label)
+    pipeline = Pipeline(monitoring.api, logs.store(table.kind, monitoring.logs()), labels)
+    printed, waited = Printed(scratch.namespace, pods, time.time(), {}), dict[tuple[str, str], float]()
+    scratch.apply("printers.yaml", pods=pods, image=image, command=shipping.prints_numbered(count))
+
+    def missing() -> int:
+        found, now = pipeline.lines(printed, time.time()), time.time()
+        for line in found:
+            waited.setdefault((line.labels[labels.pod], line.text), now - line.at / 1e9)
+        return len(nodes) * count - len(waited)
+
+    end = printed.since + _SOON.within - 10
+    lost = eventually(
+        missing, lambda left: not left or time.time() > end, expected="all lines", timeouts=_SOON
+    )
+    return max(waited.values(), default=_SOON.within), lost

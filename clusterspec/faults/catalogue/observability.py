@@ -1,0 +1,364 @@
+"""Faults of metrics, alerts, logs and traces. Each alerting rule of the lab is the symptom of its fault."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator
+from typing import Any
+
+from clusterspec.faults import symptoms
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds import kubernetes, monitoring
+from clusterspec.faults.kinds.kubernetes import ObjectAdded, ObjectChanged
+from clusterspec.faults.kinds.monitoring import Reconfigured, Silenced, fires, found
+from clusterspec.faults.kinds.patches import EACH, Also, TextReplaced
+from clusterspec.faults.kinds.process import ProgramInterrupted
+from clusterspec.faults.kinds.together import Together
+from clusterspec.inventory import Planned
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.observability import alertmanager, prometheus, retention
+from clusterspec.provisioning.target import Target
+
+_APPS, _CORE = "/apis/apps/v1/namespaces", "/api/v1/namespaces"
+_PROMETHEUS = f"{_APPS}/{{of metrics}}/deployments/prometheus"
+_ALERTMANAGER = f"{_APPS}/{{of metrics}}/deployments/alertmanager"
+_LOGS = f"{_APPS}/{{of logs}}/deployments/logs"
+_COLLECTOR = f"{_APPS}/{{of logs}}/daemonsets/log-collector"
+_AGAIN = "bootstrap/second_run"
+_PRINTED = ("lines-found", "long-lines-found", "burst-found")
+_NAME = "app.kubernetes.io/name"
+
+
+def _arguments(workload: str, change: TextReplaced | Also) -> ObjectChanged:
+    patch = {"spec": {"template": {"spec": {"containers": {EACH: {"args": change}}}}}}
+    return ObjectChanged(workload, patch, settles=True)
+
+
+def _replaced(*pairs: tuple[str, str]) -> TextReplaced:
+    return TextReplaced(pairs)
+
+
+def _configured(name: str, file: str, text: TextReplaced | str, reloads: str) -> Reconfigured:
+    return Reconfigured(f"{_CORE}/{{of metrics}}/configmaps/{name}", {"data": {file: text}}, rolls=reloads)
+
+
+def _published(namespace: str, name: str, port: int) -> ObjectAdded:
+    spec = {"type": "NodePort", "selector": {_NAME: name}, "ports": [{"port": port}]}
+    service = {"apiVersion": "v1", "kind": "Service", "metadata": {"name": f"published-{name}"}, "spec": spec}
+    return ObjectAdded(f"{_CORE}/{namespace}/services", service)
+
+
+def _cramped(target: Target) -> Iterator[Finding]:
+    usage = retention.of_metrics(monitoring.prometheus(target), time.time())
+    return retention.cramped(usage, Planned.of(target.inventory).metrics.retention)
+
+
+def _rule(expression: str) -> str:
+    return f"groups:\n- name: added\n  rules:\n  - record: added\n    expr: {expression}\n"
+
+
+PROMETHEUS_ABSENT = Fault(
+    slug="prometheus_absent",
+    kind=ObjectChanged(_PROMETHEUS, {"spec": {"replicas": 0}}),
+    says="Prometheus has no pod",
+    cause="NoReadyPod",
+    object="Service {metrics.service}",
+    must_fail=(
+        "observability/metrics",
+        "alert-arrives",
+        "watchdog-fires",
+        "alerts-routed",
+        "no-critical-alert",
+    ),
+    may_fail=(_AGAIN, "workloads-have-pods", "observability/strangers"),
+    shows=found("NoReadyPod", lambda target: prometheus.down(monitoring.prometheus(target))),
+    watched=False,
+)
+TARGET_DOWN = Fault(
+    slug="target_down",
+    kind=_arguments(f"{_APPS}/{{of metrics}}/daemonsets/node-exporter", _replaced((":9100", ":9101"))),
+    says="node-exporter listens on another port than the one that is scraped",
+    cause="TargetDown",
+    object="Target node-exporter/*",
+    must_fail=("targets-up", "nodes-exported"),
+    may_fail=(_AGAIN,),
+    shows=fires("TargetDown"),
+    watched=False,
+)
+SELECTOR_MISSPELT = Fault(
+    slug="selector_misspelt",
+    kind=_configured(
+        "prometheus", "prometheus.yaml", _replaced(("victoria-logs;http", "victoria-logs;web")), _PROMETHEUS
+    ),
+    says="a scrape job selects a port name that no pod has",
+    cause="SelectsNothing",
+    object="ScrapeJob logs",
+    must_fail=("monitors-select",),
+    may_fail=(_AGAIN,),
+    shows=fires("TargetsAbsent"),
+    watched=False,
+)
+RULE_BROKEN = Fault(
+    slug="rule_broken",
+    kind=_configured("prometheus-rules", "added.rules.yaml", _rule("up * on (job) up"), _PROMETHEUS),
+    says="a rule is valid, and fails at every evaluation because it joins many series with many",
+    cause="RuleFailed",
+    object="Rule added/added",
+    must_fail=("rules-evaluate",),
+    may_fail=(_AGAIN,),
+    shows=fires("PrometheusRuleFailures"),
+    watched=False,
+)
+PROMETHEUS_MISCONFIGURED = Fault(
+    slug="prometheus_misconfigured",
+    kind=_configured("prometheus-rules", "added.rules.yaml", _rule("sum(up"), _PROMETHEUS),
+    says="a rule file has a syntax error, so Prometheus keeps its earlier configuration",
+    cause="ReloadFailed",
+    object="Service {metrics.service}",
+    must_fail=("prometheus-reloaded",),
+    may_fail=(_AGAIN, "no-critical-alert"),
+    shows=fires("PrometheusBadConfig"),
+    watched=False,
+)
+METRICS_RETENTION_SHORT = Fault(
+    slug="metrics_retention_short",
+    kind=_arguments(_PROMETHEUS, _replaced((r"retention\.time=.*", "retention.time=3d"))),
+    says="Prometheus keeps its samples for three days",
+    cause="RetentionShort",
+    object="Service {metrics.service}",
+    must_fail=("metrics-kept",),
+    may_fail=(_AGAIN,),
+    watched=False,
+)
+METRICS_LIMIT_SMALL = Fault(
+    slug="metrics_limit_small",
+    kind=_arguments(_PROMETHEUS, _replaced((r"retention\.size=.*", "retention.size=32MB"))),
+    says="Prometheus' size limit deletes samples long before their time",
+    cause="NoRoom",
+    object="Service {metrics.service}",
+    must_fail=("metrics-have-room",),
+    may_fail=(_AGAIN, "metrics-kept"),
+    shows=found("NoRoom", _cramped),
+    watched=False,
+)
+ALERTMANAGER_UNKNOWN = Fault(
+    slug="alertmanager_unknown",
+    kind=_configured(
+        "prometheus", "prometheus.yaml", _replaced((r"^(\s+alertmanagers:).*$", r"\1 []")), _PROMETHEUS
+    ),
+    says="Prometheus sends its alerts to no Alertmanager",
+    cause="NotSent",
+    object="Service {metrics.service}",
+    must_fail=("watchdog-fires", "alert-arrives"),
+    may_fail=(_AGAIN,),
+    shows=found(
+        "NotSent",
+        lambda target: alertmanager.inactive(
+            monitoring.prometheus(target), monitoring.alertmanager(target), "Watchdog"
+        ),
+    ),
+    watched=False,
+)
+ALERTMANAGER_MISCONFIGURED = Fault(
+    slug="alertmanager_misconfigured",
+    kind=_configured(
+        "alertmanager", "alertmanager.yaml", _replaced(("name: owner", "name: renamed")), _ALERTMANAGER
+    ),
+    says="a route names a receiver that was renamed, so Alertmanager keeps its earlier configuration",
+    cause="ReloadFailed",
+    object="Service {alerts.service}",
+    must_fail=("alertmanager-reloaded",),
+    may_fail=(_AGAIN, "no-critical-alert"),
+    shows=fires("AlertmanagerFailedReload"),
+    watched=False,
+)
+ROUTE_MISSING = Fault(
+    slug="route_missing",
+    kind=_configured(
+        "alertmanager",
+        "alertmanager.yaml",
+        "route:\n  receiver: 'null'\nreceivers:\n- name: 'null'\n",
+        _ALERTMANAGER,
+    ),
+    says="every alert goes to a receiver that sends nothing, as kube-prometheus-stack installs it",
+    cause="NoRoute",
+    object="Receiver *",
+    must_fail=("alerts-routed", "alert-arrives"),
+    may_fail=(_AGAIN,),
+    shows=found(
+        "NoRoute",
+        lambda target: alertmanager.unrouted(monitoring.prometheus(target), monitoring.alertmanager(target)),
+    ),
+    watched=False,
+)
+RECEIVER_STOPPED = Fault(
+    slug="receiver_stopped",
+    kind=ProgramInterrupted("alert-receiver", on="internet"),
+    says="the receiver of alerts does not run",
+    cause="NotDelivered",
+    object="Receiver {alerts.test_receiver}",
+    must_fail=("alert-arrives",),
+    may_fail=(_AGAIN,),
+    watched=False,
+)
+SILENCE_FORGOTTEN = Fault(
+    slug="silence_forgotten",
+    kind=Silenced({"alertname": ".+"}, days=365, comment="during the upgrade"),
+    says="a silence mutes every alert for a year",
+    cause="Silenced",
+    object="Silence *",
+    must_fail=("silences-narrow", "watchdog-fires", "alert-arrives"),
+    watched=False,
+)
+LOG_STORE_FULL = Fault(
+    slug="log_store_full",
+    # The lab's volumes share the disk of its machine, which must not be filled.
+    kind=_arguments(_LOGS, Also(("-storage.minFreeDiskSpaceBytes=1000TB",))),
+    says="the log store has less free space than it needs, and accepts no line",
+    cause="StoreFull",
+    object="* {logs.service}*",
+    must_fail=("logs-have-room", "no-critical-alert", *_PRINTED),
+    may_fail=(_AGAIN, "namespaces-logged"),
+    shows=fires("StoreFull"),
+    watched=False,
+)
+LOGS_RETENTION_SHORT = Fault(
+    slug="logs_retention_short",
+    kind=_arguments(_LOGS, _replaced(("retentionPeriod=.*", "retentionPeriod=3d"))),
+    says="the log store keeps its lines for three days",
+    cause="RetentionShort",
+    object="Service {logs.service}",
+    must_fail=("logs-kept",),
+    may_fail=(_AGAIN,),
+    watched=False,
+)
+_ELSEWHERE = {"matchFields": [{"key": "metadata.name", "operator": "NotIn", "values": ["{first worker}"]}]}
+_AVOIDS: dict[str, Any] = {
+    "nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [_ELSEWHERE]}}
+}
+COLLECTOR_MISSING = Fault(
+    slug="collector_missing",
+    kind=ObjectChanged(_COLLECTOR, {"spec": {"template": {"spec": {"affinity": _AVOIDS}}}}, settles=True),
+    says="the first worker has no log collector, and the DaemonSet is complete without it",
+    cause="CollectorDown",
+    object="DaemonSet {logs.collector}",
+    must_fail=_PRINTED,
+    may_fail=(_AGAIN, "namespaces-logged"),
+    shows=fires("CollectorMissing"),
+    watched=False,
+)
+LOGS_RATE_LIMITED = Fault(
+    slug="logs_rate_limited",
+    kind=_arguments(_COLLECTOR, Also(("-remoteWrite.rateLimit=1",))),
+    says="a rate limit of the collectors holds lines back",
+    cause="RateLimited",
+    object="DaemonSet {logs.collector}",
+    must_fail=("burst-found",),
+    may_fail=(_AGAIN, "lines-found", "long-lines-found", "namespaces-logged"),
+    shows=fires("LogsRateLimited"),
+    watched=False,
+)
+_PRINTS = {"name": "prints", "command": ["/bin/sh", "-c", "trap exit TERM; echo started; sleep 86400 & wait"]}
+NAMESPACE_NOT_COLLECTED = Fault(
+    slug="namespace_not_collected",
+    kind=Together(
+        (
+            _arguments(
+                _COLLECTOR, Also(("-kubernetesCollector.excludeFilter=kubernetes.pod_namespace:=unlogged",))
+            ),
+            ObjectAdded(_CORE, {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "unlogged"}}),
+            ObjectAdded(f"{_APPS}/unlogged/deployments", kubernetes.unstarted("prints", _PRINTS, replicas=1)),
+        )
+    ),
+    says="a filter of the collectors leaves out a namespace",
+    cause="NotCollected",
+    object="Namespace unlogged",
+    must_fail=("namespaces-logged",),
+    may_fail=(_AGAIN, "gitops/ownership"),
+    shows=symptoms.runs(f"{_APPS}/unlogged/deployments/prints", "started"),
+    watched=False,
+)
+STORES_PUBLISHED = Fault(
+    slug="stores_published",
+    kind=Together(
+        (
+            _published("{of metrics}", "prometheus", 9090),
+            _published("{of metrics}", "alertmanager", 9093),
+            _published("{of logs}", "victoria-logs", 9428),
+        )
+    ),
+    says="Prometheus, Alertmanager and the log store have node ports, without a login",
+    cause="OpenToStrangers",
+    object="Service */published-*",
+    must_fail=tuple(f"stores-refuse-strangers[{store}]" for store in ("metrics", "alerts", "logs")),
+    may_fail=("gitops/ownership",),
+    shows=monitoring.published("{of logs}", "published-victoria-logs"),
+    watched=False,
+)
+OTLP_PORT_CLOSED = Fault(
+    slug="otlp_port_closed",
+    kind=ObjectChanged(
+        f"{_CORE}/{{of metrics}}/services/jaeger",
+        {"spec": {"ports": Also(({"name": "otlp-http", "port": 4318, "targetPort": 4319},))}},
+    ),
+    says="the Service for OTLP leads to a port on which nothing listens",
+    cause="OtlpClosed",
+    object="Service {of metrics}/jaeger",
+    must_fail=("span-found",),
+    may_fail=(_AGAIN,),
+    watched=False,
+    variant="monitoring",
+)
+TRACES_PUBLISHED = Fault(
+    slug="traces_published",
+    kind=_published("{of metrics}", "jaeger", 16686),
+    says="Jaeger has a node port, without a login",
+    cause="OpenToStrangers",
+    object="Service */published-jaeger",
+    must_fail=("stores-refuse-strangers[traces]",),
+    may_fail=("gitops/ownership",),
+    shows=monitoring.published("{of metrics}", "published-jaeger"),
+    watched=False,
+    variant="monitoring",
+)
+MONITOR_MISSPELT = Fault(
+    slug="monitor_misspelt",
+    kind=ObjectAdded(
+        "/apis/monitoring.coreos.com/v1/namespaces/{of metrics}/servicemonitors",
+        {
+            "apiVersion": "monitoring.coreos.com/v1",
+            "kind": "ServiceMonitor",
+            "metadata": {"name": "misspelt", "labels": {"release": "monitoring-stack"}},
+            "spec": {"selector": {"matchLabels": {_NAME: "misspelt"}}, "endpoints": [{"port": "http"}]},
+        },
+    ),
+    says="a ServiceMonitor selects a label that no Service has",
+    cause="SelectsNothing",
+    object="ServiceMonitor {of metrics}/misspelt",
+    must_fail=("monitors-select",),
+    may_fail=("gitops/ownership",),
+    shows=found("SelectsNothing", lambda target: prometheus.idle(monitoring.prometheus(target), ())),
+    watched=False,
+    variant="monitoring",
+)
+RULE_UNSELECTED = Fault(
+    slug="rule_unselected",
+    kind=ObjectAdded(
+        "/apis/monitoring.coreos.com/v1/namespaces/{of metrics}/prometheusrules",
+        {
+            "apiVersion": "monitoring.coreos.com/v1",
+            "kind": "PrometheusRule",
+            "metadata": {"name": "unselected"},
+            "spec": {
+                "groups": [{"name": "unselected", "rules": [{"record": "unselected", "expr": "vector(1)"}]}]
+            },
+        },
+    ),
+    says="a PrometheusRule lacks the label that Prometheus selects, so it is never loaded",
+    cause="NotLoaded",
+    object="PrometheusRule {of metrics}/unselected",
+    must_fail=("rules-evaluate",),
+    may_fail=("gitops/ownership",),
+    watched=False,
+    variant="monitoring",
+)

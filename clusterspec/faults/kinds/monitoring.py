@@ -1,0 +1,137 @@
+"""Faults of Prometheus and Alertmanager, and the symptoms of faults as these two see them."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass
+from datetime import UTC, datetime, timedelta
+from http import HTTPStatus
+from typing import Any
+
+from clusterspec.faults import reach
+from clusterspec.faults.kinds.base import FaultKind
+from clusterspec.faults.kinds.kubernetes import NOT_FOUND, ObjectChanged, get, send
+from clusterspec.faults.words import filled
+from clusterspec.inventory import Planned
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import part, parts
+from clusterspec.probes.network import tcp
+from clusterspec.probes.observability import rules, servers
+from clusterspec.probes.observability.servers import Backend, Failed, Server
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.web import http
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.target import Target
+
+_AUTHOR = "clusterspec"
+
+
+@dataclass(frozen=True, slots=True)
+class Reconfigured(ObjectChanged):
+    """A ConfigMap is changed under a program that reloads it. The pods of `rolls` are not restarted."""
+
+    def _roll(self, target: Target, why: str | None) -> None:
+        """The kubelet updates a pod's volumes at once when the pod changes, and else within minutes."""
+        workload = get(target, filled(target, self.rolls)) or {}
+        pods = f"/api/v1/namespaces/{workload['metadata']['namespace']}/pods"
+        selector = ",".join(map("=".join, part(workload, "spec", "selector", "matchLabels").items()))
+        marked = {"metadata": {"annotations": {"clusterspec/reloaded-for": why}}}
+        for pod in reach.api(target).list("pods", pods, labelSelector=selector):
+            send(target, "PATCH", f"{pods}/{pod['metadata']['name']}", marked, fine=(NOT_FOUND,))
+
+
+@dataclass(frozen=True, slots=True)
+class Silenced(FaultKind):
+    """Alertmanager has a silence of so many days. matchers: regular expressions, by label."""
+
+    matchers: Mapping[str, str]
+    days: int
+    comment: str
+
+    def _harm(self, target: Target, _at: str, _was: None) -> None:
+        now = datetime.now(UTC)
+        silence = {
+            "matchers": [
+                {"name": name, "value": value, "isRegex": True} for name, value in self.matchers.items()
+            ],
+            "startsAt": now.isoformat(),
+            "endsAt": (now + timedelta(days=self.days)).isoformat(),
+            "createdBy": _AUTHOR,
+            "comment": self.comment,
+        }
+        if not self._own(target):
+            call(target, "POST", "/api/v2/silences", silence)
+
+    def _undo(self, target: Target, _at: str, _was: None) -> None:
+        for one in self._own(target):
+            call(target, "DELETE", f"/api/v2/silence/{one}")
+
+    def _undone(self, target: Target, _at: str, _was: None) -> bool:
+        return not self._own(target)
+
+    def _own(self, target: Target) -> list[str]:
+        return [
+            one["id"]
+            for one in call(target, "GET", "/api/v2/silences")
+            if (one["createdBy"], one["comment"]) == (_AUTHOR, self.comment)
+            and one["status"]["state"] != "expired"
+        ]
+
+
+def prometheus(target: Target) -> Server:
+    """Return the target's Prometheus. Raises `Failed`."""
+    table = Planned.of(target.inventory).metrics
+    return Backend(reach.api(target), table.service, table.port, table.path)()
+
+
+def alertmanager(target: Target) -> Server:
+    """Return the target's Alertmanager. Raises `Failed`."""
+    table = Planned.of(target.inventory).alerts
+    return Backend(reach.api(target), table.service, table.port, table.path)()
+
+
+def fires(alert: str) -> Gate[Target]:
+    """The symptom that an alert fires. A fault that waits for it proves the alert's rule."""
+
+    def observe(target: Target) -> bool:
+        try:
+            return any(one.name == alert for one in rules.firing(prometheus(target)))
+        except Failed:
+            return False
+
+    return Gate(observe, f"the alert {alert} fires", bool)
+
+
+def found(reason: str, look: Callable[[Target], Iterable[Finding]]) -> Gate[Target]:
+    """The symptom that a look has a finding with this reason."""
+    return Gate(
+        lambda target: servers.findings(lambda: look(target)),
+        f"there is a finding {reason}",
+        lambda findings: any(one.reason == reason for one in findings),
+    )
+
+
+def published(namespace: str, name: str) -> Gate[Target]:
+    """The symptom that the node port of a Service accepts connections at the first node."""
+
+    def observe(target: Target) -> object:
+        service = get(target, filled(target, f"/api/v1/namespaces/{namespace}/services/{name}")) or {}
+        workstation, node = target.vantages["workstation"], str(target.inventory.nodes[0].address)
+        ports = parts(service, "spec", "ports")
+        return ports and tcp.connect(workstation, node, ports[0]["nodePort"])
+
+    return Gate(observe, f"the node port of {name} is open", lambda seen: isinstance(seen, tcp.Connected))
+
+
+def call(target: Target, method: str, path: str, body: object = None) -> Any:
+    """Send a request to Alertmanager, and return its JSON. Raises CannotObserve, and OSError for a refusal."""
+    try:
+        server = alertmanager(target)
+    except Failed as failed:
+        raise CannotObserve(path, "the operator's workstation", str(failed.finding)) from None
+    data, headers = None if body is None else json.dumps(body).encode(), {"Content-Type": "application/json"}
+    reply = http.request(server.vantage, method, server.url + path, headers=headers, body=data)
+    if not isinstance(reply, http.Response) or reply.status != HTTPStatus.OK:
+        raise OSError(f"{method} {path}: {reply}")
+    return reply.json() if reply.body else None

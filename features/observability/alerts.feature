@@ -1,0 +1,36 @@
+@conformance
+@needs:alerts @needs:metrics
+Feature: Alerts arrive
+  When this fails, something breaks and nobody is told.
+  Not covered: whether a person reads the receiver; routes that depend on the time of day.
+
+  @id:alert-arrives
+  @needs:alerts.test_receiver @needs:probe
+  Scenario: A failing pod becomes an alert that reaches the receiver and resolves there
+    Given alerts about the scenario's pods reach the test receiver and nobody else
+    When a pod fails again and again
+    Then its alert fires
+    And the receiver is told that it is firing
+    When the pod is deleted
+    Then its alert ends
+    And the receiver is told that it is resolved
+
+  @id:watchdog-fires
+  Scenario: The Watchdog fires
+    Then the alert that always fires is active in Alertmanager
+
+  @id:alerts-routed
+  Scenario: Every critical alert would reach somebody
+    Then every critical alerting rule has a route to a receiver that sends something
+
+  @id:no-critical-alert
+  Scenario: No critical alert fires
+    Then there are critical alerting rules, and none of them fires
+
+  @id:silences-narrow
+  Scenario: No silence is broad or endless
+    Then every silence names an alert or an object, and ends in time
+
+  @id:alertmanager-reloaded
+  Scenario: Alertmanager runs with its latest configuration
+    Then the last reload of every Alertmanager succeeded, and each knows the others

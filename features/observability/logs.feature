@@ -1,0 +1,35 @@
+@conformance
+@needs:logs
+Feature: A line that a pod prints is found
+  When this fails, the log of a crash is gone with its pod. In time is within 60 seconds, unless the inventory says otherwise.
+  Not covered: logs of the nodes' own services; whether lines are deleted after their retention.
+
+  @id:lines-found
+  @needs:nodes @needs:probe
+  Scenario: Lines from every node arrive
+    When a pod on every node prints 100 numbered lines
+    Then each of the 100 lines is found in time and once, with its namespace, pod and node
+
+  @id:long-lines-found
+  @needs:nodes @needs:probe
+  Scenario: A stack trace and a very long line arrive whole
+    When a pod prints a stack trace and a line of 100 KB
+    Then both are found in time and whole
+
+  @id:burst-found
+  @needs:nodes @needs:probe
+  Scenario: No line of a burst is lost
+    When one pod prints 10000 numbered lines at once
+    Then each of the 10000 lines is found in time and once, with its namespace, pod and node
+
+  @id:namespaces-logged
+  Scenario: Every namespace that logs is in the store
+    Then the store has lines of every namespace in which a pod has printed in the last hour
+
+  @id:logs-kept
+  Scenario: Lines are kept for as long as promised
+    Then the log store has the promised retention, a line of last night, and one as old as promised or as itself
+
+  @id:logs-have-room
+  Scenario: The log store has room for its retention
+    Then the lines of its retention fit into the log store's size limit and its volume

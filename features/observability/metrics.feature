@@ -1,0 +1,38 @@
+@conformance
+@needs:metrics
+Feature: Metrics are collected and kept
+  When this fails, graphs have gaps, and alerts stay silent about what is not measured.
+  Not covered: whether the values are right; remote write; all but the first replica of Prometheus, except for its reload.
+
+  @id:nodes-exported
+  @needs:nodes
+  Scenario: Every node has its exporters up
+    Then every job for nodes has a target on every node of the inventory, which is up
+
+  @id:targets-up
+  Scenario: No target is down
+    Then every target of Prometheus is up
+
+  @id:monitors-select
+  Scenario: Every monitor selects something
+    Then every scrape job, ServiceMonitor and PodMonitor has a target
+
+  @id:samples-fresh
+  Scenario: The newest sample is fresh
+    Then every job has a sample of its last three scrapes
+
+  @id:metrics-kept
+  Scenario: Samples are kept for as long as promised
+    Then Prometheus has the promised retention, and a sample as old as that or as itself
+
+  @id:metrics-have-room
+  Scenario: Prometheus has room for its retention
+    Then the samples of its retention fit into Prometheus' size limit and its volume
+
+  @id:rules-evaluate
+  Scenario: Rules evaluate without error
+    Then every PrometheusRule is loaded, and every rule is evaluated in time and without error
+
+  @id:prometheus-reloaded
+  Scenario: Prometheus runs with its latest configuration
+    Then the last reload of every Prometheus succeeded

@@ -1,0 +1,10 @@
+@conformance
+@needs:traces @needs:probe @needs:nodes
+Feature: A span is found
+  When this fails, requests cannot be followed across services.
+  Not covered: OTLP over gRPC; a collector that keeps only a sample of the traces.
+
+  @id:span-found
+  Scenario: A trace is found by its ID, whole
+    When a pod sends a trace of three spans by OTLP
+    Then the store has each span with its parent, name, duration and attribute

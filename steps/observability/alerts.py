@@ -1,0 +1,113 @@
+"""Alerts arrive."""
+
+from __future__ import annotations
+
+from pytest_bdd import given, parsers, scenarios, then, when
+
+from clusterspec.inventory import Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.observability import alertmanager, rules
+from clusterspec.probes.observability.deliveries import Followed, inbox
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.vocabulary.monitoring import SETTING, Monitoring, Settles
+from clusterspec.steps.wiring import Scratch, Wait
+
+scenarios("observability/alerts.feature")
+
+POD = "failing"
+
+
+@given("alerts about the scenario's pods reach the test receiver and nobody else", target_fixture="alert")
+def own_route(eventually: Wait, monitoring: Monitoring, scratch: Scratch, workstation: Vantage) -> Followed:
+    alert = _followed(monitoring, scratch.namespace, workstation)
+    # No acceptance applies: the pod would page somebody.
+    Settles(eventually)(
+        lambda: alert.misrouted({"pod": POD, "container": POD}),
+        f"{alert.name} would reach only {alert.receiver}",
+        timeouts=SETTING,
+    )
+    return alert
+
+
+def _followed(monitoring: Monitoring, namespace: str, workstation: Vantage) -> Followed:
+    table = monitoring.inventory.alerts
+    return Followed(
+        monitoring.metrics,
+        monitoring.alerts.servers,
+        table.failing_pod,
+        {"namespace": namespace},
+        str(table.test_receiver),
+        inbox(workstation, table.inbox) if table.inbox else None,
+    )
+
+
+@when("a pod fails again and again")
+def pod_fails(scratch: Scratch, pod_image: str, api: Api, eventually: Wait) -> None:
+    scratch.apply("failing.yaml", name=POD, image=pod_image)
+    eventually(
+        lambda: kubernetes.pods(api, scratch.namespace),
+        lambda pods: any(pod.phase == "Running" for pod in pods),
+        expected=f"the pod {POD} has started",
+        timeouts="pod_ready",
+    )
+
+
+@then("its alert fires")
+def alert_fires(settles: Settles, alert: Followed) -> None:
+    settles(alert.not_firing, f"{alert.name} fires", timeouts="alert")
+
+
+@when("the pod is deleted")
+def pod_is_deleted(scratch: Scratch) -> None:
+    scratch.delete("pod", POD)
+
+
+@then("its alert ends")
+def alert_ends(settles: Settles, alert: Followed) -> None:
+    settles(alert.still_firing, f"{alert.name} fires no more", timeouts="alert")
+
+
+@then(parsers.re("the receiver is told that it is (?P<state>firing|resolved)"))
+def receiver_is_told(settles: Settles, alert: Followed, state: str) -> None:
+    settles(lambda: alert.undelivered(state), f"{alert.receiver} has the alert as {state}", timeouts="alert")
+
+
+@then("the alert that always fires is active in Alertmanager")
+def watchdog_is_active(settles: Settles, monitoring: Monitoring, inventory: Planned) -> None:
+    name = inventory.alerts.watchdog
+    settles(
+        lambda: alertmanager.inactive(monitoring.metrics(), monitoring.alerts(), name), f"{name} is active"
+    )
+
+
+@then("every critical alerting rule has a route to a receiver that sends something")
+def alerts_are_routed(settles: Settles, monitoring: Monitoring) -> None:
+    settles(
+        lambda: alertmanager.unrouted(monitoring.metrics(), monitoring.alerts()),
+        "no critical alert ends at a receiver that sends nothing",
+        timeouts=SETTING,
+    )
+
+
+@then("there are critical alerting rules, and none of them fires")
+def nothing_is_critical(settles: Settles, monitoring: Monitoring) -> None:
+    settles(lambda: rules.critical(monitoring.metrics()), "no critical alert fires")
+
+
+@then("every silence names an alert or an object, and ends in time")
+def silences_are_narrow(settles: Settles, monitoring: Monitoring, inventory: Planned) -> None:
+    settles(
+        lambda: alertmanager.silences(monitoring.alerts(), inventory.alerts.longest_silence),
+        "no silence is broad or endless",
+        timeouts=SETTING,
+    )
+
+
+@then("the last reload of every Alertmanager succeeded, and each knows the others")
+def alertmanager_has_reloaded(settles: Settles, monitoring: Monitoring) -> None:
+    settles(
+        lambda: alertmanager.not_reloaded(monitoring.alerts.servers()),
+        "no reload has failed",
+        timeouts=SETTING,
+    )

@@ -1,0 +1,138 @@
+"""A line that a pod prints is found."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass
+
+import pytest
+from pytest_bdd import parsers, scenarios, then, when
+
+from clusterspec.inventory import Planned
+from clusterspec.inventory.needs import lacking
+from clusterspec.probes import kubernetes
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.observability import logs, retention, shipping
+from clusterspec.probes.observability.servers import span
+from clusterspec.probes.observability.shipping import Labels, Pipeline, Printed
+from clusterspec.steps.vocabulary.monitoring import SETTING, Monitoring, Settles
+from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.wiring import SayUnsupported, Scratch
+
+scenarios("observability/logs.feature")
+
+
+@pytest.fixture
+def pipeline(monitoring: Monitoring, inventory: Planned, api: Api) -> Callable[[], Pipeline]:
+    """``pipeline()``: the log store as it runs now, with its collector."""
+    table = inventory.logs
+    labels = Labels(table.namespace_label, table.pod_label, table.node_label)
+    return lambda: Pipeline(api, logs.store(table.kind, monitoring.logs()), labels, table.collector)
+
+
+@dataclass(frozen=True, slots=True)
+class Printers:
+    """Starts pods that print."""
+
+    api: Api
+    scratch: Scratch
+    image: str
+    settles: Settles
+    pipeline: Callable[[], Pipeline]
+
+    def __call__(self, nodes: Iterable[str], command: str) -> Printed:
+        """Run a shell command in a pod on each of these nodes."""
+        pods, dropped = {node: f"printer-{number}" for number, node in enumerate(nodes)}, dict[str, float]()
+        self.settles(lambda: dropped.update(self.pipeline().store.dropped()) or (), "the log store answers")
+        printed = Printed(self.scratch.namespace, pods, time.time(), dropped)
+        self.scratch.apply("printers.yaml", pods=pods, image=self.image, command=command)
+        self.settles.eventually(
+            lambda: kubernetes.pods(self.api, printed.namespace),
+            lambda found: {pod.node for pod in found if pod.ready} == set(pods),
+            expected=f"a pod has started on {', '.join(pods)}",
+            timeouts="pod_ready",
+        )
+        return printed
+
+
+@pytest.fixture
+def printers(
+    api: Api, scratch: Scratch, pod_image: str, settles: Settles, pipeline: Callable[[], Pipeline]
+) -> Printers:
+    """Starts pods that print, in the scenario's namespace."""
+    return Printers(api, scratch, pod_image, settles, pipeline)
+
+
+def _one_node(inventory: Planned) -> list[str]:
+    return [node.name for node in inventory.workers or inventory.nodes][:1]
+
+
+@when(parsers.parse("a pod on every node prints {count:d} numbered lines"), target_fixture="printed")
+def every_node_prints(printers: Printers, inventory: Planned, count: int) -> Printed:
+    return printers((node.name for node in inventory.nodes), shipping.prints_numbered(count))
+
+
+@when(parsers.parse("one pod prints {count:d} numbered lines at once"), target_fixture="printed")
+def one_pod_bursts(printers: Printers, inventory: Planned, count: int) -> Printed:
+    return printers(_one_node(inventory), shipping.prints_numbered(count))
+
+
+@when("a pod prints a stack trace and a line of 100 KB", target_fixture="printed")
+def one_pod_prints_long_lines(printers: Printers, inventory: Planned) -> Printed:
+    return printers(_one_node(inventory), shipping.PRINTS_LONG)
+
+
+@then(
+    parsers.parse("each of the {count:d} lines is found in time and once, with its namespace, pod and node")
+)
+def lines_are_found(settles: Settles, pipeline: Callable[[], Pipeline], printed: Printed, count: int) -> None:
+    settles(
+        lambda: pipeline().numbered(printed, count, time.time()),
+        f"none of {count} lines is lost or doubled",
+        timeouts="line_found",
+    )
+
+
+@then("both are found in time and whole")
+def long_lines_are_found(settles: Settles, pipeline: Callable[[], Pipeline], printed: Printed) -> None:
+    settles(lambda: pipeline().long(printed, time.time()), "no line is cut", timeouts="line_found")
+
+
+@then("the store has lines of every namespace in which a pod has printed in the last hour")
+def namespaces_are_logged(settles: Settles, pipeline: Callable[[], Pipeline], api: Api) -> None:
+    settles(lambda: pipeline().absent(shipping.running(api), time.time()), "no namespace is missing")
+
+
+@then(
+    "the log store has the promised retention, a line of last night, and one as old as promised or as itself"
+)
+def lines_are_kept(settles: Settles, pipeline: Callable[[], Pipeline], inventory: Planned) -> None:
+    table = inventory.logs
+    settles(
+        lambda: retention.logs_lost(pipeline().store, table.namespace_label, table.retention, time.time()),
+        f"no line of {span(table.retention)} is lost",
+        timeouts=SETTING,
+    )
+
+
+@then("the lines of its retention fit into the log store's size limit and its volume")
+def lines_fit(
+    settles: Settles, monitoring: Monitoring, record: Recorder, unsupported: SayUnsupported
+) -> None:
+    settles(lambda: _cramped(monitoring, record, unsupported), "no limit is too small", timeouts=SETTING)
+
+
+def _cramped(monitoring: Monitoring, record: Recorder, unsupported: SayUnsupported) -> Iterator[Finding]:
+    table = monitoring.inventory.logs
+    store = logs.store(table.kind, monitoring.logs())
+    # Loki does not know its size.
+    metrics = (
+        None if table.kind != "loki" or lacking(monitoring.inventory, ["metrics"]) else monitoring.metrics()
+    )
+    usage = retention.of_logs(store, metrics, time.time())
+    if usage is None:
+        unsupported("no Prometheus has the kubelet's figures of a volume of the log store")
+    usage = retention.on_volume(usage, monitoring.api, store.server, metrics)
+    return retention.cramped(record("its space", usage), table.retention)

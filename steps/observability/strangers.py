@@ -1,0 +1,36 @@
+"""A stranger gets no logs or metrics."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from pytest_bdd import parsers, scenarios, then
+
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.observability import strangers
+from clusterspec.probes.observability.servers import Server
+from clusterspec.steps.vocabulary.monitoring import SETTING, Monitoring, Settles
+from clusterspec.steps.wiring import Target
+
+scenarios("observability/strangers.feature")
+
+_PRODUCTS = {"metrics": "prometheus", "alerts": "alertmanager", "dashboards": "grafana"}
+
+
+@then(
+    parsers.parse(
+        "the server for {store} answers the operator, and no Ingress, route or Service lets a stranger ask it"
+    )
+)
+def strangers_get_nothing(settles: Settles, monitoring: Monitoring, target: Target, store: str) -> None:
+    settles(lambda: _open(monitoring, target, store), "no address is open to strangers", timeouts=SETTING)
+
+
+def _open(monitoring: Monitoring, target: Target, store: str) -> Iterator[Finding]:
+    server: Server = getattr(monitoring, store)()
+    product: str = _PRODUCTS.get(store) or getattr(monitoring.inventory, store).kind
+    found = strangers.entrances(monitoring.api, server.namespace, next(iter(monitoring.nodes.values())))
+    lan = target.vantages["workstation"]
+    return strangers.open_to_all(
+        product, server, found, internet=target.vantages.get("internet", lan), lan=lan
+    )

@@ -1,0 +1,41 @@
+"""A span is found."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from pytest_bdd import scenarios, then, when
+
+from clusterspec.inventory import Planned
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.observability import traces
+from clusterspec.probes.observability.servers import Backend
+from clusterspec.probes.observability.traces import Trace
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.vocabulary.monitoring import SETTING, Monitoring, Settles
+from clusterspec.steps.wiring import At
+
+scenarios("observability/traces.feature")
+
+
+@when("a pod sends a trace of three spans by OTLP", target_fixture="sent_trace")
+def pod_sends_trace(settles: Settles, api: Api, inventory: Planned, pod_on: At) -> Trace:
+    pod, trace = pod_on((inventory.workers or inventory.nodes)[0].name), Trace.new()
+    settles(lambda: _refused(api, inventory, pod, trace), f"the collector accepts {trace}", timeouts=SETTING)
+    return trace
+
+
+def _refused(api: Api, inventory: Planned, pod: Vantage, trace: Trace) -> Iterator[Finding]:
+    service, port = inventory.traces.collector, inventory.traces.collector_port
+    Backend(api, service, port).found()
+    namespace, _, name = service.partition("/")
+    return traces.refused(pod, f"Service {service}", f"http://{name}.{namespace}:{port}", trace)
+
+
+@then("the store has each span with its parent, name, duration and attribute")
+def trace_is_whole(settles: Settles, monitoring: Monitoring, inventory: Planned, sent_trace: Trace) -> None:
+    settles(
+        lambda: traces.incomplete(inventory.traces.kind, monitoring.traces(), sent_trace),
+        "no span is missing",
+    )

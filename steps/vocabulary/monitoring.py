@@ -1,0 +1,98 @@
+"""The servers for metrics, alerts, logs, traces and dashboards, and the wait until nothing is wrong with them."""
+
+from __future__ import annotations
+
+import base64
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass
+from operator import not_
+
+import pytest
+
+from clusterspec.inventory import Planned
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.observability import logs, servers
+from clusterspec.probes.observability.servers import Backend
+from clusterspec.probes.waiting import Timeouts
+from clusterspec.steps.vocabulary.accepted import Unaccepted
+from clusterspec.steps.wiring import CredentialFile, Wait
+
+SETTING = Timeouts(within=10.0, every=2.0)
+"""For what no later scrape changes: time for a reload."""
+
+
+@dataclass(frozen=True, slots=True)
+class Monitoring:
+    """The Services of the inventory. One that it leaves out makes the scenario unsupported."""
+
+    api: Api
+    inventory: Planned
+    credential: CredentialFile
+
+    @property
+    def metrics(self) -> Backend:
+        """Prometheus."""
+        table = self.inventory.metrics
+        return Backend(self.api, table.service, table.port, table.path)
+
+    @property
+    def alerts(self) -> Backend:
+        """Alertmanager."""
+        table = self.inventory.alerts
+        return Backend(self.api, table.service, table.port, table.path)
+
+    @property
+    def logs(self) -> Backend:
+        """The log store."""
+        table = self.inventory.logs
+        return Backend(self.api, table.service, table.port, headers=logs.headers(table.kind, table.tenant))
+
+    @property
+    def traces(self) -> Backend:
+        """The trace store."""
+        table = self.inventory.traces
+        return Backend(self.api, table.service, table.port, headers=logs.headers(table.kind, table.tenant))
+
+    @property
+    def dashboards(self) -> Backend:
+        """Grafana, as its administrator."""
+        table, _ = self.inventory.dashboards, self.inventory.credentials["grafana-admin"]
+        login = (
+            f"{table.administrator}:{self.credential('grafana-admin').read_text(encoding='utf-8').strip()}"
+        )
+        headers = {"Authorization": f"Basic {base64.b64encode(login.encode()).decode()}"}
+        return Backend(self.api, table.service, table.port, headers=headers)
+
+    @property
+    def nodes(self) -> dict[str, str]:
+        """The address of each node of the inventory, by name."""
+        return {node.name: str(node.address) for node in self.inventory.nodes}
+
+
+@pytest.fixture
+def monitoring(api: Api, inventory: Planned, credential: CredentialFile) -> Monitoring:
+    """The Services for metrics, alerts, logs, traces and dashboards."""
+    return Monitoring(api, inventory, credential)
+
+
+@dataclass(frozen=True, slots=True)
+class Settles:
+    """Waits until a look finds nothing; what it still finds then are the causes of the failure."""
+
+    eventually: Wait
+    unaccepted: Callable[[Iterable[Finding]], list[Finding]] = list
+
+    def __call__(
+        self, look: Callable[[], Iterable[Finding]], expected: str, *, timeouts: str | Timeouts = "scraped"
+    ) -> None:
+        """A server that does not answer is a finding too."""
+        self.eventually(
+            lambda: self.unaccepted(servers.findings(look)), not_, expected=expected, timeouts=timeouts
+        )
+
+
+@pytest.fixture
+def settles(eventually: Wait, unaccepted: Unaccepted) -> Settles:
+    """``settles(look, expected)``: wait until nothing is wrong but what the inventory accepts."""
+    return Settles(eventually, unaccepted)
