@@ -7,9 +7,9 @@ from datetime import UTC, datetime, timedelta
 from pytest_bdd import given, parsers, scenarios, then
 
 from clusterspec.probes import kubernetes
-from clusterspec.probes.gitops import custom_resources, flux_history, flux_troubles, git
+from clusterspec.probes.gitops import custom_resources, flux_history, git
 from clusterspec.probes.gitops import flux as probe
-from clusterspec.probes.gitops.flux import Download, Kustomization, Source
+from clusterspec.probes.gitops.flux import Kustomization, Source
 from clusterspec.probes.gitops.git import Remote
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary.flux import KINDS, Flux, called, within
@@ -92,24 +92,8 @@ def history_is_kept(
 @then("what every source has fetched can be downloaded")
 def artifacts_are_there(flux: Flux, record: Recorder) -> None:
     fetched = existing("fetched source", [one for one in probe.sources(flux.api) if one.artifact])
-    found = record("the downloads", _downloads(flux, fetched))
+    found = record("the downloads", flux.downloads(fetched))
     assert [str(one) for one in found if one.failure] == []
-
-
-def _downloads(flux: Flux, fetched: list[Source]) -> list[Download]:
-    """Download each artifact; where only Flux can reach them, return its own downloads."""
-    found: list[Download] = []
-    for source in fetched:
-        found.append(probe.download(flux.api, source))
-        if found[-1].blocked:
-            users = (*flux.kustomizations(), *(probe.helm_releases(flux.api) if flux.planned.helm else ()))
-            return [
-                Download(
-                    f"{one.kind} {one.key}", one.said if one.trouble == flux_troubles.NO_ARTIFACT else ""
-                )
-                for one in users
-            ]
-    return found
 
 
 @then("every Deployment of Flux is ready")

@@ -16,7 +16,8 @@ from clusterspec.inventory.planned import as_written
 from clusterspec.probes.cluster.kubeapi import OURS
 from clusterspec.probes.gitops import applied, flux, flux_settings, git, ownership
 from clusterspec.probes.gitops.applied import Applied
-from clusterspec.probes.gitops.flux import Kustomization, Reconciled, Source
+from clusterspec.probes.gitops.flux import Download, Kustomization, Reconciled, Source
+from clusterspec.probes.gitops.flux_troubles import NO_ARTIFACT
 from clusterspec.probes.gitops.git import Remote
 from clusterspec.probes.gitops.ownership import Holdings
 from clusterspec.probes.kubernetes import Api
@@ -77,6 +78,19 @@ class Flux:
     def kustomizations(self) -> tuple[Kustomization, ...]:
         """Return all Kustomizations."""
         return existing("Kustomization", flux.kustomizations(self.api))
+
+    def downloads(self, sources: Iterable[Source]) -> list[Download]:
+        """Download each artifact; where only Flux can reach them, return its own downloads."""
+        found: list[Download] = []
+        for source in sources:
+            found.append(flux.download(self.api, source))
+            if found[-1].blocked:
+                releases = flux.helm_releases(self.api) if self.planned.helm else ()
+                return [
+                    Download(f"{one.kind} {one.key}", one.said if one.trouble == NO_ARTIFACT else "")
+                    for one in (*self.kustomizations(), *releases)
+                ]
+        return found
 
     def beside_git(self) -> Holdings:
         """Return what differs from Git, without what the inventory allows."""

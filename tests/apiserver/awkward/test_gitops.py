@@ -73,6 +73,20 @@ def test_a_source_of_flux_operator_has_its_history(api, space):
     assert flux_history.revisions(api, url, NOW) == {"main@sha1:abc"}
 
 
+def test_behind_a_network_policy_the_downloads_of_flux_count(api, space, monkeypatch):
+    monkeypatch.setattr(
+        flux, "download", lambda _api, source: flux.Download(source.key, "timed out", blocked=True)
+    )
+    failed = condition("Ready", "False", "ArtifactFailed", "failed to download archive: 404")
+    for name, ready in (("served", condition("Ready", "True")), ("lost", failed)):
+        space.custom("Kustomization", name, conditions=[ready], observedGeneration=1)
+    found = Flux(api, Gitops("main")).downloads([flux.Source("GitRepository", "a", "b", ready=True)])
+    assert [one for one in found if space.name in one.source] == [
+        flux.Download(f"Kustomization {space.name}/lost", failed["message"]),
+        flux.Download(f"Kustomization {space.name}/served"),
+    ]
+
+
 def revision(number, status, hours, values="same"):
     deployed = (NOW - timedelta(hours=hours)).isoformat()
     return {"version": number, "status": status, "configDigest": values, "lastDeployed": deployed}
