@@ -65,7 +65,7 @@ def conditions(api: Api, kustomizations: Collection[flux.Kustomization]) -> Cond
 def _ready(item: JsonObject) -> JsonObject:
     """Return the condition that says whether it works; nothing if it has none."""
     every = {one.get("type"): one for one in parts(item, "status", "conditions")}
-    return next((every[each] for each in _TYPES if each in every), {})
+    return next((every[each] for each in _TYPES if each in every), dict[str, object]())
 
 
 def _finding(name: str, item: JsonObject) -> Finding | None:

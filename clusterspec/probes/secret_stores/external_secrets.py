@@ -214,7 +214,7 @@ def _through(template: JsonObject, spec: JsonObject) -> Iterator[Source]:
     named = {one.get("secretKey") for one in parts(spec, "data")}
     for key, text in texts.items():
         only = _ONE_VALUE.fullmatch(str(text))
-        name = only and (only[1] or only[2])
+        name = str(only[1] or only[2]) if only else ""
         if name and (name in named or len(parts(spec, "dataFrom")) == 1):
             wanted = (one for one in sources if one.key == (name if name in named else ""))
             yield from (Source(key, one.path, one.property or name) for one in wanted)
