@@ -287,7 +287,7 @@ FACTS: Mapping[str, Sequence[object]] = {
     "uploads_limited": ({SITE: Announced(413)},),
     "vps_certificate_ending": ({"www.example.net": _shown("bb", days=3)},),
     "private_address_published": (INSIDE,),
-    "website_without_root": (replace(OF_SITE, rootless=(SITE,)),),
+    "website_without_root": (replace(OF_SITE, rootless=(SITE,), paths=(f"{SITE}/elsewhere",)),),
     "website_without_tls": (replace(OF_SITE, tls={}),),
     "zone_open_to_updates": (replace(UPDATE, rcode="NXDOMAIN"),),
 }
