@@ -66,8 +66,8 @@ def rebuild(given: argparse.Namespace) -> Answer:
     from clusterspec.repository import obstacles
 
     asked, ephemeral, root = (getattr(given, name, None) for name in ("procedure", "ephemeral", "draft"))
-    if asked and not given.resume:
-        raise Failure("--procedure needs --resume")
+    if asked and (given.destroy_only or not given.resume):
+        raise Failure("--procedure needs --resume, without --destroy-only")
     if ephemeral and not root:
         raise Failure("--ephemeral needs --draft")
     inventory = load(given.inventory, destroyed=given.resume)

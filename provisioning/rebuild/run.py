@@ -176,6 +176,7 @@ class Run:
         """Run it, unless it has run: a second apply may harm the nodes that the first one has made."""
         before, asked, self.asked = procedure.last(self.site, self.journal), self.asked, None
         if asked == "skip":
+            self.site.checkout.follow()
             return "it is skipped"
         if before and asked is None:
             if before.built:

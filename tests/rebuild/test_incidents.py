@@ -5,11 +5,13 @@ from __future__ import annotations
 import json
 import re
 import subprocess
+from typing import Any
 
 import pytest
 
 from clusterspec.inventory.problem import Problem
 from clusterspec.provisioning.rebuild import __main__ as command
+from clusterspec.provisioning.rebuild.tool import Tool
 from tests.rebuild.conftest import NAME, Owner
 
 MACHINES = ["machine-1500", "machine-2000"]
@@ -40,6 +42,28 @@ def test_a_machine_that_has_left_the_state_and_still_exists_is_refused(owner: Ow
     subprocess.run(forget, cwd=owner.layer(1), check=True, capture_output=True)
     with pytest.raises(Problem, match="no plan deletes the machines 2000"):
         owner.planned()
+
+
+def test_a_machine_that_a_refresh_does_not_find_is_refused_before_anything_is_destroyed(
+    owner: Owner, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    owner.refuses = True
+    plan, show = owner.planned().digest, Tool.show
+
+    def without_it(*arguments: Any) -> dict[str, Any]:
+        """No resource of OpenTofu itself can disappear in a refresh."""
+        found = show(*arguments)
+        return {
+            **found,
+            "resource_changes": [each for each in found["resource_changes"] if "2000" not in each["address"]],
+        }
+
+    monkeypatch.setattr(Tool, "show", without_it)
+    with pytest.raises(
+        Problem, match=r'(?s)does not find terraform_data.machine\["2000"].*nothing was destroyed'
+    ):
+        owner.rebuild(plan)
+    assert "terraform_data" in owner.state(2).read_text()
 
 
 def test_a_machine_that_the_provider_has_only_stopped_is_named(owner: Owner) -> None:

@@ -108,6 +108,15 @@ def test_start_from_leaves_the_layers_below_alone(operations: Operations) -> Non
     assert kept(operations) == {}
 
 
+def test_a_hurried_script_ends_before_the_last_layer_has_converged(operations: Operations) -> None:
+    operations.hurry()
+    operations.converge(str(max(Layer)))
+    assert ran(operations) == []
+    with pytest.raises(ProvisioningFailed) as raised:
+        operations.catch_up()
+    assert raised.value.layer is max(Layer)
+
+
 def test_layer_00_is_adopted_and_then_never_changes(operations: Operations) -> None:
     operations.converge(str(FIRST))
     keys = kept(operations)

@@ -110,8 +110,9 @@ def test_a_pause_services_that_do_not_start_and_a_layer_that_changes(owner: Owne
     said = typed(said.command).has(1, "would change 01-infrastructure: output ready_at")
     assert journal.absent(NAME) is None, "the next rebuild would be refused"
     owner.edit('"terraform_data.login"]', '"terraform_data.login", "output *"]')
-    typed(said.command).has(0, "was rebuilt. ")
     assert owner.runs() == 1
+    typed([*said.command, "--procedure=repeat"]).has(0, "was rebuilt. ")
+    assert owner.runs() == 2
 
 
 def test_a_clean_up_that_could_not_ask_the_cluster_is_not_forgotten(owner: Owner, typed: Type) -> None:
@@ -119,4 +120,9 @@ def test_a_clean_up_that_could_not_ask_the_cluster_is_not_forgotten(owner: Owner
     said = typed(agreed(owner)).has(1, "it may have left volumes", "API does not answer")
     assert "terraform_data.volumes" in states.read(owner.state(1)).addresses
     (owner.outside / "api-is-down").unlink()
-    typed([*said.command, "--destroy-only"]).has(0, "was destroyed")
+    said = typed([*said.command, "--destroy-only"]).has(0, "was destroyed")
+    typed([*said.command, "--procedure=skip", "--destroy-only"]).has(4, "--procedure needs")
+
+    subprocess.run(["sh", "-c", "./enter ./bootstrap.sh"], cwd=owner.root, check=True, capture_output=True)
+    typed([*said.command, "--procedure=skip"]).has(0, "was rebuilt. ")
+    assert owner.runs() == 1

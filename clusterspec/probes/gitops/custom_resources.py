@@ -40,14 +40,19 @@ class Conditions:
         return "; ".join((*map(str, self.unready), f"{len(self.ready)} ready"))
 
 
-def conditions(api: Api, kustomizations: Collection[flux.Kustomization]) -> Conditions:
-    """Read the custom resources of these Kustomizations, with one request for each kind. Raises CannotObserve."""
+def conditions(
+    api: Api, kustomizations: Collection[flux.Kustomization], without: tuple[str, ...] = _ELSEWHERE
+) -> Conditions:
+    """Read the custom resources of these Kustomizations, with one request for each kind. Raises CannotObserve.
+
+    without: endings of the groups that are left out.
+    """
     applied = {key for one in kustomizations for key in one.objects}
     kinds = {key.partition(" ")[0] for key in applied}
     groups = {kind.partition(".")[2] for kind in kinds} | {TERRAFORM}
     found: dict[str, Finding | None] = {}
     for group in sorted(groups & objects.versions(api).keys()):
-        for kind in objects.kinds(api, group) if "." in group and not group.endswith(_ELSEWHERE) else ():
+        for kind in objects.kinds(api, group) if "." in group and not group.endswith(without) else ():
             if group == TERRAFORM or f"{kind.name}.{group}" in kinds:
                 for item in api.list(
                     f"the {kind.plural}", f"{kind.group}/{kind.plural}", labelSelector=NOT_OURS

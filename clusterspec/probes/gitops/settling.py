@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from clusterspec.probes.gitops import flux
+from clusterspec.probes.gitops import custom_resources, flux
 from clusterspec.probes.workloads import availability
 
 if TYPE_CHECKING:
@@ -29,15 +29,21 @@ def observe(api: Api, root: str = "", *, helm: bool = False) -> Settling:
     root: "NAMESPACE/NAME" of the Kustomization that creates the others; "" for a cluster without Flux.
     helm: it has HelmReleases.
     """
-    # In this order, so that whatever a Ready object has created is in a later list.
-    reconciled: list[flux.Reconciled] = [*flux.kustomizations(api)] if root else []
-    pending = [f"Kustomization {root} does not exist"] * (
-        bool(root) and root not in {one.key for one in reconciled}
-    )
-    if root:
-        reconciled += [*flux.sources(api), *(flux.helm_releases(api) if helm else ())]
-    waiting = [one for one in reconciled if not one.ready and not one.suspended]
-    # Those that only wait for another one come last.
-    pending += map(str, sorted(waiting, key=lambda one: one.reason == "DependencyNotReady"))
+    # Flux first, so that whatever a Ready object has created is in a later list.
+    of_flux = _of_flux(api, root, helm=helm) if root else Settling((), 0)
     workloads = availability.availability(api)
-    return Settling((*pending, *map(str, workloads.unavailable)), len(reconciled) + workloads.objects)
+    return Settling((*of_flux.pending, *map(str, workloads.unavailable)), of_flux.objects + workloads.objects)
+
+
+def _of_flux(api: Api, root: str, *, helm: bool) -> Settling:
+    kustomizations = flux.kustomizations(api)
+    reconciled = (*kustomizations, *flux.sources(api), *(flux.helm_releases(api) if helm else ()))
+    custom = custom_resources.conditions(api, kustomizations, without=(flux.GROUP, ".k8s.io"))
+    waiting = [one for one in reconciled if not one.ready and not one.suspended]
+    # Causes first: a custom resource has the message that its Kustomization lacks, and others only wait for that.
+    pending = (
+        *([] if any(one.key == root for one in kustomizations) else [f"Kustomization {root} does not exist"]),
+        *(str(one) for one in custom.unready if one.reason != "Suspended"),
+        *map(str, sorted(waiting, key=lambda one: one.reason == "DependencyNotReady")),
+    )
+    return Settling(pending, len(reconciled) + len(custom.ready) + len(custom.unready))

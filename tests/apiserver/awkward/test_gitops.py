@@ -8,7 +8,7 @@ import pytest
 
 from clusterspec import paths
 from clusterspec.inventory import Gitops
-from clusterspec.probes.gitops import custom_resources, flux, flux_history, git, ownership
+from clusterspec.probes.gitops import custom_resources, flux, flux_history, git, ownership, settling
 from clusterspec.resources import volumes
 from clusterspec.resources.namespaces import Scratch
 from clusterspec.resources.objects import labels
@@ -114,6 +114,27 @@ def test_only_an_upgrade_without_a_reason_is_restless(api, server, space, histor
         server.request("PATCH", path, change, content_type="application/merge-patch+json")
     (release,) = called(flux.helm_releases(api), space.name, "app")
     assert release.restless(NOW - timedelta(hours=3), NOW - timedelta(days=2)) is restless
+
+
+def test_a_new_cluster_has_not_settled_while_anything_of_flux_is_pending(api, space):
+    def pending():
+        found = settling.observe(api, f"{space.name}/root", helm=True).pending
+        return [each for each in found if f" {space.name}/" in each]
+
+    assert pending() == [f"Kustomization {space.name}/root does not exist"]
+    ready = {"conditions": [condition("Ready", "True")], "observedGeneration": 1}
+    space.custom("Kustomization", "root", {}, **ready)
+    space.custom("Kustomization", "paused", {"suspend": True})
+    assert pending() == []
+    space.custom("Kustomization", "new", {})
+    space.custom("HelmRelease", "gitea", {})
+    space.custom("Terraform", "sso", conditions=[condition("Ready", "False", "TFExecPlanFailed", "403")])
+    cause, *others = pending()
+    assert (f"Terraform {space.name}/sso" in cause, "403" in cause) == (True, True)
+    assert [each.partition(" at ")[0] for each in others] == [
+        f"Kustomization {space.name}/new",
+        f"HelmRelease {space.name}/gitea",
+    ]
 
 
 def test_a_custom_resource_is_named_with_its_own_message(api, space):
