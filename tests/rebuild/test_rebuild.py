@@ -85,10 +85,14 @@ def settle() -> None:
 
 def test_a_procedure_that_fails_is_repaired_and_the_rebuild_goes_on(owner: Owner) -> None:
     plan, works = owner.planned().digest, '["./bootstrap.sh"]'
-    # The third one hides the status of a layer that fails, as nothing can be written outside.
+    # The third one hides the status of a layer that fails, as nothing can be read outside.
     apply = "tofu -chdir=terraform/01-infrastructure apply -auto-approve"
     hides = f"mv ../outside ../away; {apply} | cat; mv ../away ../outside"
-    wrong = {"exit 7": "ended with 7", "exit 0": "did not build", hides: "ended with 0: terraform_data"}
+    wrong = {
+        "exit 7": "ended with 7",
+        "exit 0": "did not build",
+        hides: "ended with 0: data.terraform_remote_state",
+    }
     for script, said in wrong.items():
         broken = json.dumps(["sh", "-c", script])
         owner.edit(works, broken)
