@@ -83,7 +83,8 @@ def _resumed(here: Site, consent: Consent, agrees: Agrees) -> Run:
     cut = journal.unfinished(here.name)
     if cut is None:
         raise Problem(f"no rebuild of {here.name} was cut", "leave out --resume")
-    if not cut.begun("procedure"):
+    # An owner who skips the procedure has built the new cluster by hand.
+    if not cut.begun("procedure") and not (consent.procedure == "skip" and cut.done("residue")):
         live.same_or_gone(here.inventory)
     digest = consent.plan
     if digest is None and not cut.working and not cut.begun("residue"):
