@@ -10,6 +10,8 @@ from typing import Any, NoReturn, Protocol, TypeAlias, TypeVar
 
 from testinfra.host import Host
 
+from clusterspec.health.model import Check
+from clusterspec.probes.findings import Finding
 from clusterspec.probes.nameservers.transfer import Record
 from clusterspec.probes.nodes.supervised import NodeService
 from clusterspec.probes.vantage import Vantage
@@ -47,6 +49,12 @@ class Wait(Protocol):
         abort_if: Callable[[T], str | None] = never,
         vantage: str = "",
     ) -> T: ...
+
+
+class Unhealthy(Protocol):
+    """Returns the causes of what is wrong with the objects of one scenario (`health.judge`)."""
+
+    def __call__(self, check: Check) -> Sequence[Finding]: ...
 
 
 class Observed(Protocol):

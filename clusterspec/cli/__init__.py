@@ -15,7 +15,19 @@ from collections.abc import Sequence
 from clusterspec import paths
 from clusterspec.cli import answer, parsing
 
-COMMANDS = ("check", "init", "run", "explain", "report", "nightly", "decisions", "rebuild", "faults", "lab")
+COMMANDS = (
+    "check",
+    "snapshot",
+    "init",
+    "run",
+    "explain",
+    "report",
+    "nightly",
+    "decisions",
+    "rebuild",
+    "faults",
+    "lab",
+)
 """The modules of the subcommands, in the order of ``--help``."""
 _SHELLS = ("bash", "fish", "zsh")
 

@@ -8,13 +8,21 @@ import io
 import re
 import sys
 import tempfile
+from dataclasses import replace
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from clusterspec.cli import parsing
 from clusterspec.cli.answer import Answer, Failure, Status
+from clusterspec.suites import INVENTORY
 
+if TYPE_CHECKING:
+    from clusterspec.inventory.cluster import Accepted
+
+_LIVE = ("kubeconfig", "context", "run_dir", "network", "secrets", "no_logs")
 _MORE = """\
-It changes nothing, reads no Secret, and connects only to the API server. It needs only the rights to get and list."""
+It changes nothing, reads no value of a Secret, and connects only to the API server.
+It needs only the rights to get and list, and says what it may not see."""
 
 
 def add(commands: parsing.Commands) -> None:
@@ -27,8 +35,18 @@ def add(commands: parsing.Commands) -> None:
         *("--kubeconfig", "--context", "--run-dir"),
         more=_MORE,
     )
+    add_scope(parser, secrets="names")
     parser.add_argument(
-        "--namespace", type=_namespace, metavar="NAME", help="only this one (all that the user may see)"
+        "--snapshot",
+        type=parsing.path,
+        metavar="FILE",
+        help="judge a file instead: of `clusterspec snapshot`, of `kubectl get -o json` or yaml, or a support bundle",
+    )
+    parser.add_argument(
+        "--accepted",
+        type=parsing.path,
+        metavar="FILE",
+        help=f"a TOML file, such as an inventory, whose [[accepted]] findings do not count ({INVENTORY}, if it exists)",
     )
     parser.add_argument(
         "--network",
@@ -36,6 +54,29 @@ def add(commands: parsing.Commands) -> None:
         help="run all read-only scenarios that apply: they also connect to nodes, name servers and websites, "
         "and expect the conventions of this platform",
     )
+
+
+def add_scope(parser: argparse.ArgumentParser, secrets: str) -> None:
+    """Declare the options that say what is read. secrets: the default, for the help."""
+    parser.add_argument(
+        "-n", "--namespace", type=_namespace, metavar="NAME", help="only this one (all that the user may see)"
+    )
+    parser.add_argument(
+        "--secrets",
+        choices=("none", "names", "keys"),
+        help=f"what to ask of Secrets; for keys the server sends the values, which are dropped ({secrets})",
+    )
+    parser.add_argument("--no-logs", action="store_true", help="read no log of a container")
+
+
+def _accepted(given: argparse.Namespace) -> tuple[Accepted, ...]:
+    from clusterspec.inventory.load import accepted
+
+    if given.accepted is None:
+        return accepted(Path(INVENTORY)) if Path(INVENTORY).is_file() else ()
+    if found := accepted(given.accepted):
+        return found
+    raise Failure(f"{given.accepted} has no table [[accepted]]")
 
 
 def _namespace(text: str) -> str:
@@ -47,6 +88,13 @@ def _namespace(text: str) -> str:
 def _check(given: argparse.Namespace) -> Answer:
     if given.network and given.namespace:
         raise Failure("--network is about the whole cluster: leave out it or --namespace")
+    accepted = _accepted(given)
+    if given.snapshot:
+        if live := [name for name in _LIVE if getattr(given, name)]:
+            raise Failure(f"--snapshot judges a file: leave out --{live[0].replace('_', '-')}")
+        from clusterspec.cli import offline
+
+        return offline.answer(given.snapshot, given.namespace or "", accepted)
     from clusterspec.cli import findings, session
     from clusterspec.discovery.draft import Sources
     from clusterspec.discovery.survey import survey
@@ -65,10 +113,14 @@ def _check(given: argparse.Namespace) -> Answer:
         found = survey(sources, given.namespace or "", network=given.network)
         # A run is compared with earlier ones of an inventory of the same name.
         file = sources.path.with_stem("-".join(filter(None, ("check", found.namespace))))
-        file.write_text(write(found.inventory), encoding="utf-8")
+        file.write_text(write(replace(found.inventory, accepted=accepted)), encoding="utf-8")
         everything = given.network and not found.namespace
         selection = ("-m", "readonly", "--without-refresh") if everything else ("-m", "health")
         options = (f"--inventory={file}", f"--as-check={found.namespace}", *session.options_of(given))
+        options += (
+            f"--read-secrets={given.secrets or 'names'}",
+            *(["--without-logs"] if given.no_logs else ()),
+        )
         with contextlib.redirect_stdout(io.StringIO()) as said:
             ended = session.run(["-q", "--no-header", "--tb=no", *selection, *options])
     if ended.folder is None or not ended.results.get("scenarios"):

@@ -5,6 +5,7 @@ from __future__ import annotations
 import tomllib
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
+from pathlib import Path
 
 from clusterspec.discovery import draft, gitops, networks, platform
 from clusterspec.discovery.draft import Sources
@@ -47,12 +48,9 @@ def survey(sources: Sources, namespace: str = "", *, network: bool = False) -> S
         CannotObserve: the API does not answer.
 
     """
-    api, notes = Api(sources.kubeconfig, sources.workstation), list[str]()
-    if not namespace and _refusal(api, "/api/v1/pods"):
-        namespace = str(kubeconfig.of(sources.kubeconfig).names.get("namespace") or "default")
-        notes.append(f"the user may not list the pods of all namespaces, so only {namespace} is checked")
+    api = Api(sources.kubeconfig, sources.workstation)
+    namespace, notes = visible(api, sources.kubeconfig, namespace)
     if namespace:
-        _enter(api, namespace)
         found = draft.given(sources, read(api, (), secrets=False))
     elif network:
         found = draft.facts_of(sources, read(api, secrets=False), notes)
@@ -63,6 +61,17 @@ def survey(sources: Sources, namespace: str = "", *, network: bool = False) -> S
     return Survey(
         replace(inventory, patience=dict.fromkeys(inventory.patience, _BRIEFLY)), namespace, tuple(notes)
     )
+
+
+def visible(api: Api, config: Path, namespace: str) -> tuple[str, list[str]]:
+    """Return the namespace to look at, "" for all, and what the user must know of that. Raises as `survey`."""
+    notes = list[str]()
+    if not namespace and _refusal(api, "/api/v1/pods"):
+        namespace = str(kubeconfig.of(config).names.get("namespace") or "default")
+        notes.append(f"the user may not list the pods of all namespaces, so only {namespace} is checked")
+    if namespace:
+        _enter(api, namespace)
+    return namespace, notes
 
 
 def _refusal(api: Api, pods: str) -> CannotObserve | None:

@@ -24,6 +24,8 @@ _ANY_POD = "workloads-available"
 _WATCHING = tuple(
     f"observability/{feature}" for feature in ("alerts", "grafana", "logs", "metrics", "strangers", "traces")
 )
+_ANY_OBJECT = "platform/health"
+"""Likewise for any other object, also one that nothing uses."""
 
 
 class Kind(Protocol):
@@ -116,7 +118,7 @@ class Fault:
         """Return whether this scenario must pass."""
         beside = () if self.harmless else (_ANY_POD,)
         watching = _WATCHING if self.watched and not self.harmless else ()
-        return not any(map(scenario.matches, (*self.must_fail, *self.may_fail, *beside, *watching)))
+        return not any(map(scenario.matches, (*self.must_fail, *self.may_fail, *beside, *watching, _ANY_OBJECT)))
 
 
 def _is_id(pattern: str) -> bool:

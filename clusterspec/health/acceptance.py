@@ -10,6 +10,8 @@ from typing import Generic, Protocol, TypeVar
 from clusterspec.health.model import Defect
 from clusterspec.probes import findings
 
+ACCEPTED = "an accepted finding"
+"""The name of its observation in the record of a run."""
 F = TypeVar("F", Defect, findings.Finding)
 
 

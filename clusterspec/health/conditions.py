@@ -39,7 +39,7 @@ _GOOD = re.compile(
 )
 _BAD = re.compile(
     r"(?:Degraded|Stalled|Failed|Failing|Failure|Errors?|Errored|Pressure|Unavailable|Unhealthy|Problem|Denied|"
-    r"Deadlock|Conflicted)$|^(?:Invalid|Readonly|Corrupt|Frequent)"
+    r"Deadlock|Conflicted|Dangling)$|^(?:Invalid|Readonly|Corrupt|Frequent)"
 )
 _NEGATED = re.compile(r"(?:^No|Not)(?=[A-Z])")
 _ALWAYS = re.compile(r"^(?:Synced|Accepted|Programmed|ResolvedRefs)$|Backup|Archiv")

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Sequence
-from dataclasses import replace
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, replace
 from datetime import date
 
 from clusterspec.health.acceptance import Acceptance, Sorted, accept
@@ -13,7 +13,44 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.walk import explain, findings
 from clusterspec.probes.findings import Finding
 
+UNREAD = "what the user may not list"
+"""The name of this observation in the record of a run."""
 _EFFECTS = 3
+
+
+@dataclass(frozen=True, slots=True)
+class Subject:
+    """A scenario, and what it judges. kinds: empty for all."""
+
+    id: str
+    title: str
+    noun: str
+    kinds: tuple[str, ...] = ()
+
+    def count(self, snapshot: Snapshot) -> int:
+        """Return how many of its objects a snapshot has."""
+        within = (one for one in snapshot.objects if snapshot.namespace in {"", one.namespace})
+        return sum(not self.kinds or one.kind in self.kinds for one in within)
+
+
+SUBJECTS: Mapping[Check, Subject] = {
+    "workloads": Subject(
+        "workloads-available",
+        "Every workload is available",
+        "workload or pod",
+        ("Deployment", "StatefulSet", "DaemonSet", "Pod"),
+    ),
+    "services": Subject(
+        "services-have-endpoints", "Every Service leads to a ready pod", "Service", ("Service",)
+    ),
+    "references": Subject("references-resolve", "Every reference resolves", "Kubernetes object"),
+    "jobs": Subject(
+        "jobs-succeeded", "The last Job of every CronJob succeeded", "CronJob or Job", ("CronJob", "Job")
+    ),
+    "terminating": Subject("nothing-terminating", "Nothing is stuck Terminating", "Kubernetes object"),
+    "conditions": Subject("objects-ready", "Every object with conditions is Ready", "Kubernetes object"),
+}
+"""As in the feature files, which a check of a file does not run."""
 
 
 def judge(

@@ -23,7 +23,7 @@ from clusterspec.health.reading import (
     of_condition,
     of_event,
 )
-from clusterspec.health.references import of_pod
+from clusterspec.health.references import References, of_pod
 from clusterspec.health.snapshot import Snapshot, last_seen
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
@@ -310,7 +310,7 @@ def refusers(snapshot: Snapshot, victim: Ref, message: str, evidence: Evidence) 
             )
     for one in mentions.webhooks(snapshot, message) if "failed calling" in message else ():
         said = f"{victim} is refused: {message[message.index('failed calling') :]}"
-        servers = tuple(mentions.unreached(snapshot, message, ""))
+        servers = tuple(each.target for each in snapshot.derived(References).of.get(one, ()))
         to_do = "Mend its server or its caBundle, or remove the configuration."
         yield Defect(one, "WebhookFails", said, (evidence,), to_do, "other", users, servers, users)
 

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from clusterspec import formats, userfiles
 from clusterspec.inventory import checks, spellings
+from clusterspec.inventory.cluster import Accepted
 from clusterspec.inventory.errors import InventoryError, InventoryErrors
 from clusterspec.inventory.finding import Finding
 from clusterspec.inventory.grammar import keys
@@ -65,6 +66,12 @@ def checked(document: dict[str, object], path: Path, *, destroyed: bool = False)
     raise InventoryErrors(
         InventoryError(str(path), *spellings.as_written(each, document)) for each in findings
     )
+
+
+def accepted(path: Path) -> tuple[Accepted, ...]:
+    """Return the tables ``[[accepted]]`` of a file, whatever else it has. Raises as `load`."""
+    least = {"cluster": {"name": "any", "context": "any"}}
+    return checked({**least, "accepted": _toml(path).get("accepted", [])}, path).accepted
 
 
 def _toml(path: Path) -> dict[str, object]:

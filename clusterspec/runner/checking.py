@@ -1,17 +1,18 @@
 """The run of ``clusterspec check``, on a cluster of which nothing is known and by a user who may see only a part of it.
 
 What lies outside ``--namespace``, or what the user may not list, makes its scenario *unsupported*. No evidence is
-collected beyond what the scenarios observed: that would read logs and Secrets, and run commands in pods.
+collected beyond what the scenarios observed: that would read the values of Secrets, and run commands in pods.
 """
 
 from __future__ import annotations
 
 import re
 from pathlib import Path
-from typing import Any
+from typing import Any, get_args
 
 import pytest
 
+from clusterspec.health.collecting import Secrets
 from clusterspec.probes.cluster.kubeapi import Api, is_forbidden
 from clusterspec.probes.jsonobjects import JsonObject, parts
 from clusterspec.probes.outcomes import CannotObserve
@@ -26,7 +27,7 @@ _ESSENTIAL = frozenset({"daemonsets", "deployments", "events", "pods", "stateful
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    """Declare the option."""
+    """Declare the options."""
     parser.getgroup("clusterspec").addoption(
         "--as-check",
         nargs="?",
@@ -34,6 +35,20 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         metavar="NAMESPACE",
         help="run as `clusterspec check` does, in all namespaces or, by --as-check=NAMESPACE, in one",
     )
+    parser.getgroup("clusterspec").addoption(
+        "--read-secrets",
+        choices=get_args(Secrets),
+        help="what the snapshot of objects asks of Secrets (keys; in a check, names)",
+    )
+    parser.getgroup("clusterspec").addoption(
+        "--without-logs", action="store_true", help="the snapshot of objects reads no log"
+    )
+
+
+def scope(config: pytest.Config) -> tuple[str, Secrets, bool]:
+    """Return the namespace of this run's snapshots, what they ask of Secrets, and whether they read logs."""
+    secrets: Secrets = config.getoption("read_secrets") or ("names" if is_check(config) else "keys")
+    return config.getoption("as_check") or "", secrets, not config.getoption("without_logs")
 
 
 def is_check(config: pytest.Config) -> bool:

@@ -1,7 +1,7 @@
 @conformance
 Feature: Every workload runs, and can be rolled out and moved
   When this fails, an application is down, or the next update, drain or lost node takes it down.
-  Not covered: what a Ready pod answers; Jobs that have failed; node capacity.
+  Not covered: what a Ready pod answers; node capacity.
 
   @id:workloads-available @readonly @health
   Scenario: Every workload is available

@@ -7,31 +7,18 @@ from pytest_bdd import scenarios, then
 from clusterspec.inventory import Planned
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
 from clusterspec.probes.kubernetes import Api
-from clusterspec.probes.waiting import NeverHappened
 from clusterspec.probes.workloads import availability, restarts, rollouts
-from clusterspec.steps.vocabulary.record import Recorder, Some, existing
-from clusterspec.steps.wiring import Attach, Wait
+from clusterspec.steps.vocabulary.record import Recorder, Some, existing, no_findings
+from clusterspec.steps.wiring import Unhealthy, Wait
 
 scenarios("platform/workloads.feature")
 
 
 @then("every Deployment, StatefulSet and DaemonSet has its ready pods, and no pod is stuck")
-def workloads_are_available(eventually: Wait, api: Api, some: Some, attach: Attach) -> None:
-    try:
-        eventually(
-            lambda: some("workload or pod", availability.availability(api)),
-            lambda found: not found.unavailable,
-            expected="every workload has its ready pods, and no pod is stuck",
-            timeouts="workload",
-        )
-    except NeverHappened as failure:
-        # The message has room for a few only.
-        attach("what is not available", _lines(failure.history[-1].value))
-        raise
-
-
-def _lines(found: object) -> str:
-    return "\n".join(map(str, found.unavailable if isinstance(found, availability.Availability) else ()))
+def workloads_are_available(unhealthy: Unhealthy, api: Api, record: Recorder) -> None:
+    if found := unhealthy("workloads"):
+        record("what is not available", availability.availability(api))
+    no_findings(found)
 
 
 @then("every pod has the latest version of its workload")

@@ -9,11 +9,10 @@ from typing import Protocol
 import pytest
 
 from clusterspec.health import accept
+from clusterspec.health.acceptance import ACCEPTED
 from clusterspec.inventory import Planned
 from clusterspec.probes.findings import Finding
 from clusterspec.steps.vocabulary.record import Recorder
-
-ACCEPTED = "an accepted finding"
 
 
 class Unaccepted(Protocol):

@@ -51,8 +51,12 @@ def check(server, user, folder, *options):
     assert set(seen["programs"]) <= {"git", "uname"}  # for the versions in the record
     asked = [event for event in server.audited()[before:] if event["user"]["username"] == user]
     assert {event["verb"] for event in asked} == {"get", "list"}
-    assert [event for event in asked if "secrets" in event["requestURI"].partition("?")[0].split("/")] == []
-    assert [event for event in asked if event.get("objectRef", {}).get("subresource")] == []
+    of_secrets = [
+        event["requestURI"] for event in asked if event.get("objectRef", {}).get("resource") == "secrets"
+    ]
+    assert [uri for uri in of_secrets if "includeObject=None" not in uri or "--secrets=none" in options] == []
+    inner = {event.get("objectRef", {}).get("subresource") for event in asked}
+    assert inner <= ({None} if "--no-logs" in options else {None, "log"})
     return done, [event["requestURI"].partition("?")[0] for event in asked]
 
 
@@ -73,7 +77,7 @@ def test_a_plain_cluster_is_green_until_an_application_breaks(plain, tmp_path):
     let_read(plain, "alice", ["*"])
     done, _ = check(plain, "alice", tmp_path)
     assert done.returncode == 0, done.stdout + done.stderr
-    assert "green: 4 of 4 scenarios passed on loopback" in done.stdout
+    assert "green: 8 of 8 scenarios passed on loopback" in done.stdout
 
     shop.workload("wiki", crashing())
     shop.workload(
@@ -85,13 +89,13 @@ def test_a_plain_cluster_is_green_until_an_application_breaks(plain, tmp_path):
     assert done.returncode == 1, done.stdout + done.stderr
     pytest.LineMatcher(done.stdout.splitlines()).fnmatch_lines(
         [
-            "  Node nuc.home.example.org: DiskPressure=True (KubeletHasDiskPressure)",
+            "  Node nuc.home.example.org: DiskPressure*",
             "FAIL     Every workload is available (workloads-available)",
-            "  StatefulSet shop/database: 0 of 1 ready",
-            '    pod database-0, container app: CreateContainerConfigError: secret "db*" not found',
-            "  Deployment shop/wiki: 0 of 1 ready",
-            "    pod wiki-0, container app: CrashLoopBackOff: last ended by Error, exit code 1, 7 restarts*",
-            "red: 2 of 4 scenarios passed on loopback*",
+            "  Deployment shop/wiki: CrashLoopBackOff",
+            "    0 of 1 ready; container app keeps ending (exit code 1, 7 restarts)",
+            "  StatefulSet shop/database: CreateContainerConfigError",
+            '    0 of 1 ready; container app cannot be created: secret "db*" not found',
+            "red: 5 of 8 scenarios passed on loopback*",
         ]
     )
     assert "\x1b" not in done.stdout
@@ -100,7 +104,7 @@ def test_a_plain_cluster_is_green_until_an_application_breaks(plain, tmp_path):
     assert "Deployment shop/wiki" in page.read_text()
     results = json.loads(page.with_name("results.json").read_text())
     causes = {cause for each in results["scenarios"] for cause in each["causes"]}
-    assert causes - {"node-under-pressure"} == {"workload-crashes", "workload-lacks-configuration"}
+    assert causes >= {"CrashLoopBackOff", "CreateContainerConfigError", "DiskPressure"}
     assert not any(b"canary" in file.read_bytes() for file in tmp_path.rglob("*") if file.is_file())
 
 
@@ -109,7 +113,9 @@ def test_a_user_of_one_namespace_gets_its_verdict_as_json(apiserver, tmp_path):
     own.workload("web", waiting("ImagePullBackOff", 'Back-off pulling image "example.org/app:1"'))
     other.workload("web", crashing())
     let_read(apiserver, "bob", ["pods", "deployments", "statefulsets", "daemonsets"], own.name)
-    done, asked = check(apiserver, "bob", tmp_path, "--namespace", own.name, "--output", "json")
+    done, asked = check(
+        apiserver, "bob", tmp_path, "-n", own.name, "--output", "json", "--secrets=none", "--no-logs"
+    )
     answer = json.loads(done.stdout)
     assert (done.returncode, answer["exit_status"], answer["namespace"]) == (1, 1, own.name), done.stderr
     assert [(one["namespace"], one["troubles"][0]["reason"]) for one in answer["unavailable"]] == [

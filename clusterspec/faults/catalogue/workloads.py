@@ -55,7 +55,7 @@ ROLLOUT_STUCK = Fault(
         symptoms.rolling("never-updated"),
         symptoms.unscheduled("{services.test-app.namespace}", "never-updated"),
     ),
-    must_fail=("rollouts-finished", "workloads-available"),
+    must_fail=("rollouts-finished",),
     may_fail=(_ORDER,),
 )
 ROLLOUT_PAUSED = Fault(

@@ -1,0 +1,151 @@
+"""Faults of objects that the platform does not plan, which only the scenarios about any object notice."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from clusterspec.faults import symptoms
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds import kubernetes
+from clusterspec.faults.kinds.together import Together
+
+_ORDER = ("bootstrap/second_run",)
+_PLACE = "{services.test-app.namespace}"
+_RBAC = "rbac.authorization.k8s.io"
+
+
+def _added(version: str, kind: str, name: str, **body: Any) -> kubernetes.ObjectAdded:
+    manifest = {"apiVersion": version, "kind": kind, "metadata": {"name": name}, **body}
+    return kubernetes.ObjectAdded(kubernetes.beside("test-app", f"{version} {kind.lower()}s"), manifest)
+
+
+SELECTOR_MISSPELT = Fault(
+    slug="selector_misspelt",
+    kind=_added("v1", "Service", "misspelt", spec={"selector": {"app": "nobody"}, "ports": [{"port": 80}]}),
+    says="a Service selects no pod",
+    cause="SelectorMatchesNoPod",
+    object=f"Service {_PLACE}/misspelt",
+    must_fail=("services-have-endpoints",),
+    may_fail=_ORDER,
+)
+BOUND_ROLE_ABSENT = Fault(
+    slug="bound_role_absent",
+    kind=_added(
+        f"{_RBAC}/v1",
+        "RoleBinding",
+        "dangling",
+        roleRef={"apiGroup": _RBAC, "kind": "Role", "name": "absent"},
+    ),
+    says="a RoleBinding names a Role that does not exist",
+    cause="NotFound",
+    object=f"Role {_PLACE}/absent",
+    must_fail=("references-resolve",),
+    may_fail=_ORDER,
+)
+JOB_OVERDUE = Fault(
+    slug="job_overdue",
+    # At its deadline its pod is deleted, so none is left behind.
+    kind=_added(
+        "batch/v1",
+        "Job",
+        "overdue",
+        spec={
+            "activeDeadlineSeconds": 1,
+            "template": {
+                "spec": {
+                    "restartPolicy": "Never",
+                    "nodeSelector": {"clusterspec/fault": "nowhere"},
+                    "containers": [{"name": "never", "image": "{image}"}],
+                }
+            },
+        },
+    ),
+    says="a Job has passed its deadline",
+    cause="JobFailed",
+    object=f"Job {_PLACE}/overdue",
+    must_fail=("jobs-succeeded",),
+    may_fail=_ORDER,
+)
+FLOW_SCHEMA_DANGLING = Fault(
+    slug="flow_schema_dangling",
+    kind=kubernetes.ObjectAdded(
+        "/apis/flowcontrol.apiserver.k8s.io/v1/flowschemas",
+        {
+            "apiVersion": "flowcontrol.apiserver.k8s.io/v1",
+            "kind": "FlowSchema",
+            "metadata": {"name": "dangling"},
+            "spec": {"priorityLevelConfiguration": {"name": "absent"}},
+        },
+    ),
+    says="an object of a kind that no other scenario reads has a condition that reports a failure",
+    cause="NotFound",
+    object="FlowSchema dangling",
+    must_fail=("objects-ready",),
+    may_fail=_ORDER,
+)
+_SLEEPS = {"name": "app", "imagePullPolicy": "IfNotPresent", "command": ["sleep", "infinity"]}
+
+
+def _deployment(name: str, container: dict[str, Any], **pod: Any) -> dict[str, Any]:
+    manifest = kubernetes.unstarted(name, {**_SLEEPS, **container}, replicas=1)
+    manifest["spec"]["template"]["spec"].update(terminationGracePeriodSeconds=1, **pod)
+    return manifest
+
+
+_DEPLOYMENTS = kubernetes.beside("test-app", "apps/v1 deployments")
+_VOLUMES = "/api/v1/persistentvolumes"
+_ONE = {"accessModes": ["ReadWriteOnce"], "storageClassName": ""}
+PROBE_KILLS = Fault(
+    slug="probe_kills",
+    kind=kubernetes.ObjectAdded(
+        _DEPLOYMENTS,
+        _deployment(
+            "probed",
+            {"livenessProbe": {"tcpSocket": {"port": 8080}, "periodSeconds": 1, "failureThreshold": 1}},
+        ),
+    ),
+    says="a liveness probe asks a port on which nothing listens",
+    cause="LivenessProbeFailed",
+    object=f"Deployment {_PLACE}/probed",
+    shows=symptoms.waits(_PLACE, "CrashLoopBackOff"),
+    must_fail=("workloads-available",),
+    may_fail=_ORDER,
+)
+VOLUME_DELETED_IN_USE = Fault(
+    slug="volume_deleted_in_use",
+    kind=Together(
+        (
+            kubernetes.ObjectAdded(
+                _VOLUMES,
+                {
+                    "apiVersion": "v1",
+                    "kind": "PersistentVolume",
+                    "metadata": {"name": "deleted"},
+                    "spec": {**_ONE, "capacity": {"storage": "1Mi"}, "hostPath": {"path": "/var/lib"}},
+                },
+            ),
+            _added(
+                "v1",
+                "PersistentVolumeClaim",
+                "deleted",
+                spec={**_ONE, "volumeName": "deleted", "resources": {"requests": {"storage": "1Mi"}}},
+            ),
+            # Its change waits until the pod runs, and so until the claim is bound.
+            kubernetes.ObjectAdded(
+                _DEPLOYMENTS,
+                _deployment(
+                    "deleted",
+                    {},
+                    volumes=[{"name": "data", "persistentVolumeClaim": {"claimName": "deleted"}}],
+                ),
+                then={"metadata": {"annotations": {"clusterspec/bound": "true"}}},
+            ),
+            kubernetes.DeletionRequested(f"{_VOLUMES}/deleted"),
+        )
+    ),
+    says="a PersistentVolume is deleted as soon as its claim is",
+    cause="StuckTerminating",
+    object="PersistentVolume deleted",
+    must_fail=("nothing-terminating",),
+    may_fail=(*_ORDER, "storage/volumes"),
+)

@@ -1,0 +1,35 @@
+"""Every object is healthy, whatever it is."""
+
+from __future__ import annotations
+
+from pytest_bdd import scenarios, then
+
+from clusterspec.steps.vocabulary.record import no_findings
+from clusterspec.steps.wiring import Unhealthy
+
+scenarios("platform/health.feature")
+
+
+@then("every Service has ready endpoints, on a port that exists")
+def services_have_endpoints(unhealthy: Unhealthy) -> None:
+    no_findings(unhealthy("services"))
+
+
+@then("every object, key and port that another object needs exists")
+def references_resolve(unhealthy: Unhealthy) -> None:
+    no_findings(unhealthy("references"))
+
+
+@then("no last Job has failed, and every CronJob starts its Jobs")
+def jobs_have_succeeded(unhealthy: Unhealthy) -> None:
+    no_findings(unhealthy("jobs"))
+
+
+@then("every deletion has ended in time")
+def nothing_is_terminating(unhealthy: Unhealthy) -> None:
+    no_findings(unhealthy("terminating"))
+
+
+@then("no object of any kind reports a failure")
+def objects_are_ready(unhealthy: Unhealthy) -> None:
+    no_findings(unhealthy("conditions"))

@@ -1,0 +1,122 @@
+"""The polarity of conditions of kinds that are not known."""
+
+from datetime import UTC, datetime
+
+import pytest
+
+from clusterspec import health
+from tests.apiserver.objects import condition
+from tests.apiserver.site import Site, ago
+
+
+def reasons(*items):
+    return [one.reason for one in health.findings(health.of_objects(items, taken=datetime.now(UTC)))]
+
+
+def widget(*conditions, since=3600, **status):
+    listed = [{**condition(*one.split()), "lastTransitionTime": ago(since)} for one in conditions]
+    return Site("shop").add("Widget", "one", {"conditions": listed, **status})
+
+
+@pytest.mark.parametrize(
+    ("conditions", "found"),
+    [
+        (["Ready True"], []),
+        (["Ready False"], ["NotReady"]),
+        (["Ready Unknown"], ["NotReady"]),
+        (["Available False NoQuorum"], ["NoQuorum"]),
+        (["Synced False ReconcileError", "Ready True"], ["ReconcileError"]),
+        (["Ready True", "Degraded True OneDown"], ["OneDown"]),
+        (["Ready True", "Degraded False", "Stalled False", "Progressing False", "Reconciling False"], []),
+        (["Ready True", "NoErrors True", "NotReady False"], []),
+        (["NoErrors False"], ["NoErrors"]),
+        (["NotReady True Broken"], ["Broken"]),
+        (["Ready True", "ExtraReady False", "Active False", "Paused False", "Fallback False NoFailure"], []),
+        (["Ready True", "Issuing False Failed"], ["Failed"]),
+        (["Ready True", "LastBackupSucceeded False Timeout"], ["Timeout"]),
+        (["Ready False Completed"], []),
+        (["ScalingActive False ScalingDisabled"], []),
+        (["Conflicted False NoConflicts", "Accepted True"], []),
+        (["Ready False Broken", "Ready True"], []),
+    ],
+)
+def test_a_condition_is_read_by_its_name(conditions, found):
+    assert reasons(widget(*conditions)) == found
+
+
+@pytest.mark.parametrize(("reason", "found"), [("Reconciling", []), ("ReconcileFailed", ["ReconcileFailed"])])
+def test_only_what_is_under_way_gets_time(reason, found):
+    assert reasons(widget(f"Ready False {reason}", since=5)) == found
+
+
+@pytest.mark.parametrize(
+    ("status", "found"),
+    [
+        ({"phase": "Running"}, []),
+        ({"phase": "PartiallyFailed"}, ["PartiallyFailed"]),
+        ({"health": {"status": "Degraded"}}, ["Degraded"]),
+        ({"error": {"message": "cannot take it"}}, ["Error"]),
+    ],
+)
+def test_a_phase_counts_without_conditions(status, found):
+    assert reasons(widget(**status)) == found
+
+
+def test_a_failed_run_is_history_after_a_later_one():
+    def backup(day, phase):
+        metadata = {
+            "name": f"daily-2030010{day}",
+            "namespace": "shop",
+            "creationTimestamp": ago(86400 * (9 - day)),
+        }
+        return {
+            "apiVersion": "velero.io/v1",
+            "kind": "Backup",
+            "metadata": metadata,
+            "status": {"phase": phase},
+        }
+
+    assert reasons(backup(1, "Failed"), backup(2, "Completed")) == []
+    assert reasons(backup(1, "Completed"), backup(2, "Failed")) == ["Failed"]
+
+
+def test_a_kind_with_a_well_known_name_is_not_taken_for_that():
+    node = {**widget("Ready False ManagerDown"), "apiVersion": "longhorn.io/v1beta2", "kind": "Node"}
+    (found,) = health.findings(health.of_objects([node]))
+    assert str(found.object) == "Node.longhorn.io shop/one"
+
+
+ODD = [None, 1, "text", [], ["text"], [["text"]], {"name": 1}, [{"name": ["x"], "type": {}}], {"status": []}]
+FIELDS = [
+    "conditions",
+    "parents",
+    "health",
+    "rules",
+    "routes",
+    "hostnames",
+    "template",
+    "secretRef",
+    "dependsOn",
+    "env",
+]
+FIELDS += [
+    "args",
+    "annotations",
+    "replicas",
+    "observedGeneration",
+    "inventory",
+    "history",
+    "target",
+    "timeout",
+    "claimRef",
+]
+
+
+@pytest.mark.parametrize("odd", ODD, ids=str)
+def test_a_custom_resource_may_have_any_shape(odd):
+    site = Site("shop")
+    for number, body in enumerate((odd, dict.fromkeys(FIELDS, odd))):
+        site.add("Widget", f"odd-{number}", spec=body)["status"] = body
+    snapshot = health.of_objects(site.items)
+    health.roots(snapshot)
+    assert health.trace(snapshot, "Widget shop/odd-1").start.name == "odd-1"

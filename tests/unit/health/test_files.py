@@ -1,0 +1,146 @@
+"""Snapshots from files as people have them."""
+
+import gzip
+import io
+import json
+import tarfile
+
+import pytest
+import yaml
+
+from clusterspec import health
+from clusterspec.cli import main
+from clusterspec.health.judging import SUBJECTS
+from tests.apiserver.failures import variable
+from tests.apiserver.objects import READY
+from tests.apiserver.site import Site, ago, ended
+from tests.architecture.code import ROOT
+
+
+@pytest.fixture
+def site():
+    made = Site("shop")
+    made.web(ended(), app=variable("secret", "login", "key"))
+    return made
+
+
+def test_a_support_bundle_is_read_with_its_logs_and_without_their_secrets(site, tmp_path):
+    def listing(kind):
+        return json.dumps(
+            {
+                "items": [
+                    {key: one[key] for key in one.keys() - {"kind", "apiVersion"}}
+                    for one in site.items
+                    if one["kind"] == kind
+                ]
+            }
+        )
+
+    files = {
+        "cluster-resources/pods/shop.json": listing("Pod"),
+        "cluster-resources/deployments/shop.json": listing("Deployment"),
+        "cluster-resources/ingress/shop.json": listing("Ingress"),
+        "cluster-resources/services/shop.json": listing("none"),
+        "cluster-resources/pods-errors.json": '["forbidden"]',
+        "cluster-resources/pods/logs/shop/web-0/app-previous.log": "fatal: no table users, password=canary-1\n",
+        "version.yaml": "apiVersion: troubleshoot.sh/v1beta2\nkind: SupportBundle\n",
+    }
+    with tarfile.open(tmp_path / "bundle.tar.gz", "w:gz") as archive:
+        for name, text in files.items():
+            member = tarfile.TarInfo(f"support-bundle-2030/{name}")
+            member.size = len(text)
+            archive.addfile(member, io.BytesIO(text.encode()))
+    found = {one.reason: one for one in health.findings(health.load(tmp_path / "bundle.tar.gz"))}
+    assert {str(one.object) for one in found.values()} == {"Deployment shop/web", "Service shop/web"}
+    assert found["CrashLoopBackOff"].message.endswith(
+        "fatal: no table users, password=[redacted: credential]"
+    )
+
+
+@pytest.mark.parametrize(
+    "write",
+    [
+        lambda items: json.dumps({"kind": "List", "items": items}).encode("utf-16"),
+        lambda items: "\r\n".join(map(json.dumps, items)).encode("utf-8-sig"),
+        lambda items: yaml.safe_dump_all(json.loads(json.dumps(items))).encode(),
+        lambda items: json.dumps(health.to_json(health.of_objects(items))).encode(),
+    ],
+    ids=["a list in UTF-16", "a stream", "YAML", "our own"],
+)
+@pytest.mark.parametrize("name", ["objects", "objects.gz"])
+def test_each_form_gives_the_same_cause(site, tmp_path, write, name):
+    (tmp_path / name).write_bytes((gzip.compress if name.endswith(".gz") else bytes)(write(site.items)))
+    assert [one.finding.reason for one in health.roots(health.load(tmp_path / name))] == ["CrashLoopBackOff"]
+
+
+@pytest.mark.parametrize(
+    ("content", "said"),
+    [
+        ("", "it has no Kubernetes object"),
+        ("NAME READY\nweb 1/1", "it has no Kubernetes object"),
+        ('{"items": [\n{"kind": "Pod"', "neither JSON nor YAML (line 2)"),
+        ("a: &a [x]\nb: [*a, *a]", "YAML aliases"),
+        ('{"kind": "ClusterspecSnapshot", "schema": 2}', "upgrade clusterspec"),
+        (
+            '{"kind": "Pod", "metadata": {"name": "a"}, "status": {"containerStatuses": 1}}',
+            "not as the API has it",
+        ),
+        (None, "No such file"),
+    ],
+)
+def test_a_bad_file_is_one_error(tmp_path, capsys, content, said):
+    if content is not None:
+        (tmp_path / "file").write_text(content)
+    assert main(["check", f"--snapshot={tmp_path}/file"]) == 4
+    assert said in capsys.readouterr().err
+
+
+@pytest.mark.parametrize(
+    ("expires", "status", "said"),
+    [
+        ("2999-01-01", 0, "accepted: Deployment shop/web"),
+        ("2001-01-01", 1, "accepted only until"),
+        ('"soon"', 4, "a date"),
+    ],
+)
+def test_a_finding_is_accepted_by_the_inventory_of_the_folder(
+    site, tmp_path, monkeypatch, capsys, expires, status, said
+):
+    monkeypatch.chdir(tmp_path)
+    health.save(health.of_objects(site.items), tmp_path / "file")
+    table = 'object = "Deployment shop/web"\nfinding = "CrashLoopBackOff"\nreason = "it is being replaced"'
+    (tmp_path / "inventory.toml").write_text(f"[[accepted]]\n{table}\nexpires = {expires}")
+    assert main(["check", "--snapshot=file"]) == status
+    assert said in "".join(capsys.readouterr())
+
+
+def test_the_change_just_before_is_named_with_its_commit():
+    site = Site("shop")
+    site.web(READY)
+    site.add("Kustomization", "apps", {"lastAppliedRevision": "main@sha1:abc"})
+    service = next(one for one in site.items if one["kind"] == "Service")
+    service["spec"]["ports"][0]["targetPort"] = 9999
+    service["metadata"]["labels"] = {
+        f"kustomize.toolkit.fluxcd.io/{key}": value
+        for key, value in (("name", "apps"), ("namespace", "shop"))
+    }
+    service["metadata"]["managedFields"] = [
+        {"manager": "kustomize-controller", "time": ago(60), "fieldsV1": {"f:spec": {"f:ports": {}}}}
+    ]
+    change = health.trace(health.of_objects(site.items), site.host).change
+    assert (change.object.kind, change.what, change.revision) == (
+        "Service",
+        "written (spec.ports)",
+        "main@sha1:abc",
+    )
+
+
+def test_offline_the_scenarios_have_the_names_of_the_specification():
+    text = "".join(
+        (ROOT / "features/platform" / f"{name}.feature").read_text() for name in ("health", "workloads")
+    )
+    assert [
+        one.id
+        for one in SUBJECTS.values()
+        if f"@id:{one.id}" not in text or f"Scenario: {one.title}\n" not in text
+    ] == []
