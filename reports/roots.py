@@ -58,7 +58,8 @@ class Root:
     @property
     def command(self) -> str:
         """The command that reproduces it."""
-        return (self.incident.reproduce if self.incident else "") or self.again
+        traced = self.cause is not None and self.cause.reason != self.cause.slug
+        return (self.incident.reproduce if self.incident and not traced else "") or self.again
 
 
 def roots(run: Run, judged: Judged) -> tuple[Root, ...]:
@@ -71,17 +72,26 @@ def roots(run: Run, judged: Judged) -> tuple[Root, ...]:
     red = [each for each in judged.results if each.red]
     groups: dict[tuple[str, ...], list[Result]] = {}
     causes: dict[tuple[str, ...], list[Cause]] = {}
+    every = [one for each in red for one in each.scenario.diagnosis]
+    # A known issue has no reason of its own, unless another scenario has traced it.
+    traced = {(one.slug, one.object): one.reason for one in every if one.slug != one.reason}
     for each in red:
-        for key, cause in {(_CAUSE, one.name, one.object): one for one in each.scenario.diagnosis}.items():
+        own: dict[tuple[str, ...], list[Cause]] = {}
+        for one in each.scenario.diagnosis:
+            reason = traced.get((one.reason, one.object), one.reason)
+            own.setdefault((_CAUSE, reason, "" if reason == one.slug else one.object), []).append(one)
+        for key, found in own.items():
             groups.setdefault(key, []).append(each)
-            causes.setdefault(key, []).append(cause)
+            causes.setdefault(key, []).extend(found)
     for each in (each for each in red if not each.scenario.diagnosis):
         key = _key(each)
-        groups.setdefault(next((one for one in causes if one[:2] == key), key), []).append(each)
-    found = [
+        groups.setdefault(
+            next((one for one, found in causes.items() if (_CAUSE, found[0].name) == key), key), []
+        ).append(each)
+    made = [
         _root(run, key, group, known, since, _merged(causes.get(key, []))) for key, group in groups.items()
     ]
-    return tuple(sorted(found, key=_rank))
+    return tuple(sorted(made, key=_rank))
 
 
 def also_broken(judged: Judged, found: Iterable[Root]) -> tuple[Cause, ...]:
@@ -100,7 +110,13 @@ def _merged(causes: Sequence[Cause]) -> Cause | None:
     if not causes:
         return None
     best = min(causes, key=lambda each: (each.suspect, -len(each.path), -len(each.evidence)))
-    return replace(best, affects=tuple(dict.fromkeys(one for each in causes for one in each.affects)))
+    others = list(dict.fromkeys(each.object for each in causes if each.object != best.object))
+    likewise = [f"Likewise: {text.listed(others)}"] if others else []
+    return replace(
+        best,
+        evidence=(*best.evidence, *likewise),
+        affects=tuple(dict.fromkeys(one for each in causes for one in each.affects)),
+    )
 
 
 def own_reasons(judged: Judged, found: Iterable[Root]) -> tuple[str, ...]:

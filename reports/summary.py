@@ -46,8 +46,12 @@ def lines(found: Sequence[Root], others: Sequence[Cause] = (), most: int = _SHOW
 def _details(root: Root) -> Iterator[tuple[str, str]]:
     if cause := root.cause:
         yield "down", ", ".join(cause.affects)
-        yield "path", " > ".join(f"{hop.name}{_MARKS.get(hop.state, '')}" for hop in cause.path)
-        for each in cause.evidence[:_QUOTED]:
+        yield (
+            "path",
+            " > ".join(f"{hop.name}{_MARKS.get(hop.state, '')}" for hop in cause.path if cause.path[1:]),
+        )
+        # What only repeats the message is left to the page.
+        for each in [one for one in cause.evidence if not one.endswith(cause.message or "\n")][:_QUOTED]:
             first, *rest = each.splitlines() or [""]
             yield from (("evidence", line) for line in (first, *rest[-_QUOTED:]))
         yield "changed", cause.change

@@ -12,68 +12,22 @@ import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import fields, replace
 from functools import cache, lru_cache
-from typing import Any, Protocol, cast
+from typing import Any, cast
 
-from clusterspec.diagnosis import chapters, facts
+from clusterspec.diagnosis import chapters, facts, named
 from clusterspec.diagnosis.chapters import identity
-from clusterspec.diagnosis.known_issue import CHAPTER, NONE, Evidence, Finding, KnownIssue, nothing
+from clusterspec.diagnosis.known_issue import CHAPTER, NONE, Evidence, KnownIssue, nothing
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.diagnosis.snapshot import Unavailable, value_or
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.renamed import formerly
+from clusterspec.reports import model
+from clusterspec.reports.model import Cause, Scenario
 
 FACTS = ": facts"
 """The end of the name of an attachment with a chapter's snapshot as JSON."""
 _SIGNS_IN = "identity/*"
 """The features whose scenarios need the identity provider at its public name."""
-
-
-class Verdict(Protocol):
-    """A verdict (`reports.model.Verdict`)."""
-
-    @property
-    def red(self) -> bool:
-        """It makes a run red."""
-        ...
-
-
-class Scenario(Protocol):
-    """A scenario of the record (`reports.model.Scenario`)."""
-
-    @property
-    def id(self) -> str:
-        """Unique in the run."""
-        ...
-
-    @property
-    def feature_file(self) -> str:
-        """Its path below the root."""
-        ...
-
-    @property
-    def verdict(self) -> Verdict:
-        """Its result."""
-        ...
-
-    @property
-    def steps(self) -> Sequence[Any]:
-        """Each with its fact, observations and attachments."""
-        ...
-
-    @property
-    def observations(self) -> Sequence[Any]:
-        """Those outside of its steps."""
-        ...
-
-    @property
-    def attachments(self) -> Sequence[Any]:
-        """Those outside of its steps."""
-        ...
-
-    @property
-    def findings(self) -> Sequence[Finding]:
-        """The violations of its decision in the repository."""
-        ...
 
 
 Read = Callable[[Any], str]
@@ -92,7 +46,8 @@ def tables() -> Mapping[str, tuple[KnownIssue, ...]]:
         each.name: importlib.import_module(f"{chapters.__name__}.{each.name}")
         for each in pkgutil.iter_modules(chapters.__path__)
     }
-    return {name: module.KNOWN_ISSUES for name, module in found.items() if hasattr(module, "KNOWN_ISSUES")}
+    written = {name: module.KNOWN_ISSUES for name, module in found.items() if hasattr(module, "KNOWN_ISSUES")}
+    return {**written, "named": named.issues()}
 
 
 @cache
@@ -158,6 +113,21 @@ class Naming:
         closest = min((breadths[slug] for slug in found), default=NONE)
         vague = closest >= CHAPTER and sum(breadths[slug] == closest for slug in found) > 1
         return () if vague else tuple(sorted(found, key=breadths.__getitem__))
+
+    def diagnosis(self, scenario: Scenario, slugs: Sequence[str], settings: Mapping[str, str]) -> list[Cause]:
+        """Return the closest of these known issues with their objects; of an underlying one, only that.
+
+        One that no fault connects with the scenario or its feature is only a suspect.
+        """
+        evidence = self._evidence(scenario)
+        found = [(self._known[slug], self._known[slug].breadth(evidence.scenario)) for slug in slugs]
+        causes: dict[str, Cause] = {}
+        for issue, breadth in found[: 1 if found and found[0][0].underlies else None]:
+            blinded = issue.underlies and scenario.verdict is model.Verdict.UNKNOWN
+            doubtful = breadth >= CHAPTER and not blinded and issue.slug != self.root(scenario)
+            for each in issue.causes(evidence, settings) if breadth == found[0][1] else ():
+                causes.setdefault(each.object, replace(each, suspect=doubtful))
+        return list(causes.values())
 
     def root(self, scenario: Scenario) -> str:
         """Return the cause of which a failure without a cause of its own is a consequence; "" if there is not one.
@@ -247,3 +217,7 @@ def _look(text: str) -> object | None:
         return facts.decode(json.loads(text))
     except ValueError:
         return None
+
+
+# Former names.
+Verdict = model.Verdict

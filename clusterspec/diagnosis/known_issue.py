@@ -2,45 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
-from typing import Protocol, TypeVar, cast
+import re
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass, field, is_dataclass, replace
+from typing import TypeVar, cast
 
 from clusterspec.diagnosis import facts
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.renamed import formerly
+from clusterspec.reports.model import Cause, Finding
 
 T = TypeVar("T")
 CHAPTER, NONE = 2, 4
-
-
-class Finding(Protocol):
-    """A violation of a decision in the owner's repository (`reports.model.Finding`)."""
-
-    @property
-    def rule(self) -> str:
-        """The slug of the rule."""
-        ...
-
-    @property
-    def object(self) -> str:
-        """The Kubernetes object, as "KIND NAMESPACE/NAME"; may be empty."""
-        ...
-
-    @property
-    def level(self) -> str:
-        """Either "violation" or "unknown"."""
-        ...
-
-    @property
-    def waived(self) -> str:
-        """The reason of its waiver; "" without one."""
-        ...
-
-    @property
-    def aspect(self) -> str:
-        """The violated requirement of a rule that has several; may be empty."""
-        ...
+_KEY = re.compile(r"\{([\w.-]+)\}")
 
 
 @formerly(looks="snapshots", look="snapshot")
@@ -65,6 +39,9 @@ class Evidence:
     def snapshot(self, kind: type[T]) -> T | None:
         """Return the snapshot of a chapter; None without one."""
         return cast("T | None", self.snapshots.get(kind))
+
+
+Finds = Callable[[Evidence], Iterable[object]]
 
 
 def never(_evidence: Evidence) -> bool:
@@ -99,6 +76,16 @@ def on(kind: type[T], match: Callable[[T], bool]) -> Callable[[Evidence], bool]:
     return matches
 
 
+def within(kind: type[T], find: Callable[[T], Iterable[object]]) -> Finds:
+    """Return what finds objects in a chapter's snapshot."""
+    return lambda evidence: () if (found := evidence.snapshot(kind)) is None else find(found)
+
+
+def among(kind: type[T], wrong: Callable[[T], object]) -> Finds:
+    """Return what finds the wrong ones among the observed values of a type."""
+    return lambda evidence: filter(wrong, evidence.facts(kind))
+
+
 def either(*matches: Callable[[Evidence], bool]) -> Callable[[Evidence], bool]:
     """Return a match that is true when one of these is."""
     return lambda evidence: any(each(evidence) for each in matches)
@@ -115,6 +102,9 @@ class KnownIssue:
     underlies: nodes and pods fail in its wake, so it precedes the other causes that match.
     reproduce: the command that reproduces it in the lab, or "".
     unproven: why no fault reproduces it, or "".
+    finds: returns the objects with this issue, as values of probes or by name; if there is one, the issue matches too.
+    object: its object, with keys of the inventory in braces, and `*` for each one that `finds` returns.
+    hides: likewise, the objects whose findings are only its symptoms.
     """
 
     slug: str
@@ -127,6 +117,24 @@ class KnownIssue:
     underlies: bool = False
     reproduce: str = ""
     unproven: str = ""
+    finds: Finds = nothing
+    object: str = ""
+    hides: tuple[str, ...] = ()
+
+    def __post_init__(self) -> None:
+        if self.finds is not nothing:
+            found = either(self.matches, lambda evidence: bool(list(self.finds(evidence))))
+            object.__setattr__(self, "matches", found)
+
+    def causes(self, evidence: Evidence, settings: Mapping[str, str]) -> tuple[Cause, ...]:
+        """Return it as a cause for each of its objects. settings: the keys of the inventory with their values."""
+        pattern = filled(self.object, settings)
+        found = {_named(pattern, each): each for each in self.finds(evidence)} or {pattern.strip(" *"): ""}
+        cause = Cause("", self.slug, self.cause, self.remediation, slug=self.slug)
+        return tuple(
+            replace(cause, object=name, evidence=(str(each),) if is_dataclass(each) else ())
+            for name, each in found.items()
+        )
 
     def names(self, scenario: Name) -> bool:
         """Tell whether `about` has the scenario's id, and not only its feature or chapter."""
@@ -139,6 +147,26 @@ class KnownIssue:
     def breadth(self, scenario: Name) -> int:
         """Return how `about` has a scenario: 0 by its id, 1 its feature, `CHAPTER`, 3 by "*"; `NONE` if not."""
         return min((_breadth(each) for each in self.about if scenario.matches(each)), default=NONE)
+
+
+def of(usual: str, *issues: KnownIssue) -> tuple[KnownIssue, ...]:
+    """Return a chapter's known issues; those without an object have the usual one."""
+    return tuple(replace(each, object=each.object or usual) for each in issues)
+
+
+def filled(pattern: str, settings: Mapping[str, str]) -> str:
+    """Return the name of an object with the inventory's values for its keys in braces."""
+    return _KEY.sub(lambda key: settings.get(key[1]) or _usual(key[1]), pattern)
+
+
+def _usual(key: str) -> str:
+    """A service's workload has the name of its table, unless the inventory has another."""
+    return key.split(".")[-2] if key.endswith(".workload") else f"[{key}]"
+
+
+def _named(pattern: str, found: object) -> str:
+    name = "/".join(filter(None, (getattr(found, "namespace", ""), str(getattr(found, "name", found)))))
+    return f"{getattr(found, 'kind', '')} {name}".strip() if pattern == "*" else pattern.replace("*", name)
 
 
 def _breadth(pattern: str) -> int:

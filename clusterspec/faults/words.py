@@ -19,18 +19,18 @@ from clusterspec.provisioning.target import Target
 
 _NAME = re.compile(r"\{([a-z][\w. -]*)\}")
 _WORKLOAD = re.compile(r"services\.(.+)\.workload")
-_PODS_OF = "pods of "
+_PODS_OF, _NAME_OF = "pods of ", "name of "
 
 
 def filled(target: Target, words: str, *, on: str = "", escaped: bool = False) -> str:
     """Return the text with the names in braces replaced.
 
     Names are the inventory's keys with dots, as "{cluster.domain}" or "{services.vault.namespace}"; values derived from
-    these (`_DERIVED`); "{node}" and "{address}", the name and the planned address of the host ``on``; and values from
-    the API: "{pods of HOST}", the pod network of a node, HOST in the words of `faults.hosts`; "{image}", that of the
-    probe pods; "{secret store}", the ClusterSecretStore; "{dns service}", the Service with the DNS VIP; "{website
-    service}", the one behind the test website; "{sealed secret}", the path of the Secret of a SealedSecret;
-    "{git url}", that of the platform's GitRepository.
+    these (`_DERIVED`); "{node}" and "{address}", the name and the planned address of the host ``on``; "{name of HOST}";
+    and values from the API: "{pods of HOST}", the pod network of a node, HOST in the words of `faults.hosts`;
+    "{image}", that of the probe pods; "{secret store}", the ClusterSecretStore; "{dns service}", the Service with
+    the DNS VIP; "{website service}", the one behind the test website; "{sealed secret}", the path of the Secret of a
+    SealedSecret; "{git url}", that of the platform's GitRepository.
 
     escaped: escape the values for a regular expression.
 
@@ -65,6 +65,8 @@ def _value(target: Target, name: str, on: str) -> str:
         return str(_DERIVED[name](inventory))
     if name in _ASKED_FOR:
         return _ASKED_FOR[name](target, on)
+    if name.startswith(_NAME_OF):
+        return hosts.one(target, name.removeprefix(_NAME_OF))
     if name.startswith(_PODS_OF):
         return _pods_of(target, hosts.one(target, name.removeprefix(_PODS_OF)))
     if service := _WORKLOAD.fullmatch(name):

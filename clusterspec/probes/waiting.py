@@ -182,6 +182,7 @@ def eventually(
     abort_if: Callable[[T], str | None] = never,
     clock: Clock = SYSTEM,
     progress: Progress = SILENT,
+    abort_unseen: Callable[[CannotObserve], str | None] = never,
 ) -> T:
     """Observe until the condition is true and has stayed true; return the last observation.
 
@@ -194,13 +195,14 @@ def eventually(
         abort_if: returns why the condition can never become true, or None; called while it is false.
         clock: the clock.
         progress: receives observations after `QUIET` seconds.
+        abort_unseen: returns why an observation that failed can never succeed, or None.
 
     Raises:
         NeverHappened: the condition was false at the end.
         NeverObserved: the last observation raised `CannotObserve`.
 
     """
-    return _Wait(expected, timeouts, clock, progress).run(observe, until, abort_if)
+    return _Wait(expected, timeouts, clock, progress).run(observe, until, abort_if, abort_unseen)
 
 
 @formerly(patience="timeouts")
@@ -242,7 +244,11 @@ class _Wait:
         self.reported_at = 0.0
 
     def run(
-        self, observe: Callable[[], T], until: Callable[[T], bool], abort_if: Callable[[T], str | None]
+        self,
+        observe: Callable[[], T],
+        until: Callable[[T], bool],
+        abort_if: Callable[[T], str | None],
+        abort_unseen: Callable[[CannotObserve], str | None] = never,
     ) -> T:
         since: float | None = None  # the end of the first observation of this hold
         while True:
@@ -252,6 +258,8 @@ class _Wait:
             except CannotObserve as unseen:
                 self._record(began, unseen)
                 since = None
+                if (reason := abort_unseen(unseen)) is not None:
+                    raise NeverObserved(self._report(reason)) from None
             else:
                 self._record(began, value)
                 if until(value):

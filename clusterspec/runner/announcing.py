@@ -10,6 +10,7 @@ from collections.abc import Iterable
 import pytest
 
 from clusterspec.reports.model import Cause
+from clusterspec.runner import checking
 from clusterspec.runner.progress import say
 from clusterspec.runner.shared import Shared
 from clusterspec.text import clean, listed
@@ -19,8 +20,8 @@ _MOST = 10
 
 
 def announce(config: pytest.Config, meeting: Shared, causes: Iterable[Cause]) -> None:
-    """Print the confirmed causes that are new."""
-    for cause in causes:
+    """Print the confirmed causes that are new; `clusterspec check` has its own answer."""
+    for cause in () if checking.is_check(config) else causes:
         # A digest, because this file is not redacted.
         key = hashlib.sha256(f"{cause.object} {cause.reason}".encode(errors="replace")).hexdigest()
         told = {each["key"] for each in meeting.records(_TOPIC)}

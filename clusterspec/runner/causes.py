@@ -2,15 +2,22 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from dataclasses import asdict, replace
+from fnmatch import fnmatchcase
 from pathlib import Path
 
 from clusterspec.diagnosis import facts
-from clusterspec.diagnosis.causes import Naming, candidates, discover, name_of
-from clusterspec.faults.fault import causes, relation
+from clusterspec.diagnosis.causes import Naming, discover
+from clusterspec.diagnosis.known_issue import filled, never
+from clusterspec.diagnosis.named import with_slug
+from clusterspec.faults.fault import relation
 from clusterspec.probes.findings import Finding
 from clusterspec.reports import attachments
 from clusterspec.reports.model import Attachment, Cause, Incident, Run, Scenario
+from clusterspec.tracing.walk import SHALLOW
+
+_PLACES = 20
 
 
 def with_causes(run: Run, folder: Path) -> Run:
@@ -23,7 +30,9 @@ def with_causes(run: Run, folder: Path) -> Run:
     order = sorted(
         (each for each in run.scenarios if each.verdict.red), key=lambda each: (each.started, each.id)
     )
-    again = {each.id: named(each, naming) for each in order}
+    again = {each.id: named(each, naming, run.settings) for each in order}
+    # A trace cannot be repeated.
+    again = {each.id: again[each.id] for each in order if not each.diagnosis}
     scenarios = tuple(again.get(each.id, each) for each in run.scenarios)
     known = {each.slug: each for each in known_causes()}
     named_still = {slug for each in scenarios for slug in each.causes} - known.keys()
@@ -31,18 +40,83 @@ def with_causes(run: Run, folder: Path) -> Run:
     return replace(run, scenarios=scenarios, incidents=(*known.values(), *former))
 
 
-def named(scenario: Scenario, naming: Naming) -> Scenario:
-    """The red scenario with the causes that its facts identify, or with the one that it is a consequence of."""
-    name, found = name_of(scenario), naming.causes(scenario)
-    if scenario.causes and not found and not _has_facts(scenario):
-        return scenario  # recorded before observations were kept as data
-    root = found[0] if found else naming.root(scenario)
-    tagged = (tag.partition(":")[2] for tag in scenario.tags if tag.startswith("incident:"))
-    possible = tuple(dict.fromkeys((*candidates(name, causes(name)), *tagged)))
-    if own := handed(scenario):
-        reasons = tuple(dict.fromkeys((*(each.reason for each in own), *found)))
-        return replace(scenario, causes=reasons, root=reasons[0], diagnosis=own)
-    return replace(scenario, causes=found, root=root, incidents=possible)
+def named(scenario: Scenario, naming: Naming, settings: Mapping[str, str] | None = None) -> Scenario:
+    """The red scenario with its causes: those that were traced or handed over, and known issues.
+
+    Without any, it may be a consequence of a known issue. settings: the keys of the inventory with their values.
+    """
+    slugs = naming.causes(scenario)
+    retired = [
+        each for each in scenario.causes if each not in discover() or discover()[each].matches is never
+    ]
+    if scenario.causes and not slugs and (retired or not _has_facts(scenario)):
+        return (
+            scenario  # recorded before observations were kept as data, or by what is no known issue any more
+        )
+    own = scenario.diagnosis or handed(scenario)
+    root = "" if slugs else naming.root(scenario)
+    known = naming.diagnosis(scenario, slugs or [root] * bool(root and own), settings or {})
+    hidden = [filled(one, settings or {}) for each in known for one in discover()[each.slug].hides]
+    found = _violations(scenario, slugs) or _merged([with_slug(each) for each in own], known, hidden)
+    close = slugs if any(not each.suspect for each in known) else ()
+    names = tuple(dict.fromkeys((*(name for each in found for name in (each.name, each.reason)), *close)))
+    return replace(scenario, causes=names, root=names[0] if names else root, diagnosis=tuple(found))
+
+
+def _merged(own: Sequence[Cause], known: Sequence[Cause], hidden: Sequence[str]) -> list[Cause]:
+    """The causes that remain: a known issue names the object that was traced, or says why a request ends where it does.
+
+    hidden: patterns of the objects that only show a symptom of these known issues.
+    """
+    shallow = [
+        each for each in own if each.reason in SHALLOW or any(fnmatchcase(each.object, one) for one in hidden)
+    ]
+    by_object = {each.object: each for each in known}
+    deep = [_as_known(each, by_object.get(each.object)) for each in own if each not in shallow]
+    passed = {each.object for each in deep} | {
+        hop.name for each in deep if not each.suspect for hop in each.path
+    }
+    rest = [each for each in known if each.object not in passed]
+    found = [*deep, *shallow]
+    if certain := [each for each in rest if not each.suspect]:
+        # That one host of several answers with an error may have another reason.
+        errors = [each for each in shallow if each.reason == "ErrorAnswer"]
+        beside = [each for each in errors if errors[1:] and each.affects[0] not in certain[0].object]
+        first = _with_trace(certain[0], [each for each in shallow if each not in beside])
+        found = [first, *certain[1:], *deep, *beside]
+    sure = any(not each.suspect for each in found)
+    return [each for each in found if each.affects or not (sure and each.suspect and each.path[1:])] or rest
+
+
+def _as_known(cause: Cause, same: Cause | None) -> Cause:
+    if same is None or same.suspect:
+        return cause
+    return replace(cause, slug=same.slug, remediation=same.remediation, suspect=False)
+
+
+def _with_trace(cause: Cause, traced: Sequence[Cause]) -> Cause:
+    """A known issue with the place at which requests end because of it."""
+    if not traced:
+        return cause
+    hosts = tuple(dict.fromkeys(host for each in traced for host in each.affects))
+    return replace(cause, affects=hosts, path=traced[0].path, evidence=(*cause.evidence, traced[0].headline))
+
+
+def _violations(scenario: Scenario, slugs: Sequence[str]) -> list[Cause]:
+    """One cause for all the places in the repository that violate the scenario's decision."""
+    found = [each for each in scenario.findings if each.level == "violation" and not each.waived]
+    places = tuple(f"{each.file}:{each.line}: {each.object}: {each.found}" for each in found[:_PLACES])
+    return [
+        Cause(
+            each.object or f"File {each.file}",
+            each.rule,
+            each.found,
+            f"Expected: {each.would_satisfy}",
+            places,
+            slug=next(iter(slugs), ""),
+        )
+        for each in found[:1]
+    ]
 
 
 def handed(scenario: Scenario) -> tuple[Cause, ...]:

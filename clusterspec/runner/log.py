@@ -70,6 +70,16 @@ class Log:
         fresh = tuple(each for each in dict.fromkeys(findings) if each not in self.scenario.findings)
         self.scenario = replace(self.scenario, findings=(*self.scenario.findings, *fresh))
 
+    @property
+    def current(self) -> Step:
+        """The step that runs, or ran last."""
+        return self._steps[self._at]
+
+    def waits_from(self, vantage: str) -> None:
+        """Record the vantage point of a wait that has failed."""
+        if self._running and vantage:
+            self._change(vantage=vantage)
+
     def step_begins(self) -> None:
         """Continue with the next step."""
         self._at += 1
@@ -149,7 +159,8 @@ class Log:
         """The observation that contradicts the specification, or that ended a wait; else ""."""
         step = next((each for each in self._steps if each.error and each.verdict is outcome.verdict), None)
         if step and step.error.startswith("expected: ") and step.observed:
-            return f"observed {text.first_line(step.observed)}; {text.first_line(step.error)}"
+            verb = "observed " * (step.verdict is Verdict.FAIL)
+            return f"{verb}{text.first_line(step.observed)}; {text.first_line(step.error)}"
         return text.first_line(step.error) if step and step.verdict is Verdict.FAIL else ""
 
     def _change(self, **changes: Any) -> None:

@@ -48,7 +48,7 @@ ENDS = {
     "is_not_seen": End("unknown", DARK, "errors", given(UNSEEN)),
     "is_never_seen": End(
         "unknown",
-        f"observed {DARK}; expected: hot water",
+        f"{DARK}; expected: hot water",
         "errors",
         then(f"def look(): {UNSEEN}\n    {WAIT.replace('lambda: 20', 'look')}"),
     ),

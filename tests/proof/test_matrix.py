@@ -154,16 +154,14 @@ def _judge(outcome: Outcome, batch: Batch) -> None:
     assert "was not restored" not in outcome.said, outcome.end
     wrong = [f"{known}: {why}" for known in outcome.scenarios if (why := _mismatch(outcome, known, batch))]
     assert not wrong, "\n".join([*wrong, outcome.end])
-    causes = {fault.cause for fault in batch}
-    assert causes <= set(outcome.causes)
-    assert outcome.causes[0] in causes
+    assert {fault.cause for fault in batch} <= set(outcome.causes)
+    first = {"diagnosis": [outcome.results["roots"][0]["cause"]]}
+    assert any(_named(fault, first) for fault in batch), first
     assert outcome.code != 0
 
 
 def _named(fault: Fault, scenario: Mapping[str, Any]) -> bool:
     """Whether the report names the fault's cause, and its object."""
-    if not fault.object:
-        return fault.cause in scenario["causes"][:1]
     wanted = filled(LAB, fault.object)
     return any(
         fault.cause in {each["slug"], each["reason"]} and fnmatchcase(each["object"], wanted)

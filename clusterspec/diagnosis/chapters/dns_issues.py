@@ -14,7 +14,16 @@ from clusterspec.diagnosis.chapters.dns import (
     WORKSTATION,
     Snapshot,
 )
-from clusterspec.diagnosis.known_issue import Evidence, KnownIssue, contradicted, contradicted_in, either, on
+from clusterspec.diagnosis.known_issue import (
+    Evidence,
+    KnownIssue,
+    contradicted,
+    contradicted_in,
+    either,
+    of,
+    on,
+    within,
+)
 from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.probes.nameservers import powerdns, serials
 from clusterspec.probes.nameservers.dns import Answer
@@ -111,12 +120,10 @@ def _other_clients(snapshot: Snapshot) -> bool:
     return plan is not None and allowed is not None and powerdns.networks(allowed) != plan.clients
 
 
-def _api_exposed(snapshot: Snapshot) -> bool:
+def _api_exposed(snapshot: Snapshot) -> list[str]:
     """A Service with the API's port has an external address."""
-    api = f"{powerdns.API_PORT}/TCP"
-    return any(
-        each.external_addresses and {api} <= set(each.ports) for each in value_or(snapshot.services, ())
-    )
+    api, services = f"{powerdns.API_PORT}/TCP", value_or(snapshot.services, ())
+    return [each.name for each in services if each.external_addresses and api in each.ports]
 
 
 def _silent_secondary(evidence: Evidence) -> bool:
@@ -176,30 +183,16 @@ def _other_tsig(snapshot: Snapshot) -> bool:
     return any(known.get(name) != value for name, value in keys.get("cert-manager", {}).items())
 
 
-KNOWN_ISSUES = (
-    KnownIssue(
-        slug="also-notify-hostname-crash",
-        symptom="PowerDNS does not start, and no name resolves.",
-        cause="also-notify has a host name; PowerDNS accepts addresses only.",
-        remediation="Remove also-notify.",
-        matches=contradicted_in("also-notify"),
-        about=(
-            "decision-notify-off",
-            "notify-off-in-powerdns",
-        ),
-        unproven="Only the owner's repository shows it; the tests of its rule prove it.",
-    ),
+KNOWN_ISSUES = of(
+    "Zone {cluster.domain}",
     KnownIssue(
         slug="axfr-cilium-dns-proxy",
         symptom="An AXFR ends 10 s after its opening SOA; from a pod it is complete.",
         cause="Cilium's transparent DNS proxy intercepts port 53 on the way to the pod.",
         remediation="Annotate PowerDNS' pod with io.cilium.proxy.denylist: 53/TCP,53/UDP.",
         matches=either(contradicted_in("proxy"), on(Snapshot, _intercepted)),
-        about=(
-            "decisions/repository/names",
-            "decision-axfr-requirements",
-            "axfr-complete",
-        ),
+        object="Deployment {services.powerdns.namespace}/{services.powerdns.workload}",
+        about=("decision-axfr-requirements", "axfr-complete"),
         reproduce="clusterspec lab run --profile conformance --fault transfers_intercepted",
     ),
     KnownIssue(
@@ -211,6 +204,7 @@ KNOWN_ISSUES = (
             "1280."
         ),
         matches=_too_large,
+        object="Tunnel vps",
         about=(
             "decision-axfr-requirements",
             "node-sysctls",
@@ -224,6 +218,7 @@ KNOWN_ISSUES = (
         cause="The name server is not in the host's network, or the zone is not configured as a secondary.",
         remediation="Run it in the host's network; configure the zone as a secondary of the DNS VIP; retrieve it.",
         matches=on(Snapshot, _frozen_with_planned_refresh),
+        object="NameServer vps",
         about=(
             "ingress-hosts-public",
             "secondary-within-refresh",
@@ -237,11 +232,8 @@ KNOWN_ISSUES = (
         cause="The Service has externalTrafficPolicy Local, and the route leads to a node without the pod.",
         remediation="Set externalTrafficPolicy to Cluster.",
         matches=either(contradicted_in("policy"), on(Snapshot, _local)),
-        about=(
-            "decisions/repository/names",
-            "decision-axfr-requirements",
-            "powerdns-answers-at-vip",
-        ),
+        object="VIP {vips.dns}",
+        about=("decision-axfr-requirements", "powerdns-answers-at-vip"),
         reproduce="clusterspec lab run --profile conformance --fault dns_vip_kept_local",
     ),
     KnownIssue(
@@ -250,6 +242,7 @@ KNOWN_ISSUES = (
         cause="The parent zone still has a DS record, and the zone is no longer signed.",
         remediation="Remove the DS record at the registrar, or sign the zone again with its key.",
         matches=on(Snapshot, _signed_at_parent),
+        object="Delegation {cluster.domain}",
         reproduce="clusterspec lab run --profile conformance --fault ds_left_at_parent",
     ),
     KnownIssue(
@@ -258,6 +251,7 @@ KNOWN_ISSUES = (
         cause="The cluster DNS has no block for the domain, and resolves it by a public resolver.",
         remediation="Add a block to the Corefile that forwards the domain to the DNS VIP.",
         matches=on(Snapshot, lambda snapshot: snapshot.forwarded == ""),
+        object="ConfigMap {services.coredns.namespace}/coredns",
         about=("pods-resolve-owner-names",),
         reproduce="clusterspec lab run --profile conformance --fault forward_missing",
     ),
@@ -267,12 +261,8 @@ KNOWN_ISSUES = (
         cause="The address is configured in a second place.",
         remediation="Search the live configuration for the old network; derive addresses from a single source.",
         matches=on(Snapshot, _forwards_elsewhere),
-        about=(
-            "networking/routes",
-            "decisions/repository/addresses",
-            "decision-documents-real-addresses",
-            "route-covers-vips",
-        ),
+        object="ConfigMap {services.coredns.namespace}/coredns",
+        about=("networking/routes", "decision-documents-real-addresses", "route-covers-vips"),
         reproduce="clusterspec lab run --profile conformance --fault forward_to_retired_vip",
     ),
     KnownIssue(
@@ -281,6 +271,7 @@ KNOWN_ISSUES = (
         cause="The name servers are in the zone itself, and their A records or glue are missing.",
         remediation="Create both A records, and the glue at the parent.",
         matches=on(Snapshot, _without_addresses),
+        object="Delegation {cluster.domain}",
         reproduce="clusterspec lab run --profile conformance --fault glue_missing",
     ),
     KnownIssue(
@@ -289,10 +280,7 @@ KNOWN_ISSUES = (
         cause="NOTIFY comes from the address of the pod's node; the VPS accepts the DNS VIP only.",
         remediation="Set the zone's kind to Native and turn NOTIFY off; the SOA's refresh is enough.",
         matches=either(contradicted, on(Snapshot, _notifies)),
-        about=(
-            "decisions/repository/names",
-            "decision-notify-off",
-        ),
+        about=("decision-notify-off",),
         reproduce="clusterspec lab run --profile conformance --fault notify_sent",
     ),
     KnownIssue(
@@ -314,6 +302,7 @@ KNOWN_ISSUES = (
         cause="allow-axfr-ips is missing from PowerDNS' configuration, or has other networks.",
         remediation="Compare `pdns_control current-config` with the values; set allow-axfr-ips.",
         matches=on(Snapshot, _other_clients),
+        object="Deployment {services.powerdns.namespace}/{services.powerdns.workload}",
         reproduce="clusterspec lab run --profile conformance --fault transfers_refused",
     ),
     KnownIssue(
@@ -321,16 +310,9 @@ KNOWN_ISSUES = (
         symptom="Port 8081 is open at a load balancer address.",
         cause="The API's Service has the type LoadBalancer.",
         remediation="Set its type to ClusterIP.",
-        matches=on(Snapshot, _api_exposed),
+        finds=within(Snapshot, _api_exposed),
+        object="Service {services.powerdns.namespace}/*",
         reproduce="clusterspec lab run --profile conformance --fault powerdns_api_exposed",
-    ),
-    KnownIssue(
-        slug="primary-down",
-        symptom="New names and certificates do not appear, while the VPS serves the old names.",
-        cause="PowerDNS has no Ready pod: it waits for its database, crashes, or was scaled to zero.",
-        remediation="Read the logs of the pod and of the database; scale it up.",
-        matches=on(Snapshot, lambda snapshot: snapshot.absent("powerdns")),
-        reproduce="clusterspec lab run --profile conformance --fault primary_absent",
     ),
     KnownIssue(
         slug="secondary-down",
@@ -338,6 +320,7 @@ KNOWN_ISSUES = (
         cause="PowerDNS on the VPS is stopped, or listens on another address.",
         remediation="Start it; read its log.",
         matches=_silent_secondary,
+        object="NameServer vps",
         reproduce="clusterspec lab run --profile conformance --fault secondary_stopped",
     ),
     KnownIssue(
@@ -355,7 +338,6 @@ KNOWN_ISSUES = (
         remediation="Wait, or shorten the refresh interval; replication is broken only beyond refresh and retry.",
         matches=on(Snapshot, _long_refresh),
         about=(
-            "planned/*",
             "ingress-hosts-public",
             "secondary-within-refresh",
             "new-name-public",
@@ -371,6 +353,7 @@ KNOWN_ISSUES = (
         cause="No L2Advertisement covers the address pool, or no speaker may announce it.",
         remediation="Add the pool to the L2Advertisement; read the speakers' logs.",
         matches=on(Snapshot, _unannounced),
+        object="VIP {vips.dns}",
         reproduce="clusterspec lab run --profile conformance --fault dns_vip_unannounced",
     ),
     KnownIssue(
@@ -379,6 +362,7 @@ KNOWN_ISSUES = (
         cause="allow-axfr-ips on the VPS is open.",
         remediation="Allow no network: the VPS has no secondaries.",
         matches=on(Snapshot, _public_transfer),
+        object="NameServer vps",
         reproduce="clusterspec lab run --profile conformance --fault secondary_open",
     ),
     KnownIssue(
@@ -411,6 +395,7 @@ KNOWN_ISSUES = (
         cause="cert-manager's TSIG key has another name or value than that of PowerDNS.",
         remediation="Write the same key on both sides.",
         matches=on(Snapshot, _other_tsig),
+        object="ClusterIssuer {acme.issuer}",
         reproduce="clusterspec lab run --profile conformance --fault tsig_key_renamed",
     ),
 )

@@ -3,7 +3,12 @@
 from __future__ import annotations
 
 from clusterspec.diagnosis.chapters.dns import Snapshot
-from clusterspec.diagnosis.known_issue import Evidence, KnownIssue, on
+from clusterspec.diagnosis.known_issue import (
+    Evidence,
+    KnownIssue,
+    of,
+    on,
+)
 from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.probes.nameservers.published import ownership_records
 from clusterspec.probes.nameservers.transfer import Record, Transferred
@@ -24,15 +29,8 @@ def _earlier_owner(snapshot: Snapshot) -> bool:
     return any(len({one.owner for one in ownership_records(each.records)}) > 1 for each in transfers)
 
 
-KNOWN_ISSUES = (
-    KnownIssue(
-        slug="external-dns-down",
-        symptom="A new Ingress gets no DNS records, and those of a deleted one stay.",
-        cause="external-dns has no Ready pod: it crashes on an unknown flag, or was scaled to zero.",
-        remediation="Read its log; check its arguments.",
-        matches=on(Snapshot, lambda snapshot: snapshot.absent("external-dns")),
-        reproduce="clusterspec lab run --profile conformance --fault external_dns_absent",
-    ),
+KNOWN_ISSUES = of(
+    "Zone {cluster.domain}",
     KnownIssue(
         slug="external-dns-owner-changed",
         symptom="Records of deleted Ingresses stay, and external-dns does not change existing ones.",
@@ -47,18 +45,11 @@ KNOWN_ISSUES = (
         symptom="A website resolves but is unreachable from the public internet.",
         cause="external-dns published the Ingress' address instead of its default target.",
         remediation="Set --default-targets and --force-default-targets to the VPS' address.",
-        matches=lambda evidence: bool(_private_targets(evidence)),
+        finds=lambda evidence: sorted(_private_targets(evidence)),
+        object="Name *",
         closes=_private_targets,
         about=("ingress-hosts-have-records",),
         reproduce="clusterspec lab run --profile conformance --fault private_address_published",
-    ),
-    KnownIssue(
-        slug="external-dns-takes-over",
-        symptom="external-dns changes or deletes a record written by hand.",
-        cause="external-dns runs without a registry, or with another owner id.",
-        remediation="Use the TXT registry and the planned owner id.",
-        about=("foreign-name-untouched",),
-        unproven="No fault runs external-dns without a registry, or with another owner id.",
     ),
 )
 

@@ -52,29 +52,33 @@ def troubled(*kinds: str) -> Callable[[Snapshot], bool]:
     )
 
 
-@formerly(look="snapshot")
-def has_cycle(snapshot: Snapshot) -> bool:
-    """Tell whether the dependencies of the Kustomizations have a cycle."""
-    return bool(
-        Needs({each.key: frozenset(each.needs) for each in value_or(snapshot.kustomizations, ())}).cycle
-    )
+def cycle(snapshot: Snapshot) -> tuple[str, ...]:
+    """Return the Kustomizations of a cycle of dependencies."""
+    return Needs({each.key: frozenset(each.needs) for each in value_or(snapshot.kustomizations, ())}).cycle
 
 
-@formerly(look="snapshot")
-def was_hasty(snapshot: Snapshot) -> bool:
-    """Tell whether a health check failed in time, although all workloads of the Kustomization are ready now."""
+def hasty(snapshot: Snapshot) -> list[Kustomization]:
+    """Return the Kustomizations whose health check failed in time, although all their workloads are ready now."""
     ready = {
         flux.object_key(each.kind, "apps", each.namespace, each.name): each.complete
         for each in value_or(snapshot.workloads, ())
     }
-    late = (each.objects & ready.keys() for each in value_or(snapshot.kustomizations, ()) if _unhealthy(each))
-    return any(found and all(ready[key] for key in found) for found in late)
-
-
-def _unhealthy(one: Kustomization) -> bool:
-    return one.trouble == troubles.UNHEALTHY
+    late = (each for each in value_or(snapshot.kustomizations, ()) if each.trouble == troubles.UNHEALTHY)
+    return [each for each in late if {ready[key] for key in each.objects & ready.keys()} == {True}]
 
 
 # Former names.
+@formerly(look="snapshot")
+def has_cycle(snapshot: Snapshot) -> bool:
+    """Tell whether there is a `cycle`."""
+    return bool(cycle(snapshot))
+
+
+@formerly(look="snapshot")
+def was_hasty(snapshot: Snapshot) -> bool:
+    """Tell whether a Kustomization is `hasty`."""
+    return bool(hasty(snapshot))
+
+
 Look = Snapshot
 SIGHTS = COLLECTORS

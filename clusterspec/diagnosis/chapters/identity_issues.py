@@ -2,8 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+
 from clusterspec.diagnosis.chapters.identity import ID_TOKEN, USERINFO, Described, Login, Registered, Snapshot
-from clusterspec.diagnosis.known_issue import Evidence, KnownIssue, contradicted, either, on
+from clusterspec.diagnosis.known_issue import (
+    Evidence,
+    Finds,
+    KnownIssue,
+    contradicted,
+    of,
+    on,
+    within,
+)
 from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.probes.oidc.relying_party import NOT_FOUND, Start
 from clusterspec.probes.oidc.signin import REDIRECT_URI, Denied
@@ -11,10 +21,7 @@ from clusterspec.probes.oidc.tokens import RefusedExchange
 from clusterspec.probes.oidc.walk import Page
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.secret_stores.vault import Logins
-from clusterspec.probes.web.http import Response
-from clusterspec.probes.workloads.restarts import Missing
 
-_SERVER_ERRORS = range(500, 600)
 _UNKNOWN_CLIENT = frozenset({"invalid_client", "unauthorized_client"})
 """RFC 6749, section 5.2, has the first for a client that cannot prove itself; Keycloak says the second."""
 _HMAC = frozenset({"HS256", "HS384", "HS512"})
@@ -22,7 +29,6 @@ _DENIES = "deny-access-authenticator"
 """The step by which a flow of Keycloak refuses a login."""
 _BY_A_PROVIDER = frozenset({"oidc", "jwt"})
 _MINUTE = 60
-_NOT_STARTED = "CreateContainerConfigError"
 _ALTERED = "redirect-uri-exact"
 """The scenario that alters redirect URIs: a refusal is its expected result."""
 
@@ -31,9 +37,12 @@ def _logins(snapshot: Snapshot) -> list[Login]:
     return list(value_or(snapshot.logins, {}).values())
 
 
-def _clients(snapshot: Snapshot) -> list[Registered]:
-    realm = value_or(snapshot.realm, None)
-    return [] if realm is None else list(realm.clients.values())
+def _clients(wrong: Callable[[Registered], bool]) -> Finds:
+    def found(snapshot: Snapshot) -> list[str]:
+        realm = value_or(snapshot.realm, None)
+        return [party for party, each in realm.clients.items() if wrong(each)] if realm else []
+
+    return within(Snapshot, found)
 
 
 def _another_group(snapshot: Snapshot) -> bool:
@@ -43,25 +52,9 @@ def _another_group(snapshot: Snapshot) -> bool:
     return bool(wanted) and bool(set(value_or(snapshot.gitea_groups, ())) - {wanted})
 
 
-def _unavailable(snapshot: Snapshot) -> bool:
-    """A discovery document is answered with 5xx."""
-    answers = value_or(snapshot.described, {}).values()
-    return any(isinstance(each, Response) and each.status in _SERVER_ERRORS for each in answers)
-
-
 def _codes_live_long(snapshot: Snapshot) -> bool:
     plan, realm = value_or(snapshot.plan, None), value_or(snapshot.realm, None)
     return plan is not None and realm is not None and realm.code_lifetime > plan.code_lifetime
-
-
-def _lacks_a_secret(evidence: Evidence) -> bool:
-    """A container waits, or waited, for a missing Secret."""
-    snapshot = evidence.snapshot(Snapshot)
-    held = [
-        each for each in (value_or(snapshot.waiting, ()) if snapshot else ()) if each.reason == _NOT_STARTED
-    ]
-    lacked = [*evidence.facts(Missing), *(each.missing for each in held if each.missing)]
-    return any(each.of == "Secret" for each in lacked)
 
 
 def _groups_missing(snapshot: Snapshot) -> bool:
@@ -95,18 +88,25 @@ def _untrusted(snapshot: Snapshot) -> bool:
     return isinstance(snapshot.shown, Handshake) and not snapshot.shown.verified
 
 
-def _refused_for_its_redirect_uri(evidence: Evidence) -> bool:
+def _refused_for_its_redirect_uri(evidence: Evidence) -> list[str]:
     """The provider refuses an application's own request because of the redirect URI."""
     snapshot = evidence.snapshot(Snapshot)
-    observed = () if evidence.scenario.id == _ALTERED else evidence.facts(Denied)
-    arrived = [each.arrived for each in _logins(snapshot)] if snapshot else []
-    return any(isinstance(each, Denied) and each.why == REDIRECT_URI for each in (*observed, *arrived))
+    logins = value_or(snapshot.logins, {}).items() if snapshot else ()
+    arrived = [
+        name for name, each in logins if isinstance(each.arrived, Denied) and each.arrived.why == REDIRECT_URI
+    ]
+    observed = evidence.scenario.id != _ALTERED and any(
+        each.why == REDIRECT_URI for each in evidence.facts(Denied)
+    )
+    return arrived or [evidence.scenario.row.lower()] * observed
 
 
-def _unknown_client(snapshot: Snapshot) -> bool:
+def _unknown_client(snapshot: Snapshot) -> list[str]:
     """The provider rejects an application's client secret."""
-    answers = value_or(snapshot.exchanges, {}).values()
-    return any(isinstance(each, RefusedExchange) and each.error in _UNKNOWN_CLIENT for each in answers)
+    answers = value_or(snapshot.exchanges, {}).items()
+    return [
+        name for name, each in answers if isinstance(each, RefusedExchange) and each.error in _UNKNOWN_CLIENT
+    ]
 
 
 def _no_oidc_mount(evidence: Evidence) -> bool:
@@ -120,32 +120,24 @@ def _no_homeserver(snapshot: Snapshot) -> bool:
     return matrix is not None and isinstance(matrix.start, Page) and matrix.start.status == NOT_FOUND
 
 
-KNOWN_ISSUES = (
+KNOWN_ISSUES = of(
+    "IdentityProvider {services.identity.host}",
     KnownIssue(
         slug="admin-group-forgotten",
         symptom="Logins succeed, but Gitea has no administrators, or the wrong ones.",
         cause="Gitea's login source names another admin group than the identity provider has.",
         remediation="Configure the same group in both.",
         matches=on(Snapshot, _another_group),
-        about=("identity/*",),
+        object="Application gitea",
         reproduce="clusterspec lab run --profile conformance --fault admin_group_forgotten",
-    ),
-    KnownIssue(
-        slug="authentik-503",
-        symptom='Every login ends with "503 Service Unavailable", and so does the configuration of the provider.',
-        cause="The identity provider has no ready pod: it is starting (30 s and more), crashed, or is scaled to zero.",
-        remediation="Wait until it is ready before it is configured; read its log.",
-        matches=on(Snapshot, _unavailable),
-        about=("identity/*", "networking/*", "secrets/*"),
-        reproduce="clusterspec lab run --profile conformance --fault identity_provider_503",
     ),
     KnownIssue(
         slug="client-public",
         symptom="No visible symptom; a leaked code can be exchanged for tokens.",
         cause="The client is public, perhaps because its secret did not match.",
         remediation="Make the client confidential, with the secret that Vault keeps for it.",
-        matches=on(Snapshot, lambda snapshot: any(each.public for each in _clients(snapshot))),
-        about=("identity/*",),
+        finds=_clients(lambda each: each.public),
+        object="Client *",
         reproduce="clusterspec lab run --profile conformance --fault client_public",
     ),
     KnownIssue(
@@ -154,23 +146,7 @@ KNOWN_ISSUES = (
         cause="The code lifetime was raised, perhaps because of clock skew.",
         remediation="Set it to a minute, ten at most; synchronise the clocks.",
         matches=on(Snapshot, _codes_live_long),
-        about=("identity/*",),
         reproduce="clusterspec lab run --profile conformance --fault code_lifetime_long",
-    ),
-    KnownIssue(
-        slug="gitea-crashloop-10h",
-        symptom="The pod waits with CreateContainerConfigError, or restarts for hours.",
-        cause="The step that creates the Secret depends on the application, or runs after it.",
-        remediation="Order the steps: Vault, External Secrets, the client at the provider, then the application.",
-        matches=_lacks_a_secret,
-        about=(
-            "identity/*",
-            "bootstrap/order",
-            "bootstrap/turnkey",
-            "networking/public_path",
-            "secrets-before-identity-before-applications",
-        ),
-        reproduce="clusterspec lab run --profile conformance --fault gitea_before_its_secret",
     ),
     KnownIssue(
         slug="groups-claim-absent",
@@ -178,7 +154,6 @@ KNOWN_ISSUES = (
         cause="The groups scope is not requested, or its mapper does not add the claim to ID token and userinfo.",
         remediation="Add the mapper to the scope, and the scope to the application's request.",
         matches=on(Snapshot, _groups_missing),
-        about=("identity/*",),
         reproduce="clusterspec lab run --profile conformance --fault groups_claim_absent",
     ),
     KnownIssue(
@@ -186,8 +161,9 @@ KNOWN_ISSUES = (
         symptom="Some applications reject every login; others accept tokens that they could have signed themselves.",
         cause="The client has no signing key, so the provider signs with HS256 and the client secret.",
         remediation="Configure a signing key, and RS256 for the client.",
-        matches=on(Snapshot, lambda snapshot: any(each.signature in _HMAC for each in _clients(snapshot))),
-        about=("identity/*", "id-token-signed-asymmetrically"),
+        finds=_clients(lambda each: each.signature in _HMAC),
+        object="Client *",
+        about=("id-token-signed-asymmetrically",),
         reproduce="clusterspec lab run --profile conformance --fault signed_with_a_secret",
     ),
     KnownIssue(
@@ -196,7 +172,6 @@ KNOWN_ISSUES = (
         cause="The group that access is bound to does not exist, or the binding is missing.",
         remediation="Create the group, and bind access to it.",
         matches=on(Snapshot, _allows_everyone),
-        about=("identity/*",),
         reproduce="clusterspec lab run --profile conformance --fault outsiders_let_in",
     ),
     KnownIssue(
@@ -211,12 +186,7 @@ KNOWN_ISSUES = (
             "for the API."
         ),
         matches=on(Snapshot, _named_otherwise),
-        about=(
-            "identity/*",
-            "networking/*",
-            "identity/single_sign_on[Harbor]",
-            "login-leads-to-provider",
-        ),
+        about=("identity/single_sign_on[Harbor]", "login-leads-to-provider"),
         reproduce="clusterspec lab run --profile conformance --fault issuer_internal",
     ),
     KnownIssue(
@@ -234,7 +204,7 @@ KNOWN_ISSUES = (
         cause="The provider's certificate is of another authority (as staging), or the ingress controller's default.",
         remediation="Reissue it by the environment's issuer; check its Certificate and Secret.",
         matches=on(Snapshot, _untrusted),
-        about=("identity/*",),
+        object="Certificate of {services.identity.host}",
         reproduce="clusterspec lab run --profile conformance --fault provider_certificate_untrusted",
     ),
     KnownIssue(
@@ -243,7 +213,6 @@ KNOWN_ISSUES = (
         cause="The clock of the provider's node is wrong: no time service runs there.",
         remediation="Start the node's time service.",
         matches=on(Snapshot, lambda snapshot: abs(value_or(snapshot.ahead, 0.0)) > _MINUTE),
-        about=("identity/*",),
         reproduce="clusterspec lab run --profile conformance --fault provider_clock_off",
     ),
     KnownIssue(
@@ -251,8 +220,8 @@ KNOWN_ISSUES = (
         symptom='The identity provider shows "Invalid parameter: redirect_uri" instead of its sign-in page.',
         cause="The client does not list the application's redirect URI: another host, path or source name.",
         remediation="Register exactly the URI that the application sends.",
-        matches=_refused_for_its_redirect_uri,
-        about=("identity/*",),
+        finds=_refused_for_its_redirect_uri,
+        object="Client *",
         reproduce="clusterspec lab run --profile conformance --fault redirect_uri_missing",
     ),
     KnownIssue(
@@ -260,8 +229,8 @@ KNOWN_ISSUES = (
         symptom="No visible symptom; an attacker can collect codes.",
         cause="A client's redirect URI has a wildcard.",
         remediation="Register exactly the URI that the application sends.",
-        matches=on(Snapshot, lambda snapshot: any(each.open for each in _clients(snapshot))),
-        about=("identity/*",),
+        finds=_clients(lambda each: each.open),
+        object="Client *",
         reproduce="clusterspec lab run --profile conformance --fault redirect_uri_open",
     ),
     KnownIssue(
@@ -269,22 +238,11 @@ KNOWN_ISSUES = (
         symptom="Every single sign-on ends with invalid_client.",
         cause="The provider and the application have the client secret from two sources.",
         remediation="Read both from the same path in Vault.",
-        matches=either(contradicted, on(Snapshot, _unknown_client)),
-        about=("decision-sso-one-source", "identity/*", "cluster-has-vault-value"),
+        matches=contradicted,
+        finds=within(Snapshot, _unknown_client),
+        object="Client *",
+        about=("decision-sso-one-source", "cluster-has-vault-value"),
         reproduce="clusterspec lab run --profile conformance --fault client_secret_differs",
-    ),
-    KnownIssue(
-        slug="synapse-discovery-before-provider",
-        symptom="Synapse does not start, or offers no single sign-on until it is restarted.",
-        cause="Synapse reads the discovery document at its start or first login, and the provider answered 503.",
-        remediation="Start it after the provider, and restart it when it fails.",
-        about=(
-            "identity/*",
-            "matrix-offers-sso",
-            "matrix-login-token",
-            "identity/single_sign_on[Matrix]",
-        ),
-        unproven="The lab starts Synapse after the provider; its requests at the start are not visible from outside.",
     ),
     KnownIssue(
         slug="synapse-route-404",
@@ -292,7 +250,8 @@ KNOWN_ISSUES = (
         cause="The Ingress lacks the paths /_matrix and /_synapse, or the well-known file names another host.",
         remediation="Route both paths to Synapse.",
         matches=on(Snapshot, _no_homeserver),
-        about=("identity/*", "networking/public_path"),
+        object="Ingress of {services.matrix.host}",
+        about=("networking/public_path",),
         reproduce="clusterspec lab run --profile conformance --fault synapse_route_404",
     ),
     KnownIssue(
@@ -301,6 +260,7 @@ KNOWN_ISSUES = (
         cause="Its configuration was skipped without an error because the provider did not answer.",
         remediation="Let the step fail; check that the mount exists.",
         matches=_no_oidc_mount,
+        object="Application vault",
         about=("secrets/vault", "identity/*", "vault-auth-method"),
         unproven="The lab's bootstrap fails where the mount cannot be made, and no fault takes it away.",
     ),

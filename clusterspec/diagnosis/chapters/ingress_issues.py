@@ -4,7 +4,12 @@ from __future__ import annotations
 
 from clusterspec.diagnosis.chapters import certificates
 from clusterspec.diagnosis.chapters.ingress import Snapshot
-from clusterspec.diagnosis.known_issue import Evidence, KnownIssue
+from clusterspec.diagnosis.known_issue import (
+    Evidence,
+    KnownIssue,
+    among,
+    of,
+)
 from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.probes.web.ingresses import Ingress, IngressClass
 from clusterspec.probes.web.sessions import Announced
@@ -16,65 +21,47 @@ def _no_default(evidence: Evidence) -> bool:
     return bool(classes) and not any(each.default for each in classes)
 
 
-def _no_controller(evidence: Evidence) -> bool:
-    snapshot = evidence.snapshot(Snapshot)
-    return snapshot is not None and any(
-        each.kind == "Deployment" and each.ready == 0 for each in value_or(snapshot.controllers, ())
-    )
-
-
-def _without_secret(evidence: Evidence) -> frozenset[str]:
-    """Return the hosts whose TLS Secret does not exist, and is of no Certificate."""
+def _without_secret(evidence: Evidence) -> dict[str, str]:
+    """Return the TLS Secrets that do not exist, and are of no Certificate, by host."""
     snapshot, issued = evidence.snapshot(Snapshot), evidence.snapshot(certificates.Snapshot)
-    made = (
-        {f"{each.namespace}/{each.secret}" for each in value_or(issued.certificates, ())}
-        if issued
-        else set[str]()
-    )
+    made = [f"{each.namespace}/{each.secret}" for each in value_or(issued.certificates, ())] if issued else []
     missing = value_or(snapshot.without_secret, dict[str, str]()) if snapshot else dict[str, str]()
-    return frozenset(host for host, secret in missing.items() if secret not in made)
+    return {host: secret for host, secret in missing.items() if secret not in made}
 
 
-def _without_tls(evidence: Evidence) -> bool:
+def _without_tls(evidence: Evidence) -> list[Ingress]:
     """The scenario observed an Ingress with a host, but without TLS for it."""
-    return any(not each.covers(host) for each in evidence.facts(Ingress) for host in each.hosts)
+    return [each for each in evidence.facts(Ingress) if not all(map(each.covers, each.hosts))]
 
 
 def _is_of_matrix(ingress: Ingress) -> bool:
     return any(ingress.routes(host, "/_matrix/client") for host in ingress.rootless)
 
 
-def _without_root(evidence: Evidence) -> bool:
+def _without_root(evidence: Evidence) -> list[Ingress]:
     """The scenario observed a host for which no Ingress has the path "/". A server of Matrix needs none."""
     found = [each for each in evidence.facts(Ingress) if not _is_of_matrix(each)]
     rooted = {host for each in found for host in each.hosts if host not in each.rootless}
-    return any(host not in rooted for each in found for host in each.rootless)
+    return [each for each in found if {*each.rootless} - rooted]
 
 
-def _twice(evidence: Evidence) -> bool:
+def _twice(evidence: Evidence) -> list[Ingress]:
     """Two Ingresses have the same host and path."""
-    found = {(each.namespace, each.name): each.paths for each in evidence.facts(Ingress)}
-    paths = [path for each in found.values() for path in each]
-    return len(paths) > len(set(paths))
+    found = {(each.namespace, each.name): each for each in evidence.facts(Ingress)}.values()
+    paths = [path for each in found for path in each.paths]
+    return [each for each in found if any(paths.count(path) > 1 for path in each.paths)]
 
 
-KNOWN_ISSUES = (
-    KnownIssue(
-        slug="ingress-down",
-        symptom="Every website is down; the ingress VIP refuses connections.",
-        cause="The ingress controller has no ready pod.",
-        remediation="Scale it up, and read its log.",
-        matches=_no_controller,
-        about=("networking/vps_proxy_resilience", "ingress-pod-killed"),
-        reproduce="clusterspec lab run --profile conformance --fault ingress_absent",
-    ),
+KNOWN_ISSUES = of(
+    "Ingress *",
     KnownIssue(
         slug="tls-secret-missing",
         symptom="Browsers reject one website: it has the ingress controller's default certificate.",
         cause="The Ingress names a TLS Secret that does not exist, and no Certificate creates it.",
         remediation="Correct secretName in spec.tls of the Ingress, or create a Certificate for that Secret.",
-        matches=lambda evidence: bool(_without_secret(evidence)),
-        closes=_without_secret,
+        finds=lambda evidence: _without_secret(evidence).values(),
+        object="Secret *",
+        closes=lambda evidence: frozenset(_without_secret(evidence)),
         reproduce="clusterspec lab run --profile conformance --fault tls_secret_missing",
     ),
     KnownIssue(
@@ -83,6 +70,7 @@ KNOWN_ISSUES = (
         cause="No IngressClass is annotated as the default.",
         remediation='Annotate the class with ingressclass.kubernetes.io/is-default-class: "true".',
         matches=_no_default,
+        object="IngressClass {ingress.class_name}",
         reproduce="clusterspec lab run --profile conformance --fault ingress_class_not_default",
     ),
     KnownIssue(
@@ -90,7 +78,7 @@ KNOWN_ISSUES = (
         symptom="A website presents the ingress controller's default certificate.",
         cause="Its Ingress has no `tls`, or not for this host.",
         remediation="Name the host and the Secret of its certificate in spec.tls.",
-        matches=_without_tls,
+        finds=_without_tls,
         reproduce="clusterspec lab run --profile conformance --fault website_without_tls",
     ),
     KnownIssue(
@@ -98,7 +86,7 @@ KNOWN_ISSUES = (
         symptom="A website presents its certificate, but answers 404 as an unknown host does.",
         cause='None of its Ingresses has the path "/".',
         remediation='Add the path "/" to the rule of its host.',
-        matches=_without_root,
+        finds=_without_root,
         reproduce="clusterspec lab run --profile conformance --fault website_without_root",
     ),
     KnownIssue(
@@ -106,7 +94,7 @@ KNOWN_ISSUES = (
         symptom="A website sometimes answers as another application, or ignores changes of its Ingress.",
         cause="Two Ingresses have the same host and path, and only one of them is used.",
         remediation="Delete one of them.",
-        matches=_twice,
+        finds=_twice,
         reproduce="clusterspec lab run --profile conformance --fault same_path_twice",
     ),
     KnownIssue(
@@ -114,7 +102,7 @@ KNOWN_ISSUES = (
         symptom="A list of allowed clients admits every visitor, or none.",
         cause="The VPS forwards connections, so that every client has the address of the VPS or of a node.",
         remediation="Remove the list, and protect the website by a login.",
-        matches=lambda evidence: any(each.filtered for each in evidence.facts(Ingress)),
+        finds=among(Ingress, lambda each: each.filtered),
         reproduce="clusterspec lab run --profile conformance --fault clients_filtered",
     ),
     KnownIssue(
@@ -123,6 +111,7 @@ KNOWN_ISSUES = (
         cause="The ingress controller limits the size of requests.",
         remediation="Raise nginx.ingress.kubernetes.io/proxy-body-size on the Ingress.",
         matches=lambda evidence: any(each.too_large for each in evidence.facts(Announced)),
+        object="IngressSetting proxy-body-size",
         reproduce="clusterspec lab run --profile conformance --fault uploads_limited",
     ),
 )

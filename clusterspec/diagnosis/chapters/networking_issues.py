@@ -3,8 +3,17 @@
 from __future__ import annotations
 
 from clusterspec.diagnosis.chapters import dns, nodes
-from clusterspec.diagnosis.chapters.networking import CNI, DNS, SPEAKERS, Snapshot
-from clusterspec.diagnosis.known_issue import Evidence, KnownIssue, contradicted, contradicted_in, either, on
+from clusterspec.diagnosis.chapters.networking import DNS, SPEAKERS, Snapshot
+from clusterspec.diagnosis.known_issue import (
+    Evidence,
+    KnownIssue,
+    among,
+    contradicted,
+    contradicted_in,
+    of,
+    on,
+    within,
+)
 from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.probes.cluster.objects import Object
 from clusterspec.probes.network.routes import Hop, NoRoute
@@ -19,9 +28,10 @@ def _hops(snapshot: Snapshot) -> list[Hop | NoRoute]:
     return [hop for found in value_or(snapshot.hops, {}).values() for hop in found.values()]
 
 
-def _no_hop(snapshot: Snapshot) -> bool:
+def _no_hop(snapshot: Snapshot) -> list[str]:
     """A node has no route to the pods of another one."""
-    return any(isinstance(each, NoRoute) for each in _hops(snapshot))
+    hops = value_or(snapshot.hops, {}).items()
+    return [name for name, found in hops if any(isinstance(each, NoRoute) for each in found.values())]
 
 
 def _unreachable_for_apiserver(snapshot: Snapshot) -> bool:
@@ -45,17 +55,6 @@ def _programs(evidence: Evidence) -> list[NodeService]:
     return [*observed, *(each for one in found for each in one)]
 
 
-def _agent_down(evidence: Evidence) -> bool:
-    """An agent of the CNI is down on some node that is on."""
-    snapshot, machines = evidence.snapshot(Snapshot), evidence.snapshot(nodes.Snapshot)
-    off = len(machines.off) if machines else 0
-    workloads = (each for each in (value_or(snapshot.workloads, ()) if snapshot else ()) if each.name in CNI)
-    programs = (each for each in _programs(evidence) if each.name in CNI)
-    return any(each.ready + off < each.desired for each in workloads) or any(
-        not each.well for each in programs
-    )
-
-
 def _no_proxy(evidence: Evidence) -> bool:
     """kube-proxy is down on some node."""
     return any(each.name == PROXY and each.state is not ServiceState.RUNNING for each in _programs(evidence))
@@ -71,13 +70,10 @@ def _no_speaker(snapshot: Snapshot) -> bool:
     return any(each.name in SPEAKERS and each.ready == 0 for each in value_or(snapshot.workloads, ()))
 
 
-def _wrong_interface(snapshot: Snapshot) -> bool:
+def _wrong_interface(snapshot: Snapshot) -> list[str]:
     """An L2Advertisement names interfaces, but not that of the nodes."""
-    plan = value_or(snapshot.plan, None)
-    return plan is not None and any(
-        each.interfaces and plan.interface not in each.interfaces
-        for each in value_or(snapshot.advertisements, ())
-    )
+    plan, found = value_or(snapshot.plan, None), value_or(snapshot.advertisements, ())
+    return [each.name for each in found if plan and each.interfaces and plan.interface not in each.interfaces]
 
 
 def _filtered(evidence: Evidence) -> bool:
@@ -93,49 +89,46 @@ def _filtered(evidence: Evidence) -> bool:
     return routed and not by_a_service and not _loops(evidence)
 
 
-def _outside_route(snapshot: Snapshot) -> bool:
+def _outside_route(snapshot: Snapshot) -> list[str]:
     """A pool has an address outside the advertised route."""
-    plan = value_or(snapshot.plan, None)
-    ranges = (ends for each in value_or(snapshot.pools, ()) for ends in each.ranges)
-    return plan is not None and any(end not in plan.route for ends in ranges for end in ends)
+    plan, pools = value_or(snapshot.plan, None), value_or(snapshot.pools, ())
+    return [
+        each.name for each in pools for ends in each.ranges for end in ends if plan and end not in plan.route
+    ]
 
 
-def _drifted(snapshot: Snapshot) -> bool:
+def _drifted(snapshot: Snapshot) -> list[str]:
     """The pools or their ranges are not as planned, but inside the advertised route."""
     plan, pools = value_or(snapshot.plan, None), value_or(snapshot.pools, ())
     if plan is None or not pools or _outside_route(snapshot):
-        return False
-    return {each.name: each.ranges for each in pools} != {each.name: each.ranges for each in plan.pools}
+        return []
+    found, planned = ({each.name: each.ranges for each in one} for one in (pools, plan.pools))
+    return [name for name in found | planned if found.get(name) != planned.get(name)]
 
 
-def _wrong_assignment(snapshot: Snapshot) -> bool:
+def _wrong_assignment(snapshot: Snapshot) -> list[str]:
     """The auto-assignment of a pool is not as planned."""
-    plan = value_or(snapshot.plan, None)
+    plan, pools = value_or(snapshot.plan, None), value_or(snapshot.pools, ())
     planned = {each.name: each.auto_assign for each in plan.pools} if plan else {}
-    return any(
-        each.auto_assign is not planned.get(each.name, each.auto_assign)
-        for each in value_or(snapshot.pools, ())
-    )
+    return [each.name for each in pools if each.auto_assign is not planned.get(each.name, each.auto_assign)]
 
 
-def _pod_cidr_outside(snapshot: nodes.Snapshot) -> bool:
+def _pod_cidr_outside(snapshot: nodes.Snapshot) -> list[str]:
     """The pod CIDR of a node is outside the pod network."""
-    plan, ranges = value_or(snapshot.plan, None), map(nodes.pod_range, value_or(snapshot.nodes, ()))
-    return plan is not None and any(one and not one.subnet_of(plan.pod_network) for one in ranges)
+    plan, found = value_or(snapshot.plan, None), value_or(snapshot.nodes, ())
+    ranges = {each.name: nodes.pod_range(each) for each in found}
+    return [name for name, one in ranges.items() if plan and one and not one.subnet_of(plan.pod_network)]
 
 
-def _gitops(evidence: Evidence) -> bool:
-    """An object of the CNI has a label of a GitOps tool."""
-    return any(each.gitops for each in evidence.facts(Object))
-
-
-KNOWN_ISSUES = (
+KNOWN_ISSUES = of(
+    "IPAddressPool {services.metallb.namespace}/*",
     KnownIssue(
         slug="pod-route-missing",
         symptom="Applications time out between some nodes only.",
         cause="A pod route is missing: the CNI's agent is down, or something else deleted the route.",
         remediation="Restart the CNI's agent on the node that has no route.",
-        matches=on(Snapshot, _no_hop),
+        finds=within(Snapshot, _no_hop),
+        object="Node *",
         about=("networking/cni",),
         reproduce="clusterspec lab run --profile conformance --fault pod_route_missing",
     ),
@@ -145,6 +138,7 @@ KNOWN_ISSUES = (
         cause="The control-plane nodes have no route into the pod network.",
         remediation="Route host traffic to pods; in Cilium by hostLegacyRouting, endpointRoutes and socketLB.",
         matches=on(Snapshot, _unreachable_for_apiserver),
+        object="PodNetwork {cluster.pod_network}",
         about=(
             "pod-to-pod[a pod on the first control-plane node, second control-plane node]",
             "pod-to-pod",
@@ -157,6 +151,7 @@ KNOWN_ISSUES = (
         cause="A packet filter on a node drops traffic between pods: a network policy, or a stale rule.",
         remediation="Read the packet counters of the node's rules (iptables, nft, the CNI's policies).",
         matches=_filtered,
+        object="PodNetwork {cluster.pod_network}",
         about=(
             "pod-to-pod[a pod on the first worker, second worker]",
             "pod-to-pod[a pod on the first worker, first control-plane node]",
@@ -170,18 +165,10 @@ KNOWN_ISSUES = (
         symptom="The pods of one node reach nothing, and nothing reaches them.",
         cause="The node was registered with a pod CIDR outside the pod network, by an old configuration or by hand.",
         remediation="Delete the Node object, and let the node register again.",
-        matches=on(nodes.Snapshot, _pod_cidr_outside),
+        finds=within(nodes.Snapshot, _pod_cidr_outside),
+        object="Node *",
         about=("networking/cni",),
         reproduce="clusterspec lab run --profile conformance --fault pod_range_outside",
-    ),
-    KnownIssue(
-        slug="cilium-bad-value-crash",
-        symptom="On some nodes pods have no network, and the CNI's agent is in CrashLoopBackOff.",
-        cause="The agent rejects a configuration value, such as a NodePort range or native routing without a CIDR.",
-        remediation="Correct the value, and test it with the same version before the rollout.",
-        matches=_agent_down,
-        about=("networking/cni", "pod-to-pod"),
-        unproven="The lab's CNI is flannel, which has none of these values, and no fault stops its agent.",
     ),
     KnownIssue(
         slug="kubeproxy-replacement-off",
@@ -189,6 +176,7 @@ KNOWN_ISSUES = (
         cause="Neither kube-proxy nor the CNI's replacement for it runs on the node.",
         remediation="Run kube-proxy, or the CNI's replacement, on every node.",
         matches=_no_proxy,
+        object="NodeService kube-proxy",
         reproduce="clusterspec lab run --profile conformance --fault kube_proxy_stopped",
     ),
     KnownIssue(
@@ -196,40 +184,19 @@ KNOWN_ISSUES = (
         symptom="After a reconciliation workers stay NotReady, and image pulls fail.",
         cause="A GitOps tool manages the CNI's objects, and replaced or pruned them.",
         remediation="Remove them from Git: layer 01 installs the CNI.",
-        matches=either(contradicted, _gitops),
+        matches=contradicted,
+        finds=among(Object, lambda each: each.gitops),
+        object="*",
         about=("decision-cni-by-terraform",),
         reproduce="clusterspec lab run --profile conformance --fault cni_owned_by_gitops",
-    ),
-    KnownIssue(
-        slug="cni-worker-readiness-deadlock",
-        symptom="The health check before the CNI waits for workers, which wait for the CNI.",
-        cause="The gate requires all nodes to be Ready.",
-        remediation="Check only the control-plane nodes before the CNI is installed.",
-        about=("bootstrap/*", "layers-complete-in-order"),
-        unproven="The lab's gates before the CNI check the control-plane nodes only.",
-    ),
-    KnownIssue(
-        slug="coredns-down",
-        symptom="Pods resolve no names, but reach addresses.",
-        cause="No pod of cluster DNS is ready: it is scaled to zero, crashes, or cannot be scheduled.",
-        remediation="Scale the Deployment up, and read the events and logs of its pods.",
-        matches=on(Snapshot, _no_dns),
-        reproduce="clusterspec lab run --profile conformance --fault coredns_absent",
-    ),
-    KnownIssue(
-        slug="announcement-stopped",
-        symptom="A Service has an EXTERNAL-IP that does not answer ARP.",
-        cause="MetalLB's speakers are not running.",
-        remediation="Check the speakers' DaemonSet: its node selector, and the admission of its pods.",
-        matches=on(Snapshot, _no_speaker),
-        reproduce="clusterspec lab run --profile conformance --fault speaker_absent",
     ),
     KnownIssue(
         slug="metallb-announces-lxc",
         symptom="A Service has an EXTERNAL-IP that answers inside the cluster only.",
         cause="MetalLB announces it on the interfaces of pods (lxc*) instead of the nodes' interface.",
         remediation="Name the nodes' interface in the L2Advertisement.",
-        matches=on(Snapshot, _wrong_interface),
+        finds=within(Snapshot, _wrong_interface),
+        object="L2Advertisement {services.metallb.namespace}/*",
         reproduce="clusterspec lab run --profile conformance --fault announced_on_no_card",
     ),
     KnownIssue(
@@ -237,7 +204,8 @@ KNOWN_ISSUES = (
         symptom="Services wait for an address although some are free, or get an unplanned one.",
         cause="An address pool of MetalLB was changed by hand.",
         remediation="Run the bootstrap again: it applies the planned pools.",
-        matches=either(contradicted_in("ranges"), on(Snapshot, _drifted)),
+        matches=contradicted_in("ranges"),
+        finds=within(Snapshot, _drifted),
         about=("decision-pools-exact",),
         reproduce="clusterspec lab run --profile conformance --fault pool_changed",
     ),
@@ -246,7 +214,8 @@ KNOWN_ISSUES = (
         symptom="A Service answers at home, but not from the VPS.",
         cause="An address pool was enlarged beyond the advertised route.",
         remediation="Advertise a network that covers all pools, or shrink the pool.",
-        matches=either(contradicted, on(Snapshot, _outside_route)),
+        matches=contradicted,
+        finds=within(Snapshot, _outside_route),
         about=("decision-routes-cover-pools",),
         reproduce="clusterspec lab run --profile conformance --fault pool_outgrown",
     ),
@@ -255,7 +224,8 @@ KNOWN_ISSUES = (
         symptom="Another Service has taken the address of the ingress controller, and every website is down.",
         cause="A reserved pool assigns its addresses automatically, or the shared one does not.",
         remediation="Set autoAssign as planned: false for the reserved pools, true for the shared one.",
-        matches=either(contradicted_in("auto-assign"), on(Snapshot, _wrong_assignment)),
+        matches=contradicted_in("auto-assign"),
+        finds=within(Snapshot, _wrong_assignment),
         about=("decision-pools-exact",),
         reproduce="clusterspec lab run --profile conformance --fault reserved_pools_given_away",
     ),
@@ -265,6 +235,7 @@ KNOWN_ISSUES = (
         cause="Cluster DNS forwards public names to itself, as by a loopback address in the node's resolv.conf.",
         remediation="Forward to a resolver outside the cluster.",
         matches=_loops,
+        object="ConfigMap {services.coredns.namespace}/coredns",
         reproduce="clusterspec lab run --profile conformance --fault cluster_dns_asks_itself",
     ),
 )

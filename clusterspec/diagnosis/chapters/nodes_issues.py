@@ -3,7 +3,13 @@
 from __future__ import annotations
 
 from clusterspec.diagnosis.chapters.nodes import READY, Snapshot, ready
-from clusterspec.diagnosis.known_issue import Evidence, KnownIssue, contradicted, either, on
+from clusterspec.diagnosis.known_issue import (
+    Evidence,
+    KnownIssue,
+    contradicted,
+    of,
+    within,
+)
 from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.inventory.cluster import CONTROLPLANE
 from clusterspec.probes.cluster.kubeobjects import Pod
@@ -28,13 +34,13 @@ def _not_ready(snapshot: Snapshot) -> set[str]:
     return {each.name for each in value_or(snapshot.nodes, ()) if ready(each) != READY}
 
 
-def _hangs(snapshot: Snapshot) -> bool:
+def _hangs(snapshot: Snapshot) -> list[str]:
     """The kubelet of a NotReady node accepts connections and does not answer."""
     kubelets = value_or(snapshot.kubelets, {})
-    return any(isinstance(kubelets.get(name), Connected) for name in _not_ready(snapshot))
+    return sorted(name for name in _not_ready(snapshot) if isinstance(kubelets.get(name), Connected))
 
 
-def _undead(snapshot: Snapshot) -> bool:
+def _undead(snapshot: Snapshot) -> list[str]:
     """The kubelet of a Ready node refuses connections or does not run."""
     kubelets = value_or(snapshot.kubelets, {})
 
@@ -43,129 +49,110 @@ def _undead(snapshot: Snapshot) -> bool:
         stopped = program is not None and program.state is not ServiceState.RUNNING
         return stopped or isinstance(kubelets.get(name), Refused)
 
-    return any(ready(each) == READY and gone(each.name) for each in value_or(snapshot.nodes, ()))
+    return [each.name for each in value_or(snapshot.nodes, ()) if ready(each) == READY and gone(each.name)]
 
 
-def _open(snapshot: Snapshot) -> bool:
+def _open(snapshot: Snapshot) -> list[str]:
     """A kubelet answers an anonymous request, and not with 401."""
-    return any(
-        isinstance(each, Response) and each.status != UNAUTHORIZED
-        for each in value_or(snapshot.kubelets, {}).values()
-    )
+    answers = value_or(snapshot.kubelets, {}).items()
+    return [name for name, each in answers if isinstance(each, Response) and each.status != UNAUTHORIZED]
 
 
-def _other_addresses(snapshot: Snapshot) -> bool:
+def _other_addresses(snapshot: Snapshot) -> list[str]:
     """A node is registered with another address than the planned one."""
-    return any(node.ipv4 != (str(planned.address),) for planned, node in snapshot.pairs)
+    return [node.name for planned, node in snapshot.pairs if node.ipv4 != (str(planned.address),)]
 
 
-def _second_address(snapshot: Snapshot) -> bool:
+def _second_address(snapshot: Snapshot) -> list[str]:
     """An interface has two IPv4 addresses besides the API VIP. Of lo, Talos' DNS cache has one."""
     vip = {plan.vip} if (plan := value_or(snapshot.plan, None)) else set[str]()
-    interfaces = (
-        each for found in value_or(snapshot.interfaces, {}).values() for each in found if each.name != "lo"
-    )
-    return any(len({*each.ipv4} - vip) > 1 for each in interfaces)
+    cards = ((name, each) for name, found in value_or(snapshot.interfaces, {}).items() for each in found)
+    return [name for name, each in cards if each.name != "lo" and len({*each.ipv4} - vip) > 1]
 
 
-def _without_role(snapshot: Snapshot) -> bool:
+def _without_role(snapshot: Snapshot) -> list[str]:
     """The role or the taint of a node is not the planned one, and all nodes are Ready."""
     if _not_ready(snapshot):
-        return False  # a NotReady node has other taints
-    return any(
-        (ROLE in node.roles) is not leads or bool({*node.taints} - PASSING) is not leads
-        for planned, node in snapshot.pairs
-        for leads in [planned.role == CONTROLPLANE]
-    )
+        return []  # a NotReady node has other taints
+    nodes = ((node, planned.role == CONTROLPLANE) for planned, node in snapshot.pairs)
+    return [
+        node.name for node, leads in nodes if {ROLE in node.roles, bool({*node.taints} - PASSING)} != {leads}
+    ]
 
 
-def _cordoned(snapshot: Snapshot) -> bool:
+def _cordoned(snapshot: Snapshot) -> list[str]:
     """A Ready node accepts no new pods."""
-    return any(ready(each) == READY and not each.schedulable for each in value_or(snapshot.nodes, ()))
+    return [
+        each.name for each in value_or(snapshot.nodes, ()) if ready(each) == READY and not each.schedulable
+    ]
 
 
-def _other_version(snapshot: Snapshot) -> bool:
+def _other_version(snapshot: Snapshot) -> list[str]:
     """A kubelet has another version than the planned one."""
     plan = value_or(snapshot.plan, None)
-    return plan is not None and any(
-        each.kubelet_version != plan.version for each in value_or(snapshot.nodes, ())
-    )
+    return [
+        each.name for each in value_or(snapshot.nodes, ()) if plan and each.kubelet_version != plan.version
+    ]
 
 
-def _other_names(snapshot: Snapshot) -> bool:
+def _other_names(snapshot: Snapshot) -> list[str]:
     """The nodes are not the planned ones."""
-    return (
-        bool(value_or(snapshot.nodes, ()))
-        and value_or(snapshot.plan, None) is not None
-        and not snapshot.complete
-    )
+    plan, found = value_or(snapshot.plan, None), {each.name for each in value_or(snapshot.nodes, ())}
+    return sorted(found ^ {each.name for each in plan.nodes}) if plan and found else []
 
 
-def _counted_as_ready(snapshot: Snapshot) -> bool:
-    """The nodes are the planned ones, and the condition Ready of one is "False"."""
-    return snapshot.complete and any(ready(each) == "False" for each in value_or(snapshot.nodes, ()))
-
-
-def _clock_off(snapshot: Snapshot) -> bool:
+def _clock_off(snapshot: Snapshot) -> list[str]:
     """The clock of a node is more than a minute off."""
-    return any(
-        abs(each.seconds) - each.uncertainty > MINUTE for each in value_or(snapshot.clocks, {}).values()
-    )  # fmt: skip
+    clocks = value_or(snapshot.clocks, {}).items()
+    return [name for name, each in clocks if abs(each.seconds) - each.uncertainty > MINUTE]
 
 
-def _refused_sysctl(evidence: Evidence) -> bool:
+def _refused_sysctl(evidence: Evidence) -> list[str]:
     """A pod with planned sysctls only failed with SysctlForbidden."""
     snapshot = evidence.snapshot(Snapshot)
     plan = value_or(snapshot.plan, None) if snapshot else None
-    return plan is not None and any(
-        {FORBIDDEN} == {each.reason} and {*each.sysctls} <= plan.sysctls
-        for each in evidence.facts(Pod)
-        if each.sysctls
-    )
+    refused = (each for each in evidence.facts(Pod) if each.sysctls and each.reason == FORBIDDEN)
+    return [each.node for each in refused if plan and {*each.sysctls} <= plan.sysctls]
 
 
-def _allowed_sysctl(evidence: Evidence) -> bool:
+def _allowed_sysctl(evidence: Evidence) -> list[str]:
     """A pod runs with a sysctl that is not planned."""
     snapshot = evidence.snapshot(Snapshot)
     plan = value_or(snapshot.plan, None) if snapshot else None
-    return plan is not None and any(
-        each.ready and not {*each.sysctls} <= plan.sysctls for each in evidence.facts(Pod)
-    )
+    return [
+        each.node for each in evidence.facts(Pod) if plan and each.ready and {*each.sysctls} - plan.sysctls
+    ]
 
 
-def _crashed(evidence: Evidence) -> bool:
+def _crashed(evidence: Evidence) -> list[NodeService]:
     """A service of a node has died, and all services run again."""
     programs = evidence.facts(NodeService)
-    return any(each.restarts for each in programs) and all(each.well for each in programs)
+    return [each for each in programs if each.restarts] if all(each.well for each in programs) else []
 
 
-def _pressure(snapshot: Snapshot) -> bool:
+def _pressure(snapshot: Snapshot) -> list[str]:
     """A Ready node reports a problem by another condition."""
-    return any(
-        ready(each) == READY and any(one.type != "Ready" and one.status == "True" for one in each.conditions)
-        for each in value_or(snapshot.nodes, ())
-    )
+    up = (each for each in value_or(snapshot.nodes, ()) if ready(each) == READY)
+    return [
+        each.name for each in up for one in each.conditions if one.type != "Ready" and one.status == "True"
+    ]
 
 
-def _read_only_port(evidence: Evidence) -> bool:
-    """A node accepted a connection on the port of the scenario."""
-    return bool(evidence.facts(Connected))
-
-
-def _resolves_by_itself(evidence: Evidence) -> bool:
+def _resolves_by_itself(evidence: Evidence) -> list[str]:
     """A resolver of a node is a Service or a pod of the cluster."""
     snapshot = evidence.snapshot(Snapshot)
     plan = value_or(snapshot.plan, None) if snapshot else None
-    return plan is not None and any(each.is_in(plan.own) for each in evidence.facts(Resolver))
+    return [each.address for each in evidence.facts(Resolver) if plan and each.is_in(plan.own)]
 
 
-KNOWN_ISSUES = (
+KNOWN_ISSUES = of(
+    "Node *",
     KnownIssue(
         slug="node-powered-off",
         symptom="A node is NotReady and does not answer; its pods are gone.",
         cause="The machine has no power, or its kernel crashed.",
         remediation="Power it on, and find out why it went off.",
-        matches=on(Snapshot, lambda snapshot: bool(snapshot.off)),
+        finds=within(Snapshot, lambda snapshot: sorted(snapshot.off)),
         about=("*", "ingress-node-lost"),
         underlies=True,
         reproduce="clusterspec lab run --profile conformance --fault worker_powered_off",
@@ -175,7 +162,7 @@ KNOWN_ISSUES = (
         symptom="A node is NotReady although its pods run; no pod starts there, and kubectl exec hangs.",
         cause="The kubelet hangs (a deadlock, a failed disk, a paused process).",
         remediation="Restart the kubelet, or the machine.",
-        matches=on(Snapshot, _hangs),
+        finds=within(Snapshot, _hangs),
         about=("*",),
         underlies=True,
         reproduce="clusterspec lab run --profile conformance --fault kubelet_paused",
@@ -185,7 +172,7 @@ KNOWN_ISSUES = (
         symptom="A node is Ready, but new pods on it stay Pending or in ContainerCreating.",
         cause="containerd crashed; an orphaned kubelet renews the node's lease, and the kubelet's service has failed.",
         remediation="Reboot the node. Trust a node only when a new pod starts on it.",
-        matches=on(Snapshot, _undead),
+        finds=within(Snapshot, _undead),
         about=("*",),
         reproduce="clusterspec lab run --profile conformance --fault kubelet_undead",
     ),
@@ -194,7 +181,7 @@ KNOWN_ISSUES = (
         symptom="Any client in the network can list a node's pods, read their logs and execute commands in them.",
         cause="The kubelet allows anonymous authentication, and its authorization may be off.",
         remediation="Set authentication.anonymous.enabled: false and authorization.mode: Webhook.",
-        matches=on(Snapshot, _open),
+        finds=within(Snapshot, _open),
         reproduce="clusterspec lab run --profile conformance --fault kubelet_open",
     ),
     KnownIssue(
@@ -202,7 +189,8 @@ KNOWN_ISSUES = (
         symptom="A node has two IPv4 addresses on its network card, and is sometimes reached by the wrong one.",
         cause="The card has a static address and one by DHCP, or an old address was never removed.",
         remediation="Remove the unplanned address, and disable DHCP on the card.",
-        matches=either(contradicted, on(Snapshot, _second_address)),
+        matches=contradicted,
+        finds=within(Snapshot, _second_address),
         about=("decision-workers-without-dhcp",),
         reproduce="clusterspec lab run --profile conformance --fault extra_address_on_interface",
     ),
@@ -211,7 +199,7 @@ KNOWN_ISSUES = (
         symptom="A node is registered with an unplanned address, which its certificates and routes do not have.",
         cause="The static configuration was lost (META key 10 is missing), and the node uses DHCP.",
         remediation="Restore the static configuration of the node, and reboot it.",
-        matches=on(Snapshot, _other_addresses),
+        finds=within(Snapshot, _other_addresses),
         reproduce="clusterspec lab run --profile conformance --fault node_address_changed",
     ),
     KnownIssue(
@@ -219,7 +207,7 @@ KNOWN_ISSUES = (
         symptom="New pods stay Pending although their node is Ready; running pods are not affected.",
         cause="A node is cordoned (spec.unschedulable): an administrator or an interrupted drain did it.",
         remediation="Run `kubectl uncordon` for the node once its maintenance is finished.",
-        matches=on(Snapshot, _cordoned),
+        finds=within(Snapshot, _cordoned),
         reproduce="clusterspec lab run --profile conformance --fault node_cordoned",
     ),
     KnownIssue(
@@ -227,7 +215,7 @@ KNOWN_ISSUES = (
         symptom="A control-plane node lacks its role or runs ordinary workloads, or a worker has a NoSchedule taint.",
         cause="The label or the taint was removed, or the node was registered again without it.",
         remediation="Run the bootstrap again: it labels the nodes.",
-        matches=on(Snapshot, _without_role),
+        finds=within(Snapshot, _without_role),
         reproduce="clusterspec lab run --profile conformance --fault node_role_missing",
     ),
     KnownIssue(
@@ -235,7 +223,7 @@ KNOWN_ISSUES = (
         symptom="One node runs another version of Kubernetes than the others.",
         cause="An upgrade stopped half way, or a node booted an older image.",
         remediation="Drain the node and upgrade it.",
-        matches=on(Snapshot, _other_version),
+        finds=within(Snapshot, _other_version),
         reproduce="clusterspec lab run --profile conformance --fault kubelet_of_another_version",
     ),
     KnownIssue(
@@ -243,25 +231,17 @@ KNOWN_ISSUES = (
         symptom="The cluster has more or fewer nodes than planned, and a gate waits for a missing one.",
         cause="The expected number is hard-coded, or a machine was added or lost.",
         remediation="Derive the number from the plan, and join or remove the node.",
-        matches=either(contradicted, on(Snapshot, _other_names)),
+        matches=contradicted,
+        finds=within(Snapshot, _other_names),
         about=("nodes/*", "decision-gates-count-nodes", "nodes-ready"),
         unproven="No fault adds a machine to the lab, or removes one from the API.",
-    ),
-    KnownIssue(
-        slug="notready-counts-as-ready",
-        symptom="The bootstrap reports success while a node is NotReady.",
-        cause='The gate counts lines that contain "Ready".',
-        remediation='Compare the status of the condition Ready with "True", for exactly the planned nodes.',
-        matches=on(Snapshot, _counted_as_ready),
-        about=("bootstrap/turnkey", "nodes-ready", "units-converge-without-help"),
-        unproven="The lab's gates read the condition, and no fault makes them count lines.",
     ),
     KnownIssue(
         slug="node-clock-off",
         symptom="On one node, certificates are expired or not yet valid, leases are lost, and tokens are refused.",
         cause="Its time service is down, or cannot reach its servers.",
         remediation="Start the time service; `talosctl time` shows the offset.",
-        matches=on(Snapshot, _clock_off),
+        finds=within(Snapshot, _clock_off),
         about=("identity/*", "nodes/*", "certificates/*"),
         unproven="The machines of the lab share the clock of the computer that it runs on.",
     ),
@@ -270,7 +250,7 @@ KNOWN_ISSUES = (
         symptom="Pods that enable TCP MTU probing fail with SysctlForbidden on a node, or large zone transfers hang.",
         cause="The kubelet's allowedUnsafeSysctls does not have net.ipv4.tcp_mtu_probing.",
         remediation="Add it to the configuration of every kubelet.",
-        matches=_refused_sysctl,
+        finds=_refused_sysctl,
         about=("powerdns-mtu-probing",),
         reproduce="clusterspec lab run --profile conformance --fault unsafe_sysctl_not_allowed",
     ),
@@ -279,7 +259,7 @@ KNOWN_ISSUES = (
         symptom="A pod can set unsafe sysctls that are not planned.",
         cause='allowedUnsafeSysctls has a pattern such as "net.*".',
         remediation="List the planned sysctls by name.",
-        matches=_allowed_sysctl,
+        finds=_allowed_sysctl,
         reproduce="clusterspec lab run --profile conformance --fault every_sysctl_allowed",
     ),
     KnownIssue(
@@ -287,38 +267,16 @@ KNOWN_ISSUES = (
         symptom="All services run, but one has been restarted.",
         cause="It crashed, and its supervisor started it again.",
         remediation="Read its log from before the crash.",
-        matches=_crashed,
+        finds=_crashed,
+        object="NodeService *",
         reproduce="clusterspec lab run --profile bootstrap --fault program_crashed",
-    ),
-    KnownIssue(
-        slug="kubelet-volume-wait",
-        symptom="A worker is NotReady and waits for /var/lib/kubelet.",
-        cause="The kubelet's volume was not mounted in time.",
-        remediation="Reboot the node, and wait until all nodes are Ready.",
-        about=("nodes/*", "nodes-ready"),
-        unproven="The lab's machines have no Talos volumes, and their init does not report what it waits for.",
-    ),
-    KnownIssue(
-        slug="talos-mount-race",
-        symptom="The kubelets of the workers crash minutes after a configuration change.",
-        cause="A change at run time restarts the kubelet, which races with its own mounts.",
-        remediation="Apply all configuration before the bootstrap, and patch nothing at run time.",
-        matches=contradicted,
-        about=(
-            "bootstrap/*",
-            "nodes/*",
-            "second-bootstrap-changes-nothing",
-            "decision-no-runtime-talos-patches",
-        ),
-        unproven="Only the owner's repository shows it; the fixtures of its rule prove it.",
     ),
     KnownIssue(
         slug="node-under-pressure",
         symptom="Pods are evicted from one node, and no new pod starts there.",
         cause="The node lacks memory, disk space or process IDs, as its conditions say.",
         remediation="Free the resource: remove unused images and logs, or move a workload.",
-        matches=on(Snapshot, _pressure),
-        about=("nodes/*",),
+        finds=within(Snapshot, _pressure),
         reproduce="clusterspec lab run --profile conformance --fault node_under_pressure",
     ),
     KnownIssue(
@@ -326,8 +284,8 @@ KNOWN_ISSUES = (
         symptom="A load balancer address moves although its node is healthy, or no node announces it.",
         cause="The node has the label node.kubernetes.io/exclude-from-external-load-balancers.",
         remediation="Remove the label from the worker.",
-        matches=on(
-            Snapshot, lambda snapshot: any(not each.balanced for each in value_or(snapshot.nodes, ()))
+        finds=within(
+            Snapshot, lambda found: [each for each in value_or(found.nodes, ()) if not each.balanced]
         ),
         reproduce="clusterspec lab run --profile conformance --fault node_excluded",
     ),
@@ -336,7 +294,8 @@ KNOWN_ISSUES = (
         symptom="Any client in the network can list the pods of a node, with their environment.",
         cause="The kubelet has a readOnlyPort.",
         remediation="Set readOnlyPort: 0.",
-        matches=_read_only_port,
+        matches=lambda evidence: bool(evidence.facts(Connected)),
+        object="KubeletSetting readOnlyPort",
         reproduce="clusterspec lab run --profile conformance --fault kubelet_port_open",
     ),
     KnownIssue(
@@ -344,7 +303,8 @@ KNOWN_ISSUES = (
         symptom="Image pulls fail on one node with 'no such host', while its pods resolve every name.",
         cause="A resolver in the node's own configuration is wrong or down.",
         remediation="Correct the node's resolvers.",
-        matches=lambda evidence: any(not each.works for each in evidence.facts(Resolver)),
+        finds=lambda evidence: [each.address for each in evidence.facts(Resolver) if not each.works],
+        object="Resolver *",
         reproduce="clusterspec lab run --profile conformance --fault node_without_resolver",
     ),
     KnownIssue(
@@ -352,7 +312,8 @@ KNOWN_ISSUES = (
         symptom="After a power cut no public name resolves; Flux and image pulls fail with 'no such host'.",
         cause="The nodes use the cluster's own DNS, which forwards to the resolvers of its node: itself.",
         remediation="Give every node a resolver outside the cluster, and restart the pods of the cluster DNS.",
-        matches=_resolves_by_itself,
+        finds=_resolves_by_itself,
+        object="Resolver *",
         underlies=True,
         reproduce="clusterspec lab run --profile conformance --fault resolver_in_cluster",
     ),

@@ -2,11 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from datetime import timedelta
 
 from clusterspec.diagnosis.chapters.platform import Snapshot
-from clusterspec.diagnosis.known_issue import Evidence, KnownIssue, contradicted, either, on
+from clusterspec.diagnosis.known_issue import (
+    Evidence,
+    KnownIssue,
+    contradicted,
+    of,
+    within,
+)
 from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.probes.cluster.backups import CronJob, NotRestored, Revision
 from clusterspec.probes.cluster.backups import Snapshot as Backup
@@ -16,35 +21,33 @@ _OVERDUE = timedelta(hours=25)
 """A day, and an hour for the job to finish."""
 
 
-def _mirrors(snapshot: Snapshot) -> Iterator[tuple[Mirror, ...]]:
-    """Yield the mirrors of each node that answered."""
-    for each in value_or(snapshot.mirrors, {}).values():
-        yield value_or(each, ())
+def _mirrors(snapshot: Snapshot) -> dict[str, list[Mirror]]:
+    """Return the mirrors with several endpoints, of each node that answered."""
+    nodes = value_or(snapshot.mirrors, {}).items()
+    return {
+        name: [one for one in each if one.endpoints[1:]] for name, each in nodes if isinstance(each, tuple)
+    }
 
 
-def _skipped(snapshot: Snapshot) -> bool:
+def _skipped(snapshot: Snapshot) -> list[str]:
     """A node has no mirror for a registry that is to be mirrored."""
     wanted = set(value_or(snapshot.mirrored, ()))
-    nodes = [each for each in value_or(snapshot.mirrors, {}).values() if isinstance(each, tuple)]
-    return any(wanted - {one.registry for one in node if len(one.endpoints) > 1} for node in nodes)
+    return [name for name, found in _mirrors(snapshot).items() if wanted - {one.registry for one in found}]
 
 
-def _without_fallback(snapshot: Snapshot) -> bool:
+def _without_fallback(snapshot: Snapshot) -> list[str]:
     """All endpoints of a mirror are on the same host."""
-    every = (one for node in _mirrors(snapshot) for one in node if len(one.endpoints) > 1)
-    return any(len(set(one.hosts)) == 1 for one in every)
+    return [name for name, found in _mirrors(snapshot).items() for one in found if len(set(one.hosts)) == 1]
 
 
-def _registry_absent(snapshot: Snapshot) -> bool:
-    return any(each.kind == "Deployment" and each.ready == 0 for each in value_or(snapshot.registry, ()))
-
-
-def _overdue(snapshot: Snapshot) -> bool:
+def _overdue(snapshot: Snapshot) -> list[str]:
     """A CronJob for snapshots is missing or suspended, or has not succeeded recently."""
-    at, jobs = value_or(snapshot.at, None), value_or(snapshot.jobs, {}).values()
-    return at is not None and any(
-        each is None or each.suspended or each.last is None or at - each.last > _OVERDUE for each in jobs
-    )
+    at, jobs = value_or(snapshot.at, None), value_or(snapshot.jobs, {}).items()
+    return [
+        name
+        for name, each in jobs
+        if at and (not each or each.suspended or not each.last or at - each.last > _OVERDUE)
+    ]
 
 
 def _useless(evidence: Evidence) -> bool:
@@ -62,22 +65,15 @@ def _rare(evidence: Evidence) -> bool:
     return at is not None and any(each is None or each - at > _OVERDUE for each in following)
 
 
-KNOWN_ISSUES = (
-    KnownIssue(
-        slug="registry-down",
-        symptom='Image pulls are slow, or public registries answer "429 Too Many Requests".',
-        cause="The registry cache has no ready pod.",
-        remediation="Scale it up, and check its volume.",
-        matches=on(Snapshot, _registry_absent),
-        about=("platform/*", "networking/*"),
-        reproduce="clusterspec lab run --profile conformance --fault registry_down",
-    ),
+KNOWN_ISSUES = of(
+    "CronJob of *",
     KnownIssue(
         slug="mirror-skipped",
         symptom="The cache lacks the images that a node pulls.",
         cause="The node's configuration has no mirror for the registry.",
         remediation="Configure the mirror for each registry on every node.",
-        matches=on(Snapshot, _skipped),
+        finds=within(Snapshot, _skipped),
+        object="Node *",
         about=("platform/cache_down",),
         reproduce="clusterspec lab run --profile conformance --fault registry_mirror_skipped",
     ),
@@ -86,8 +82,10 @@ KNOWN_ISSUES = (
         symptom="After a power cut no image can be pulled, not even that of the cache.",
         cause="The node's registry mirror has no endpoint besides the cache.",
         remediation="Configure the upstream registry as the last endpoint.",
-        matches=either(contradicted, on(Snapshot, _without_fallback)),
-        about=("decision-mirrors-fall-back", "platform/*"),
+        matches=contradicted,
+        finds=within(Snapshot, _without_fallback),
+        object="Node *",
+        about=("decision-mirrors-fall-back",),
         reproduce="clusterspec lab run --profile conformance --fault mirror_without_upstream",
     ),
     KnownIssue(
@@ -95,7 +93,7 @@ KNOWN_ISSUES = (
         symptom="The newest snapshot is more than a day old.",
         cause="The CronJob is suspended, fails, or was never scheduled.",
         remediation="Read the log of its last Job, and run it by hand.",
-        matches=on(Snapshot, _overdue),
+        finds=within(Snapshot, _overdue),
         reproduce="clusterspec lab run --profile conformance --fault backups_overdue",
     ),
     KnownIssue(
@@ -104,6 +102,7 @@ KNOWN_ISSUES = (
         cause="The snapshots are truncated, empty, or of another server.",
         remediation="Repair the CronJob, and test a restore after each change to it.",
         matches=_useless,
+        object="CronJob of the backups",
         reproduce="clusterspec lab run --profile disruptive --fault snapshots_empty",
     ),
     KnownIssue(
@@ -112,6 +111,7 @@ KNOWN_ISSUES = (
         cause="The schedule of the CronJob was changed.",
         remediation="Restore a daily schedule.",
         matches=_rare,
+        object="CronJob of the backups",
         reproduce="clusterspec lab run --profile conformance --fault backups_rare",
     ),
 )

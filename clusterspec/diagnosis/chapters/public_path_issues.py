@@ -5,8 +5,13 @@ from __future__ import annotations
 from datetime import timedelta
 
 from clusterspec.diagnosis.chapters import certificates
-from clusterspec.diagnosis.chapters.public_path import PROXY, Snapshot, closed, forwarded
-from clusterspec.diagnosis.known_issue import Evidence, KnownIssue, on
+from clusterspec.diagnosis.chapters.public_path import PROXY, VPS, Snapshot, closed, forwarded
+from clusterspec.diagnosis.known_issue import (
+    Evidence,
+    KnownIssue,
+    of,
+    on,
+)
 from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.probes.network.routes import NetworkPath
 from clusterspec.probes.network.tcp import Connected
@@ -22,15 +27,15 @@ _ERRORS, _NOT_FOUND = 400, 404
 """The VPS' own answer to every plain HTTP request."""
 
 
-def _terminated_at_vps(snapshot: certificates.Snapshot) -> bool:
-    """The VPS presents another certificate for a website than the ingress VIP, whose certificate is trusted."""
-    trusted = [each for each in value_or(snapshot.websites, {}).values() if each.authorities]
-    return any(
-        each.own is not None
-        and isinstance(each.at_vps, Handshake)
-        and each.at_vps.fingerprints != each.own.fingerprints
-        for each in trusted
-    )
+def _terminated_at_vps(evidence: Evidence) -> bool:
+    """For a website that works at the ingress VIP, the VPS presents its own certificate, as for an unknown name."""
+    path, snapshot = evidence.snapshot(Snapshot), evidence.snapshot(certificates.Snapshot)
+    unknown = value_or(path.unknown_sni, {}) if path else {}
+    own = unknown.get(VPS)
+    if snapshot is None or not isinstance(own, Handshake) or forwarded(unknown):
+        return False
+    shown = (each.at_vps for each in value_or(snapshot.websites, {}).values() if each.authorities)
+    return any(isinstance(each, Handshake) and each.fingerprints == own.fingerprints for each in shown)
 
 
 def _http_forwarded(snapshot: Snapshot) -> bool:
@@ -71,24 +76,17 @@ def _unplanned(evidence: Evidence) -> bool:
     return any(each.status < _ERRORS for each in evidence.facts(Response))
 
 
-def _without_login(evidence: Evidence, *, covered: bool) -> bool:
+def _without_login(evidence: Evidence, *, covered: bool) -> list[str]:
     """A path lacks a login. covered: an Ingress for it requires one, so that another Ingress makes an exception."""
     protected = [each for each in evidence.facts(Ingress) if each.authenticated]
-    return any(
-        covered is any(each.routes(visit.host, visit.path) for each in protected)
-        for visit in evidence.facts(Visit)
-    )
+    visits = evidence.facts(Visit)
+    return [
+        one.host for one in visits if covered is any(each.routes(one.host, one.path) for each in protected)
+    ]
 
 
-KNOWN_ISSUES = (
-    KnownIssue(
-        slug="axfr-route-primary-dead",
-        symptom="The VPS reaches none of the VIPs.",
-        cause="The tailnet's primary subnet router is offline, and no other one took over its route.",
-        remediation="Keep a second subnet router active, and test the failover.",
-        about=("vps-route-over-tailnet", "services-pool-auto-assigned", "powerdns-answers-at-vip"),
-        unproven="The lab's tailnet has one router, and no failover to another one.",
-    ),
+KNOWN_ISSUES = of(
+    "VPS {vantages.vps.address}",
     KnownIssue(
         slug="http-passed-on",
         symptom="A website of the cluster answers on port 80 of the VPS.",
@@ -110,7 +108,7 @@ KNOWN_ISSUES = (
         symptom="A public website presents a certificate that is not the cluster's.",
         cause="The host is missing in the VPS' map of forwarded names.",
         remediation="Forward the cluster's domain and all its subdomains to the ingress VIP.",
-        matches=on(certificates.Snapshot, _terminated_at_vps),
+        matches=_terminated_at_vps,
         reproduce="clusterspec lab run --profile conformance --fault sni_terminated_at_vps",
     ),
     KnownIssue(
@@ -119,6 +117,7 @@ KNOWN_ISSUES = (
         cause="No node advertises the route, or the tailnet rejects it for its host bits (10.0.3.4/28).",
         remediation="Advertise one network without host bits that covers all VIPs, such as 10.0.3.0/27.",
         matches=on(Snapshot, _no_route),
+        object="Tunnel vps",
         about=("decision-routes-cover-pools", "tailnet-route-restored"),
         reproduce="clusterspec lab run --profile conformance --fault advertised_route_missing",
     ),
@@ -130,14 +129,6 @@ KNOWN_ISSUES = (
         matches=on(Snapshot, lambda snapshot: forwarded(value_or(snapshot.unknown_sni, {}))),
         about=("networking/vps_proxy",),
         reproduce="clusterspec lab run --profile conformance --fault unknown_names_passed_on",
-    ),
-    KnownIssue(
-        slug="vps-accept-routes-off",
-        symptom="The VPS cannot reach the VIPs, although the control-plane nodes advertise them.",
-        cause="The tailnet client of the VPS runs without accept-routes.",
-        remediation="Run `tailscale set --accept-routes` on the VPS.",
-        about=("vps-route-over-tailnet", "services-pool-auto-assigned"),
-        unproven="The lab configures the VPS' route by hand, and has no client that could refuse it.",
     ),
     KnownIssue(
         slug="vps-proxy-down",
@@ -177,6 +168,7 @@ KNOWN_ISSUES = (
         cause="An Ingress or a wildcard publishes its host, which the inventory does not plan.",
         remediation="Remove the Ingress, or add the host to the inventory.",
         matches=_unplanned,
+        object="Domain {cluster.domain}",
         reproduce="clusterspec lab run --profile conformance --fault unplanned_host_public",
     ),
     KnownIssue(
@@ -185,7 +177,8 @@ KNOWN_ISSUES = (
         cause="Its Ingress has lost the annotation for forward authentication.",
         remediation="Restore the annotation (auth-url), or list the path in public_paths of the service in the "
         "inventory.",
-        matches=lambda evidence: _without_login(evidence, covered=False),
+        finds=lambda evidence: _without_login(evidence, covered=False),
+        object="Ingress of *",
         reproduce="clusterspec lab run --profile conformance --fault login_missing",
     ),
     KnownIssue(
@@ -193,7 +186,8 @@ KNOWN_ISSUES = (
         symptom="Pages beside a public path, such as that of a webhook, need no login either.",
         cause="The Ingress or the rule that exempts the public path has a shorter prefix.",
         remediation="Give it the whole path, or list the prefix in public_paths of the service in the inventory.",
-        matches=lambda evidence: _without_login(evidence, covered=True),
+        finds=lambda evidence: _without_login(evidence, covered=True),
+        object="Ingress of *",
         reproduce="clusterspec lab run --profile conformance --fault public_path_too_wide",
     ),
 )

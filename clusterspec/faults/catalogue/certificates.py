@@ -20,6 +20,7 @@ STAGING_IN_PRODUCTION = Fault(
     kind=certificates.OtherAuthority("test-app"),
     says="the issuer uses staging, and a website has a certificate from it",
     cause="profile-mixed",
+    object="ClusterIssuer {acme.issuer}",
     must_fail=(
         _CHAIN,
         "staging-never-as-production",
@@ -41,6 +42,7 @@ CERTIFICATE_EXPIRED = Fault(
     ),
     says="cert-manager has no pod, and a website's certificate expired yesterday",
     cause="expired-certificate",
+    object="Certificate of {services.test-app.host}",
     must_fail=(
         "certificate-names-website",
         "renewal-before-expiry",
@@ -62,6 +64,7 @@ TLS_SECRET_MISSING = Fault(
     ),
     says="the Ingress of a website names a TLS Secret that does not exist",
     cause="tls-secret-missing",
+    object="Secret {services.test-app.namespace}/does-not-exist",
     must_fail=(_CHAIN, "certificate-names-website", _VISITED),
     may_fail=OTHERWISE,
 )
@@ -82,6 +85,7 @@ ISSUER_UNKNOWN = Fault(
     ),
     says="a Certificate names an issuer that does not exist",
     cause="issuer-missing",
+    object="ClusterIssuer clusterspec-absent",
     must_fail=(_ISSUED,),
     may_fail=("renewal-before-expiry",),
     harmless=True,
@@ -105,6 +109,7 @@ PROVEN_BY_HTTP = Fault(
     ),
     says="an issuer has an HTTP-01 solver, whose port the VPS does not forward",
     cause="http01-unreachable",
+    object="ClusterIssuer letsencrypt-http",
     must_fail=("dns01-only", _ISSUED),
 )
 DNS01_RECORD_LATE = Fault(
@@ -112,6 +117,7 @@ DNS01_RECORD_LATE = Fault(
     kind=zones.ZoneChanged(zones.KIND, ("native",), server=zones.VPS),
     says="the TXT records of DNS-01 challenges do not reach the VPS",
     cause="dns01-record-late",
+    object="NameServer vps",
     must_fail=(
         "wildcard-certificate-issued",
         "due-certificate-renewed",

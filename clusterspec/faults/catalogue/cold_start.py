@@ -32,6 +32,7 @@ CACHE_NEEDS_ITSELF = Fault(
     ),
     says="the registry cache pulls an image at each start, and the mirror of every node has no fallback",
     cause="mirror-without-fallback",
+    object="Node {name of first control-plane node}",
     must_fail=("mirrors-have-fallback", "pulls-without-cache", _COLD),
     may_fail=(_WITHOUT_INTERNET, "bootstrap/second_run"),
 )
@@ -50,6 +51,7 @@ RESOLVER_IN_CLUSTER = Fault(
     ),
     says="every node resolves names by the cluster DNS only",
     cause="resolver-in-cluster",
+    object="Resolver {cluster dns}",
     must_fail=("node-resolvers-outside", _COLD),
     may_fail=(
         "nodes-resolve-public-names",
@@ -67,6 +69,7 @@ UNSEAL_KEY_ONLY_IN_VAULT = Fault(
     ),
     says="Vault's unseal key is no longer in its Secret: only the running servers have it",
     cause="unseal-key-missing",
+    object="Pod {services.vault.namespace}/*",
     must_fail=(_COLD, _WITHOUT_INTERNET),
     may_fail=("secrets/vault_resilience", "vault-restore", "nodes/high_availability", "bootstrap/*"),
 )

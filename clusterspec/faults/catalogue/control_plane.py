@@ -37,6 +37,7 @@ ETCD_MEMBER_STOPPED = Fault(
     kind=process.ProgramInterrupted("etcd", on="third control-plane node"),
     says="the etcd member of the third control-plane node is down",
     cause="etcd-member-down",
+    object="EtcdMember {name of third control-plane node}",
     must_fail=(
         "etcd-members-healthy",
         "etcd-client-certificate",
@@ -57,6 +58,7 @@ QUORUM_LOST = Fault(
     ),
     says="two of three members of etcd are down",
     cause="etcd-quorum-lost",
+    object="EtcdMember {name of second control-plane node}",
     # The last member still lists all three, as planned.
     must_fail=(*_NEEDS_THE_API, "etcd-client-certificate", "nodes/high_availability"),
     may_fail=("vps-route-over-tailnet",),
@@ -68,6 +70,7 @@ API_SERVER_STOPPED = Fault(
     kind=process.ProgramInterrupted("kube-apiserver", on="third control-plane node", by="kill"),
     says="the API server of the third control-plane node is down",
     cause="apiserver-down",
+    object="APIServer {name of third control-plane node}",
     must_fail=(
         "api-answers[every control-plane node]",
         "anonymous-request-refused[the API at every control-plane node, the cluster's secrets]",
@@ -85,6 +88,7 @@ API_VIP_UNHELD = Fault(
     kind=process.ProgramInterrupted("keepalived", on="every control-plane node"),
     says="no control-plane node holds the API VIP",
     cause="api-vip-unheld",
+    object="VIP {vips.api}",
     must_fail=(
         *_NEEDS_THE_API,
         "vps-route-over-tailnet",
@@ -105,6 +109,7 @@ SCHEDULERS_STOPPED = Fault(
     kind=process.ProgramInterrupted("kube-scheduler", on="every control-plane node"),
     says="no scheduler runs",
     cause="leaderless-scheduler",
+    object="Lease kube-system/kube-scheduler",
     must_fail=("component-has-leader[kube-scheduler]", _SERVICES, *_NEEDS_NEW_PODS),
     alone=True,
 )
@@ -113,6 +118,7 @@ CONTROLLER_MANAGERS_STOPPED = Fault(
     kind=process.ProgramInterrupted("kube-controller-manager", on="every control-plane node"),
     says="no controller manager runs",
     cause="leaderless-controller-manager",
+    object="Lease kube-system/kube-controller-manager",
     # A new namespace gets no default service account, without which no pod is created.
     must_fail=("component-has-leader[kube-controller-manager]", _SERVICES, *_NEEDS_NEW_PODS),
     may_fail=("no-rights-no-secrets",),
@@ -128,6 +134,7 @@ ANONYMOUS_ACCESS_ALLOWED = Fault(
     ),
     says="the API servers accept anonymous requests",
     cause="anonymous-api",
+    object="APIServer {name of first control-plane node}",
     must_fail=(
         "anonymous-request-refused[the API at its VIP, the cluster's secrets]",
         "anonymous-request-refused[the API at every control-plane node, the cluster's secrets]",
@@ -144,6 +151,7 @@ KUBELET_OPEN = Fault(
     ),
     says="the kubelet of the first worker accepts anonymous requests",
     cause="anonymous-kubelet",
+    object="Node {name of first worker}",
     must_fail=("anonymous-request-refused[the kubelet of every node, its pods]",),
 )
 NODE_RESTRICTION_OFF = Fault(
@@ -156,6 +164,7 @@ NODE_RESTRICTION_OFF = Fault(
     ),
     says="a kubelet can change every node",
     cause="node-restriction-off",
+    object="AdmissionPlugin NodeRestriction",
     must_fail=("node-may-change-itself-only",),
 )
 SECRETS_READABLE_BY_ALL = Fault(
@@ -174,6 +183,7 @@ SECRETS_READABLE_BY_ALL = Fault(
     ),
     says="every service account can read every Secret",
     cause="secrets-readable-by-all",
+    object="Permission list secrets",
     must_fail=("no-rights-no-secrets",),
 )
 CNI_OWNED_BY_GITOPS = Fault(
@@ -184,6 +194,7 @@ CNI_OWNED_BY_GITOPS = Fault(
     ),
     says="Flux owns an object of the CNI",
     cause="flux-manages-cni",
+    object="clusterroles.rbac.authorization.k8s.io system:cni:flannel",
     must_fail=("cni-not-owned-by-gitops",),
     may_fail=("no-object-beside-git",),
 )
@@ -198,6 +209,7 @@ ETCD_OPEN = Fault(
     ),
     says="the etcd member of the third control-plane node answers clients without a certificate",
     cause="etcd-open",
+    object="EtcdMember *:2379",
     must_fail=("etcd-client-certificate",),
     shows=symptoms.admits_strangers("third control-plane node", ETCD_PORT),
 )
@@ -206,6 +218,7 @@ ETCD_MEMBER_MISSING = Fault(
     kind=etcd.MemberAdded(),
     says="etcd has a fourth member, which never started",
     cause="etcd-member-missing",
+    object="EtcdMember *",
     must_fail=("etcd-members-planned",),
     may_fail=("nodes/high_availability",),
 )
@@ -223,6 +236,7 @@ ETCD_SPACE_EXCEEDED = Fault(
     ),
     says="etcd has the alarm NOSPACE and accepts no writes",
     cause="etcd-no-space",
+    object="EtcdMember *",
     must_fail=("etcd-members-healthy",),
     # No lease is renewed, and no object can be created.
     may_fail=("*",),
@@ -244,6 +258,7 @@ BOOTSTRAP_TOKEN_PERMANENT = Fault(
     ),
     says="a bootstrap token never expires",
     cause="bootstrap-token-permanent",
+    object="Secret kube-system/*",
     must_fail=("bootstrap-tokens-expire",),
     may_fail=("bootstrap/second_run",),
 )
@@ -252,6 +267,7 @@ OPERATOR_CERTIFICATE_ENDING = Fault(
     kind=files.FileMade(files.OPERATOR, "admin.kubeconfig", certificates.ending_in_kubeconfig),
     says="the client certificate in the operator's kubeconfig expires in three days",
     cause="cluster-certificate-ending",
+    object="Certificate of the kubeconfig",
     must_fail=("cluster-certificates-valid[the operator's kubeconfig]",),
 )
 FRONT_PROXY_AUTHORITY_ENDING = Fault(
@@ -263,5 +279,6 @@ FRONT_PROXY_AUTHORITY_ENDING = Fault(
     ),
     says="a front-proxy authority that the API servers publish expires in three days",
     cause="cluster-certificate-ending",
+    object="Certificate of requestheader-client-ca-file",
     must_fail=("cluster-certificates-valid[the client and front-proxy authorities]",),
 )

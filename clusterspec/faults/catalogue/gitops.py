@@ -85,6 +85,7 @@ GIT_SERVER_UNKNOWN = Fault(
     kind=_source("of-nowhere", url="https://git.invalid/nothing"),
     says="a GitRepository names a server that does not exist",
     cause="git-server-unreachable",
+    object="GitRepository {gitops.namespace}/of-nowhere",
     must_fail=(_SOURCES_READY,),
     shows=symptoms.troubled("GitRepository", "of-nowhere", troubles.UNREACHABLE),
     harmless=True,
@@ -94,6 +95,7 @@ DEPLOY_KEY_REVOKED = Fault(
     kind=SecretOverwritten(_LOGIN, "identity", git.unknown_key),
     says="the Git server does not know the deploy key of Flux",
     cause="git-login-refused",
+    object="GitRepository {gitops.namespace}/{gitops.source}",
     must_fail=(_SOURCES_READY,),
     # The suite may have the same key.
     may_fail=(_LATEST, _APPLIED, *_OWN, _ORDER),
@@ -104,6 +106,7 @@ GIT_HOST_KEY_CHANGED = Fault(
     kind=SecretOverwritten(_LOGIN, "known_hosts", git.other_host),
     says="Flux does not know the host key of the Git server",
     cause="git-host-key-changed",
+    object="GitRepository {gitops.namespace}/{gitops.source}",
     must_fail=(_SOURCES_READY,),
     may_fail=(_LATEST, _APPLIED, *_OWN, _ORDER),
     shows=symptoms.troubled("GitRepository", "{gitops.source}", troubles.HOST_KEY),
@@ -113,6 +116,7 @@ BRANCH_WRONG = Fault(
     kind=ObjectChanged(f"{_SOURCES}/{{gitops.source}}", {"spec": {"ref": {"branch": "clusterspec-unknown"}}}),
     says="the platform's source names a branch that does not exist",
     cause="git-branch-wrong",
+    object="GitRepository {gitops.namespace}/{gitops.source}",
     must_fail=(_SOURCES_READY, _LATEST),
     may_fail=("history-kept", _ORDER),
     shows=symptoms.troubled("GitRepository", "{gitops.source}", troubles.NO_BRANCH),
@@ -122,6 +126,7 @@ KUSTOMIZATION_PATH_MISSING = Fault(
     kind=_kustomization("of-nothing"),
     says="a Kustomization names a path that the repository does not have",
     cause="kustomization-path-missing",
+    object="Kustomization {gitops.namespace}/of-nothing",
     must_fail=(_APPLIED, _LATEST),
     shows=symptoms.troubled("Kustomization", "of-nothing", troubles.NO_PATH),
     harmless=True,
@@ -131,6 +136,7 @@ DEPENDENCY_MISSPELT = Fault(
     kind=_kustomization("misspelt", dependsOn=[{"name": "clusterspec-unknown"}]),
     says="a Kustomization depends on one that does not exist",
     cause="dep-name-typo",
+    object="Kustomization {gitops.namespace}/clusterspec-unknown",
     must_fail=(_APPLIED, _LATEST),
     shows=symptoms.troubled("Kustomization", "misspelt", troubles.NO_DEPENDENCY),
     harmless=True,
@@ -145,6 +151,7 @@ DEPENDENCY_ENDLESS = Fault(
     ),
     says="two Kustomizations depend on each other",
     cause="dependson-cycle",
+    object="Kustomization {gitops.namespace}/*-of-two",
     must_fail=(_APPLIED, _LATEST),
     may_fail=("dependencies-acyclic",),
     shows=symptoms.troubled("Kustomization", "second-of-two", troubles.DEPENDENCY),
@@ -159,6 +166,7 @@ KUSTOMIZATION_SUSPENDED = Fault(
     ),
     says="a Kustomization is suspended, and another one depends on it",
     cause="kustomization-suspended",
+    object="Kustomization {gitops.namespace}/forgotten",
     must_fail=(_APPLIED, _LATEST),
     shows=symptoms.troubled("Kustomization", "after-forgotten", troubles.DEPENDENCY),
 )
@@ -198,6 +206,7 @@ spec:
     ),
     says="the timeout of a Kustomization is shorter than the start of its pod",
     cause="timeout-race",
+    object="Kustomization {gitops.namespace}/clusterspec-hasty",
     must_fail=(_APPLIED,),
     may_fail=("workloads-have-pods", _ORDER),
     shows=symptoms.both(
@@ -227,6 +236,7 @@ metadata: {name: clusterspec-shared, namespace: "{gitops.namespace}"}
     ),
     says="two Kustomizations apply the same ConfigMap",
     cause="duplicate-owner-war",
+    object="ConfigMap {gitops.namespace}/clusterspec-shared",
     must_fail=("single-owner",),
     may_fail=(_ORDER,),
     shows=symptoms.shared(f"ConfigMap {{gitops.namespace}}/{_SHARED}"),
@@ -245,6 +255,7 @@ RELEASE_PENDING = Fault(
     kind=_release("clusterspec-pending", {"spec": {"values": {"extraDeploy": [_ENDLESS_JOB]}}}),
     says="a HelmRelease is stuck in pending-upgrade: it waits for a Job that never gets a pod",
     cause="helm-release-pending",
+    object="HelmRelease {gitops.namespace}/clusterspec-pending",
     must_fail=(_READY("HelmRelease"),),
     shows=symptoms.upgraded("clusterspec-pending", "pending-upgrade"),
 )
@@ -260,6 +271,7 @@ RELEASE_FORCED = Fault(
     ),
     says="a HelmRelease gains a revision without a commit, as by `flux reconcile helmrelease --force`",
     cause="helm-release-forced",
+    object="HelmRelease {gitops.namespace}/clusterspec-forced",
     must_fail=("upgrades-need-commits",),
     shows=symptoms.upgraded("clusterspec-forced", "deployed"),
 )
@@ -268,6 +280,7 @@ KUSTOMIZE_CONTROLLER_ABSENT = Fault(
     kind=_without_pod("kustomize-controller"),
     says="kustomize-controller is scaled to zero",
     cause="flux-down",
+    object="Deployment {gitops.namespace}/kustomize-controller",
     must_fail=(
         "flux-running",
         "gitops/commits",
@@ -282,6 +295,7 @@ SOURCE_CONTROLLER_ABSENT = Fault(
     kind=_without_pod("source-controller"),
     says="source-controller is scaled to zero",
     cause="flux-down",
+    object="Deployment {gitops.namespace}/source-controller",
     must_fail=("flux-running", "fetched-manifests-available", "gitops/commits", "mistake-reported"),
     may_fail=("mistake-alerts", _APPLIED, _LATEST, _ORDER, "workloads-have-pods"),
 )
@@ -290,6 +304,7 @@ NOTIFICATION_CONTROLLER_ABSENT = Fault(
     kind=_without_pod("notification-controller"),
     says="notification-controller is scaled to zero",
     cause="flux-down",
+    object="Deployment {gitops.namespace}/notification-controller",
     must_fail=("flux-running", "push-reported", "mistake-alerts"),
     # The Receiver is a website.
     may_fail=(_ORDER, "workloads-have-pods", "networking/public_path", "networking/vps_proxy_resilience"),
@@ -301,6 +316,7 @@ ARTIFACTS_UNAVAILABLE = Fault(
     ),
     says="the Service of source-controller selects no pod",
     cause="artifact-gone-still-ready",
+    object="Service {gitops.namespace}/source-controller",
     must_fail=("fetched-manifests-available",),
     may_fail=(_APPLIED, _LATEST, *_OWN, "gitops/drift", _ORDER),
 )
@@ -334,6 +350,7 @@ ALERT_UNDELIVERED = Fault(
     ),
     says="an Alert names a server that does not exist",
     cause="alert-undelivered",
+    object="Alert {gitops.namespace}/unheard",
     must_fail=("alerts-delivered",),
     may_fail=(_APPLIED, _LATEST),
     shows=symptoms.undelivered("unheard"),
@@ -348,6 +365,7 @@ OBJECT_BESIDE_GIT = Fault(
     ),
     says="a ConfigMap exists that was created with kubectl",
     cause="object-not-in-git",
+    object="ConfigMap {gitops.namespace}/by-hand",
     must_fail=("no-object-beside-git",),
     harmless=True,
 )
@@ -360,6 +378,7 @@ OBJECT_EDITED = Fault(
     ),
     says="a Kustomization was edited with k9s",
     cause="object-edited",
+    object="Kustomization.kustomize.toolkit.fluxcd.io {gitops.namespace}/metrics-server",
     must_fail=("no-edit-beside-git",),
     may_fail=(_ORDER,),
 )

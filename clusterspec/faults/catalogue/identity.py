@@ -58,6 +58,7 @@ IDENTITY_PROVIDER_503 = Fault(
     kind=kubernetes.scaled_down("identity"),
     says="the identity provider has no pod, and its address answers 503",
     cause="authentik-503",
+    object="Deployment {services.identity.namespace}/{services.identity.workload}",
     must_fail=(*_EVERYWHERE, *_SIGNED_IN),
     may_fail=("login-requests-unique", _VISITED, "networking/vps_proxy_resilience", "workloads-have-pods"),
     shows=symptoms.provider_fails(503),
@@ -67,6 +68,7 @@ CLIENT_SECRET_DIFFERS = Fault(
     kind=identity.ProviderChanged("secret gitea", {"is_kept": False}),
     says="the identity provider has another client secret for Gitea than Vault",
     cause="sso-two-sources",
+    object="Client gitea",
     must_fail=(
         "identity/single_sign_on[Gitea]",
         "code-needs-client-secret[Gitea]",
@@ -82,6 +84,7 @@ REDIRECT_URI_MISSING = Fault(
     kind=identity.ProviderChanged("client gitea", {"redirectUris": ["https://nowhere.invalid/callback"]}),
     says="the identity provider has another redirect URI for Gitea",
     cause="redirect-uri-missing",
+    object="Client gitea",
     must_fail=(
         "login-leads-to-provider[Gitea]",
         *_at("Gitea"),
@@ -94,6 +97,7 @@ REDIRECT_URI_OPEN = Fault(
     kind=identity.ProviderChanged("client gitea", {"redirectUris": ["*"]}),
     says="the identity provider accepts any redirect URI for Gitea",
     cause="redirect-uri-open",
+    object="Client gitea",
     must_fail=("redirect-uri-exact[Gitea]",),
 )
 CLIENT_PUBLIC = Fault(
@@ -108,6 +112,7 @@ CLIENT_PUBLIC = Fault(
     ),
     says="Gitea's client at the identity provider is public, so that it needs no secret",
     cause="client-public",
+    object="Client gitea",
     must_fail=("code-needs-client-secret[Gitea]",),
 )
 GROUPS_CLAIM_ABSENT = Fault(
@@ -117,6 +122,7 @@ GROUPS_CLAIM_ABSENT = Fault(
     ),
     says="the identity provider issues no groups claim",
     cause="groups-claim-absent",
+    object="IdentityProvider {services.identity.host}",
     must_fail=_BY_GROUP,
     # Vault may refuse logins without this claim.
     may_fail=(
@@ -133,6 +139,7 @@ ISSUER_INTERNAL = Fault(
     kind=kubernetes.environment(_KEYCLOAK, {"KC_HOSTNAME": f"http://{_INTERNAL}"}),
     says="the identity provider names an issuer that only the cluster resolves",
     cause="oidc-internal-authorize-url",
+    object="IdentityProvider {services.identity.host}",
     must_fail=_PROVIDER,
     # Clients that cached the discovery document still have the public URLs; the login pages have the internal ones.
     may_fail=(
@@ -153,6 +160,7 @@ GITEA_BEFORE_ITS_SECRET = Fault(
     ),
     says="Gitea starts before its client secret exists",
     cause="gitea-crashloop-10h",
+    object="Secret {services.gitea.namespace}/{credentials.gitea-client.kubernetes_secret.name}",
     must_fail=(
         "login-leads-to-provider[Gitea]",
         "login-requests-unique[Gitea]",
@@ -180,6 +188,7 @@ SYNAPSE_ROUTE_404 = Fault(
     ),
     says="the Ingress has no path to Synapse's API",
     cause="synapse-route-404",
+    object="Ingress of {services.matrix.host}",
     must_fail=(
         "login-leads-to-provider[Matrix]",
         "login-requests-unique[Matrix]",
@@ -209,6 +218,7 @@ PROVIDER_CLOCK_OFF = Fault(
     ),
     says="the identity provider's clock is ten minutes ahead, by libfaketime in its pod",
     cause="provider-clock-off",
+    object="IdentityProvider {services.identity.host}",
     must_fail=("provider-clock",),
     # Each application decides whether it accepts a token from the future.
     may_fail=(*_SIGNED_IN, "identity/forgeries"),
@@ -224,6 +234,7 @@ PROVIDER_CERTIFICATE_UNTRUSTED = Fault(
     ),
     says="the identity provider has a certificate of an unknown authority",
     cause="provider-certificate-untrusted",
+    object="Certificate of {services.identity.host}",
     must_fail=(
         *_EVERYWHERE,
         *_SIGNED_IN,
@@ -245,6 +256,7 @@ CODE_LIFETIME_LONG = Fault(
     kind=identity.ProviderChanged("realm", {"accessCodeLifespan": 3600}),
     says="an authorization code is valid for an hour",
     cause="code-lifetime-long",
+    object="IdentityProvider {services.identity.host}",
     must_fail=(
         "code-short-lived",
         "forgery-refused[*, an expired code, *]",
@@ -255,6 +267,7 @@ SIGNED_WITH_A_SECRET = Fault(
     kind=identity.ProviderChanged("client vault", {"attributes": {"id.token.signed.response.alg": "HS256"}}),
     says="ID tokens for Vault are signed with HS256, by the client secret",
     cause="hs256-no-signing-key",
+    object="Client vault",
     must_fail=(
         "id-token-signed-asymmetrically[Vault]",
         "identity/single_sign_on[Vault]",
@@ -267,6 +280,7 @@ OUTSIDERS_LET_IN = Fault(
     kind=identity.ProviderChanged("step outsiders", {"requirement": "DISABLED"}),
     says="users outside the allowed group may sign in",
     cause="nonexistent-group",
+    object="IdentityProvider {services.identity.host}",
     must_fail=(_OUTSIDERS,),
 )
 ADMIN_GROUP_FORGOTTEN = Fault(
@@ -282,6 +296,7 @@ ADMIN_GROUP_FORGOTTEN = Fault(
     ),
     says="Gitea has an empty group as its admin group",
     cause="admin-group-forgotten",
+    object="Application gitea",
     must_fail=tuple(f"{each}[Gitea]" for each in _BY_GROUP),
     shows=symptoms.runs(_GITEA, "clusterspec/restarted-for"),
 )

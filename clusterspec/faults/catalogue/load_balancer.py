@@ -26,6 +26,7 @@ POOL_CHANGED = Fault(
     kind=kubernetes.ObjectChanged(_SERVICES, {"spec": {"addresses": ["{half of the services}"]}}),
     says="the shared address pool has lost half of its addresses",
     cause="address-pool-drift",
+    object="IPAddressPool {services.metallb.namespace}/{pool of services}",
     must_fail=("pools-as-planned", _FULL),
 )
 POOL_OUTGROWN = Fault(
@@ -33,6 +34,7 @@ POOL_OUTGROWN = Fault(
     kind=kubernetes.ObjectChanged(_SERVICES, {"spec": {"addresses": Also(("{beyond the route}",))}}),
     says="the shared address pool has addresses outside the advertised route",
     cause="pool-outside-route",
+    object="IPAddressPool {services.metallb.namespace}/{pool of services}",
     must_fail=(
         "pools-as-planned",
         "route-covers-vips",
@@ -52,6 +54,7 @@ RESERVED_POOLS_GIVEN_AWAY = Fault(
     ),
     says="the reserved pools assign their addresses automatically, and the shared one only on request",
     cause="reserved-pool-open",
+    object="IPAddressPool {services.metallb.namespace}/{pool of dns}",
     must_fail=("pool-assignment", _GIVEN, _RESERVED, _FULL),
     may_fail=(_MOVES,),
 )
@@ -63,6 +66,7 @@ ANNOUNCED_ON_NO_CARD = Fault(
     ),
     says="MetalLB announces its addresses on an interface of pods instead of the nodes' interface",
     cause="metallb-announces-lxc",
+    object="L2Advertisement {services.metallb.namespace}/*",
     must_fail=(_GIVEN, _MOVES),
     may_fail=PUBLIC,
 )
@@ -74,6 +78,7 @@ SPEAKER_ABSENT = Fault(
     ),
     says="MetalLB has no speaker, so no node announces load balancer addresses",
     cause="announcement-stopped",
+    object="DaemonSet {services.metallb.namespace}/{services.metallb.workload}",
     must_fail=(_GIVEN, _MOVES),
     may_fail=PUBLIC,
     shows=symptoms.gone("metallb", "DaemonSet"),

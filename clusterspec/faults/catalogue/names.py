@@ -22,14 +22,8 @@ ZONEMASTER = "zonemaster-clean"
 NEW_WEBSITE = "new-website-public"
 BY_PRIMARY = "pods-resolve-by-primary"
 _ORPHAN = '"heritage=external-dns,external-dns/owner=%s,external-dns/resource=ingress/nowhere/gone"'
-OTHERWISE = (
-    "dns/*",
-    "certificates/*",
-    "networking/ingress",
-    "networking/public_path",
-    "networking/vps_proxy",
-    "bootstrap/*",
-)
+_WEB = ("networking/ingress", "networking/public_path", "networking/vps_proxy")
+OTHERWISE = ("dns/*", "certificates/*", *_WEB, "bootstrap/*")
 """Features with scenarios that need DNS, for instance for a website."""
 VAULT_UI = "vault-page-public"
 PUBLIC = (*OTHERWISE, "identity/*", "new-image-through-cache", VAULT_UI)
@@ -49,6 +43,7 @@ PRIMARY_ABSENT = Fault(
     kind=kubernetes.scaled_down("powerdns"),
     says="PowerDNS has no pod",
     cause="primary-down",
+    object="Deployment {services.powerdns.namespace}/{services.powerdns.workload}",
     must_fail=(
         "powerdns-answers-at-vip",
         "unknown-name-nxdomain",
@@ -71,6 +66,7 @@ DNS_VIP_KEPT_LOCAL = Fault(
     ),
     says="the DNS Service has externalTrafficPolicy Local",
     cause="dns-vip-etp-local",
+    object="VIP {vips.dns}",
     must_fail=("dns-vip-on-every-node",),
     may_fail=OTHERWISE,
 )
@@ -82,6 +78,7 @@ DNS_VIP_UNANNOUNCED = Fault(
     ),
     says="no L2Advertisement covers the pool of the DNS VIP",
     cause="vip-unannounced",
+    object="VIP {vips.dns}",
     must_fail=(
         "powerdns-answers-at-vip[the operator's workstation, UDP]",
         "powerdns-answers-at-vip[the operator's workstation, TCP]",
@@ -107,6 +104,7 @@ PACKETS_BLACKHOLED = Fault(
     ),
     says="ICMP fragmentation-needed is dropped, and PowerDNS' pod has TCP MTU probing off",
     cause="axfr-pmtud-blackhole",
+    object="Tunnel vps",
     must_fail=("powerdns-mtu-probing", GROWN, LARGE),
     may_fail=OTHERWISE,
     shows=symptoms.unprobed(),
@@ -129,6 +127,7 @@ TRANSFERS_INTERCEPTED = Fault(
     ),
     says="a proxy intercepts zone transfers to the tailnet, and cuts them 10 s after the opening SOA",
     cause="axfr-cilium-dns-proxy",
+    object="Deployment {services.powerdns.namespace}/{services.powerdns.workload}",
     must_fail=(
         "powerdns-not-intercepted",
         "axfr-complete[the VPS]",
@@ -144,6 +143,7 @@ TRANSFERS_REFUSED = Fault(
     kind=_configured(r"^allow-axfr-ips=.*$", "allow-axfr-ips=127.0.0.0/8"),
     says="PowerDNS allows no zone transfer",
     cause="pdns-chart-config-ignored",
+    object="Deployment {services.powerdns.namespace}/{services.powerdns.workload}",
     must_fail=(
         "axfr-allowed-networks",
         AXFR,
@@ -162,6 +162,7 @@ FORWARD_TO_RETIRED_VIP = Fault(
     ),
     says="the cluster DNS forwards the domain to the DNS VIP of before a renumbering",
     cause="forward-wrong-vip-after-renumber",
+    object="ConfigMap {services.coredns.namespace}/coredns",
     must_fail=("pods-resolve-owner-names", BY_PRIMARY),
     may_fail=PUBLIC,
 )
@@ -174,6 +175,7 @@ FORWARD_MISSING = Fault(
     ),
     says="the cluster DNS does not forward the domain: pods resolve it by a public resolver",
     cause="forward-missing",
+    object="ConfigMap {services.coredns.namespace}/coredns",
     must_fail=(BY_PRIMARY,),
     may_fail=OTHERWISE,
 )
@@ -187,6 +189,7 @@ NOTIFY_SENT = Fault(
     ),
     says="PowerDNS sends NOTIFY to the VPS, from the address of its node",
     cause="notify-source-rejected",
+    object="Zone {cluster.domain}",
     must_fail=(
         "notify-off-in-powerdns",
         NO_NOTIFY,
@@ -200,6 +203,7 @@ ZONE_OPEN_TO_UPDATES = Fault(
     kind=zones.ZoneChanged("TSIG-ALLOW-DNSUPDATE"),
     says="PowerDNS accepts dynamic updates without a TSIG key",
     cause="zone-open-to-updates",
+    object="Zone {cluster.domain}",
     must_fail=("unsigned-update-refused",),
 )
 POWERDNS_API_EXPOSED = Fault(
@@ -209,6 +213,7 @@ POWERDNS_API_EXPOSED = Fault(
     ),
     says="the Service of PowerDNS' API has the type LoadBalancer",
     cause="powerdns-api-exposed",
+    object="Service {services.powerdns.namespace}/{dns.api_service}",
     must_fail=("powerdns-api-cluster-only",),
     may_fail=("networking/metallb",),
 )
@@ -217,6 +222,7 @@ SECONDARY_STOPPED = Fault(
     kind=process.ProgramInterrupted("{vps.name_server}", on="vps"),
     says="the name server on the VPS is stopped",
     cause="secondary-down",
+    object="NameServer vps",
     must_fail=(
         BEHIND,
         SERVED,
@@ -233,6 +239,7 @@ SECONDARY_FROZEN = Fault(
     kind=zones.ZoneChanged(zones.KIND, ("native",), server=zones.VPS),
     says="the name server on the VPS serves its zone and no longer retrieves it",
     cause="axfr-vps-bridge-network",
+    object="NameServer vps",
     must_fail=(NEW_NAME, GROWN),
     may_fail=OTHERWISE,
 )
@@ -246,6 +253,7 @@ SECONDARY_OPEN = Fault(
     ),
     says="the VPS allows zone transfers to every client",
     cause="zone-transfer-public",
+    object="NameServer vps",
     must_fail=("axfr-from-vps-refused",),
 )
 REFRESH_OF_THREE_HOURS = Fault(
@@ -253,6 +261,7 @@ REFRESH_OF_THREE_HOURS = Fault(
     kind=zones.ZoneChanged("@ SOA", changes=((r"^(\S+ \S+ \d+) \d+", r"\g<1> 10800"),)),
     says="the SOA has a refresh interval of three hours",
     cause="soa-refresh-3h",
+    object="Zone {cluster.domain}",
     must_fail=("soa-timers",),
     may_fail=("bootstrap/second_run",),
 )
@@ -266,6 +275,7 @@ GLUE_MISSING = Fault(
     ),
     says="the parent delegates the zone without glue",
     cause="glue-missing",
+    object="Delegation {cluster.domain}",
     must_fail=(
         "parent-delegates",
         "test-website-resolves-from-root",
@@ -283,6 +293,7 @@ DS_LEFT_AT_PARENT = Fault(
     ),
     says="the parent has a DS record for the zone, which is not signed",
     cause="ds-left-at-parent",
+    object="Delegation {cluster.domain}",
     must_fail=(ZONEMASTER,),
     may_fail=OTHERWISE,
 )
@@ -291,6 +302,7 @@ NAME_SERVER_WITHOUT_ADDRESS = Fault(
     kind=zones.ZoneChanged("{name server} A"),
     says="a name server of the zone has no A record",
     cause="glue-missing",
+    object="Delegation {cluster.domain}",
     must_fail=("name-servers-have-addresses",),
     may_fail=OTHERWISE,
 )
@@ -299,6 +311,7 @@ NAME_SERVERS_ELSEWHERE = Fault(
     kind=zones.ZoneChanged("@ NS", ("ns9.{cluster.domain}.",)),
     says="the NS records of the zone and of the parent differ",
     cause="ns-points-elsewhere",
+    object="Zone {cluster.domain}",
     must_fail=("ns-records-agree",),
     may_fail=OTHERWISE,
 )
@@ -307,6 +320,7 @@ SOA_MNAME_UNKNOWN = Fault(
     kind=zones.ZoneChanged("@ SOA", changes=((r"^\S+", "a.misconfigured.dns.server.invalid."),)),
     says="the SOA names a name server that does not exist",
     cause="soa-mname-unknown",
+    object="Zone {cluster.domain}",
     must_fail=("soa-mname-exists",),
     may_fail=("dns/*",),
 )
@@ -315,6 +329,7 @@ PRIVATE_ADDRESS_PUBLISHED = Fault(
     kind=zones.ZoneChanged("inside A", ("{vips.ingress}",)),
     says="a public name has a private address",
     cause="external-dns-private-target",
+    object="Name inside.{cluster.domain}",
     must_fail=("public-names-reachable",),
     may_fail=("dns/*",),
 )
@@ -329,6 +344,7 @@ EXTERNAL_DNS_ABSENT = Fault(
     ),
     says="external-dns has no pod; an ownership TXT record is orphaned, and one Ingress host has no A record",
     cause="external-dns-down",
+    object="Deployment {services.external-dns.namespace}/{services.external-dns.workload}",
     must_fail=(
         NEW_INGRESS,
         "removed-ingress-name-gone",
@@ -347,6 +363,7 @@ OWNER_ID_CHANGED = Fault(
     kind=zones.ZoneChanged("a-gone TXT", (_ORPHAN % "an-earlier-id",)),
     says="an ownership TXT record has an earlier owner id of external-dns, which never deletes it",
     cause="external-dns-owner-changed",
+    object="Zone {cluster.domain}",
     must_fail=("no-orphan-records",),
 )
 SOA_EXPIRES_SOON = Fault(
@@ -354,6 +371,7 @@ SOA_EXPIRES_SOON = Fault(
     kind=zones.ZoneChanged("@ SOA", changes=((r"\d+( \d+)$", r"600\1"),)),
     says="the SOA's expire is 10 minutes",
     cause="soa-expire-short",
+    object="Zone {cluster.domain}",
     must_fail=("soa-timers",),
     may_fail=("bootstrap/second_run",),
 )
@@ -362,6 +380,7 @@ SERIAL_BACKWARDS = Fault(
     kind=zones.SerialReset(),
     says="the primary's serial is lower than that of the VPS",
     cause="serial-backwards",
+    object="Zone {cluster.domain}",
     must_fail=(BEHIND, NEW_NAME, GROWN, NEW_WEBSITE),
     may_fail=OTHERWISE,
 )
@@ -373,6 +392,7 @@ TSIG_KEY_RENAMED = Fault(
     ),
     says="cert-manager signs its updates with a TSIG key that PowerDNS does not have",
     cause="tsig-key-differs",
+    object="ClusterIssuer {acme.issuer}",
     must_fail=("wildcard-certificate-issued", "due-certificate-renewed", NEW_WEBSITE),
     may_fail=OTHERWISE,
 )

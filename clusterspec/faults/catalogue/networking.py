@@ -28,6 +28,7 @@ POD_ROUTE_MISSING = Fault(
     kind=_unreachable("first worker", "second worker"),
     says="the first worker has no route to the pods of the second worker",
     cause="pod-route-missing",
+    object="Node {name of first worker}",
     must_fail=(
         "pod-to-pod[a pod on the first worker, second worker]",
         "pod-to-pod[the first worker, second worker]",
@@ -46,6 +47,7 @@ CONTROLLER_WITHOUT_POD_ROUTES = Fault(
     ),
     says="the first control-plane node has no route to the pods of any other node",
     cause="pod-route-missing",
+    object="Node {name of first control-plane node}",
     must_fail=(
         "pod-to-pod[a pod on the first worker, first control-plane node]",
         "pod-to-pod[a pod on the first control-plane node, second worker]",
@@ -69,6 +71,7 @@ PODS_OF_A_NODE_ISOLATED = Fault(
     ),
     says="pods of the first worker do not reach each other",
     cause="pods-filtered",
+    object="PodNetwork {cluster.pod_network}",
     must_fail=("pod-to-pod[a pod on the first worker, first worker]", _CALLED_EVERYWHERE),
     may_fail=_LOAD_BALANCED,
 )
@@ -83,6 +86,7 @@ PODS_CLOSED_TO_THE_API = Fault(
     ),
     says="no control-plane node has a route to the pods of the second worker",
     cause="apiserver-to-pod-blocked",
+    object="PodNetwork {cluster.pod_network}",
     must_fail=(
         "pod-to-pod[the API server, second worker]",
         "pod-to-pod[a pod on the first control-plane node, second worker]",
@@ -95,6 +99,7 @@ COREDNS_ABSENT = Fault(
     kind=kubernetes.scaled_down("coredns"),
     says="cluster DNS has no pod",
     cause="coredns-down",
+    object="Deployment {services.coredns.namespace}/{services.coredns.workload}",
     must_fail=(
         "pod-to-service[DNS name]",
         "cluster-dns",
@@ -112,6 +117,7 @@ METRICS_SERVER_ABSENT = Fault(
     kind=kubernetes.scaled_down("metrics-server"),
     says="metrics-server has no pod",
     cause="metrics-api-down",
+    object="Deployment {services.metrics-server.namespace}/{services.metrics-server.workload}",
     must_fail=("observability/metrics_server",),
     may_fail=("workloads-have-pods",),
     shows=symptoms.gone("metrics-server"),
@@ -121,6 +127,7 @@ ADVERTISED_ROUTE_MISSING = Fault(
     kind=network.NetworkChanged("vps", _ADVERTISED, value=None),
     says="the VPS has lost the route that the control-plane nodes advertise",
     cause="tailscale-bad-cidr",
+    object="Tunnel vps",
     must_fail=(
         "vps-route-over-tailnet",
         "route-covers-vips",
@@ -142,6 +149,7 @@ TAILNET_WITH_LARGE_PACKETS = Fault(
     kind=network.NetworkChanged("vps", "mtu tailnet0", value=1500),
     says="the VPS' tailnet interface has an MTU of 1500 bytes",
     cause="axfr-pmtud-blackhole",
+    object="Tunnel vps",
     must_fail=("tailnet-mtu",),
 )
 OPEN_TO_THE_WORLD = Fault(
@@ -155,6 +163,7 @@ OPEN_TO_THE_WORLD = Fault(
     ),
     says="the VPS forwards packets from the public internet to the cluster",
     cause="open-to-the-world",
+    object="VPS {vantages.vps.address}",
     must_fail=(
         "api-vip-unreachable-from-internet",
         "primary-unreachable-from-internet",
@@ -169,6 +178,7 @@ CLUSTER_DNS_ASKS_ITSELF = Fault(
     ),
     says="cluster DNS forwards public names to itself",
     cause="dns-forward-loop",
+    object="ConfigMap {services.coredns.namespace}/coredns",
     must_fail=("pods-resolve-public-names",),
     # No pod finds the ACME authority.
     may_fail=(*OTHERWISE, "identity/*", "platform/*"),

@@ -65,6 +65,7 @@ WORKER_POWERED_OFF = Fault(
     kind=process.PoweredOff(on="second worker"),
     says="the second worker is powered off",
     cause="node-powered-off",
+    object="Node {name of second worker}",
     must_fail=(
         "nodes-ready",
         _CONDITIONS,
@@ -80,6 +81,7 @@ KUBELET_PAUSED = Fault(
     kind=process.ProgramInterrupted("kubelet", on="second worker", by="pause"),
     says="the kubelet of the second worker hangs",
     cause="kubelet-hangs",
+    object="Node {name of second worker}",
     must_fail=(
         "nodes-ready",
         _CONDITIONS,
@@ -99,6 +101,7 @@ KUBELET_UNDEAD = Fault(
     ),
     says="the kubelet of the second worker is down, but its lease is renewed: the node stays Ready",
     cause="zombie-kubelet",
+    object="Node {name of second worker}",
     must_fail=_LOST_NODE,
     shows=symptoms.unmeasured("second worker"),
     alone=True,
@@ -108,6 +111,7 @@ EXTRA_ADDRESS_ON_INTERFACE = Fault(
     kind=_second_address("first worker"),
     says="the network card of the first worker has a second address",
     cause="worker-dual-ip",
+    object="Node {name of first worker}",
     must_fail=(
         "node-single-ipv4",
         "node-card-single-ipv4",
@@ -123,6 +127,7 @@ NODE_ADDRESS_CHANGED = Fault(
     ),
     says="the second worker registers another address than the planned one",
     cause="static-ip-lost",
+    object="Node {name of second worker}",
     # The API server then connects to the kubelet by an address that is not in its certificate.
     must_fail=(
         "nodes-have-addresses",
@@ -137,6 +142,7 @@ NODE_CORDONED = Fault(
     kind=kubernetes.ObjectChanged(_NODE, {"spec": {"unschedulable": True}}, on="second worker"),
     says="the second worker is cordoned",
     cause="node-cordoned",
+    object="Node {name of second worker}",
     must_fail=("nodes-have-roles",),
     # Scenarios that start a pod there through the scheduler.
     may_fail=("nodes/kernel", "networking/cni", "networking/metallb", "storage/volumes"),
@@ -150,6 +156,7 @@ NODE_ROLE_MISSING = Fault(
     ),
     says="the third control-plane node lacks the label of its role",
     cause="node-role-missing",
+    object="Node {name of third control-plane node}",
     must_fail=("nodes-have-roles",),
 )
 KUBELET_OF_ANOTHER_VERSION = Fault(
@@ -162,6 +169,7 @@ KUBELET_OF_ANOTHER_VERSION = Fault(
     ),
     says="the kubelet of the first worker is of an older version",
     cause="kubelet-version-skew",
+    object="Node {name of first worker}",
     must_fail=("nodes-have-version",),
 )
 POD_RANGE_OUTSIDE = Fault(
@@ -174,6 +182,7 @@ POD_RANGE_OUTSIDE = Fault(
     ),
     says="the third control-plane node is registered with a pod CIDR outside the pod network",
     cause="pod-range-outside",
+    object="Node {name of third control-plane node}",
     must_fail=("nodes-have-pod-network",),
     # Its pods keep their addresses, to which the other nodes now have no route.
     may_fail=(
@@ -191,6 +200,7 @@ UNSAFE_SYSCTL_NOT_ALLOWED = Fault(
     ),
     says="the kubelet of the second worker refuses the sysctl net.ipv4.tcp_mtu_probing",
     cause="unsafe-sysctl-not-allowed",
+    object="Node {name of second worker}",
     must_fail=("node-sysctls",),
 )
 EVERY_SYSCTL_ALLOWED = Fault(
@@ -203,6 +213,7 @@ EVERY_SYSCTL_ALLOWED = Fault(
     ),
     says="the kubelet of the second worker allows every net.* sysctl",
     cause="every-sysctl-allowed",
+    object="Node {name of second worker}",
     must_fail=("node-sysctls",),
 )
 KUBE_PROXY_STOPPED = Fault(
@@ -210,6 +221,7 @@ KUBE_PROXY_STOPPED = Fault(
     kind=process.ProgramInterrupted("kube-proxy", on="second worker"),
     says="kube-proxy is down on the second worker",
     cause="kubeproxy-replacement-off",
+    object="NodeService kube-proxy",
     must_fail=(
         "node-services-run",
         "pod-to-service",
@@ -222,6 +234,7 @@ PROGRAM_CRASHED = Fault(
     kind=process.ProgramInterrupted("kube-proxy", on="first worker", by="crash"),
     says="kube-proxy on the first worker has crashed and was started again",
     cause="program-crashed",
+    object="NodeService kube-proxy",
     must_fail=("bootstrap-without-crash",),
 )
 NODE_EXCLUDED = Fault(
@@ -233,6 +246,7 @@ NODE_EXCLUDED = Fault(
     ),
     says="a label excludes the first worker from load balancing",
     cause="node-excluded",
+    object="Node {name of first worker}",
     must_fail=("workers-announce-addresses",),
     # Another node announces the addresses now.
     may_fail=("networking/*",),
@@ -247,6 +261,7 @@ NODE_UNDER_PRESSURE = Fault(
     ),
     says="the second worker reports DiskPressure",
     cause="node-under-pressure",
+    object="Node {name of second worker}",
     must_fail=(_CONDITIONS, "nodes-have-roles", "ready-node-starts-pods"),
     may_fail=("nodes/*", "networking/*", "storage/volumes", "observability/*", "platform/*"),
     shows=symptoms.reports("second worker", "DiskPressure"),
@@ -262,6 +277,7 @@ KUBELET_PORT_OPEN = Fault(
     ),
     says="the kubelet of the first worker answers anonymous clients on its read-only port",
     cause="kubelet-read-only-port",
+    object="KubeletSetting readOnlyPort",
     must_fail=("kubelet-read-only-port",),
 )
 NODE_WITHOUT_RESOLVER = Fault(
@@ -273,6 +289,7 @@ NODE_WITHOUT_RESOLVER = Fault(
     ),
     says="the first worker has a resolver that does not exist",
     cause="node-without-resolver",
+    object="Resolver {spare}",
     must_fail=("nodes-resolve-public-names",),
     may_fail=("platform/*",),
 )
@@ -283,5 +300,6 @@ KUBELET_CERTIFICATE_ENDING = Fault(
     ),
     says="the certificate of the first worker's kubelet expires in three days",
     cause="cluster-certificate-ending",
+    object="Certificate of {name of first worker}",
     must_fail=("cluster-certificates-valid[the kubelets]",),
 )

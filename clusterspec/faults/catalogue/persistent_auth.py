@@ -51,6 +51,7 @@ SEALING_KEY_REPLACED = Fault(
     kind=FileMade(LAYER_00, _KEY, _another_key),
     says="the sealing key of layer 00 does not belong to its certificate",
     cause="sealedsecret-wrong-keypair",
+    object="SealingKey of {services.sealed-secrets.namespace}/{services.sealed-secrets.workload}",
     must_fail=("sealing-key-strong",),
     may_fail=("controller-has-layer-00-key",),
 )
@@ -59,6 +60,7 @@ SEALING_CERTIFICATE_ENDING = Fault(
     kind=FileMade(LAYER_00, _CERTIFICATE, _ends_soon),
     says=f"the sealing certificate of layer 00 expires in {_DAYS_LEFT} days",
     cause="sealing-certificate-ending",
+    object="SealingKey of {services.sealed-secrets.namespace}/{services.sealed-secrets.workload}",
     must_fail=("sealing-certificate-valid",),
     # The new certificate has another serial number.
     may_fail=("controller-has-layer-00-key", "controller-serves-layer-00-certificate"),

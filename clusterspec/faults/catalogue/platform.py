@@ -30,6 +30,7 @@ REGISTRY_DOWN = Fault(
     kind=kubernetes.scaled_down("registry"),
     says="the registry cache has no pod",
     cause="registry-down",
+    object="Deployment {services.registry.namespace}/{services.registry.workload}",
     must_fail=(_THROUGH,),
     may_fail=(
         "websites-answer-visitor",
@@ -46,6 +47,7 @@ REGISTRY_MIRROR_SKIPPED = Fault(
     kind=files.FileChanged(on="first worker", paths=(_HOSTS,), changes=((r"(?s)\[host\..*", ""),)),
     says="the first worker pulls from the upstream registry, not from the cache",
     cause="mirror-skipped",
+    object="Node {name of first worker}",
     must_fail=(_THROUGH, _FALLBACK),
 )
 MIRROR_WITHOUT_UPSTREAM = Fault(
@@ -53,6 +55,7 @@ MIRROR_WITHOUT_UPSTREAM = Fault(
     kind=without_fallback("second worker"),
     says="the second worker's mirror falls back to the cache itself",
     cause="mirror-without-fallback",
+    object="Node {name of second worker}",
     must_fail=(_FALLBACK, "pulls-without-cache"),
 )
 BACKUPS_OVERDUE = Fault(
@@ -61,6 +64,7 @@ BACKUPS_OVERDUE = Fault(
     kind=Together(tuple(kubernetes.ObjectChanged(job, _SUSPENDED) for job in _SNAPSHOTS)),
     says="the CronJobs that take snapshots are suspended",
     cause="backup-overdue",
+    object="CronJob of etcd",
     must_fail=("platform/backups",),
     may_fail=("bootstrap/second_run",),
 )
@@ -74,6 +78,7 @@ SNAPSHOTS_EMPTY = Fault(
     ),
     says="the snapshots are empty files",
     cause="backup-useless",
+    object="CronJob of the backups",
     must_fail=("platform/restore_drill",),
     may_fail=("bootstrap/second_run",),
 )
@@ -108,6 +113,7 @@ NEEDS_ITSELF = Fault(
     ),
     says="the External Secrets operator needs a Secret that it creates itself",
     cause="dependson-cycle",
+    object="* {services.external-secrets.namespace}/*",
     must_fail=("dependencies-acyclic",),
     may_fail=("decisions/*", "workloads-have-pods"),
 )
@@ -118,6 +124,7 @@ BACKUPS_RARE = Fault(
     ),
     says="the CronJobs take a snapshot once a year",
     cause="backup-schedule-rare",
+    object="CronJob of the backups",
     must_fail=("platform/backups",),
     may_fail=("bootstrap/second_run",),
 )

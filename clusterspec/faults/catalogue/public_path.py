@@ -48,6 +48,7 @@ SNI_TERMINATED_AT_VPS = Fault(
     kind=_proxy((r"\.{cluster.domain} cluster;", ".{cluster.domain} own_sites;")),
     says="the VPS terminates the TLS of the cluster's websites",
     cause="sni-terminated-at-vps",
+    object="VPS {vantages.vps.address}",
     must_fail=(_SAME, _VISITED, NEW_WEBSITE, VAULT_UI),
     may_fail=PUBLIC,
 )
@@ -56,6 +57,7 @@ UNKNOWN_NAMES_PASSED_ON = Fault(
     kind=_proxy((r"default own_sites;", "default cluster;")),
     says="the VPS forwards unknown names to the cluster",
     cause="unknown-sni-leaks",
+    object="VPS {vantages.vps.address}",
     must_fail=("vps-answers-itself", _OWN_SITES),
     shows=symptoms.passed_on(),
 )
@@ -64,6 +66,7 @@ VPS_PROXY_STOPPED = Fault(
     kind=process.ProgramInterrupted("{vps.proxy}", on="vps"),
     says="the proxy on the VPS is stopped",
     cause="vps-proxy-down",
+    object="VPS {vantages.vps.address}",
     must_fail=(
         _VISITED,
         _SAME,
@@ -84,6 +87,7 @@ HTTP_PASSED_ON = Fault(
     ),
     says="the VPS forwards plain HTTP to the cluster",
     cause="http-passed-on",
+    object="VPS {vantages.vps.address}",
     must_fail=("vps-http-not-forwarded",),
 )
 INGRESS_ABSENT = Fault(
@@ -91,6 +95,7 @@ INGRESS_ABSENT = Fault(
     kind=kubernetes.scaled_down("ingress"),
     says="the ingress controller has no pod",
     cause="ingress-down",
+    object="Deployment {services.ingress.namespace}/{services.ingress.workload}",
     must_fail=(
         "ingress-replicas-spread",
         "ingress-answers-at-vip",
@@ -111,6 +116,7 @@ INGRESS_CLASS_NOT_DEFAULT = Fault(
     ),
     says="no IngressClass is the default",
     cause="ingress-class-not-default",
+    object="IngressClass {ingress.class_name}",
     must_fail=("ingress-class-default",),
 )
 WEBSITE_WITHOUT_TLS = Fault(
@@ -118,6 +124,7 @@ WEBSITE_WITHOUT_TLS = Fault(
     kind=kubernetes.ObjectChanged(_INGRESSES, {"spec": {"tls": None}}),
     says="the Ingress of the test website has no TLS",
     cause="ingress-without-tls",
+    object="Ingress {services.test-app.namespace}/*",
     must_fail=("ingress-for-every-website", "ingress-unknown-host", _VISITED),
     # cert-manager deletes the website's Certificate.
     may_fail=(*OTHERWISE, "networking/vps_proxy_resilience"),
@@ -137,6 +144,7 @@ WEBSITE_WITHOUT_ROOT = Fault(
     ),
     says='the Ingress of the test website does not have the path "/"',
     cause="ingress-without-root",
+    object="Ingress {services.test-app.namespace}/*",
     must_fail=(_VISITED,),
     may_fail=("bootstrap/*", "networking/vps_proxy_resilience"),
 )
@@ -148,6 +156,7 @@ CLIENTS_FILTERED = Fault(
     ),
     says="an Ingress accepts addresses of the node network only, which every client of the VPS has",
     cause="client-addresses-hidden",
+    object="Ingress {services.test-app.namespace}/*",
     must_fail=("ingress-without-address-filter",),
     may_fail=("bootstrap/second_run",),
 )
@@ -164,6 +173,7 @@ UPLOADS_LIMITED = Fault(
     ),
     says="Gitea's Ingress accepts requests of up to 1 MB",
     cause="upload-limit",
+    object="IngressSetting proxy-body-size",
     must_fail=("large-uploads-accepted",),
     may_fail=("bootstrap/second_run",),
 )
@@ -172,6 +182,7 @@ SAME_PATH_TWICE = Fault(
     kind=_ingress("the-same-again", "{services.test-app.host}"),
     says="two Ingresses have the same host and path",
     cause="ingress-path-twice",
+    object="Ingress {services.test-app.namespace}/the-same-again",
     must_fail=("ingress-paths-unique",),
     may_fail=("bootstrap/second_run",),
 )
@@ -180,6 +191,7 @@ UNPLANNED_HOST_PUBLIC = Fault(
     kind=_ingress("inside", "inside.{cluster.domain}", **{"cert-manager.io/cluster-issuer": "{acme.issuer}"}),
     says="an Ingress makes a host public that the inventory does not plan",
     cause="host-unplanned",
+    object="Domain {cluster.domain}",
     must_fail=("only-planned-hosts-public",),
     may_fail=("bootstrap/second_run",),
     shows=symptoms.public("inside.{cluster.domain}"),
@@ -189,6 +201,7 @@ LOGIN_MISSING = Fault(
     kind=kubernetes.ObjectChanged(_INGRESSES, {"metadata": {"annotations": {f"{_NGINX}/auth-url": None}}}),
     says="an Ingress has lost its forward authentication",
     cause="login-missing",
+    object="Ingress of {services.test-app.host}",
     must_fail=(_LOGIN,),
     may_fail=("bootstrap/second_run",),
     shows=symptoms.served("{services.test-app.host}", "{login path}"),
@@ -198,6 +211,7 @@ PUBLIC_PATH_TOO_WIDE = Fault(
     kind=_ingress("reports", "{services.test-app.host}", "{login path}/reports"),
     says="an Ingress without forward authentication has a path below one that needs a login",
     cause="public-path-too-wide",
+    object="Ingress of {services.test-app.host}",
     must_fail=(_LOGIN,),
     may_fail=("bootstrap/second_run",),
     shows=symptoms.served("{services.test-app.host}", "{login path}/reports"),
@@ -207,6 +221,7 @@ IDLE_CONNECTIONS_CUT = Fault(
     kind=_proxy((r"proxy_timeout 10m;", "proxy_timeout 5s;")),
     says="the VPS closes connections that are idle for 5 seconds",
     cause="idle-connections-cut",
+    object="VPS {vantages.vps.address}",
     must_fail=("idle-connection-kept",),
     may_fail=("identity/*",),
 )
@@ -215,6 +230,7 @@ PROXY_HEADER_SENT = Fault(
     kind=_proxy((r"ssl_preread on;", "ssl_preread on; proxy_protocol on;")),
     says="the VPS sends a PROXY header, which the ingress controller does not expect",
     cause="proxy-header-unexpected",
+    object="VPS {vantages.vps.address}",
     must_fail=(_VISITED, _SAME, _OWN_SITES, NEW_WEBSITE),
     may_fail=(*PUBLIC, "networking/vps_proxy_resilience"),
 )
@@ -225,5 +241,6 @@ VPS_CERTIFICATE_ENDING = Fault(
     ),
     says="the certificate of the VPS' own websites expires in three days",
     cause="vps-certificate-ending",
+    object="VPS {vantages.vps.address}",
     must_fail=("vps-own-certificates-valid",),
 )

@@ -36,6 +36,7 @@ VAULT_SERVER_SEALED = Fault(
     kind=secrets.VaultSealed(1),
     says="one of Vault's servers is sealed",
     cause="vault-sealed",
+    object="Pod {services.vault.namespace}/*",
     must_fail=("vault-unsealed", "secrets/vault_resilience"),
     may_fail=("secrets/vault", _STORES, _SYNCED, _VAULT_CHANGE, "identity/*", _ORDER),
 )
@@ -44,6 +45,7 @@ VAULT_SEALED = Fault(
     kind=secrets.VaultSealed(2),
     says="two of Vault's three servers are sealed, and the third has no quorum",
     cause="vault-sealed",
+    object="Pod {services.vault.namespace}/*",
     must_fail=(
         "secrets/vault",
         "secrets/vault_resilience",
@@ -69,6 +71,7 @@ STORE_UNAUTHENTICATED = Fault(
     ),
     says="the secret store uses a role that Vault does not have",
     cause="store-unauthenticated",
+    object="ClusterSecretStore *",
     must_fail=(
         _STORES,
         _SYNCED,
@@ -87,6 +90,7 @@ STORE_OF_KV_VERSION_1 = Fault(
     ),
     says="the secret store reads Vault's secrets engine as KV version 1",
     cause="store-kv-version",
+    object="ClusterSecretStore *",
     must_fail=(_SYNCED, _VAULT_CHANGE),
     may_fail=("secrets/external_secrets", _ORDER),
     shows=symptoms.unsynced("{secret store}", ready=True, version="v1"),
@@ -101,6 +105,7 @@ SECRET_NOT_IN_VAULT = Fault(
     ),
     says="an ExternalSecret refers to a path that Vault does not have",
     cause="secret-not-synced",
+    object="ExternalSecret {services.gitea.namespace}/of-nothing",
     must_fail=(_SYNCED,),
     harmless=True,
 )
@@ -114,6 +119,7 @@ EXTERNAL_SECRETS_ABSENT = Fault(
     ),
     says="the External Secrets operator is scaled to zero, and a Secret from Vault was changed by hand",
     cause="external-secrets-down",
+    object="Deployment {services.external-secrets.namespace}/{services.external-secrets.workload}",
     must_fail=(
         "cluster-has-vault-value",
         "missing-vault-secret-not-invented",
@@ -180,6 +186,7 @@ GENERATOR_ROTATES = Fault(
     ),
     says="a generator replaces a password every few seconds, and its pod keeps the first one",
     cause="eso-generator-rotates",
+    object="ExternalSecret {services.gitea.namespace}/regenerated",
     must_fail=(
         "generated-secrets-stable",
         "no-outdated-generated-secret",
@@ -192,6 +199,7 @@ RESTARTER_ABSENT = Fault(
     kind=kubernetes.scaled_down("reloader"),
     says="Reloader is scaled to zero",
     cause="rotation-restarter-down",
+    object="Deployment {services.reloader.namespace}/{services.reloader.workload}",
     must_fail=(
         "pods-replaced-on-secret-change",
         _VAULT_CHANGE,
@@ -208,6 +216,7 @@ RESTART_NOT_ASKED = Fault(
     ),
     says="an application with a Secret from Vault is not annotated for Reloader",
     cause="secret-change-unheard",
+    object="Deployment {services.gitea.namespace}/{services.gitea.workload}",
     must_fail=("vault-users-ask-for-restart",),
     may_fail=(_ORDER,),
 )
@@ -216,6 +225,7 @@ SEALING_KEY_RENEWED = Fault(
     kind=secrets.SealingKeyAdded(instead=False),
     says="the sealed-secrets controller has a newer key pair besides that of layer 00",
     cause="sealing-key-renewed",
+    object="SealingKey of {services.sealed-secrets.namespace}/{services.sealed-secrets.workload}",
     must_fail=("controller-serves-layer-00-certificate",),
     may_fail=(_ORDER,),
 )
@@ -224,6 +234,7 @@ CLUSTER_SEALING_KEY_REPLACED = Fault(
     kind=secrets.SealingKeyAdded(instead=True),
     says="the cluster has another sealing key pair than layer 00",
     cause="sealedsecret-wrong-keypair",
+    object="SealingKey of {services.sealed-secrets.namespace}/{services.sealed-secrets.workload}",
     must_fail=(
         "controller-has-layer-00-key",
         "controller-serves-layer-00-certificate",
@@ -246,6 +257,7 @@ SEALED_FOR_ANOTHER = Fault(
     ),
     says="a SealedSecret was sealed for another cluster",
     cause="sealedsecret-wrong-keypair",
+    object="SealingKey of {services.sealed-secrets.namespace}/{services.sealed-secrets.workload}",
     must_fail=("sealed-secrets-open",),
     may_fail=("sealed-values-kept",),  # it reports the same object, where the suite has the key of layer 00
     harmless=True,
@@ -255,6 +267,7 @@ SEALED_SECRETS_ABSENT = Fault(
     kind=kubernetes.scaled_down("sealed-secrets"),
     says="the sealed-secrets controller is scaled to zero",
     cause="sealed-secrets-down",
+    object="Deployment {services.sealed-secrets.namespace}/{services.sealed-secrets.workload}",
     must_fail=(
         "controller-serves-layer-00-certificate",
         "sealed-with-layer-00-opens",
@@ -298,6 +311,7 @@ SECRET_IN_THE_CLEAR = Fault(
     ),
     says="a ConfigMap and an environment variable contain passwords in plain text",
     cause="secret-in-git",
+    object="* {services.gitea.namespace}/plain-text*",
     must_fail=("secrets/no_literals",),
     may_fail=("decisions/*", "workloads-have-pods"),
 )
@@ -311,6 +325,7 @@ SECRET_NEVER_REFRESHED = Fault(
     ),
     says="an ExternalSecret has the refresh interval 0: it copies the value once",
     cause="secret-never-refreshed",
+    object="ExternalSecret {services.gitea.namespace}/copied-once",
     must_fail=("external-secrets-refreshed",),
     may_fail=(_ORDER,),
 )
@@ -319,6 +334,7 @@ SEALED_VALUE_CHANGED = Fault(
     kind=secrets.SecretOverwritten("{sealed secret}"),
     says="a Secret was changed by hand and differs from its SealedSecret",
     cause="sealed-value-changed",
+    object="Secret *",
     must_fail=("sealed-values-kept", "sealed-secrets-open"),
     may_fail=(_ORDER,),
 )

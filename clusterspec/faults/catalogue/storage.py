@@ -91,6 +91,7 @@ SECOND_DEFAULT_CLASS = Fault(
     ),
     says="a second StorageClass is the default, with the reclaim policy Delete",
     cause="second-default-class",
+    object="StorageClass *fast*",
     must_fail=("storage-class-default",),
     # A claim gets the newer one of two defaults.
     may_fail=(
@@ -109,6 +110,7 @@ PROVISIONER_ABSENT = Fault(
     ),
     says="the storage provisioner has no pod, and a pod waits for its PersistentVolumeClaim",
     cause="provisioner-down",
+    object="Deployment {services.storage.namespace}/{services.storage.workload}",
     must_fail=(
         "claims-bound-and-rwo",
         "volume-keeps-data",
@@ -122,6 +124,7 @@ RWO_ROLLED = Fault(
     kind=Together(_held("held")),
     says="a single-replica Deployment with a ReadWriteOncePod volume has the strategy RollingUpdate",
     cause="rwo-rolling-deadlock",
+    object="Deployment {services.storage.namespace}/held",
     must_fail=("rwo-recreate", "rollouts-finished"),
     may_fail=("bootstrap/second_run",),
     shows=symptoms.unscheduled("{services.storage.namespace}", "held"),
@@ -137,6 +140,7 @@ CLAIM_DELETED_IN_USE = Fault(
     ),
     says="a PersistentVolumeClaim is deleted as soon as its pod ends",
     cause="claim-deleted-in-use",
+    object="PersistentVolumeClaim {services.storage.namespace}/doomed",
     must_fail=("claims-not-deleted",),
     may_fail=("bootstrap/second_run",),
 )

@@ -51,6 +51,7 @@ ROLLOUT_STUCK = Fault(
     ),
     says="the new pod of a Deployment never runs, and the old one serves on",
     cause="rollout-stuck",
+    object="Deployment {services.test-app.namespace}/never-updated",
     shows=symptoms.both(
         symptoms.rolling("never-updated"),
         symptoms.unscheduled("{services.test-app.namespace}", "never-updated"),
@@ -63,6 +64,7 @@ ROLLOUT_PAUSED = Fault(
     kind=kubernetes.ObjectChanged(kubernetes.workload("reloader"), {"spec": {"paused": True}}),
     says="a Deployment is paused",
     cause="rollout-paused",
+    object="Deployment {services.reloader.namespace}/{services.reloader.workload}",
     must_fail=("rollouts-finished",),
     may_fail=(_ORDER,),
 )
@@ -73,6 +75,7 @@ WORKLOAD_IDLE = Fault(
     ),
     says="a Deployment is scaled to 0",
     cause="workload-scaled-to-zero",
+    object="Deployment {services.gitea.namespace}/forgotten",
     must_fail=("workloads-have-pods",),
     may_fail=(_ORDER,),
     harmless=True,
@@ -90,6 +93,7 @@ QUOTA_EXHAUSTED = Fault(
     ),
     says="a ResourceQuota allows no further pod in a namespace",
     cause="quota-exhausted",
+    object="ResourceQuota outgrown",
     must_fail=(_ADMITTED,),
     may_fail=(_ORDER,),
 )
@@ -103,6 +107,7 @@ ADMISSION_WEBHOOK_DEAD = Fault(
     ),
     says="an admission webhook for pods does not answer",
     cause="admission-webhook-dead",
+    object="Webhook pods.clusterspec.invalid",
     must_fail=(_ADMITTED,),
     may_fail=(_ORDER,),
 )
@@ -119,6 +124,7 @@ BUDGET_TOO_STRICT = Fault(
     ),
     says="a PodDisruptionBudget allows no eviction",
     cause="budget-blocks-drain",
+    object="PodDisruptionBudget {services.test-app.namespace}/never-any",
     must_fail=("budgets-allow-eviction",),
     may_fail=(_ORDER,),
 )
@@ -142,6 +148,7 @@ AGGREGATED_API_DEAD = Fault(
     ),
     says="an aggregated API has no server",
     cause="aggregated-api-dead",
+    object="Service {services.gitea.namespace}/absent",
     must_fail=("aggregated-apis-available",),
     # The namespace controller cannot list what is in a deleted namespace, and keeps it.
     may_fail=("*",),
@@ -164,6 +171,7 @@ WEBHOOK_AUTHORITY_ENDING = Fault(
     ),
     says="the authority of a webhook expires in three days",
     cause="cluster-certificate-ending",
+    object="Certificate of nothing.clusterspec.invalid",
     must_fail=("cluster-certificates-valid[the webhooks' authorities]",),
     may_fail=(_ORDER,),
     harmless=True,
@@ -198,6 +206,7 @@ MEMORY_LIMIT_REACHED = Fault(
     ),
     says="a container has reached its memory limit, and runs again",
     cause="out-of-memory",
+    object="Pod {services.gitea.namespace}/hungry",
     must_fail=("none-out-of-memory",),
     may_fail=("bootstrap/*",),
     shows=symptoms.out_of_memory("hungry"),

@@ -112,7 +112,6 @@ FACTS: Mapping[str, Sequence[object]] = {
 """By fault: what its scenario observed, where that matters."""
 OTHER_SIGNS: Mapping[str, Sequence[object]] = {
     "git-branch-wrong": (replace(LOOK, sources=(replace(SOURCE, branch="test"),)),),
-    "git-login-refused": (_source(troubles.NO_LOGIN),),
     "kustomization-suspended": (
         replace(LOOK, sources=(replace(SOURCE, suspended=True),), releases=Unavailable("no API")),
     ),

@@ -28,7 +28,7 @@ from clusterspec.probes.outcomes import Untrusted
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.secret_stores.vault import Logins
 from clusterspec.probes.web.http import Response
-from clusterspec.probes.workloads.restarts import Missing, WaitedFor, Waiting
+from clusterspec.probes.workloads.restarts import Missing, Waiting
 
 HOST = "auth.example.org"
 ISSUER = f"https://{HOST}/realms/platform"
@@ -176,7 +176,6 @@ OTHER_SIGNS: Mapping[str, Sequence[object]] = {
 }
 """By cause: looks by which it is recognised as well."""
 OBSERVED: Mapping[str, object] = {
-    "gitea-crashloop-10h": WaitedFor("gitea-6", LACKING, "Error: secret not found"),
     "redirect-uri-missing": REFUSED,
 }
 """By cause: what a scenario observed by which it is recognised without a snapshot."""

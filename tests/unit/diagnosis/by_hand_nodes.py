@@ -304,10 +304,6 @@ LOOKS: Mapping[str, Sequence[object]] = {
     "secrets_readable_by_all": (CONTROL_PLANE, NODES),
     "speaker_absent": (_networks(workloads=(DNS, replace(SPEAKERS, desired=0, ready=0, updated=0))), NODES),
     "unsafe_sysctl_not_allowed": (NODES,),
-    "vip-waits-for-cni": (
-        _control(vip=_silent(SILENT), leaders={}, workloads=()),
-        _nodes(LAST, ready=False, conditions=_ready("False")),
-    ),
     "worker_powered_off": (_lost(LAST, SILENT, programs={LAST: ()}),),
 }
 """By fault, or by a cause that no fault shows: the snapshots that the known issues of its chapter match on."""
@@ -331,10 +327,6 @@ FACTS: Mapping[str, Sequence[object]] = {
 }
 """By fault: what its scenario observed, where that matters."""
 OTHER_SIGNS: Mapping[str, Sequence[object]] = {
-    "cilium-bad-value-crash": (
-        _networks(workloads=(Workload("DaemonSet", "kube-system", "cilium", 5, 3, 5),)),
-        NODES,
-    ),
     "node-powered-off": (_lost(LAST, GONE),),
 }
 """By cause: looks by which it is recognised as well."""

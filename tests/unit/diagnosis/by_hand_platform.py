@@ -20,7 +20,6 @@ from clusterspec.probes.secret_stores.literals import Literal, Search
 from clusterspec.probes.secret_stores.seal import SealStatus
 from clusterspec.probes.secret_stores.sealed_secrets import Key, SealedSecret
 from clusterspec.probes.secret_stores.secrets import Consumer, SecretDigests
-from clusterspec.probes.workloads.availability import Trouble, Unhealthy
 from clusterspec.probes.workloads.dependencies import Needs
 from clusterspec.probes.workloads.rollouts import ApiService, Budget, NextPod, Rollout
 
@@ -139,15 +138,7 @@ WORKLOADS = (
     "workload_idle",
 )
 """What the scenario itself observed identifies these."""
-TROUBLES = {
-    "workload-crashes": Trouble("crash", "CrashLoopBackOff", "wiki-0", "wiki"),
-    "workload-image-missing": Trouble("image", "ImagePullBackOff", "wiki-0", "wiki"),
-    "workload-lacks-configuration": Trouble("configuration", "CreateContainerConfigError", "wiki-0", "wiki"),
-    "workload-not-ready": Trouble("other", "Unhealthy", "wiki-0"),
-    "workload-unschedulable": Trouble("scheduling", "Unschedulable", "wiki-0"),
-}
 LOOKS: Mapping[str, Sequence[object]] = {
-    **dict.fromkeys(TROUBLES, HEALTHY),
     **dict.fromkeys(WORKLOADS, HEALTHY),
     "backups_overdue": (job(suspended=True),),
     "backups_rare": (PLATFORM,),
@@ -186,7 +177,6 @@ LOOKS: Mapping[str, Sequence[object]] = {
 }
 """By fault: the snapshots that the known issues of its chapter match on."""
 FACTS: Mapping[str, Sequence[object]] = {
-    **{slug: (Unhealthy("StatefulSet", "wiki", "wiki", troubles=(one,)),) for slug, one in TROUBLES.items()},
     "admission_webhook_dead": (replace(ACCEPTED, refused="no endpoints", webhook="pods.example.org"),),
     "aggregated_api_dead": (METRICS, replace(METRICS, available=False)),
     "backups_rare": (replace(RUNS, schedule="0 0 1 1 *"),),

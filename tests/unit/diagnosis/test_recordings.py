@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import fnmatch
 import json
 from collections.abc import Sequence
 from dataclasses import replace
@@ -12,10 +13,13 @@ from typing import Any
 import pytest
 
 from clusterspec.diagnosis import facts
-from clusterspec.diagnosis.causes import discover, tables
+from clusterspec.diagnosis.causes import discover, known, tables
+from clusterspec.diagnosis.chapters import certificates
 from clusterspec.diagnosis.known_issue import Evidence, KnownIssue, contradicted, never
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.faults import fault
+from clusterspec.faults.words import filled
+from clusterspec.inventory.write import flattened
 from clusterspec.reports.model import Finding
 from tests.unit.diagnosis import (
     by_hand_gitops,
@@ -24,21 +28,20 @@ from tests.unit.diagnosis import (
     by_hand_nodes,
     by_hand_platform,
 )
+from tests.unit.faults.test_catalogue import LAB, TARGET
 
 PLACE = Path(__file__).parent / "recordings"
 HAND = (by_hand_gitops, by_hand_identity, by_hand_names, by_hand_nodes, by_hand_platform)
 HEALTHY = "healthy"
 FAULTS = fault.discover()
-KNOWN_ISSUES = [each for table in tables().values() for each in table]
+KNOWN_ISSUES = [each for name, table in tables().items() if name != "named" for each in table]
+WRITTEN = {each.slug for each in KNOWN_ISSUES}
+SETTINGS = flattened(LAB)
 ALIKE: set[tuple[str, str]] = {
-    ("api-vip-unheld", "vip-waits-for-cni"),
     ("pod-route-missing", "pods_closed_to_the_api"),
 }
 """(a cause, the recording of another) where the first is true as well: it is the more general one."""
-ALSO = {
-    "alert_undelivered (recorded)": {"kustomization-path-missing"},  # its failure is what the Alert reports
-    "same_path_twice (recorded)": {"tls-secret-missing"},  # the second Ingress has no Certificate
-}
+ALSO = {"same_path_twice (recorded)": {"tls-secret-missing"}}  # the second Ingress has no Certificate
 """Further causes that a real fault brings with it."""
 ASPECTS = {
     "address-pool-drift": "ranges",
@@ -108,7 +111,8 @@ RECORDED: dict[str, dict[str, Any]] = {
 BY_HAND = {name: snapshots for each in HAND for name, snapshots in each.LOOKS.items()}
 FACTS = {name: observed for each in HAND for name, observed in each.FACTS.items()}
 OTHER_SIGNS = [(cause, snapshots) for each in HAND for cause, snapshots in each.OTHER_SIGNS.items()]
-RECORDINGS = sorted(RECORDED.keys() - {HEALTHY} | BY_HAND.keys())
+EVERY = sorted(RECORDED.keys() - {HEALTHY} | BY_HAND.keys())
+RECORDINGS = [each for each in EVERY if cause_of(each) in WRITTEN]
 
 
 def _matched(one: KnownIssue, recording: str) -> bool:
@@ -119,6 +123,33 @@ def _matched(one: KnownIssue, recording: str) -> bool:
 def test_a_recording_is_matched_by_its_cause(recording: str) -> None:
     one = discover()[cause_of(recording)]
     assert _matched(one, recording)
+
+
+@pytest.mark.parametrize("recording", [each for each in RECORDINGS if each.endswith(RUN)])
+def test_the_cause_of_a_recording_has_the_object_of_its_fault(recording: str) -> None:
+    one, wanted = discover()[cause_of(recording)], filled(TARGET, FAULTS[fault_of(recording)].object)
+    for each in filter(one.matches, evidence(recording)):
+        assert fnmatch.filter([cause.object for cause in one.causes(each, SETTINGS)], wanted)
+
+
+@pytest.mark.parametrize("recording", [each for each in EVERY if each not in RECORDINGS])
+def test_what_an_object_shows_is_taken_for_no_known_issue(recording: str) -> None:
+    beside = {FAULTS[slug].cause for slug in RECORDED.get(recording, {}).get("beside", ())}
+    issues = [each for each in known(fault.relation()).values() if each.slug in WRITTEN - beside]
+    for each in evidence(recording):
+        assert [one.slug for one in issues if one.explains(each.scenario) and one.matches(each)] == []
+
+
+def test_a_certificate_that_was_just_renewed_does_not_blame_the_vps() -> None:
+    each = made(by_hand_names.HEALTHY)
+    found = each.snapshot(certificates.Snapshot)
+    host, site = next(iter(found.websites.items()))
+    renewed = replace(
+        found, websites={host: replace(site, at_vps=replace(site.at_vps, fingerprints=("new",)))}
+    )
+    changed = replace(each, snapshots={**each.snapshots, certificates.Snapshot: renewed})
+    assert site.authorities
+    assert not discover()["sni-terminated-at-vps"].matches(changed)
 
 
 @pytest.mark.parametrize("recording", RECORDINGS)
@@ -137,9 +168,8 @@ def test_no_cause_is_recognised_on_a_healthy_cluster(one: KnownIssue) -> None:
     assert not any(map(one.matches, healthy_by_hand()))
 
 
-@pytest.mark.parametrize("cause", ["cilium-bad-value-crash", "kubeproxy-replacement-off"])
-def test_the_programs_of_a_node_that_is_off_are_no_cause(cause: str) -> None:
-    assert not _matched(discover()[cause], f"worker_powered_off{RUN}")
+def test_the_programs_of_a_node_that_is_off_are_no_cause() -> None:
+    assert not _matched(discover()["kubeproxy-replacement-off"], f"worker_powered_off{RUN}")
 
 
 @pytest.mark.parametrize(("cause", "snapshots"), OTHER_SIGNS)
@@ -174,7 +204,7 @@ def test_every_fault_of_a_converted_cause_has_a_recording() -> None:
 
 def test_every_fault_of_a_known_issue_is_recorded_from_a_real_run() -> None:
     """After `make proof-all`, `python -m tests.proof.record` makes the recording of a new fault."""
-    by_hand = {slug for slug, each in FAULTS.items() if each.cause in discover()}
+    by_hand = {slug for slug, each in FAULTS.items() if each.cause in WRITTEN}
     assert by_hand <= {fault_of(name) for name, each in RECORDED.items() if not each["handwritten"]}
 
 

@@ -138,11 +138,8 @@ def test_every_scenario_that_a_fault_names_exists(fault: Fault) -> None:
 
 @pytest.mark.parametrize("fault", FAULTS.values(), ids=FAULTS.keys())
 def test_the_cause_of_a_fault_is_a_known_issue_or_the_reason_of_an_object(fault: Fault) -> None:
-    if fault.cause in INCIDENTS:
-        assert INCIDENTS[fault.cause].matches is not never
-    else:
-        assert re.fullmatch(r"[A-Z]\w+", fault.cause)
-        assert filled(TARGET, fault.object)
+    assert fault.cause in INCIDENTS or re.fullmatch(r"[A-Z]\w+", fault.cause)
+    assert filled(TARGET, fault.object)
 
 
 @pytest.mark.parametrize("slug", FAULTS)
@@ -221,7 +218,7 @@ def test_what_a_fault_turns_red_is_not_written_again_as_what_its_cause_explains(
     assert red & set(INCIDENTS[slug].about) == set()
 
 
-@pytest.mark.parametrize("slug", INCIDENTS)
+@pytest.mark.parametrize("slug", [slug for slug, each in INCIDENTS.items() if each.matches is not never])
 def test_an_incident_explains_some_scenario(slug: str) -> None:
     assert causes.known(relation())[slug].about
 

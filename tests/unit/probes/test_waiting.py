@@ -336,3 +336,13 @@ def test_a_wait_of_hours_slows_down_and_ends_on_time(clock: FakeClock) -> None:
 )
 def test_only_a_long_wait_slows_down(within: float, elapsed: float, pause: float) -> None:
     assert Timeouts(within).pause_after(elapsed) == pause
+
+
+def test_a_wait_gives_up_on_an_observation_that_can_never_succeed() -> None:
+    def look() -> int:
+        raise CannotObserve("the metrics", "here", "503")
+
+    with pytest.raises(NeverObserved, match="gave up early: its server has no pod"):
+        eventually(
+            look, bool, expected="x", timeouts=Timeouts(180), abort_unseen=lambda _: "its server has no pod"
+        )

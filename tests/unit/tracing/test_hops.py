@@ -1,0 +1,101 @@
+"""A request is followed to the first hop that fails, with real servers on loopback as VPS and VIP."""
+
+from __future__ import annotations
+
+import threading
+from dataclasses import dataclass, replace
+from http.server import BaseHTTPRequestHandler, HTTPServer
+
+import pytest
+
+from clusterspec.probes.outcomes import Refused
+from clusterspec.probes.vantage import LocalVantage
+from clusterspec.tracing import hops
+
+HOST, VPS, VIP, PRIMARY = "wiki.example.org", "192.0.2.1", "192.0.2.2", "192.0.2.3"
+
+
+@dataclass
+class Place:
+    """A vantage point whose connections to an address end at a server on loopback, or are refused."""
+
+    name: str
+    ports: dict
+
+    def dial(self, host, _port, *, timeout=5.0):
+        if self.ports.get(host) is None:
+            raise ConnectionRefusedError
+        return LocalVantage(self.name).dial("127.0.0.1", self.ports[host], timeout=timeout)
+
+
+@pytest.fixture(scope="module")
+def port():
+    class Handler(BaseHTTPRequestHandler):
+        def do_GET(self):
+            self.send_error(self.server.status) if self.server.status > 200 else self.send_response(200)
+            self.end_headers()
+
+        def log_message(self, *_):
+            pass
+
+    servers = {status: HTTPServer(("127.0.0.1", 0), Handler) for status in (200, 502, 504)}
+    for status, server in servers.items():
+        server.status = status
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+    yield lambda status: servers[status].server_port if status else None
+    for server in servers.values():
+        server.shutdown()
+        server.server_close()
+
+
+def way(port, at_vps=200, by_tunnel=200, at_home=200):
+    client, home = Place("the internet", {VPS: port(at_vps)}), Place("home", {VIP: port(at_home)})
+    vps = Place("the VPS", {VIP: port(by_tunnel)})
+    return hops.Way(client, home, None, vps, VPS, VIP, PRIMARY, "example.org", outside=True)
+
+
+def ends(trace):
+    return (trace.cause.object, trace.cause.reason) if trace.cause else trace.symptom
+
+
+@pytest.mark.parametrize(
+    ("answers", "end"),
+    [
+        ((200, 200, 200), ""),
+        ((0, 200, 200), (f"VPS {VPS}", "NoConnection")),
+        ((502, 0, 200), ("Tunnel vps", "NoRoute")),
+        ((502, 200, 200), (f"VPS {VPS}", "NotForwarded")),
+        ((502, 0, 0), (f"VIP {VIP}", "NoConnection")),
+        ((502, 502, 502), "http"),
+        ((504, 504, 504), "timeout"),
+    ],
+)
+def test_the_first_hop_that_fails_is_the_cause(monkeypatch, port, answers, end):
+    monkeypatch.setattr(hops.lookup, "addresses", lambda *_: (VPS,))
+    found = hops.trace(f"http://{HOST}/", way(port, *answers))
+    assert ends(found) == end
+    assert found.works is (not end)
+    assert [hop.name for hop in found.hops if hop.state == hops.BROKEN] == ([end[0]] if found.cause else [])
+
+
+@pytest.mark.parametrize(
+    ("secondary", "primary", "end"),
+    [
+        (Refused(), (VPS,), ("NameServer vps", "NameServerSilent")),
+        ((), (VPS,), ("NameServer vps", "ZoneOutdated")),
+        ((), (), (f"Name {HOST}", "NameNotPublished")),
+        ((), Refused(), (f"VIP {PRIMARY}", "NameServerSilent")),
+        ((VPS,), (VPS,), (f"Name {HOST}", "NameNotResolved")),
+    ],
+)
+def test_a_name_is_followed_to_the_server_that_lacks_it(monkeypatch, port, secondary, primary, end):
+    monkeypatch.setattr(hops.lookup, "addresses", lambda *_: ())
+    monkeypatch.setattr(hops.lookup, "at_server", lambda _, __, at: {VPS: secondary, PRIMARY: primary}[at])
+    assert ends(hops.trace(f"http://{HOST}/", way(port))) == end
+
+
+def test_only_a_host_of_the_domain_must_resolve_to_the_vps(monkeypatch, port):
+    monkeypatch.setattr(hops.lookup, "addresses", lambda *_: (VIP,))
+    assert ends(hops.trace(f"http://{HOST}/", way(port))) == (f"Name {HOST}", "WrongAddress")
+    foreign = replace(way(port), domain="example.net")
+    assert ends(hops.trace(f"http://{HOST}/", foreign)) == (f"Address {VIP}", "NoConnection")

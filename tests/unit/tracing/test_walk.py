@@ -1,0 +1,217 @@
+"""From the step that failed to its causes, in applications that no known issue has heard of."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import UTC, datetime
+
+import pytest
+
+from clusterspec import health
+from clusterspec.diagnosis import facts
+from clusterspec.diagnosis.causes import Naming
+from clusterspec.faults.fault import relation
+from clusterspec.probes.browser import outcomes
+from clusterspec.probes.network.tcp import Connected
+from clusterspec.probes.outcomes import Refused
+from clusterspec.probes.web.http import Response
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import html, summary
+from clusterspec.reports.judge import judge
+from clusterspec.reports.model import Cause, Hop, Run, Scenario, Step, Verdict
+from clusterspec.reports.roots import also_broken, roots
+from clusterspec.runner.causes import named
+from clusterspec.tracing import walk
+from clusterspec.tracing.hops import Trace
+from clusterspec.tracing.starts import Failure
+
+THEN = "2026-01-01T10:00:00Z"
+FAILS = Trace((Hop("Resolver", "ok"), Hop("Controller", "affected", "HTTP 503")), symptom="http")
+WORKS = Trace((Hop("Resolver", "ok"), Hop("Controller", "ok", "HTTP 200")), works=True)
+
+
+def application(name, *, replicas=1, secret="", target=80):
+    """A website; with a secret, its pod waits for a key that the Secret lacks."""
+
+    def made(version, kind, **more):
+        metadata = {"name": name, "namespace": name, "uid": f"{kind}-{name}", "creationTimestamp": THEN}
+        return {"apiVersion": version, "kind": kind, **more, "metadata": metadata | more.get("metadata", {})}
+
+    def owned(kind):
+        owner = {
+            "apiVersion": "apps/v1",
+            "kind": kind,
+            "name": name,
+            "uid": f"{kind}-{name}",
+            "controller": True,
+        }
+        return {"labels": labels, "ownerReferences": [owner]}
+
+    labels, ready = {"app": name}, int(replicas and not secret)
+    env = [{"name": "URL", "valueFrom": {"secretKeyRef": {"name": name, "key": secret}}}] if secret else []
+    pod = {"nodeName": "one", "containers": [{"name": "main", "image": "web", "env": env}]}
+    spec = {
+        "replicas": replicas,
+        "selector": {"matchLabels": labels},
+        "template": {"metadata": {"labels": labels}, "spec": pod},
+    }
+    waits = {
+        "reason": "CreateContainerConfigError",
+        "message": f"couldn't find key {secret} in Secret {name}/{name}",
+    }
+    status = {
+        "phase": "Running" if ready else "Pending",
+        "podIP": "192.0.2.9",
+        "conditions": [{"type": "Ready", "status": str(bool(ready)), "lastTransitionTime": THEN}],
+        "containerStatuses": [
+            {"name": "main", "ready": bool(ready), "state": {"running": {}} if ready else {"waiting": waits}}
+        ],
+    }
+    backend = {"path": "/", "backend": {"service": {"name": name, "port": {"number": 80}}}}
+    counts = {
+        "replicas": replicas,
+        "readyReplicas": ready,
+        "updatedReplicas": replicas,
+        "availableReplicas": ready,
+    }
+    return [
+        made(
+            "networking.k8s.io/v1",
+            "Ingress",
+            spec={"rules": [{"host": f"{name}.example.org", "http": {"paths": [backend]}}]},
+            status={"loadBalancer": {"ingress": [{"ip": "192.0.2.2"}]}},
+        ),
+        made("v1", "Service", spec={"selector": labels, "ports": [{"port": 80, "targetPort": target}]}),
+        made("v1", "Secret", data={"other": ""}),
+        made("apps/v1", "Deployment", spec=spec, status=counts),
+        made("apps/v1", "ReplicaSet", metadata=owned("Deployment"), spec=spec),
+        *[made("v1", "Pod", metadata=owned("ReplicaSet"), spec=pod, status=status)] * replicas,
+    ]
+
+
+SNAPSHOT = health.of_objects(
+    [
+        *application("wiki", secret="url"),
+        *application("shop", replicas=0),
+        *application("blog", target=8080),
+        *application("decoy", secret="token"),
+    ],
+    taken=datetime(2026, 1, 1, 11, tzinfo=UTC),
+)
+
+
+def failure(observed="", text="each website answers", fact=None, chapter="mine", **step):
+    one = Step(
+        "Then",
+        text,
+        Verdict.FAIL,
+        error="no",
+        observed=observed,
+        fact=facts.encode(fact or Response(503)),
+        **step,
+    )
+    scenario = Scenario(
+        "mine",
+        "Mine",
+        "It works",
+        Verdict.FAIL,
+        chapter=chapter,
+        feature_file="features/mine/a.feature",
+        steps=(one,),
+    )
+    return Failure(scenario, one, None, {})
+
+
+def causes(failed, trace=FAILS, at_pod=Connected(), needed=()):  # noqa: B008
+    return walk.causes(failed, SNAPSHOT, needed, walk.Network(lambda _: trace, lambda *_: at_pod))
+
+
+def short(found):
+    return [(each.object, each.reason, each.suspect) for each in found]
+
+
+def test_three_outages_are_three_causes_and_the_decoy_is_apart(tmp_path):
+    failed = failure("; ".join(f"{name}.example.org: HTTP 503" for name in ("wiki", "shop", "blog")))
+    found = causes(failed, at_pod=Refused())
+    assert short(found) == [
+        ("Secret wiki/wiki", "KeyNotFound", False),
+        ("Deployment shop/shop", "ScaledToZero", False),
+        ("Service blog/blog", "TargetPortClosed", False),
+    ]
+    assert [hop.state for hop in found[0].path][-1] == "broken"
+    traced = replace(failed.scenario, diagnosis=found, also_broken=walk.apart(SNAPSHOT, found))
+    run = Run("1", "c", "t", "", scenarios=(named(traced, Naming(relation())),))
+    judged = judge(run)
+    lines = list(summary.lines(every := roots(run, judged), also_broken(judged, every)))
+    assert lines[0] == "Down for users: wiki.example.org, shop.example.org and blog.example.org."
+    assert lines[1].startswith("cause: Secret wiki/wiki: KeyNotFound")
+    assert [line for line in lines if "decoy" in line] == lines[-1:]
+    assert html.render(run, judged, tmp_path, Redactor()).count('class="hop is-broken"') == 3
+
+
+def test_an_error_that_no_object_explains_has_no_cause():
+    assert short(causes(failure("blog.example.org: HTTP 503"))) == [
+        ("Host blog.example.org", "ErrorAnswer", True)
+    ]
+
+
+def test_what_is_behind_a_host_that_answers_is_only_a_suspect():
+    assert short(causes(failure("wiki.example.org: another text"), WORKS)) == [
+        ("Secret wiki/wiki", "KeyNotFound", True)
+    ]
+
+
+def test_a_broken_hop_hides_what_the_request_never_reached():
+    end = Cause("Tunnel vps", "NoRoute")
+    found = causes(
+        failure("wiki.example.org: reset"), Trace((Hop("Tunnel vps", "broken"),), end, inside=False)
+    )
+    assert found == (replace(end, affects=("wiki.example.org",)),)
+
+
+def test_a_host_that_was_only_mentioned_is_not_followed():
+    assert causes(failure("wiki.example.org", "no Ingress filters its clients", fact="a list")) == ()
+
+
+@pytest.mark.parametrize(
+    ("name", "cause"),
+    [("wiki/wiki", ("Secret wiki/wiki", "KeyNotFound")), ("wiki/typo", ("Deployment wiki/typo", "NotFound"))],
+)
+def test_an_object_in_a_sentence_is_a_start(name, cause):
+    failed = failure(
+        text=f'the Deployment "{name}" is available', fact="x", expected=f"the Deployment {name} has pods"
+    )
+    assert short(causes(failed)) == [(*cause, False)]
+
+
+def test_a_workload_that_the_scenario_needs_counts_only_without_a_ready_pod():
+    found = causes(failure(fact="x"), needed=["Deployment shop/*", "Deployment blog/*"])
+    assert short(found) == [("Deployment shop/shop", "ScaledToZero", False)]
+
+
+def test_a_refused_login_quotes_the_page():
+    refused = outcomes.Refused("Vault", 'claim "groups" does not match any associated bound claim values')
+    (found,) = causes(failure(text="she is signed in", fact=refused, chapter="identity"))
+    assert (found.object, found.reason, found.message) == (
+        "Application vault",
+        "LoginRefused",
+        refused.message,
+    )
+    assert causes(failure(text="she is refused", fact=refused, chapter="identity")) == ()
+
+
+@pytest.mark.parametrize(("name", "gives_up"), [("wiki", True), ("shop", True), ("blog", False)])
+def test_a_wait_gives_up_only_for_what_has_failed_for_good(name, *, gives_up):
+    failed = failure(expected=f"https://{name}.example.org/ answers")
+    assert bool(walk.for_good(failed, SNAPSHOT, (), 180.0)) is gives_up
+
+
+def test_a_former_slug_names_what_the_walk_finds():
+    down = Cause("Node one", "NotReady", path=(Hop("Deployment kube-system/coredns", "affected", "0 ready"),))
+    found = named(replace(failure().scenario, diagnosis=(down,)), Naming({}))
+    assert found.causes == ("coredns-down", "NotReady")
+
+
+def test_a_saved_run_keeps_a_cause_that_is_no_longer_recognised_by_hand():
+    old = replace(failure().scenario, causes=("coredns-down",))
+    assert named(old, Naming(relation())) == old
