@@ -19,6 +19,7 @@ from clusterspec.health import Ref, Snapshot
 from clusterspec.probes.browser.outcomes import Refused
 from clusterspec.probes.describe import describe
 from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import part, parts
 from clusterspec.probes.oidc.relying_party import Refusal
 from clusterspec.probes.oidc.signin import Denied
 from clusterspec.reports.model import Observation, Scenario, Step
@@ -116,8 +117,12 @@ def urls(failure: Failure, snapshot: Snapshot | None) -> list[str]:
         keys = ("identity.issuer", f"relying_parties.{failure.party}.redirect_uri")
         hosts += [urlsplit(settings[key]).hostname or "" for key in keys if key in settings]
     # Only the step's own URLs: one in an answer may lead anywhere.
-    asked = [each for each in _URL.findall(f"{step.expected} {step.text}") if not each.endswith(".")][:1]
-    found = {host: f"https://{host}/" for host in hosts} | {urlsplit(each).hostname: each for each in asked}
+    asked: list[str] = [
+        each for each in _URL.findall(f"{step.expected} {step.text}") if not each.endswith(".")
+    ][:1]
+    found = {host: f"https://{host}/" for host in hosts} | {
+        urlsplit(each).hostname or "": each for each in asked
+    }
     return list(found.values())[:MOST]
 
 
@@ -131,8 +136,8 @@ def names_the_platform(failure: Failure) -> bool:
 def _published(snapshot: Snapshot | None) -> Iterator[str]:
     for kind in ("Ingress", "HTTPRoute"):
         for item in snapshot.of(kind).values() if snapshot else ():
-            spec = item.get("spec") or {}
-            yield from spec.get("hostnames") or (each.get("host", "") for each in spec.get("rules") or ())
+            spec = part(item, "spec")
+            yield from spec.get("hostnames") or (each.get("host", "") for each in parts(spec, "rules"))
 
 
 def objects(failure: Failure, snapshot: Snapshot) -> list[Ref]:

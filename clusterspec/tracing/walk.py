@@ -11,6 +11,7 @@ from urllib.parse import urlsplit
 from clusterspec import health
 from clusterspec.health import Defect, Ref, Snapshot
 from clusterspec.health.acceptance import Acceptance
+from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, Refused
 from clusterspec.probes.together import at_once
@@ -182,7 +183,7 @@ def _behind_controller(cause: Cause, snapshot: Snapshot) -> bool:
     """Whether its path has a Service that the host's routes lead to, rather than that of their controller."""
     services = (Ref.parse(hop.name) for hop in cause.path if hop.name.startswith("Service "))
     first = snapshot.get(next(services, Ref("", "", "")))
-    return (first.get("spec") or {}).get("type") not in {"LoadBalancer", "NodePort"}
+    return part(first, "spec").get("type") not in {"LoadBalancer", "NodePort"}
 
 
 def _at_the_pods(
@@ -253,7 +254,7 @@ def _path(snapshot: Snapshot, found: health.Cause, before: tuple[Hop, ...]) -> t
 
 
 def _ready(snapshot: Snapshot, workload: Ref) -> int:
-    status = snapshot.get(workload).get("status") or {}
+    status = part(snapshot.get(workload), "status")
     return int(status.get("readyReplicas") or status.get("numberReady") or 0)
 
 

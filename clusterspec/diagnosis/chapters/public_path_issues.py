@@ -30,9 +30,10 @@ _ERRORS, _NOT_FOUND = 400, 404
 def _terminated_at_vps(evidence: Evidence) -> bool:
     """For a website that works at the ingress VIP, the VPS presents its own certificate, as for an unknown name."""
     path, snapshot = evidence.snapshot(Snapshot), evidence.snapshot(certificates.Snapshot)
-    unknown = value_or(path.unknown_sni, {}) if path else {}
-    own = unknown.get(VPS)
-    if snapshot is None or not isinstance(own, Handshake) or forwarded(unknown):
+    if path is None or snapshot is None:
+        return False
+    unknown = value_or(path.unknown_sni, {})
+    if not isinstance(own := unknown.get(VPS), Handshake) or forwarded(unknown):
         return False
     shown = (each.at_vps for each in value_or(snapshot.websites, {}).values() if each.authorities)
     return any(isinstance(each, Handshake) and each.fingerprints == own.fingerprints for each in shown)
