@@ -269,6 +269,6 @@ WITH_VALUE: Mapping[str, WithValue] = {
     "udp": WithValue(_udp, tuple(_SPOKEN)),
     "without": WithValue(_without, ("traces",)),
     PROGRAM: WithValue(
-        lambda _name, _inventory: None, ("ip", "kubectl", "tcpdump", "testssl", "zonemaster-cli")
+        lambda _name, _inventory: None, ("git", "ip", "kubectl", "tcpdump", "testssl", "zonemaster-cli")
     ),
 }

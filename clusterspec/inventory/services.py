@@ -59,6 +59,8 @@ class Storage(Table):
 
     class_name: kinds.Label
     """the name of the default StorageClass"""
+    moving_class_name: kinds.Label | None = None
+    """the StorageClass whose volumes move with their pods to other nodes; default: `class_name`"""
 
 
 @dataclass(frozen=True, slots=True)

@@ -46,6 +46,7 @@ PROGRAMS = (
         "libnss3-tools",
         lambda inventory: inventory.public_roots is not None,
     ),
+    _program("git", "workstation", "program=git"),
     _program("testssl", "internet", "program=testssl", "testssl.sh"),
     _program("zonemaster-cli", "internet", "program=zonemaster-cli"),
     _program("ip", "vps", "program=ip", "iproute2"),

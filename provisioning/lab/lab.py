@@ -160,7 +160,9 @@ class Lab:
         """Connect a host to its networks and boot it."""
         network.plug(self.name, self.topology, host)
         git = self.git_storage if host.role == "parent" else None
-        machine.power_on(self.name, host.name, self.root(host.name), self.artifacts.bin, git)
+        # One folder on all nodes stands for disks that the hypervisor can attach to any of them.
+        disks = self.workspace / "disks" if host in self.nodes else None
+        machine.power_on(self.name, host.name, self.root(host.name), self.artifacts.bin, git, disks)
 
     def declare(self, host: str, name: str, *argv: object, **environment: str) -> bool:
         """Declare a supervised program on a machine; return False if it was declared already."""

@@ -170,7 +170,9 @@ def running(lab: str) -> tuple[Running, ...]:
     return tuple(sorted(found, key=lambda one: one.host))
 
 
-def power_on(lab: str, host: str, root: Path, programs: Path, git: Path | None = None) -> None:
+def power_on(
+    lab: str, host: str, root: Path, programs: Path, git: Path | None = None, disks: Path | None = None
+) -> None:
     """Boot a machine whose network namespace exists; return when its supervisor answers.
 
     Args:
@@ -179,6 +181,7 @@ def power_on(lab: str, host: str, root: Path, programs: Path, git: Path | None =
         root: folder of its root file system; created if missing, and kept over a power cut like a disk.
         programs: folder of the built programs, mounted as /opt/clusterspec/bin.
         git: a folder that is mounted as /srv/git.
+        disks: a folder that is mounted as /var/lib/disks.
 
     Raises:
         OSError: the machine did not boot; the text ends with its console output.
@@ -216,6 +219,7 @@ def power_on(lab: str, host: str, root: Path, programs: Path, git: Path | None =
                 "HOST": host,
                 "BIN": str(programs),
                 "GIT_STORAGE": str(git or ""),
+                "DISKS": str(disks or ""),
                 MARK: lab,
                 HOST_MARK: host,
             },

@@ -207,6 +207,7 @@ class LabProvider:
                 "Proxmox CSI",
                 "there is no hypervisor with disks",
             ),
+            "a folder that all nodes share": ("a disk that moves between nodes", "there is no hypervisor"),
             "a reconciler of HelmReleases over Helm": (
                 "Flux' helm-controller",
                 "only its API types are available as a Go module",

@@ -1,4 +1,4 @@
-{# A pod that mounts a claim's volume at /kept. #}
+{# A pod that mounts a claim's volume at /kept. avoids: optional, a node on which it must not run. #}
 apiVersion: v1
 kind: Pod
 metadata:
@@ -7,6 +7,12 @@ metadata:
 spec:
   automountServiceAccountToken: false
   terminationGracePeriodSeconds: 0
+{% if avoids | default("") %}
+  affinity:
+    nodeAffinity:
+      requiredDuringSchedulingIgnoredDuringExecution:
+        nodeSelectorTerms: [{matchFields: [{key: metadata.name, operator: NotIn, values: ["{{ avoids }}"]}]}]
+{% endif %}
   containers:
     - name: keeper
       image: {{ image }}

@@ -5,7 +5,7 @@ from __future__ import annotations
 from clusterspec.faults import symptoms
 from clusterspec.faults.catalogue.names import NEW_WEBSITE, OTHERWISE
 from clusterspec.faults.fault import Fault
-from clusterspec.faults.kinds import certificates, kubernetes, zones
+from clusterspec.faults.kinds import certificates, kubernetes, process, zones
 from clusterspec.faults.kinds.together import Together
 
 _MANAGER = "/apis/cert-manager.io/v1"
@@ -124,4 +124,14 @@ DNS01_RECORD_LATE = Fault(
         NEW_WEBSITE,
     ),
     may_fail=OTHERWISE,
+)
+STAGING_UNREACHABLE = Fault(
+    slug="staging_unreachable",
+    # Stopped, it would lose its root certificate.
+    kind=process.ProgramInterrupted("pebble-staging", "internet", by="pause"),
+    says="the ACME environment that is not in use does not answer",
+    cause="AccountNotRegistered",
+    object="ClusterIssuer {acme.issuer}",
+    must_fail=("certificates/switch",),
+    may_fail=("bootstrap/second_run",),
 )

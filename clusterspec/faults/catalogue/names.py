@@ -26,7 +26,14 @@ _WEB = ("networking/ingress", "networking/public_path", "networking/vps_proxy")
 OTHERWISE = ("dns/*", "certificates/*", *_WEB, "bootstrap/*")
 """Features with scenarios that need DNS, for instance for a website."""
 VAULT_UI = "vault-page-public"
-PUBLIC = (*OTHERWISE, "identity/*", "new-image-through-cache", VAULT_UI)
+PUBLIC = (
+    *OTHERWISE,
+    "identity/*",
+    "new-image-through-cache",
+    "platform/git_server",
+    "platform/image_push",
+    VAULT_UI,
+)
 """Those, and the features that use an application at its public name."""
 
 

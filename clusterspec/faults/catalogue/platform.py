@@ -33,6 +33,7 @@ REGISTRY_DOWN = Fault(
     object="Deployment {services.registry.namespace}/{services.registry.workload}",
     must_fail=(_THROUGH,),
     may_fail=(
+        "image-pushed-and-pulled",
         "websites-answer-visitor",
         "networking/vps_proxy_resilience",
         "bootstrap/second_run",

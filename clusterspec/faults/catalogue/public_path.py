@@ -43,6 +43,14 @@ def _proxy(*changes: tuple[str, str]) -> files.FileChanged:
     )
 
 
+def _limited(service: str, size: str) -> kubernetes.ObjectChanged:
+    """The Ingresses of a service accept requests of up to this size."""
+    # Traefik, the lab's ingress controller, has a limit only where it buffers requests, as nginx does by default.
+    annotations = {f"{_NGINX}/proxy-body-size": size, f"{_NGINX}/proxy-request-buffering": "on"}
+    ingresses = kubernetes.beside(service, "networking.k8s.io/v1 ingresses/*")
+    return kubernetes.ObjectChanged(ingresses, {"metadata": {"annotations": annotations}})
+
+
 SNI_TERMINATED_AT_VPS = Fault(
     slug="sni_terminated_at_vps",
     kind=_proxy((r"\.{cluster.domain} cluster;", ".{cluster.domain} own_sites;")),
@@ -162,19 +170,29 @@ CLIENTS_FILTERED = Fault(
 )
 UPLOADS_LIMITED = Fault(
     slug="uploads_limited",
-    kind=kubernetes.ObjectChanged(
-        kubernetes.beside("gitea", "networking.k8s.io/v1 ingresses/*"),
-        # Traefik, the lab's ingress controller, has a limit only where it buffers requests, as nginx does by default.
-        {
-            "metadata": {
-                "annotations": {f"{_NGINX}/proxy-body-size": "1m", f"{_NGINX}/proxy-request-buffering": "on"}
-            }
-        },
-    ),
+    kind=_limited("gitea", "1m"),
     says="Gitea's Ingress accepts requests of up to 1 MB",
     cause="upload-limit",
     object="IngressSetting proxy-body-size",
     must_fail=("large-uploads-accepted",),
+    may_fail=("bootstrap/second_run", "git-push-and-clone"),
+)
+GIT_PUSHES_LIMITED = Fault(
+    slug="git_pushes_limited",
+    kind=_limited("gitea", "10m"),
+    says="Gitea's Ingress accepts requests of up to 10 MB",
+    cause="PushRefused",
+    object="Application gitea",
+    must_fail=("git-push-and-clone",),
+    may_fail=("bootstrap/second_run", "large-uploads-accepted"),
+)
+LAYERS_LIMITED = Fault(
+    slug="layers_limited",
+    kind=_limited("registry", "1m"),
+    says="the registry's Ingress accepts requests of up to 1 MB",
+    cause="PushRefused",
+    object="Registry {services.registry.host}",
+    must_fail=("image-pushed-and-pulled",),
     may_fail=("bootstrap/second_run",),
 )
 SAME_PATH_TWICE = Fault(

@@ -5,6 +5,7 @@ from __future__ import annotations
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes
+from clusterspec.faults.kinds.patches import TextReplaced
 from clusterspec.faults.kinds.together import Together
 
 _CLAIMS = kubernetes.beside("storage", "v1 persistentvolumeclaims")
@@ -116,7 +117,7 @@ PROVISIONER_ABSENT = Fault(
         "volume-keeps-data",
         "volume-outlives-claim",
     ),
-    may_fail=("bootstrap/second_run", "workloads-have-pods"),
+    may_fail=("bootstrap/second_run", "volume-moves", "workloads-have-pods"),
     shows=symptoms.gone("storage"),
 )
 RWO_ROLLED = Fault(
@@ -142,5 +143,18 @@ CLAIM_DELETED_IN_USE = Fault(
     cause="claim-deleted-in-use",
     object="PersistentVolumeClaim {services.storage.namespace}/doomed",
     must_fail=("claims-not-deleted",),
+    may_fail=("bootstrap/second_run",),
+)
+DISKS_UNSHARED = Fault(
+    slug="disks_unshared",
+    kind=kubernetes.ObjectChanged(
+        kubernetes.beside("storage", "v1 configmaps/local-path-config"),
+        {"data": {"config.json": TextReplaced((("/var/lib/disks", "/var/lib/unshared"),))}},
+        rolls=kubernetes.workload("storage"),
+    ),
+    says="the volumes that may move are folders that each node has for itself",
+    cause="DataLeftBehind",
+    object="StorageClass {storage.moving_class_name}",
+    must_fail=("volume-moves",),
     may_fail=("bootstrap/second_run",),
 )

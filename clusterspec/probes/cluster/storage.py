@@ -42,7 +42,10 @@ class StorageClass:
 
 @dataclass(frozen=True, slots=True)
 class Volume:
-    """A PersistentVolume. phase: "Available", "Bound", "Released", "Failed". claim: "NAMESPACE/NAME", or ""."""
+    """A PersistentVolume. phase: "Available", "Bound", "Released", "Failed". claim: "NAMESPACE/NAME", or "".
+
+    node: the only one that can mount it, if it is that node's own disk; otherwise "".
+    """
 
     name: str
     phase: str
@@ -50,6 +53,7 @@ class Volume:
     access_modes: tuple[str, ...]
     class_name: str = ""
     claim: str = ""
+    node: str = ""
 
     def __str__(self) -> str:
         modes = ", ".join(self.access_modes)
@@ -186,7 +190,21 @@ def _volume(item: JsonObject) -> Volume:
         access_modes=tuple(spec.get("accessModes") or ()),
         class_name=spec.get("storageClassName") or "",
         claim=f"{claim['namespace']}/{claim['name']}" if claim else "",
+        node=_only_node(spec),
     )
+
+
+def _only_node(spec: JsonObject) -> str:
+    terms = parts(spec, "nodeAffinity", "required", "nodeSelectorTerms")
+    rules = (
+        rule for term in terms for rule in parts(term, "matchExpressions") if rule.get("operator") == "In"
+    )
+    # Local CSI drivers have keys of their own, such as "topology.topolvm.io/node" and "openebs.io/nodename".
+    of_nodes = (
+        rule for rule in rules if rule["key"].endswith(("/hostname", "/node", "/nodename", "/nodeid"))
+    )
+    nodes = {str(value) for rule in of_nodes for value in rule["values"]}
+    return nodes.pop() if len(nodes) == 1 else ""
 
 
 def _claim(item: JsonObject) -> Claim:

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import TYPE_CHECKING
 
+from clusterspec.probes.cluster.kubeapi import NOT_OURS
 from clusterspec.probes.cluster.kubestate import events
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.pki import certificates
@@ -123,10 +124,10 @@ class IssuanceStep:
 
 
 def issuers(api: Api) -> tuple[Issuer, ...]:
-    """Return the ClusterIssuers, and the Issuers of all namespaces, sorted."""
+    """Return the ClusterIssuers, and the Issuers of all namespaces, sorted; without those of scenarios."""
     found = [
-        *api.list("the ClusterIssuers", f"{_GROUP}/clusterissuers"),
-        *api.list("the Issuers", f"{_GROUP}/issuers"),
+        *api.list("the ClusterIssuers", f"{_GROUP}/clusterissuers", labelSelector=NOT_OURS),
+        *api.list("the Issuers", f"{_GROUP}/issuers", labelSelector=NOT_OURS),
     ]
     return tuple(sorted(map(_issuer, found), key=lambda one: (one.namespace, one.name)))
 

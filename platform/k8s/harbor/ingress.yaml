@@ -17,3 +17,6 @@ spec:
           - path: /
             pathType: Prefix
             backend: {service: {name: registry, port: {name: http}}}
+          - path: /v2
+            pathType: Prefix
+            backend: {service: {name: registry, port: {name: hosted}}}

@@ -14,6 +14,15 @@ data:
       maintenance: {uploadpurging: {enabled: false}}
     proxy: {remoteurl: https://${upstream_registry}}
     http: {addr: ":5000", prefix: ${registry_prefix}/}
+  # A cache accepts no push, so a second server stores the platform's own images.
+  hosted.yml: |
+    version: 0.1
+    log: {level: error, accesslog: {disabled: true}}
+    storage:
+      filesystem: {rootdirectory: /var/lib/registry/hosted}
+      delete: {enabled: true}
+      maintenance: {uploadpurging: {enabled: false}}
+    http: {addr: ":5001"}
   upstream.crt: ${upstream_authority}
 ---
 apiVersion: v1
@@ -29,7 +38,7 @@ kind: Service
 metadata: {name: registry, namespace: registry, labels: {app.kubernetes.io/name: registry}}
 spec:
   selector: {app.kubernetes.io/name: registry}
-  ports: [{name: http, port: 80, targetPort: http}]
+  ports: [{name: http, port: 80, targetPort: http}, {name: hosted, port: 81, targetPort: hosted}]
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -57,6 +66,19 @@ spec:
           env: [{name: SSL_CERT_FILE, value: /etc/docker/registry/upstream.crt}]
           ports: [{containerPort: 5000, name: http, protocol: TCP}]
           readinessProbe: {httpGet: {path: "${registry_prefix}/v2/", port: http}, periodSeconds: 3, timeoutSeconds: 5}
+          resources: {requests: {cpu: 5m, memory: 24Mi}, limits: {memory: 160Mi}}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/registry}
+            - {name: config, mountPath: /etc/docker/registry, readOnly: true}
+        - name: hosted
+          image: ${image_registry}
+          imagePullPolicy: IfNotPresent
+          command: [/usr/bin/docker-registry, serve, /etc/docker/registry/hosted.yml]
+          ports: [{containerPort: 5001, name: hosted, protocol: TCP}]
           resources: {requests: {cpu: 5m, memory: 24Mi}, limits: {memory: 160Mi}}
           securityContext:
             allowPrivilegeEscalation: false

@@ -8,13 +8,24 @@ provisioner: rancher.io/local-path
 volumeBindingMode: WaitForFirstConsumer
 reclaimPolicy: Retain
 ---
+# A folder that all nodes share: such a volume moves with its pod.
+apiVersion: storage.k8s.io/v1
+kind: StorageClass
+metadata: {name: moving}
+provisioner: rancher.io/local-path
+volumeBindingMode: WaitForFirstConsumer
+reclaimPolicy: Delete
+---
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: local-path-config, namespace: storage}
 data:
-  # Inside the machine's root file system, which a destroy removes.
+  # /var/lib/volumes is inside the machine's root file system, which a destroy removes.
   config.json: |
-    {"nodePathMap": [{"node": "DEFAULT_PATH_FOR_NON_LISTED_NODES", "paths": ["/var/lib/volumes"]}]}
+    {"storageClassConfigs": {
+      "${storage_class}": {"nodePathMap": [{"node": "DEFAULT_PATH_FOR_NON_LISTED_NODES", "paths": ["/var/lib/volumes"]}]},
+      "moving": {"sharedFileSystemPath": "/var/lib/disks"}
+    }}
   setup: |
     mkdir -m 0777 -p "$VOL_DIR"
   teardown: |

@@ -1,6 +1,6 @@
 #!/bin/sh
 # PID 1 of a lab machine: creates its root file system and then becomes the supervisor.
-#   $1 root folder; HOST, LAB, BIN (folder of the built programs) and GIT_STORAGE come from the environment
+#   $1 root folder; HOST, LAB, BIN (folder of the built programs), GIT_STORAGE and DISKS come from the environment
 set -eu
 root=$1
 hostname "$HOST"
@@ -30,6 +30,10 @@ ln -sfn "artifacts${BIN#"$neighbours"}" "$root/opt/clusterspec/bin"
 if [ -n "${GIT_STORAGE:-}" ]; then
     mkdir -p "$root/srv/git"
     mount --bind "$GIT_STORAGE" "$root/srv/git"
+fi
+if [ -n "${DISKS:-}" ]; then
+    mkdir -p "$DISKS" "$root/var/lib/disks"
+    mount --bind "$DISKS" "$root/var/lib/disks"
 fi
 mount -t proc proc "$root/proc"
 # Kernel settings belong to this machine; only those of the network are separate in each lab machine. A kubelet also

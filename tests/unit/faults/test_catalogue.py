@@ -48,6 +48,7 @@ ASKED_FOR = {
 }
 """Values of a host, or from the API."""
 NOT_TO_BE_BROKEN = {
+    "firecrawl-scrapes": "the lab has no Firecrawl; tests/unit/probes/test_firecrawl.py has its failures",
     "destroy-leaves-no-trace": (
         "what would be left over must not be left over by the proof either; tests/lab/kill proves the sweep"
     ),

@@ -132,7 +132,8 @@ def test_the_live_cluster_is_the_lab_with_other_surroundings() -> None:
     hosts = [{name: service.host for name, service in each.services.items()} for each in (live, lab)]
     del hosts[1]["flux-receiver"]  # the platform's Flux only polls
     assert {name: hosts[0][name] for name in hosts[1]} == hosts[1]
-    assert (live.ingress, live.storage) == (lab.ingress, lab.storage)
+    # Only the lab needs a second class for volumes that move.
+    assert (live.ingress, live.storage.class_name) == (lab.ingress, lab.storage.class_name)
     assert live.dns
     assert lab.dns
     assert (live.dns.nameservers, live.dns.parent) == (lab.dns.nameservers, lab.dns.parent)

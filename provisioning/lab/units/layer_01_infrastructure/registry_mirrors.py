@@ -37,6 +37,9 @@ def start(lab: Lab) -> None:
         upstream_authority=f"{folder}/upstream.pem",
         mirror_authority=f"{folder}/mirror.pem",
     )
+    # For the images that are pushed to the platform's registry.
+    own = f"/etc/containerd/certs.d/{lab.inventory.services['registry'].host}"
+    trusted[f"{own}/ca.crt"] = trusted[f"{folder}/mirror.pem"]
     for host in lab.nodes:
         for path, text in {**trusted, f"{folder}/hosts.toml": hosts}.items():
             lab.write(host.name, path, text)

@@ -1,0 +1,65 @@
+"""A page as Firecrawl scrapes it (API v2). An observation takes at most a minute."""
+
+from __future__ import annotations
+
+import json
+import re
+from http import HTTPStatus
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import parsed, part
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.web import http
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from clusterspec.probes.vantage import Vantage
+
+_FIRECRAWL = "Application firecrawl"
+_OPTIONS = {
+    "formats": ["markdown"],
+    "onlyMainContent": False,
+    # Not from its cache.
+    "maxAge": 0,
+    # Its images do not trust staging, and other scenarios verify the certificates.
+    "skipTlsVerification": True,
+    "timeout": 45_000,
+}
+_WORD = re.compile(r"[^\W_]+")
+_CURE = "see the logs of its API, its workers and its Playwright service"
+
+
+def unscraped(vantage: Vantage, origin: str, url: str, text: str, roots: Path | None) -> tuple[Finding, ...]:
+    """Return why Firecrawl at "https://HOST" does not return a page with this text.
+
+    Raises:
+        CannotObserve: it demands an API key.
+
+    """
+    body, headers = json.dumps({"url": url, **_OPTIONS}).encode(), {"Content-Type": "application/json"}
+    reply = http.request(
+        vantage, "POST", f"{origin}/v2/scrape", verify=roots or True, headers=headers, body=body, timeout=60.0
+    )
+    if isinstance(reply, NetworkFailure):
+        return (Finding(_FIRECRAWL, "ScrapeFailed", str(reply), _CURE),)
+    if reply.status == HTTPStatus.UNAUTHORIZED:
+        raise CannotObserve(f"a scrape of {url}", vantage.name, f"Firecrawl demands an API key: {reply}")
+    answer = parsed(reply.body) or {}
+    if answer.get("success") is not True:
+        return (Finding(_FIRECRAWL, "ScrapeFailed", str(answer.get("error") or reply)[:300], _CURE),)
+    # A page with an error is a success too.
+    status, markdown = (
+        part(answer, "data", "metadata").get("statusCode"),
+        part(answer, "data").get("markdown"),
+    )
+    # Markdown escapes punctuation.
+    if status == HTTPStatus.OK and _words(text) in _words(str(markdown)):
+        return ()
+    said = f"it got HTTP {status} from {url}, and returns {str(markdown)[:120]!r}"
+    return (Finding(_FIRECRAWL, "WrongPage", said, "its pods must resolve and reach the website"),)
+
+
+def _words(text: str) -> str:
+    return " ".join(_WORD.findall(text))

@@ -1,0 +1,153 @@
+"""Images that a scenario pushes to the platform's registry (OCI Distribution Specification 1.1).
+
+In Harbor each has a public project of its own, so that no node needs the administrator's password. In another registry
+each is a tag of one repository. All have the same layer, which a registry and a node therefore store once.
+"""
+
+from __future__ import annotations
+
+import gzip
+import hashlib
+import io
+import json
+import tarfile
+from collections.abc import Callable, Collection, Iterable, Mapping
+from functools import cached_property
+from http import HTTPStatus
+from pathlib import Path
+from urllib.parse import urlsplit
+
+from clusterspec.probes.findings import Finding, Found
+from clusterspec.probes.jsonobjects import listed, parsed
+from clusterspec.probes.oidc.relying_party import Access, basic
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.web import http
+from clusterspec.probes.web.http import Response
+from clusterspec.resources.base import Named
+from clusterspec.resources.objects import Denied
+from clusterspec.resources.run import PREFIX, Run
+
+SHARED, IMAGE = "clusterspec", "pushed"
+_OCI = "application/vnd.oci.image"
+_MANIFEST = f"{_OCI}.manifest.v1+json"
+_HARBOR = "/api/v2.0"
+_SECONDS = 60.0
+_REMOVED = (HTTPStatus.OK, HTTPStatus.ACCEPTED, HTTPStatus.NOT_FOUND)
+_FORBIDDEN = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.METHOD_NOT_ALLOWED)
+_CURES: Mapping[int, str] = {
+    HTTPStatus.REQUEST_ENTITY_TOO_LARGE: 'set `nginx.ingress.kubernetes.io/proxy-body-size: "0"` on its Ingress',
+    HTTPStatus.METHOD_NOT_ALLOWED: "it is read-only, or only a cache",
+}
+
+
+def digest(content: bytes) -> str:
+    """Return the name of a blob or a manifest."""
+    return f"sha256:{hashlib.sha256(content).hexdigest()}"
+
+
+def _layer(megabytes: int) -> bytes:
+    """Return a tar with one file of bytes that cannot be compressed, the same in every run."""
+    content, packed = hashlib.shake_128(b"clusterspec").digest(megabytes * 1_000_000), io.BytesIO()
+    with tarfile.open(fileobj=packed, mode="w") as tar:
+        file = tarfile.TarInfo("random")
+        file.size = len(content)
+        tar.addfile(file, io.BytesIO(content))
+    return packed.getvalue()
+
+
+def _described(kind: str, content: bytes) -> dict[str, object]:
+    return {"mediaType": f"{_OCI}.{kind}", "digest": digest(content), "size": len(content)}
+
+
+class Images(Named[str]):
+    """Pushes images that contain no program."""
+
+    gone = "the registry has removed the scenario's image"
+
+    def __init__(
+        self, run: Run, vantage: Vantage, origin: str, roots: Path | None, administrator: Callable[[], Access]
+    ) -> None:
+        """origin: "https://HOST". administrator: of Harbor; only asked for if the registry is one."""
+        super().__init__(run)
+        self._vantage, self._origin, self._roots = vantage, origin, roots
+        self._host, self._administrator = urlsplit(origin).netloc, administrator
+
+    @cached_property
+    def _is_harbor(self) -> bool:
+        about = http.get(self._vantage, f"{self._origin}{_HARBOR}/systeminfo", verify=self._roots or True)
+        if isinstance(about, NetworkFailure) or about.status >= HTTPStatus.INTERNAL_SERVER_ERROR:
+            raise CannotObserve(f"the registry {self._host}", self._vantage.name, str(about))
+        return "auth_mode" in (parsed(about.body) or {})
+
+    def make(self, megabytes: int, architecture: str) -> str:
+        """Push one; return its reference by digest. Raises Found if the registry refuses, or CannotObserve."""
+        harbor, name = self._is_harbor, self.run.new_name()
+        repository, layer = f"{name if harbor else SHARED}/{IMAGE}", _layer(megabytes)
+        blob, rootfs = gzip.compress(layer, 0, mtime=0), {"type": "layers", "diff_ids": [digest(layer)]}
+        # The label makes it an image that no node has.
+        about = {"architecture": architecture, "os": "linux", "config": {"Labels": {"run": name}}}
+        config = json.dumps({**about, "rootfs": rootfs}).encode()
+        parts = {
+            "config": _described("config.v1+json", config),
+            "layers": [_described("layer.v1.tar+gzip", blob)],
+        }
+        manifest = json.dumps({"schemaVersion": 2, "mediaType": _MANIFEST, **parts}).encode()
+        if harbor:
+            project = json.dumps({"project_name": self._note(name), "metadata": {"public": "true"}})
+            self._push("POST", f"{_HARBOR}/projects", project.encode(), "application/json")
+        for content in (blob, config):
+            # Only its path, so that the password goes to no other host.
+            place = urlsplit(
+                self._push("POST", f"/v2/{repository}/blobs/uploads/").headers.get("location", "")
+            )
+            query = "&".join(filter(None, (place.query, f"digest={digest(content)}")))
+            self._push("PUT", f"{place.path}?{query}", content)
+        self._push(
+            "PUT", f"/v2/{repository}/manifests/{name if harbor else self._note(name)}", manifest, _MANIFEST
+        )
+        return f"{self._host}/{repository}@{digest(manifest)}"
+
+    def _push(
+        self, method: str, path: str, body: bytes = b"", kind: str = "application/octet-stream"
+    ) -> Response:
+        reply = self._send(method, path, body, {"Content-Type": kind})
+        if isinstance(reply, Response) and reply.status in {HTTPStatus.CREATED, HTTPStatus.ACCEPTED}:
+            return reply
+        said, status = f"{method} {path.partition('?')[0]}: {reply}", getattr(reply, "status", 0)
+        if status == HTTPStatus.UNAUTHORIZED:
+            raise Denied(f"a push to {self._host}", self._vantage.name, said)
+        cure = _CURES.get(status, "see the registry's log, and the size limit of its Ingress")
+        raise Found([Finding(f"Registry {self._host}", "PushRefused", said, cure)])
+
+    def _found(self) -> Iterable[str]:
+        if self._is_harbor:
+            projects = self._ask("GET", f"{_HARBOR}/projects?name={PREFIX}&page_size=100", (HTTPStatus.OK,))
+            return [str(each["name"]) for each in listed(projects.json() or [])]
+        tags = self._ask("GET", f"/v2/{SHARED}/{IMAGE}/tags/list", _REMOVED)
+        return (parsed(tags.body) or {}).get("tags") or ()
+
+    def _take_away(self, name: str) -> None:
+        if self._is_harbor:
+            for path in (f"{name}/repositories/{IMAGE}", name):
+                self._ask("DELETE", f"{_HARBOR}/projects/{path}", _REMOVED)
+            return
+        manifests = f"/v2/{SHARED}/{IMAGE}/manifests"
+        if (found := self._ask("GET", f"{manifests}/{name}", _REMOVED)).status == HTTPStatus.OK:
+            self._ask("DELETE", f"{manifests}/{digest(found.body)}", _REMOVED)
+
+    def _ask(self, method: str, path: str, expected: Collection[int]) -> Response:
+        reply = self._send(method, path, None, {"Accept": f"{_MANIFEST}, application/json"})
+        if isinstance(reply, Response) and reply.status in expected:
+            return reply
+        error = Denied if getattr(reply, "status", 0) in _FORBIDDEN else CannotObserve
+        raise error(f"{method} {self._origin}{path}", self._vantage.name, str(reply))
+
+    def _send(
+        self, method: str, path: str, body: bytes | None, headers: Mapping[str, str]
+    ) -> Response | NetworkFailure:
+        sent = {**headers, **(basic(self._administrator()) if self._is_harbor else {})}
+        url, verify = self._origin + path, self._roots or True
+        return http.request(
+            self._vantage, method, url, verify=verify, headers=sent, body=body, timeout=_SECONDS
+        )

@@ -1,0 +1,152 @@
+"""A user's repository in Gitea, and `git` as that user runs it.
+
+What a killed run leaves belongs to its user, and is removed with that account (`resources.people`).
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+from dataclasses import dataclass
+from http import HTTPStatus
+from pathlib import Path
+from typing import Any
+
+from clusterspec.probes import memory
+from clusterspec.probes.browser.socks import Relay
+from clusterspec.probes.findings import Finding, Found
+from clusterspec.probes.gitops import git
+from clusterspec.probes.oidc.pages import elements, written
+from clusterspec.probes.oidc.walk import Page, Walker
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import LocalVantage, Vantage
+from clusterspec.provisioning.secret import Secret
+from clusterspec.resources import web
+from clusterspec.resources.base import Named
+from clusterspec.resources.run import Run
+
+_GITEA = "Application gitea"
+_TOKENS = "/user/settings/applications"
+_SCOPES = {"scope-repository": "write:repository", "scope-user": "write:user"}
+"""The fields of that page since Gitea 1.24."""
+_SECONDS, _TRANSFER = 30.0, 600.0
+_SETTINGS = (
+    *("user.name=clusterspec", "user.email=clusterspec@localhost"),
+    # Random bytes cannot be compressed.
+    "core.compression=0",
+    # A transfer that stalls for a minute has failed.
+    *("http.lowSpeedLimit=1", "http.lowSpeedTime=60"),
+)
+_TOO_LARGE = "raise `nginx.ingress.kubernetes.io/proxy-body-size` of Gitea's Ingress"
+
+
+@dataclass(frozen=True, slots=True)
+class Repository:
+    """One repository. Its methods raise Found. folder: for the checkouts. roots: None for this machine's."""
+
+    url: str
+    token: Secret
+    vantage: Vantage
+    roots: Path | None
+    folder: Path
+
+    def push(self, megabytes: int) -> str:
+        """Push a first commit with so many random bytes; return its hash."""
+        own = self.folder / "pushed"
+        own.mkdir()
+        (own / "random").write_bytes(os.urandom(megabytes * 1_000_000))
+        for words in (("init", "--quiet"), ("add", "--all"), ("commit", "--quiet", "--message=Random bytes")):
+            self._git("-C", str(own), *words)
+        self._transfer("PushRefused", "-C", str(own), "push", "--quiet", self.url, "HEAD:refs/heads/main")
+        return self._git("-C", str(own), "rev-parse", "HEAD")
+
+    def clone(self) -> str:
+        """Clone it, whereby git verifies every object; return the hash of the commit."""
+        own = str(self.folder / "cloned")
+        self._transfer("CloneFailed", "clone", "--quiet", "--bare", "--branch=main", self.url, own)
+        return self._git("-C", own, "rev-parse", "HEAD")
+
+    def _git(self, *arguments: str) -> str:
+        done = LocalVantage("this machine").run(self._command(git.Remote(self.url), *arguments), timeout=60.0)
+        if done.returncode:
+            raise CannotObserve("a commit", "this machine", git.said(done))
+        return done.stdout.strip()
+
+    def _transfer(self, reason: str, *arguments: str) -> None:
+        """Run git on this machine, with connections that start at the vantage point."""
+        with (
+            contextlib.closing(Relay(self.vantage)) as relay,
+            contextlib.closing(memory.File("gitea-token", self.token.reveal().encode())) as token,
+        ):
+            proxy = f"http.proxy={relay.server.replace('socks5', 'socks5h')}"
+            command = self._command(git.Remote(self.url, token=token.path), "-c", proxy, *arguments)
+            done = LocalVantage("this machine").run(command, timeout=_TRANSFER)
+        if done.returncode:
+            said = "; ".join((*done.stderr.strip().splitlines(), *map(str, relay.failures.values())))
+            cure = _TOO_LARGE if "HTTP 413" in said else "see Gitea's log, and the size limit of its Ingress"
+            raise Found([Finding(_GITEA, reason, said, cure)])
+
+    def _command(self, remote: git.Remote, *arguments: str) -> tuple[str, ...]:
+        # The user's own configuration could sign the commit, run hooks, or store the token.
+        alone = ("GIT_CONFIG_GLOBAL=/dev/null", "GIT_CONFIG_NOSYSTEM=1", "no_proxy=", "NO_PROXY=")
+        trust = (f"GIT_SSL_CAINFO={self.roots}",) if self.roots else ()
+        settings = (word for setting in _SETTINGS for word in ("-c", setting))
+        return ("env", *alone, *trust, *remote.command(*settings, *arguments))
+
+
+class Repositories(Named[Repository]):
+    """Creates repositories as a signed-in user."""
+
+    gone = "Gitea has removed the scenario's repository"
+
+    def __init__(self, run: Run, roots: Path | None, folder: Path) -> None:
+        """roots, folder: as in `Repository`."""
+        super().__init__(run)
+        self._roots, self._folder = roots, folder
+        self._of: dict[str, tuple[str, Repository]] = {}
+
+    def make(self, visitor: Walker, host: str) -> Repository:
+        """Create an access token in the visitor's session, and with it a repository. Raises Found, CannotObserve."""
+        name = self.run.new_name()
+        token = _token(visitor, host, name)
+        asked = {"name": name, "private": True, "default_branch": "main"}
+        status, made = self._ask(visitor.vantage, token, "POST", f"https://{host}/api/v1/user/repos", asked)
+        if status != HTTPStatus.CREATED:
+            cure = "allow users to create repositories (`MAX_CREATION_LIMIT`), and check Gitea's volume"
+            raise Found([Finding(_GITEA, "RepositoryRefused", f"HTTP {status}: {str(made)[:200]}", cure)])
+        path = made["full_name"]
+        repository = Repository(
+            f"https://{host}/{path}.git", token, visitor.vantage, self._roots, self._folder
+        )
+        self._of[self._note(name)] = f"https://{host}/api/v1/repos/{path}", repository
+        return repository
+
+    def _take_away(self, name: str) -> None:
+        url, one = self._of[name]
+        status, _ = self._ask(one.vantage, one.token, "DELETE", url)
+        # Without its user, the token is refused and the repository is gone.
+        if status not in {HTTPStatus.NO_CONTENT, HTTPStatus.NOT_FOUND, HTTPStatus.UNAUTHORIZED}:
+            raise CannotObserve(f"the removal of {one.url}", one.vantage.name, f"HTTP {status}")
+
+    def _ask(
+        self, vantage: Vantage, token: Secret, method: str, url: str, body: object = None
+    ) -> tuple[int, Any]:
+        headers = {"Authorization": f"token {token.reveal()}"}
+        return web.ask(vantage, method, url, body, headers, roots=self._roots, timeout=_SECONDS)
+
+
+def _token(visitor: Walker, host: str, name: str) -> Secret:
+    """Fill in the form for a new access token, which the next page shows."""
+    url = f"https://{host}{_TOKENS}"
+    page = visitor.get(url)
+    if isinstance(page, Page) and page.status == HTTPStatus.OK:
+        inputs = (each.attributes for each in elements(page.text))
+        against_forgery = {
+            each["name"]: each.get("value", "") for each in inputs if each.get("name") == "_csrf"
+        }
+        sent = visitor.post(url, {"name": name, **_SCOPES, **against_forgery})
+        page = visitor.follow(sent, lambda location: location != url)
+    if isinstance(page, Page) and (token := written(page.text, "flash-info")):
+        return Secret("gitea-token", token)
+    why = (isinstance(page, Page) and written(page.text, "flash-error")) or str(page)
+    raise Found([Finding(_GITEA, "TokenRefused", f"{_TOKENS} shows no new token: {why}", "see Gitea's log")])

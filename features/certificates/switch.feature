@@ -1,0 +1,22 @@
+@conformance
+@needs:acme @needs:product=cert-manager
+Feature: The issuer can be switched between staging and production
+  A copy of the planned issuer is switched, with the same account key and solvers. The websites keep their certificates.
+
+  When this fails, no certificate is issued after the next switch of the environment.
+  Not covered: the certificates from before a switch, which stay until their Secrets are deleted.
+
+  @id:switch-registers-account
+  Scenario: After a switch, the issuer has an account at the other environment
+    Given a Ready copy of the planned issuer
+    When the copy is switched to the other environment
+    Then it is Ready with an account of that environment
+
+  @id:switch-issues-certificate
+  @needs:dns @needs:ingress @needs:probe @needs:vips.ingress
+  Scenario: After a switch, a new website has a certificate of the other environment
+    Given the other environment is staging, or has no rate limits
+    And a Ready copy of the planned issuer
+    When the copy is switched to the other environment
+    Then it is Ready with an account of that environment
+    And a website that names the copy serves a chain of that environment

@@ -1,0 +1,11 @@
+@conformance
+Feature: A volume moves with its pod
+  When this fails, an application stays down, or starts empty, after its node was drained.
+  Not covered: a node that fails while the volume is attached.
+
+  @id:volume-moves
+  @needs:probe @needs:storage @needs:workers=2
+  Scenario: A pod on another worker reads what the previous pod wrote
+    Given a pod has written a file to a volume that is not the disk of its node
+    When the pod is replaced by one on another worker
+    Then that pod reads the same file

@@ -1,0 +1,99 @@
+"""The issuer can be switched between staging and production."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+import pytest
+from pytest_bdd import given, scenarios, then, when
+
+from clusterspec.inventory import Acme, AcmeEnvironment, Planned
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import part
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.pki import accounts, tls
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.waiting import Timeouts
+from clusterspec.steps.vocabulary.certificates import PORT, roots_of, verified
+from clusterspec.steps.vocabulary.websites import MakeWebsites
+from clusterspec.steps.wiring import SayUnsupported, Scratch, Wait
+
+scenarios("certificates/switch.feature")
+
+
+@dataclass(frozen=True, slots=True)
+class IssuerCopy:
+    """A ClusterIssuer like the planned one, with the name of the scenario's namespace, which owns it."""
+
+    scratch: Scratch
+    api: Api
+    planned: str
+
+    def use(self, environment: AcmeEnvironment) -> None:
+        """Create it, or change its directory."""
+        name = self.scratch.namespace
+        owner = part(self.api.get(f"the namespace {name}", f"/api/v1/namespaces/{name}") or {}, "metadata")
+        # Without a key of its own it leaves no Secret, and adds no account in each run.
+        changed = {"server": environment.directory, "disableAccountKeyGeneration": True}
+        spec = {"acme": {**accounts.settings(self.api, self.planned), **changed}}
+        self.scratch.apply("issuer_copy.yaml", name=name, owner=owner["uid"], spec=spec)
+
+
+def _registered(copy: IssuerCopy, environment: AcmeEnvironment, eventually: Wait) -> tuple[Finding, ...]:
+    return eventually(
+        lambda: accounts.lacking(copy.api, copy.scratch.namespace, environment.directory, copy.planned),
+        lambda found: not found,
+        expected=f"a copy of {copy.planned} has an account at {environment.host}",
+        timeouts="secret_synced",
+    )
+
+
+@pytest.fixture
+def issuer_copy(scratch: Scratch, api: Api, acme: Acme) -> IssuerCopy:
+    """The scenario's copy of the planned issuer."""
+    return IssuerCopy(scratch, api, acme.issuer)
+
+
+@given("the other environment is staging, or has no rate limits")
+def other_can_be_asked(acme: Acme, unsupported: SayUnsupported) -> None:
+    if acme.other is acme.production and acme.other.is_limited:
+        unsupported("a cluster on staging spends no certificate of production's rate limits")
+    roots_of(acme, acme.other, unsupported)
+
+
+@given("a Ready copy of the planned issuer")
+def ready_copy(issuer_copy: IssuerCopy, acme: Acme, eventually: Wait) -> None:
+    issuer_copy.use(acme.chosen)
+    _registered(issuer_copy, acme.chosen, eventually)
+
+
+@when("the copy is switched to the other environment")
+def copy_is_switched(issuer_copy: IssuerCopy, acme: Acme) -> None:
+    issuer_copy.use(acme.other)
+
+
+@then("it is Ready with an account of that environment")
+def copy_has_account(issuer_copy: IssuerCopy, acme: Acme, eventually: Wait) -> None:
+    assert _registered(issuer_copy, acme.other, eventually) == ()
+
+
+@then("a website that names the copy serves a chain of that environment")
+def website_has_other_chain(
+    scratch: Scratch,
+    make_website: MakeWebsites,
+    workstation: Vantage,
+    inventory: Planned,
+    eventually: Wait,
+    within_issuance: Timeouts,
+) -> None:
+    site, other = make_website("other", secret="other"), inventory.acme.other  # noqa: S106 - a Secret's name
+    scratch.apply(
+        "certificate.yaml", name=site.secret, host=site.host, issuer=scratch.namespace, renew_before=""
+    )
+    eventually(
+        lambda: tls.handshake(workstation, str(inventory.vips.ingress), PORT, site.host, other.roots),
+        verified,
+        expected=f"{site.host} has a certificate of {other.host}",
+        timeouts=within_issuance,
+        vantage=workstation.name,
+    )

@@ -1,0 +1,51 @@
+"""Users keep their repositories in Gitea."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Protocol
+
+from pytest_bdd import given, parsers, scenarios, then, when
+
+from clusterspec.probes.oidc.relying_party import SignedIn
+from clusterspec.probes.oidc.walk import Walker
+from clusterspec.steps.vocabulary.people import People
+from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.relying_parties import GetParty, SignIn
+
+scenarios("platform/git_server.feature")
+
+
+class Repository(Protocol):
+    """The user's repository. Both methods return the hash of the commit, or fail with a finding."""
+
+    def push(self, megabytes: int) -> str: ...
+    def clone(self) -> str: ...
+
+
+@given(
+    "a new user has signed in to Gitea, and created an access token and a private repository",
+    target_fixture="own_repository",
+)
+def user_with_repository(
+    relying_party: GetParty,
+    people: People,
+    sign_in: SignIn,
+    new_repository: Callable[[Walker, str], Repository],
+) -> Repository:
+    attempt = sign_in(relying_party("Gitea"), people.make())
+    assert isinstance(outcome := attempt.returns(), SignedIn), f"Gitea does not sign the user in: {outcome}"
+    return new_repository(attempt.visitor, attempt.party.host)
+
+
+@when(
+    parsers.parse("the user pushes a commit of {megabytes:d} MB from the public internet"),
+    target_fixture="commit",
+)
+def pushes(own_repository: Repository, record: Recorder, megabytes: int) -> str:
+    return record("the pushed commit", own_repository.push(megabytes))
+
+
+@then("a new clone has the same commit")
+def clone_has_commit(own_repository: Repository, record: Recorder, commit: str) -> None:
+    assert record("the cloned commit", own_repository.clone()) == commit

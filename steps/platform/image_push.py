@@ -1,0 +1,53 @@
+"""Nodes pull the images that are pushed to the registry."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from pytest_bdd import parsers, scenarios, then, when
+
+from clusterspec.inventory import Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import part, parts
+from clusterspec.probes.kubernetes import Api
+from clusterspec.steps.vocabulary.images import PULLER
+from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.wiring import Scratch, Wait
+
+scenarios("platform/image_push.feature")
+
+_CURE = "the node must resolve the registry's name, reach it, and trust the root of its certificate"
+
+
+@when(
+    parsers.parse("an image with a layer of {megabytes:d} MB is pushed to the registry"),
+    target_fixture="reference",
+)
+def image_is_pushed(
+    push_image: Callable[[int, str], str], api: Api, inventory: Planned, record: Recorder, megabytes: int
+) -> str:
+    name = inventory.workers[0].name
+    node = part(api.get(f"the node {name}", f"/api/v1/nodes/{name}") or {}, "status", "nodeInfo")
+    return record("the pushed image", push_image(megabytes, str(node["architecture"])))
+
+
+@then("a worker pulls that image by its digest")
+def worker_pulls(scratch: Scratch, api: Api, inventory: Planned, eventually: Wait, reference: str) -> None:
+    node = inventory.workers[0].name
+    scratch.apply("pull_only.yaml", name=PULLER, node=node, image=reference)
+    eventually(
+        lambda: _unpulled(api, scratch.namespace, node),
+        lambda found: not found,
+        expected=f"{node} has pulled {reference}",
+        timeouts="image_pulled",
+    )
+
+
+def _unpulled(api: Api, namespace: str, node: str) -> tuple[Finding, ...]:
+    pod = api.get(f"the pod {PULLER}", f"/api/v1/namespaces/{namespace}/pods/{PULLER}") or {}
+    if any(each.get("imageID") for each in parts(pod, "status", "containerStatuses")):
+        return ()
+    events = kubernetes.events(api, namespace)
+    failures = (each.message for each in events if each.message.startswith("Failed to pull"))
+    return (Finding(f"Node {node}", "ImageNotPulled", next(failures, "its kubelet reports no pull"), _CURE),)

@@ -1,0 +1,38 @@
+"""Firecrawl reads websites."""
+
+from __future__ import annotations
+
+from http import HTTPStatus
+
+from pytest_bdd import given, scenarios, then
+
+from clusterspec.inventory import Planned
+from clusterspec.probes.oidc.pages import written
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.web import firecrawl, http
+from clusterspec.steps.vocabulary.record import Recorder, no_findings
+
+scenarios("platform/scraping.feature")
+
+
+def _site(inventory: Planned) -> str:
+    return f"https://{inventory.host_of('test-app')}/"
+
+
+@given("the heading that the test website shows to a visitor", target_fixture="heading")
+def heading_of_site(workstation: Vantage, inventory: Planned, record: Recorder) -> str:
+    page = http.get(workstation, _site(inventory), verify=inventory.public_roots or True)
+    assert _heading(page), f"the test website shows no heading: {page}"
+    return record("the heading", _heading(page), workstation)
+
+
+def _heading(page: object) -> str:
+    if isinstance(page, http.Response) and page.status == HTTPStatus.OK:
+        return written(page.text, "h1", "h2", "p")
+    return ""
+
+
+@then("Firecrawl returns that website as Markdown, with this heading")
+def firecrawl_scrapes(workstation: Vantage, inventory: Planned, heading: str) -> None:
+    origin = f"https://{inventory.host_of('firecrawl')}"
+    no_findings(firecrawl.unscraped(workstation, origin, _site(inventory), heading, inventory.public_roots))

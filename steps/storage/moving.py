@@ -1,0 +1,109 @@
+"""A volume moves with its pod."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+import pytest
+from pytest_bdd import given, scenarios, then, when
+
+from clusterspec.inventory import Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.cluster import storage
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.kubernetes import Api, Pod
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.vocabulary.record import no_findings
+from clusterspec.steps.wiring import InPod, SayUnsupported, Scratch, Wait
+
+scenarios("storage/moving.feature")
+
+CLAIM, FIRST, SECOND = "moved", "keeper", "next-keeper"
+FILE = "/kept/note"
+_CURE = "see the logs of the CSI driver, and compare the volume's node affinity with the topology labels of the workers"
+_SAME = "its volumes must be the same storage on every node"
+
+
+@dataclass(frozen=True, slots=True)
+class Keepers:
+    """The pods that mount the scenario's volume, one after the other."""
+
+    scratch: Scratch
+    api: Api
+    image: str
+    class_name: str
+    eventually: Wait
+
+    def start(self, name: str, avoids: str = "") -> Pod:
+        """Start one, on another node than `avoids`, and wait until it is Ready."""
+        self.scratch.apply("keeper.yaml", name=name, claim=CLAIM, image=self.image, avoids=avoids)
+        self.eventually(
+            lambda: self._unmounted(name, avoids),
+            lambda found: not found,
+            expected=f"the pod {name} is Ready with its volume",
+            timeouts="volume_mounted",
+        )
+        return self._pods(name)[0]
+
+    def volumes(self) -> list[storage.Volume]:
+        """Return the volume of the claim, if it has one."""
+        return [one for one in storage.volumes(self.api) if one.claim == f"{self.scratch.namespace}/{CLAIM}"]
+
+    def finding(self, reason: str, message: str, remediation: str) -> Finding:
+        """Return a finding about the StorageClass."""
+        return Finding(f"StorageClass {self.class_name}", reason, message, remediation)
+
+    def _pods(self, name: str) -> tuple[Pod, ...]:
+        return kubernetes.pods(self.api, self.scratch.namespace, f"app={name}")
+
+    def _unmounted(self, name: str, avoids: str) -> tuple[Finding, ...]:
+        if any(pod.ready for pod in self._pods(name)):
+            return ()
+        events = sorted(kubernetes.events(self.api, self.scratch.namespace), key=lambda each: each.last)
+        said = next(
+            (each.message for each in reversed(events) if each.type == "Warning"), "the pod is not Ready"
+        )
+        return (self.finding("VolumeNotMoved" if avoids else "VolumeNotMounted", said, _CURE),)
+
+
+@pytest.fixture
+def keepers(
+    scratch: Scratch, api: Api, pod_image: str, inventory: Planned, eventually: Wait
+) -> Iterator[Keepers]:
+    """A PersistentVolumeClaim for pods that move; its volume is deleted with it."""
+    class_name = inventory.storage.moving_class_name or inventory.storage.class_name
+    scratch.apply("kept_volume.yaml", name=CLAIM, class_name=class_name)
+    made = Keepers(scratch, api, pod_image, class_name, eventually)
+    yield made
+    for volume in made.volumes():
+        scratch.apply("volume_to_delete.yaml", name=volume.name)
+
+
+@given("a pod has written a file to a volume that is not the disk of its node", target_fixture="first")
+def first_pod_writes(keepers: Keepers, scratch: Scratch, in_pod: InPod, unsupported: SayUnsupported) -> Pod:
+    pod = keepers.start(FIRST)
+    _write(keepers, in_pod(scratch.namespace, FIRST), unsupported)
+    return pod
+
+
+def _write(keepers: Keepers, pod: Vantage, unsupported: SayUnsupported) -> None:
+    if any(one.node for one in keepers.volumes()):
+        unsupported(f"the volumes of {keepers.class_name} are disks of single nodes")
+    done = pod.run(["sh", "-c", f"echo {keepers.scratch.namespace} > {FILE}"])
+    assert done.returncode == 0, done
+
+
+@when("the pod is replaced by one on another worker", target_fixture="second")
+def pod_is_replaced(keepers: Keepers, scratch: Scratch, first: Pod) -> Pod:
+    scratch.delete("Pod", FIRST)
+    return keepers.start(SECOND, avoids=first.node)
+
+
+@then("that pod reads the same file")
+def second_pod_reads(keepers: Keepers, scratch: Scratch, in_pod: InPod, first: Pod, second: Pod) -> None:
+    done = in_pod(scratch.namespace, SECOND).run(["cat", FILE])
+    said = f"a pod on {second.node} does not read what one on {first.node} wrote: {done}"
+    no_findings(
+        [] if done.stdout.strip() == scratch.namespace else [keepers.finding("DataLeftBehind", said, _SAME)]
+    )
