@@ -61,17 +61,22 @@ def repository(chosen: Sequence[str]) -> Path:
         return paths.PLATFORM
     files = _files(paths.PLATFORM)
     for variant in variants.load(chosen):
-        for path in variant.without_files:
-            if not (gone := [name for name in files if Path(name).is_relative_to(path)]):
-                raise _outdated(variant, f"platform/{path} does not exist")
-            files = {name: found for name, found in files.items() if name not in gone}
-        files |= _files(variant.folder / "platform")
-        for edit in variant.edits:
-            text, mode = files.get(edit.file, (b"", 0))
-            files[edit.file] = _edited(text.decode(), edit, variant).encode(), mode
+        _change(files, variant)
     listed = "".join(f"  - {found[1]}\n" for name in sorted(files) if (found := _OF_FLUX.fullmatch(name)))
     files[_ROOT] = (_LISTED.sub("", files[_ROOT][0].decode()) + listed).encode(), 0o644
     return _kept("platform", files)
+
+
+def _change(files: dict[str, tuple[bytes, int]], variant: Variant) -> None:
+    for path in variant.without_files:
+        if not (gone := [name for name in files if Path(name).is_relative_to(path)]):
+            raise _outdated(variant, f"platform/{path} does not exist")
+        for name in gone:
+            del files[name]
+    files.update(_files(variant.folder / "platform"))
+    for edit in variant.edits:
+        text, mode = files.get(edit.file, (b"", 0))
+        files[edit.file] = _edited(text.decode(), edit, variant).encode(), mode
 
 
 def _files(folder: Path) -> dict[str, tuple[bytes, int]]:

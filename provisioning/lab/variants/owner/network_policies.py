@@ -1,0 +1,79 @@
+"""The part of the CNI that enforces NetworkPolicies, as Terraform's Helm provider leaves a release."""
+
+from __future__ import annotations
+
+import base64
+import gzip
+import json
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.jsonobjects import part
+from clusterspec.probes.outcomes import TimedOut
+from clusterspec.probes.web import http
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.units import rollout
+
+if TYPE_CHECKING:
+    from clusterspec.provisioning.lab.lab import Lab
+
+RELEASE = "flannel"
+MANAGER = "terraform-provider-helm_v3.1.0_x5"
+"""Helm names its field manager after the running program."""
+_PODS = "/api/v1/namespaces/flux-system/pods"
+_ARTIFACTS = 9090
+
+
+def install(lab: Lab) -> None:
+    """Apply the objects, and Helm's record of them."""
+    manifest = lab.render("cni_release.yaml", release=RELEASE)
+    options = ("--server-side", "--force-conflicts", f"--field-manager={MANAGER}")
+    lab.kubectl("apply", *options, "-f", "-", stdin=f"{manifest}\n---\n{_record(manifest)}")
+
+
+def _record(manifest: str) -> str:
+    release = {
+        "name": RELEASE,
+        "namespace": "kube-system",
+        "version": 1,
+        "info": {"status": "deployed", "description": "Install complete"},
+        "chart": {"metadata": {"apiVersion": "v2", "name": RELEASE, "version": "0.1.0"}},
+        "manifest": manifest,
+    }
+    packed = base64.b64encode(gzip.compress(json.dumps(release).encode(), mtime=0))
+    metadata = {
+        "name": f"sh.helm.release.v1.{RELEASE}.v1",
+        "namespace": "kube-system",
+        "labels": {"name": RELEASE, "owner": "helm", "status": "deployed", "version": "1"},
+    }
+    secret = {"apiVersion": "v1", "kind": "Secret", "type": "helm.sh/release.v1", "metadata": metadata}
+    return json.dumps({**secret, "data": {"release": base64.b64encode(packed).decode()}})
+
+
+def unenforced(lab: Lab) -> tuple[str, ...]:
+    """Return why Flux' artifacts are not shown to be served to their own node, and hidden from another."""
+    pods = lab.api().list("the pods of source-controller", _PODS, labelSelector="app=source-controller")
+    if not (pods and (address := part(pods[0], "status").get("podIP"))):
+        return ("source-controller has no address",)
+    url, own = f"http://{address}:{_ARTIFACTS}/", part(pods[0], "spec")["nodeName"]
+    other = next(host.name for host in lab.nodes if host.name != own)
+    answers = {node: http.get(lab.vantage(node), url, timeout=2.0) for node in (own, other)}
+    enforced = isinstance(answers[own], http.Response) and isinstance(answers[other], TimedOut)
+    return () if enforced else tuple(f"{url} from {node}: {answer}" for node, answer in answers.items())
+
+
+UNITS: tuple[Unit[Lab], ...] = (
+    Unit(
+        name="cni_release",
+        layer=Layer.INFRASTRUCTURE,
+        needs=("nodes", "operator_access", "controller_manager", "scheduler"),
+        start=install,
+        gate=rollout.complete("kube-system", "daemonset/flannel-agent"),
+    ),
+    Unit(
+        name="network_policies",
+        layer=Layer.SERVICES,
+        needs=("flux", "cni_release"),
+        gate=Gate(observe=unenforced, expected="Flux' NetworkPolicies are enforced", timeouts="cni"),
+    ),
+)

@@ -1,0 +1,12 @@
+apiVersion: kustomize.toolkit.fluxcd.io/v1
+kind: Kustomization
+metadata: {name: tofu-controller, namespace: flux-system}
+spec:
+  interval: 1h
+  retryInterval: 5s
+  timeout: 5m
+  path: ./k8s/tofu-controller
+  prune: true
+  wait: true
+  sourceRef: {kind: GitRepository, name: flux-system}
+  postBuild: {substituteFrom: [{kind: ConfigMap, name: cluster-settings}]}
