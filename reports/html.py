@@ -7,7 +7,18 @@ import hashlib
 from pathlib import Path
 
 from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import charts, graphs, pages, results, roots, summary, timeline, trends, view
+from clusterspec.reports import (
+    charts,
+    graphs,
+    pages,
+    results,
+    roadmap,
+    roots,
+    summary,
+    timeline,
+    trends,
+    view,
+)
 from clusterspec.reports.judge import Judged
 from clusterspec.reports.model import Run, Verdict
 from clusterspec.reports.past import past
@@ -31,6 +42,7 @@ def render(run: Run, judged: Judged, folder: Path, redactor: Redactor) -> str:
     shown = view.chapters(judged, folder, redactor, charts.of_chapters(runs) if runs[1:] else {}, stories)
     found = roots.roots(run, judged)
     names = {each.scenario.id: each.scenario for each in judged.results}
+    goals = roadmap.lines(run, judged)
     return pages.template("index.html").render(
         run=run,
         judged=judged,
@@ -38,6 +50,8 @@ def render(run: Run, judged: Judged, folder: Path, redactor: Redactor) -> str:
         down=summary.down(found),
         also_broken=roots.also_broken(judged, found),
         run_reasons=roots.own_reasons(judged, found),
+        roadmap_sections=roadmap.sections(goals),
+        roadmap_counts=roadmap.counts(goals),
         pinned=pinned(run),
         mood="red" if judged.red else "attention" if judged.planned_passing else "green",
         chapters=shown,
@@ -54,7 +68,10 @@ def render(run: Run, judged: Judged, folder: Path, redactor: Redactor) -> str:
         scenario_of=names,
         pytest_page=PYTEST_PAGE if (folder / PYTEST_PAGE).is_file() else "",
         verdicts=_SHOWN_ORDER,
-        style=pages.file("shared.css") + pages.file("style.css") + pages.file("causes.css"),
+        style=pages.file("shared.css")
+        + pages.file("style.css")
+        + pages.file("causes.css")
+        + pages.file("roadmap.css"),
         script=pages.file("script.js"),
         script_hash=_hash(pages.file("script.js")),
     )

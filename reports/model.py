@@ -300,6 +300,28 @@ class Pin:
 
 
 @dataclass(frozen=True, slots=True)
+class RoadmapLine:
+    """One line of a roadmap. ``note`` says what its scenarios leave open.
+
+    ``scenarios`` are the ids of all that decide it, selected or not; ``planned`` those that are not built yet.
+    """
+
+    section: str
+    text: str
+    scenarios: tuple[str, ...] = ()
+    planned: tuple[str, ...] = ()
+    note: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Roadmap:
+    """The owner's roadmap as it was when the run began."""
+
+    title: str
+    lines: tuple[RoadmapLine, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
 class Run:
     """Everything that one run recorded.
 
@@ -349,3 +371,4 @@ class Run:
     graphs: tuple[Graph, ...] = ()
     expected: Mapping[str, int] = field(default_factory=dict[str, int])
     """Only in a run from before there were pins: the least number of scenarios of each profile."""
+    roadmap: Roadmap | None = None

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import codec, roots
+from clusterspec.reports import codec, roadmap, roots
 from clusterspec.reports.judge import Judged, Result, profiles
 from clusterspec.reports.model import Run, Scenario, Verdict
 from clusterspec.reports.pins import pinned
@@ -79,6 +79,7 @@ def results(run: Run, judged: Judged) -> dict[str, Any]:
             for root in found
         ],
         "also_broken": [codec.to_json(each) for each in roots.also_broken(judged, found)],
+        "roadmap": roadmap.document(run, judged),
         "unsupported": {capability: list(names) for capability, names in judged.unsupported.items()},
         "stand_ins": [codec.to_json(each) for each in run.stand_ins],
         "facts": codec.to_json(run.facts),

@@ -16,6 +16,7 @@ from clusterspec.inventory import (
     checks_observability,
     checks_public,
     checks_rebuild,
+    checks_roadmap,
 )
 from clusterspec.inventory.finding import Finding
 
@@ -27,6 +28,7 @@ CHECKS = (
     *checks_observability.CHECKS,
     *checks_rebuild.CHECKS,
     *checks_extra.CHECKS,
+    *checks_roadmap.CHECKS,
 )
 
 

@@ -59,6 +59,8 @@ class Cluster(Table):
     in their profile, and are *planned* instead of red; the report says when one passes"""
     variants: tuple[kinds.Label, ...] = ()
     """only in the lab: its [variants](../docs/lab.md#variants), such as `"owner"`"""
+    roadmap: kinds.Roadmap | None = None
+    """the [roadmap](../docs/roadmap.md) in the report: `"platform"`, which is shipped, or your own file"""
 
 
 @dataclass(frozen=True, slots=True)

@@ -177,6 +177,11 @@ def _file(path: Path, info: ValidationInfo) -> Path:
     return _placed(path, info, fits, "readable file")
 
 
+def _roadmap(raw: object, info: ValidationInfo) -> str | Path:
+    text = _text(raw)
+    return text if text == "platform" else _file(Path(text), info)
+
+
 def _folder(path: Path, info: ValidationInfo) -> Path:
     return _placed(path, info, Path.is_dir, "folder")
 
@@ -264,6 +269,12 @@ File = Annotated[
     BeforeValidator(_text),
     AfterValidator(_file),
     Field(description=f"{_PATH} file that can be read"),
+]
+Roadmap = Annotated[
+    str | Path,
+    PlainValidator(_roadmap, json_schema_input_type=str),
+    PlainSerializer(str, when_used="json"),
+    Field(description=f'"platform", or {_PATH} roadmap'),
 ]
 Command = Annotated[
     tuple[Text, ...],

@@ -3,17 +3,22 @@
 from __future__ import annotations
 
 import json
+import posixpath
 import secrets
 import time
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.cluster import resources
+from clusterspec.probes.jsonobjects import part, parts
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.web import http
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
     from pathlib import Path
 
+    from clusterspec.probes.cluster.kubeapi import Api
     from clusterspec.probes.vantage import Vantage
 
 _OK = 200
@@ -49,6 +54,9 @@ MARKS = {
     "qBittorrent": ("/", b"qBittorrent"),
 }
 """The path to request from each product, and the text that identifies its answer."""
+LOGINS = {"Jellyfin": "/sso/OID/start/{provider}", "Paperless-ngx": "/accounts/oidc/{provider}/login/"}
+"""Where a login begins: Jellyfin's plugin for SSO, and django-allauth with a login on GET. The other products rely on
+forward authentication, so it begins at "/"."""
 
 
 def product(
@@ -87,4 +95,29 @@ def send_span(
         headers={"Content-Type": "application/json"},
         body=json.dumps({"resourceSpans": [batch]}).encode(),
         timeout=timeout,
+    )
+
+
+def printed(vantage: Vantage, command: Sequence[str], folder: Path) -> tuple[str, ...]:
+    """Return the lines that a command prints in a folder, in at most 30 s. Raises CannotObserve if it fails."""
+    done = vantage.run(["sh", "-c", 'cd "$0" && exec "$@"', str(folder), *command])
+    if done.returncode:
+        raise CannotObserve(f"the output of {command[0]}", vantage.name, str(done))
+    return tuple(line for line in done.stdout.splitlines() if line.strip())
+
+
+def volume_names(api: Api) -> tuple[str, ...]:
+    """Return the names of the PersistentVolumes. Raises CannotObserve."""
+    found = api.list("the PersistentVolumes", "/api/v1/persistentvolumes", metadata=True)
+    return tuple(each["metadata"]["name"] for each in found)
+
+
+def applied_folders(api: Api) -> tuple[str, ...]:
+    """Return the paths of tofu-controller's Terraform objects that are Ready. Raises CannotObserve."""
+    return tuple(
+        posixpath.normpath(part(item, "spec").get("path") or ".")
+        for kind in resources.served(api, "Terraform.infra.contrib.fluxcd.io")
+        for item in api.list("the Terraform objects", f"{kind.path}/{kind.plural}")
+        for each in parts(item, "status", "conditions")
+        if (each.get("type"), each.get("status")) == ("Ready", "True")
     )

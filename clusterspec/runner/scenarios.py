@@ -49,18 +49,23 @@ def prepare(file: Path, inventory: Callable[[], Inventory]) -> None:
 
 def promised(folder: Path, inventory: Callable[[], Inventory]) -> dict[str, frozenset[str]]:
     """The tags of every scenario that the feature files have for this inventory, by id."""
-    found: dict[str, frozenset[str]] = {}
+    return {str(name): tags for name, tags in named(folder, inventory).items()}
+
+
+def named(folder: Path, inventory: Callable[[], Inventory]) -> dict[Name, frozenset[str]]:
+    """As `promised`, by whole names."""
+    found: dict[Name, frozenset[str]] = {}
     for file in sorted(folder.rglob("*.feature")):
         if str(file) not in features:
             prepare(file, inventory)
-        feature = features.get(str(file))
+        feature, place = features.get(str(file)), file.relative_to(folder).with_suffix("").as_posix()
         for each in feature.scenarios.values() if feature else ():
             tags = each.tags | each.feature.tags | (each.rule.tags if each.rule else set[str]())
             given = min((tag.removeprefix(ID) for tag in each.tags if tag.startswith(ID)), default="")
             for table in each.examples or (None,):
                 whole = frozenset(tags | (_tags_of(table) if table is not None else set[str]()))
                 for values in table.examples if table is not None else ((),):
-                    found[str(Name("", given, ", ".join(values)))] = whole
+                    found[Name(place, given, ", ".join(values))] = whole
     return found
 
 

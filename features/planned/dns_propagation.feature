@@ -12,3 +12,15 @@ Feature: New host names resolve at once
   @needs:dns @needs:services.test-app @needs:vantages.vps.address @needs:vips.dns
   Scenario: The parent zone has the cluster's names
     Then from the public internet the parent zone has the test website's address
+
+  @id:planned-short-refresh
+  @needs:cluster.domain @needs:vantages.vps.address @needs:vips.dns
+  Scenario: The VPS asks for changes every few minutes
+    Then the SOA at the VPS has a refresh of 5 to 10 minutes
+
+  @id:planned-technitium
+  @needs:cluster.domain @needs:vantages.vps.address @needs:vips.dns
+  Scenario: Technitium is the primary
+    Given the ready pods of Technitium
+    Then one of them is behind the DNS VIP
+    And the VPS has the primary's serial

@@ -2,7 +2,7 @@
 @needs:acme @needs:internet
 Feature: The planned services answer from the public internet
   When this fails, users see an error page or a certificate warning.
-  Not covered: sign-in, stored data.
+  Not covered: the end of a login, stored data.
 
   @id:planned-service
   Scenario Outline: <service> (<what for>) is reachable
@@ -23,3 +23,23 @@ Feature: The planned services answer from the public internet
       | Guacamole          | remote desktops         |
       | Paperless-ngx      | documents               |
       | ActivityWatch      | how time is spent       |
+
+  @id:planned-service-login
+  @needs:services.identity.host
+  Scenario Outline: <service> sends its visitors to the identity provider
+    Then from the public internet a login to <service> leads to the identity provider
+
+    Examples:
+      | service       |
+      | Jellyfin      |
+      | Radarr        |
+      | Sonarr        |
+      | Prowlarr      |
+      | Bazarr        |
+      | Paperless-ngx |
+
+  @id:planned-own-website
+  @needs:dns @needs:vips.ingress
+  Scenario: The cluster serves the website of the parent domain
+    Then the public internet gets the ingress controller's certificate for the parent domain
+    And "https://{dns.parent}/" answers from the public internet

@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
-from pytest_bdd import scenarios, then
+from pytest_bdd import parsers, scenarios, then
 
 from clusterspec.inventory import Planned
-from clusterspec.probes.nameservers import dns
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.nameservers import dns, powerdns
 from clusterspec.probes.nameservers.powerdns import API_PORT
 from clusterspec.probes.network import tcp
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.workloads.products import Running
 from clusterspec.steps.vocabulary.names import Names, given_only
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.wiring import At
@@ -34,6 +36,24 @@ def parent_zone_has_the_address(
         f"{host} at the parent zone", dns.query(internet, server, host, "A", recurse=False), internet
     )
     assert given_only(answer, names.vps), str(answer)
+
+
+@then(parsers.parse("the SOA at the VPS has a refresh of {least:d} to {most:d} minutes"))
+def refresh_is_short(names: Names, record: Recorder, least: int, most: int) -> None:
+    found = record("the SOA at the VPS", names.soa(names.at_vps), names.internet)
+    assert least * 60 <= found.refresh <= most * 60, str(found)
+
+
+@then("one of them is behind the DNS VIP")
+def is_the_primary(api: Api, names: Names, record: Recorder, running: tuple[Running, ...]) -> None:
+    pod = record("the pod behind the DNS VIP", powerdns.pod(api, running[0].namespace, names.primary))
+    assert pod.name in {each.name for each in running}, str(pod)
+
+
+@then("the VPS has the primary's serial")
+def serials_agree(names: Names, record: Recorder) -> None:
+    found = record("the serials", [names.soa(names.at_primary).serial, names.soa(names.at_vps).serial])
+    assert found[0] == found[1]
 
 
 def _parent(inventory: Planned) -> str:

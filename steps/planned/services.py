@@ -8,8 +8,13 @@ from pytest_bdd import parsers, scenarios, then
 
 from clusterspec.inventory import Acme, Planned
 from clusterspec.probes import planned
+from clusterspec.probes.pki import tls
+from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.planned import Answered
 from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.web import pages
+from clusterspec.probes.web.pages import Page
+from clusterspec.steps.vocabulary.certificates import PORT
 from clusterspec.steps.vocabulary.record import Recorder
 
 scenarios("planned/services.feature")
@@ -22,6 +27,41 @@ def service_answers(
     host = _host(inventory, service)
     answer = record(f"https://{host}", planned.product(internet, host, service, acme.chosen.roots), internet)
     assert isinstance(answer, Answered) and answer.itself, f"{host}: {answer}"  # noqa: PT018 - one claim
+
+
+@then(parsers.parse("from the public internet a login to {service} leads to the identity provider"))
+def login_leads_to_provider(
+    internet: Vantage, inventory: Planned, acme: Acme, record: Recorder, service: str
+) -> None:
+    path = planned.LOGINS.get(service, "/").format(provider=inventory.identity.kind)
+    page = pages.visit(internet, f"https://{_host(inventory, service)}{path}", acme.chosen.roots, abroad=True)
+    assert _signs_in_at(record(f"a login to {service}", page, internet), inventory.host_of("identity")), str(
+        page
+    )
+
+
+def _signs_in_at(page: object, host: str) -> bool:
+    return isinstance(page, Page) and page.asks == f"a sign-in at {host}"
+
+
+@then("the public internet gets the ingress controller's certificate for the parent domain")
+def own_website_is_in_cluster(
+    workstation: Vantage, internet: Vantage, inventory: Planned, acme: Acme, record: Recorder
+) -> None:
+    host, roots = inventory.dns.parent, acme.chosen.roots
+    shown = {
+        "at the ingress VIP": tls.handshake(workstation, str(inventory.vips.ingress), PORT, host, roots),
+        "in public": tls.handshake(internet, host, PORT, host, roots),
+    }
+    assert _same(*record(f"the certificates of {host}", shown).values()), "; ".join(
+        f"{place}: {one}" for place, one in shown.items()
+    )
+
+
+def _same(inside: object, outside: object) -> bool:
+    if not isinstance(inside, Handshake) or not isinstance(outside, Handshake):
+        return False
+    return inside.verified and inside.fingerprints[0] == outside.fingerprints[0]
 
 
 def _host(inventory: Planned, service: str) -> str:

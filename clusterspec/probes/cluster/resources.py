@@ -86,8 +86,21 @@ def resource(api: Api, kind: Served, namespace: str, name: str) -> Resource | No
     whole = f"{namespace}/{name}" if kind.namespaced else name
     path = f"{kind.path}{within}/{kind.plural}/{quote(name, safe='')}"
     item = api.get(f"{kind.kind} {whole}", path, optional=True)
-    if item is None:
-        return None
+    return None if item is None else _resource(kind, whole, item)
+
+
+def every(api: Api, name: str) -> tuple[Resource, ...]:
+    """Return the objects of a kind as `served` names it; none if the cluster lacks the kind. Raises CannotObserve."""
+    return tuple(
+        _resource(
+            kind, f"{item['metadata'].get('namespace', '')}/{item['metadata']['name']}".lstrip("/"), item
+        )
+        for kind in served(api, name)
+        for item in api.list(f"the {kind.plural}", f"{kind.path}/{kind.plural}")
+    )
+
+
+def _resource(kind: Served, whole: str, item: JsonObject) -> Resource:
     generation, status = part(item, "metadata").get("generation", 0), part(item, "status")
     listed = parts(status, "conditions")
     conditions = tuple(

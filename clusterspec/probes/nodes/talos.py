@@ -112,6 +112,17 @@ def dns_servers(
     return tuple(map(str, spec["dnsServers"] or ()))
 
 
+def extensions(
+    vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = 10.0
+) -> tuple[str, ...]:
+    """Return the names of a node's system extensions. Raises CannotObserve."""
+    words = ("get", "extensions", "--output", "jsonpath={.spec.metadata.name}")
+    done = vantage.run([*_talosctl(node, talosconfig), *words], timeout=timeout)
+    if done.returncode:
+        raise CannotObserve(f"the extensions of {node}", vantage.name, str(done))
+    return tuple(done.stdout.split())
+
+
 @dataclass(frozen=True, slots=True)
 class Alarm:
     """An alarm of etcd. member: its id in hex; kind: "NOSPACE" or "CORRUPT"."""

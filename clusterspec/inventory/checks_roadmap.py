@@ -1,0 +1,23 @@
+"""The file that ``cluster.roadmap`` names is a roadmap."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterspec.inventory import roadmap
+from clusterspec.inventory.cluster import Cluster
+from clusterspec.inventory.finding import Check, Finding
+
+
+def _readable(cluster: Cluster) -> Iterator[Finding]:
+    if cluster.roadmap is None or cluster.roadmap == roadmap.SHIPPED:
+        return
+    try:
+        roadmap.read(cluster.roadmap)
+    except roadmap.Invalid as error:
+        for key, found, allowed in error.findings:
+            place = f"{key} of {cluster.roadmap}" if key else cluster.roadmap
+            yield Finding("cluster.roadmap", f"{found} in {place}", allowed)
+
+
+CHECKS = (Check(_readable, ("cluster",)),)

@@ -1,0 +1,120 @@
+"""The file of a roadmap: its lines, and the scenarios that decide each. docs/roadmap.md describes the format."""
+
+from __future__ import annotations
+
+import difflib
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any, cast
+
+from clusterspec import formats, paths, userfiles
+from clusterspec.inventory.errors import shown
+from clusterspec.inventory.finding import Finding
+from clusterspec.reports.model import Roadmap, RoadmapLine
+
+SCHEMA = 1
+SHIPPED = "platform"
+"""The name of the roadmap that comes with the specification."""
+MOST_LINES = 1000
+_SHIPPED_FILE = paths.FEATURES / "roadmap.toml"
+_ALLOWED = "a roadmap: see docs/roadmap.md"
+_TEXT = "a string that is not empty"
+_WORDS = "a list of ids, features or chapters; [] if no scenario decides this line"
+
+
+class Invalid(ValueError):
+    """A file is no roadmap. The key of each finding is a place in it; empty for the whole file."""
+
+    def __init__(self, file: Path, findings: list[Finding]) -> None:
+        super().__init__(
+            "\n".join(
+                f"{file}: {f'{key}: ' if key else ''}found {found}; allowed: {allowed}"
+                for key, found, allowed in findings
+            )
+        )
+        self.findings = findings
+
+
+def file_of(named: str | Path) -> Path:
+    """Return the file that a value of ``cluster.roadmap`` names."""
+    return _SHIPPED_FILE if named == SHIPPED else Path(named)
+
+
+def read(named: str | Path) -> Roadmap:
+    """Return a roadmap whose lines have their scenarios as they are written. Raises Invalid, with every error."""
+    file = file_of(named)
+    try:
+        document = userfiles.toml(file)
+        formats.require(document, SCHEMA)
+    except userfiles.Unreadable as error:
+        raise Invalid(file, [Finding("", str(error), _ALLOWED)]) from None
+    except formats.Unknown as error:
+        raise Invalid(file, [Finding("", f"a file that cannot be read: {error}", _ALLOWED)]) from None
+    except OSError as error:
+        raise Invalid(
+            file, [Finding("", f"a file that cannot be read ({error.strerror})", _ALLOWED)]
+        ) from None
+    if findings := list(_errors(document)):
+        raise Invalid(file, findings)
+    lines = tuple(
+        RoadmapLine(section["title"], line["text"], tuple(line["scenarios"]), note=line.get("note", ""))
+        for section in document["sections"]
+        for line in section["lines"]
+    )
+    if len(lines) > MOST_LINES:
+        raise Invalid(file, [Finding("", f"{len(lines)} lines", f"at most {MOST_LINES}")])
+    return Roadmap(document.get("title", "Roadmap"), lines)
+
+
+def _errors(document: dict[str, Any]) -> Iterator[Finding]:
+    yield from _keys("", document, (formats.KEY, "title", "sections"))
+    yield from _text("title", document.get("title", "Roadmap"))
+    sections = _tables(document.get("sections"))
+    if not sections:
+        yield Finding("sections", _found(document.get("sections")), "at least one table [[sections]]")
+    for number, section in enumerate(sections):
+        place = f"sections[{number}]"
+        yield from _keys(f"{place}.", section, ("title", "lines"))
+        yield from _text(f"{place}.title", section.get("title"))
+        lines = _tables(section.get("lines"))
+        if not lines:
+            yield Finding(
+                f"{place}.lines", _found(section.get("lines")), "at least one table [[sections.lines]]"
+            )
+        for index, line in enumerate(lines):
+            yield from _of_a_line(f"{place}.lines[{index}].", line)
+
+
+def _of_a_line(place: str, line: dict[str, Any]) -> Iterator[Finding]:
+    yield from _keys(place, line, ("text", "scenarios", "note"))
+    yield from _text(f"{place}text", line.get("text"))
+    if "note" in line:
+        yield from _text(f"{place}note", line["note"])
+    words: object = line.get("scenarios")
+    if not isinstance(words, list):
+        yield Finding(f"{place}scenarios", _found(words), _WORDS)
+        return
+    for index, word in enumerate(cast("list[object]", words)):
+        yield from _text(f"{place}scenarios[{index}]", word)
+
+
+def _keys(place: str, table: dict[str, Any], known: tuple[str, ...]) -> Iterator[Finding]:
+    for key in (key for key in table if key not in known):
+        near = difflib.get_close_matches(key, known, n=1)
+        meant = f' (did you mean "{near[0]}"?)' if near else ""
+        yield Finding(f"{place}{key}", f"an unknown key{meant}", ", ".join(known))
+
+
+def _text(key: str, value: object) -> Iterator[Finding]:
+    if not isinstance(value, str) or not value.strip():
+        yield Finding(key, _found(value), _TEXT)
+
+
+def _tables(value: object) -> list[dict[str, Any]]:
+    """The tables of a list; none if it has anything else."""
+    items = cast("list[Any]", value) if isinstance(value, list) else []
+    return items if all(isinstance(each, dict) for each in items) else []
+
+
+def _found(value: object) -> str:
+    return "nothing" if value is None else shown("", value)

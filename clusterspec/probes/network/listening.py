@@ -1,0 +1,31 @@
+"""What runs and listens on a Linux machine, as /proc shows it."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.outcomes import CannotObserve
+
+if TYPE_CHECKING:
+    from clusterspec.probes.vantage import Vantage
+
+_LISTEN = "0A"
+
+
+def ports(machine: Vantage) -> tuple[int, ...]:
+    """Return the TCP ports with a listener, sorted, in at most 30 s. Raises CannotObserve."""
+    rows = (line.split() for line in _read(machine, "the listening ports", "/proc/net/tcp*").splitlines())
+    return tuple(sorted({int(row[1].rpartition(":")[2], 16) for row in rows if row[3:4] == [_LISTEN]}))
+
+
+def programs(machine: Vantage) -> frozenset[str]:
+    """Return the names of the running programs, in at most 30 s. Raises CannotObserve."""
+    return frozenset(_read(machine, "the running programs", "/proc/[0-9]*/comm").splitlines())
+
+
+def _read(machine: Vantage, what: str, pattern: str) -> str:
+    # cat fails for a process that has ended meanwhile.
+    done = machine.run(["sh", "-c", f"cat {pattern}"])
+    if not done.stdout:
+        raise CannotObserve(what, machine.name, str(done))
+    return done.stdout

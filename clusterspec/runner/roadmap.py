@@ -1,0 +1,70 @@
+"""The inventory's roadmap, with the scenarios that its words name in this specification."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+
+import pytest
+
+from clusterspec import suites
+from clusterspec.diagnosis.scenario import Name
+from clusterspec.inventory import roadmap
+from clusterspec.reports.judge import is_planned
+from clusterspec.reports.model import Roadmap, RoadmapLine
+from clusterspec.runner import layout, options, scenarios
+
+
+def recorded(config: pytest.Config) -> Roadmap | None:
+    """The roadmap for the record of a run; None if the inventory names none."""
+    cluster = options.inventory(config).cluster
+    if cluster.roadmap is None:
+        return None
+    return resolved(_read(config), _named(config), cluster.planned)
+
+
+def resolved(
+    written: Roadmap, named: Mapping[Name, frozenset[str]], planned: tuple[str, ...] = ()
+) -> Roadmap:
+    """Replace the words of each line by ids. A word that names no scenario stays, so that its line cannot hold.
+
+    named: the tags of every scenario. planned: the words of ``cluster.planned``.
+    """
+    open_ones = {str(name) for name, tags in named.items() if is_planned(tags)}
+    open_ones |= {each for word in planned for each in _ids(word, named)}
+
+    def line(one: RoadmapLine) -> RoadmapLine:
+        ids = tuple(dict.fromkeys(each for word in one.scenarios for each in _ids(word, named) or [word]))
+        return replace(one, scenarios=ids, planned=tuple(each for each in ids if each in open_ones))
+
+    return replace(written, lines=tuple(map(line, written.lines)))
+
+
+def unknown(config: pytest.Config) -> Iterator[tuple[RoadmapLine, str]]:
+    """The words of an owner's roadmap that name no scenario.
+
+    The shipped one has none: if it names a row that this inventory lacks, the line is not covered.
+    """
+    if options.inventory(config).cluster.roadmap in {None, roadmap.SHIPPED}:
+        return
+    named = _named(config)
+    for line in _read(config).lines:
+        yield from ((line, word) for word in line.scenarios if not _ids(word, named))
+
+
+def _read(config: pytest.Config) -> Roadmap:
+    try:
+        return roadmap.read(options.inventory(config).cluster.roadmap or roadmap.SHIPPED)
+    except roadmap.Invalid as error:
+        raise pytest.UsageError(str(error)) from None
+
+
+def _named(config: pytest.Config) -> dict[Name, frozenset[str]]:
+    found: dict[Name, frozenset[str]] = {}
+    for suite in layout.of(config):
+        found |= scenarios.named(suite.features, lambda: options.inventory(config))
+    return found
+
+
+def _ids(word: str, named: Mapping[Name, frozenset[str]]) -> list[str]:
+    return [str(name) for name in named if suites.selects(word, name)]

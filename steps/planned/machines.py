@@ -1,0 +1,62 @@
+"""The nodes, the hypervisor and the VPS get what is planned for them."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING, cast
+
+from pytest_bdd import given, parsers, scenarios, then
+
+from clusterspec.inventory import Planned
+from clusterspec.probes import planned
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.network import listening
+from clusterspec.probes.nodes import talos
+from clusterspec.probes.pki import tls
+from clusterspec.probes.pki.tls import Handshake
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.vocabulary.certificates import PORT
+from clusterspec.steps.vocabulary.record import Recorder, existing
+
+if TYPE_CHECKING:
+    from clusterspec.inventory.rebuild import Rebuild
+
+scenarios("planned/machines.feature")
+
+
+@then(parsers.parse("every worker has the extension {extension}"))
+def has_extension(
+    workstation: Vantage, inventory: Planned, talosconfig: Path | None, record: Recorder, extension: str
+) -> None:
+    assert inventory.node.services == "talos", "the nodes do not run Talos"
+    found = {
+        one.name: talos.extensions(workstation, str(one.address), talosconfig) for one in inventory.workers
+    }
+    assert [name for name, has in record("the extensions", found).items() if extension not in has] == []
+
+
+@given("the volumes on the hypervisor", target_fixture="disks")
+def volumes_on_hypervisor(workstation: Vantage, inventory: Planned, record: Recorder) -> tuple[str, ...]:
+    rebuild = cast("Rebuild", inventory.rebuild)  # the scenario needs it
+    found = planned.printed(workstation, rebuild.residue["volumes"], rebuild.root)
+    return existing("volume on the hypervisor", record("the volumes on the hypervisor", found))
+
+
+@then("each of them belongs to a PersistentVolume")
+def no_orphan(api: Api, record: Recorder, disks: tuple[str, ...]) -> None:
+    names = record("the PersistentVolumes", planned.volume_names(api))
+    assert [each for each in disks if not any(name in each for name in names)] == []
+
+
+@given("the VPS runs Headscale")
+def runs_headscale(vps: Vantage, record: Recorder) -> None:
+    assert record("Headscale runs", "headscale" in listening.programs(vps), vps), "the VPS runs no Headscale"
+
+
+@then("of the ports on which the VPS listens, only 443 offers TLS to the public internet")
+def one_tls_port(vps: Vantage, internet: Vantage, inventory: Planned, record: Recorder) -> None:
+    address, ports = inventory.address_of("vps"), record("the listening ports", listening.ports(vps), vps)
+    shown = {port: tls.handshake(internet, address, port, inventory.dns.parent) for port in ports}
+    assert [
+        port for port, one in record("the handshakes", shown, internet).items() if isinstance(one, Handshake)
+    ] == [PORT]

@@ -1,0 +1,34 @@
+"""Every secret can be rotated."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+from pytest_bdd import given, scenarios, then
+
+from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.secret_stores import external_secrets
+from clusterspec.probes.secret_stores.external_secrets import ExternalSecret
+from clusterspec.steps.vocabulary.record import Recorder, existing
+
+scenarios("planned/rotation.feature")
+
+DAY = timedelta(days=1)
+
+
+@given("the ExternalSecrets of the platform", target_fixture="synced")
+def of_the_platform(api: Api, record: Recorder) -> tuple[ExternalSecret, ...]:
+    found = external_secrets.external_secrets(api, selector=NOT_OURS)
+    return existing("ExternalSecret", record("the ExternalSecrets", found))
+
+
+@then("none of them has a generator")
+def no_generator(synced: tuple[ExternalSecret, ...]) -> None:
+    assert [f"{each.namespace}/{each.name}" for each in synced if each.generators] == []
+
+
+@then("each of them is Ready and refreshed at least once a day")
+def refreshed_daily(synced: tuple[ExternalSecret, ...]) -> None:
+    behind = [each for each in synced if not each.ready or each.refresh is None or each.refresh > DAY]
+    assert [f"{each.namespace}/{each.name}" for each in behind] == []

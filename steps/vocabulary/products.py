@@ -1,0 +1,20 @@
+"""The pods of a product that the inventory does not name."""
+
+from __future__ import annotations
+
+from pytest_bdd import given, parsers, then
+
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.workloads import products
+from clusterspec.probes.workloads.products import Running
+from clusterspec.steps.vocabulary.record import Recorder
+
+_PRODUCT = rf"(?P<product>{'|'.join(products.IMAGES)})"
+
+
+@given(parsers.re(rf"the ready pods of {_PRODUCT}"), target_fixture="running")
+@then(parsers.re(rf"{_PRODUCT} has a ready pod"))
+def ready_pods(api: Api, record: Recorder, product: str) -> tuple[Running, ...]:
+    found = record(f"the ready pods of {product}", products.ready_pods(api, product))
+    assert found, f"there is no ready pod of {product}"
+    return found

@@ -1,0 +1,28 @@
+"""A run records the roadmap that its inventory names."""
+
+import pytest
+
+from tests.collection.conftest import INVENTORY
+
+PLANS = '[[sections]]\ntitle = "Now"\n[[sections.lines]]\ntext = "Tea"\nscenarios = ["{}"]\n'
+
+
+def prepare(suite, word):
+    suite.add("water/kettle")
+    suite.write("inventories/plans.toml", PLANS.format(word))
+    suite.write("inventories/lab.toml", INVENTORY.replace("[cluster]", '[cluster]\nroadmap = "plans.toml"'))
+
+
+def test_a_line_holds_by_the_scenarios_of_a_feature(suite):
+    prepare(suite, "water/kettle")
+    assert suite.run().ret == 0
+    (line,) = suite.results()["roadmap"]["lines"]
+    assert (line["state"], line["scenarios"]) == ("holds", ["water-kettle-3"])
+
+
+def test_a_word_that_names_nothing_is_refused_before_anything_is_built(suite):
+    prepare(suite, "water/ketle")
+    result = suite.run()
+    assert result.ret == pytest.ExitCode.INTERRUPTED
+    assert "did you mean water/kettle" in result.stdout.str()
+    assert suite.built == 0
