@@ -14,6 +14,7 @@ TITLES = {
     "platform": "Platform",
     "observability": "Observability",
     "gitops": "GitOps",
+    "risks": "Risks",
     "decisions": "Decisions",
     "planned": "Planned",
 }

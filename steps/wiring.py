@@ -11,6 +11,7 @@ from typing import Any, NoReturn, Protocol, TypeAlias, TypeVar
 from testinfra.host import Host
 
 from clusterspec.health.model import Check
+from clusterspec.inventory import Inventory
 from clusterspec.probes.findings import Finding
 from clusterspec.probes.nameservers.transfer import Record
 from clusterspec.probes.nodes.supervised import NodeService
@@ -22,8 +23,6 @@ T = TypeVar("T")
 At: TypeAlias = Callable[[str], Vantage]
 """Takes a node's name; returns the vantage point in that node's network."""
 OnNode: TypeAlias = Callable[[str], Host]
-InPod: TypeAlias = Callable[[str, str], Vantage]
-"""Takes a namespace and a pod's name; returns the vantage point inside the pod."""
 ServicesOn: TypeAlias = Callable[[str], tuple[NodeService, ...]]
 """Takes a node's name; returns the services that its init supervises, sorted by name."""
 CredentialFile: TypeAlias = Callable[[str], Path]
@@ -34,6 +33,12 @@ KillPod: TypeAlias = Callable[[str, str], None]
 Inject: TypeAlias = Callable[[str], AbstractContextManager[None]]
 """Takes a fault's slug; the target has the fault inside the `with` block."""
 SayUnsupported: TypeAlias = Callable[[str], NoReturn]
+
+
+class InPod(Protocol):
+    """Returns the vantage point inside a pod; by default in its first container."""
+
+    def __call__(self, namespace: str, pod: str, container: str = ..., /) -> Vantage: ...
 
 
 class Wait(Protocol):
@@ -73,6 +78,7 @@ class Target(Protocol):
     """The running cluster."""
 
     name: str
+    inventory: Inventory
     kubeconfig: Path
     identity: str
     vantages: Mapping[str, Vantage]

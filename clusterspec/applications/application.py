@@ -7,14 +7,18 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Protocol
 
 if TYPE_CHECKING:
-    from collections.abc import Collection
+    from collections.abc import Callable, Collection, Iterable
     from pathlib import Path
 
     from clusterspec.probes.browser.site import Pages
+    from clusterspec.probes.capacity.levels import Expiry
+    from clusterspec.probes.findings import Finding
     from clusterspec.probes.oidc.relying_party import Access, Account, Party, Refusal, SignedIn, Start
     from clusterspec.probes.oidc.tokens import Revealed
     from clusterspec.probes.oidc.walk import Page, Walker
     from clusterspec.probes.outcomes import NetworkFailure
+    from clusterspec.probes.settings.recorded import Settings
+    from clusterspec.probes.strangers.visitor import Visitor
     from clusterspec.probes.vantage import Vantage
 
 EMAIL, ROLE, SOURCE = "email", "role", "source"
@@ -115,6 +119,9 @@ class Application:
     checks_audience: it rejects an ID token for another audience, with an error that says so.
     ends_session_by: how a user ends the session so that its cookies or token become invalid.
     cookies: names of its session cookies, whose values are redacted.
+    open_to: yields what a visitor without an account may do; it creates nothing.
+    settings: returns those that live in the application, without secrets.
+    ends: yields the ends of the tokens that it has issued to programs.
     """
 
     name: str
@@ -130,3 +137,6 @@ class Application:
     checks_audience: bool = False
     ends_session_by: str = "signing out"
     cookies: tuple[str, ...] = ()
+    open_to: Callable[[Visitor], Iterable[Finding]] = lambda _visitor: ()
+    settings: Callable[[Administration], Settings] | None = None
+    ends: Callable[[Administration], Iterable[Expiry]] | None = None

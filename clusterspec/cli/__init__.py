@@ -22,6 +22,7 @@ COMMANDS = (
     "run",
     "explain",
     "report",
+    "drift",
     "nightly",
     "decisions",
     "rebuild",

@@ -93,10 +93,14 @@ def up(given: argparse.Namespace) -> Answer:
     extras.require("lab")
     provider, begun = _provider(given), time.monotonic()
     from clusterspec.provisioning.lab import watching
+    from clusterspec.resources import baseline
+    from clusterspec.runner.options import find_own_tools
 
     provider.check()
     with watching.shown(provider) as details:
-        provider.build()
+        target = provider.build()
+    find_own_tools()
+    baseline.accept_first(target, provider.attached_inventory)
     seconds = time.monotonic() - begun
     return Answer(
         f"the lab {provider.name} is up after {seconds:.1f} s\n"

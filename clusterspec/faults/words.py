@@ -10,6 +10,7 @@ from typing import Any, cast
 
 from clusterspec.faults import hosts, reach
 from clusterspec.inventory import Pool, Strict
+from clusterspec.probes.cluster import etcd
 from clusterspec.probes.gitops import flux
 from clusterspec.probes.nameservers import powerdns
 from clusterspec.probes.secret_stores import external_secrets, sealed_secrets
@@ -30,7 +31,8 @@ def filled(target: Target, words: str, *, on: str = "", escaped: bool = False) -
     and values from the API: "{pods of HOST}", the pod network of a node, HOST in the words of `faults.hosts`;
     "{image}", that of the probe pods; "{secret store}", the ClusterSecretStore; "{dns service}", the Service with
     the DNS VIP; "{website service}", the one behind the test website; "{sealed secret}", the path of the Secret of a
-    SealedSecret; "{git url}", that of the platform's GitRepository.
+    SealedSecret; "{git url}", that of the platform's GitRepository; "{above etcd}", a fifth more bytes than etcd's
+    database has.
 
     escaped: escape the values for a regular expression.
 
@@ -105,6 +107,19 @@ def _git_url(target: Target) -> str:
     if found := flux.repository(reach.api(target), wanted.namespace, wanted.source):
         return found.url
     raise LookupError(f"the cluster has no GitRepository {wanted.namespace}/{wanted.source}")
+
+
+def _above_etcd(target: Target) -> str:
+    inventory = target.inventory
+    files = [file for name in inventory.etcd_credentials if (file := inventory.credentials[name].file)]
+    if not files:
+        raise LookupError("the inventory has no files of credentials for etcd")
+    urls = (etcd.endpoint(node.address) for node in reversed(inventory.controlplanes))
+    for url in urls:
+        found = etcd.status(target.vantages["workstation"], url, etcd.Certificates(*files))
+        if isinstance(found, etcd.Status):
+            return str(found.database_bytes * 6 // 5)
+    raise LookupError("no member of etcd answers")
 
 
 def _backend(target: Target) -> str:
@@ -192,4 +207,5 @@ _ASKED_FOR: Mapping[str, Callable[[Target, str], str]] = {
     "website service": lambda target, _on: _backend(target),
     "sealed secret": lambda target, _on: _sealed(target),
     "git url": lambda target, _on: _git_url(target),
+    "above etcd": lambda target, _on: _above_etcd(target),
 }

@@ -48,7 +48,8 @@ class Cluster(Table):
     kubeconfig: kinds.Text | None = None
     """the name under `[credentials]` of the kubeconfig; `existing` needs it or `context`, the lab generates its own"""
     days_left: kinds.Count = 21
-    """the minimum remaining validity, in days, of the certificates of the API, the kubelets, etcd and webhooks"""
+    """the minimum remaining validity, in days, of the certificates of the API, the kubelets, etcd and webhooks, and of
+    tokens and keys; nothing may be full within this time either"""
     idle_workloads: tuple[kinds.Namespaced, ...] = ()
     """the Deployments and StatefulSets that are scaled to 0 on purpose"""
     context: kinds.Text | None = None
@@ -61,6 +62,8 @@ class Cluster(Table):
     """only in the lab: its [variants](../docs/lab.md#variants), such as `"owner"`"""
     roadmap: kinds.Roadmap | None = None
     """the [roadmap](../docs/roadmap.md) in the report: `"platform"`, which is shipped, or your own file"""
+    preloaded_images: tuple[kinds.Text, ...] = ()
+    """images that no registry has, because they are loaded on the nodes: patterns in which `*` stands for any text"""
 
 
 @dataclass(frozen=True, slots=True)

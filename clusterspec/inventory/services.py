@@ -159,6 +159,8 @@ class Vault(Table):
     """the number of its servers"""
     engine: kinds.Text = "kv"
     """the mount of the KV version 2 engine with the platform's secrets; scenarios write below `clusterspec/` in it"""
+    unseal_keys: kinds.Domain = "instance-unseal-keys"
+    """the Secret, in Vault's namespace, from which servers are unsealed; its keys with `unseal` in their names count"""
 
 
 @dataclass(frozen=True, slots=True)

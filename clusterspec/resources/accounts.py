@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from clusterspec.applications.application import Application
+from clusterspec.applications.application import Administration, Application
 from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.inventory import Inventory, LeftOut, RelyingParty
 from clusterspec.probes.oidc.relying_party import NOT_FOUND, Access
@@ -87,6 +87,10 @@ class Accounts:
                     failures.append(f"the account of {name} at {party}: {error}")
                     break  # the others would wait as long for the same answer
         return failures
+
+    def administration(self, party: str) -> Administration:
+        """Return the API of a relying party, with the credential of its administrator."""
+        return self._administration(APPLICATIONS[party], self._inventory.relying_parties[party])
 
     def _administration(self, application: Application, planned: RelyingParty) -> _Administration:
         name = application.removal_credential or application.credential

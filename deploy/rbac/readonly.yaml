@@ -12,14 +12,11 @@ kind: ClusterRole
 metadata: {name: clusterspec-read}
 rules:
 - apiGroups: ['']
-  resources: [configmaps]
+  resources: [configmaps, namespaces]
   verbs: [get, list]
 - apiGroups: ['']
-  resources: [events, nodes, persistentvolumeclaims, persistentvolumes, pods, services]
+  resources: [events, nodes, persistentvolumeclaims, persistentvolumes, pods, resourcequotas, serviceaccounts, services]
   verbs: [list]
-- apiGroups: ['']
-  resources: [namespaces]
-  verbs: [get]
 - apiGroups: [acme.cert-manager.io]
   resources: [challenges]
   verbs: [list]
@@ -34,6 +31,9 @@ rules:
   verbs: [list]
 - apiGroups: [apps]
   resources: [daemonsets, deployments, statefulsets]
+  verbs: [list]
+- apiGroups: [batch]
+  resources: [cronjobs]
   verbs: [list]
 - apiGroups: [bitnami.com]
   resources: [sealedsecrets]
@@ -56,16 +56,41 @@ rules:
 - apiGroups: [networking.k8s.io]
   resources: [ingressclasses, ingresses]
   verbs: [list]
+- apiGroups: [node.k8s.io]
+  resources: [runtimeclasses]
+  verbs: [list]
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]
   verbs: [list]
+- apiGroups: [rbac.authorization.k8s.io]
+  resources: [clusterrolebindings, clusterroles, rolebindings, roles]
+  verbs: [list]
+- apiGroups: [scheduling.k8s.io]
+  resources: [priorityclasses]
+  verbs: [list]
 - apiGroups: [storage.k8s.io]
-  resources: [storageclasses]
+  resources: [csinodes, storageclasses]
   verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata: {name: clusterspec-read}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: clusterspec-read}
+subjects:
+- {kind: ServiceAccount, name: clusterspec, namespace: clusterspec}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {name: clusterspec-secrets, namespace: identity}
+rules:
+- apiGroups: ['']
+  resources: [secrets]
+  resourceNames: [identity-admin]
+  verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {name: clusterspec-secrets, namespace: identity}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: clusterspec-secrets}
 subjects:
 - {kind: ServiceAccount, name: clusterspec, namespace: clusterspec}

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import json
 from typing import TYPE_CHECKING, Any, cast
-from urllib.parse import urlencode
+from urllib.parse import parse_qsl, urlencode
 
 from clusterspec.provisioning.identity.common import Server
 
@@ -83,6 +83,11 @@ class Authentik:
         """See `Administration`."""
         for each in list(self._all("/core/authenticated_sessions/", user__username=username)):
             self._call("DELETE", f"/core/authenticated_sessions/{each['uuid']}/", optional=True)
+
+    def listed(self, path: str) -> list[JsonObject]:
+        """Return all objects at a path below /api/v3, which may have a query."""
+        place, _, query = path.partition("?")
+        return list(self._all(place, **dict(parse_qsl(query))))
 
     def _find(self, username: str) -> JsonObject | None:
         found = self._all("/core/users/", username=username)

@@ -6,8 +6,11 @@ from pytest_bdd import scenarios, then
 
 from clusterspec.inventory import Planned
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.cluster.listing import Listing
 from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.recovery import references
 from clusterspec.probes.workloads import availability, restarts, rollouts
+from clusterspec.steps.vocabulary.accepted import Unaccepted
 from clusterspec.steps.vocabulary.record import Recorder, Some, existing, no_findings
 from clusterspec.steps.wiring import Unhealthy, Wait
 
@@ -45,9 +48,9 @@ def workloads_have_replicas(api: Api, inventory: Planned, record: Recorder) -> N
 
 
 @then("no quota and no admission webhook rejects the next pod of a workload")
-def next_pods_are_admitted(api: Api, record: Recorder) -> None:
+def next_pods_are_admitted(api: Api, listing: Listing, record: Recorder, unaccepted: Unaccepted) -> None:
     found = existing("workload", record("the next pods", rollouts.next_pods(api, NOT_OURS)))
-    assert [str(one) for one in found if one.refused] == []
+    no_findings(unaccepted(references.refusals(listing, found)))
 
 
 @then("every PodDisruptionBudget allows an eviction while all its pods are healthy")

@@ -15,7 +15,7 @@ from tests.architecture.code import ROOT, tracked
 
 LAB = "provisioning/lab"
 NEW = (
-    *(f"clusterspec/applications/gitea/{name}.py" for name in ("__init__", "api", "pages")),
+    *(f"clusterspec/applications/gitea/{name}.py" for name in ("__init__", "api", "audit", "pages")),
     *(f"platform/k8s/{name}.yaml" for name in ("applications/gitea", "gitea/gitea", "gitea-secrets/secrets")),
     f"{LAB}/images/gitea.toml",
 )

@@ -13,10 +13,16 @@ from typing import Any
 import pytest
 
 from clusterspec.applications.catalogue import APPLICATIONS
+from clusterspec.probes.capacity import credentials
 from clusterspec.probes.digests import digest
 from clusterspec.probes.oidc.relying_party import Access, Account
+from clusterspec.probes.recovery import unseal
 from clusterspec.probes.secret_stores import vault
 from clusterspec.probes.secret_stores.vault import KvSecret, Member, State, VaultClient
+from clusterspec.probes.secret_stores.vault_reader import reading
+from clusterspec.probes.settings import platform
+from clusterspec.probes.settings.recorded import differences
+from clusterspec.probes.strangers.vault import open_to_anybody
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.secret import Secret
@@ -24,6 +30,7 @@ from clusterspec.resources import drills
 from tests.products import built
 from tests.products.conftest import certificate, free_port, running
 from tests.unit.probes.browser.places import World
+from tests.unit.probes.listings import listing, named, secret
 from tests.unit.probes.servers import Authority
 
 HERE = LocalVantage("here")
@@ -187,3 +194,68 @@ def test_an_account_is_read_as_in_openbao(start: Callable[[str], Server]) -> Non
 def _some(found: Any) -> tuple[vault.Peer, ...]:
     assert isinstance(found, tuple), str(found)
     return found
+
+
+@pytest.mark.parametrize(("shares", "threshold"), [(1, 1), (5, 3)])
+def test_unseal_keys_are_tried_without_sealing(
+    start: Callable[[str], Server], shares: int, threshold: int
+) -> None:
+    server = start("first")
+    made = server.call("", lambda client: client.sys.initialize(shares, threshold))
+    server.call("", lambda client: client.sys.submit_unseal_keys(made["keys"]))
+    server.becomes(State.ACTIVE)
+    # As bank-vaults stores them.
+    stored = {f"vault-unseal-{number}": each.encode() for number, each in enumerate(made["keys"])}
+    with reading(server.client(made["root_token"])) as reader:
+        sealed = unseal.sample(reader)
+    assert unseal.wrong_keys(sealed, "Secret s", {**stored, "vault-root": b"no key"}) == []
+    (wrong,) = unseal.wrong_keys(sealed, "Secret s", {**stored, "vault-unseal-0": b"ab" * 33})
+    assert wrong.message.startswith("vault-unseal-0 would not unseal")
+    assert [each.reason for each in unseal.wrong_keys(sealed, "Secret s", None)] == ["UnsealKeyMissing"]
+    server.becomes(State.ACTIVE)
+
+
+def test_tokens_roles_and_settings_are_judged(start: Callable[[str], Server]) -> None:
+    def built(name: str) -> tuple[Server, str]:
+        server = start(name)
+        token = drills.initialized(server.client(), HERE, ONE_KEY).reveal()
+        server.becomes(State.ACTIVE)
+        for kind in ("kubernetes", "oidc", "approle", "userpass"):
+            server.call(token, lambda client, kind=kind: client.sys.enable_auth_method(kind))
+        server.call(token, lambda client: client.sys.enable_secrets_engine("kv-v2", "kv"))
+        eventually(
+            lambda: server.call(token, lambda client: client.read("kv/config")),
+            lambda found: isinstance(found, dict),
+            expected="the engine answers",
+            timeouts=SOON,
+        )
+        return server, token
+
+    (first, token), (second, other) = built("first"), built("second")
+    with reading(second.client(other)) as reader:
+        accepted = platform.of_vault(reader)
+    with reading(first.client(token)) as reader:
+        assert differences(accepted, platform.of_vault(reader)) == []
+        assert open_to_anybody(reader) == []
+        role = {"bound_service_account_names": "*", "bound_service_account_namespaces": "*"}
+        reader.send("POST", "auth/kubernetes/role/all", role).raise_for_status()
+        assert named(open_to_anybody(reader)) == ["Vault role auth/kubernetes/role/all: BoundToEveryAccount"]
+        assert named(differences(accepted, platform.of_vault(reader))) == [
+            "Vault role auth/kubernetes/role/all: SettingAdded"
+        ]
+        reader.send("POST", "kv/metadata/a/b", {"delete_version_after": "47h"}).raise_for_status()
+        reader.send("POST", "kv/data/a/b", {"data": {"k": "v"}}).raise_for_status()
+        assert [each.object for each in credentials.in_vault(reader)] == ["Vault secret kv/a/b"]
+        short, revoked = (
+            reader.send("POST", "auth/token/create", {"ttl": "47h"}).json()["auth"]["client_token"]
+            for _ in range(2)
+        )
+        reader.send("POST", "auth/token/revoke", {"token": revoked}).raise_for_status()
+        cluster = listing(
+            secret("root", token=token), secret("short", token=short), secret("revoked", token=revoked)
+        )
+        ends, dead = credentials.vault_tokens(cluster, reader)
+        assert ([each.object for each in ends], named(dead)) == (
+            ["Secret shop/short"],
+            ["Secret shop/revoked: TokenInvalid"],
+        )

@@ -1,7 +1,7 @@
 """Gitea, the Git server."""
 
 from clusterspec.applications.application import Application, SignIn
-from clusterspec.applications.gitea import api, pages
+from clusterspec.applications.gitea import api, audit, pages
 
 APPLICATION = Application(
     name="Gitea",
@@ -21,4 +21,6 @@ APPLICATION = Application(
     administrator="gitea-admin",
     checks_audience=True,
     cookies=("i_like_gitea", "gitea_incredible", "_csrf"),
+    open_to=audit.open_to,
+    settings=audit.settings,
 )

@@ -1,7 +1,7 @@
 """Grafana, the dashboards. It does not check the audience of an ID token."""
 
 from clusterspec.applications.application import Application, SignIn
-from clusterspec.applications.grafana import api, pages
+from clusterspec.applications.grafana import api, audit, pages
 
 APPLICATION = Application(
     name="Grafana",
@@ -24,4 +24,7 @@ APPLICATION = Application(
     credential="grafana-admin",
     administrator="admin",
     cookies=("grafana_session",),
+    open_to=audit.open_to,
+    settings=audit.settings,
+    ends=audit.ends,
 )

@@ -1,7 +1,7 @@
 """Harbor, the image registry. It answers an ID token for another audience with an internal error without a reason."""
 
 from clusterspec.applications.application import EMAIL, SOURCE, Application, SignIn
-from clusterspec.applications.harbor import api, pages
+from clusterspec.applications.harbor import api, audit, pages
 
 APPLICATION = Application(
     name="Harbor",
@@ -22,4 +22,7 @@ APPLICATION = Application(
     # Rights by a group are in the session, not in the account record.
     records=frozenset({EMAIL, SOURCE}),
     cookies=("sid",),
+    open_to=audit.open_to,
+    settings=audit.settings,
+    ends=audit.ends,
 )

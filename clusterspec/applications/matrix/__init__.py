@@ -1,7 +1,7 @@
 """Matrix, with the homeserver Synapse."""
 
 from clusterspec.applications.application import Application, SignIn
-from clusterspec.applications.matrix import api, pages
+from clusterspec.applications.matrix import api, audit, pages
 
 APPLICATION = Application(
     name="Matrix",
@@ -24,4 +24,6 @@ APPLICATION = Application(
     no_admin_group="Matrix has no admin group: Synapse does not map groups to administrators",
     checks_audience=True,
     cookies=("oidc_session", "oidc_session_no_samesite"),
+    open_to=audit.open_to,
+    settings=audit.settings,
 )

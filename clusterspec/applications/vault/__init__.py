@@ -1,7 +1,7 @@
 """Vault (or OpenBao), the secret store."""
 
 from clusterspec.applications.application import ROLE, SOURCE, Application, SignIn
-from clusterspec.applications.vault import api, pages
+from clusterspec.applications.vault import api, audit, pages
 
 APPLICATION = Application(
     name="Vault",
@@ -15,4 +15,5 @@ APPLICATION = Application(
     checks_audience=True,
     # "Log out" only removes the token from the browser's storage; the token stays valid until its TTL ends.
     ends_session_by="revoking the token",
+    open_to=audit.open_to,
 )

@@ -3,14 +3,9 @@
 from __future__ import annotations
 
 from clusterspec.diagnosis.chapters.storage_issues import rolled
-from clusterspec.diagnosis.known_issue import (
-    Evidence,
-    KnownIssue,
-    among,
-    of,
-)
+from clusterspec.diagnosis.known_issue import Evidence, KnownIssue, among, of
 from clusterspec.probes.workloads.availability import Unhealthy
-from clusterspec.probes.workloads.rollouts import NextPod, Rollout
+from clusterspec.probes.workloads.rollouts import Rollout
 
 
 def _stuck(evidence: Evidence) -> list[object]:
@@ -39,24 +34,6 @@ KNOWN_ISSUES = of(
         remediation="Run `kubectl rollout resume`.",
         finds=among(Rollout, lambda each: each.paused),
         reproduce="clusterspec lab run --profile conformance --fault rollout_paused",
-    ),
-    KnownIssue(
-        slug="quota-exhausted",
-        symptom="Running pods are healthy, but a lost pod of a namespace is not replaced.",
-        cause="A ResourceQuota allows no further pod, or not its requests.",
-        remediation="Raise the quota, or remove unused pods.",
-        finds=lambda evidence: [each.quota for each in evidence.facts(NextPod) if each.quota],
-        object="ResourceQuota *",
-        reproduce="clusterspec lab run --profile conformance --fault quota_exhausted",
-    ),
-    KnownIssue(
-        slug="admission-webhook-dead",
-        symptom="Running pods are healthy, but no new one is created.",
-        cause="An admission webhook rejects the pods or does not answer, and its failurePolicy is Fail.",
-        remediation="Repair the webhook's Service, or delete its configuration.",
-        finds=lambda evidence: [each.webhook for each in evidence.facts(NextPod) if each.webhook],
-        object="Webhook *",
-        reproduce="clusterspec lab run --profile conformance --fault admission_webhook_dead",
     ),
 )
 

@@ -85,8 +85,8 @@ TARGET_DOWN = Fault(
     shows=fires("TargetDown"),
     watched=False,
 )
-SELECTOR_MISSPELT = Fault(
-    slug="selector_misspelt",
+SCRAPE_SELECTOR_MISSPELT = Fault(
+    slug="scrape_selector_misspelt",
     kind=_configured(
         "prometheus", "prometheus.yaml", _replaced(("victoria-logs;http", "victoria-logs;web")), _PROMETHEUS
     ),

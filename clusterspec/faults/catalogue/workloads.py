@@ -92,8 +92,8 @@ QUOTA_EXHAUSTED = Fault(
         },
     ),
     says="a ResourceQuota allows no further pod in a namespace",
-    cause="quota-exhausted",
-    object="ResourceQuota outgrown",
+    cause="QuotaExceeded",
+    object="ResourceQuota {services.gitea.namespace}/outgrown",
     must_fail=(_ADMITTED,),
     may_fail=(_ORDER,),
 )
@@ -106,8 +106,8 @@ ADMISSION_WEBHOOK_DEAD = Fault(
         namespaceSelector={"matchLabels": {"kubernetes.io/metadata.name": "{services.gitea.namespace}"}},
     ),
     says="an admission webhook for pods does not answer",
-    cause="admission-webhook-dead",
-    object="Webhook pods.clusterspec.invalid",
+    cause="NextPodRefused",
+    object="ValidatingWebhookConfiguration clusterspec-fault-pods",
     must_fail=(_ADMITTED,),
     may_fail=(_ORDER,),
 )

@@ -5,10 +5,10 @@ from __future__ import annotations
 import json
 from dataclasses import dataclass
 
-from clusterspec.faults import reach
+from clusterspec.faults import hosts, reach
 from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.faults.words import filled
-from clusterspec.probes.cluster.etcd import endpoint
+from clusterspec.probes.cluster.etcd import Certificates, Status, endpoint, status
 from clusterspec.provisioning.target import Target
 
 
@@ -45,6 +45,17 @@ class AlarmsDisarmed(FaultKind):
 def alarms(target: Target) -> str:
     """Return the alarms of all members, one per line. Raises OSError if the first member does not answer."""
     return _etcdctl(target, "alarm", "list").strip()
+
+
+def has_low_quota(target: Target, node: str) -> bool:
+    """Return whether the member on a node answers, with less than 1 GiB as its quota."""
+    lab = reach.lab(target)
+    pki = lab.root(lab.controlplanes[0].name) / "etc/kubernetes/pki/etcd"
+    files = Certificates(*(pki / name for name in _FILES.values()))
+    found = status(
+        target.vantages["workstation"], endpoint(hosts.address(target, hosts.one(target, node))), files
+    )
+    return isinstance(found, Status) and 0 < found.quota_bytes < 2**30
 
 
 def _never_started(target: Target) -> list[str]:

@@ -97,7 +97,7 @@ class ProviderChanged(Change):
 def keycloak(target: Target) -> Keycloak:
     """Return the provider's administration, by its public name. Raises OSError when it is none that is known."""
     inventory = target.inventory
-    known = _credential(target, "identity-admin")
+    known = credential(target, "identity-admin")
     found = administration(inventory, target.vantages["internet"], known, inventory.public_roots)
     if not isinstance(found, Keycloak):
         raise OSError("the identity provider is none that can be broken")
@@ -139,10 +139,11 @@ def _client_id(target: Target, party: str) -> str:
 
 def _kept(target: Target, party: str) -> Secret:
     """Return the secret of a relying party's client as it came from Vault."""
-    return _credential(target, f"{party}-client")
+    return credential(target, f"{party}-client")
 
 
-def _credential(target: Target, name: str) -> Secret:
+def credential(target: Target, name: str) -> Secret:
+    """Return a credential of the inventory that is kept in the cluster. Raises OSError."""
     known = target.inventory.credentials.get(name)
     credential = known and known.kubernetes_secret
     if credential is None:

@@ -19,6 +19,7 @@ from clusterspec.inventory import Credential, VantageSpec, write
 from clusterspec.inventory.problem import Problem
 from clusterspec.nightly.install.plan import STATE, Plan
 from clusterspec.probes.secret_stores import printed
+from clusterspec.resources import baseline
 
 CREDENTIALS = "/run/secrets/credentials"
 _KUBECONFIG = "kubeconfig"
@@ -81,9 +82,13 @@ def contents(plan: Plan) -> Contents:
     document["cluster"]["kubeconfig"] = own or _KUBECONFIG
     document.setdefault("vantages", {})["workstation"] = {"kind": "local"}
     document["nightly"] |= {"metrics": str(STATE)} if settings.metrics else {}
+    accepted = baseline.file_of(plan.file)
     files = {
         "cluster.toml": tomli_w.dumps(document).encode(),
         "cluster.pins": _pins(plan.pins).encode(),
+        **(
+            {baseline.file_of(Path("cluster.toml")).name: accepted.read_bytes()} if accepted.is_file() else {}
+        ),
         "known_hosts": "".join(_known_host(name, each) for name, each in vantages.items()).encode(),
         **(_suite(plan.suite) if plan.suite else {}),
     }

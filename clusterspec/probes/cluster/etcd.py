@@ -53,6 +53,7 @@ class Status:
     errors: tuple[str, ...] = ()
     raft_term: int = field(default=0, compare=False)
     database_bytes: int = field(default=0, compare=False)
+    quota_bytes: int = field(default=0, compare=False)
 
     @property
     def alarms(self) -> frozenset[str]:
@@ -98,6 +99,7 @@ def status(vantage: Vantage, url: str, certs: Certificates, timeout: float = 5.0
         errors=tuple(reply.get("errors", ())),
         raft_term=int(reply.get("raftTerm", 0)),
         database_bytes=int(reply.get("dbSize", 0)),
+        quota_bytes=int(reply.get("dbSizeQuota", 0)),
     )
 
 

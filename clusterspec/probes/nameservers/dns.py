@@ -99,7 +99,7 @@ def query(
     question = dns.message.make_query(name, rdtype, use_edns=edns, payload=takes or 0)
     if not recurse:
         question.flags &= ~dns.flags.RD
-    return _exchange(vantage, server, question, tcp=tcp, timeout=timeout, port=port)
+    return exchange(vantage, server, question, tcp=tcp, timeout=timeout, port=port)
 
 
 def queries(
@@ -148,12 +148,13 @@ def unsigned_update(
     update = dns.update.UpdateMessage(zone)
     update.present(f"{secrets.token_hex(8)}-absent")
     update.add("clusterspec-never", 60, "TXT", '"never"')
-    return _exchange(vantage, server, update, tcp=False, timeout=timeout, port=port)
+    return exchange(vantage, server, update, tcp=False, timeout=timeout, port=port)
 
 
-def _exchange(
+def exchange(
     vantage: Vantage, server: str, question: dns.message.Message, *, tcp: bool, timeout: float, port: int
 ) -> Answer | NetworkFailure:
+    """Send any message, and return the reply. Raises CannotObserve as `Vantage.dial`."""
     began = time.monotonic()
     try:
         if tcp or not isinstance(vantage, DatagramVantage):

@@ -44,6 +44,7 @@ _CYCLE = 60
 """PowerDNS' default for the interval at which it looks for changed zones, in seconds."""
 _SETTING = re.compile(r"^(?:# )?([a-z0-9-]+)=(.*)$", re.MULTILINE)
 _KIND = re.compile(r"^This is a (\w+) zone", re.MULTILINE)
+_METADATA = re.compile(r"^([A-Z][A-Z0-9-]+) = (.*)$", re.MULTILINE)
 _COUNTER = re.compile(r"^pdns_auth_(\w+)(?:\{[^}]*\})? (\d+)$", re.MULTILINE)
 _OK = 200
 
@@ -225,3 +226,9 @@ def update_keys(inside: Vantage) -> Mapping[str, str]:
     if any(len(line) != len(("name", "algorithm", "key")) for line in lines):
         raise CannotObserve(what, inside.name, "pdnsutil printed no list of keys")
     return {name.rstrip("."): digest(key) for name, _, key in lines}
+
+
+def zone_settings(inside: Vantage, name: str) -> Mapping[str, str]:
+    """Return the kind of a zone, and its metadata such as ALLOW-AXFR-FROM. Raises CannotObserve."""
+    output = _output(inside, f"the metadata of {name}", ("pdnsutil", "get-meta", name))
+    return {"kind": zone_kind(inside, name), **dict(_METADATA.findall(output))}

@@ -156,7 +156,14 @@ def etcd_status(
         learner=row["LEARNER"] == "true",
         errors=tuple(each.strip() for each in row["ERRORS"].split(",") if each.strip()),
         raft_term=int(row.get("RAFT TERM") or 0),
+        database_bytes=_bytes(row.get("DB SIZE", "")),
     )
+
+
+def _bytes(written: str) -> int:
+    """Read a size such as "45 MB"; 0 for anything else."""
+    found = re.fullmatch(r"([\d.]+) ([kMG]?)B", written)
+    return round(float(found[1]) * 1000 ** ("", "k", "M", "G").index(found[2])) if found else 0
 
 
 def etcd_members(

@@ -10,6 +10,8 @@ from urllib3.exceptions import InsecureRequestWarning
 from clusterspec.probes.web import http
 
 if TYPE_CHECKING:
+    from collections.abc import Mapping
+
     from clusterspec.probes.outcomes import NetworkFailure
     from clusterspec.probes.vantage import Vantage
 
@@ -19,6 +21,18 @@ def get(vantage: Vantage, url: str, *, timeout: float = 10.0) -> http.Response |
 
     A kubelet's certificate may be self-signed, and the request contains no secret.
     """
+    return request(vantage, "GET", url, timeout=timeout)
+
+
+def request(
+    vantage: Vantage,
+    method: str,
+    url: str,
+    *,
+    headers: Mapping[str, str] | None = None,
+    timeout: float = 10.0,
+) -> http.Response | NetworkFailure:
+    """Like `get`, with any method. The headers must contain no secret."""
     with warnings.catch_warnings():
         warnings.simplefilter("ignore", InsecureRequestWarning)
-        return http.get(vantage, url, verify=False, timeout=timeout)
+        return http.request(vantage, method, url, verify=False, headers=headers or {}, timeout=timeout)

@@ -107,13 +107,19 @@ def rollouts(api: Api, selector: str = "") -> tuple[Rollout, ...]:
 
 
 def next_pods(api: Api, selector: str = "") -> tuple[NextPod, ...]:
-    """Send the next pod of every workload as a dry run, which creates nothing. selector: by labels.
+    """Send the next pod of every workload and CronJob as a dry run, which creates nothing. selector: by labels.
 
     Raises:
         CannotObserve: the API does not answer, or refuses dry runs.
 
     """
-    return tuple(_next_pod(api, kind, item) for kind, item in _workloads(api, selector))
+    jobs = api.list("the cronjobs", "/apis/batch/v1/cronjobs", labelSelector=selector)
+    due = (
+        ("CronJob", {**one, "spec": part(one, "spec", "jobTemplate", "spec")})
+        for one in jobs
+        if not part(one, "spec").get("suspend")
+    )
+    return tuple(_next_pod(api, kind, item) for kind, item in (*_workloads(api, selector), *due))
 
 
 def budgets(api: Api, selector: str = "") -> tuple[Budget, ...]:
@@ -179,7 +185,8 @@ def _next_pod(api: Api, kind: str, item: JsonObject) -> NextPod:
     if reply.status in _ACCEPTED:
         return NextPod(what)
     message = str((parsed(reply.data) or {}).get("message") or "")
-    if reply.status not in _REFUSED or "cannot create resource" in message:
+    # A webhook chooses the status of its denial.
+    if not (reply.status in _REFUSED or _WEBHOOK.search(message)) or "cannot create resource" in message:
         raise CannotObserve(f"the next pod of {what}", api.vantage.name, refusal(reply))
     return NextPod(what, message or refusal(reply), _first(_QUOTA, message), _first(_WEBHOOK, message))
 

@@ -1,5 +1,6 @@
 # Copy this folder, put these files beside this one, and fill in the name of your image. docs/nightly.md explains it.
 #   cluster.toml  the inventory      cluster.pins  its pins      known_hosts  the ssh keys of its vantage points
+#   cluster.settings.json  clusterspec drift --accept --inventory=cluster.toml; add it to the files below
 #   rights.yaml   clusterspec report rights --inventory=cluster.toml --profile=conformance > rights.yaml
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization

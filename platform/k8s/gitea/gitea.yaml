@@ -46,6 +46,10 @@ data:
     [service]
     ALLOW_ONLY_EXTERNAL_REGISTRATION = true
 
+    # Only users may list the users.
+    [service.explore]
+    REQUIRE_SIGNIN_VIEW = true
+
     [openid]
     ENABLE_OPENID_SIGNIN = false
     ENABLE_OPENID_SIGNUP = false

@@ -40,6 +40,7 @@ spec:
               } | /usr/sbin/mariadbd --defaults-file=/etc/mysql/my.cnf --bootstrap --datadir=/var/lib/mysql/new
               mv new data
           env: &password
+            - {name: MARIADB_USER, value: pdns}
             - name: MARIADB_PASSWORD
               valueFrom: {secretKeyRef: {name: mariadb, key: MARIADB_PASSWORD}}
           securityContext: &confined

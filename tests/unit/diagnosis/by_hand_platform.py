@@ -128,10 +128,8 @@ def job(**changes: Any) -> platform.Snapshot:
 
 
 WORKLOADS = (
-    "admission_webhook_dead",
     "aggregated_api_dead",
     "budget_too_strict",
-    "quota_exhausted",
     "rollout_paused",
     "rollout_stuck",
     "webhook_authority_ending",
@@ -177,12 +175,10 @@ LOOKS: Mapping[str, Sequence[object]] = {
 }
 """By fault: the snapshots that the known issues of its chapter match on."""
 FACTS: Mapping[str, Sequence[object]] = {
-    "admission_webhook_dead": (replace(ACCEPTED, refused="no endpoints", webhook="pods.example.org"),),
     "aggregated_api_dead": (METRICS, replace(METRICS, available=False)),
     "backups_rare": (replace(RUNS, schedule="0 0 1 1 *"),),
     "budget_too_strict": (Budget("gitea", "gitea", 2, 2),),
     "claim_deleted_in_use": ((CLAIM, replace(CLAIM, deleting=True)),),
-    "quota_exhausted": (replace(ACCEPTED, refused="exceeded quota: outgrown", quota="outgrown"),),
     "rollout_paused": (ROLLOUT, replace(ROLLOUT, paused=True)),
     "rollout_stuck": (ROLLOUT, replace(ROLLOUT, old=1)),
     "sealed_value_changed": ({"nix-cache/token": SecretDigests("nix-cache", "token", {"key": "ab"})},),

@@ -45,6 +45,7 @@ ASKED_FOR = {
     "website service",
     "sealed secret",
     "git url",
+    "above etcd",
 }
 """Values of a host, or from the API."""
 NOT_TO_BE_BROKEN = {

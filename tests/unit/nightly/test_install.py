@@ -125,6 +125,7 @@ def test_the_pods_get_an_inventory_that_loads_the_users_suite_and_no_secret(writ
     for name, text in {**own, "steps/__pycache__/a.pyc": ""}.items():
         (file.parent / name).parent.mkdir(parents=True, exist_ok=True)
         (file.parent / name).write_text(text)
+    file.with_suffix(".settings.json").write_text("{}")
     status, said = write(file, *IN_CLUSTER, "--shards=2", "--output=json")
     assert (status, json.loads(said)["files"]) == (0, ["out/clusterspec-nightly.yaml"])
     manifests = (tmp_path / "out/clusterspec-nightly.yaml").read_text()
@@ -141,7 +142,7 @@ def test_the_pods_get_an_inventory_that_loads_the_users_suite_and_no_secret(writ
     mounted = {
         each["path"]: objects["ConfigMap", "clusterspec-inventory"]["data"][each["key"]] for each in items
     }
-    assert mounted.keys() == {"cluster.toml", "cluster.pins", "known_hosts", *own}
+    assert mounted.keys() == {"cluster.toml", "cluster.pins", "cluster.settings.json", "known_hosts", *own}
     assert "[the operator's kubeconfig]: unsupported" in mounted["cluster.pins"]
 
     (tmp_path / "credentials.vault-root.file").touch()

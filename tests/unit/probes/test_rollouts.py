@@ -67,6 +67,7 @@ def test_a_daemon_set_without_a_node_is_not_idle(api: Api, web: WebServer) -> No
             "pods.example.org",
         ),
         (403, 'admission webhook "pods.example.org" denied the request: no', "pods.example.org"),
+        (400, 'admission webhook "pods.example.org" denied the request: no', "pods.example.org"),
         (403, 'violates PodSecurity "restricted:latest"', ""),
     ],
 )
@@ -76,6 +77,7 @@ def test_the_next_pod_is_a_dry_run(
     template = {"metadata": {"labels": {"app": "db"}}, "spec": {"containers": []}}
     spec = {"template": template, "volumeClaimTemplates": [{"metadata": {"name": "data"}}]}
     has(web, f"{APPS}/statefulsets", named("db", spec=spec))
+    has(web, "/apis/batch/v1/cronjobs", named("idle", spec={"suspend": True}))
     web.replies[NEXT] = status, {"kind": "Status", "message": message}
     (found,) = rollouts.next_pods(api)
     assert found == expected if isinstance(expected, NextPod) else found.refused == message
@@ -91,6 +93,11 @@ def test_an_operator_who_may_not_create_pods_observes_nothing(
     api: Api, web: WebServer, reply: tuple[int, str]
 ) -> None:
     has(web, f"{APPS}/deployments", named("web", spec={"template": {"spec": {}}}))
+    has(
+        web,
+        "/apis/batch/v1/cronjobs",
+        named("job", spec={"jobTemplate": {"spec": {"template": {"spec": {}}}}}),
+    )
     web.replies[NEXT] = reply[0], {"kind": "Status", "message": reply[1]}
     with pytest.raises(CannotObserve):
         rollouts.next_pods(api)

@@ -1,0 +1,78 @@
+"""What a visitor may do at Gitea, and its settings that are not in app.ini."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from itertools import count
+from typing import Any
+from urllib.parse import urlsplit
+
+from clusterspec.applications.application import Administration
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import JsonObject, parts
+from clusterspec.probes.oidc.relying_party import basic
+from clusterspec.probes.settings.recorded import Settings, flat
+from clusterspec.probes.strangers.visitor import Visitor
+
+_CHART = ("gitea_admin", "r8sA8CPHD9!bt6d")
+"""The administrator in the values of its Helm chart."""
+_PAGE = 50
+
+
+def open_to(visitor: Visitor) -> Iterator[Finding]:
+    """See `Application.open_to`."""
+    page = visitor.ask("/user/sign_up").text
+    if re.search(r'name="db_type"', page):
+        yield visitor.may("SetupOpen", "install Gitea anew", "/", "Set INSTALL_LOCK.")
+    elif re.search(r'<input[^>]*name="retype"', page):
+        advice = "Set ALLOW_ONLY_EXTERNAL_REGISTRATION or DISABLE_REGISTRATION in [service]."
+        yield visitor.may("SignUpOpen", "sign up", "/user/sign_up", advice)
+    for path, key, what, advice in (
+        ("/api/v1/repos/search", "full_name", "read the repositories", "Make them private"),
+        ("/api/v1/users/search", "login", "list the users", "Set REQUIRE_SIGNIN_VIEW in [service.explore]"),
+    ):
+        if names := [each[key] for each in parts(visitor.data(f"{path}?limit=5") or {}, "data")]:
+            remedy = f"{advice}, or set REQUIRE_SIGNIN_VIEW in [service]."
+            yield visitor.may("AnonymousRead", f"{what} ({', '.join(names)})", path, remedy)
+    yield from visitor.defaults("/api/v1/user", _CHART)
+
+
+def settings(administration: Administration) -> Settings:
+    """See `Application.settings`. Users come by logins, so only administrators and local accounts are kept."""
+
+    def get(path: str) -> Any:
+        return administration.call("GET", f"/api/v1{path}", headers=basic(administration.access))[1]
+
+    def every(path: str) -> Iterator[JsonObject]:
+        for page in count(1):
+            answer = get(f"{path}{'&' if '?' in path else '?'}limit={_PAGE}&page={page}")
+            items: list[JsonObject] = answer["data"] if path.startswith("/repos/search") else answer
+            yield from items
+            if len(items) < _PAGE:
+                return
+
+    found: dict[str, object] = {"Gitea setting repository": get("/settings/repository")}
+    for user in every("/admin/users"):
+        if user["is_admin"] or not user.get("source_id"):
+            keys = ("is_admin", "active", "prohibit_login", "restricted", "visibility", "email")
+            found[f"Gitea user {user['login']}"] = {key: user.get(key) for key in keys}
+    found |= {
+        f"Gitea organization {each['username']}": {"visibility": each["visibility"]}
+        for each in every("/admin/orgs")
+    }
+    found |= {
+        f"Gitea repository {each['full_name']}": {"private": False}
+        for each in every("/repos/search?is_private=false")
+    }
+    for hook in every("/admin/hooks?type=all"):
+        # The rest of its URL may be a secret.
+        host = urlsplit(str(hook["config"].get("url", ""))).hostname
+        found[f"Gitea webhook {hook['id']}"] = {
+            "host": host,
+            "active": hook["active"],
+            "events": hook["events"],
+        }
+    for token in every(f"/users/{administration.access.name}/tokens"):
+        found[f"Gitea token {token['name']}"] = {"scopes": token.get("scopes")}
+    return {name: flat(each) for name, each in found.items()}

@@ -1,0 +1,69 @@
+"""What a visitor may do at Harbor, its settings, and the ends of its robots. Source: api/v2.0/swagger.yaml."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import UTC, datetime
+from itertools import count
+from typing import Any
+
+from clusterspec.applications.application import Administration
+from clusterspec.probes.capacity.levels import Expiry
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.probes.oidc.relying_party import basic
+from clusterspec.probes.settings.recorded import Settings, flat
+from clusterspec.probes.strangers.visitor import Visitor
+
+_API, _PAGE = "/api/v2.0", 100
+_NOISE = frozenset({"id", "creation_time", "update_time", "editable", "status", "expires_at", "retention_id"})
+
+
+def open_to(visitor: Visitor) -> Iterator[Finding]:
+    """See `Application.open_to`. A public proxy cache has only images that are public anyway."""
+    about: JsonObject = visitor.data(f"{_API}/systeminfo") or {}
+    if about.get("self_registration") and about.get("auth_mode") == "db_auth":
+        yield visitor.may("SignUpOpen", "sign up", f"{_API}/systeminfo", "Turn self-registration off.")
+    projects: list[JsonObject] = visitor.data(f"{_API}/projects?page_size={_PAGE}") or []
+    if names := [each["name"] for each in projects if each.get("repo_count") and not each.get("registry_id")]:
+        what = f"pull the images of the projects {', '.join(names)}"
+        yield visitor.may("AnonymousRead", what, f"{_API}/projects", "Make them private.")
+    yield from visitor.defaults(f"{_API}/users/current", ("admin", "Harbor12345"))
+
+
+def _get(administration: Administration, path: str) -> Any:
+    return administration.call("GET", f"{_API}{path}", headers=basic(administration.access))[1]
+
+
+def _every(administration: Administration, path: str) -> Iterator[JsonObject]:
+    for page in count(1):
+        items: list[JsonObject] = _get(administration, f"{path}?page={page}&page_size={_PAGE}") or []
+        yield from items
+        if len(items) < _PAGE:
+            return
+
+
+def settings(administration: Administration) -> Settings:
+    """See `Application.settings`."""
+    values = {key: each.get("value", each) for key, each in _get(administration, "/configurations").items()}
+    found: dict[str, object] = {"Harbor setting configurations": values}
+    for each in _every(administration, "/projects"):
+        found[f"Harbor project {each['name']}"] = {**each["metadata"], "proxy": bool(each.get("registry_id"))}
+    for word, path in (("registry", "/registries"), ("robot", "/robots")):
+        found |= {f"Harbor {word} {each['name']}": each for each in _every(administration, path)}
+    users = _every(administration, "/users")
+    found |= {
+        f"Harbor user {each['username']}": {"sysadmin_flag": True}
+        for each in users
+        if each.get("sysadmin_flag")
+    }
+    return {name: flat(each, _NOISE) for name, each in found.items()}
+
+
+def ends(administration: Administration) -> Iterator[Expiry]:
+    """See `Application.ends`. -1 means never."""
+    for each in _every(administration, "/robots"):
+        if each.get("expires_at", -1) > 0 and not each.get("disable"):
+            yield Expiry(
+                f"Harbor robot {each['name']}", "its secret", datetime.fromtimestamp(each["expires_at"], UTC)
+            )

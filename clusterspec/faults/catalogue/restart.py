@@ -1,0 +1,185 @@
+"""Faults that do their harm at the next restart, renewal or loss of a node."""
+
+from __future__ import annotations
+
+import secrets as random
+from base64 import b64encode
+
+from clusterspec.faults import symptoms
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds import kubernetes, samples, secrets, zones
+from clusterspec.faults.kinds.samples import HERE, WAITS
+
+_ORDER = ("bootstrap/second_run",)
+_ISSUED = (
+    "wildcard-certificate-issued",
+    "due-certificate-renewed",
+    "new-website-public",
+    "removed-website-gone",
+)
+_DATABASE = secrets.SecretOverwritten(kubernetes.beside("powerdns", "v1 secrets/mariadb"), "MARIADB_PASSWORD")
+
+
+NEXT_POD_LACKS_CONFIG = Fault(
+    slug="next_pod_lacks_config",
+    kind=samples.rare_job("lacks-config", {"envFrom": [{"configMapRef": {"name": "absent"}}]}),
+    says="the next pod of a CronJob needs a ConfigMap that does not exist",
+    cause="NotFound",
+    object=f"ConfigMap {HERE}/absent",
+    must_fail=("next-pods-have-objects",),
+    may_fail=_ORDER,
+)
+NEXT_POD_LACKS_KEY = Fault(
+    slug="next_pod_lacks_key",
+    kind=samples.rare_job(
+        "lacks-key",
+        {
+            "env": [
+                {"name": "KEY", "valueFrom": {"secretKeyRef": {"name": "powerdns-api-key", "key": "absent"}}}
+            ]
+        },
+    ),
+    says="the next pod of a CronJob needs a key that its Secret does not have",
+    cause="KeyNotFound",
+    object=f"Secret {HERE}/powerdns-api-key",
+    must_fail=("next-pods-have-secrets",),
+    may_fail=_ORDER,
+)
+NEXT_POD_LACKS_NODE = Fault(
+    slug="next_pod_lacks_node",
+    kind=samples.rare_job("lacks-node", {}, nodeSelector={"clusterspec/fault": "nowhere"}),
+    says="the next pod of a CronJob selects a label that no node has",
+    cause="NextPodUnschedulable",
+    object=f"CronJob {HERE}/lacks-node",
+    must_fail=("next-pods-schedulable",),
+    may_fail=_ORDER,
+)
+IMAGE_WITHDRAWN = Fault(
+    slug="image_withdrawn",
+    kind=samples.rare_job("lacks-image", {"image": "{mirrored registry}/withdrawn:1"}),
+    says="the registry does not have the image of a CronJob",
+    cause="ImageNotFound",
+    object=f"CronJob {HERE}/lacks-image",
+    must_fail=("images-pullable",),
+    may_fail=_ORDER,
+)
+WEBHOOK_IN_OWN_WAY = Fault(
+    slug="webhook_in_own_way",
+    kind=samples.added(
+        "admissionregistration.k8s.io/v1",
+        "ValidatingWebhookConfiguration",
+        "in-own-way",
+        namespaced=False,
+        webhooks=[
+            {
+                "name": "in-own-way.clusterspec.invalid",
+                "admissionReviewVersions": ["v1"],
+                "sideEffects": "None",
+                "timeoutSeconds": 1,
+                "clientConfig": {
+                    "service": {"namespace": "{services.test-app.namespace}", "name": "{website service}"}
+                },
+                "namespaceSelector": {
+                    "matchLabels": {"kubernetes.io/metadata.name": "{services.test-app.namespace}"}
+                },
+                "rules": [
+                    {
+                        "apiGroups": [""],
+                        "apiVersions": ["v1"],
+                        "resources": ["pods"],
+                        "operations": ["CREATE"],
+                    }
+                ],
+            }
+        ],
+    ),
+    says="an admission webhook must admit its own pods",
+    cause="WebhookBlocksItself",
+    object="ValidatingWebhookConfiguration in-own-way",
+    must_fail=("webhooks-restartable",),
+    may_fail=(*_ORDER, "next-pods-admitted"),
+)
+REPLICAS_HUDDLED = Fault(
+    slug="replicas_huddled",
+    kind=samples.deployment(
+        "huddled",
+        2,
+        affinity={
+            "podAffinity": {
+                "requiredDuringSchedulingIgnoredDuringExecution": [
+                    {
+                        "topologyKey": "kubernetes.io/hostname",
+                        "labelSelector": {"matchLabels": {"app": "huddled"}},
+                    }
+                ]
+            }
+        },
+    ),
+    says="both pods of a Deployment are on one node",
+    cause="AllOnOneNode",
+    object=f"Deployment {HERE}/huddled",
+    must_fail=("one-node-dispensable",),
+    may_fail=_ORDER,
+    shows=symptoms.pods("Deployment", HERE, "huddled", 2),
+)
+POD_MADE_BY_HAND = Fault(
+    slug="pod_made_by_hand",
+    kind=samples.added(
+        "v1", "Pod", "by-hand", spec={"terminationGracePeriodSeconds": 0, "containers": [WAITS]}
+    ),
+    says="a pod has no controller",
+    cause="NoController",
+    object=f"Pod {HERE}/by-hand",
+    must_fail=("pods-have-controllers",),
+    may_fail=_ORDER,
+)
+SECRET_CHANGED_AFTER_START = Fault(
+    slug="secret_changed_after_start",
+    kind=secrets.SecretOverwritten(kubernetes.beside("external-dns", "v1 secrets/powerdns-api-key")),
+    says="a Secret has another value than the one with which its pod started",
+    cause="ChangedSinceStart",
+    object=f"Secret {HERE}/powerdns-api-key",
+    must_fail=("next-start-reads-same",),
+    may_fail=_ORDER,
+)
+DATABASE_PASSWORD_REPLACED = Fault(
+    slug="database_password_replaced",
+    kind=_DATABASE,
+    says="the Secret of a database has a password that the database does not know",
+    cause="PasswordRejected",
+    object="Secret {services.powerdns.namespace}/mariadb",
+    must_fail=("database-passwords-valid",),
+    may_fail=_ORDER,
+)
+UNSEAL_KEY_REPLACED = Fault(
+    slug="unseal_key_replaced",
+    kind=secrets.SecretOverwritten(
+        kubernetes.beside("vault", "v1 secrets/{vault.unseal_keys}"), "unseal-key", random.token_hex
+    ),
+    says="the stored unseal key is not the one of Vault's seal",
+    cause="UnsealKeyWrong",
+    object="Secret {services.vault.namespace}/{vault.unseal_keys}",
+    must_fail=("unseal-keys-valid",),
+    may_fail=_ORDER,
+)
+SOLVER_KEY_REPLACED = Fault(
+    slug="solver_key_replaced",
+    kind=secrets.SecretOverwritten(
+        kubernetes.beside("cert-manager", "v1 secrets/powerdns-tsig"),
+        by=lambda: b64encode(random.token_bytes()).decode(),
+    ),
+    says="the TSIG key of cert-manager's solver is not the one that PowerDNS has",
+    cause="SolverRefused",
+    object="ClusterIssuer {acme.issuer}",
+    must_fail=("renewals-possible",),
+    may_fail=(*_ORDER, *_ISSUED),
+)
+CAA_FOR_ANOTHER = Fault(
+    slug="caa_for_another",
+    kind=zones.ZoneChanged("@ CAA", ('0 issue "authority.invalid"',)),
+    says="a CAA record permits only another authority",
+    cause="CaaForbids",
+    object="DNS record {cluster.domain} CAA",
+    must_fail=("renewals-possible",),
+    may_fail=(*_ISSUED, "secondary-serves-every-record"),
+)

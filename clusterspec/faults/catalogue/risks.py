@@ -1,0 +1,275 @@
+"""Faults that fill something up, let it expire, open it to strangers, or change it outside Git."""
+
+from __future__ import annotations
+
+from clusterspec.faults import symptoms
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds import etcd, files, identity, kubernetes, products, samples, zones
+from clusterspec.faults.kinds.certificates import made
+from clusterspec.faults.kinds.products import NAME
+from clusterspec.faults.kinds.samples import HERE
+from clusterspec.faults.kinds.together import Together
+from clusterspec.faults.words import filled
+from clusterspec.probes.network.pinned import Pinned
+from clusterspec.probes.web import anonymous
+from clusterspec.probes.web.http import Response
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.target import Target
+
+_ORDER = ("bootstrap/second_run",)
+
+
+def _shows_metrics(target: Target) -> bool:
+    """The test website answers every path, so the content counts."""
+    vip = Pinned(target.vantages["workstation"], str(target.inventory.vips.ingress))
+    answer = anonymous.get(vip, filled(target, "https://{services.test-app.host}/metrics"))
+    return isinstance(answer, Response) and answer.text.startswith("# HELP")
+
+
+VOLUME_FILLED = Fault(
+    slug="volume_filled",
+    kind=Together(
+        (
+            samples.added(
+                "v1",
+                "PersistentVolume",
+                "filled",
+                namespaced=False,
+                spec={
+                    "capacity": {"storage": "1Ki"},
+                    "accessModes": ["ReadWriteOnce"],
+                    "storageClassName": "{storage.class_name}",
+                    "hostPath": {"path": "/etc/containerd"},
+                    "claimRef": {"namespace": HERE, "name": "filled"},
+                },
+            ),
+            samples.added(
+                "v1",
+                "PersistentVolumeClaim",
+                "filled",
+                spec={
+                    "accessModes": ["ReadWriteOnce"],
+                    "volumeName": "filled",
+                    "resources": {"requests": {"storage": "1Ki"}},
+                },
+            ),
+            samples.deployment(
+                "filled", 1, volumes=[{"name": "data", "persistentVolumeClaim": {"claimName": "filled"}}]
+            ),
+        )
+    ),
+    says="a volume holds more than was claimed",
+    cause="VolumeNearlyFull",
+    object=f"PersistentVolumeClaim {HERE}/filled",
+    must_fail=("space-left",),
+    may_fail=(*_ORDER, "storage/volumes"),
+    shows=symptoms.pods("Deployment", HERE, "filled", 1),
+)
+QUOTA_USED_UP = Fault(
+    slug="quota_used_up",
+    kind=samples.added("v1", "ResourceQuota", "used-up", spec={"hard": {"services": "1"}}),
+    says="a ResourceQuota allows no further Service",
+    cause="QuotaNearlyFull",
+    object=f"ResourceQuota {HERE}/used-up",
+    must_fail=("quotas-left",),
+    may_fail=_ORDER,
+)
+CONFIG_MAP_SWOLLEN = Fault(
+    slug="config_map_swollen",
+    kind=samples.added("v1", "ConfigMap", "swollen", data={"dashboard": "line\n" * 200_000}),
+    says="a ConfigMap has nearly the largest size that the API accepts",
+    cause="ObjectNearlyTooLarge",
+    object=f"ConfigMap {HERE}/swollen",
+    must_fail=("addresses-left",),
+    may_fail=_ORDER,
+)
+ETCD_QUOTA_NEAR = Fault(
+    slug="etcd_quota_near",
+    kind=Together(
+        (
+            etcd.AlarmsDisarmed(),
+            files.command_line(
+                "third control-plane node",
+                "etcd",
+                ("--log-level=warn", "--log-level=warn --quota-backend-bytes={above etcd}"),
+            ),
+        )
+    ),
+    says="the database of a member of etcd is near its quota",
+    cause="EtcdNearlyFull",
+    object="etcd member *",
+    must_fail=("etcd-space-left",),
+    may_fail=_ORDER,
+    shows=Gate(
+        lambda target: etcd.has_low_quota(target, "third control-plane node"),
+        "the member runs with the lower quota",
+        bool,
+    ),
+    alone=True,
+)
+STORED_CERTIFICATE_ENDING = Fault(
+    slug="stored_certificate_ending",
+    kind=samples.added(
+        "v1",
+        "ConfigMap",
+        "ending",
+        data={"client.crt": made(["client.invalid"], by="an authority", days=3)[0].decode()},
+    ),
+    says="a certificate in a ConfigMap ends in three days",
+    cause="ExpiresSoon",
+    object=f"ConfigMap {HERE}/ending",
+    must_fail=("stored-credentials-last",),
+    may_fail=_ORDER,
+)
+VAULT_TOKEN_ENDING = Fault(
+    slug="vault_token_ending",
+    kind=products.TokenStored(kubernetes.beside("external-dns", "v1 secrets"), "47h"),
+    says="a Secret holds a token of Vault with 47 hours left",
+    cause="ExpiresSoon",
+    object=f"Secret {HERE}/{NAME}",
+    must_fail=("vault-tokens-last",),
+    may_fail=_ORDER,
+)
+PROVIDER_KEY_ENDING = Fault(
+    slug="provider_key_ending",
+    kind=products.ProviderKeyAdded(days=3),
+    says="the certificate of a key of the identity provider ends in three days",
+    cause="ExpiresSoon",
+    object="Keycloak realm *",
+    must_fail=("issued-credentials-last",),
+)
+REPOSITORY_PUBLIC = Fault(
+    slug="repository_public",
+    kind=products.AddedToGitea(
+        "/user/repos", {"name": NAME, "private": False}, f"/repos/ADMINISTRATOR/{NAME}"
+    ),
+    says="anybody may read a repository of Gitea",
+    cause="AnonymousRead",
+    object="Application gitea",
+    must_fail=("applications-closed",),
+)
+SIGN_UP_OPENED = Fault(
+    slug="sign_up_opened",
+    kind=identity.ProviderChanged("realm", {"registrationAllowed": True}),
+    says="anybody may sign up at the identity provider",
+    cause="SignUpOpen",
+    object="Application keycloak",
+    must_fail=("provider-closed",),
+)
+METRICS_PUBLISHED = Fault(
+    slug="metrics_published",
+    kind=samples.added(
+        "networking.k8s.io/v1",
+        "Ingress",
+        "metrics",
+        spec={
+            "ingressClassName": "{ingress.class_name}",
+            "tls": [{"hosts": ["{services.test-app.host}"]}],
+            "rules": [
+                {
+                    "host": "{services.test-app.host}",
+                    "http": {
+                        "paths": [
+                            {
+                                "path": "/metrics",
+                                "pathType": "Exact",
+                                "backend": {
+                                    "service": {
+                                        "name": "{services.external-dns.workload}",
+                                        "port": {"number": 7979},
+                                    }
+                                },
+                            }
+                        ]
+                    },
+                }
+            ],
+        },
+    ),
+    says="an Ingress publishes the metrics of a controller",
+    cause="InternalsPublic",
+    object="Host {services.test-app.host}",
+    must_fail=("internals-not-public",),
+    may_fail=(*_ORDER, "networking/ingress", "only-planned-hosts-public"),
+    shows=Gate(_shows_metrics, "the website answers with metrics", bool),
+)
+ROLE_GRANTED_TO_ALL = Fault(
+    slug="role_granted_to_all",
+    kind=samples.binding(
+        "RoleBinding", "for-all", "edit", {"kind": "Group", "name": "system:serviceaccounts"}
+    ),
+    says="every pod may change the objects of a namespace",
+    cause="GrantedToEveryAccount",
+    object=f"RoleBinding {HERE}/for-all",
+    must_fail=("nothing-granted-to-all",),
+    may_fail=_ORDER,
+)
+POD_MADE_ADMINISTRATOR = Fault(
+    slug="pod_made_administrator",
+    kind=samples.binding(
+        "ClusterRoleBinding",
+        "too-much",
+        "cluster-admin",
+        {"kind": "ServiceAccount", "namespace": HERE, "name": "{services.external-dns.workload}"},
+    ),
+    says="the account of an application administers the cluster",
+    cause="PodAdministersCluster",
+    object="ClusterRoleBinding too-much",
+    must_fail=("no-pod-administers",),
+    may_fail=_ORDER,
+)
+VAULT_ROLE_UNBOUND = Fault(
+    slug="vault_role_unbound",
+    kind=products.AddedToVault(
+        f"auth/kubernetes/role/{NAME}",
+        {"bound_service_account_names": ["*"], "bound_service_account_namespaces": ["*"]},
+    ),
+    says="a role of Vault admits every service account",
+    cause="BoundToEveryAccount",
+    object=f"Vault role auth/kubernetes/role/{NAME}",
+    must_fail=("vault-roles-bound",),
+)
+VAULT_POLICY_ADDED = Fault(
+    slug="vault_policy_added",
+    kind=products.AddedToVault(
+        f"sys/policies/acl/{NAME}", {"policy": 'path "kv/*" { capabilities = ["list"] }'}
+    ),
+    says="Vault has a policy that was written by hand",
+    cause="SettingAdded",
+    object=f"Vault policy {NAME}",
+    must_fail=("settings-as-accepted[Vault]",),
+)
+REALM_CHANGED_BY_HAND = Fault(
+    slug="realm_changed_by_hand",
+    kind=identity.ProviderChanged("realm", {"ssoSessionMaxLifespan": 31536000}),
+    says="sessions at the identity provider were made to last a year",
+    cause="SettingChanged",
+    object="Keycloak realm *",
+    must_fail=("settings-as-accepted[the identity provider]",),
+)
+ORGANIZATION_ADDED = Fault(
+    slug="organization_added",
+    kind=products.AddedToGitea("/orgs", {"username": NAME, "visibility": "private"}, f"/orgs/{NAME}"),
+    says="Gitea has an organization that was made by hand",
+    cause="SettingAdded",
+    object=f"Gitea organization {NAME}",
+    must_fail=("settings-as-accepted[the applications]",),
+)
+RECORD_ADDED_BY_HAND = Fault(
+    slug="record_added_by_hand",
+    kind=zones.ZoneChanged(f"{NAME} TXT", ('"by hand"',)),
+    says="the zone has a record that was written by hand",
+    cause="SettingAdded",
+    object=f"DNS record {NAME}.* TXT",
+    must_fail=("settings-as-accepted[the zone]",),
+    may_fail=("secondary-serves-every-record",),
+)
+BINDING_ADDED_BY_HAND = Fault(
+    slug="binding_added_by_hand",
+    kind=samples.binding("RoleBinding", "by-hand", "view", {"kind": "User", "name": "nobody"}),
+    says="a role was bound by hand",
+    cause="SettingAdded",
+    object=f"RoleBinding {HERE}/by-hand",
+    must_fail=("rbac-as-accepted",),
+    may_fail=_ORDER,
+)

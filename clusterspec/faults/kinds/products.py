@@ -1,0 +1,149 @@
+"""Something is added inside Vault, the identity provider or Gitea, by its API."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+from dataclasses import dataclass
+from datetime import UTC, datetime, timedelta
+from http import HTTPStatus
+from typing import Any
+
+from cryptography.hazmat.primitives.asymmetric.rsa import generate_private_key
+
+from clusterspec.faults import reach
+from clusterspec.faults.kinds import identity
+from clusterspec.faults.kinds.base import FaultKind
+from clusterspec.faults.kinds.certificates import signed
+from clusterspec.faults.kinds.kubernetes import NOT_FOUND, get, send
+from clusterspec.faults.words import filled, filled_in
+from clusterspec.probes.jsonobjects import parsed
+from clusterspec.probes.oidc.relying_party import Access, basic
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.web import http
+from clusterspec.provisioning.lab.units.layer_02_services import vault_api
+from clusterspec.provisioning.secret import Secret
+from clusterspec.provisioning.target import Target
+
+NAME = "left-behind"
+"""The name of what these faults add."""
+_KEYS = "org.keycloak.keys.KeyProvider"
+
+
+@dataclass(frozen=True, slots=True)
+class AddedToVault(FaultKind):
+    """Vault has a role or a policy more. path: below /v1/."""
+
+    path: str
+    body: Mapping[str, Any]
+
+    def _harm(self, target: Target, _at: str, _was: None) -> None:
+        vault_api.as_root(reach.lab(target)).send("POST", self.path, self.body)
+
+    def _undo(self, target: Target, _at: str, _was: None) -> None:
+        vault_api.as_root(reach.lab(target)).send("DELETE", self.path)
+
+    def _undone(self, target: Target, _at: str, _was: None) -> bool:
+        return vault_api.as_root(reach.lab(target)).get(self.path) is None
+
+
+@dataclass(frozen=True, slots=True)
+class TokenStored(FaultKind):
+    """A Secret holds a token of Vault that has no rights. secrets: their collection in the API."""
+
+    secrets: str
+    ttl: str
+
+    def _where(self, target: Target) -> tuple[str]:
+        return (f"{filled(target, self.secrets)}/{NAME}",)
+
+    def _harm(self, target: Target, at: str, _was: None) -> None:
+        if get(target, at) is None:
+            asked = {"ttl": self.ttl, "policies": ["none"], "no_default_policy": True}
+            made = vault_api.as_root(reach.lab(target)).send("POST", "auth/token/create", asked)["auth"]
+            token = Secret(NAME, made["client_token"])
+            metadata = {"name": NAME, "annotations": {"accessor": made["accessor"]}}
+            send(
+                target,
+                "POST",
+                at.rpartition("/")[0],
+                {"metadata": metadata, "stringData": {"token": token.reveal()}},
+            )
+
+    def _undo(self, target: Target, at: str, _was: None) -> None:
+        if found := get(target, at):
+            vault_api.as_root(reach.lab(target)).send(
+                "POST", "auth/token/revoke-accessor", found["metadata"]["annotations"]
+            )
+            send(target, "DELETE", at, None, fine=(NOT_FOUND,))
+
+    def _undone(self, target: Target, at: str, _was: None) -> bool:
+        return get(target, at) is None
+
+
+@dataclass(frozen=True, slots=True)
+class ProviderKeyAdded(FaultKind):
+    """The realm has a key for an algorithm that no client uses, whose certificate ends in so many days."""
+
+    days: int
+
+    def _why_not(self, target: Target) -> str | None:
+        return identity.why_not(target)
+
+    def _harm(self, target: Target, at: str, _was: None) -> None:
+        if self._undone(target, at, None):
+            now, key = datetime.now(UTC), generate_private_key(65537, 2048)
+            certificate, private = signed(
+                key, NAME, by=NAME, begins=now, ends=now + timedelta(days=self.days)
+            )
+            config = {
+                "algorithm": ["PS512"],
+                "privateKey": [private.decode()],
+                "certificate": [certificate.decode()],
+            }
+            component = {"name": NAME, "providerId": "rsa", "providerType": _KEYS, "config": config}
+            identity.keycloak(target).call("POST", "/components", component)
+
+    def _undo(self, target: Target, _at: str, _was: None) -> None:
+        keycloak = identity.keycloak(target)
+        for each in keycloak.call("GET", "/components", name=NAME):
+            keycloak.call("DELETE", f"/components/{each['id']}")
+
+    def _undone(self, target: Target, _at: str, _was: None) -> bool:
+        return not identity.keycloak(target).call("GET", "/components", name=NAME)
+
+
+@dataclass(frozen=True, slots=True)
+class AddedToGitea(FaultKind):
+    """Gitea has an object more. collection, path: below /api/v1; ADMINISTRATOR is that account's name."""
+
+    collection: str
+    body: Mapping[str, Any]
+    path: str
+
+    def _ask(self, target: Target, method: str, path: str, body: object = None) -> int:
+        inventory = target.inventory
+        name = inventory.relying_parties["gitea"].administrator or "gitea-admin"
+        url = f"https://{inventory.services['gitea'].host}/api/v1{path.replace('ADMINISTRATOR', name)}"
+        headers = basic(Access(name, identity.credential(target, "gitea-admin")))
+        headers["Content-Type"], verify = "application/json", inventory.public_roots or True
+        data = None if body is None else json.dumps(body).encode()
+        reply = http.request(
+            target.vantages["internet"], method, url, verify=verify, headers=headers, body=data, timeout=30
+        )
+        # Gitea's own 404 is JSON.
+        if isinstance(reply, NetworkFailure) or (
+            reply.status >= HTTPStatus.BAD_REQUEST and not (reply.status == NOT_FOUND and parsed(reply.body))
+        ):
+            raise OSError(f"Gitea: {method} {path}: {reply}")
+        return reply.status
+
+    def _harm(self, target: Target, at: str, _was: None) -> None:
+        if self._undone(target, at, None):
+            self._ask(target, "POST", self.collection, filled_in(target, self.body))
+
+    def _undo(self, target: Target, _at: str, _was: None) -> None:
+        self._ask(target, "DELETE", self.path)
+
+    def _undone(self, target: Target, _at: str, _was: None) -> bool:
+        return self._ask(target, "GET", self.path) == NOT_FOUND

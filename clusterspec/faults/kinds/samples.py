@@ -1,0 +1,62 @@
+"""Small objects that faults add, in the namespace of external-dns, where no scenario counts pods."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from clusterspec.faults.kinds import kubernetes
+
+HERE = "{services.external-dns.namespace}"
+_RBAC = "rbac.authorization.k8s.io"
+WAITS: dict[str, Any] = {
+    "name": "waiting",
+    "imagePullPolicy": "IfNotPresent",
+    "image": "{image}",
+    "command": ["sleep", "infinity"],
+}
+
+
+def added(
+    version: str, kind: str, name: str, *, namespaced: bool = True, **more: Any
+) -> kubernetes.ObjectAdded:
+    """Return an object of any kind. more: its keys beside the metadata."""
+    plural = f"{kind.lower()}{'es' if kind.endswith('s') else 's'}"
+    whole = f"/api{'s' * ('/' in version)}/{version}/{plural}"
+    collection = kubernetes.beside("external-dns", f"{version} {plural}") if namespaced else whole
+    return kubernetes.ObjectAdded(
+        collection, {"apiVersion": version, "kind": kind, "metadata": {"name": name}, **more}
+    )
+
+
+def rare_job(name: str, container: dict[str, Any], **pod: Any) -> kubernetes.ObjectAdded:
+    """Return a CronJob for the 29th of February."""
+    spec = {"restartPolicy": "Never", "containers": [{**WAITS, **container}], **pod}
+    return added(
+        "batch/v1",
+        "CronJob",
+        name,
+        spec={"schedule": "0 0 29 2 *", "jobTemplate": {"spec": {"template": {"spec": spec}}}},
+    )
+
+
+def deployment(name: str, replicas: int, **pod: Any) -> kubernetes.ObjectAdded:
+    """Return a Deployment whose pods wait."""
+    labels = {"app": name}
+    template = {
+        "metadata": {"labels": labels},
+        "spec": {"terminationGracePeriodSeconds": 0, "containers": [WAITS], **pod},
+    }
+    return added(
+        "apps/v1",
+        "Deployment",
+        name,
+        spec={"replicas": replicas, "selector": {"matchLabels": labels}, "template": template},
+    )
+
+
+def binding(kind: str, name: str, role: str, subject: dict[str, str]) -> kubernetes.ObjectAdded:
+    """Return a RoleBinding or ClusterRoleBinding of a ClusterRole."""
+    reference = {"apiGroup": _RBAC, "kind": "ClusterRole", "name": role}
+    return added(
+        f"{_RBAC}/v1", kind, name, namespaced=kind == "RoleBinding", roleRef=reference, subjects=[subject]
+    )

@@ -1,0 +1,1 @@
+"""What is running out: space, quotas, addresses, and the time of credentials."""

@@ -1,0 +1,109 @@
+"""Limits that the API alone shows: quotas, pods of a node, addresses, ports, and the size of a ConfigMap."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Mapping
+from ipaddress import IPv4Network, ip_address, ip_network
+
+from clusterspec.probes.capacity.levels import BYTES, Level
+from clusterspec.probes.cluster.etcd import Status
+from clusterspec.probes.cluster.listing import Listing, called, name_of, quantity, values_of
+from clusterspec.probes.jsonobjects import part, parts
+from clusterspec.probes.network.metallb import AddressPool
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+
+_RESERVED = 3
+"""Addresses of a node's range that no pod gets: the network, the gateway and the broadcast address."""
+_NODE_PORTS = 32767 - 30000 + 1
+_LARGEST = 2**20
+_ETCD_QUOTA = 2 * 2**30
+"""Its default; etcd reports its quota from version 3.6 on."""
+
+
+def quotas(listing: Listing) -> Iterator[Level]:
+    """Yield each resource of each ResourceQuota."""
+    for item in listing.all("ResourceQuota"):
+        for key, hard in part(item, "status", "hard").items():
+            used, unit = (
+                quantity(part(item, "status", "used").get(key)),
+                BYTES * key.endswith(("memory", "storage")),
+            )
+            yield Level(called(item), key, used, quantity(hard), "QuotaNearlyFull", "Raise the quota.", unit)
+
+
+def of_nodes(listing: Listing) -> Iterator[Level]:
+    """Yield the pods of each node, and the addresses of its range."""
+    pods = Counter(pod["spec"]["nodeName"] for pod in listing.running_pods())
+    addressed = Counter(
+        pod["spec"]["nodeName"] for pod in listing.running_pods() if not pod["spec"].get("hostNetwork")
+    )
+    for node in listing.all("Node"):
+        most, name = quantity(part(node, "status", "allocatable").get("pods")), name_of(node)
+        yield Level(called(node), "pods", pods[name], most, "TooManyPods", "Raise maxPods, or add a node.")
+        if written := part(node, "spec").get("podCIDR"):
+            size, advice = (
+                ip_network(written).num_addresses - _RESERVED,
+                "Give nodes larger ranges, or add a node.",
+            )
+            yield Level(
+                called(node), f"addresses of {written}", addressed[name], size, "PodRangeNearlyFull", advice
+            )
+
+
+def of_networks(listing: Listing, pods: IPv4Network | None, services: IPv4Network | None) -> Iterator[Level]:
+    """Yield the ranges of the pod network, the addresses of the Service network, and the node ports."""
+    ranges = [ip_network(each) for node in listing.all("Node") if (each := part(node, "spec").get("podCIDR"))]
+    if pods is not None and (inside := [each.num_addresses for each in ranges if each[0] in pods]):
+        used, most = len(inside), pods.num_addresses // max(inside)
+        yield Level(
+            f"Network {pods}", "ranges for nodes", used, most, "PodRangeNearlyFull", "Widen the network."
+        )
+    every = [part(each, "spec") for each in listing.all("Service")]
+    if services is not None:
+        used, advice = sum(each.get("clusterIP", "None") != "None" for each in every), "Add a ServiceCIDR."
+        yield Level(
+            f"Network {services}", "addresses", used, services.num_addresses - 2, "PoolNearlyFull", advice
+        )
+    ports = {port.get("nodePort") for each in every for port in parts(each, "ports")} - {None}
+    advice = "Widen --service-node-port-range."
+    yield Level("Network nodes", "node ports", len(ports), _NODE_PORTS, "PoolNearlyFull", advice)
+
+
+def of_pools(listing: Listing) -> Iterator[Level]:
+    """Yield MetalLB's pools that assign addresses by themselves; one with a single address is meant to be full."""
+    given = (
+        one for each in listing.all("Service") for one in parts(each, "status", "loadBalancer", "ingress")
+    )
+    taken = {ip_address(each["ip"]) for each in given if each.get("ip")}
+    for item in listing.all("IPAddressPool"):
+        spec = part(item, "spec")
+        ends = AddressPool(name_of(item), tuple(spec.get("addresses") or ())).ranges
+        numbers = [(first.version, range(int(first), int(last) + 1)) for first, last in ends]
+        size = sum(each.stop - each.start for _, each in numbers)
+        if spec.get("autoAssign", True) and size > 1:
+            used = sum(
+                one.version == version and int(one) in each for one in taken for version, each in numbers
+            )
+            yield Level(called(item), "addresses", used, size, "PoolNearlyFull", "Add addresses to the pool.")
+
+
+def of_config_maps(listing: Listing) -> Iterator[Level]:
+    """Yield the ConfigMaps that have more than a quarter of the size that the API accepts."""
+    for item in listing.all("ConfigMap"):
+        if (size := sum(map(len, values_of(item).values()))) > _LARGEST // 4:
+            yield Level(called(item), "size", size, _LARGEST, "ObjectNearlyTooLarge", "Split it.", BYTES)
+
+
+def of_etcd(states: Mapping[str, Status | NetworkFailure], vantage: str) -> Iterator[Level]:
+    """Yield the database of each member, by the name of its node. Raises CannotObserve for one without a status."""
+    for node, one in states.items():
+        if isinstance(one, NetworkFailure) or not one.database_bytes:
+            raise CannotObserve(f"the size of etcd on {node}", vantage, str(one))
+        advice = (
+            "Find the kind of object that grows, then compact and defragment; or raise --quota-backend-bytes."
+        )
+        quota = one.quota_bytes or _ETCD_QUOTA
+        yield Level(
+            f"etcd member {node}", "database", one.database_bytes, quota, "EtcdNearlyFull", advice, BYTES, 0.8
+        )

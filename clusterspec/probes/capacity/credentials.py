@@ -1,0 +1,140 @@
+"""The end of what Secrets and ConfigMaps hold, by its form: certificates, kubeconfigs, JWTs, Vault's tokens."""
+
+from __future__ import annotations
+
+import re
+from base64 import b64decode, urlsafe_b64decode
+from collections.abc import Iterator
+from contextlib import suppress
+from datetime import UTC, datetime, timedelta
+from http import HTTPStatus
+
+from cryptography import x509
+
+from clusterspec.probes.capacity.levels import Expiry
+from clusterspec.probes.cluster.listing import Listing, called, name_of, namespace_of, values_of
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
+from clusterspec.probes.secret_stores.vault_reader import Reader
+
+_PEM = re.compile(rb"-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]+-----END CERTIFICATE-----")
+_CLIENT = re.compile(rb"""client-certificate-data"?:\s*"?([A-Za-z0-9+/=]+)""")
+_JWT = re.compile(rb"\beyJ[\w-]+\.(eyJ[\w-]+)\.[\w-]+")
+_TOKEN = re.compile(rb"(?<![\w.])(hv[sb]\.[\w-]{24,}|s\.[A-Za-z0-9]{24})(?![\w.-])")
+_FOLDERS = 8
+
+
+def in_objects(listing: Listing, window: timedelta) -> Iterator[Expiry]:
+    """Yield the ends of certificates and JWTs.
+
+    Left out are the Secrets of Certificates, whose renewal has scenarios of its own, and, until it has ended, what a
+    controller owns and was made to last less than the window.
+    """
+    renewed = {(namespace_of(each), each["spec"]["secretName"]) for each in listing.all("Certificate")}
+    now = datetime.now(UTC)
+    for item in (*listing.all("Secret"), *listing.all("ConfigMap")):
+        if item["kind"] == "Secret" and (namespace_of(item), name_of(item)) in renewed:
+            continue
+        owned = bool(parts(item, "metadata", "ownerReferences"))
+        for key, value in values_of(item).items():
+            for what, begins, ends in _lifetimes(value):
+                if not (owned and ends - begins < window and ends > now):
+                    yield Expiry(called(item), f"{what} in its key {key}", ends)
+
+
+def _lifetimes(value: bytes) -> Iterator[tuple[str, datetime, datetime]]:
+    yield from _of_certificates(value)
+    for encoded in _CLIENT.findall(value):
+        with suppress(ValueError):
+            yield from _of_certificates(b64decode(encoded))
+    for payload in _JWT.findall(value):
+        with suppress(KeyError, OverflowError, TypeError, ValueError):
+            claims = parsed(urlsafe_b64decode(payload + b"==")) or {}
+            times = (datetime.fromtimestamp(each, UTC) for each in (claims.get("iat", 0), claims["exp"]))
+            yield "the JWT", next(times), next(times)
+
+
+def _of_certificates(value: bytes) -> Iterator[tuple[str, datetime, datetime]]:
+    """A chain ends with its first certificate to end, a bundle of authorities with its last."""
+    found: list[x509.Certificate] = []
+    for pem in _PEM.findall(value):
+        with suppress(ValueError):
+            found.append(x509.load_pem_x509_certificate(pem))
+    if found:
+        one = (max if _is_authority(found[0]) else min)(found, key=lambda each: each.not_valid_after_utc)
+        what = f"the certificate {one.subject.rfc4514_string()}".rstrip()
+        yield what, one.not_valid_before_utc, one.not_valid_after_utc
+
+
+def _is_authority(certificate: x509.Certificate) -> bool:
+    try:
+        return certificate.extensions.get_extension_for_class(x509.BasicConstraints).value.ca
+    except (x509.ExtensionNotFound, ValueError):
+        return certificate.issuer == certificate.subject
+
+
+def vault_tokens(listing: Listing, vault: Reader) -> tuple[list[Expiry], list[Finding]]:
+    """Look up every token of Vault that a Secret holds; return their ends, and those that Vault does not know.
+
+    The administrator looks them up, which uses up none of their uses. Raises CannotObserve.
+    """
+    ends, dead = list[Expiry](), list[Finding]()
+    for item in listing.all("Secret"):
+        for key, value in values_of(item).items():
+            for token in set(_TOKEN.findall(value)):
+                reply = vault.send("POST", "auth/token/lookup", {"token": token.decode()})
+                answer = parsed(reply.content) or {}
+                if reply.status_code == HTTPStatus.OK:
+                    ends += _of_token(called(item), key, part(answer, "data"))
+                elif re.search(r"(bad|invalid) token", str(answer.get("errors"))) and vault.get(
+                    "auth/token/lookup-self"
+                ):
+                    message = f"Vault does not know the token in its key {key}: it has ended, or was revoked"
+                    dead.append(
+                        Finding(
+                            called(item), "TokenInvalid", message, "Store a new token, or use an auth method."
+                        )
+                    )
+                else:
+                    raise vault.unseen("auth/token/lookup", f"HTTP {reply.status_code}")
+    return ends, dead
+
+
+def _of_token(secret: str, key: str, about: JsonObject) -> Iterator[Expiry]:
+    if about.get("expire_time"):
+        ends = datetime.fromisoformat(about["expire_time"]).astimezone(UTC)
+        # Somebody renews a periodic token, which then has no end while a quarter of its period is left.
+        period = about.get("period") or 0
+        if not (
+            period
+            and about.get("last_renewal_time")
+            and not about.get("explicit_max_ttl")
+            and about["ttl"] > period / 4
+        ):
+            yield Expiry(secret, f"the token of Vault in its key {key}", ends)
+
+
+def in_vault(vault: Reader) -> Iterator[Expiry]:
+    """Yield the ends of the default issuers of PKI engines, and of values that `delete_version_after` will delete."""
+    for mount, about in vault.mounts("sys/mounts").items():
+        if about["type"] == "pki" and vault.names(f"{mount}/issuers"):
+            for what, _, ends in _of_certificates(
+                str(vault.get(f"{mount}/cert/ca").get("certificate")).encode()
+            ):
+                yield Expiry(f"Vault engine {mount}", what, ends)
+        elif about["type"] == "kv" and part(about, "options").get("version") == "2":
+            yield from _deletions(vault, mount, "")
+
+
+def _deletions(vault: Reader, mount: str, folder: str) -> Iterator[Expiry]:
+    for name in vault.names(f"{mount}/metadata/{folder}"):
+        path = folder + name
+        if name.endswith("/"):
+            if path != "clusterspec/" and path.count("/") <= _FOLDERS:
+                yield from _deletions(vault, mount, path)
+            continue
+        about = vault.get(f"{mount}/metadata/{path}")
+        when = part(about, "versions", str(about.get("current_version"))).get("deletion_time")
+        # A time in the past may be a deletion by hand.
+        if when and (ends := datetime.fromisoformat(when).astimezone(UTC)) > datetime.now(UTC):
+            yield Expiry(f"Vault secret {mount}/{path}", "its value (delete_version_after)", ends)

@@ -1,0 +1,135 @@
+"""How full something is, and the day on which it will be full if it grows as in earlier runs."""
+
+from __future__ import annotations
+
+import statistics
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+from datetime import UTC, datetime, timedelta
+from itertools import combinations, pairwise
+
+from clusterspec.probes.findings import Finding
+
+Series = list[tuple[float, float]]
+"""Pairs of Unix time and use, oldest first."""
+DAY = 86400.0
+_KEPT, _APART = 30 * DAY, DAY / 4
+"""Samples are kept so long, and at least so far apart."""
+_SAMPLES, _SPAN = 3, 1.5 * DAY
+"""A trend needs so many samples over so much time: three nights."""
+_CLEARED = 0.9
+"""A sample below this part of the one before follows a clean-up, and begins a new trend."""
+BYTES = "bytes"
+
+
+@dataclass(frozen=True, slots=True)
+class Level:
+    """The use of something that has a limit.
+
+    object: as findings name it. what: "space", "inodes". reason, remediation: of its finding.
+    full: the part of the limit from which it is a finding today.
+    """
+
+    object: str
+    what: str
+    used: float
+    limit: float
+    reason: str
+    remediation: str
+    unit: str = ""
+    full: float = 0.9
+
+    @property
+    def name(self) -> str:
+        """Its name in the history."""
+        return f"{self.object}: {self.what}"
+
+    def amount(self, number: float) -> str:
+        """Return a number in its unit."""
+        if self.unit != BYTES:
+            return f"{number:.10g}" if number == round(number) else f"{number:.2f}"
+        power = min(max(int(abs(number)).bit_length() - 1, 0) // 10, 4)
+        return f"{number / 1024**power:.1f} {('B', 'KiB', 'MiB', 'GiB', 'TiB')[power]}"
+
+    def __str__(self) -> str:
+        return f"{self.name}: {self.amount(self.used)} of {self.amount(self.limit)}"
+
+
+def extended(history: Mapping[str, Series], levels: Iterable[Level], now: float) -> dict[str, Series]:
+    """Return the history with these levels, and without old samples."""
+    found = {name: [each for each in series if 0 < now - each[0] < _KEPT] for name, series in history.items()}
+    for level in levels:
+        series = found.setdefault(level.name, [])
+        if len(series) > 1 and now - series[-2][0] < 2 * _APART:
+            series.pop()
+        series.append((now, level.used))
+    return {name: series for name, series in found.items() if series}
+
+
+def growth(series: Series) -> float:
+    """Return the growth in a second since the last clean-up; 0 without a trend.
+
+    It is the median of the slopes between all samples (Theil and Sen). A single step is no trend, nor is a growth
+    that has stopped.
+    """
+    starts = (index for index in range(1, len(series)) if series[index][1] < _CLEARED * series[index - 1][1])
+    recent = series[max(starts, default=0) :]
+    if len(recent) < _SAMPLES or recent[-1][0] - recent[0][0] < _SPAN:
+        return 0.0
+    slopes = [(later[1] - one[1]) / (later[0] - one[0]) for one, later in combinations(recent, 2)]
+    rises = [later[1] > one[1] for one, later in pairwise(recent)]
+    return max(statistics.median(slopes), 0.0) if sum(rises) > 1 and any(rises[-2:]) else 0.0
+
+
+def running_out(
+    levels: Iterable[Level], history: Mapping[str, Series], now: float, days: int
+) -> list[Finding]:
+    """Return the levels that are nearly full, or will be full within some days. history: with these levels."""
+    found: list[Finding] = []
+    for one in levels:
+        if one.limit <= 0:
+            continue
+        series = history.get(one.name, [])
+        rate = growth(series)
+        left = max(one.limit - one.used, 0) / rate / DAY if rate else float("inf")
+        if one.used < one.full * one.limit and left > days:
+            continue
+        message = (
+            f"{one.what}: {one.amount(one.used)} of {one.amount(one.limit)} ({one.used / one.limit:.0%})"
+        )
+        if left < 10 * 365:
+            day = datetime.fromtimestamp(now, UTC) + timedelta(days=left)
+            message += f", {one.amount(rate * DAY)} more each day: full on {day:%Y-%m-%d}"
+        past = (
+            f"{datetime.fromtimestamp(at, UTC):%Y-%m-%d %H:%M}: {one.amount(used)}"
+            for at, used in series[-7:]
+        )
+        found.append(Finding(one.object, one.reason, message, one.remediation, tuple(past)))
+    return sorted(found)
+
+
+@dataclass(frozen=True, slots=True)
+class Expiry:
+    """Something that ends. object: as findings name it. what: "the token in its key a". ends: UTC."""
+
+    object: str
+    what: str
+    ends: datetime
+
+    def __str__(self) -> str:
+        return f"{self.object}: {self.what} until {self.ends:%Y-%m-%d %H:%M} UTC"
+
+
+def ending(expiries: Iterable[Expiry], now: datetime, days: int) -> list[Finding]:
+    """Return what has ended, or ends within some days."""
+    advice = "Replace it, or remove it if nothing uses it."
+    return sorted(
+        Finding(
+            one.object,
+            "Expired" if one.ends <= now else "ExpiresSoon",
+            f"{one.what} {'ended' if one.ends <= now else 'ends'} on {one.ends:%Y-%m-%d at %H:%M} UTC",
+            advice,
+        )
+        for one in expiries
+        if one.ends < now + timedelta(days=days)
+    )

@@ -1,0 +1,143 @@
+"""Space, inodes, processes and memory of nodes, volumes and pods.
+
+A kubelet's summary has most of it. It has nothing about a volume that is a folder of the node (hostPath), which is
+measured there: its file system, and its content against what was claimed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from clusterspec.probes.capacity.levels import BYTES, Level
+from clusterspec.probes.cluster.listing import Listing, called, namespace_of, quantity
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.recovery.templates import claims_of, templates
+from clusterspec.probes.vantage import Vantage
+
+_EVICTION = {"nodefs": "10%", "imagefs": "15%"}
+"""A kubelet's defaults for the free space below which it evicts pods."""
+_BEFORE_EVICTION = 0.95
+_ENLARGE = "Enlarge it, or delete what is not needed."
+_MEASURE = """
+for folder; do
+  cd "/proc/1/root$folder" 2>/dev/null || { echo absent; continue; }
+  set -- $(stat -f -c '%S %b %f %a %c %d' .) $(timeout 20 du -skx . 2>/dev/null | cut -f1)
+  echo "$@"
+done
+"""
+
+
+def of_kubelet(listing: Listing, node: str) -> list[Level]:
+    """Return the levels in the summary of a node's kubelet. Raises CannotObserve."""
+    proxy = f"/api/v1/nodes/{node}/proxy"
+    summary = listing.api.get(f"the summary of {node}", f"{proxy}/stats/summary") or {}
+    settings = part(
+        listing.api.get(f"the kubelet's settings of {node}", f"{proxy}/configz") or {}, "kubeletconfig"
+    )
+    found = list(_of_node(f"Node {node}", part(summary, "node"), part(settings, "evictionHard")))
+    workloads = templates(listing)
+    for stats in parts(summary, "pods"):
+        if pod := listing.get("Pod", stats["podRef"]["namespace"], stats["podRef"]["name"]):
+            owner = next((one.workload for one in workloads if one.owns(pod)), called(pod))
+            found += _of_pod(owner, pod, stats)
+    return found
+
+
+def _of_node(node: str, stats: JsonObject, eviction: Mapping[str, str]) -> Iterator[Level]:
+    disks = {"nodefs": part(stats, "fs"), "imagefs": part(stats, "runtime", "imageFs")}
+    if disks["imagefs"].get("capacityBytes") == disks["nodefs"].get("capacityBytes"):
+        del disks["imagefs"]
+    for name, disk in disks.items():
+        if size := disk.get("capacityBytes"):
+            written = eviction.get(f"{name}.available", _EVICTION[name])
+            reserve = size * float(written[:-1]) / 100 if written.endswith("%") else quantity(written)
+            # Of a disk with images, "used" counts only those.
+            used = disk.get("usedBytes", 0) if name == "nodefs" else size - disk.get("availableBytes", 0)
+            usable, what = max(used + disk.get("availableBytes", 0) - reserve, 1), f"{name} until eviction"
+            yield Level(node, what, used, usable, "DiskNearlyFull", _ENLARGE, BYTES, _BEFORE_EVICTION)
+            yield from _inodes(node, f"inodes of {name}", disk)
+    if most := part(stats, "rlimit").get("maxpid"):
+        advice = "Find the pod that leaks processes, and set podPidsLimit."
+        yield Level(node, "processes", stats["rlimit"].get("curproc", 0), most, "TooManyProcesses", advice)
+
+
+def _inodes(owner: str, what: str, stats: JsonObject) -> Iterator[Level]:
+    if every := stats.get("inodes"):
+        used = every - stats.get("inodesFree", every)
+        yield Level(
+            owner, what, used, every, "InodesNearlyUsedUp", "Delete files, or enlarge the file system."
+        )
+
+
+def _of_pod(owner: str, pod: JsonObject, stats: JsonObject) -> Iterator[Level]:
+    bounds = {each["name"]: part(each, "emptyDir").get("sizeLimit") for each in parts(pod, "spec", "volumes")}
+    for volume in parts(stats, "volume"):
+        used = volume.get("usedBytes", 0)
+        if claim := part(volume, "pvcRef"):
+            name, size = (
+                f"PersistentVolumeClaim {claim['namespace']}/{claim['name']}",
+                used + volume.get("availableBytes", 0),
+            )
+            yield Level(name, "space", used, size, "VolumeNearlyFull", _ENLARGE, BYTES)
+            yield from _inodes(name, "inodes", volume)
+        elif bound := bounds.get(volume["name"]):
+            yield Level(
+                owner,
+                f"emptyDir {volume['name']}",
+                used,
+                quantity(bound),
+                "VolumeNearlyFull",
+                _ENLARGE,
+                BYTES,
+            )
+    limits = {each["name"]: part(each, "resources", "limits") for each in parts(pod, "spec", "containers")}
+    for one in parts(stats, "containers"):
+        name, limit, advice = one["name"], limits.get(one["name"], {}), "Raise the limit, or find what grows."
+        if "memory" in limit:
+            # The page cache is left out: the kernel takes it back.
+            used, most = part(one, "memory").get("rssBytes", 0), quantity(limit["memory"])
+            yield Level(
+                owner, f"memory of {name}", used, most, "MemoryNearLimit", advice, BYTES, _BEFORE_EVICTION
+            )
+        if "ephemeral-storage" in limit:
+            used = part(one, "rootfs").get("usedBytes", 0) + part(one, "logs").get("usedBytes", 0)
+            most = quantity(limit["ephemeral-storage"])
+            yield Level(owner, f"files and logs of {name}", used, most, "VolumeNearlyFull", advice, BYTES)
+
+
+def folders(listing: Listing) -> dict[str, dict[str, JsonObject]]:
+    """Return the volumes in use that are folders of a node: by the node, and by their claims as findings name them."""
+    found: dict[str, dict[str, JsonObject]] = {}
+    for pod in listing.all("Pod"):
+        for name in claims_of(pod["spec"]):
+            claim = listing.get("PersistentVolumeClaim", namespace_of(pod), name) or {}
+            volume = listing.get("PersistentVolume", "", part(claim, "spec").get("volumeName", "")) or {}
+            if part(volume, "spec", "hostPath") and (node := pod["spec"].get("nodeName")):
+                found.setdefault(node, {})[called(claim)] = volume["spec"]
+    return found
+
+
+def of_folders(node: Vantage, volumes: Mapping[str, JsonObject]) -> list[Level]:
+    """Measure the `folders` of one node, each in 20 seconds at most. Raises CannotObserve."""
+    paths = [each["hostPath"]["path"] for each in volumes.values()]
+    done = node.run(("/bin/sh", "-c", _MEASURE, "sh", *paths), timeout=30.0 + 20 * len(paths))
+    lines = done.stdout.splitlines()
+    if done.returncode or len(lines) != len(paths):
+        raise CannotObserve("the volumes", node.name, done.stderr.strip() or "not each was measured")
+    found: list[Level] = []
+    for (claim, volume), line in zip(volumes.items(), lines, strict=True):
+        if line in {"absent", ""}:
+            continue
+        block, blocks, free, available, inodes, free_inodes, *kibibytes = map(int, line.split())
+        used = (blocks - free) * block
+        found.append(
+            Level(claim, "space", used, used + available * block, "VolumeNearlyFull", _ENLARGE, BYTES)
+        )
+        found += _inodes(claim, "inodes", {"inodes": inodes, "inodesFree": free_inodes})
+        claimed = quantity(part(volume, "capacity").get("storage"))
+        found += (
+            Level(claim, "content", each * 1024, claimed, "VolumeNearlyFull", _ENLARGE, BYTES)
+            for each in kibibytes
+        )
+    return found

@@ -1,0 +1,157 @@
+"""The platform's objects by kind, each kind listed once, without those that scenarios create."""
+
+from __future__ import annotations
+
+import re
+from base64 import b64decode
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any, cast
+
+import kubernetes.utils
+
+from clusterspec.probes.cluster import rights
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.outcomes import CannotObserve
+
+if TYPE_CHECKING:
+    from clusterspec.probes.cluster.kubeapi import Api
+
+SCRATCH = re.compile(r"clusterspec-(?:[0-9a-f]{8}-)?[0-9a-f]{4,6}-\w+x\d")
+"""A part of the name of everything that a scenario creates, in the cluster and in applications."""
+_RBAC = "/apis/rbac.authorization.k8s.io/v1"
+_ADMISSION = "/apis/admissionregistration.k8s.io/v1"
+_PATHS = {
+    "Certificate": "/apis/cert-manager.io/v1/certificates",
+    "ClusterIssuer": "/apis/cert-manager.io/v1/clusterissuers",
+    "ClusterRole": f"{_RBAC}/clusterroles",
+    "ClusterRoleBinding": f"{_RBAC}/clusterrolebindings",
+    "ConfigMap": "/api/v1/configmaps",
+    "CronJob": "/apis/batch/v1/cronjobs",
+    "CSINode": "/apis/storage.k8s.io/v1/csinodes",
+    "DaemonSet": "/apis/apps/v1/daemonsets",
+    "Deployment": "/apis/apps/v1/deployments",
+    "Ingress": "/apis/networking.k8s.io/v1/ingresses",
+    "IPAddressPool": "/apis/metallb.io/v1beta1/ipaddresspools",
+    "Issuer": "/apis/cert-manager.io/v1/issuers",
+    "MutatingWebhookConfiguration": f"{_ADMISSION}/mutatingwebhookconfigurations",
+    "Namespace": "/api/v1/namespaces",
+    "Node": "/api/v1/nodes",
+    "PersistentVolume": "/api/v1/persistentvolumes",
+    "PersistentVolumeClaim": "/api/v1/persistentvolumeclaims",
+    "Pod": "/api/v1/pods",
+    "PriorityClass": "/apis/scheduling.k8s.io/v1/priorityclasses",
+    "ResourceQuota": "/api/v1/resourcequotas",
+    "Role": f"{_RBAC}/roles",
+    "RoleBinding": f"{_RBAC}/rolebindings",
+    "RuntimeClass": "/apis/node.k8s.io/v1/runtimeclasses",
+    "Secret": "/api/v1/secrets",
+    "Service": "/api/v1/services",
+    "ServiceAccount": "/api/v1/serviceaccounts",
+    "StatefulSet": "/apis/apps/v1/statefulsets",
+    "StorageClass": "/apis/storage.k8s.io/v1/storageclasses",
+    "ValidatingWebhookConfiguration": f"{_ADMISSION}/validatingwebhookconfigurations",
+}
+_SELECTORS = {"Secret": {"fieldSelector": "type!=helm.sh/release.v1"}}
+"""Helm's records are large, and nothing refers to them."""
+
+
+class Listing:
+    """The objects of a cluster. Methods raise CannotObserve; a kind that the cluster lacks has no objects."""
+
+    def __init__(self, api: Api) -> None:
+        self.api = api
+        self._found: dict[str, dict[tuple[str, str], JsonObject]] = {}
+
+    def all(self, kind: str) -> list[JsonObject]:
+        """Return the objects of a kind, each with its "kind"."""
+        return list(self._by_name(kind).values())
+
+    def get(self, kind: str, namespace: str, name: str) -> JsonObject | None:
+        """Return one object, if it exists. namespace: "" for a kind without."""
+        return self._by_name(kind).get((namespace, name))
+
+    def may_list(self, *kinds: str) -> None:
+        """Record the rights for kinds that are listed only if an object refers to one, so that roles have them."""
+        rights.need(*(right for kind in kinds for right in rights.of_request("GET", _PATHS[kind], {})))
+
+    def running_pods(self) -> list[JsonObject]:
+        """Return the pods that occupy a node."""
+        return [
+            pod
+            for pod in self.all("Pod")
+            if part(pod, "spec").get("nodeName")
+            and part(pod, "status").get("phase") not in {"Succeeded", "Failed"}
+            and not part(pod, "metadata").get("deletionTimestamp")
+        ]
+
+    def _by_name(self, kind: str) -> dict[tuple[str, str], JsonObject]:
+        if kind not in self._found:
+            try:
+                items = self.api.list(f"every {kind}", _PATHS[kind], **cast("Any", _SELECTORS.get(kind, {})))
+            except CannotObserve as error:
+                if not error.because.startswith("not found"):
+                    raise
+                items = []
+            self._found[kind] = {
+                (namespace_of(one), name_of(one)): {**one, "kind": kind} for one in items if not _is_ours(one)
+            }
+        return self._found[kind]
+
+
+def _is_ours(item: JsonObject) -> bool:
+    ours = labels_of(item).get("app.kubernetes.io/managed-by") == "clusterspec"
+    return ours or bool(SCRATCH.search(f"{namespace_of(item)}/{name_of(item)}"))
+
+
+def name_of(item: JsonObject) -> str:
+    """Return an object's name."""
+    return str(item["metadata"]["name"])
+
+
+def namespace_of(item: JsonObject) -> str:
+    """Return an object's namespace; "" without one."""
+    return str(item["metadata"].get("namespace") or "")
+
+
+def labels_of(item: JsonObject) -> Mapping[str, str]:
+    """Return the labels of an object or of a template."""
+    return part(item, "metadata", "labels")
+
+
+def called(item: JsonObject) -> str:
+    """Return an object as findings name it: "Kind namespace/name"."""
+    return f"{item['kind']} {'/'.join(filter(None, (namespace_of(item), name_of(item))))}"
+
+
+def values_of(item: JsonObject) -> dict[str, bytes]:
+    """Return the values of a Secret or a ConfigMap by key. Those of a Secret must not be recorded."""
+    if item["kind"] == "Secret":
+        return {key: b64decode(value or "") for key, value in part(item, "data").items()}
+    binary = {key: b64decode(value or "") for key, value in part(item, "binaryData").items()}
+    return {**{key: str(value).encode() for key, value in part(item, "data").items()}, **binary}
+
+
+def quantity(written: object) -> float:
+    """Return a quantity such as "500m" or "2Gi" as a number; nothing is 0."""
+    return float(cast("Any", kubernetes.utils).parse_quantity(written or 0))
+
+
+def selects(selector: JsonObject | None, labels: Mapping[str, str]) -> bool:
+    """Whether a label selector matches; an empty one matches everything, and None nothing."""
+    return (
+        selector is not None
+        and part(selector, "matchLabels").items() <= labels.items()
+        and all(meets(each, labels) for each in parts(selector, "matchExpressions"))
+    )
+
+
+def meets(requirement: JsonObject, labels: Mapping[str, str]) -> bool:
+    """Whether labels meet one requirement of a label selector or of a node selector."""
+    value, operator = labels.get(requirement["key"]), requirement["operator"]
+    wanted: list[str] = requirement.get("values") or []
+    if operator in {"Gt", "Lt"}:
+        if value is None or not all(each.lstrip("-").isdecimal() for each in (value, *wanted)):
+            return False
+        return int(value) > int(wanted[0]) if operator == "Gt" else int(value) < int(wanted[0])
+    holds = value in wanted if operator in {"In", "NotIn"} else value is not None
+    return holds == (operator in {"In", "Exists"})

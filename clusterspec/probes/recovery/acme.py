@@ -1,0 +1,99 @@
+"""An ACME account as its authority knows it (RFC 8555, 7.3.1), and what CAA records permit (RFC 8659)."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable
+from dataclasses import dataclass
+from http import HTTPStatus
+from pathlib import Path
+from typing import Any
+
+from joserfc import jws
+from joserfc.errors import JoseError
+from joserfc.jwk import ECKey, RSAKey
+from joserfc.registry import HeaderParameter
+
+from clusterspec.probes.jsonobjects import parsed, part
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.web import http
+
+_HEADERS = {name: HeaderParameter(name, "str") for name in ("nonce", "url")}
+_NONCES = 10
+"""An authority may reject any nonce."""
+_CRITICAL = 128
+_TAGS = frozenset({"issue", "issuewild", "iodef", "issuemail", "issuevmc", "contactemail", "contactphone"})
+
+
+@dataclass(frozen=True, slots=True)
+class Account:
+    """refusal: why the key could order nothing; "" if it can. identities: the authority's names in CAA records."""
+
+    refusal: str = ""
+    identities: tuple[str, ...] = ()
+
+
+def account(vantage: Vantage, directory: str, pem: bytes, verify: bool | Path) -> Account:  # noqa: FBT001 - as in `http`
+    """Look up the account of a private key; none is created. Raises CannotObserve if the authority is busy."""
+    reply = http.get(vantage, directory, verify=verify)
+    urls = (parsed(reply.body) if isinstance(reply, http.Response) else None) or {}
+    if "newAccount" not in urls or "newNonce" not in urls:
+        return Account(_refusal(vantage, reply))
+    identities = tuple(part(urls, "meta").get("caaIdentities") or ())
+    key = _key(pem)
+    if key is None:
+        return Account("the account's Secret holds no private key", identities)
+    algorithm: Any = "RS256" if isinstance(key, RSAKey) else f"ES{key.curve_name[-3:].replace('521', '512')}"
+    registry = jws.JWSRegistry(_HEADERS, algorithms=[algorithm])
+    registry.max_header_length = 4096  # it holds the public key
+    reply = http.request(vantage, "HEAD", urls["newNonce"], verify=verify)
+    for _ in range(_NONCES):
+        if isinstance(reply, NetworkFailure):
+            break
+        public, nonce = key.as_dict(private=False), reply.headers.get("replay-nonce", "")
+        header = {"alg": algorithm, "jwk": public, "nonce": nonce, "url": urls["newAccount"]}
+        signed = jws.serialize_json(
+            {"protected": header}, b'{"onlyReturnExisting":true}', key, registry=registry
+        )
+        body, headers = json.dumps(signed).encode(), {"Content-Type": "application/jose+json"}
+        reply = http.request(vantage, "POST", urls["newAccount"], verify=verify, headers=headers, body=body)
+        said = (parsed(reply.body) if isinstance(reply, http.Response) else None) or {}
+        if said.get("status") == "valid":
+            return Account("", identities)
+        if not str(said.get("type")).endswith(":badNonce"):
+            break
+    return Account(_refusal(vantage, reply), identities)
+
+
+def _key(pem: bytes) -> RSAKey | ECKey | None:
+    for kind in (RSAKey, ECKey):
+        try:
+            key = kind.import_key(pem)
+        except (JoseError, TypeError, ValueError):
+            continue
+        return key if key.is_private else None
+    return None
+
+
+def _refusal(vantage: Vantage, reply: http.Response | NetworkFailure) -> str:
+    if isinstance(reply, NetworkFailure):
+        return str(reply)
+    if reply.status == HTTPStatus.TOO_MANY_REQUESTS or reply.status >= HTTPStatus.INTERNAL_SERVER_ERROR:
+        raise CannotObserve("the ACME account", vantage.name, str(reply))
+    said = parsed(reply.body) or {}
+    if "type" in said:
+        return f"{str(said['type']).rpartition(':')[2]}: {said.get('detail', '')}"
+    return f"the account is {said['status']}" if "status" in said else str(reply)
+
+
+def is_permitted(records: Iterable[str], identities: Iterable[str], *, wildcard: bool) -> bool:
+    """Whether the CAA records of one name, each as '0 issue "ca.example"', permit an authority to issue."""
+    by_tag: dict[str, set[str]] = {}
+    for record in records:
+        flags, tag, value = record.split(" ", 2)
+        if int(flags) & _CRITICAL and tag.lower() not in _TAGS:
+            return False
+        by_tag.setdefault(tag.lower(), set()).add(value.strip('"').partition(";")[0].strip().lower())
+    named = (by_tag.get("issuewild") if wildcard else None) or by_tag.get("issue")
+    return named is None or not named.isdisjoint(identities)

@@ -1,0 +1,148 @@
+"""Values that a container read at its start, and that its next start would find changed: nothing has tried them.
+
+The API tells only that a Secret or ConfigMap was written after the start. Whether the value differs is known from an
+earlier run, or else from the container's process on its node. Values are compared in memory, and never returned.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from base64 import b64decode
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+
+from clusterspec.probes.cluster import rights
+from clusterspec.probes.cluster.listing import Listing, called, namespace_of, values_of
+from clusterspec.probes.digests import digest
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.recovery.templates import Reading, Template, containers_of, readings
+from clusterspec.probes.vantage import Vantage
+
+_FOLLOWED = re.compile(rb"-----BEGIN [A-Z ]*(CERTIFICATE|PRIVATE KEY)|^\s*reload\b", re.MULTILINE)
+"""Certificates are renewed under running programs, and CoreDNS' plug-in `reload` follows its file."""
+_RELOADS = re.compile(r"reload|sidecar|watch", re.IGNORECASE)
+_SCRIPT = r"""
+pid=$(grep -l "$1" /proc/[0-9]*/cgroup 2>/dev/null | cut -d/ -f3 | sort -n | head -n 1)
+[ -n "$pid" ] || exit 0
+case $2 in
+  variable) base64 <"/proc/$pid/environ" ;;
+  file) sha256sum <"/proc/$pid/root$3" ;;
+  folder) readlink "/proc/$pid/root$3/..data"; sha256sum <"/proc/$pid/root$3/$4" ;;
+esac 2>/dev/null || :
+"""
+_STAMP = re.compile(r"\.\.(\d{4})_(\d\d)_(\d\d)_(\d\d)_(\d\d)_(\d\d)")
+"""The folder that a kubelet writes anew, in UTC, whenever the content of a volume changes."""
+
+
+@dataclass(frozen=True, slots=True)
+class Value:
+    """One key that a started container reads. written: the last write to its source; both times as in the API."""
+
+    workload: str
+    node: str
+    container_id: str
+    started: str
+    reading: Reading
+    source: str
+    key: str
+    written: str
+    content: bytes = field(repr=False)
+
+    @property
+    def name(self) -> str:
+        """Its name among all values, which a restart of the container changes."""
+        return f"{self.container_id[:12]} {self.source} {self.key}"
+
+    @property
+    def fingerprint(self) -> str:
+        """Changes with the value, and says nothing about that of another container."""
+        return digest(self.container_id.encode() + self.content)
+
+
+def values(listing: Listing, templates: Sequence[Template]) -> Iterator[Value]:
+    """Yield what the containers of workloads have read, except files that their pods follow."""
+    for pod in listing.running_pods():
+        owner = next((one.workload for one in templates if one.owns(pod)), None)
+        statuses = [
+            *parts(pod, "status", "initContainerStatuses"),
+            *parts(pod, "status", "containerStatuses"),
+        ]
+        by_name = {each["name"]: each for each in statuses}
+        words = " ".join(f"{each['name']} {each.get('args')}" for each in containers_of(pod["spec"]))
+        for reading in readings(pod["spec"]) if owner else ():
+            status = by_name.get(reading.container, {})
+            started = (part(status, "state", "running") or part(status, "state", "terminated")).get(
+                "startedAt"
+            )
+            source = listing.get(reading.kind, namespace_of(pod), reading.name)
+            if not started or source is None or (reading.how == "folder" and _RELOADS.search(words)):
+                continue
+            process = (pod["spec"]["nodeName"], status.get("containerID", "").rpartition("/")[2], started)
+            read = {key: each for key, each in values_of(source).items() if reading.key in {"", key}}
+            if reading.how != "folder" or not any(map(_FOLLOWED.search, read.values())):
+                # Unseal keys are tried, by `unseal`.
+                for key, content in (each for each in read.items() if "unseal" not in each[0]):
+                    yield Value(str(owner), *process, reading, called(source), key, _written(source), content)
+
+
+def _written(source: JsonObject) -> str:
+    writes = [each["time"] for each in parts(source, "metadata", "managedFields") if each.get("time")]
+    return max([*writes, part(source, "metadata").get("creationTimestamp") or ""])
+
+
+def at_start(found: Sequence[Value], remembered: Mapping[str, str]) -> dict[str, str]:
+    """Return the fingerprint that each value had at its container's start, where this or an earlier run saw it."""
+    earlier = {one.name: remembered[one.name] for one in found if one.name in remembered}
+    return earlier | {one.name: one.fingerprint for one in found if one.written <= one.started}
+
+
+def untried(
+    found: Sequence[Value], known: Mapping[str, str], at_node: Callable[[str], Vantage]
+) -> list[Finding]:
+    """Return the values that differ from those at the start. known: of `at_start`. Raises CannotObserve."""
+    rights.need_exec("that of the probe")  # only a run that finds a later write uses it
+    outputs: dict[tuple[str, ...], str] = {}
+
+    def on_node(one: Value, *place: str) -> str:
+        argv = ("/bin/sh", "-c", _SCRIPT, "sh", one.container_id, one.reading.how, *place)
+        if argv not in outputs:
+            done = at_node(one.node).run(argv)
+            if done.returncode:  # its output may hold secrets
+                raise CannotObserve(f"what {one.workload} has read", one.node, f"status {done.returncode}")
+            outputs[argv] = done.stdout
+        return outputs[argv]
+
+    changed: dict[tuple[str, str], list[Value]] = {}
+    for one in found:
+        if known[one.name] != one.fingerprint if one.name in known else _differs(one, on_node):
+            changed.setdefault((one.source, one.workload), []).append(one)
+    return sorted(map(_finding, changed.values()))
+
+
+def _differs(one: Value, on_node: Callable[..., str]) -> bool:
+    if one.reading.how == "variable":
+        name = one.reading.target + ("" if one.reading.key else one.key)
+        pairs = (each.partition(b"=") for each in b64decode(on_node(one)).split(b"\0"))
+        variables = {key: value for key, _, value in pairs}
+        # Some programs overwrite their environment.
+        return variables.get(name.encode(), one.content) != one.content
+    said = on_node(one, one.reading.target, one.key)
+    checksum, stamp = re.search(r"\b[0-9a-f]{64}\b", said), _STAMP.match(said)
+    if checksum and checksum[0] != hashlib.sha256(one.content).hexdigest():
+        return True
+    return stamp is not None and "{}-{}-{}T{}:{}:{}Z".format(*stamp.groups()) > one.started
+
+
+def _finding(changed: Sequence[Value]) -> Finding:
+    # Of a folder, the kubelet tells only that some file is new.
+    one, keys = changed[0], " or ".join(sorted({each.key for each in changed}))
+    return Finding(
+        one.source,
+        "ChangedSinceStart",
+        f"{one.workload} runs with an earlier value of {keys}: no start has tried the present one",
+        f"Restore the value, or restart {one.workload} while you can watch it.",
+        (f"written at {one.written}; the container {one.reading.container} reads it as a {one.reading.how}",),
+    )

@@ -1,0 +1,87 @@
+"""Whether the password in a database's Secret still opens it.
+
+A database takes its password from the environment only when its folder is new, and clients keep their connections. The
+server's own client logs in at the pod's address, since loopback is often trusted; it gets the password on its input.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, field
+
+from clusterspec.probes.cluster.listing import Listing, called, name_of, namespace_of, values_of
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.recovery.templates import readings
+from clusterspec.probes.vantage import Vantage
+
+_MYSQL = (
+    'MYSQL_PWD=$(cat) "$(command -v mariadb || echo mysql)" --no-defaults -h"$1" -u"{user}" -e "select 1"'
+)
+_POSTGRES = 'PGPASSWORD=$(cat) psql -w -h "$1" -U "${POSTGRES_USER:-postgres}" -d postgres -c "select 1"'
+_REDIS = 'REDISCLI_AUTH=$(cat) "$(command -v redis-cli || echo valkey-cli)" -e -h "$1" ping'
+_LOGINS = (
+    (r"mariadb|mysql", r"(MARIADB|MYSQL)_PASSWORD", _MYSQL.format(user="${MARIADB_USER:-${MYSQL_USER:?}}")),
+    (r"postgres(ql)?", r"POSTGRES_PASSWORD", _POSTGRES),
+    (r"redis|valkey", r"(REDIS|VALKEY)_PASSWORD", _REDIS),
+)
+"""The last word of an image's name, the variable of the password, and the login."""
+_REFUSED = re.compile(r".*(Access denied|password authentication failed|WRONGPASS).*")
+
+
+@dataclass(frozen=True, slots=True)
+class Login:
+    """A password of a database, and the container that can try it. secret: as findings name it."""
+
+    namespace: str
+    pod: str
+    container: str
+    address: str
+    secret: str
+    key: str
+    script: str = field(repr=False)
+    password: bytes = field(repr=False)
+
+    def __str__(self) -> str:
+        return f"{self.namespace}/{self.pod} by the key {self.key} of the {self.secret}"
+
+
+def logins(listing: Listing) -> list[Login]:
+    """Return the logins of the running databases that have their password from a Secret."""
+    return [login for pod in listing.running_pods() for login in _of_pod(listing, pod)]
+
+
+def _of_pod(listing: Listing, pod: JsonObject) -> Iterator[Login]:
+    images = {
+        each["name"]: re.split(r"[:@]", each["image"].rpartition("/")[2])[0]
+        for each in parts(pod, "spec", "containers")
+    }
+    for reading in readings(pod["spec"]):
+        secret = listing.get("Secret", namespace_of(pod), reading.name) if reading.kind == "Secret" else None
+        if secret is None or reading.how != "variable" or not (address := part(pod, "status").get("podIP")):
+            continue
+        for key, value in values_of(secret).items():
+            variable = reading.target if reading.key == key else "" if reading.key else reading.target + key
+            for image, name, script in _LOGINS:
+                if re.fullmatch(image, images.get(reading.container, "")) and re.fullmatch(name, variable):
+                    place = (namespace_of(pod), name_of(pod), reading.container, address)
+                    yield Login(*place, called(secret), key, script, value)
+
+
+def refused(found: Sequence[Login], inside: Callable[[Login], Vantage]) -> list[Finding]:
+    """Try each login once. Raises CannotObserve if one fails for another reason than its password."""
+    findings: list[Finding] = []
+    for one in found:
+        place = inside(one)
+        done = place.run(("/bin/sh", "-c", one.script, "sh", one.address), stdin=one.password)
+        if said := _REFUSED.search(done.stderr + done.stdout):
+            message = (
+                f"the database {one.namespace}/{one.pod} rejects its key {one.key}: no client could start"
+            )
+            advice = "Restore the password, or set the new one in the database."
+            findings.append(Finding(one.secret, "PasswordRejected", message, advice, (said[0],)))
+        elif done.returncode:
+            raise CannotObserve(f"the login at {one}", place.name, done.stderr.strip()[:200])
+    return findings

@@ -1,0 +1,180 @@
+"""Whether the images of workloads can still be pulled: a node that has one hides that its registry has not.
+
+The registry itself is asked for the manifest (HEAD, which Docker Hub does not count as a pull), with the workload's
+pull secrets. A mirror is not asked, because it is a cache.
+"""
+
+from __future__ import annotations
+
+import re
+from base64 import b64encode
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass, field
+from fnmatch import fnmatchcase
+from http import HTTPStatus
+from pathlib import Path
+from urllib.parse import urlencode, urljoin, urlsplit
+
+from clusterspec.probes.cluster.listing import Listing, name_of, values_of
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import parsed, part, parts
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.recovery import scheduler
+from clusterspec.probes.recovery.templates import Template, containers_of
+from clusterspec.probes.together import at_once
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.web import anonymous, http
+
+_HUB, _HUB_API = "docker.io", "registry-1.docker.io"
+_TYPES = (
+    "application/vnd.oci.image.index.v1+json",
+    "application/vnd.oci.image.manifest.v1+json",
+    "application/vnd.docker.distribution.manifest.list.v2+json",
+    "application/vnd.docker.distribution.manifest.v2+json",
+)
+_LISTED = 50
+"""A kubelet lists so many images at most, by default."""
+_REASONS = {401: "ImagePullDenied", 403: "ImagePullDenied", 404: "ImageNotFound"}
+
+
+@dataclass(frozen=True, slots=True)
+class Image:
+    """An image's name in its parts. version: the digest, or else the tag."""
+
+    registry: str
+    repository: str
+    version: str
+
+    @classmethod
+    def of(cls, written: str) -> Image:
+        """Read a name as container runtimes do."""
+        name, _, digest = written.partition("@")
+        first, slash, rest = name.partition("/")
+        registry, path = (first, rest) if slash and re.search(r"[.:]|^localhost$", first) else (_HUB, name)
+        repository, _, tag = path.partition(":")
+        official = registry == _HUB and "/" not in repository
+        return cls(registry, f"library/{repository}" if official else repository, digest or tag or "latest")
+
+
+@dataclass(frozen=True, slots=True)
+class Pull:
+    """An image with the logins that a kubelet would try, each as the credential of HTTP Basic."""
+
+    image: Image
+    logins: tuple[str, ...] = field(default=(), repr=False)
+
+
+@dataclass(frozen=True, slots=True)
+class Registries:
+    """How registries are reached. places: tried in order until one gets an answer. roots: trusted for a host."""
+
+    places: Sequence[Vantage]
+    roots: Callable[[str], Path | None]
+
+    def answer(self, pull: Pull) -> http.Response | NetworkFailure:
+        """Return the answer about the manifest. Raises CannotObserve as `Vantage.dial`."""
+        replies: list[http.Response | NetworkFailure] = []
+        for place in self.places:
+            for login in (*pull.logins, ""):
+                replies.append(self._manifest(place, pull.image, login))
+                if isinstance(last := replies[-1], http.Response) and last.status == HTTPStatus.OK:
+                    return last
+            if answers := [each for each in replies if isinstance(each, http.Response)]:
+                return answers[0]
+        return replies[0]
+
+    def _manifest(self, place: Vantage, image: Image, login: str) -> http.Response | NetworkFailure:
+        def send(method: str, url: str, authorization: str = "") -> http.Response | NetworkFailure:
+            headers = {
+                "Accept": ", ".join(_TYPES),
+                **({"Authorization": authorization} if authorization else {}),
+            }
+            if not login:  # nodes may trust authorities that this machine does not
+                return anonymous.request(place, method, url, headers=headers)
+            verify = self.roots(urlsplit(url).hostname or "") or True
+            return http.request(place, method, url, headers=headers, verify=verify)
+
+        host = _HUB_API if image.registry == _HUB else image.registry
+        url = f"https://{host}/v2/{image.repository}/manifests/{image.version}"
+        reply = send("HEAD", url)
+        if isinstance(reply, http.Response) and reply.status in http.REDIRECTS:
+            reply = send("HEAD", url := urljoin(url, reply.headers.get("location", "")))
+        if isinstance(reply, NetworkFailure) or reply.status != HTTPStatus.UNAUTHORIZED:
+            return reply
+        challenge = dict(re.findall(r'(\w+)="([^"]*)"', reply.headers.get("www-authenticate", "")))
+        basic = login and f"Basic {login}"
+        if not challenge.get("realm", "").startswith("https://"):
+            return send("HEAD", url, basic) if login else reply
+        asked = {"service": challenge.get("service", ""), "scope": f"repository:{image.repository}:pull"}
+        granted = send("GET", f"{challenge['realm']}?{urlencode(asked)}", basic)
+        if isinstance(granted, NetworkFailure) or granted.status != HTTPStatus.OK:
+            return granted
+        token = parsed(granted.body) or {}
+        return send("HEAD", url, f"Bearer {token.get('token') or token.get('access_token')}")
+
+
+def unpullable(
+    listing: Listing, templates: Iterable[Template], registries: Registries, preloaded: Sequence[str] = ()
+) -> list[Finding]:
+    """Return the images that a next pod would not get. preloaded: patterns of images that no registry has.
+
+    Raises:
+        CannotObserve: there is no finding, and a registry is busy or limits the rate.
+
+    """
+    listing.may_list("Node", "ServiceAccount", "Secret")
+    found: set[Finding] = set()
+    users: dict[Pull, list[tuple[Template, str]]] = {}
+    for one in templates:
+        for container in containers_of(one.spec):
+            written = str(container.get("image", ""))
+            if any(fnmatchcase(written, pattern) for pattern in preloaded):
+                found.update(_not_loaded(listing, one, written, container.get("imagePullPolicy")))
+            else:
+                image = Image.of(written)
+                pull = Pull(image, tuple(_logins(listing, one, image.registry)))
+                users.setdefault(pull, []).append((one, written))
+    unclear: list[str] = []
+    for pull, reply in at_once(registries.answer, users, most=8).items():
+        reason = "RegistryUnreachable" if isinstance(reply, NetworkFailure) else _REASONS.get(reply.status)
+        said = (
+            f"{pull.image.registry}: {reply if isinstance(reply, NetworkFailure) else f'HTTP {reply.status}'}"
+        )
+        if reason:
+            advice = "Push the image again, name one that exists, or renew the pull secret."
+            for one, written in users[pull]:
+                found.add(Finding(one.workload, reason, f"{written} cannot be pulled ({said})", advice))
+        elif isinstance(reply, http.Response) and reply.status != HTTPStatus.OK:
+            unclear.append(said)
+    if unclear and not found:
+        raise CannotObserve("the images", listing.api.vantage.name, "; ".join(sorted(set(unclear))))
+    return sorted(found)
+
+
+def _not_loaded(listing: Listing, one: Template, written: str, policy: object) -> Iterator[Finding]:
+    if policy == "Always":
+        message = f"{written} is in no registry, and its imagePullPolicy is Always"
+        yield Finding(one.workload, "ImageNotFound", message, "Set imagePullPolicy to IfNotPresent.")
+    lacking = [
+        name_of(node)
+        for node in listing.all("Node")
+        if not any(scheduler.objections(one.spec, node))
+        and len(images := parts(node, "status", "images")) < _LISTED
+        and Image.of(written) not in {Image.of(name) for each in images for name in each.get("names") or ()}
+    ]
+    if lacking:
+        message = f"{written} is in no registry, and not on {', '.join(lacking)}"
+        yield Finding(one.workload, "ImageNotFound", message, "Load the image on these nodes.")
+
+
+def _logins(listing: Listing, one: Template, registry: str) -> Iterator[str]:
+    account = listing.get("ServiceAccount", one.namespace, one.spec.get("serviceAccountName", "default"))
+    for named in parts(one.spec, "imagePullSecrets") or parts(account or {}, "imagePullSecrets"):
+        secret = listing.get("Secret", one.namespace, named.get("name", ""))
+        values = values_of(secret) if secret else {}
+        auths = part(parsed(values.get(".dockerconfigjson", b"")) or {}, "auths")
+        for server, login in (auths or parsed(values.get(".dockercfg", b"")) or {}).items():
+            host = server.split("://")[-1].partition("/")[0].removeprefix("index.")
+            if fnmatchcase(registry, host):
+                both = f"{login.get('username')}:{login.get('password')}"
+                yield login.get("auth") or b64encode(both.encode()).decode()

@@ -1,0 +1,249 @@
+"""What the next renewal of each Certificate needs: its issuer, the ACME account, a solver that may write, and CAA.
+
+An issuer stays Ready long after any of these is gone. Nothing is ordered, and no zone is changed.
+"""
+
+from __future__ import annotations
+
+import json
+import secrets
+from base64 import b64decode
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from http import HTTPStatus
+from pathlib import Path
+from typing import Any, cast
+from urllib.parse import urlsplit
+
+import dns.exception
+import dns.tsig
+import dns.update
+
+from clusterspec.probes.cluster.listing import Listing, called, labels_of, namespace_of, values_of
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.nameservers import dns as names
+from clusterspec.probes.network.pinned import Pinned
+from clusterspec.probes.outcomes import CannotObserve, Malformed, NetworkFailure
+from clusterspec.probes.recovery import acme
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.web import http
+
+_TSIG = {"HMACMD5": "hmac-md5.sig-alg.reg.int", "HMACSHA1": "hmac-sha1"}
+_OWN = {"", "cert-manager.io"}
+
+
+@dataclass(frozen=True, slots=True)
+class Surroundings:
+    """From where a renewal is tried.
+
+    namespace: cert-manager's, which has the Secrets of ClusterIssuers. inside: a node.
+    ask: returns the public answer for a name and a type.
+    """
+
+    namespace: str
+    outside: Vantage
+    inside: Vantage
+    ask: Callable[[str, str], names.Answer | NetworkFailure]
+    folder: Path
+
+
+def obstacles(listing: Listing, around: Surroundings) -> list[Finding]:
+    """Return what would stop a renewal. Raises CannotObserve."""
+    found: list[Finding] = []
+    users: dict[str, tuple[JsonObject, list[JsonObject]]] = {}
+    for certificate in listing.all("Certificate"):
+        named = part(certificate, "spec", "issuerRef")
+        kind = named.get("kind") or "Issuer"
+        if named.get("group", "") not in _OWN or kind not in {"Issuer", "ClusterIssuer"}:
+            continue
+        if issuer := listing.get(kind, namespace_of(certificate) if kind == "Issuer" else "", named["name"]):
+            users.setdefault(called(issuer), (issuer, []))[1].append(certificate)
+        else:
+            message = f"its {kind} {named['name']} does not exist"
+            found.append(
+                Finding(called(certificate), "IssuerMissing", message, "Name an issuer that exists.")
+            )
+    for issuer, certificates in users.values():
+        found += _Issuer(listing, around, issuer).obstacles(certificates)
+    return sorted(set(found))
+
+
+@dataclass(frozen=True, slots=True)
+class _Issuer:
+    listing: Listing
+    around: Surroundings
+    item: JsonObject
+
+    def obstacles(self, certificates: list[JsonObject]) -> Iterator[Finding]:
+        spec = part(self.item, "spec")
+        if missing := [each for each in _references(spec) if self._value(each) is None]:
+            for each in missing:
+                what = f"Secret {self._namespace}/{each['name']}" + (f", key {each['key']}" * ("key" in each))
+                yield self._finding("SecretMissing", f"the next renewal needs the {what}", "Restore it.")
+        elif settings := part(spec, "acme"):
+            yield from self._of_acme(settings, certificates)
+
+    @property
+    def _namespace(self) -> str:
+        return namespace_of(self.item) or self.around.namespace
+
+    def _value(self, reference: JsonObject) -> bytes | None:
+        secret = self.listing.get("Secret", self._namespace, reference["name"])
+        values = values_of(secret) if secret else {}
+        return values.get(
+            reference.get("key") or "tls.key", None if "key" in reference or not secret else b""
+        )
+
+    def _finding(self, reason: str, message: str, remediation: str) -> Finding:
+        return Finding(called(self.item), reason, message, remediation)
+
+    def _of_acme(self, settings: JsonObject, certificates: list[JsonObject]) -> Iterator[Finding]:
+        verify: bool | Path = not settings.get("skipTLSVerify")
+        if bundle := settings.get("caBundle"):
+            verify = self.around.folder / "acme-roots.pem"
+            verify.write_bytes(b64decode(bundle))
+        key = self._value(part(settings, "privateKeySecretRef")) or b""
+        account = acme.account(self.around.outside, settings["server"], key, verify)
+        if account.refusal:
+            advice = "Correct the server, or delete the Secret of the account's key to register anew."
+            yield self._finding("AcmeAccountUnusable", f"{settings['server']}: {account.refusal}", advice)
+        used: list[tuple[JsonObject, str]] = []
+        for certificate in certificates:
+            spec = part(certificate, "spec")
+            for name in dict.fromkeys(filter(None, (*(spec.get("dnsNames") or ()), spec.get("commonName")))):
+                solver = _solver(parts(settings, "solvers"), certificate, name)
+                if solver is None:
+                    message = f"no solver of {called(self.item)} is for {name}"
+                    yield Finding(
+                        called(certificate), "NoSolver", message, "Add a solver, or widen a selector."
+                    )
+                    continue
+                if "dns01" in solver and all(solver is not each for each, _ in used):
+                    used.append((solver, name.removeprefix("*.")))
+                yield from self._of_name(certificate, name, solver, account.identities)
+        for solver, name in used:
+            if refusal := self._refusal(part(solver, "dns01"), name):
+                advice = "Give the solver the address and the present key of the DNS server."
+                yield self._finding(
+                    "SolverRefused", f"no challenge for {name} can be written: {refusal}", advice
+                )
+
+    def _ask(self, name: str, rdtype: str) -> names.Answer:
+        answer = self.around.ask(name, rdtype)
+        if isinstance(answer, NetworkFailure):
+            raise CannotObserve(f"{rdtype} of {name}", self.around.outside.name, str(answer))
+        return answer
+
+    def _of_name(
+        self, certificate: JsonObject, name: str, solver: JsonObject, identities: tuple[str, ...]
+    ) -> Iterator[Finding]:
+        plain = name.removeprefix("*.")
+        for domain in _upwards(plain):
+            if records := self._ask(domain, "CAA").data("CAA"):
+                host = urlsplit(str(self.item["spec"]["acme"]["server"])).hostname or ""
+                if not acme.is_permitted(records, identities or _upwards(host), wildcard=name != plain):
+                    message = f"it does not permit {host} to issue for the names below it"
+                    evidence = (*records, f"the issuer: {called(self.item)}")
+                    advice = "Add the authority to the CAA records."
+                    yield Finding(f"DNS record {domain} CAA", "CaaForbids", message, advice, evidence)
+                break
+        challenge = f"_acme-challenge.{plain}"
+        if "dns01" in solver and part(solver, "dns01").get("cnameStrategy") != "Follow":
+            alias = self._ask(challenge, "CNAME").data("CNAME")
+            # The challenge's own record will hide a wildcard.
+            if alias and alias != self._ask(f"_clusterspec-absent.{plain}", "CNAME").data("CNAME"):
+                message = (
+                    f"it leads the challenge of {called(certificate)} to {alias[0]}, where no solver writes"
+                )
+                advice = "Remove the record, or set cnameStrategy: Follow."
+                yield Finding(f"DNS record {challenge} CNAME", "ChallengeDiverted", message, advice)
+
+    def _refusal(self, solver: JsonObject, name: str) -> str:
+        """Try the credential of a solver for PowerDNS' API or for RFC 2136; others are not tried."""
+        config = part(solver, "webhook", "config")
+        by_update, by_api = part(solver, "rfc2136"), "host" in config and "apiKeySecretRef" in config
+        if not (by_update or by_api):
+            return ""
+        apexes = (each for each in _upwards(name) if self._ask(each, "SOA").data("SOA"))
+        zone = next((each for each in apexes if not self._ask(each, "CNAME").data("CNAME")), name)
+        return self._by_update(by_update, zone) if by_update else self._by_api(config, zone)
+
+    def _place(self, host: str) -> Vantage:
+        """A node, which does not resolve the names of Services."""
+        name, _, rest = host.partition(".")
+        service = self.listing.get("Service", rest.partition(".")[0] or self.around.namespace, name)
+        address = part(service or {}, "spec").get("clusterIP", "None")
+        return Pinned(self.around.inside, host if address == "None" else address)
+
+    def _by_update(self, solver: JsonObject, zone: str) -> str:
+        server = urlsplit(f"//{solver['nameserver']}")
+        # As in `unsigned_update`, the prerequisite fails: a server that accepts the key answers NXDOMAIN.
+        update = dns.update.UpdateMessage(zone)
+        update.present(f"{secrets.token_hex(8)}-absent")
+        if named := solver.get("tsigKeyName"):
+            written = str(solver.get("tsigAlgorithm") or "HMACMD5").upper()
+            algorithm = _TSIG.get(written, f"hmac-{written.removeprefix('HMAC').lower()}")
+            try:
+                value = (self._value(solver["tsigSecretSecretRef"]) or b"").decode()
+                update.use_tsig(dns.tsig.Key(named, value, algorithm))
+            except (ValueError, dns.exception.DNSException):
+                return f"the TSIG key {named} is not in base64"
+        host = server.hostname or ""
+        answer = names.exchange(self._place(host), host, update, tcp=True, timeout=10, port=server.port or 53)
+        if isinstance(answer, Malformed) and "TSIG" in str(answer):  # a server does not sign its refusal
+            return f"{solver['nameserver']} does not accept the TSIG key {named} ({answer})"
+        accepted = isinstance(answer, names.Answer) and answer.rcode == "NXDOMAIN"
+        return "" if accepted else f"{solver['nameserver']} answers an update of {zone}: {answer}"
+
+    def _by_api(self, config: JsonObject, zone: str) -> str:
+        url = f"{config['host'].rstrip('/')}/api/v1/servers/{config.get('serverID') or 'localhost'}/zones"
+        if urlsplit(url).scheme not in {"http", "https"}:
+            return f"the host {config['host']} has no scheme"
+        key = (self._value(config["apiKeySecretRef"]) or b"").decode(errors="replace")
+        if not key.isprintable():
+            return "the API key contains a line break or another control character"
+        place = self._place(urlsplit(url).hostname or "")
+        reply = http.get(
+            place, f"{url}?zone={zone}.", headers={config.get("apiKeyHeaderName", "X-API-Key"): key}
+        )
+        if isinstance(reply, NetworkFailure) or reply.status != HTTPStatus.OK:
+            return f"{config['host']}: {reply}"
+        return "" if json.dumps(f"{zone}.") in reply.text else f"{config['host']} has no zone {zone}"
+
+
+def _references(value: object, key: str = "") -> Iterator[JsonObject]:
+    """Yield the references to Secrets at any depth of an issuer's specification."""
+    if isinstance(value, list):
+        yield from (one for each in cast("list[Any]", value) for one in _references(each))
+    elif isinstance(value, dict):
+        table = cast("JsonObject", value)
+        if key == "ca":
+            yield from ({"name": table["secretName"], "key": each} for each in ("tls.crt", "tls.key"))
+        elif key.lower().endswith("secretref") and table.get("name") and "namespace" not in table:
+            yield {name: each for name, each in table.items() if each}
+        else:
+            yield from (one for name, each in table.items() for one in _references(each, name))
+
+
+def _upwards(name: str) -> tuple[str, ...]:
+    """A name and its parents, without the top-level domain."""
+    labels = name.split(".")
+    return tuple(".".join(labels[start:]) for start in range(len(labels) - 1))
+
+
+def _solver(solvers: list[JsonObject], certificate: JsonObject, name: str) -> JsonObject | None:
+    """The solver that cert-manager chooses: the one whose selector matches most exactly."""
+    ranked: list[tuple[tuple[int, int, int], JsonObject]] = []
+    for solver in solvers:
+        selector = part(solver, "selector")
+        labels, exact, zones = (
+            part(selector, "matchLabels"),
+            selector.get("dnsNames"),
+            selector.get("dnsZones"),
+        )
+        within = [len(zone) for zone in zones or () if f".{name}".endswith(f".{zone}")]
+        fits = labels.items() <= labels_of(certificate).items() and (not exact or name in exact)
+        if fits and (within or not zones) and ("dns01" in solver or not name.startswith("*.")):
+            ranked.append(((bool(exact), max(within, default=0), len(labels)), solver))
+    return max(ranked, key=lambda each: each[0])[1] if ranked else None

@@ -1,0 +1,144 @@
+"""Whether the stored keys would unseal Vault, without sealing it.
+
+The archive of a Raft snapshot ends with its checksums, once plain and once encrypted by the seal (AES-GCM). The keys
+that decrypt them are the seal's. The rest of the snapshot is encrypted too, and is read past.
+"""
+
+from __future__ import annotations
+
+import itertools
+import re
+import tarfile
+from base64 import b64decode
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field
+from functools import reduce
+from http import HTTPStatus
+
+import urllib3
+from cryptography.exceptions import InvalidTag
+from cryptography.hazmat.primitives.ciphers.aead import AESGCM
+
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.secret_stores.vault_reader import Reader
+
+KINDS = frozenset({"shamir", "static"})
+"""The seals whose keys the cluster can hold."""
+_SNAPSHOT = "sys/storage/raft/snapshot"
+_KEY, _NONCE, _TAG = 32, 12, 16
+_COMBINATIONS = 300
+_LOW = 0x7F
+
+
+@dataclass(frozen=True, slots=True)
+class Sealed:
+    """A text and the same as the seal has encrypted it. threshold: the number of shares that make its key."""
+
+    kind: str
+    threshold: int
+    plain: bytes = field(default=b"", repr=False)
+    blob: bytes = field(default=b"", repr=False)
+
+
+def sample(active: Reader) -> Sealed:
+    """Return a sample from the active server; without texts if its seal is not of `KINDS`, or it has no Raft.
+
+    Raises CannotObserve.
+    """
+    status = active.get("sys/seal-status")
+    kind = str(status.get("type"))
+    if kind not in KINDS or status.get("storage_type") != "raft":
+        return Sealed(kind, 0)
+    with active.send("GET", _SNAPSHOT, stream=True) as reply:
+        if reply.status_code != HTTPStatus.OK:
+            raise active.unseen(_SNAPSHOT, f"HTTP {reply.status_code}")
+        try:
+            with tarfile.open(fileobj=reply.raw, mode="r|gz") as archive:  # pyright: ignore[reportArgumentType, reportCallIssue]
+                sums = (each for each in archive if each.name.startswith("SHA256SUMS"))
+                files = {each.name: file.read() for each in sums if (file := archive.extractfile(each))}
+        except (tarfile.TarError, OSError, urllib3.exceptions.HTTPError) as error:
+            raise active.unseen(_SNAPSHOT, str(error)) from None
+    plain, blob = files.get("SHA256SUMS", b""), files.get("SHA256SUMS.sealed", b"")
+    if not plain or not any(_encryptions(blob, len(plain))):
+        raise active.unseen(_SNAPSHOT, "it has no sealed checksums in a known form")
+    return Sealed(kind, int(status["t"]) if kind == "shamir" else 1, plain, blob)
+
+
+def wrong_keys(sealed: Sealed, secret: str, values: Mapping[str, bytes] | None) -> list[Finding]:
+    """Return why a Secret would not unseal Vault. secret: as findings name it. values: None if it is missing."""
+    keys = {
+        name: _decoded(value) for name, value in (values or {}).items() if re.search(r"unseal[^.]*$", name)
+    }
+    advice = (
+        "Store Vault's present keys in the Secret before a server restarts, or rekey Vault while it runs."
+    )
+    if len(keys) < sealed.threshold:
+        held = "does not exist" if values is None else f"has {len(keys)} unseal keys"
+        return [Finding(secret, "UnsealKeyMissing", f"it {held}, and Vault needs {sealed.threshold}", advice)]
+    chosen = itertools.islice(itertools.combinations(keys, sealed.threshold), _COMBINATIONS)
+    opening = {
+        name for names in chosen if _opens(sealed, _combined([keys[one] for one in names])) for name in names
+    }
+    # An unsealer sends the shares in order, so a single wrong one may stop it.
+    wrong = sorted(keys.keys() - opening) if sealed.kind == "shamir" or not opening else []
+    message = f"{', '.join(wrong)} would not unseal Vault: a restarted server stays sealed"
+    evidence = (f"the {sealed.kind} seal of the running Vault has encrypted a snapshot with another key",)
+    return [Finding(secret, "UnsealKeyWrong", message, advice, evidence)] if wrong else []
+
+
+def _decoded(value: bytes) -> bytes:
+    """A key as it is, or from hexadecimal digits or base64."""
+    if len(value) != _KEY:
+        with suppress(ValueError):
+            return bytes.fromhex(value.decode())
+        with suppress(ValueError):
+            return b64decode(value.strip(), validate=True)
+    return value
+
+
+def _opens(sealed: Sealed, key: bytes) -> bool:
+    for nonce, ciphertext in _encryptions(sealed.blob, len(sealed.plain)) if len(key) == _KEY else ():
+        with suppress(InvalidTag):
+            return AESGCM(key).decrypt(nonce, ciphertext, None) == sealed.plain
+    return False
+
+
+def _encryptions(blob: bytes, length: int) -> Iterator[tuple[bytes, bytes]]:
+    """Yield nonce and ciphertext from a BlobInfo of go-kms-wrapping, which newer releases nest in other messages.
+
+    Its field 1 is the ciphertext. The nonce precedes that in the same field, or is field 2.
+    """
+    yield from ((each[:_NONCE], each[_NONCE:]) for each in _fields(blob, 1, _NONCE + length + _TAG))
+    yield from itertools.product(_fields(blob, 2, _NONCE), _fields(blob, 1, length + _TAG))
+
+
+def _fields(blob: bytes, number: int, length: int) -> list[bytes]:
+    """The candidates for a field of Protocol Buffers with fewer than 2**14 bytes."""
+    head = bytes([number << 3 | 2, *([length] if length <= _LOW else [length & _LOW | 0x80, length >> 7])])
+    return [blob[each.end() : each.end() + length] for each in re.finditer(re.escape(head), blob)]
+
+
+def _combined(shares: Sequence[bytes]) -> bytes:
+    """Shamir's secret from shares whose last byte is their x, in GF(2**8). A single share is the secret."""
+    if len(shares) == 1:
+        return shares[0][:_KEY]
+    if {len(each) for each in shares} != {_KEY + 1} or len(xs := {each[-1] for each in shares}) < len(shares):
+        return b""
+    weights = [
+        reduce(_times, (_times(x, _inverse(x ^ each[-1])) for x in xs - {each[-1]})) for each in shares
+    ]
+    columns = zip(*(each[:_KEY] for each in shares), strict=True)
+    return bytes(reduce(int.__xor__, map(_times, column, weights)) for column in columns)
+
+
+def _times(one: int, other: int) -> int:
+    product = 0
+    for bit in range(8):
+        product ^= one * (other >> bit & 1)
+        one = (one << 1) ^ (0x11B * (one >> 7))
+    return product
+
+
+def _inverse(number: int) -> int:
+    return next(each for each in range(256) if _times(number, each) == 1)

@@ -1,0 +1,80 @@
+"""Many readings of one Vault over one connection: through a pod, each new connection starts a program."""
+
+from __future__ import annotations
+
+from collections.abc import Generator, Iterator, Mapping
+from contextlib import contextmanager
+from http import HTTPStatus
+
+import requests
+
+from clusterspec.probes.jsonobjects import JsonObject, parsed, part
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.secret_stores.vault import VaultClient
+from clusterspec.probes.web import http
+
+
+class Reader:
+    """Reads paths below /v1/. Every method raises CannotObserve without an answer, or for an unexpected error."""
+
+    def __init__(self, client: VaultClient, web: requests.Session) -> None:
+        self._client, self._web = client, web
+        self._headers = {"X-Vault-Token": client.token.read_text("utf-8").strip()} if client.token else {}
+
+    def send(self, method: str, path: str, body: object = None, *, stream: bool = False) -> requests.Response:
+        """Return the answer with any status."""
+        url = f"{self._client.url}/v1/{path}"
+        try:
+            return self._web.request(
+                method, url, headers=self._headers, json=body, stream=stream, allow_redirects=False
+            )
+        except (requests.RequestException, OSError) as error:
+            raise self.unseen(path, f"{type(error).__name__}: {error}") from None
+
+    def unseen(self, path: str, why: str) -> CannotObserve:
+        """Return the error of a path that cannot be read."""
+        return CannotObserve(f"Vault's {path}", self._client.vantage.name, why[:300])
+
+    def get(self, path: str) -> JsonObject:
+        """Return the data of a path; empty if there is none, or if the path cannot be read at all."""
+        reply = self.send("GET", path)
+        answer = parsed(reply.content)
+        if answer is not None and reply.status_code in {HTTPStatus.NOT_FOUND, HTTPStatus.METHOD_NOT_ALLOWED}:
+            return {}
+        if answer is None or reply.status_code != HTTPStatus.OK:
+            raise self.unseen(path, f"HTTP {reply.status_code}: {(answer or {}).get('errors', 'no JSON')}")
+        return part(answer, "data") if "data" in answer else answer
+
+    def names(self, path: str) -> list[str]:
+        """Return the names below a path; those of folders end with a slash."""
+        return self.get(f"{path}?list=true").get("keys") or []
+
+    def each(self, path: str) -> Iterator[tuple[str, JsonObject]]:
+        """Yield the path and the data of everything that is listed below a path."""
+        for name in self.names(path):
+            yield f"{path}/{name}", self.get(f"{path}/{name}")
+
+    def mounts(self, path: str) -> Mapping[str, JsonObject]:
+        """Return "sys/mounts" or "sys/auth" by their paths, without the last slash."""
+        return {name.rstrip("/"): each for name, each in sorted(self.get(path).items())}
+
+    def roles(self) -> Iterator[tuple[str, str, JsonObject]]:
+        """Yield the type of the auth method, the path and the data of all that lets somebody log in."""
+        for mount, about in self.mounts("sys/auth").items():
+            for folder in _ROLES.get(about["type"], ("role",)):
+                yield from ((about["type"], *each) for each in self.each(f"auth/{mount}/{folder}"))
+
+
+_ROLES = {
+    "cert": ("certs",),
+    "ldap": ("groups", "users"),
+    "token": ("roles",),
+    "userpass": ("users",),
+}
+
+
+@contextmanager
+def reading(client: VaultClient) -> Generator[Reader]:
+    """Provide a reader with the client's token."""
+    with http.session(client.vantage, verify=client.roots or True, timeout=3 * client.timeout) as web:
+        yield Reader(client, web)

@@ -1,0 +1,1 @@
+"""Settings that live inside products and not in Git, without their secrets."""

@@ -1,0 +1,91 @@
+"""Settings as texts by object and key, without secrets and without what a rebuild changes; and their differences."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator, Mapping
+from typing import Any, cast
+
+from clusterspec.probes.cluster.listing import SCRATCH
+from clusterspec.probes.findings import Finding
+
+Settings = Mapping[str, Mapping[str, str]]
+"""By the object as findings name it, then by key. Keys of nested values are joined by dots."""
+DECLARED = "declared by"
+"""The key of an object that only Git or the product itself has written. Its changes are no differences."""
+HIDDEN = "(a secret)"
+_SECRET = re.compile(
+    r"(secret|passw(or)?d|pass|credentials?|token|jwt|private_?key|api_?key|[_.]key|authorization(_header)?|dsn)$",
+    re.IGNORECASE,
+)
+_GENERATED = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|(?<=auth_)([a-z]+)_[0-9a-f]{8}\b")
+_USERINFO = re.compile(r"(?<=://)[^/@\s]+@")
+_PEM = re.compile(r"-----BEGIN ([A-Z ]+)-----.*-----END [A-Z ]+-----", re.DOTALL)
+_SHOWN = 160
+
+
+def flat(value: object, without: Collection[str] = (), prefix: str = "") -> dict[str, str]:
+    """Return JSON as keys and texts. Empty values are left out, as are the keys `without` at any depth.
+
+    A list of texts is sorted. Of a key that is named like a secret, only its presence is kept.
+    """
+    if isinstance(value, list):
+        items = cast("list[Any]", value)
+        if any(isinstance(each, dict | list) for each in items):
+            texts = (
+                "; ".join(f"{key}={text}" for key, text in flat(each, without).items()) for each in items
+            )
+            return flat(sorted(f"({each})" for each in texts), (), prefix)
+        value = ", ".join(sorted(str(each) for each in items if not SCRATCH.search(str(each))))
+    if isinstance(value, dict):
+        return {
+            key: text
+            for name, each in sorted(cast("dict[str, Any]", value).items())
+            if name not in without
+            for key, text in flat(each, without, f"{prefix}.{name}" if prefix else name).items()
+        }
+    if value is None or value == "":
+        return {}
+    text = str(value).lower() if isinstance(value, bool) else str(value)
+    if isinstance(value, str) and _SECRET.search(prefix) and text.lower() not in {"true", "false"}:
+        return {prefix: HIDDEN}
+    return {prefix: _PEM.sub(r"(\1)", _USERINFO.sub("…@", _GENERATED.sub("(an id)", text)))}
+
+
+def of_the_platform(settings: Settings) -> dict[str, Mapping[str, str]]:
+    """Return them without the objects that scenarios create."""
+    return {name: each for name, each in sorted(settings.items()) if not SCRATCH.search(name)}
+
+
+def differences(accepted: Settings, present: Settings) -> list[Finding]:
+    """Return one finding for each object that was added, removed or changed."""
+    advice = "Undo it. If it is wanted: clusterspec drift --accept"
+    found: list[Finding] = []
+    for name in sorted({*accepted, *present}):
+        old, new = accepted.get(name), present.get(name)
+        if DECLARED in ((old or {}) if new is None else new):
+            continue
+        if (lines := tuple(_changes(old or {}, new or {}))) or None in (old, new):
+            how = "Added" if old is None else "Removed" if new is None else "Changed"
+            summary = "; ".join(_cut(each) for each in lines[:3]) + f"; and {len(lines) - 3} more" * bool(
+                lines[3:]
+            )
+            message = summary if how == "Changed" else f"it was {how.lower()} ({summary})".removesuffix(" ()")
+            found.append(Finding(name, f"Setting{how}", message, advice, lines))
+    return found
+
+
+def _changes(old: Mapping[str, str], new: Mapping[str, str]) -> Iterator[str]:
+    for key in sorted({*old, *new} - {DECLARED}):
+        before, after = old.get(key, ""), new.get(key, "")
+        if before != after:
+            if "\n" in before + after:  # of a long text, the lines that differ
+                first, second = before.splitlines(), after.splitlines()
+                gone = " ".join(each.strip() for each in first if each not in second)
+                come = " ".join(each.strip() for each in second if each not in first)
+                before, after = (gone, come) if gone or come else (" ".join(first), " ".join(second))
+            yield f"{key}: {before or '(none)'} → {after or '(none)'}"
+
+
+def _cut(line: str) -> str:
+    return " → ".join(each if len(each) <= _SHOWN else f"{each[:_SHOWN]}…" for each in line.split(" → ", 1))

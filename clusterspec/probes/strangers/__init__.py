@@ -1,0 +1,1 @@
+"""What a visitor without an account, or any pod, may do."""

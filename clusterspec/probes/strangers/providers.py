@@ -1,0 +1,59 @@
+"""What a visitor without an account may do at an identity provider. All raise CannotObserve."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from http import HTTPStatus
+from urllib.parse import quote, urlencode
+
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.strangers.visitor import Visitor
+
+_CHALLENGE = "E9Melhoa2OwvFrEMTJguCHaoeK1t8URWbuGJSstw-cM"
+"""The example of RFC 7636: the client needs one, and no code is exchanged."""
+
+
+def keycloak(visitor: Visitor, realm: str) -> Iterator[Finding]:
+    """Yield the realms with a form for registration, and the first administrator's usual password."""
+    for name in dict.fromkeys((realm, "master")):
+        base = f"/realms/{quote(name, safe='')}"
+        asked = {
+            "client_id": "account-console",
+            "redirect_uri": f"https://{visitor.host}{base}/account/",
+            "response_type": "code",
+            "scope": "openid",
+            "code_challenge": _CHALLENGE,
+            "code_challenge_method": "S256",
+        }
+        path = f"{base}/protocol/openid-connect/registrations"
+        page = visitor.ask(f"{path}?{urlencode(asked)}")
+        if page.status == HTTPStatus.OK and "login-actions/registration" in page.text:
+            yield visitor.may(
+                "SignUpOpen", f"sign up in the realm {name}", path, "Turn user registration off."
+            )
+        elif name == realm and page.status != HTTPStatus.BAD_REQUEST:
+            raise CannotObserve(f"the registration of the realm {name}", visitor.vantage.name, str(page))
+    path = "/realms/master/protocol/openid-connect/token"
+    if visitor.data(path, b"grant_type=password&client_id=admin-cli&username=admin&password=admin"):
+        what = "sign in as admin with the password of the product's examples"
+        yield visitor.may("DefaultPassword", what, path, "Change the password.")
+
+
+def authentik(visitor: Visitor, enrollments: Iterable[str]) -> Iterator[Finding]:
+    """Yield the flows that ask a visitor for a new account, or for the first administrator's password.
+
+    enrollments: the slugs of flows with this designation. One that needs an invitation or a source denies access.
+    """
+
+    def first_stage(slug: str) -> dict[str, str]:
+        return visitor.data(f"/api/v3/flows/executor/{quote(slug, safe='')}/?query=") or {}
+
+    linked = str(first_stage("default-authentication-flow").get("enroll_url") or "").partition("/if/flow/")[2]
+    for slug in sorted({*enrollments, linked.partition("/")[0]} - {""}):
+        if first_stage(slug).get("component") in {"ak-stage-prompt", "ak-stage-captcha"}:
+            advice = "Begin the flow with an invitation stage, or delete it."
+            yield visitor.may("SignUpOpen", f"sign up by the flow {slug}", f"/if/flow/{slug}/", advice)
+    if first_stage("initial-setup").get("component") == "ak-stage-prompt":
+        what, advice = "set the password of akadmin", "Complete the initial setup."
+        yield visitor.may("SetupOpen", what, "/if/flow/initial-setup/", advice)

@@ -1,0 +1,67 @@
+"""The roles of Vault that admit anybody, and what every token may do."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.probes.secret_stores.vault_reader import Reader
+
+_PATH = re.compile(r'^[^#\n]*?\bpath\s+"([^"]+)"\s*\{([^}]*)', re.MULTILINE)
+_ABOUT_ITSELF = re.compile(
+    r"auth/token/\w+-self|cubbyhole/|identity/(entity/\w+/\{\{|oidc/provider/)"
+    r"|sys/(capabilities-self|control-group/request|internal/ui/|leases/(renew|lookup)|renew|tools/hash|wrapping/)"
+)
+"""The paths of the policy "default" as it is shipped."""
+_BOUND = ("bound_claims", "bound_subject")
+
+
+def open_to_anybody(vault: Reader) -> list[Finding]:
+    """Return the roles that are bound to nobody in particular, and excess rights of every token.
+
+    Raises CannotObserve.
+    """
+    found: list[Finding] = []
+    for kind, path, role in vault.roles():
+        policies: list[str] = role.get("token_policies") or role.get("policies") or []
+        if who := _anybody(kind, role, policies):
+            message = f"{who} may log in, with the policies {', '.join(policies) or 'default'}"
+            bounds = tuple(
+                f"{key} = {value}"
+                for key, value in sorted(role.items())
+                if key.startswith(("bound_", "bind_")) and value
+            )
+            advice = "Bind the role to the accounts that need it."
+            found.append(Finding(f"Vault role {path}", "BoundToEveryAccount", message, advice, bounds))
+    if paths := list(_beyond_itself(str(vault.get("sys/policies/acl/default").get("policy", "")))):
+        message, advice = (
+            f"every token has rights at {', '.join(paths)}",
+            "Move these paths to a policy of their own.",
+        )
+        found.append(Finding("Vault policy default", "GrantedToEveryAccount", message, advice))
+    return found
+
+
+def _anybody(kind: str, role: JsonObject, policies: list[str]) -> str:
+    if kind == "kubernetes":
+        names, spaces = (role.get(f"bound_service_account_{key}") or () for key in ("names", "namespaces"))
+        where = "any namespace" if "*" in spaces else ", ".join(spaces) or "the selected namespaces"
+        if "*" in names:
+            return f"every pod of {where}"
+        return f"each pod of {where} with the account {', '.join(names)}" * (
+            "*" in spaces or "default" in names
+        )
+    if kind in {"jwt", "oidc"} and set(policies) - {"default"}:
+        return "everybody whom the identity provider knows" * (not any(map(role.get, _BOUND)))
+    unbound = not (role.get("secret_id_bound_cidrs") or role.get("token_bound_cidrs"))
+    return "whoever knows its role_id" * (
+        kind == "approle" and not role.get("bind_secret_id", True) and unbound
+    )
+
+
+def _beyond_itself(policy: str) -> Iterator[str]:
+    for path, rights in _PATH.findall(policy):
+        if not _ABOUT_ITSELF.match(path) and '"deny"' not in rights and "{{identity." not in path:
+            yield path

@@ -1,0 +1,95 @@
+"""The accepted settings of a cluster: a JSON file beside its inventory, which holds no secret and belongs in Git."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Mapping
+from contextlib import ExitStack
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from pydantic import TypeAdapter, ValidationError
+
+from clusterspec import formats, userfiles
+from clusterspec.inventory import LeftOut
+from clusterspec.inventory.problem import Problem
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.settings.recorded import Settings
+from clusterspec.provisioning.secret import heard_by
+from clusterspec.provisioning.target import Target
+from clusterspec.reports import store
+from clusterspec.resources.products import SOURCES, Products
+
+SUFFIX = ".settings.json"
+SCHEMA = 1
+_SHORTEST = 8
+_LARGEST = 16 * 2**20
+
+
+@dataclass(frozen=True, slots=True)
+class Present:
+    """The settings of each source, and why those of others could not be read. Some the inventory does not have."""
+
+    settings: dict[str, Settings] = field(default_factory=dict[str, Settings])
+    unread: dict[str, str] = field(default_factory=dict[str, str])
+
+
+def file_of(inventory: Path) -> Path:
+    """Return the file that belongs to an inventory."""
+    return inventory.with_suffix(SUFFIX)
+
+
+def read(file: Path) -> dict[str, Settings]:
+    """Return the accepted settings by source; none without the file. Raises ``Problem``."""
+    if not file.exists():
+        return {}
+    try:
+        document = TypeAdapter(dict[str, object]).validate_json(userfiles.text(file, limit=_LARGEST))
+        formats.require(document, SCHEMA)
+        return dict(
+            TypeAdapter(dict[str, dict[str, dict[str, str]]]).validate_python(document.get("settings"))
+        )
+    except (OSError, ValueError, userfiles.Unreadable) as error:
+        why = "it holds no accepted settings" if isinstance(error, ValidationError) else error
+        raise Problem(f"{file} cannot be read: {why}", "restore it, or remove it and accept anew") from None
+
+
+def write(file: Path, settings: Mapping[str, Settings]) -> None:
+    """Replace the file. Raises OSError."""
+    text = json.dumps(
+        {formats.KEY: SCHEMA, "settings": settings}, indent=1, sort_keys=True, ensure_ascii=False
+    )
+    store.write_unchecked(file, f"{text}\n".encode())
+
+
+def present(target: Target, sources: Iterable[str] = SOURCES) -> Present:
+    """Read the settings that the inventory gives access to. A source that repeats a known secret counts as unread."""
+    found, secrets = Present(), dict[str, str]()
+    with ExitStack() as stack, heard_by(lambda name, value: secrets.update({value: name})):
+        products = Products(
+            target, Api(target.kubeconfig, target.vantages["workstation"], recorded=False), stack
+        )
+        for source in sources:
+            try:
+                settings = products.settings(source)
+            except LeftOut:
+                continue
+            except CannotObserve as error:
+                found.unread[source] = str(error)
+                continue
+            text = "\n".join(value for each in settings.values() for value in each.values())
+            if leaked := [
+                name for value, name in secrets.items() if len(value) >= _SHORTEST and value in text
+            ]:
+                found.unread[source] = f"a setting contains {leaked[0]}"
+            else:
+                found.settings[source] = settings
+    return found
+
+
+def accept_first(target: Target, inventory: Path) -> None:
+    """Accept the settings of a lab that was just built, as far as none are accepted yet."""
+    accepted = read(file := file_of(inventory))
+    if new := present(target, (each for each in SOURCES if each not in accepted)).settings:
+        write(file, {**accepted, **new})

@@ -1,0 +1,151 @@
+"""The products of a target as their administrators read them: their settings, and what ends in them."""
+
+from __future__ import annotations
+
+import tempfile
+from collections.abc import Callable, Generator, Iterator
+from contextlib import ExitStack, contextmanager
+from functools import partial
+from pathlib import Path
+
+from clusterspec.applications.catalogue import APPLICATIONS
+from clusterspec.inventory import Planned
+from clusterspec.probes.capacity import credentials
+from clusterspec.probes.capacity.levels import Expiry
+from clusterspec.probes.cluster.listing import Listing
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.nameservers import powerdns
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.secret_stores.vault_reader import Reader, reading
+from clusterspec.probes.settings import platform, providers
+from clusterspec.probes.settings.recorded import Settings, of_the_platform
+from clusterspec.probes.vantage import Vantage
+from clusterspec.provisioning import credential_files, vantages
+from clusterspec.provisioning.identity.administration import administration
+from clusterspec.provisioning.identity.authentik import Authentik
+from clusterspec.provisioning.identity.keycloak import Keycloak
+from clusterspec.provisioning.secret import Secret
+from clusterspec.provisioning.target import Target
+from clusterspec.resources import people, vault
+from clusterspec.resources.accounts import UNEXPECTED, Accounts
+
+VAULT, IDENTITY, APPLICATION, ZONE, RBAC = SOURCES = (
+    "Vault",
+    "the identity provider",
+    "the applications",
+    "the zone",
+    "RBAC",
+)
+
+
+class Products:
+    """Methods raise ``LeftOut`` if the inventory lacks the product or its credential, and ``CannotObserve``."""
+
+    def __init__(self, target: Target, api: Api, stack: ExitStack) -> None:
+        """stack: closes connections, and the files of credentials."""
+        self._target, self._api, self._stack = target, api, stack
+        self._inventory = Planned.of(target.inventory)
+        self._credential: Callable[[str], Path] = partial(
+            credential_files.file, target.inventory, api, stack=stack
+        )
+
+    def vault(self) -> Reader:
+        """Return a reader of any of Vault's servers, with the administrator's token."""
+        token, node = self._credential(vault.CREDENTIAL), self._inventory.workers[0].name
+        pod = vantages.probe_pods(self._api, self._inventory.probe).get(node)
+        if pod is None:
+            raise CannotObserve(f"the node {node}", self._api.vantage.name, "no probe pod is ready there")
+        folder = Path(self._stack.enter_context(tempfile.TemporaryDirectory(prefix="clusterspec-")))
+        servers = vault.servers(
+            self._inventory, self._api, vantages.on_node(self._target, node, pod), token, folder
+        )
+        return self._stack.enter_context(reading(servers.client()))
+
+    def settings(self, source: str) -> Settings:
+        """Return the settings of one of `SOURCES`."""
+        read = {
+            VAULT: lambda: platform.of_vault(self.vault()),
+            IDENTITY: self._of_identity,
+            APPLICATION: self._of_applications,
+            ZONE: self._of_zone,
+            RBAC: lambda: platform.of_rbac(Listing(self._api)),
+        }[source]
+        with self._observing(f"the settings of {source}"):
+            return of_the_platform(read())
+
+    def ends(self, source: str) -> list[Expiry]:
+        """Return what ends in Vault, in the identity provider, or in the applications."""
+        with self._observing(f"what ends in {source}"):
+            if source == VAULT:
+                return list(credentials.in_vault(self.vault()))
+            if source == APPLICATION:
+                found = ((APPLICATIONS[name].ends, name) for name in self._administered())
+                return [
+                    each
+                    for ends, name in found
+                    if ends
+                    for each in ends(self._accounts().administration(name))
+                ]
+            provider = self._provider()
+            if isinstance(provider, Keycloak):
+                return list(providers.ends_in_keycloak(provider.ask, provider.realm_name))
+            return list(providers.ends_in_authentik(provider.listed))
+
+    def enrollments(self) -> list[str]:
+        """Return the slugs of authentik's flows for enrollment; none without its administrator's token."""
+        if people.CREDENTIAL not in self._inventory.credentials:
+            return []
+        with self._observing("the flows of the identity provider"):
+            provider = self._provider()
+            flows = provider.listed("/flows/instances/") if isinstance(provider, Authentik) else ()
+            return [each["slug"] for each in flows if each["designation"] == "enrollment"]
+
+    @contextmanager
+    def _observing(self, what: str) -> Generator[None]:
+        try:
+            yield
+        except (OSError, *UNEXPECTED) as error:
+            raise CannotObserve(what, self._api.vantage.name, f"{type(error).__name__}: {error}") from None
+
+    @property
+    def _outside(self) -> Vantage:
+        return self._target.vantages.get("internet") or self._api.vantage
+
+    def _provider(self) -> Keycloak | Authentik:
+        _ = self._inventory.identity
+        secret = Secret(people.CREDENTIAL, self._credential(people.CREDENTIAL).read_text("utf-8").strip())
+        inventory = self._target.inventory
+        found = administration(inventory, self._outside, secret, inventory.public_roots)
+        if not isinstance(found, Keycloak | Authentik):
+            raise TypeError("the identity provider is of an unknown kind")
+        return found
+
+    def _of_identity(self) -> Settings:
+        provider = self._provider()
+        if isinstance(provider, Keycloak):
+            return providers.of_keycloak(provider.ask, provider.realm_name)
+        return providers.of_authentik(provider.listed)
+
+    def _accounts(self) -> Accounts:
+        inventory = self._target.inventory
+        return Accounts(inventory, self._outside, inventory.public_roots, self._credential)
+
+    def _administered(self) -> Iterator[str]:
+        inventory = self._target.inventory
+        for name in inventory.relying_parties:
+            if APPLICATIONS[name].credential in {"", *inventory.credentials}:
+                yield name
+
+    def _of_applications(self) -> Settings:
+        found: dict[str, Settings] = {}
+        for name in self._administered():
+            if settings := APPLICATIONS[name].settings:
+                found[name] = settings(self._accounts().administration(name))
+        return {name: values for each in found.values() for name, values in each.items()}
+
+    def _of_zone(self) -> Settings:
+        inventory = self._inventory
+        pod = powerdns.pod(self._api, inventory.services["powerdns"].namespace, str(inventory.vips.dns))
+        return platform.of_zone(
+            vantages.in_pod(self._target, pod.namespace, pod.name), inventory.cluster.domain
+        )

@@ -1,0 +1,35 @@
+@conformance
+Feature: Nothing is running out
+  When this fails, something is nearly full, or will be full or expire within the planned days; the finding has the date.
+  Not covered: the hypervisor's storage; disks of the VPS; the domain's registration; tokens whose form hides their end.
+
+  @id:space-left @needs:probe
+  Scenario: Nodes, volumes and containers have room
+    Then no node, volume or container runs out of space, inodes, processes or memory
+
+  @id:quotas-left @readonly @health
+  Scenario: Quotas have room
+    Then no ResourceQuota runs out
+
+  @id:addresses-left @readonly @health
+  Scenario: There are pods and addresses left
+    Then no node runs out of pods, no range or pool out of addresses, and no ConfigMap out of its size
+
+  @id:etcd-space-left @readonly @needs:etcd
+  Scenario: etcd is below its quota
+    Then no member of etcd runs out of its quota
+
+  @id:stored-credentials-last
+  Scenario: No certificate or token in a Secret ends soon
+    Then every certificate, kubeconfig and JWT in a Secret or ConfigMap lasts for the planned days
+
+  @id:vault-tokens-last
+  @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
+  Scenario: No token of Vault ends soon, and nothing in Vault
+    Then every token of Vault in a Secret is valid, and lasts for the planned days
+    And nothing in Vault ends within the planned days
+
+  @id:issued-credentials-last @readonly @needs:credentials.identity-admin @needs:identity
+  Scenario: No key or token of the identity provider or of an application ends soon
+    Then nothing in the identity provider ends within the planned days
+    And nothing in the applications ends within the planned days

@@ -1,0 +1,29 @@
+@conformance
+Feature: A stranger can do nothing
+  When this fails, anybody on the internet, or any pod, gets an account, data or rights.
+  Not covered: vulnerabilities; passwords other than the published defaults, each tried once; guests of Matrix.
+
+  @id:applications-closed @readonly @needs:internet @needs:relying_parties
+  Scenario: A visitor gets nothing from an application
+    Then no application lets a visitor sign up, read its data, or sign in with a default password
+
+  @id:provider-closed @readonly @needs:identity @needs:internet
+  Scenario: A visitor gets no account at the identity provider
+    Then the identity provider lets no visitor sign up, or sign in with a default password
+
+  @id:internals-not-public @readonly @needs:acme @needs:internet
+  Scenario: No website shows its internals
+    Then no website shows a visitor its metrics, profiles, environment or Git folder
+
+  @id:nothing-granted-to-all @readonly @health
+  Scenario: RBAC grants nothing of value to everybody
+    Then no binding lets an anonymous client see objects, or any pod change objects or read Secrets
+
+  @id:no-pod-administers @readonly @needs:gitops
+  Scenario: No application administers the cluster
+    Then only pods of Flux and of kube-system may do everything
+
+  @id:vault-roles-bound
+  @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
+  Scenario: Vault admits only named accounts
+    Then no role of Vault admits every account, and its default policy opens no secret

@@ -1,0 +1,50 @@
+@conformance
+Feature: Everything would come back
+  When this fails, all still runs, and the next restart, renewal or lost node ends that.
+  Not covered: whether a program accepts its settings; the files of a node; registries' mirrors; rate limits of ACME.
+
+  @id:next-pods-have-objects @readonly @health
+  Scenario: The next pod of every workload finds what it names
+    Then every ConfigMap, key, account, claim, class and Service that a pod template names exists
+
+  @id:next-pods-have-secrets
+  Scenario: The next pod of every workload finds its Secrets
+    Then every Secret and key that a pod template names exists
+
+  @id:next-pods-schedulable @readonly @health
+  Scenario: The next pod of every workload finds a node
+    Then the pods of every workload would be scheduled again, also in a rolling update
+
+  @id:webhooks-restartable @readonly @health
+  Scenario: No admission webhook stands in the way of its own pods
+    Then no webhook that fails closed must admit its own pods
+
+  @id:one-node-dispensable @readonly @needs:workers=2
+  Scenario: The loss of one node takes nothing along that has replicas
+    Then no node has all replicas or the majority of a workload, and the other nodes have room for its pods
+
+  @id:pods-have-controllers @readonly
+  Scenario: Every pod would be created again
+    Then every pod that is meant to keep running has a controller
+
+  @id:images-pullable
+  Scenario: Every image can still be pulled
+    Then the registry of every image of a pod template serves it, with the workload's pull secrets
+
+  @id:next-start-reads-same @needs:probe
+  Scenario: No container would start with values that no start has tried
+    Then every container has the present values of its Secrets and ConfigMaps
+
+  @id:database-passwords-valid
+  Scenario: The password of every database still opens it
+    Then every database accepts the password in its Secret
+
+  @id:unseal-keys-valid
+  @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
+  Scenario: The stored keys would unseal Vault
+    Then the stored unseal keys decrypt what Vault's seal encrypts
+
+  @id:renewals-possible @needs:node.resolvers @needs:probe @needs:services.cert-manager @needs:workers=1
+  Scenario: Every certificate could be renewed now
+    Then every issuer has its Secrets, a valid account, a solver that may write, and the consent of CAA
+    And every certificate of cert-manager that is in use has one Certificate

@@ -1,0 +1,1 @@
+"""What works today and would fail later."""

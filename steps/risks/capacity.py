@@ -1,0 +1,122 @@
+"""Nothing is running out."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterable
+from datetime import UTC, datetime, timedelta
+from itertools import chain
+
+import pytest
+from pytest_bdd import parsers, scenarios, then
+
+from clusterspec.inventory import Planned
+from clusterspec.probes.capacity import counts, credentials, levels, space
+from clusterspec.probes.capacity.levels import Expiry, Level
+from clusterspec.probes.cluster.listing import Listing, name_of
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.together import at_once
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.vocabulary import etcd
+from clusterspec.steps.vocabulary.accepted import Unaccepted
+from clusterspec.steps.vocabulary.record import Recorder, Some, no_findings
+from clusterspec.steps.vocabulary.risks import Products, Remembered
+from clusterspec.steps.wiring import At, Attach, Target
+
+scenarios("risks/capacity.feature")
+RunningOut = Callable[[Iterable[Level]], list[Finding]]
+Ending = Callable[[Iterable[Expiry]], list[Finding]]
+
+
+@pytest.fixture
+def running_out(inventory: Planned, remembered: Remembered, attach: Attach) -> RunningOut:
+    """Add levels to the history, and judge them. Of several with one name, the fullest counts."""
+
+    def judged(found: Iterable[Level]) -> list[Finding]:
+        now, ranked = time.time(), sorted(found, key=lambda one: one.used / (one.limit or 1))
+        fullest = list({one.name: one for one in ranked}.values())
+        attach("the levels", "\n".join(sorted(map(str, fullest))) or "none")
+        history = remembered(list[tuple[float, float]], lambda before: levels.extended(before, fullest, now))
+        return levels.running_out(fullest, history, now, inventory.cluster.days_left)
+
+    return judged
+
+
+@pytest.fixture
+def ending(inventory: Planned, record: Recorder) -> Ending:
+    """Record the next ends, and judge all."""
+
+    def judged(found: Iterable[Expiry]) -> list[Finding]:
+        every = sorted(found, key=lambda one: one.ends)
+        record(f"the next of {len(every)} ends", list(map(str, every[:5])))
+        return levels.ending(every, datetime.now(UTC), inventory.cluster.days_left)
+
+    return judged
+
+
+@then("no node, volume or container runs out of space, inodes, processes or memory")
+def space_is_left(
+    listing: Listing, at_node: At, some: Some, running_out: RunningOut, unaccepted: Unaccepted
+) -> None:
+    places = {node: at_node(node) for node in space.folders(listing)}
+    no_findings(unaccepted(running_out(some("level of a node", _measured(listing, places)))))
+
+
+def _measured(listing: Listing, places: dict[str, Vantage]) -> list[Level]:
+    folders = space.folders(listing)
+    on_nodes = at_once(lambda node: space.of_folders(places[node], folders[node]), places, most=4)
+    of_kubelets = (space.of_kubelet(listing, name_of(node)) for node in listing.all("Node"))
+    return list(chain(*on_nodes.values(), *of_kubelets))
+
+
+@then("no ResourceQuota runs out")
+def quotas_are_left(listing: Listing, running_out: RunningOut, unaccepted: Unaccepted) -> None:
+    no_findings(unaccepted(running_out(counts.quotas(listing))))
+
+
+@then("no node runs out of pods, no range or pool out of addresses, and no ConfigMap out of its size")
+def addresses_are_left(
+    listing: Listing, target: Target, some: Some, running_out: RunningOut, unaccepted: Unaccepted
+) -> None:
+    cluster, nodes = target.inventory.cluster, some("node", list(counts.of_nodes(listing)))
+    networks = counts.of_networks(listing, cluster.pod_network, cluster.service_network)
+    no_findings(
+        unaccepted(
+            running_out((*nodes, *networks, *counts.of_pools(listing), *counts.of_config_maps(listing)))
+        )
+    )
+
+
+@then("no member of etcd runs out of its quota")
+def etcd_has_space(
+    workstation: Vantage,
+    inventory: Planned,
+    etcd_certificates: etcd.Access,
+    running_out: RunningOut,
+    unaccepted: Unaccepted,
+) -> None:
+    states = etcd.states(workstation, inventory, etcd_certificates)
+    no_findings(unaccepted(running_out(counts.of_etcd(states, workstation.name))))
+
+
+@then("every certificate, kubeconfig and JWT in a Secret or ConfigMap lasts for the planned days")
+def stored_credentials_last(
+    listing: Listing, inventory: Planned, some: Some, ending: Ending, unaccepted: Unaccepted
+) -> None:
+    found = list(credentials.in_objects(listing, timedelta(days=inventory.cluster.days_left)))
+    no_findings(unaccepted(ending(some("certificate", found))))
+
+
+@then("every token of Vault in a Secret is valid, and lasts for the planned days")
+def vault_tokens_last(listing: Listing, products: Products, ending: Ending, unaccepted: Unaccepted) -> None:
+    ends, dead = credentials.vault_tokens(listing, products.vault())
+    no_findings(unaccepted([*dead, *ending(ends)]))
+
+
+@then(
+    parsers.re(
+        "nothing in (?P<source>Vault|the identity provider|the applications) ends within the planned days"
+    )
+)
+def nothing_ends(source: str, products: Products, ending: Ending, unaccepted: Unaccepted) -> None:
+    no_findings(unaccepted(ending(products.ends(source))))

@@ -1,0 +1,28 @@
+"""Nothing has changed outside Git."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from pytest_bdd import parsers, scenarios, then
+
+from clusterspec.probes.settings.recorded import Settings, differences
+from clusterspec.steps.vocabulary.accepted import Unaccepted
+from clusterspec.steps.vocabulary.record import Recorder, Some, no_findings
+from clusterspec.steps.vocabulary.risks import Products
+
+scenarios("risks/drift.feature")
+
+
+@then(parsers.parse("the settings of {source} equal those that `clusterspec drift --accept` has recorded"))
+def settings_are_accepted(
+    source: str,
+    products: Products,
+    accepted_settings: Callable[[str], Settings],
+    record: Recorder,
+    some: Some,
+    unaccepted: Unaccepted,
+) -> None:
+    accepted, present = accepted_settings(source), products.settings(source)
+    some(f"setting of {source}", record(f"the number of objects of {source}", len({*accepted, *present})))
+    no_findings(unaccepted(differences(accepted, present)))

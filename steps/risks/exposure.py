@@ -1,0 +1,101 @@
+"""A stranger can do nothing."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+
+from pytest_bdd import scenarios, then
+
+from clusterspec.applications.catalogue import APPLICATIONS
+from clusterspec.inventory import Planned
+from clusterspec.probes.cluster.listing import Listing
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.oidc.walk import host_of
+from clusterspec.probes.strangers import providers, rbac, vault, visitor
+from clusterspec.probes.strangers.visitor import Visitor
+from clusterspec.probes.together import at_once
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.vocabulary.accepted import Unaccepted
+from clusterspec.steps.vocabulary.record import Recorder, Some, existing, no_findings
+from clusterspec.steps.vocabulary.risks import Products
+
+scenarios("risks/exposure.feature")
+
+
+@then("no application lets a visitor sign up, read its data, or sign in with a default password")
+def applications_are_closed(
+    inventory: Planned, internet: Vantage, record: Recorder, unaccepted: Unaccepted
+) -> None:
+    hosts = {name: host_of(party.login_start) for name, party in inventory.relying_parties.items()}
+    record("the applications", hosts, internet)
+    no_findings(
+        unaccepted(
+            _of_each(
+                lambda name: APPLICATIONS[name].open_to(
+                    Visitor(f"Application {name}", hosts[name], internet, inventory.public_roots)
+                ),
+                hosts,
+            )
+        )
+    )
+
+
+def _of_each(look: Callable[[str], Iterable[Finding]], names: Iterable[str]) -> list[Finding]:
+    return [
+        each for found in at_once(lambda name: list(look(name)), names, most=4).values() for each in found
+    ]
+
+
+@then("the identity provider lets no visitor sign up, or sign in with a default password")
+def provider_is_closed(
+    inventory: Planned, internet: Vantage, products: Products, unaccepted: Unaccepted
+) -> None:
+    identity = inventory.identity
+    guest = Visitor(
+        f"Application {identity.kind}", host_of(identity.issuer), internet, inventory.public_roots
+    )
+    no_findings(
+        unaccepted(
+            providers.keycloak(guest, identity.issuer.rstrip("/").rpartition("/")[2])
+            if identity.kind == "keycloak"
+            else providers.authentik(guest, products.enrollments())
+        )
+    )
+
+
+@then("no website shows a visitor its metrics, profiles, environment or Git folder")
+def internals_are_private(
+    inventory: Planned, internet: Vantage, record: Recorder, some: Some, unaccepted: Unaccepted
+) -> None:
+    hosts = some("website", sorted({each.host for each in inventory.services.values() if each.host}))
+    no_findings(
+        unaccepted(
+            _of_each(
+                lambda host: visitor.internals(
+                    Visitor(f"Host {host}", host, internet, inventory.public_roots)
+                ),
+                record("the websites", hosts, internet),
+            )
+        )
+    )
+
+
+@then("no binding lets an anonymous client see objects, or any pod change objects or read Secrets")
+def nothing_is_granted_to_all(listing: Listing, record: Recorder, some: Some, unaccepted: Unaccepted) -> None:
+    some("binding", record("the number of bindings", len(rbac.bindings(listing))))
+    no_findings(unaccepted(rbac.granted_to_anybody(listing)))
+
+
+@then("only pods of Flux and of kube-system may do everything")
+def no_pod_administers(
+    listing: Listing, inventory: Planned, record: Recorder, unaccepted: Unaccepted
+) -> None:
+    existing("binding", record("the number of bindings", len(rbac.bindings(listing))))
+    no_findings(unaccepted(rbac.administering_pods(listing, {inventory.gitops.namespace, "kube-system"})))
+
+
+@then("no role of Vault admits every account, and its default policy opens no secret")
+def vault_roles_are_bound(products: Products, record: Recorder, unaccepted: Unaccepted) -> None:
+    reader = products.vault()
+    existing("auth method", record("the auth methods", list(reader.mounts("sys/auth"))))
+    no_findings(unaccepted(vault.open_to_anybody(reader)))

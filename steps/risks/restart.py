@@ -1,0 +1,180 @@
+"""Everything would come back."""
+
+from __future__ import annotations
+
+from functools import cache, partial
+from pathlib import Path
+
+import pytest
+from pytest_bdd import scenarios, then
+
+from clusterspec.inventory import Planned
+from clusterspec.inventory.needs import lacking
+from clusterspec.probes.cluster.listing import Listing, values_of
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.nameservers import dns
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.recovery import changes, databases, images, placement, references, renewal, unseal
+from clusterspec.probes.recovery.templates import Template, templates
+from clusterspec.probes.secret_stores.vault_reader import reading
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.vocabulary import vault
+from clusterspec.steps.vocabulary.accepted import Unaccepted
+from clusterspec.steps.vocabulary.record import Recorder, Some, existing, no_findings
+from clusterspec.steps.vocabulary.risks import Remembered
+from clusterspec.steps.vocabulary.vault import VaultServers
+from clusterspec.steps.wiring import At, InPod, SayUnsupported, Target
+
+scenarios("risks/restart.feature")
+Templates = tuple[Template, ...]
+
+
+@pytest.fixture
+def next_pods(listing: Listing, record: Recorder, some: Some) -> Templates:
+    """The pod templates of all workloads that will start a pod again."""
+    found = templates(listing)
+    record("the number of workloads", len(found))
+    return some("workload", found)
+
+
+@then("every ConfigMap, key, account, claim, class and Service that a pod template names exists")
+def objects_exist(listing: Listing, next_pods: Templates, unaccepted: Unaccepted) -> None:
+    no_findings(unaccepted(references.missing_objects(listing, next_pods)))
+
+
+@then("every Secret and key that a pod template names exists")
+def secrets_exist(listing: Listing, next_pods: Templates, unaccepted: Unaccepted) -> None:
+    no_findings(unaccepted(references.missing_secrets(listing, next_pods)))
+
+
+@then("the pods of every workload would be scheduled again, also in a rolling update")
+def pods_find_nodes(listing: Listing, next_pods: Templates, unaccepted: Unaccepted) -> None:
+    no_findings(unaccepted(placement.unschedulable(listing, next_pods)))
+
+
+@then("no webhook that fails closed must admit its own pods")
+def webhooks_can_restart(listing: Listing, record: Recorder, some: Some, unaccepted: Unaccepted) -> None:
+    some(
+        "admission webhook",
+        record("the webhooks", [each["name"] for _, each in references.webhooks(listing)]),
+    )
+    no_findings(unaccepted(references.webhooks_in_their_own_way(listing)))
+
+
+@then("no node has all replicas or the majority of a workload, and the other nodes have room for its pods")
+def one_node_is_dispensable(listing: Listing, next_pods: Templates, unaccepted: Unaccepted) -> None:
+    no_findings(unaccepted(placement.lost_with_one_node(listing, next_pods)))
+
+
+@then("every pod that is meant to keep running has a controller")
+def pods_have_controllers(listing: Listing, record: Recorder, some: Some, unaccepted: Unaccepted) -> None:
+    some("pod", record("the number of pods", len(listing.running_pods())))
+    no_findings(unaccepted(references.without_controller(listing)))
+
+
+@pytest.fixture
+def registries(target: Target, inventory: Planned, workstation: Vantage, at_node: At) -> images.Registries:
+    """Registries are asked from the workstation, and those that do not answer there from a node."""
+    on_node = not lacking(inventory, ["probe", "workers=1"])
+    places = (workstation, *(at_node(each.name) for each in (inventory.workers[:1] if on_node else ())))
+    own = f".{target.inventory.cluster.domain}"
+    return images.Registries(
+        places, lambda host: inventory.public_roots if f".{host}".endswith(own) else None
+    )
+
+
+@then("the registry of every image of a pod template serves it, with the workload's pull secrets")
+def images_are_pullable(
+    listing: Listing,
+    next_pods: Templates,
+    registries: images.Registries,
+    inventory: Planned,
+    unaccepted: Unaccepted,
+) -> None:
+    no_findings(
+        unaccepted(images.unpullable(listing, next_pods, registries, inventory.cluster.preloaded_images))
+    )
+
+
+@then("every container has the present values of its Secrets and ConfigMaps")
+def values_are_tried(
+    listing: Listing,
+    next_pods: Templates,
+    at_node: At,
+    remembered: Remembered,
+    some: Some,
+    unaccepted: Unaccepted,
+) -> None:
+    found = some("value that a container reads", list(changes.values(listing, next_pods)))
+    no_findings(
+        unaccepted(changes.untried(found, remembered(str, partial(changes.at_start, found)), at_node))
+    )
+
+
+@then("every database accepts the password in its Secret")
+def passwords_open(
+    listing: Listing, in_pod: InPod, record: Recorder, unsupported: SayUnsupported, unaccepted: Unaccepted
+) -> None:
+    found = databases.logins(listing) or unsupported("no database has its password from a Secret")
+    record("the logins", list(map(str, found)))
+    no_findings(
+        unaccepted(databases.refused(found, lambda one: in_pod(one.namespace, one.pod, one.container)))
+    )
+
+
+@then("the stored unseal keys decrypt what Vault's seal encrypts")
+def keys_unseal(
+    administered_vault: VaultServers,
+    listing: Listing,
+    inventory: Planned,
+    record: Recorder,
+    unsupported: SayUnsupported,
+    unaccepted: Unaccepted,
+) -> None:
+    sealed = _sample(administered_vault)
+    if not record(f"the keys that the {sealed.kind} seal needs", sealed.threshold):
+        unsupported(f"Vault has a seal of the type {sealed.kind}, or no Raft storage")
+    no_findings(
+        unaccepted(_wrong_keys(listing, sealed, administered_vault.namespace, inventory.vault.unseal_keys))
+    )
+
+
+def _sample(servers: VaultServers) -> unseal.Sealed:
+    active = existing("active server of Vault", vault.Cluster(vault.members(servers), ()).active)
+    with reading(servers.client(active[0].name)) as reader:
+        return unseal.sample(reader)
+
+
+def _wrong_keys(listing: Listing, sealed: unseal.Sealed, namespace: str, name: str) -> list[Finding]:
+    secret = listing.get("Secret", namespace, name)
+    return unseal.wrong_keys(sealed, f"Secret {namespace}/{name}", values_of(secret) if secret else None)
+
+
+@pytest.fixture
+def surroundings(
+    target: Target, inventory: Planned, workstation: Vantage, at_node: At, tmp_path: Path
+) -> renewal.Surroundings:
+    """From where renewals are tried. The cluster's names are asked at its primary, since resolvers cache them."""
+    outside, own = target.vantages.get("internet", workstation), target.inventory
+
+    @cache
+    def ask(name: str, rdtype: str) -> dns.Answer | NetworkFailure:
+        if own.vips.dns and f".{name}".endswith(f".{own.cluster.domain}"):
+            return dns.query(workstation, str(own.vips.dns), name, rdtype)
+        return dns.query(outside, str(inventory.node.resolvers[0]), name, rdtype)
+
+    node, namespace = at_node(inventory.workers[0].name), inventory.services["cert-manager"].namespace
+    return renewal.Surroundings(namespace, outside, node, ask, tmp_path)
+
+
+@then("every issuer has its Secrets, a valid account, a solver that may write, and the consent of CAA")
+def renewals_are_possible(
+    listing: Listing, surroundings: renewal.Surroundings, record: Recorder, some: Some, unaccepted: Unaccepted
+) -> None:
+    some("Certificate", record("the number of Certificates", len(listing.all("Certificate"))))
+    no_findings(unaccepted(renewal.obstacles(listing, surroundings)))
+
+
+@then("every certificate of cert-manager that is in use has one Certificate")
+def certificates_are_renewed(listing: Listing, unaccepted: Unaccepted) -> None:
+    no_findings(unaccepted(references.without_renewal(listing)))

@@ -1,0 +1,404 @@
+"""What a next start or renewal would lack is named, and nothing of a healthy cluster."""
+
+import json
+from base64 import b64encode
+from contextlib import ExitStack
+from hashlib import sha256
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from types import SimpleNamespace
+
+import pytest
+
+from clusterspec.probes.nameservers.dns import Answer
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.recovery import acme, changes, databases, images, placement, references, renewal
+from clusterspec.probes.recovery.templates import templates
+from clusterspec.probes.vantage import Completed
+from clusterspec.probes.workloads.rollouts import NextPod
+from tests.unit.probes.listings import APP, item, listing, named, node, secret, workload
+from tests.unit.probes.servers import Authority, serving
+
+REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
+APART = {"podAntiAffinity": {REQUIRED: [{"topologyKey": "host", "labelSelector": {"matchLabels": APP}}]}}
+ROLLING = {"strategy": {"rollingUpdate": {"maxSurge": "25%", "maxUnavailable": "25%"}}}
+FROM_KEY = {"env": [{"name": "URL", "valueFrom": {"secretKeyRef": {"name": "login", "key": "url"}}}]}
+DATA = {"volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}]}
+ON_A = {
+    "required": {
+        "nodeSelectorTerms": [{"matchExpressions": [{"key": "host", "operator": "In", "values": ["a"]}]}]
+    }
+}
+CLAIM = item("PersistentVolumeClaim", "data", spec={"volumeName": "disk"})
+NO_NODE = ["Deployment shop/wiki: NextPodUnschedulable"]
+
+
+def judged(look, *objects):
+    cluster = listing(*objects)
+    return look(cluster, templates(cluster))
+
+
+def asks(memory):
+    return {"resources": {"requests": {"memory": memory}}}
+
+
+@pytest.mark.parametrize(
+    ("container", "pod", "expected"),
+    [
+        ({"envFrom": [{"configMapRef": {"name": "gone"}}]}, {}, ["ConfigMap shop/gone: NotFound"]),
+        ({"envFrom": [{"configMapRef": {"name": "gone", "optional": True}}]}, {}, []),
+        (
+            {"volumeMounts": [{"name": "c", "mountPath": "/c", "subPath": "b"}]},
+            {"volumes": [{"name": "c", "configMap": {"name": "settings"}}]},
+            ["ConfigMap shop/settings: KeyNotFound"],
+        ),
+        (
+            {"volumeMounts": [{"name": "c", "mountPath": "/c", "subPath": "a"}]},
+            {"volumes": [{"name": "c", "configMap": {"name": "settings"}}]},
+            [],
+        ),
+        (
+            {},
+            {"serviceAccountName": "gone", "priorityClassName": "gone"},
+            ["PriorityClass gone: NotFound", "ServiceAccount shop/gone: NotFound"],
+        ),
+        ({}, DATA, ["PersistentVolumeClaim shop/data: NotFound"]),
+        ({"env": [{"name": "DB", "value": "db.shop.svc:5432"}]}, {}, ["Service shop/db: NotFound"]),
+        ({"env": [{"name": "ME", "value": "$(POD).shop.svc"}]}, {}, []),
+    ],
+)
+def test_what_a_template_names_must_exist(container, pod, expected):
+    settings = item("ConfigMap", "settings", data={"a": "1"})
+    assert (
+        named(judged(references.missing_objects, settings, *workload(container=container, **pod))) == expected
+    )
+
+
+def test_a_missing_key_names_the_workload_and_no_value():
+    (found,) = judged(
+        references.missing_secrets, secret("login", user="canary"), *workload(container=FROM_KEY)
+    )
+    assert (found.object, found.reason, found.evidence) == (
+        "Secret shop/login",
+        "KeyNotFound",
+        ("its keys: user",),
+    )
+    assert "Deployment shop/wiki" in found.message
+    assert judged(references.missing_secrets, *workload(on=(), container=FROM_KEY)) == []
+
+
+@pytest.mark.parametrize(
+    ("objects", "expected", "words"),
+    [
+        ([node("a"), *workload(container=asks("3Gi"))], [], ""),
+        ([node("a"), *workload(nodeSelector={"zone": "x"})], NO_NODE, "no label zone=x"),
+        ([node("a", memory="2Gi"), *workload(container=asks("3Gi"))], NO_NODE, "insufficient memory"),
+        ([node("a"), *workload(on="aa", affinity=APART)], NO_NODE, "anti-affinity"),
+        (
+            [node("a"), *workload(on="aa", container={"ports": [{"hostPort": 80}]})],
+            NO_NODE,
+            "host port 80/TCP",
+        ),
+        ([node("a", unschedulable=True), node("b"), *workload()], [], ""),
+        (
+            [
+                node("a", unschedulable=True),
+                node("b"),
+                CLAIM,
+                item("PersistentVolume", "disk", "", spec={"nodeAffinity": ON_A}),
+                *workload(**DATA),
+            ],
+            ["Node a: NextPodUnschedulable"],
+            "unschedulable",
+        ),
+        (
+            [
+                node("a"),
+                item("CSINode", "a", "", spec={}),
+                CLAIM,
+                item("PersistentVolume", "disk", "", spec={"csi": {"driver": "pve"}}),
+                *workload(**DATA),
+            ],
+            NO_NODE,
+            "CSI driver pve",
+        ),
+        (
+            [
+                node("a", taints=[{"key": "k", "effect": "NoSchedule"}]),
+                *workload(tolerations=[{"operator": "Exists"}]),
+            ],
+            [],
+            "",
+        ),
+        ([node("a"), node("b"), *workload(on="ab", affinity=APART)], [], ""),
+        (
+            [node("a"), node("b"), *workload(on="ab", affinity=APART, own=ROLLING)],
+            ["Deployment shop/wiki: NextRolloutBlocked"],
+            "anti-affinity",
+        ),
+        ([*map(node, "abcd"), *workload(on="abcd", affinity=APART, own=ROLLING)], [], ""),
+    ],
+)
+def test_pods_must_find_a_node_again(objects, expected, words):
+    found = judged(placement.unschedulable, *objects)
+    assert named(found) == expected
+    assert all(words in each.message for each in found)
+
+
+@pytest.mark.parametrize(
+    ("objects", "expected"),
+    [
+        (workload(on="ab"), []),
+        (workload(on="a"), []),
+        (workload(on="aa"), ["Deployment shop/wiki: AllOnOneNode"]),
+        (workload(on="aab", kind="StatefulSet"), ["StatefulSet shop/wiki: QuorumOnOneNode"]),
+        (workload(on="ab", container=asks("3Gi")), ["Node a: NoSpareCapacity", "Node b: NoSpareCapacity"]),
+        (workload(on="a", container=asks("3Gi"), nodeSelector={"host": "a"}), []),
+    ],
+)
+def test_the_loss_of_a_node(objects, expected):
+    assert named(judged(placement.lost_with_one_node, node("a"), node("b"), *objects)) == expected
+
+
+@pytest.mark.parametrize(
+    ("more", "blocks"),
+    [
+        ({}, True),
+        ({"failurePolicy": "Ignore"}, False),
+        ({"namespaceSelector": {"matchLabels": {"a": "b"}}}, False),
+        (
+            {
+                "objectSelector": {
+                    "matchExpressions": [{"key": "app", "operator": "NotIn", "values": ["wiki"]}]
+                }
+            },
+            False,
+        ),
+    ],
+)
+def test_a_webhook_that_must_admit_its_own_pods(more, blocks):
+    rule = {"operations": ["CREATE"], "apiGroups": [""], "resources": ["pods"]}
+    hook = {
+        "name": "h",
+        "clientConfig": {"service": {"namespace": "shop", "name": "s"}},
+        "rules": [rule],
+        **more,
+    }
+    cluster = listing(
+        item("MutatingWebhookConfiguration", "h", "", webhooks=[hook]),
+        item("Service", "s", spec={"selector": APP}),
+        *workload(),
+    )
+    assert bool(references.webhooks_in_their_own_way(cluster)) is blocks
+
+
+@pytest.mark.parametrize(
+    ("writers", "expected"), [(0, ["NotRenewed"]), (1, []), (2, ["SeveralCertificates"])]
+)
+def test_a_certificate_in_use_needs_one_writer(writers, expected):
+    issued = secret("tls", {"annotations": {"cert-manager.io/certificate-name": "c0"}})
+    certificates = [item("Certificate", f"c{each}", spec={"secretName": "tls"}) for each in range(writers)]
+    cluster = listing(issued, item("Ingress", "wiki", spec={"tls": [{"secretName": "tls"}]}), *certificates)
+    assert [each.reason for each in references.without_renewal(cluster)] == expected
+
+
+def place(stdout, status=0, ran=None):
+    def run(argv, stdin=None):
+        (ran if ran is not None else []).append((argv, stdin))
+        return Completed(tuple(argv), status, stdout, "")
+
+    return lambda _name: SimpleNamespace(name="there", run=run)
+
+
+def values(content, written, container=FROM_KEY, **pod):
+    cluster = listing(
+        secret("login", {"creationTimestamp": written}, url=content), *workload(container=container, **pod)
+    )
+    return list(changes.values(cluster, templates(cluster)))
+
+
+@pytest.mark.parametrize(
+    ("environment", "expected"), [(b"A=1\0URL=old", 1), (b"URL=new", 0), (b"overwritten", 0)]
+)
+def test_a_variable_that_was_written_later_is_compared_with_the_process(environment, expected):
+    later = values("new", "2026-01-03T00:00:00Z")
+    found = changes.untried(later, changes.at_start(later, {}), place(b64encode(environment).decode()))
+    assert named(found) == ["Secret shop/login: ChangedSinceStart"] * expected
+    assert "new" not in repr([later, found]).replace("renew", "")
+
+
+def test_an_earlier_run_tells_a_restored_file_from_a_changed_one():
+    mounted = {
+        "container": {"volumeMounts": [{"name": "s", "mountPath": "/s"}]},
+        "volumes": [{"name": "s", "secret": {"secretName": "login"}}],
+    }
+    known = changes.at_start(values("old", "2026-01-01T00:00:00Z", **mounted), {})
+    restored, changed = (values(each, "2026-01-03T00:00:00Z", **mounted) for each in ("old", "new"))
+    assert changes.untried(restored, changes.at_start(restored, known), None) == []
+    assert len(changes.untried(changed, changes.at_start(changed, known), None)) == 1
+    for day, expected in (("01", 0), ("03", 1)):
+        said = f"..2026_01_{day}_00_00_00.1\n{sha256(b'new').hexdigest()}  -\n"
+        assert len(changes.untried(changed, {}, place(said))) == expected
+
+
+def test_the_password_of_a_database_is_on_no_command_line():
+    variable = {"name": "POSTGRES_PASSWORD", "valueFrom": {"secretKeyRef": {"name": "login", "key": "p"}}}
+    server = {"image": "docker.io/bitnami/postgresql:16", "env": [variable]}
+    logins, ran = databases.logins(listing(secret("login", p="canary"), *workload(container=server))), []
+    refusal = place('FATAL:  password authentication failed for user "wiki"', 2, ran)
+    assert named(databases.refused(logins, refusal)) == ["Secret shop/login: PasswordRejected"]
+    assert [("canary" in str(argv), stdin) for argv, stdin in ran] == [(False, b"canary")]
+    assert databases.refused(logins, place("1")) == []
+    with pytest.raises(CannotObserve):
+        databases.refused(logins, place("", 127))
+    assert databases.logins(listing(secret("login", p="x"), *workload(container={"env": [variable]}))) == []
+
+
+@pytest.mark.parametrize(
+    ("written", "parts"),
+    [
+        ("nginx", ("docker.io", "library/nginx", "latest")),
+        ("a/b:1", ("docker.io", "a/b", "1")),
+        ("r.example:5000/a:1@sha256:f", ("r.example:5000", "a", "sha256:f")),
+    ],
+)
+def test_names_of_images(written, parts):
+    assert images.Image.of(written) == images.Image(*parts)
+
+
+@pytest.fixture
+def registry(tmp_path):
+    """A registry with tokens: anybody may pull public:1, and the login u:p also private:1."""
+    authority = Authority.made(tmp_path, "registry")
+
+    class Handler(BaseHTTPRequestHandler):
+        def answer(self):
+            sent, body = self.headers.get("Authorization"), b""
+            if self.path.startswith("/token"):
+                status, body = 200, json.dumps({"token": "all" if sent == "Basic dTpw" else "some"}).encode()
+            elif not sent or ("private" in self.path and sent != "Bearer all"):
+                status = 401
+            else:
+                status = 200 if self.path.endswith("/1") else 429 if self.path.endswith("/busy") else 404
+            self.send_response(status)
+            self.send_header("WWW-Authenticate", f'Bearer realm="https://{host}/token",service="s"')
+            self.send_header("Content-Length", str(len(body)))
+            self.end_headers()
+            self.wfile.write(body)
+
+        do_GET = do_HEAD = answer  # noqa: N815 - http.server's names
+
+        def log_message(self, *_args):
+            pass
+
+    server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
+    server.socket = authority.server("127.0.0.1").wrap_socket(server.socket, server_side=True)
+    with ExitStack() as stack:
+        host = f"127.0.0.1:{stack.enter_context(serving(server))}"
+        yield host, authority.file
+
+
+def test_the_registry_is_asked_with_the_pull_secrets(registry, here):
+    host, roots = registry
+
+    def reasons(image, password=""):
+        login = secret(
+            "pull",
+            **{".dockerconfigjson": json.dumps({"auths": {host: {"username": "u", "password": password}}})},
+        )
+        cluster = listing(
+            login,
+            *workload(
+                container={"image": f"{host}/{image}"}, imagePullSecrets=[{"name": "pull"}] * bool(password)
+            ),
+        )
+        return [
+            each.reason
+            for each in images.unpullable(
+                cluster, templates(cluster), images.Registries([here], lambda _: roots)
+            )
+        ]
+
+    assert reasons("public:1") == reasons("private:1", "p") == []
+    assert reasons("public:2") == ["ImageNotFound"]
+    assert reasons("private:1") == reasons("private:1", "revoked") == ["ImagePullDenied"]
+    with pytest.raises(CannotObserve, match="429"):
+        reasons("public:busy")
+
+
+@pytest.mark.parametrize(
+    ("on_b", "policy", "expected"),
+    [(["wiki:1"], "IfNotPresent", 0), ([], "IfNotPresent", 1), (["wiki:1"], "Always", 1)],
+)
+def test_a_preloaded_image_must_be_on_every_node(on_b, policy, expected):
+    cluster = listing(
+        node("a", images=["docker.io/library/wiki:1"]),
+        node("b", images=on_b),
+        *workload(container={"imagePullPolicy": policy}),
+    )
+    assert (
+        len(images.unpullable(cluster, templates(cluster), images.Registries([], lambda _: None), ["wiki:*"]))
+        == expected
+    )
+
+
+@pytest.mark.parametrize(
+    ("records", "wildcard", "permitted"),
+    [
+        (['0 issue "ca.example; accounturi=x"'], False, True),
+        (['0 issue "other.example"'], False, False),
+        (['0 issue "ca.example"', '0 issuewild ";"'], True, False),
+        (['0 issuewild ";"', '0 iodef "mailto:a@example.org"'], False, True),
+        (['128 future "x"'], False, False),
+    ],
+)
+def test_caa(records, wildcard, permitted):
+    assert acme.is_permitted(records, ["ca.example"], wildcard=wildcard) is permitted
+
+
+def test_a_renewal_by_the_webhook_for_powerdns(web, here, tmp_path, monkeypatch):
+    monkeypatch.setattr(acme, "account", lambda *_: acme.Account())
+    zones = "/api/v1/servers/localhost/zones?zone=example.org."
+    config = {"host": web.url, "apiKeySecretRef": {"name": "pdns", "key": "key"}}
+    solver = {"selector": {"dnsZones": ["example.org"]}, "dns01": {"webhook": {"config": config}}}
+    settings = {
+        "server": "https://acme.ca.example/dir",
+        "privateKeySecretRef": {"name": "account"},
+        "solvers": [solver],
+    }
+    stored = [secret("account", **{"tls.key": "k"}), secret("pdns", key="canary-key")]
+
+    def obstacles(name="wiki.example.org", records=(), secrets=stored):
+        known = ("example.org. SOA a. b. 1 1 1 1 1", *records)
+
+        def ask(name, rdtype):
+            return Answer("NOERROR", tuple(each for each in known if each.startswith(f"{name}. {rdtype} ")))
+
+        certificate = item("Certificate", "wiki", spec={"issuerRef": {"name": "ca"}, "dnsNames": [name]})
+        cluster = listing(item("Issuer", "ca", spec={"acme": settings}), certificate, *secrets)
+        return named(
+            renewal.obstacles(cluster, renewal.Surroundings("cert-manager", here, here, ask, tmp_path))
+        )
+
+    web.replies[zones] = 200, [{"name": "example.org."}]
+    assert obstacles() == obstacles(records=['example.org. CAA 0 issue "ca.example"']) == []
+    assert web.asked[0][2]["X-API-Key"] == "canary-key"
+    assert obstacles(records=['example.org. CAA 0 issue ";"']) == ["DNS record example.org CAA: CaaForbids"]
+    assert obstacles(records=["_acme-challenge.wiki.example.org. CNAME else.example."]) == [
+        "DNS record _acme-challenge.wiki.example.org CNAME: ChallengeDiverted"
+    ]
+    assert obstacles("wiki.example.com") == ["Certificate shop/wiki: NoSolver"]
+    assert obstacles(secrets=stored[:1]) == ["Issuer shop/ca: SecretMissing"]
+    web.replies[zones] = 401, b"Unauthorized"
+    assert obstacles() == ["Issuer shop/ca: SolverRefused"]
+
+
+def test_what_refuses_a_next_pod_is_named():
+    hooks = listing(item("ValidatingWebhookConfiguration", "policy", "", webhooks=[{"name": "h"}]))
+    refused = (
+        NextPod("Deployment shop/wiki", "no", **each) for each in ({"quota": "q"}, {"webhook": "h"}, {})
+    )
+    assert named(references.refusals(hooks, [NextPod("CronJob shop/fine"), *refused])) == [
+        "ResourceQuota shop/q: QuotaExceeded",
+        "ValidatingWebhookConfiguration policy: NextPodRefused",
+        "Deployment shop/wiki: NextPodRefused",
+    ]

@@ -1,0 +1,172 @@
+"""Settings are kept without secrets and noise, and each difference has its old and its new value."""
+
+import uuid
+from types import SimpleNamespace
+
+import pytest
+
+from clusterspec.applications.catalogue import APPLICATIONS
+from clusterspec.inventory.problem import Problem
+from clusterspec.probes.oidc.relying_party import Access
+from clusterspec.probes.settings import platform, providers
+from clusterspec.probes.settings.recorded import differences, flat, of_the_platform
+from clusterspec.probes.vantage import Completed
+from clusterspec.provisioning.secret import Secret
+from clusterspec.reports import store
+from clusterspec.resources import baseline
+from clusterspec.resources.run import Run, host_label
+from tests.recorded import answers
+from tests.unit.probes.listings import item, listing, named
+
+
+def test_secrets_and_ids_are_not_kept():
+    found = flat(
+        {
+            "client_secret": "canary",
+            "a": {"bindCredential": ["canary"]},
+            "url": "ldap://u:canary@host",
+            "hooks": [{"token": "canary"}],
+            "of": str(uuid.uuid4()),
+            "allow_password": True,
+            "token_ttl": 60,
+            "none": [],
+            "id": 1,
+        },
+        {"id"},
+    )
+    assert "canary" not in str(found)
+    assert (found["of"], found["allow_password"], found["token_ttl"]) == ("(an id)", "true", "60")
+    assert {"none", "id"}.isdisjoint(found)
+    assert flat({"a": ["y", "x"]}) == flat({"a": ["x", "y"]})
+
+
+def test_what_scenarios_create_is_left_out():
+    name = Run(store.new_run_id(), "gw1").new_name()
+    found = of_the_platform(
+        {f"User {name}": {}, f"DNS record a-{host_label(name)}.example A": {}, "Role clusterspec-read": {}}
+    )
+    assert list(found) == ["Role clusterspec-read"]
+
+
+def test_a_difference_has_both_values():
+    old = {"Realm a": {"open": "false", "same": "1"}, "Policy p": {"text": "one\ntwo"}, "Role gone": {}}
+    new = {
+        "Realm a": {"open": "true", "same": "1"},
+        "Policy p": {"text": "one\nthree"},
+        "Role new": {"x": "1"},
+    }
+    assert list(map(str, differences(old, new))) == [
+        "Policy p: SettingChanged: text: two → three",
+        "Realm a: SettingChanged: open: false → true",
+        "Role gone: SettingRemoved: it was removed",
+        "Role new: SettingAdded: it was added (x: (none) → 1)",
+    ]
+    assert differences(old, old) == []
+
+
+def test_a_role_that_only_git_has_written_is_no_difference():
+    def role(verb, *managers):
+        writers = {"managedFields": [{"manager": each} for each in managers]}
+        return platform.of_rbac(
+            listing(item("Role", "r", "shop", writers, rules=[{"verbs": [verb], "resources": ["pods"]}]))
+        )
+
+    accepted = role("get", "kustomize-controller")
+    assert differences(accepted, role("list", "kustomize-controller")) == differences(accepted, {}) == []
+    (found,) = differences(accepted, role("delete", "kustomize-controller", "kubectl-edit"))
+    assert found.message == "rules: get pods; → delete pods;"
+
+
+def test_the_zone_is_kept_without_what_changes_by_itself():
+    def zone(serial, *more):
+        printed = {
+            "list-zone": "\n".join(("$ORIGIN .", f"z.example\t60\tIN\tSOA\ta. b. {serial} 1 2 3 4", *more)),
+            "get-meta": "Metadata for 'z.example'\nALLOW-AXFR-FROM = 192.0.2.0/24",
+            "show-zone": "This is a Native zone",
+        }
+        inside = SimpleNamespace(
+            name="pod", run=lambda argv, timeout: Completed(argv, 0, printed[argv[1]], "", timeout)
+        )
+        return platform.of_zone(inside, "z.example")
+
+    address, owner = (
+        "w.z.example\t60\tIN\tA\t192.0.2.1",
+        'a-w.z.example\t60\tIN\tTXT\t"heritage=external-dns"',
+    )
+    assert zone(1) == zone(2, address, owner, '_acme-challenge.z.example\t60\tIN\tTXT\t"x"')
+    assert named(differences(zone(1), zone(2, address))) == ["DNS record w.z.example A: SettingAdded"]
+    assert zone(1)["DNS zone z.example"] == {"ALLOW-AXFR-FROM": "192.0.2.0/24", "kind": "Native"}
+
+
+def test_authentik_is_kept_by_names_so_that_a_rebuild_changes_nothing():
+    def built(flow_name="implicit"):
+        flow, other, group, application = (str(uuid.uuid4()) for _ in range(4))
+        lists = {
+            "/flows/instances/": [{"pk": flow, "slug": "implicit"}, {"pk": other, "slug": "explicit"}],
+            "/core/groups/": [{"pk": group, "name": "admins"}],
+            "/core/users/": [{"pk": 1, "username": "ann", "groups": [group], "last_login": application}],
+            "/core/applications/?superuser_full_list=true": [{"pk": application, "slug": "gitea"}],
+            "/providers/oauth2/": [
+                {
+                    "pk": 7,
+                    "name": "gitea",
+                    "client_secret": "canary",
+                    "authorization_flow": flow if flow_name == "implicit" else other,
+                }
+            ],
+            "/policies/bindings/": [
+                {"pk": str(uuid.uuid4()), "target": application, "group": group, "enabled": True}
+            ],
+        }
+        return providers.of_authentik(lambda path: lists.get(path, []))
+
+    assert built() == built()
+    assert "canary" not in str(built())
+    assert built()["authentik user ann"]["groups"] == "group admins"
+    assert "authentik binding application gitea: group admins" in built()
+    assert [each.message for each in differences(built(), built("explicit"))] == [
+        "authorization_flow: flow implicit → flow explicit"
+    ]
+
+
+@pytest.mark.parametrize(
+    ("name", "kept", "ends"),
+    [
+        (
+            "harbor",
+            ("Harbor setting configurations", "oidc_admin_group", "harbor-admins"),
+            "Harbor robot robot$ci: its secret until 2027-01-15 08:00 UTC",
+        ),
+        (
+            "grafana",
+            ("Grafana setting auth.anonymous", "enabled", "false"),
+            "Grafana account ci: its token deploy until 2027-01-15 08:00 UTC",
+        ),
+    ],
+)
+def test_settings_and_ends_of_applications_that_the_lab_lacks(name, kept, ends):
+    known = answers(name)
+    administration = SimpleNamespace(
+        access=Access("admin", Secret("a", "made-up")),
+        call=lambda _method, path, **_: (200, known[f"administrator: {path.partition('?')[0]}"].json),
+    )
+    found = APPLICATIONS[name].settings(administration)
+    assert found[kept[0]][kept[1]] == kept[2]
+    assert "canary" not in str(found)
+    assert list(map(str, APPLICATIONS[name].ends(administration))) == [ends]
+
+
+def test_the_file_of_accepted_settings(tmp_path):
+    file = baseline.file_of(tmp_path / "home.toml")
+    assert baseline.read(file) == {}
+    baseline.write(file, {"Vault": {"Vault policy ä": {"a": "1"}}})
+    file.write_bytes(b"\xef\xbb\xbf" + file.read_bytes().replace(b"\n", b"\r\n"))
+    assert baseline.read(file) == {"Vault": {"Vault policy ä": {"a": "1"}}}
+    for text, why in (
+        ('{"schema": 2}', "upgrade clusterspec"),
+        ("[1", "holds no accepted settings"),
+        ('{"settings": 1}', "holds no"),
+    ):
+        file.write_text(text)
+        with pytest.raises(Problem, match=why):
+            baseline.read(file)

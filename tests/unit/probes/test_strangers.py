@@ -1,0 +1,126 @@
+"""What anybody may do is named; the defaults of Kubernetes and of closed applications are not."""
+
+import json
+
+import pytest
+
+from clusterspec.applications.catalogue import APPLICATIONS
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.strangers import providers, rbac, visitor
+from clusterspec.probes.web.http import Response
+from tests.recorded import answers
+from tests.unit.probes.listings import item, listing, named, workload
+
+ANONYMOUS, EVERY = (
+    {"kind": "Group", "name": f"system:{each}"} for each in ("unauthenticated", "authenticated")
+)
+
+
+def rule(verb, resource, **more):
+    return {"verbs": [verb], "resources": [resource], "apiGroups": [""], **more}
+
+
+def bound(subject, *rules):
+    binding = item(
+        "ClusterRoleBinding", "b", "", subjects=[subject], roleRef={"kind": "ClusterRole", "name": "r"}
+    )
+    return listing(binding, item("ClusterRole", "r", "", rules=rules), *workload(serviceAccountName="wiki"))
+
+
+@pytest.mark.parametrize(
+    ("subject", "granted", "reason"),
+    [
+        (ANONYMOUS, {"verbs": ["get"], "nonResourceURLs": ["/healthz", "/version/"]}, ""),
+        (ANONYMOUS, rule("get", "configmaps", resourceNames=["cluster-info"]), ""),
+        (ANONYMOUS, {"verbs": ["get"], "nonResourceURLs": ["/metrics"]}, "AnonymousAccess"),
+        (ANONYMOUS, rule("list", "pods"), "AnonymousAccess"),
+        (EVERY, rule("list", "pods"), ""),
+        (EVERY, rule("create", "selfsubjectaccessreviews"), ""),
+        (EVERY, rule("create", "services/proxy", resourceNames=["sealed-secrets"]), ""),
+        (EVERY, rule("get", "secrets"), "GrantedToEveryAccount"),
+        (
+            {"kind": "Group", "name": "system:serviceaccounts:shop"},
+            rule("create", "pods"),
+            "GrantedToEveryAccount",
+        ),
+        (
+            {"kind": "ServiceAccount", "name": "default", "namespace": "shop"},
+            rule("*", "*"),
+            "GrantedToEveryAccount",
+        ),
+        ({"kind": "ServiceAccount", "name": "wiki", "namespace": "shop"}, rule("get", "secrets"), ""),
+    ],
+)
+def test_rights_of_anybody(subject, granted, reason):
+    assert [each.reason for each in rbac.granted_to_anybody(bound(subject, granted))] == [reason] * bool(
+        reason
+    )
+
+
+def test_a_pod_that_may_do_everything():
+    account = {"kind": "ServiceAccount", "name": "wiki", "namespace": "shop"}
+    assert named(rbac.administering_pods(bound(account, rule("*", "*")), ())) == [
+        "ClusterRoleBinding b: PodAdministersCluster"
+    ]
+    assert not named(rbac.administering_pods(bound(account, rule("*", "*")), {"shop"}))
+    assert not named(rbac.administering_pods(bound(account, rule("list", "*")), ()))
+
+
+@pytest.fixture
+def site(monkeypatch, here):
+    """``site(pages)``: a visitor at a website with these answers, by path and any Basic credential; else 401."""
+
+    def with_pages(pages):
+        def request(_vantage, _method, url, headers, **_how):
+            asked = f"{url.removeprefix('https://site.example')} {headers.get('Authorization', '')}".strip()
+            status, body = pages.get(asked, (401, "{}"))
+            return Response(status, {}, (body if isinstance(body, str) else json.dumps(body)).encode())
+
+        monkeypatch.setattr(visitor.http, "request", request)
+        return visitor.Visitor("Application a", "site.example", here)
+
+    return with_pages
+
+
+def recorded(product):
+    found = answers(product).items()
+    return {
+        to.removeprefix("open: "): (each.status, each.text) for to, each in found if to.startswith("open: ")
+    }
+
+
+@pytest.mark.parametrize("name", ["grafana", "harbor"])
+def test_an_application_with_the_settings_of_a_first_try(site, name):
+    found = APPLICATIONS[name].open_to(site(recorded(name)))
+    assert [each.reason for each in found] == ["SignUpOpen", "AnonymousRead", "DefaultPassword"]
+
+
+@pytest.mark.parametrize("name", APPLICATIONS)
+def test_a_closed_application_has_no_finding_and_one_that_is_down_no_verdict(site, name):
+    assert list(APPLICATIONS[name].open_to(site({}))) == []
+
+    class Down(dict):
+        def get(self, *_):
+            return 503, "no server"
+
+    with pytest.raises(CannotObserve):
+        list(APPLICATIONS[name].open_to(site(Down())))
+
+
+@pytest.mark.parametrize(("stage", "count"), [("m.login.dummy", 1), ("m.login.registration_token", 0)])
+def test_registration_at_matrix(site, stage, count):
+    guest = site({"/_matrix/client/v3/register": (401, {"flows": [{"stages": [stage]}]})})
+    assert len(list(APPLICATIONS["matrix"].open_to(guest))) == count
+
+
+def test_flows_of_authentik(site):
+    found = list(providers.authentik(site(recorded("authentik")), ["default-source-enrollment"]))
+    assert [each.reason for each in found] == ["SignUpOpen", "SetupOpen"]
+    assert "default-enrollment-flow" in found[0].message
+
+
+def test_a_website_that_answers_every_path_with_its_first_page_shows_no_internals(site):
+    pages = {"/.env": (200, "<html>"), "/.git/HEAD": (200, "<html>"), "/metrics": (200, "# HELP up\n")}
+    assert [each.message for each in visitor.internals(site(pages))] == [
+        "a visitor without an account may read /metrics"
+    ]
