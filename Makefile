@@ -79,8 +79,8 @@ proof-builds: artifacts ## kill builds and rebuilds, and check what they leave; 
 proof-faults: artifacts ## blind the suite and inject some faults; check that the right scenarios fail
 	$(RUN) -m pytest $(PROOF) --deselect $(REHEARSAL)
 
-proof-all: artifacts ## inject every fault; check that the right scenarios fail (about 90 minutes)
-	CLUSTERSPEC_PROOF=all $(RUN) -m pytest -v --durations=0 tests/proof
+proof-all: artifacts ## inject every fault; check that the right scenarios fail; RESUME=1: only the runs that have not passed
+	CLUSTERSPEC_PROOF=all $(if $(RESUME),CLUSTERSPEC_PROOF_RESUME=1) $(RUN) -m pytest -v --durations=0 -p tests.proof.resuming tests/proof
 
 proof-variants: setup-lab ## run what is too heavy for CI; NAME: one of the files tests/products/test_NAME.py
 	$(RUN) -m pytest tests/products $(if $(NAME),-k test_$(NAME))

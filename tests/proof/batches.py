@@ -60,5 +60,7 @@ def conflicts(batch: Batch, names: Sequence[Name]) -> Iterator[str]:
             yield f"{one.slug} needs a run of its own"
         for place in one.kind.places & two.kind.places:
             yield f"{one.slug} and {two.slug} both change {place}"
-        for name in itertools.filterfalse(two.must_pass, turned[one.slug]):
-            yield f"{two.slug} may turn {name} red, which must notice {one.slug}"
+        # A scenario that any fault may turn red must still name the object of the one that it is run for.
+        for name in turned[one.slug]:
+            if any(map(name.matches, (*two.must_fail, *two.may_fail))):
+                yield f"{two.slug} may turn {name} red, which must notice {one.slug}"
