@@ -36,7 +36,7 @@ _ADDRESS = re.compile(r"(?<![\d.])\d{1,3}(?:\.\d{1,3}){3}(?![\d.])")
 _LOOKUP = re.compile(r"lookup (\S+) on \S+: no such host")
 _UNRESOLVED = re.compile(
     r"(?i)(?:lookup|resolve(?: host)?:?|find|bad address|host name|enotfound|unknownhostexception:|upstream)"
-    r" \\?[\"']?([a-z][a-z0-9.-]*[a-z0-9])"
+    r" \\?[\"']?([a-z][a-z0-9.-]*[a-z0-9])(?![a-z0-9.-]*://)"
 )
 _KINDS = {one.lower(): one for one in ("Secret", "ConfigMap", "ServiceAccount", "PersistentVolumeClaim")}
 

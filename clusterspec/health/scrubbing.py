@@ -181,6 +181,9 @@ class Scrubber:
         """free: people write any values here. prose: a controller does."""
         for key, value in tuple(node.items()):
             if isinstance(value, str):
+                # Beside a remoteRef, a secretKey is the name of a key.
+                if key == "secretKey" and "remoteRef" in node:
+                    continue
                 if free and not _KEPT_FIELD.fullmatch(key):
                     node[key] = self._setting(key, value)
                 elif prose and _SECRET_NAME.search(key) and not _KEPT_FIELD.fullmatch(key):

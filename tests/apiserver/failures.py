@@ -72,6 +72,12 @@ def unset_variable(site):
     site.log("starting\nEnvironment variable DEPLOY_ENV is undefined\nbye")
 
 
+@failure("Deployment web", "CrashLoopBackOff", "bad address")
+def url_in_place_of_a_port(site):
+    site.web(ended())
+    site.log("httpd: bad address 'tcp://192.0.2.9:80'")
+
+
 @failure("Deployment web", "ImagePullBackOff", "not found")
 def absent_image(site):
     site.web(waiting("ImagePullBackOff", 'Back-off pulling image "example.org/app:1"'))

@@ -144,3 +144,25 @@ def test_offline_the_scenarios_have_the_names_of_the_specification():
         for one in SUBJECTS.values()
         if f"@id:{one.id}" not in text or f"Scenario: {one.title}\n" not in text
     ] == []
+
+
+def test_the_name_of_an_external_secrets_key_is_not_taken_for_a_secret():
+    def custom(kind, spec, message):
+        status = {"conditions": [{"type": "Ready", "status": "False", "message": message}]}
+        metadata = {"name": "login", "namespace": "shop"}
+        return {
+            "apiVersion": "example.org/v1",
+            "kind": kind,
+            "metadata": metadata,
+            "spec": spec,
+            "status": status,
+        }
+
+    data = [{"secretKey": "password", "remoteRef": {"key": "shop"}}]
+    items = [
+        custom("ExternalSecret", {"data": data}, "the store has no password"),
+        custom("Bucket", {"secretKey": "canary-2"}, "canary-2 is refused"),
+    ]
+    saved = json.dumps(health.to_json(health.of_objects(items)))
+    assert "the store has no password" in saved
+    assert "canary-2" not in saved
