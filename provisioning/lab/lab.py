@@ -37,6 +37,9 @@ _UNANSWERED = re.compile(
     "connection refused|connection reset|connection lost|i/o timeout|TLS handshake timeout|EOF|etcdserver:"
 )
 """Errors of kubectl that mean that the API did not answer."""
+_USUAL_NODES = 5
+_MEMORY = 6000 * 2**20
+"""For the default lab. Its processes need about 4.2 GiB; the page cache would grow with its logs and volumes."""
 CRASH_LOOP = 3
 """A program that crashed this often since boot ends the wait of a gate."""
 
@@ -163,6 +166,8 @@ class Lab:
         # One folder on all nodes stands for disks that the hypervisor can attach to any of them.
         disks = self.workspace / "disks" if host in self.nodes else None
         machine.power_on(self.name, host.name, self.root(host.name), self.artifacts.bin, git, disks)
+        if not self.inventory.cluster.variants and len(self.nodes) <= _USUAL_NODES:
+            machine.limit_memory(self.name, _MEMORY)
 
     def declare(self, host: str, name: str, *argv: object, **environment: str) -> bool:
         """Declare a supervised program on a machine; return False if it was declared already."""

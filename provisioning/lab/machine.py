@@ -94,6 +94,14 @@ def _make_v1_cgroup(folder: Path) -> None:
         file.write_text(str(_SHARES))
 
 
+def limit_memory(lab: str, size: int) -> None:
+    """Make the kernel drop page cache of a running lab's machines before they together use more than so many bytes."""
+    for group in cgroups(lab):
+        for file in (group / "memory.high", group / "memory.limit_in_bytes"):
+            if file.exists():
+                file.write_text(str(size))
+
+
 def remove_cgroups(lab: str, host: str = "") -> None:
     """Remove the cgroups of a lab, or of one host, deepest first, when they contain no process any more.
 
