@@ -13,6 +13,8 @@ import yaml
 from clusterspec.inventory.problem import Problem
 
 DEVELOPMENT = Path(__file__).with_name("development")
+HELD_OUT = Path(__file__).with_name("held-out")
+HALVES = {half.name: half for half in (DEVELOPMENT, HELD_OUT)}
 _WORKLOAD = ("Deployment/$APP", "ReplicaSet/$APP-*", "Pod/$APP-*")
 
 

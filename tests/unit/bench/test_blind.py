@@ -77,8 +77,14 @@ def test_a_cause_that_concerns_nothing_planted_is_listed_apart():
     assert scoring.strays(PLANTED, results) == ["Service gitea/gitea: Broken: no endpoint"]
 
 
-def test_the_development_half_is_whole():
-    half = [each.named("kavu", "example.org") for each in incidents.load(incidents.DEVELOPMENT)]
+def test_the_halves_share_no_source():
+    sources = [each.source for half in incidents.HALVES.values() for each in incidents.load(half)]
+    assert len(set(sources)) == len(sources)
+
+
+@pytest.mark.parametrize("name", ["development", "held-out"])
+def test_a_half_is_whole(name):
+    half = [each.named("kavu", "example.org") for each in incidents.load(incidents.HALVES[name])]
     assert len({each.source for each in half if each.source.startswith("https://")}) == 30
     assert [each.name for each in half if each.shared and not each.revert] == []
     # The application's name alone must not pass for a reason.
