@@ -125,9 +125,12 @@ class Loki:
         """See `Store.retention`: the shortest of its limits. Those of single tenants and streams are not read."""
         found = loaded(self.server.text("/config"))
         limits, tables = part(found, "limits_config"), part(found, "table_manager")
+        # The target "all" runs no table manager, whatever is configured for one. Beside other targets, a pod may.
+        targets = str(found.get("target", "")).split(",")
+        managed = "all" not in targets or "table-manager" in targets
         periods = (
             part(found, "compactor").get("retention_enabled") and limits.get("retention_period"),
-            tables.get("retention_deletes_enabled") and tables.get("retention_period"),
+            managed and tables.get("retention_deletes_enabled") and tables.get("retention_period"),
             limits.get("max_query_lookback"),
             part(found, "chunk_store_config").get("max_look_back_period"),
         )

@@ -2,7 +2,6 @@
 
 import base64
 import json
-import re
 from dataclasses import replace
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import parse_qsl, urlsplit
@@ -17,6 +16,7 @@ from clusterspec.probes.observability.shipping import Labels, Pipeline, Printed
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import LocalVantage
 from tests import recorded
+from tests.unit.probes.monitors import a_grafana, loki
 from tests.unit.probes.servers import serving
 
 HERE = LocalVantage("this machine")
@@ -54,39 +54,6 @@ def listening():
 
     with serving(ThreadingHTTPServer(("127.0.0.1", 0), Handler)) as port:
         yield start
-
-
-def loki(entries, *, most=5000, tenant=None, metrics=""):
-    """Loki with these (labels, nanoseconds, line): the start of a range is included, and its end is not."""
-
-    def answer(path, query, headers, _body):
-        if path in LOKI or path == "/metrics":
-            return LOKI.get(path, recorded.Answer(metrics))
-        if tenant and headers["X-Scope-OrgID"] != tenant:
-            return LOKI["any, without a tenant"]
-        within = [one for one in entries if int(query["start"]) <= one[1] < int(query["end"])]
-        if path.endswith("/values"):
-            found = sorted({labels[path.split("/")[-2]] for labels, _, _ in within})
-            return {"status": "success", "data": found} if found else LOKI["/label/NAME/values, none"]
-        if (limit := int(query.get("limit", 100))) > most:
-            refusal = LOKI["/query_range, beyond the limit"]
-            return replace(refusal, text=refusal.text.replace("(5000 > 1000)", f"({limit} > {most})"))
-        selector, _, text = query["query"].partition(" |= ")
-        wanted = re.findall(r'(\w+)(=~?)"([^"]*)"', selector)
-        found = [
-            one
-            for one in sorted(within, key=lambda one: one[1], reverse=query.get("direction") != "forward")
-            if all(re.fullmatch(value, one[0].get(key, "")) for key, _, value in wanted)
-            and json.loads(text or '""') in one[2]
-        ]
-        streams = {}
-        for labels, at, line in found[:limit]:
-            streams.setdefault(str(labels), {"stream": labels, "values": []})["values"].append(
-                [str(at), line]
-            )
-        return {"status": "success", "data": {"resultType": "streams", "result": [*streams.values()]}}
-
-    return answer
 
 
 def printed(pod, node, texts):
@@ -131,13 +98,20 @@ def test_loki_is_asked_as_the_tenant(listening):
         ((WEEK, 600), 30 * DAY, WEEK, ["HistoryLost"]),
         ((2 * DAY, DAY), 30 * DAY, WEEK, ["HistoryLost"]),
         ((600,), 5 * HOUR, WEEK, ["HistoryLost"]),
-        ((8 * DAY, DAY), 30 * DAY, 8 * DAY, ["RetentionShort"]),
+        ((8 * DAY, DAY), 30 * DAY, 8 * DAY, []),
+        ((32 * DAY, DAY), 40 * DAY, 32 * DAY, ["RetentionShort"]),
     ],
 )
 def test_a_store_must_have_lines_as_old_as_its_promise_or_itself(listening, ages, installed, promised, found):
     server = listening(loki([({"namespace": "a"}, int(NOW - age) * NANO, "x") for age in ages]))
     store = logs.store("loki", replace(server, created=NOW - installed))
     assert [one.reason for one in retention.logs_lost(store, "namespace", promised, NOW)] == found
+
+
+@pytest.mark.parametrize(("target", "days"), [("all", 31), ("all,table-manager", 7), ("querier", 7)])
+def test_the_retention_of_lokis_table_manager_counts_only_where_one_may_run(listening, target, days):
+    config = recorded.Answer(LOKI["/config"].text.replace("target: all", f"target: {target}"))
+    assert logs.store("loki", listening(lambda *_: config)).retention() == days * DAY
 
 
 @pytest.mark.parametrize(
@@ -190,28 +164,6 @@ def test_long_lines(listening, api, texts, found):
 def test_room_for_a_week_at_a_gibibyte_a_day(more, found):
     usage = Usage("it", held=2 * GIB, growth=GIB / DAY, working=GIB, **more)
     assert [one.reason for one in retention.cramped(usage, WEEK)] == found
-
-
-def a_grafana(*, loki_answers=True, instances=("10.0.2.1:9100", "10.0.2.2:9100"), lacking="nothing"):
-    def answer(path, query, _headers, body):
-        if path == "/api/ds/query":
-            asked = json.loads(body)["queries"]
-            assert all(
-                one["datasource"]["uid"] == "prometheus" and 'cluster=""' in one["expr"] for one in asked
-            )
-            results = {
-                one["refId"]: GRAFANA[f"{path}, {'empty' if lacking in one['expr'] else 'data'}"]
-                for one in asked
-            }
-            return {"results": {key: one.json for key, one in results.items()}}
-        if path.endswith("/values"):
-            assert query["match[]"].startswith("node_uname_info{")
-            return {"status": "success", "data": instances if "/instance/" in path else []}
-        if path.startswith("/api/datasources/proxy/"):
-            return recorded.Answer("{}", 200 if loki_answers or "/loki/" not in path else 502)
-        return GRAFANA[path]
-
-    return answer
 
 
 def test_a_data_source_that_answers_is_healthy_without_a_health_check(listening):
