@@ -6,7 +6,7 @@ A refused callback is answered with JSON: {"errors": [{"code": ..., "message": .
 from __future__ import annotations
 
 from typing import TYPE_CHECKING
-from urllib.parse import quote, urlencode
+from urllib.parse import urlencode
 
 from clusterspec.probes.oidc.relying_party import (
     CODE,
@@ -63,6 +63,11 @@ def session(walker: Walker, host: str) -> str | NetworkFailure:
     return known(walker.get(f"https://{host}{_API}/users/current"), "username", walker.vantage)
 
 
+def _named(username: str) -> str:
+    """The list of users with exactly this name. A search would return the first ten whose names contain it."""
+    return f"{_API}/users?{urlencode({'q': f'username={username}'})}"
+
+
 def account(
     vantage: Vantage, host: str, username: str, access: Access | None, roots: Path | None
 ) -> Account | None:
@@ -70,8 +75,7 @@ def account(
     what = f"the account {username} of Harbor"
     if access is None:
         raise unseen(what, vantage, "only an administrator may read it")
-    query = urlencode({"q": f"username={username}"})
-    page = Walker(vantage, roots).get(f"https://{host}{_API}/users?{query}", basic(access))
+    page = Walker(vantage, roots).get(f"https://{host}{_named(username)}", basic(access))
     for each in objects_of(page, what, vantage):
         if each.get("username") == username:
             return Account(
@@ -86,7 +90,7 @@ def account(
 def remove(administration: Administration, username: str) -> None:
     """See `Api.remove`."""
     headers = basic(administration.access)
-    _, found = administration.call("GET", f"{_API}/users/search?username={quote(username)}", headers=headers)
+    _, found = administration.call("GET", _named(username), headers=headers)
     for each in found:
         if each["username"] == username:
             administration.call("DELETE", f"{_API}/users/{each['user_id']}", headers=headers)

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from datetime import UTC, datetime
 from itertools import count
 from typing import Any
+from urllib.parse import urlencode
 
 from clusterspec.applications.application import Administration
 from clusterspec.probes.capacity.levels import Expiry
@@ -35,9 +36,10 @@ def _get(administration: Administration, path: str) -> Any:
     return administration.call("GET", f"{_API}{path}", headers=basic(administration.access))[1]
 
 
-def _every(administration: Administration, path: str) -> Iterator[JsonObject]:
+def _every(administration: Administration, path: str, **query: str) -> Iterator[JsonObject]:
     for page in count(1):
-        items: list[JsonObject] = _get(administration, f"{path}?page={page}&page_size={_PAGE}") or []
+        asked = urlencode({**query, "page": page, "page_size": _PAGE})
+        items: list[JsonObject] = _get(administration, f"{path}?{asked}") or []
         yield from items
         if len(items) < _PAGE:
             return
@@ -60,9 +62,16 @@ def settings(administration: Administration) -> Settings:
     return {name: flat(each, _NOISE) for name, each in found.items()}
 
 
+def _robots(administration: Administration) -> Iterator[JsonObject]:
+    """Those of a project are listed only when that project is asked for."""
+    yield from _every(administration, "/robots")
+    for each in _every(administration, "/projects"):
+        yield from _every(administration, "/robots", q=f"Level=project,ProjectID={each['project_id']}")
+
+
 def ends(administration: Administration) -> Iterator[Expiry]:
     """See `Application.ends`. -1 means never."""
-    for each in _every(administration, "/robots"):
+    for each in _robots(administration):
         if each.get("expires_at", -1) > 0 and not each.get("disable"):
             yield Expiry(
                 f"Harbor robot {each['name']}", "its secret", datetime.fromtimestamp(each["expires_at"], UTC)

@@ -247,12 +247,12 @@ def test_matrix_knows_somebody_by_his_profile(app: Callable[[Answer], Sites]) ->
 
 
 def test_harbor_says_why_it_refuses_and_knows_accounts(app: Callable[[Answer], Sites]) -> None:
-    users = [{"username": "anna", "email": "a@example.org", "sysadmin_flag": True, "comment": "by OIDC"}]
+    recorded = answers("harbor")
     at = app(
         paths(
             callback=Said('{"errors":[{"code":"BAD_REQUEST","message":"State mismatch"}]}', 400),
-            current=Said('{"errors":[{"code":"UNAUTHORIZED","message":"unauthorized"}]}', 401),
-            users=Said(json.dumps(users)),
+            current=Said(recorded["/api/v2.0/users/current, without a session"].text, 401),
+            users=Said(recorded["administrator: /api/v2.0/users"].text),
         )
     )
     assert harbor.finish(Walker(at, at.roots), BACK) == Refusal(400, "BAD_REQUEST State mismatch", why=STATE)

@@ -1,7 +1,9 @@
 """Settings are kept without secrets and noise, and each difference has its old and its new value."""
 
+import re
 import uuid
 from types import SimpleNamespace
+from urllib.parse import unquote
 
 import pytest
 
@@ -135,25 +137,30 @@ def test_authentik_is_kept_by_names_so_that_a_rebuild_changes_nothing():
         (
             "harbor",
             ("Harbor setting configurations", "oidc_admin_group", "harbor-admins"),
-            "Harbor robot robot$ci: its secret until 2027-01-15 08:00 UTC",
+            [
+                "Harbor robot robot$ci: its secret until 2027-01-15 08:00 UTC",
+                "Harbor robot robot$library+push: its secret until 2027-01-16 08:00 UTC",
+            ],
         ),
         (
             "grafana",
             ("Grafana setting auth.anonymous", "enabled", "false"),
-            "Grafana account ci: its token deploy until 2027-01-15 08:00 UTC",
+            ["Grafana account ci: its token deploy until 2027-01-15 08:00 UTC"],
         ),
     ],
 )
 def test_settings_and_ends_of_applications_that_the_lab_lacks(name, kept, ends):
     known = answers(name)
-    administration = SimpleNamespace(
-        access=Access("admin", Secret("a", "made-up")),
-        call=lambda _method, path, **_: (200, known[f"administrator: {path.partition('?')[0]}"].json),
-    )
+
+    def call(_method, path, **_):
+        asked = re.split("[?&](?:per)?page=", unquote(path))[0]
+        return 200, known[f"administrator: {asked}"].json
+
+    administration = SimpleNamespace(access=Access("admin", Secret("a", "made-up")), call=call)
     found = APPLICATIONS[name].settings(administration)
     assert found[kept[0]][kept[1]] == kept[2]
     assert "canary" not in str(found)
-    assert list(map(str, APPLICATIONS[name].ends(administration))) == [ends]
+    assert list(map(str, APPLICATIONS[name].ends(administration))) == ends
 
 
 def test_the_file_of_accepted_settings(tmp_path):
