@@ -31,6 +31,7 @@ from clusterspec.probes.outcomes import Malformed, Refused
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.web.http import Response
 from clusterspec.provisioning.secret import Secret
+from tests import recorded
 from tests.unit.probes.servers import WebServer
 from tests.unit.probes.sites import Answer, Asked, Said, Sites, sites
 
@@ -166,13 +167,17 @@ def authentik(*challenges: dict[str, Any]) -> Answer:
     return answer
 
 
-IDENTIFICATION = {"component": "ak-stage-identification", "password_fields": False}
-ASK_PASSWORD = {"component": "ak-stage-password"}
-AWAY = {"component": "xak-flow-redirect", "to": BACK}
+STAGES = {
+    to.removeprefix("stage: "): each.json
+    for to, each in recorded.answers("authentik").items()
+    if "stage: " in to
+}
+IDENTIFICATION, ASK_PASSWORD = STAGES["identification"], STAGES["password"]
+AWAY = {**STAGES["away"], "to": BACK}
 
 
 def test_authentik_is_answered_stage_by_stage(provider: Callable[[Answer], Sites]) -> None:
-    at = provider(authentik(IDENTIFICATION, ASK_PASSWORD, {"component": "ak-stage-user-login"}, AWAY))
+    at = provider(authentik(IDENTIFICATION, ASK_PASSWORD, STAGES["user-login"], AWAY))
     assert sign_in(at, "authentik") == Callback(BACK)
     answers = [json.loads(each.body) for each in at.asked if each.method == "POST"]
     assert answers[:2] == [
@@ -182,16 +187,16 @@ def test_authentik_is_answered_stage_by_stage(provider: Callable[[Answer], Sites
 
 
 def test_authentik_may_ask_for_both_at_once(provider: Callable[[Answer], Sites]) -> None:
-    at = provider(authentik({**IDENTIFICATION, "password_fields": True}, AWAY))
+    at = provider(authentik(STAGES["identification with password"], AWAY))
     assert sign_in(at, "authentik") == Callback(BACK)
 
 
 @pytest.mark.parametrize(
     ("challenge", "why"),
     [
-        ({**ASK_PASSWORD, "response_errors": {"password": [{"string": "Invalid password"}]}}, CREDENTIALS),
-        ({"component": "ak-stage-access-denied", "error_message": "Request has been denied."}, FORBIDDEN),
-        ({"component": "ak-stage-access-denied"}, FORBIDDEN),
+        (STAGES["wrong password"], CREDENTIALS),
+        (STAGES["denied"], FORBIDDEN),
+        ({**STAGES["denied"], "error_message": None}, FORBIDDEN),
         ({"component": "ak-stage-captcha"}, ""),
     ],
 )
