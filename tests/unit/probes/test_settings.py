@@ -1,5 +1,6 @@
 """Settings are kept without secrets and noise, and each difference has its old and its new value."""
 
+import json
 import re
 import uuid
 from types import SimpleNamespace
@@ -17,6 +18,7 @@ from clusterspec.provisioning.secret import Secret
 from clusterspec.reports import store
 from clusterspec.resources import baseline
 from clusterspec.resources.run import Run, host_label
+from tests.described.readers import description
 from tests.recorded import answers
 from tests.unit.probes.listings import item, listing, named
 
@@ -101,12 +103,14 @@ def test_the_zone_is_kept_without_what_changes_by_itself():
 
 
 def test_authentik_is_kept_by_names_so_that_a_rebuild_changes_nothing():
+    authentik = description("authentik")
+
     def built(flow_name="implicit"):
         flow, other, group, application = (str(uuid.uuid4()) for _ in range(4))
         lists = {
             "/flows/instances/": [{"pk": flow, "slug": "implicit"}, {"pk": other, "slug": "explicit"}],
             "/core/groups/": [{"pk": group, "name": "admins"}],
-            "/core/users/": [{"pk": 1, "username": "ann", "groups": [group], "last_login": application}],
+            "/core/users/": [{"pk": 1, "username": "ann", "groups": [group], "uuid": application}],
             "/core/applications/?superuser_full_list=true": [{"pk": application, "slug": "gitea"}],
             "/providers/oauth2/": [
                 {
@@ -120,7 +124,14 @@ def test_authentik_is_kept_by_names_so_that_a_rebuild_changes_nothing():
                 {"pk": str(uuid.uuid4()), "target": application, "group": group, "enabled": True}
             ],
         }
-        return providers.of_authentik(lambda path: lists.get(path, []))
+
+        def listed(path):
+            url = f"/api/v3{path}"
+            whole = authentik.example(f"GET {url.partition('?')[0]}", "200", {"results": lists.get(path, [])})
+            assert list(authentik.of_answer("GET", url, 200, json.dumps(whole))) == []
+            return whole["results"]
+
+        return providers.of_authentik(listed)
 
     assert built() == built()
     assert "canary" not in str(built())

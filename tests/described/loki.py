@@ -1,0 +1,40 @@
+"""Every request to Loki, as a tenant, and with a limit that makes the probe read several pages."""
+
+from clusterspec.probes.observability import grafana, logs, retention, strangers
+from clusterspec.probes.observability.retention import DAY, HOUR
+from clusterspec.probes.observability.servers import Server
+from tests.described.traffic import HERE, ORIGIN
+from tests.unit.probes.monitors import loki
+
+MARK = r"/loki/api/|\.logs\(\)\."
+MODULES = {
+    grafana: ("def ", "class ", "_THROUGH ="),  # through Grafana: the test of that is in test_described.py
+    logs: ("class VictoriaLogs",),
+    strangers: ("QUESTIONS:", "def entrances"),
+}
+NOW = 1_800_000_000
+_LONGEST = 721 * HOUR * 10**9
+
+
+def talk(wire):
+    entries = [
+        ({"namespace": "a"}, (NOW - hours * 3600) * 10**9, "a line") for hours in range(1, 24 * 41, 12)
+    ]
+    metrics = 'loki_discarded_samples_total{reason="rate_limited",tenant="home"} 4\n'
+    monitor = loki(entries, most=5, tenant="home", metrics=metrics)
+
+    def answer(asked):
+        if asked.path.endswith("/labels"):
+            return {"status": "success", "data": ["namespace"]}
+        assert int(asked.query.get("end", 0)) - int(asked.query.get("start", 0)) <= _LONGEST
+        return monitor(asked.path, asked.query, asked.headers, asked.body)
+
+    wire.answer, server = answer, Server("it", HERE, ORIGIN, logs.headers("loki", "home"))
+    store = logs.store("loki", server)
+    assert len(store.lines(logs.Question({"namespace": "a"}, NOW - 7 * DAY, NOW, "line"))) == 14
+    assert (store.values("namespace", NOW - DAY, NOW), store.dropped()) == ({"a"}, {"rate_limited": 4})
+    assert [each.reason for each in retention.logs_lost(store, "namespace", 40 * DAY, NOW)] == [
+        "RetentionShort"
+    ]
+    entrance = strangers.Entrance("it", ORIGIN, public=True)
+    assert list(strangers.open_to_all("loki", server, [entrance], internet=HERE, lan=HERE))
