@@ -105,6 +105,7 @@ class KnownIssue:
     finds: returns the objects with this issue, as values of probes or by name; if there is one, the issue matches too.
     object: its object, with keys of the inventory in braces, and `*` for each one that `finds` returns.
     hides: likewise, the objects whose findings are only its symptoms.
+    reasons: the only reasons of traced causes that it can be behind; empty for any.
     """
 
     slug: str
@@ -120,6 +121,7 @@ class KnownIssue:
     finds: Finds = nothing
     object: str = ""
     hides: tuple[str, ...] = ()
+    reasons: tuple[str, ...] = ()
 
     def __post_init__(self) -> None:
         if self.finds is not nothing:

@@ -6,11 +6,11 @@ from collections import defaultdict
 from collections.abc import Mapping
 from dataclasses import replace
 
-from clusterspec.health import conditions, jobs, lifecycle, missing, services, workloads
+from clusterspec.health import conditions, ingresses, jobs, lifecycle, missing, services, workloads
 from clusterspec.health.model import Defect, Ref
 from clusterspec.health.snapshot import Snapshot
 
-_ANALYZERS = (missing, workloads, jobs, services, conditions, lifecycle)
+_ANALYZERS = (missing, ingresses, workloads, jobs, services, conditions, lifecycle)
 _SETTLED = frozenset(
     {
         "AdmissionDenied",

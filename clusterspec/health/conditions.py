@@ -23,7 +23,7 @@ from clusterspec.health.reading import (
     table,
     tables,
 )
-from clusterspec.health.references import References
+from clusterspec.health.references import SUPPLIERS, References
 from clusterspec.health.snapshot import Snapshot, last_seen
 from clusterspec.health.workloads import refusers
 from clusterspec.probes.jsonobjects import JsonObject, duration
@@ -319,7 +319,7 @@ def _because(snapshot: Snapshot, ref: Ref, item: JsonObject, found: Defect) -> t
             r"(?i)source\W*(?:\w+ )?(?:is )?not|artifact|chart.*not ready", text
         )
         unreached = target.kind == "Service" and mentions.NO_CONNECTION.search(text)
-        vital = one.need == "now" or one.where in {"its issuerRef", "its secretStoreRef", "its storeRef"}
+        vital = one.need == "now" or one.where in SUPPLIERS
         if (
             named
             or source

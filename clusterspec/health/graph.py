@@ -12,7 +12,7 @@ from clusterspec.health.gitops import applied
 from clusterspec.health.missing import covers
 from clusterspec.health.model import Ref, Symptom
 from clusterspec.health.reading import Pods, containers, is_ready, labels, selects, table, tables, template
-from clusterspec.health.references import ROUTES, References, published, service_named
+from clusterspec.health.references import ROUTES, SUPPLIERS, References, published, service_named
 from clusterspec.health.services import Service
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
@@ -71,7 +71,12 @@ def edges(snapshot: Snapshot, ref: Ref, request: Request) -> Iterator[Edge]:
         yield from (Edge(one, firm=False) for one in budgets)
     else:
         yield from (Edge(one, request.symptom == "tls") for one in references.makers.get(ref, ()))
-        yield from (Edge(one.target, one.need == "now", one.port) for one in references.of.get(ref, ()))
+        # A Certificate that is itself in question fails by its issuer, however valid its Secret still is.
+        vital = SUPPLIERS if ref == request.start else frozenset[str]()
+        yield from (
+            Edge(one.target, one.need == "now" or one.where in vital, one.port)
+            for one in references.of.get(ref, ())
+        )
         yield from (Edge(one, firm=False) for one in applied(snapshot, ref, item))
         yield from (
             Edge(one, firm=False) for one in pods.owned.get(ref, ()) if one.kind not in {"Pod", "ReplicaSet"}
@@ -117,7 +122,8 @@ def _of_host(snapshot: Snapshot, host: str, request: Request) -> Iterator[Edge]:
         # What stands behind a name has no part in its resolution, but a record may be made from a route's address.
         for ref, item in snapshot.of("Service").items():
             spec = part(item, "spec")
-            if spec.get("type") == "LoadBalancer" and any(one["port"] == 53 for one in parts(spec, "ports")):  # noqa: PLR2004
+            ports = {(one["port"], one.get("protocol")) for one in parts(spec, "ports")}
+            if spec.get("type") == "LoadBalancer" and (53, "UDP") in ports:
                 yield Edge(ref, firm=False)
     else:
         yield from (Edge(one, firm=True) for one in served)

@@ -6,8 +6,8 @@ import difflib
 from collections.abc import Iterator, Sequence
 
 from clusterspec.health.model import Defect, Evidence, Ref
-from clusterspec.health.reading import Pods, condition, created, desired, is_ready, owner, table
-from clusterspec.health.references import ROUTES, Reference, References, published
+from clusterspec.health.reading import Pods, condition, desired, is_ready, owner
+from clusterspec.health.references import Reference, References
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.text import listed
@@ -29,7 +29,6 @@ def analyze(snapshot: Snapshot) -> Iterator[Defect]:
             yield from _certificate(snapshot, target, item, uses)
         elif target.kind == "Service" and item:
             yield from _ports(target, item, uses)
-    yield from _ingresses(snapshot)
 
 
 def _has_volume(snapshot: Snapshot, user: Ref, reference: Reference) -> bool:
@@ -171,39 +170,3 @@ def _ports(target: Ref, item: JsonObject, uses: Uses) -> Iterator[Defect]:
                 related=(target,),
                 suspect=one.need == "perhaps",
             )
-
-
-def _ingresses(snapshot: Snapshot) -> Iterator[Defect]:
-    classes = snapshot.of("IngressClass")
-    marked = (part(one, "metadata", "annotations") for one in classes.values())
-    default = any(one.get("ingressclass.kubernetes.io/is-default-class") == "true" for one in marked)
-    claimed: dict[tuple[str, str, str], tuple[Ref, Ref]] = {}
-    for ref, item in sorted(snapshot.of(ROUTES[0]).items(), key=lambda each: (created(each[1]), each[0])):
-        notes = part(item, "metadata", "annotations")
-        named = table(item, "spec").get("ingressClassName") or notes.get("kubernetes.io/ingress.class", "")
-        if classes and not default and not named:
-            # Some controllers serve an Ingress without a class, but none takes back an address.
-            writes = sorted(parts(item, "metadata", "managedFields"), key=lambda one: one.get("time") or "")
-            left = item["metadata"].get("generation", 1) > 1 and writes and not writes[-1].get("subresource")
-            others = [
-                table(one, "spec").get("ingressClassName")
-                for one in snapshot.of("Ingress").values()
-                if one is not item
-            ]
-            sure = not published(item) or bool(left and others and all(others))
-            message = "it names no class, and no IngressClass is the default"
-            to_do = f"Set ingressClassName to {listed([one.name for one in classes])}."
-            yield Defect(
-                ref, "NoIngressClass", message, (), to_do, "references" if sure else "other", suspect=not sure
-            )
-        if any(key.endswith("/canary") or "/router." in key for key in notes):
-            continue
-        for one in (one for one in snapshot.derived(References).of.get(ref, ()) if one.host and one.path):
-            first, backend = claimed.setdefault((named, one.host, one.path), (ref, one.target))
-            if first != ref and backend != one.target:
-                message = (
-                    f"{one.host}{one.path} is also claimed by {first}, which is older and leads to {backend}"
-                )
-                yield Defect(
-                    ref, "HostClaimedTwice", message, (), "Remove one of the rules.", "references", (first,)
-                )

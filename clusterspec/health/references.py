@@ -38,6 +38,8 @@ _IMPLIED = (
     (re.compile(r"middlewares"), "Middleware"),
     (re.compile(r"providerRef"), "Provider"),
 )
+SUPPLIERS = frozenset({"its issuerRef", "its secretStoreRef", "its storeRef"})
+"""References to what an object gets its content from."""
 _IN_THE_PATH = frozenset({"backendRefs", "parentRefs", "certificateRefs", "middlewares"})
 _OUTPUT = re.compile(r"(?i)privateKeySecretRef|write|publish|output|destination|toRef$|claimRef|^target")
 _OF_THE_CLUSTER = frozenset({"IngressClass", "GatewayClass", "StorageClass", "Node", "Namespace"})

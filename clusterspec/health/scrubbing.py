@@ -36,7 +36,7 @@ _PUBLIC_KEY = re.compile(
 )
 _PASSWORD_IN_URL = re.compile(r"://[^\s:/@]*:(\S+)@")
 _HARMLESS = re.compile(r"(?i)\d{0,5}|true|false|\[redacted\](?: //[a-z0-9.:-]+| :\d+)*")
-_OPTION = re.compile(r"--[a-z][a-z.-]{0,60}(?:=|$)|-[a-zA-Z]$")
+_OPTION = re.compile(r"--[a-z][a-z.-]{0,60}(?:=|$)|--[a-z]+(?:\.[a-z][a-zA-Z]{0,40}){1,6}(?:=|$)|-[a-zA-Z]$")
 _PROGRAM = re.compile(r"[\w./+-]{1,80}")
 _KEPT_ANNOTATION = re.compile(
     r"(?:[\w.-]+\.)?(?:kubernetes\.io|k8s\.io|cert-manager\.io|fluxcd\.io|helm\.sh|metallb\.(?:io|universe\.tf)|"

@@ -16,7 +16,7 @@ from clusterspec.health.gitops import last_change
 from clusterspec.health.graph import Edge, Request, edges, entrances, hosts, routes
 from clusterspec.health.model import Cause, Defect, Ref, Symptom
 from clusterspec.health.reading import Pods, is_ready, is_scratch
-from clusterspec.health.references import ROUTES, References
+from clusterspec.health.references import ROUTES, SUPPLIERS, References
 from clusterspec.health.services import Service
 from clusterspec.health.snapshot import Snapshot
 
@@ -177,8 +177,12 @@ def _breaks(snapshot: Snapshot, one: Defect, path: tuple[Ref, ...], request: Req
             is_ready(pod) and ref not in troubled for ref, pod in Service(snapshot, path[-2]).pods().items()
         )
     renewal = request.symptom == "tls" and one.check == "conditions"
-    return renewal or (
-        not one.latent and (one.object not in pods.of or path[-2].kind == "Pod" or one.check != "other")
+    own = snapshot.derived(References).of.get(request.start, ()) if not path[2:] else ()
+    supplier = any(each.target == one.object and each.where in SUPPLIERS for each in own)
+    return (
+        renewal
+        or supplier
+        or (not one.latent and (one.object not in pods.of or path[-2].kind == "Pod" or one.check != "other"))
     )
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, replace
 from fnmatch import fnmatchcase
@@ -12,12 +13,14 @@ from clusterspec.diagnosis.causes import Naming, discover
 from clusterspec.diagnosis.known_issue import filled, never
 from clusterspec.diagnosis.named import with_slug
 from clusterspec.faults.fault import relation
+from clusterspec.health.missing import covers
 from clusterspec.probes.findings import Finding
 from clusterspec.reports import attachments
 from clusterspec.reports.model import Attachment, Cause, Incident, Run, Scenario
 from clusterspec.tracing.walk import SHALLOW
 
 _PLACES = 20
+_OF_A_WEBSITE = re.compile(r"(?:Ingress|Name|Certificate) .*[./]")
 
 
 def with_causes(run: Run, folder: Path) -> Run:
@@ -82,14 +85,31 @@ def _merged(own: Sequence[Cause], known: Sequence[Cause], hidden: Sequence[str])
         # That one host of several answers with an error may have another reason.
         errors = [each for each in shallow if each.reason == "ErrorAnswer"]
         beside = [each for each in errors if errors[1:] and each.affects[0] not in certain[0].object]
-        first = _with_trace(certain[0], [each for each in shallow if each not in beside])
-        found = [first, *certain[1:], *deep, *beside]
+        behind = {
+            each: next((one for one in certain if _explains(one, each, stray=each in beside)), None)
+            for each in shallow
+        }
+        explaining = (_with_trace(one, [each for each in shallow if behind[each] is one]) for one in certain)
+        found = [*explaining, *deep, *(each for each in shallow if behind[each] is None)]
     sure = any(not each.suspect for each in found)
     return [each for each in found if each.affects or not (sure and each.suspect and each.path[1:])] or rest
 
 
+def _fits(issue: Cause, traced: Cause) -> bool:
+    return traced.reason in (discover()[issue.slug].reasons or (traced.reason,))
+
+
+def _explains(issue: Cause, traced: Cause, *, stray: bool) -> bool:
+    """Whether a known issue says why a request ends where it does. An issue of one website explains no other."""
+    if not (traced.affects and _OF_A_WEBSITE.match(issue.object)):
+        return _fits(issue, traced) and not stray
+    named = re.findall(r"[*\w.-]+", " ".join((issue.object, *issue.evidence)))
+    its = any(covers(name, host) for name in named for host in traced.affects)
+    return _fits(issue, traced) and (its or any(hop.name == issue.object for hop in traced.path))
+
+
 def _as_known(cause: Cause, same: Cause | None) -> Cause:
-    if same is None or same.suspect:
+    if same is None or same.suspect or not _fits(same, cause):
         return cause
     return replace(cause, slug=same.slug, remediation=same.remediation, suspect=False)
 

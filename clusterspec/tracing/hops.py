@@ -35,6 +35,8 @@ REMEDIES = {
     "NotForwarded": "Read the configuration and the log of the VPS' proxy.",
 }
 """By the reasons of a broken hop. They say where a request ends; an object or a known issue may say why."""
+OUTSIDE = "HostOutsideZone"
+"""The reason that needs no further one."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,13 +77,14 @@ class Trace:
 def trace(url: str, way: Way, *, name_only: bool = False, from_vip: bool = False) -> Trace:
     """Follow a request in half a minute at most. Raises CannotObserve if the client's vantage point is lost."""
     host = urlsplit(url).hostname or ""
-    if not f".{host}".endswith(f".{way.domain}"):
+    planned, foreign = way, not f".{host}".endswith(f".{way.domain}")
+    if foreign:
         way = Way(way.client, way.home, way.roots)
     if from_vip and way.vip:
         return _at(url, way.home, way.vip, way, ())
     addresses = lookup.addresses(way.client, host)
     if not addresses:
-        return _unresolved(host, way)
+        return (foreign and _outside(host, planned)) or _unresolved(host, way)
     resolver = Hop("Resolver", OK, f"{host} is {', '.join(addresses)}")
     if way.outside and way.public and way.public not in addresses:
         said = f"it resolves to {', '.join(addresses)}, and the VPS is {way.public}"
@@ -92,6 +95,23 @@ def trace(url: str, way: Way, *, name_only: bool = False, from_vip: bool = False
     if way.public in addresses and way.vip:
         return _through_vps(url, way, (resolver,))
     return _at(url, way.client, addresses[0], way, (resolver,))
+
+
+def _outside(host: str, way: Way) -> Trace | None:
+    """The cluster may serve further zones than its domain, so its name server must answer, and not have the name."""
+    asked = ((way.home, way.primary), (way.client, way.public))
+    answers = [lookup.at_server(vantage, host, server) for vantage, server in asked if server]
+    if not way.domain or () not in answers or any(isinstance(each, tuple) and each for each in answers):
+        return None
+    said = (
+        f"{host} does not resolve: it is outside the zone {way.domain}, and the cluster has no record for it"
+    )
+    hops = (
+        Hop("Resolver", AFFECTED, f"{host} has no address for {way.client.name}"),
+        Hop(f"Name {host}", BROKEN, said),
+    )
+    to_do = f"Use a host below {way.domain}, or add the record in the zone that it belongs to."
+    return Trace(hops, Cause(f"Name {host}", OUTSIDE, said, to_do, path=hops), "dns", inside=False)
 
 
 def _unresolved(host: str, way: Way) -> Trace:

@@ -11,6 +11,7 @@ from urllib.parse import urlsplit
 from clusterspec import health
 from clusterspec.health import Defect, Ref, Snapshot
 from clusterspec.health.acceptance import Acceptance
+from clusterspec.health.graph import routes
 from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, Refused
@@ -160,7 +161,7 @@ def _of_url(url: str, failure: Failure, snapshot: Snapshot | None, network: Netw
     down = () if trace.works or not trace.hops else (host,)
     end = trace.cause and replace(trace.cause, affects=down)
     if end and not trace.inside:
-        yield end
+        yield from _at_its_routes(end, host, snapshot) if snapshot and end.reason == hops.OUTSIDE else (end,)
     if not trace.inside:
         return
     walked = health.trace(snapshot, url, trace.symptom) if snapshot else None
@@ -168,15 +169,28 @@ def _of_url(url: str, failure: Failure, snapshot: Snapshot | None, network: Netw
     if end and trace.symptom != "dns":
         # The request has not got as far as the application.
         found = [each for each in found if snapshot and not _behind_controller(each, snapshot)]
+    elif end and end.reason == "NameNotPublished":
+        # The name servers have answered, so their Services are no suspects.
+        found = [each for each in found if not each.suspect]
     elif snapshot and walked and down and trace.symptom != "dns" and all(each.suspect for each in found):
         found = _at_the_pods(url, trace, snapshot, network, found, _path(snapshot, walked, trace.hops))
     doubted = trace.works and failure.asked != "certificate" and "HTTP 5" not in failure.words
     yield from (replace(each, affects=down, suspect=each.suspect or doubted) for each in found)
-    if down and not found:
+    # What was observed is not given up for a suspect.
+    if down and (not found or (end and trace.symptom == "dns" and all(each.suspect for each in found))):
         path = _path(snapshot, walked, trace.hops) if snapshot and walked else trace.hops
         said = f"{trace.hops[-1].detail}; no object behind it shows why"
         to_do = "Read the log of its pods, and that of the ingress controller."
         yield end or Cause(f"Host {host}", "ErrorAnswer", said, to_do, suspect=True, affects=down, path=path)
+
+
+def _at_its_routes(end: Cause, host: str, snapshot: Snapshot) -> list[Cause]:
+    """The mistake is in the objects that ask for the name."""
+    before = tuple(replace(hop, state=AFFECTED) for hop in end.path)
+    return [
+        replace(end, object=str(ref), path=(*before, Hop(str(ref), BROKEN, end.reason)))
+        for ref in routes(snapshot, host)
+    ] or [end]
 
 
 def _behind_controller(cause: Cause, snapshot: Snapshot) -> bool:

@@ -145,11 +145,11 @@ def quota_used_up(site):
     refused(site, message, READY, READY, replicas=3)
 
 
-@failure("ConfigMap setings", "NotFound", "there is settings")
+@failure("ConfigMap setting", "NotFound", "there is settings")
 def misnamed_map(site):
     site.add("ConfigMap", "settings")
-    site.web(waiting("ContainerCreating"), volumes=[{"name": "conf", "configMap": {"name": "setings"}}])
-    site.warn("FailedMount", 'MountVolume.SetUp failed for volume "conf" : configmap "setings" not found')
+    site.web(waiting("ContainerCreating"), volumes=[{"name": "conf", "configMap": {"name": "setting"}}])
+    site.warn("FailedMount", 'MountVolume.SetUp failed for volume "conf" : configmap "setting" not found')
 
 
 @failure("StorageClass fast-ssd", "NotFound", "PersistentVolumeClaim")
@@ -386,6 +386,20 @@ def wrong_port(site):
     site.workload("web", READY)
     site.service()["spec"]["ports"][0]["port"] = 8080
     site.ingress()
+
+
+@failure("Service dns-tcp", "NoAddress", "sharing key", start="Service dns-tcp")
+def address_not_shared(site):
+    site.workload("web", READY)
+    spec = {"type": "LoadBalancer", "selector": {"app": "web"}, "ports": [{"port": 53, "targetPort": "http"}]}
+    site.add("Service", "dns-tcp", spec=spec)
+    site.warn("AllocationFailed", "can't change sharing key, address also in use", "Service", "dns-tcp")
+
+
+@failure("Issuer gone", "NotFound", "its issuerRef", start="Certificate web")
+def issuer_gone_before_renewal(site):
+    spec = {"secretName": "tls", "issuerRef": {"name": "gone"}}
+    site.add("Certificate", "web", said("Ready", "True", "Ready"), spec=spec)
 
 
 def _job(site, name, end, reason=""):

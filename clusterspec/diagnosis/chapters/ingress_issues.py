@@ -79,6 +79,7 @@ KNOWN_ISSUES = of(
         cause="Its Ingress has no `tls`, or not for this host.",
         remediation="Name the host and the Secret of its certificate in spec.tls.",
         finds=_without_tls,
+        reasons=("ErrorAnswer",),
         reproduce="clusterspec lab run --profile conformance --fault website_without_tls",
     ),
     KnownIssue(
@@ -87,6 +88,7 @@ KNOWN_ISSUES = of(
         cause='None of its Ingresses has the path "/".',
         remediation='Add the path "/" to the rule of its host.',
         finds=_without_root,
+        reasons=("ErrorAnswer",),
         reproduce="clusterspec lab run --profile conformance --fault website_without_root",
     ),
     KnownIssue(
@@ -95,6 +97,7 @@ KNOWN_ISSUES = of(
         cause="Two Ingresses have the same host and path, and only one of them is used.",
         remediation="Delete one of them.",
         finds=_twice,
+        reasons=("ErrorAnswer", "HostClaimedTwice"),
         reproduce="clusterspec lab run --profile conformance --fault same_path_twice",
     ),
     KnownIssue(
@@ -103,6 +106,7 @@ KNOWN_ISSUES = of(
         cause="The VPS forwards connections, so that every client has the address of the VPS or of a node.",
         remediation="Remove the list, and protect the website by a login.",
         finds=among(Ingress, lambda each: each.filtered),
+        reasons=("ErrorAnswer",),
         reproduce="clusterspec lab run --profile conformance --fault clients_filtered",
     ),
     KnownIssue(

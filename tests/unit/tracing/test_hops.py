@@ -99,3 +99,13 @@ def test_only_a_host_of_the_domain_must_resolve_to_the_vps(monkeypatch, port):
     assert ends(hops.trace(f"http://{HOST}/", way(port))) == (f"Name {HOST}", "WrongAddress")
     foreign = replace(way(port), domain="example.net")
     assert ends(hops.trace(f"http://{HOST}/", foreign)) == (f"Address {VIP}", "NoConnection")
+
+
+@pytest.mark.parametrize(
+    ("answer", "reason"),
+    [((), "HostOutsideZone"), ((VPS,), "NameNotResolved"), (Refused(), "NameNotResolved")],
+)
+def test_a_host_is_outside_the_zone_only_if_the_name_servers_say_so(monkeypatch, port, answer, reason):
+    monkeypatch.setattr(hops.lookup, "addresses", lambda *_: ())
+    monkeypatch.setattr(hops.lookup, "at_server", lambda *_: answer)
+    assert ends(hops.trace("http://wiki.org/", way(port))) == ("Name wiki.org", reason)

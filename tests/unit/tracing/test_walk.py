@@ -15,6 +15,7 @@ from clusterspec.probes.browser import outcomes
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import Refused
 from clusterspec.probes.web.http import Response
+from clusterspec.probes.web.ingresses import Ingress
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import html, summary
 from clusterspec.reports.judge import judge
@@ -215,3 +216,45 @@ def test_a_former_slug_names_what_the_walk_finds():
 def test_a_saved_run_keeps_a_cause_that_is_no_longer_recognised_by_hand():
     old = replace(failure().scenario, causes=("coredns-down",))
     assert named(old, Naming(relation())) == old
+
+
+def beside_an_ingress_without_tls(name, *traced):
+    ingress = Ingress(name, name, (f"{name}.example.org",))
+    scenario = failure(fact=[ingress]).scenario
+    naming = Naming({"ingress-without-tls": ["mine"]})
+    found = named(replace(scenario, diagnosis=traced), naming).diagnosis
+    return [(each.object, each.name, each.affects) for each in found]
+
+
+def test_a_host_outside_the_zone_is_the_mistake_of_its_ingress_whatever_else_that_lacks():
+    end = Cause("Name blog.example.org", "HostOutsideZone")
+    trace = Trace((Hop(end.object, "broken"),), end, "dns", inside=False)
+    traced = causes(failure("blog.example.org: no address"), trace)
+    assert beside_an_ingress_without_tls("blog", *traced) == [
+        ("Ingress blog/blog", "HostOutsideZone", ("blog.example.org",))
+    ]
+
+
+@pytest.mark.parametrize(
+    ("name", "reason", "explained"),
+    [("blog", "ErrorAnswer", True), ("shop", "ErrorAnswer", False), ("blog", "NameNotPublished", False)],
+)
+def test_a_known_issue_of_one_ingress_explains_only_the_answer_of_its_host(name, reason, explained):
+    hosts = ("blog.example.org",)
+    found = beside_an_ingress_without_tls(name, Cause("Host blog.example.org", reason, affects=hosts))
+    assert found == [
+        (f"Ingress {name}/{name}", "ingress-without-tls", hosts * explained),
+        *[("Host blog.example.org", reason, hosts)] * (not explained),
+    ]
+
+
+@pytest.mark.parametrize(("reason", "suspects"), [("NameNotPublished", 0), ("NameServerSilent", 1)])
+def test_a_name_server_s_service_is_a_suspect_only_if_it_is_silent(reason, suspects):
+    items = application("dns")
+    items[1]["spec"] |= {"type": "LoadBalancer", "ports": [{"port": 53, "protocol": "UDP"}]}
+    end = Cause("Name dns.example.org", reason)
+    network = walk.Network(lambda _: Trace((Hop(end.object, "broken"),), end, "dns"), lambda *_: Connected())
+    found = walk.causes(
+        failure("dns.example.org"), health.of_objects(items, taken=SNAPSHOT.taken), (), network
+    )
+    assert short(found) == [(end.object, reason, False), *[("Service dns/dns", "NoAddress", True)] * suspects]
