@@ -42,7 +42,7 @@ _BAD = re.compile(
     r"Deadlock|Conflicted|Dangling)$|^(?:Invalid|Readonly|Corrupt|Frequent)"
 )
 _NEGATED = re.compile(r"(?:^No|Not)(?=[A-Z])")
-_ALWAYS = re.compile(r"^(?:Synced|Accepted|Programmed|ResolvedRefs)$|Backup|Archiv")
+_ALWAYS = re.compile(r"^(?:Synced|Accepted|Programmed|ResolvedRefs)$|Backup|Archive|Archiving")
 """Conditions that count beside a summary that is true."""
 _FAILED = re.compile(r"(?i)fail|error")
 _MEANT = re.compile(
@@ -68,6 +68,8 @@ _PATIENCE, _RECENT, _TERSE = 90, 600, 80
 def analyze(snapshot: Snapshot) -> Iterator[Defect]:
     """Yield the findings of all objects that have a status."""
     for ref, item in snapshot.objects.items():
+        if ref.kind in WORKLOADS[:3] and "deletionTimestamp" not in item["metadata"]:
+            yield from _unobserved(snapshot, ref, item)
         if ref.kind in _ELSEWHERE or "deletionTimestamp" in item["metadata"]:
             continue
         if table(item, "spec").get("suspend") is True:
@@ -286,8 +288,15 @@ def _unobserved(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Defe
         one.get("time") or "" for one in tables(metadata.get("managedFields")) if not one.get("subresource")
     )
     changed = max(writes, default="") or (created(item) if generation == 1 else "")
+    # Scaling leaves no time, so a workload counts only if its controller has written nothing since the change.
+    statuses = (
+        one.get("time") or "" for one in tables(metadata.get("managedFields")) if one.get("subresource")
+    )
+    if ref.kind in WORKLOADS and max(statuses, default="") > changed:
+        return
     # A static object keeps the default of its schema.
-    expected = conditions(item) or (seen == -1 and table(item, "spec").get("type") != "oci")
+    static = seen != -1 or table(item, "spec").get("type") == "oci"
+    expected = conditions(item) or ref.kind in WORKLOADS or not static
     if isinstance(seen, int) and seen < generation and expected and changed:
         reason, since = "NotReconciled", changed
         message = f"no controller has acted on its generation {generation} of {changed}"
@@ -300,9 +309,26 @@ def _unobserved(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Defe
     plural = re.sub("ys$", "ies", f"{item['kind'].lower()}s")
     children = (one for one in snapshot.derived(Pods).owned.get(ref, ()) if reason == "RenewalOverdue")
     because = (*children, *mentions.controllers(snapshot, group, f"{plural}/status", "update"))
+    if ref.kind in WORKLOADS:
+        # Operators may write the status of workloads too, but none of them is its controller.
+        because = tuple(
+            snapshot.derived(Pods).labelled("kube-system", {"component": "kube-controller-manager"})
+        )
     young = snapshot.age(since) < _PATIENCE
+    # The pods of a workload go on serving.
+    latent = ref.kind in WORKLOADS
     yield Defect(
-        ref, reason, message, (), "Check its controller.", "conditions", (), because, young=young, since=since
+        ref,
+        reason,
+        message,
+        (),
+        "Check its controller.",
+        "conditions",
+        (),
+        because,
+        latent=latent,
+        young=young,
+        since=since,
     )
 
 

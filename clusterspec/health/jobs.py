@@ -29,6 +29,8 @@ _MACROS = {
 _DAY = 86400
 _LATE = timedelta(hours=1)
 """A Job may outlast some starts of a CronJob that forbids a second one."""
+_SLOWER = 10
+"""A Job hangs if it takes so many times as long as the longest one before it."""
 _SUFFIX = re.compile(r"-[^-]*$")
 
 
@@ -46,7 +48,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Defect]:
         found = [*_active(snapshot, ref, jobs), *_last(snapshot, ref, item, jobs)]
         yield from found
         if all(one.young for one in found):
-            yield from _missed(snapshot, ref, item)
+            yield from [*_missed(snapshot, ref, item)] or _piled(snapshot, ref, jobs)
     for ref, item in snapshot.of("Job").items():
         if pods.top(ref).kind != "CronJob" and not part(item, "spec").get("suspend"):
             yield from _active(snapshot, ref, [ref])
@@ -123,6 +125,28 @@ def _failed(snapshot: Snapshot, ref: Ref, job: Ref) -> Iterator[Defect]:
         since=created(snapshot.get(job)),
     )
     yield from (one for one in crashes if one.object != ref)
+
+
+def _piled(snapshot: Snapshot, ref: Ref, jobs: list[Ref]) -> Iterator[Defect]:
+    """A Job may take long. Several that never end, where the earlier ones were brief, hang."""
+    ends = [part(snapshot.get(one), "status") for one in jobs]
+    done = [one for one in ends if one.get("completionTime") and one.get("startTime")]
+    active = [
+        (job, status["startTime"])
+        for job, status in zip(jobs, ends, strict=True)
+        if status.get("active") and status.get("startTime") and not _end(snapshot.get(job))
+    ]
+    if not done or not active[1:]:
+        return
+    job, since = min(active, key=lambda one: one[1])
+    usual = max(snapshot.age(one["startTime"]) - snapshot.age(one["completionTime"]) for one in done)
+    overdue = snapshot.age(since) > max(_LATE.total_seconds(), _SLOWER * usual)
+    if overdue and all(one["startTime"] < since for one in done):
+        message = (
+            f"{len(active)} of its Jobs do not end, {job} since {since}; earlier ones took {usual:.0f} s"
+        )
+        to_do = "Read the log of that Job, and set activeDeadlineSeconds."
+        yield Defect(ref, "JobsDoNotEnd", message, (), to_do, "jobs", (job,), since=since)
 
 
 def _missed(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Defect]:

@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 
-from tests.apiserver.objects import READY, container, not_ready, unschedulable, waiting
+from tests.apiserver.objects import RBAC, READY, container, not_ready, unschedulable, waiting
 from tests.apiserver.site import ago, as_init, ended, running, said
 
 FAILURES = {}
@@ -426,6 +426,190 @@ def failed_backup(site):
 def stalled_schedule(site):
     status = {"lastScheduleTime": ago(5 * 86400), "lastSuccessfulTime": ago(5 * 86400 - 60)}
     site.add("CronJob", "backup", status, spec=_job(site, "backup-1", "Complete"))
+
+
+def _long_jobs(site, took):
+    """Two Jobs have run for hours, and the one before them took so many seconds."""
+    spec = _job(site, "backup-1", "Complete")
+    site.item("Job")["status"] |= {"startTime": ago(86400), "completionTime": ago(86400 - took)}
+    for name, since in (("backup-2", 9000), ("backup-3", 5400)):
+        status = {"active": 1, "startTime": ago(since)}
+        site.add("Job", name, status, site.owned("CronJob", "backup"), **spec["jobTemplate"])
+    site.add("CronJob", "backup", spec=spec)
+
+
+@failure("CronJob backup", "JobsDoNotEnd", "earlier ones took 20 s", start="CronJob backup")
+def jobs_pile_up(site):
+    _long_jobs(site, 20)
+
+
+@healthy
+def long_jobs_overlap(site):
+    _long_jobs(site, 8000)
+
+
+@failure("Deployment web", "FailedCreatePodSandBox", "no IP addresses")
+def no_sandbox(site):
+    site.web({**waiting("ContainerCreating"), "startTime": ago(120)})
+    site.warn("FailedCreatePodSandBox", "failed to setup network for sandbox: no IP addresses available")
+
+
+@failure("Deployment web", "FailedAttachVolume", "Multi-Attach")
+def attached_elsewhere(site):
+    site.web({**waiting("ContainerCreating"), "startTime": ago(120)})
+    site.warn(
+        "FailedAttachVolume", 'Multi-Attach error for volume "data": it is already used by pod(s) web-old'
+    )
+
+
+@healthy
+def sandbox_at_second_attempt(site):
+    site.web(READY)
+    site.warn("FailedCreatePodSandBox", "failed to setup network for sandbox", count=1)
+
+
+EVICTED = {"phase": "Failed", "reason": "Evicted", "message": "ephemeral local storage usage exceeds 1Mi"}
+
+
+@failure("Deployment web", "Evicted", "ephemeral local storage", start="Deployment web")
+def evicted_again(site):
+    site.web(READY, EVICTED, EVICTED, replicas=1)
+
+
+@healthy
+def evicted_once(site):
+    site.web(READY, EVICTED, replicas=1)
+
+
+@failure("Deployment web", "CrashLoopBackOff", "9 restarts", start="Deployment web")
+def ready_between_crashes(site):
+    last = {"exitCode": 1, "startedAt": ago(700), "finishedAt": ago(100)}
+    site.web({**READY, "containerStatuses": [container(ready=True, restarts=9, last=last)]})
+
+
+@failure("Deployment web", "ProgressDeadlineExceeded", "timed out", start="Deployment web")
+def rollout_stuck(site):
+    site.web(
+        READY, status=said("Progressing", "False", "ProgressDeadlineExceeded", "it has timed out progressing")
+    )
+
+
+@failure("DaemonSet agent", "Unavailable", "1 of 2 ready", start="DaemonSet agent")
+def agent_missing_on_a_node(site):
+    site.workload("agent")
+    spec = site.items.pop()["spec"]
+    status = {"desiredNumberScheduled": 2, "currentNumberScheduled": 1, "numberReady": 1}
+    site.add("DaemonSet", "agent", status, spec={key: spec[key] for key in ("selector", "template")})
+
+
+@failure("ServiceAccount web", "NotFound", "its serviceAccountName")
+def account_missing(site):
+    refused(
+        site,
+        f'error looking up service account {site.name}/web: serviceaccount "web" not found',
+        serviceAccountName="web",
+    )
+
+
+@failure("Secret registry", "NotFound", "its imagePullSecrets")
+def pull_secret_missing(site):
+    site.web(waiting("ErrImagePull", "401 Unauthorized"), imagePullSecrets=[{"name": "registry"}])
+
+
+@failure("PersistentVolumeClaim data", "NotFound", "the volume data")
+def claim_missing(site):
+    site.web(unschedulable('persistentvolumeclaim "data" not found'), **mounts())
+
+
+@failure("PersistentVolumeClaim data", "ClaimLost", "is gone", start="PersistentVolumeClaim data")
+def claim_lost(site):
+    volume(site, "any")
+    site.item("PersistentVolumeClaim")["status"] = {"phase": "Lost"}
+
+
+@failure("PersistentVolume unreclaimed", "VolumeFailed", "no deleter", start="PersistentVolume unreclaimed")
+def unreclaimed(site):
+    volume(site, "any")
+    site.items.pop()
+    site.item("PersistentVolume")["status"] = {"phase": "Failed", "message": "no deleter for it"}
+
+
+@failure("Deployment shop", "NotFound", "its scaleTargetRef", start="HorizontalPodAutoscaler web")
+def autoscaler_without_target(site):
+    site.web(READY)
+    target = {"apiVersion": "apps/v1", "kind": "Deployment", "name": "shop"}
+    status = said("AbleToScale", "False", "FailedGetScale", 'deployments/scale.apps "shop" not found')
+    spec = {"scaleTargetRef": target, "maxReplicas": 3}
+    site.add("HorizontalPodAutoscaler", "web", {**status, "desiredReplicas": 0}, spec=spec)
+
+
+@healthy
+def autoscaler_at_its_maximum(site):
+    site.web(READY)
+    spec = {
+        "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"},
+        "maxReplicas": 1,
+    }
+    status = {**said("ScalingLimited", "True", "TooManyReplicas"), "desiredReplicas": 1}
+    site.add("HorizontalPodAutoscaler", "web", status, spec=spec)
+
+
+@failure("Role reader", "NotFound", "its role", start="RoleBinding web")
+def role_missing(site):
+    site.add("RoleBinding", "web", roleRef={"apiGroup": RBAC, "kind": "Role", "name": "reader"})
+
+
+def _peers(site, replicas):
+    site.workload("store", replicas=replicas)
+    spec, status = site.items.pop()["spec"], {"replicas": replicas, "readyReplicas": replicas}
+    site.add("StatefulSet", "store", status, spec={**spec, "serviceName": "peers"})
+
+
+@failure("Service peers", "NotFound", "its serviceName", start="Service peers")
+def peers_without_names(site):
+    _peers(site, 2)
+
+
+@healthy
+def one_pod_needs_no_peers(site):
+    _peers(site, 1)
+
+
+def _budgets(site, *apps):
+    site.web(READY)
+    for number, app in enumerate(apps):
+        spec = {"maxUnavailable": 1, "selector": {"matchLabels": {"app": app}}}
+        site.add("PodDisruptionBudget", f"budget-{number}", spec=spec)
+
+
+@failure("PodDisruptionBudget budget-1", "BudgetsOverlap", "two budgets", "PodDisruptionBudget budget-1")
+def two_budgets(site):
+    _budgets(site, "web", "web")
+
+
+@healthy
+def budget_and_policy_of_nothing(site):
+    _budgets(site, "web", "absent")
+    site.add("NetworkPolicy", "absent", spec={"podSelector": {"matchLabels": {"app": "absent"}}})
+
+
+@failure("HTTPRoute web", "NotAllowedByListeners", "no listener")
+def route_rejected(site):
+    parents = {"parents": [said("Accepted", "False", "NotAllowedByListeners", "no listener takes it")]}
+    site.add("HTTPRoute", "web", parents, spec={"hostnames": [site.host]})
+
+
+@failure("Secret tls", "NotFound", "its certificate")
+def certificate_missing(site):
+    site.workload("web", READY)
+    site.service()
+    site.ingress(tls=[{"hosts": [site.host], "secretName": "tls"}])
+
+
+@failure("Node full", "DiskPressure", "has disk pressure", start="Node full")
+def under_pressure(site):
+    pressed = said("DiskPressure", "True", "KubeletHasDiskPressure", "kubelet has disk pressure")
+    site.add("Node", "full", {"conditions": said("Ready", "True")["conditions"] + pressed["conditions"]})
 
 
 @healthy

@@ -121,6 +121,10 @@ class Site:
                 "Pod", f"{name}-{number}", one, {"labels": labels, **self.owned("Deployment", name)}, spec=pod
             )
 
+    def item(self, kind):
+        """The last object of a kind."""
+        return next(one for one in reversed(self.items) if one["kind"] == kind)
+
     def owned(self, kind, name):
         return {
             "ownerReferences": [

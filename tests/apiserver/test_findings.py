@@ -13,7 +13,7 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import eventually
 from tests.apiserver.failures import FAILURES, HEALTHY, variable
-from tests.apiserver.objects import let_read
+from tests.apiserver.objects import READY, let_read
 from tests.apiserver.server import SOON, started
 from tests.apiserver.site import OF_THE_CLUSTER, Site, define, ended, said
 
@@ -189,6 +189,25 @@ def test_what_does_not_end_in_time_is_a_finding(snapshot):
     assert reasons(NOW, "unfinished") == {"DiskFailed"}
     assert reasons(later, "unfinished") == {"DiskFailed", "StuckTerminating"}
     assert reasons(later, "rolling-out") == {"ReadinessProbeFailed", "Progressing"}
+
+
+def test_a_change_that_the_controller_does_not_observe_is_a_finding_in_time(server):
+    site = built("unobserved", lambda made: made.web(READY, status={"observedGeneration": 1}))
+    site.create(server)
+    path = "/apis/apps/v1/namespaces/unobserved/deployments/web"
+
+    def reasons(seconds):
+        taken = health.take(api_of(server), site.name, logs=False)
+        later = at(taken, datetime.now(UTC) + timedelta(seconds=seconds))
+        return [one.reason for one in health.findings(later) if one.object.namespace == site.name]
+
+    assert reasons(600) == []
+    server.request(
+        "PATCH", path, {"spec": {"minReadySeconds": 5}}, content_type="application/merge-patch+json"
+    )
+    assert (reasons(0), reasons(600)) == ([], ["NotReconciled"])
+    server.set_status(path, {"observedGeneration": 2})
+    assert reasons(600) == []
 
 
 def test_an_accepted_finding_takes_its_effects_with_it_until_its_date(snapshot):
