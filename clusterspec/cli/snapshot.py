@@ -43,6 +43,8 @@ def _snapshot(given: argparse.Namespace) -> Answer:
     from clusterspec.text import clean, counted, listed
 
     file: Path = given.file
+    if str(file) == "-":
+        raise Failure("a snapshot is not printed: name a file")
     if file.is_dir() or not file.parent.is_dir():
         raise Failure(
             f"{file} cannot be written: {'it is a folder' if file.is_dir() else 'its folder does not exist'}"

@@ -4,9 +4,12 @@ from __future__ import annotations
 
 import copy
 import gzip
+import io
 import json
 import re
+import sys
 import tarfile
+import zipfile
 import zlib
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
@@ -30,6 +33,15 @@ LARGEST = 512 * 2**20
 _KIND = "ClusterspecSnapshot"
 _SUFFIXES = (".json", ".yaml", ".yml")
 _LOG = re.compile(r"(?:^|/)pods/logs/([^/]+)/([^/]+)/([^/]+?)(-previous)?\.log$")
+_DUMPED_LOG = re.compile(
+    r"(?ms)^==== START logs for container (\S+) of pod ([^\s/]+)/(\S+) ====\n(.*?)^==== END logs .*?$"
+)
+"""In the output of `kubectl cluster-info dump`."""
+_AROUND = re.compile(r"(?m)^(?:Warning: |[EIW]\d{4} \d|```|\$ ).*")
+"""What a terminal or a chat adds: kubectl's warnings, fences and the command. In an object such text is indented."""
+_NEXT_LIST = re.compile(r"(?m)^(?=apiVersion: v1\nitems:)")
+"""Appended lists have no separator, and YAML would keep only the last."""
+_HINT = "; save objects by `kubectl get … -o json`, or by `clusterspec snapshot`"
 _OF_BUNDLE: Mapping[str, tuple[str, str]] = {
     "configmaps": ("v1", "ConfigMap"),
     "cronjobs": ("batch/v1", "CronJob"),
@@ -79,7 +91,7 @@ def _scrubbed(
     guess: bool,
 ) -> Snapshot:
     items = [_as_core(one) for one in items]
-    taken = taken or max(filter(None, map(moment, _times(items))), default=datetime.now(UTC))
+    taken = taken or max(filter(None, map(moment, _times(items))), default=datetime.now(UTC)).astimezone(UTC)
     items = [one for one in items if one["kind"] != "Event" or one.get("type") != "Normal"]
     complete = defaultdict[str, set[str]](set, {kind: set(places) for kind, places in stated.items()})
     for ref in map(ref_of, items) if guess else ():
@@ -153,7 +165,10 @@ def save(snapshot: Snapshot, path: Path) -> None:
 
 
 def load(path: Path) -> Snapshot:
-    """Read our own file, JSON or YAML of kubectl, a folder of such files, or a support bundle. Raises `Unreadable`."""
+    """Read our own file, JSON or YAML of kubectl, a folder of such files, or a support bundle; "-" is the input.
+
+    Raises `Unreadable`.
+    """
     try:
         files = dict(_limited(_files(path)))
         documents = [
@@ -163,13 +178,15 @@ def load(path: Path) -> Snapshot:
             for one in _documents(name, content, alone=len(files) == 1)
         ]
         if own := [one for _, one in documents if table(one).get("kind") == _KIND]:
+            if own[1:]:
+                raise Unreadable(f"it has {len(own)} snapshots: name one")  # noqa: TRY301
             return from_json(own[0])
         return _of_documents(documents, files)
     except Unreadable:
         raise
     except OSError as error:
         raise Unreadable(error.strerror or "it is damaged") from None
-    except (tarfile.TarError, EOFError, zlib.error):
+    except (tarfile.TarError, zipfile.BadZipFile, EOFError, zlib.error):
         raise Unreadable("the archive is damaged or incomplete") from None
     except formats.Unknown as error:
         raise Unreadable(str(error)) from None
@@ -190,7 +207,9 @@ def _is_wanted(name: str) -> bool:
 
 
 def _files(path: Path) -> Iterator[tuple[str, bytes]]:
-    if path.is_dir():
+    if str(path) == "-":
+        yield "", _unpacked(sys.stdin.buffer.read(LARGEST + 1))
+    elif path.is_dir():
         for one in sorted(each for each in path.rglob("*") if each.is_file() and _is_wanted(each.as_posix())):
             with one.open("rb") as file:
                 yield one.as_posix(), file.read(LARGEST + 1)
@@ -199,11 +218,30 @@ def _files(path: Path) -> Iterator[tuple[str, bytes]]:
             for member in archive:
                 if member.isfile() and _is_wanted(member.name) and (inner := archive.extractfile(member)):
                     yield member.name, inner.read(LARGEST + 1)
+    elif path.is_file() and (path.suffix == ".zip" or zipfile.is_zipfile(path)):
+        yield from _zipped(path)
     elif path.is_file() and path.stat().st_size > LARGEST:
         raise Unreadable(f"it has more than {LARGEST // 2**20} MiB")
     else:
-        with gzip.open(path) if path.suffix == ".gz" else path.open("rb") as file:
-            yield "", file.read(LARGEST + 1)
+        with path.open("rb") as file:
+            yield "", _unpacked(file.read(LARGEST + 1))
+
+
+def _zipped(path: Path) -> Iterator[tuple[str, bytes]]:
+    """The evidence of a run has its snapshot in this form. macOS adds files of its own."""
+    with zipfile.ZipFile(path) as archive:
+        for name in (one for one in archive.namelist() if _is_wanted(one) and "__MACOSX/" not in one):
+            try:
+                inner = archive.open(name)
+            except RuntimeError:
+                raise Unreadable("the archive has a password or an unknown compression: unpack it") from None
+            with inner:
+                yield name, inner.read(LARGEST + 1)
+
+
+def _unpacked(content: bytes) -> bytes:
+    """A name does not tell: browsers unpack a download and keep its ending."""
+    return gzip.open(io.BytesIO(content)).read(LARGEST + 1) if content[:2] == b"\x1f\x8b" else content
 
 
 class _Loader(getattr(yaml, "CSafeLoader", yaml.SafeLoader)):
@@ -216,12 +254,13 @@ cast("Any", _Loader).add_constructor("tag:yaml.org,2002:timestamp", lambda _, no
 def _documents(name: str, content: bytes, *, alone: bool) -> Iterator[Any]:
     """A bundle has other files too, so only a file that is alone must be readable."""
     try:
-        text = userfiles.decoded(content).strip()
-        if text[:1] in {"{", "["}:
-            decoder, at = json.JSONDecoder(), 0
+        text = _DUMPED_LOG.sub(lambda log: "\n" * log[0].count("\n"), userfiles.decoded(content))
+        text = _AROUND.sub("", text).rstrip()
+        if text.lstrip()[:1] in {"{", "["}:
+            decoder, at = json.JSONDecoder(), _skipped(text, 0)
             while at < len(text):
                 document, at = decoder.raw_decode(text, at)
-                at += len(text[at : at + 80]) - len(text[at : at + 80].lstrip())
+                at = _skipped(text, at)
                 yield document
         elif "cluster-resources/" not in name:
             # kubectl writes no aliases, and a few of them can stand for gigabytes.
@@ -229,7 +268,7 @@ def _documents(name: str, content: bytes, *, alone: bool) -> Iterator[Any]:
                 isinstance(one, yaml.AliasEvent) for one in cast("Any", yaml).parse(text, _Loader)
             ):
                 raise Unreadable("it has YAML aliases, which kubectl does not write")  # noqa: TRY301
-            yield from yaml.load_all(text, _Loader)
+            yield from yaml.load_all(_separated(text), _Loader)
     except Unreadable:
         raise
     except (ValueError, yaml.YAMLError) as error:
@@ -239,8 +278,18 @@ def _documents(name: str, content: bytes, *, alone: bool) -> Iterator[Any]:
                 or getattr(getattr(error, "problem_mark", None), "line", -1) + 1
             )
             raise Unreadable(
-                f"{name or 'it'} is neither JSON nor YAML" + f" (line {number})" * bool(number)
+                f"{name or 'it'} is neither JSON nor YAML" + f" (line {number})" * bool(number) + _HINT
             ) from None
+
+
+def _skipped(text: str, at: int) -> int:
+    found = re.compile(r"\S").search(text, at)
+    return found.start() if found else len(text)
+
+
+def _separated(text: str) -> str:
+    first, *others = _NEXT_LIST.split(text)
+    return first + "---\n".join(others) if not first.strip() else "---\n".join((first, *others))
 
 
 def _of_documents(documents: list[tuple[str, Any]], files: Mapping[str, bytes]) -> Snapshot:
@@ -261,12 +310,15 @@ def _of_documents(documents: list[tuple[str, Any]], files: Mapping[str, bytes]) 
         if folder in _OF_BUNDLE and "items" in listing:
             stated[kind].add(space or EVERYWHERE)
     if not items:
-        raise Unreadable("it has no Kubernetes object")
+        raise Unreadable(f"it has no Kubernetes object{_HINT}")
     found = {
         (Ref("Pod", one[1], one[2]), one[3], bool(one[4])): content
         for name, content in files.items()
         if (one := _LOG.search(name))
     }
+    for content in (one for one in files.values() if b"==== START logs" in one):
+        dumped = _DUMPED_LOG.finditer(content.decode(errors="replace").replace("\r\n", "\n"))
+        found.update(((Ref("Pod", one[2], one[3]), one[1], False), one[4].encode()) for one in dumped)
     logs = [
         Log(
             pod,

@@ -4,6 +4,7 @@ import gzip
 import io
 import json
 import tarfile
+import zipfile
 
 import pytest
 import yaml
@@ -71,6 +72,60 @@ def test_a_support_bundle_is_read_with_its_logs_and_without_their_secrets(site, 
 def test_each_form_gives_the_same_cause(site, tmp_path, write, name):
     (tmp_path / name).write_bytes((gzip.compress if name.endswith(".gz") else bytes)(write(site.items)))
     assert [one.finding.reason for one in health.roots(health.load(tmp_path / name))] == ["CrashLoopBackOff"]
+
+
+def as_list(items):
+    return yaml.safe_dump({"apiVersion": "v1", "kind": "List", "items": json.loads(json.dumps(items))})
+
+
+def zipped(*texts):
+    packed = io.BytesIO()
+    with zipfile.ZipFile(packed, "w") as archive:
+        for number, text in enumerate(texts):
+            archive.writestr(f"objects-{number}.json", text)
+    return packed.getvalue()
+
+
+def own(items):
+    return json.dumps(health.to_json(health.of_objects(items)))
+
+
+@pytest.mark.parametrize(
+    ("name", "write"),
+    [
+        ("objects.zip", lambda items: zipped(own(items))),
+        ("unpacked.json.gz", lambda items: own(items).encode()),
+        ("packed", lambda items: gzip.compress(own(items).encode())),
+        ("appended", lambda items: (as_list(items[:-1]) + as_list(items[-1:])).encode()),
+        ("warned", lambda items: f"Warning: v1 Endpoints is deprecated\n{json.dumps(items)}".encode()),
+        ("pasted", lambda items: f"```yaml\n$ kubectl get all -o yaml\n{as_list(items)}```\n".encode()),
+    ],
+)
+def test_a_file_is_read_whole_however_it_was_saved(site, tmp_path, name, write):
+    (tmp_path / name).write_bytes(write(site.items))
+    assert health.load(tmp_path / name).objects.keys() == health.of_objects(site.items).objects.keys()
+
+
+def test_a_dump_of_kubectl_is_read_from_the_input_with_its_logs(site, monkeypatch, capsys):
+    place = "logs for container app of pod shop/web-0 ===="
+    log = f"==== START {place}\nfatal: no table users, password=canary-1\n==== END {place}\n"
+    dump = f"{json.dumps(site.items, indent=1)}\n{log}"
+    monkeypatch.setattr("sys.stdin", io.TextIOWrapper(io.BytesIO(dump.encode())))
+    assert main(["check", "--snapshot=-"]) == 1
+    said = capsys.readouterr().out
+    assert "no table users" in said
+    assert "canary" not in said
+
+
+def test_of_two_snapshots_none_is_chosen(site, tmp_path):
+    (tmp_path / "both.zip").write_bytes(zipped(own(site.items), own(site.items[:1])))
+    with pytest.raises(health.Unreadable, match="2 snapshots"):
+        health.load(tmp_path / "both.zip")
+
+
+def test_a_snapshot_is_not_saved_under_the_name_of_the_output(capsys):
+    assert main(["snapshot", "-"]) == 4
+    assert "name a file" in capsys.readouterr().err
 
 
 @pytest.mark.parametrize(
