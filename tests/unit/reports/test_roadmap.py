@@ -60,6 +60,11 @@ def test_the_shipped_one_names_known_scenarios_and_every_planned_one():
     assert {str(name) for name, tags in named.items() if is_planned(tags)} - used == set()
 
 
+@pytest.mark.parametrize("daily", ["git-push-and-clone", "image-pushed-and-pulled", "firecrawl-scrapes"])
+def test_the_shipped_one_judges_a_service_by_its_use(daily):
+    assert [line for line in roadmap.read(roadmap.SHIPPED).lines if daily in line.scenarios]
+
+
 def inventory(folder, text, encoding="utf-8"):
     (folder / "plans.toml").write_text(text, encoding=encoding, newline="\r\n")
     (folder / "home.toml").write_text('[cluster]\nname = "home"\ncontext = "home"\nroadmap = "plans.toml"')
