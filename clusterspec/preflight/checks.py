@@ -6,6 +6,7 @@ Everything is tried at once, so that a place that does not answer delays no othe
 from __future__ import annotations
 
 import shlex
+import ssl
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from functools import partial
@@ -28,6 +29,7 @@ from clusterspec.text import listed
 
 _SECONDS = 8.0
 _API = "the Kubernetes API"
+_STAGING = "acme-staging-v02.api.letsencrypt.org"
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -97,6 +99,13 @@ def _checks(inventory: Inventory) -> Iterator[Check]:
     places = vantages.open_all(inventory)
     yield Check(_API, ExistingProvider(inventory).check, uses=frozenset({"api", "target"}))
     yield from _places(inventory, places)
+    if inventory.acme and inventory.acme.chosen.host == _STAGING and not inventory.acme.chosen.roots:
+        yield Check(
+            "the roots of the staging environment",
+            _trusts_staging,
+            f"save them from letsencrypt.org/docs/staging-environment, as acme.{inventory.acme.environment}.roots",
+            uses=frozenset({"acme"}),
+        )
     for program in PROGRAMS:
         if program.place in places and program.when(inventory):
             yield _program(program, places[program.place])
@@ -127,6 +136,11 @@ def _checks(inventory: Inventory) -> Iterator[Check]:
             partial(power.is_on, inventory.nodes[0].name),
             uses=frozenset({"power"}),
         )
+
+
+def _trusts_staging() -> None:
+    if not any("(STAGING)" in str(one["subject"]) for one in ssl.create_default_context().get_ca_certs()):
+        raise FileNotFoundError("this machine does not trust them, so no website can be verified")
 
 
 def _places(inventory: Inventory, places: dict[str, Vantage]) -> Iterator[Check]:

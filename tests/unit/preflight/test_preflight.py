@@ -15,6 +15,7 @@ import tomli_w
 from clusterspec import rbac as rights
 from clusterspec.inventory import load
 from clusterspec.inventory.__main__ import main
+from clusterspec.inventory.services import Acme
 from clusterspec.preflight import checks, table
 from clusterspec.preflight.specification import Collecting, Needs, Specification
 from clusterspec.preflight.wanted import PROGRAMS
@@ -171,3 +172,15 @@ def test_an_invalid_inventory_is_reported_with_all_its_errors(
     (tmp_path / "mine.toml").write_text("schema = 2\n")
     assert main(["check", str(tmp_path / "mine.toml")]) == 2
     assert "mine.toml: schema: found 2; allowed: 1" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize("roots", [None, Path("staging.pem")])
+def test_staging_needs_its_roots(cluster: tuple[Path, paper.Objects], roots: Path | None) -> None:
+    acme = Acme("letsencrypt", "staging")
+    acme = replace(acme, staging=replace(acme.staging, roots=roots))
+    inventory = replace(load(cluster[0]), acme=acme)
+    specification = Specification(inventory, {"verified": Needs("certificates", ("acme",), (), frozenset())})
+    rows = table.rows(table.needed(checks.run(inventory), specification), specification)
+    assert [(cost, "acme.staging.roots" in change) for _, _, cost, change in rows] == (
+        [] if roots else [("certificates (all 1)", True)]
+    )
