@@ -10,6 +10,7 @@ from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import Known
 from clusterspec.discovery.reading import place
+from clusterspec.discovery.workloads import Workload
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 Reference = tuple[str, str, str]
@@ -22,11 +23,13 @@ class Sought:
 
     product: of the namespace. variable: of the environment of its pods that comes from a Secret.
     secret: "NAME/KEY". Both are regular expressions, the best match first.
+    used: only a Secret that its pods have.
     """
 
     product: str
     variable: tuple[str, ...] = ()
     secret: tuple[str, ...] = ()
+    used: bool = False
 
 
 SOUGHT = {
@@ -45,7 +48,8 @@ SOUGHT = {
     "harbor-admin": Sought("harbor", ("harbor_admin_password",), (".*/harbor_admin_password",)),
     "grafana-admin": Sought("grafana", ("gf_security_admin_password",), ("grafana.*/admin-password",)),
     "vault-root": Sought("vault", (), (".*/vault-root", ".*/root[-_]?token")),
-    "matrix-registration": Sought("matrix", (), (".*registration.*/.*",)),
+    # Synapse's chart makes a value of its own, whatever other Secret has this name.
+    "matrix-registration": Sought("matrix", (), (".*registration.*/.*",), used=True),
 }
 """By the name in the inventory; those of the identity provider's administration by the product."""
 CLIENT_SECRET = (
@@ -107,11 +111,22 @@ def _found(known: Known, sought: Sought) -> Reference | None:
         for name, reference in used.items():
             if re.fullmatch(pattern, name, re.IGNORECASE):
                 return reference
+    had = {name for _, name, _ in used.values()} | set(_mounted(workload))
+    offered = [one for one in _references(known, workload.namespace) if one[1] in had or not sought.used]
     for pattern in sought.secret:
-        for reference in sorted(_references(known, workload.namespace)):
+        for reference in sorted(offered):
             if re.fullmatch(pattern, "/".join(reference[1:]), re.IGNORECASE):
                 return reference
     return None
+
+
+def _mounted(workload: Workload) -> Iterator[str]:
+    """Yield the names of the Secrets that the pods have as a whole."""
+    for volume in parts(workload.pod, "volumes"):
+        yield str(part(volume, "secret").get("secretName"))
+        yield from (str(part(one, "secret").get("name")) for one in parts(volume, "projected", "sources"))
+    for container in workload.containers:
+        yield from (str(part(one, "secretRef").get("name")) for one in parts(container, "envFrom"))
 
 
 def _references(known: Known, namespace: str) -> Iterator[Reference]:

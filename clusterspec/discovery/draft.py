@@ -52,6 +52,7 @@ _FIXED = (
     platform.of_registry,
     platform.of_probe,
     platform.of_services,
+    platform.of_websites,
     observability.of_metrics,
     observability.of_logs,
     observability.of_traces,
@@ -235,4 +236,4 @@ def _unseen(chosen: Mapping[str, Fact]) -> Iterator[Fact]:
 def _rest() -> str:
     """The part of the example that no cluster knows: what the suite may do, and its nights."""
     text = EXAMPLE.read_text(encoding="utf-8")
-    return text[text.index("# What else the suite may do") :]
+    return text[text.index("# What else the suite may do") : text.index("\n# The layers of the checkout")]

@@ -17,7 +17,9 @@ _LOGIN = {"identity": "git-key", "known_hosts": "git-known-hosts", "password": "
 def of_flux(known: Known) -> Iterator[Fact]:
     """The table [gitops], and the credentials for the repository."""
     repositories = {place(one): one for one in known.reading.of("gitrepositories")}
-    for root in filter(_is_root, known.reading.of("kustomizations")):
+    roots = filter(_is_root, known.reading.of("kustomizations"))
+    # One that was applied by hand has no owner either, but it does not apply itself.
+    for root in sorted(roots, key=lambda one: OWNER not in part(one, "metadata", "labels")):
         namespace, name = place(root)
         reference = part(root, "spec", "sourceRef")
         source = (str(reference.get("namespace") or namespace), str(reference.get("name")))

@@ -17,6 +17,8 @@ from clusterspec.probes.web import ingresses
 _DEFAULT_PODS = "app.kubernetes.io/name=ingress-nginx,app.kubernetes.io/component!=admission-webhook"
 _SNAPSHOTS: Mapping[str, str] = {"etcd": "etcdctl.*snapshot save", "vault": "raft snapshot save"}
 """The command of the CronJob that takes the snapshots of each store."""
+_WEBSITES: Mapping[str, str] = {"vectorim/element-web": "element", "firecrawl/firecrawl": "firecrawl"}
+"""The name in the inventory, by the image."""
 
 
 def of_services(known: Known) -> Iterator[Fact]:
@@ -40,15 +42,38 @@ def of_services(known: Known) -> Iterator[Fact]:
         yield Fact("services.test-app.workload", workload.name)
 
 
+def of_websites(known: Known) -> Iterator[Fact]:
+    """Websites that come with a product, or without a label that tells them from its other workloads."""
+    matrix = known.products.get("matrix")
+    for host in hosts_of(known.reading, matrix) if matrix else ():
+        if matrix and host != known.host("matrix"):
+            yield from _website("federation", matrix, host, public=True)
+    for workload in known.workloads:
+        for name in (_WEBSITES[image] for image in workload.images if image in _WEBSITES):
+            for host in hosts_of(known.reading, workload)[:1]:
+                yield from _website(name, workload, host, public=name == "element")
+
+
+def _website(name: str, workload: Workload, host: str, *, public: bool) -> Iterator[Fact]:
+    yield Fact(f"services.{name}.namespace", workload.namespace, str(workload))
+    yield Fact(f"services.{name}.host", host)
+    if workload.name != name:
+        yield Fact(f"services.{name}.workload", workload.name)
+    if public:
+        yield Fact(f"services.{name}.public_paths", ["/"], "Matrix has a login of its own")
+
+
 def _test_website(known: Known) -> tuple[Workload, str] | None:
     """Return a website that is no known product, and is called a test, with its host."""
     products = {(one.namespace, one.name) for one in known.products.values()}
     for workload in known.workloads:
         hosts = hosts_of(known.reading, workload)
+        # The zone's own name may have the word too.
+        words = (workload.name, workload.namespace, *(host.partition(".")[0] for host in hosts))
         if (
             hosts
             and (workload.namespace, workload.name) not in products
-            and any("test" in word for word in (workload.name, workload.namespace, *hosts))
+            and any("test" in word for word in words)
         ):
             return workload, hosts[0]
     return None

@@ -53,12 +53,13 @@ def built(owner: Inventory) -> Objects:
         if (found := credential.kubernetes_secret) and name:
             known = objects.get(("/api/v1/secrets", found.namespace, found.name), {}).get("data", {})
             _put(objects, "v1/Secret", found.namespace, found.name, data={**known, found.key: ""})
+    _put(objects, "v1/Secret", "matrix", "synapse-registration-secret", data={"secret": ""})  # no pod has it
     _flux(objects, owner)
     _monitoring(objects)
     assert owner.acme
     assert owner.storage
     issuer = _put(objects, "cert-manager.io/v1/ClusterIssuer", "", owner.acme.issuer)
-    issuer["spec"] = {"acme": {"server": owner.acme.production.directory}}
+    issuer["spec"] = {"acme": {"server": owner.acme.chosen.directory}}
     default = {"storageclass.kubernetes.io/is-default-class": "true"}
     _put(objects, "storage.k8s.io/v1/StorageClass", "", owner.storage.class_name, annotations=default)
     return objects
@@ -153,8 +154,8 @@ def _flux(objects: Objects, owner: Inventory) -> None:
     }
     label = {"kustomize.toolkit.fluxcd.io/name": given.kustomization}
     kind = "kustomize.toolkit.fluxcd.io/v1/Kustomization"
-    for name in (given.kustomization, "applications"):
-        found = _put(objects, kind, given.namespace, name, labels=label)
+    for name in ("by-hand", given.kustomization, "applications"):
+        found = _put(objects, kind, given.namespace, name, labels={} if name == "by-hand" else label)
         found["spec"] = {"path": f"./{name}", "sourceRef": {"kind": "GitRepository", "name": given.source}}
 
 
@@ -177,12 +178,13 @@ def _workload(
     if found.host and name not in {
         "harbor-registry",
         "authentik-worker",
-        "element-web",
+        "firecrawl-firecrawl-worker",
         "operator-vault-operator",
     }:
         path = {"path": "/", "backend": {"service": {"name": name}}}
         ingress = _put(objects, "networking.k8s.io/v1/Ingress", found.namespace, name)
-        ingress["spec"] = {"rules": [{"host": found.host, "http": {"paths": [path]}}]}
+        hosts = [owner.cluster.domain, found.host] if service == "matrix" else [found.host]
+        ingress["spec"] = {"rules": [{"host": host, "http": {"paths": [path]}} for host in hosts]}
     if service in RELEASES:
         release = _put(objects, "helm.toolkit.fluxcd.io/v2/HelmRelease", found.namespace, service)
         release["spec"] = {"values": RELEASES[service]}

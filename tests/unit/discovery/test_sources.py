@@ -39,9 +39,11 @@ def test_the_products_are_recognised_as_their_charts_install_them(tmp_path: Path
         place = Town(printed="[]", ports={vip: moved(tmp_path / "kubeconfig", vip)})
         made = draft(Sources(tmp_path / "kubeconfig", place, tmp_path / "mine.toml"))
     found = measure(checked(tomllib.loads(made.text), tmp_path / "mine.toml"), owner)
-    # The example leaves out the names that only faults need.
-    wrong = {key for key in found.wrong if key not in GIVEN and not key.endswith(".workload")}
-    assert wrong == set(), str(found)
+    assert found.wrong.keys() - set(GIVEN) == set(), str(found)
+    assert [key for key in found.missing if key.startswith("services.")] == [
+        "services.gitea.upload_megabytes"
+    ]
+    assert "rebuild.layers" not in made.text, "the layers of the example are not those of every cluster"
     assert found.shares[0] >= 0.8, str(found)
     assert [
         key for key in found.missing if key.startswith(("metrics.", "alerts.", "logs.", "dashboards."))

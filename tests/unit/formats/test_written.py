@@ -93,7 +93,7 @@ def test_names_and_versions_as_programs_print_them(read):
 
 def test_a_zone_may_expire_after_more_than_a_month(tmp_path):
     text = (Path(__file__).parents[3] / "inventories/example-live.toml").read_text()
-    (tmp_path / "home.toml").write_text(text.replace('expire = "168h"', 'expire = "1000h"'))
+    (tmp_path / "home.toml").write_text(text.replace("[dns]\n", '[dns]\nexpire = "1000h"\n'))
     assert load(tmp_path / "home.toml").dns.expire == 3_600_000
 
 

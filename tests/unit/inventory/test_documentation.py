@@ -1,30 +1,12 @@
-"""The project's inventories contain every key and every name."""
+"""The project's inventories contain every name of a wait."""
 
 import re
 import tomllib
 from pathlib import Path
 
-from clusterspec.inventory import checks_access, grammar, reference
+from clusterspec.inventory import checks_access
 
 INVENTORIES = Path(__file__).parents[3] / "inventories"
-LAB_ONLY = {
-    "Cluster": {"variants"},
-    "VantageSpec": {"namespace", "nameservers", "whole"},
-    "Capabilities": {"rebuild", "processes"},
-}
-
-
-def test_the_example_shows_every_key_of_every_section() -> None:
-    """All sections except those that only a lab has."""
-    text = (INVENTORIES / "example-live.toml").read_text()
-    missing = [
-        f"{table.__name__}.{name}"
-        for table in reference.tables()
-        for name, key in grammar.keys(table).items()
-        if not [*reference.tables(key.hint)] and name not in LAB_ONLY.get(table.__name__, ())
-        if not re.search(rf"^(# )?.*\b{name}\b( *=|\])", text, re.MULTILINE)
-    ]
-    assert missing == []
 
 
 def patience_used_in(*packages: str) -> set[str]:
@@ -42,11 +24,3 @@ def test_every_patience_of_the_bootstrap_is_in_the_lab_s_inventory() -> None:
     used = patience_used_in("provisioning/lab/units")
     assert used
     assert used - set(tomllib.loads((INVENTORIES / "lab.toml").read_text())["timeouts"]) == set()
-
-
-def test_lab_and_example_wait_by_the_same_names() -> None:
-    """Both have the names that steps use; the lab has those of its own bootstrap besides."""
-    lab, live = (
-        tomllib.loads((INVENTORIES / name).read_text()) for name in ("lab.toml", "example-live.toml")
-    )
-    assert set(live["timeouts"]) <= set(lab["timeouts"])

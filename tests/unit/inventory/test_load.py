@@ -127,7 +127,9 @@ def test_the_lab_has_the_addresses_of_the_roadmap() -> None:
 
 def test_the_live_cluster_is_the_lab_with_other_surroundings() -> None:
     live, lab = (load(ROOT / "inventories" / name) for name in ("example-live.toml", "lab.toml"))
-    assert (live.nodes, live.vips, live.pools, live.routes) == (lab.nodes, lab.vips, lab.pools, lab.routes)
+    assert (live.nodes[:-1], live.vips, live.routes) == (lab.nodes, lab.vips, lab.routes)
+    assert live.nodes[-1].name == "worker2"
+    assert [each.name for each in live.pools] == [each.name for each in lab.pools]
     # The names that features use, and the host names; namespaces may differ.
     hosts = [{name: service.host for name, service in each.services.items()} for each in (live, lab)]
     del hosts[1]["flux-receiver"]  # the platform's Flux only polls

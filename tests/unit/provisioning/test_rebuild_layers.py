@@ -56,7 +56,7 @@ def test_the_example_fits():
     assert [each for each in ADDRESSES if matches(each, rebuild["protected"])] == []
     assert layer["most"] == len(ADDRESSES)
     assert {each for each in ADDRESSES if matches(each, layer["volatile"])} == {*of_nodes(*CHANGING), COMMIT}
-    assert not matches(CLEAN_UP, layer["forgets"])
+    assert not matches(CLEAN_UP, layer.get("forgets", []))
     assert [each for each in ADDRESSES if matches(each, [machines["resources"]])] == of_nodes(f"{VM}.vm")
     assert machines["ids"] == [str(each) for each in NODES.values()]
 

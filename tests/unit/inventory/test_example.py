@@ -1,0 +1,72 @@
+"""`inventories/example-live.toml` is short, and has what the owner's first run depends on."""
+
+import base64
+import os
+import re
+import tomllib
+from pathlib import Path
+
+import pytest
+
+from clusterspec import paths, suites
+from clusterspec.inventory import InventoryErrors, load
+from clusterspec.inventory.load import checked
+from clusterspec.provisioning import credentials
+from clusterspec.runner import scenarios
+
+FILE = paths.INVENTORIES / "example-live.toml"
+EXAMPLE = load(FILE)
+
+
+def places(table):
+    for key, value in [*table.items()]:
+        yield table, key
+        if isinstance(value, dict):
+            yield from places(value)
+
+
+def test_no_key_can_be_left_out():
+    document, needless = tomllib.loads(FILE.read_text()), []
+    for table, key in places(document):
+        value = table.pop(key)
+        try:
+            if checked(document, FILE) == EXAMPLE:
+                needless.append(key)
+        except InventoryErrors:
+            pass
+        table[key] = value
+    assert needless == ["schema"]
+
+
+def test_it_loads_with_all_that_is_commented_out(tmp_path, monkeypatch):
+    monkeypatch.setenv("HOME", str(tmp_path))
+    for layer in ("00-persistent-auth", "01-infrastructure", "02-services"):
+        (tmp_path / "cluster/terraform" / layer).mkdir(parents=True)
+    (tmp_path / "staging.pem").touch()
+    text = re.sub(r"(?m)^# (\[[\w.\[]+\]+|\w+ = .*)$", r"\1", FILE.read_text())
+    (tmp_path / "inventory.toml").write_text(text)
+    found = load(tmp_path / "inventory.toml")
+    assert found.public_roots == tmp_path / "staging.pem"
+    assert len(found.rebuild.machines.ids) == len(found.nodes) == 6
+
+
+def test_what_is_planned_exists_and_is_no_login_of_the_next_steps():
+    named = scenarios.named(paths.FEATURES, lambda: EXAMPLE)
+    found = {
+        word: [str(one) for one in named if suites.selects(word, one)] for word in EXAMPLE.cluster.planned
+    }
+    assert [word for word, ids in found.items() if not ids] == []
+    planned = {each for ids in found.values() for each in ids}
+    assert {"snapshot-age[etcd]", "new-image-through-cache", "sso-user[Matrix]"} <= planned
+    assert [each for each in planned if "Gitea" in each or "Harbor" in each] == []
+
+
+@pytest.mark.parametrize("lines", [[], ["## Registration ##", ""]])
+def test_the_registration_secret_is_one_line_of_the_settings(tmp_path: Path, monkeypatch, lines):
+    settings = "\n".join(
+        [*lines, 'registration_shared_secret: "Zq7word"', "database:", '  password: "other"']
+    )
+    (tmp_path / "kubectl").write_text(f"#!/bin/sh\nprintf {base64.b64encode(settings.encode()).decode()}\n")
+    (tmp_path / "kubectl").chmod(0o755)
+    monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
+    assert credentials.secret(EXAMPLE, "matrix-registration", lambda *_: {}).reveal() == "Zq7word"
