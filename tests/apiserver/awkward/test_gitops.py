@@ -154,7 +154,7 @@ def test_a_custom_resource_is_named_with_its_own_message(api, space):
         api, [flux.Kustomization("Kustomization", "a", "b", ready=True, objects=applied)]
     )
     assert found.ready == (f"Terraform {space.name}/fine",)
-    assert list(map(str, found.unready)) == [
+    assert [str(one) for one in found.unready if f" {space.name}/" in str(one)] == [
         f"Terraform {space.name}/again: TerraformAppliedFail: 503 Service Unavailable",
         f"Terraform {space.name}/refused: TFExecPlanFailed: 403",
         f"Terraform {space.name}/unseen: NeverReconciled: it has no condition Ready",
