@@ -75,6 +75,25 @@ class Strict(Inventory):
         return cls(**_values(inventory) | tables) if tables else cast("Strict", inventory)
 
 
+@dataclasses.dataclass(frozen=True, slots=True)
+class _Omitted:
+    """A section that raises ``LeftOut`` only when one of its keys is read."""
+
+    _name: str
+
+    def __bool__(self) -> bool:
+        return False
+
+    def __getattr__(self, key: str) -> Any:
+        if key.startswith("_"):
+            raise AttributeError(key)
+        raise LeftOut(f"[{self._name}]")
+
+
+_SELDOM_THERE = frozenset({"metrics", "alerts", "logs", "traces", "dashboards"})
+"""`dataclasses.replace`, `repr` and `==` read every section, and must work for a platform without these."""
+
+
 class Planned(Strict):
     """An inventory that also raises ``LeftOut`` when a section is read that its file omits."""
 
@@ -102,6 +121,8 @@ class Planned(Strict):
 
         def __getattribute__(self, name: str) -> Any:
             value = super().__getattribute__(name)
+            if value is None and name in _SELDOM_THERE:
+                return _Omitted(name)
             if value is None and name in Planned.__annotations__:
                 raise LeftOut(f"[{name}]")
             if name in {"nodes", "pools"} and not value:
@@ -118,7 +139,8 @@ def as_written(inventory: Inventory) -> Inventory:
 
 def _values(table: Any) -> dict[str, Any]:
     """The fields of a table as its file has them."""
-    return {each.name: object.__getattribute__(table, each.name) for each in dataclasses.fields(table)}
+    found = {each.name: object.__getattribute__(table, each.name) for each in dataclasses.fields(table)}
+    return {name: None if isinstance(value, _Omitted) else value for name, value in found.items()}
 
 
 def _partial_tables(inventory: Inventory) -> dict[str, Any]:

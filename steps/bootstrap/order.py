@@ -62,11 +62,16 @@ def _later(first: Phase | None, then: Phase | None) -> float:
 
 @then("no pod of Vault, the identity provider or an application lacked a Secret or ConfigMap")
 def nothing_was_missing(api: Api, inventory: Planned, namespaces_of: NamespacesOf, record: Recorder) -> None:
-    namespaces = sorted(set(namespaces_of("identity", "vault", *inventory.relying_parties).values()))
-    started = {pod.namespace for pod in kubernetes.pods(api)}
-    assert not (empty := sorted(set(namespaces) - started)), f"no pod has started in {', '.join(empty)}"
+    namespaces = _with_pods(api, set(namespaces_of("identity", "vault", *inventory.relying_parties).values()))
     waited = record("what pods lacked", {one: restarts.waited_for(api, one) for one in namespaces})
     assert waited == dict.fromkeys(namespaces, ())
+
+
+def _with_pods(api: Api, namespaces: set[str]) -> list[str]:
+    """The witness: a pod that was never created lacks nothing."""
+    empty = namespaces - {pod.namespace for pod in kubernetes.pods(api)}
+    assert not empty, f"no pod has started in {', '.join(sorted(empty))}"
+    return sorted(namespaces)
 
 
 @then("no container has restarted, init containers included")

@@ -55,8 +55,7 @@ def flux_has_finished(api: Api, inventory: Planned, eventually: Wait) -> None:
 def new_user_signs_in(
     relying_party: GetParty, people: People, sign_in: SignIn, eventually: Wait, record: Recorder, name: str
 ) -> None:
-    party = _reachable(relying_party(name), eventually)
-    person = people.make()
+    party, person = _reachable(relying_party(name), eventually), people.make()
     outcome = record(f"the login to {name}", sign_in(party, person).returns(), party.internet)
     assert outcome == SignedIn(party.username_of(person)), str(outcome)
 

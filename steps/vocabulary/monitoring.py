@@ -57,10 +57,9 @@ class Monitoring:
     @property
     def dashboards(self) -> Backend:
         """Grafana, as its administrator."""
-        table, _ = self.inventory.dashboards, self.inventory.credentials["grafana-admin"]
-        login = (
-            f"{table.administrator}:{self.credential('grafana-admin').read_text(encoding='utf-8').strip()}"
-        )
+        table = self.inventory.dashboards
+        user, _ = table.administrator, self.inventory.credentials["grafana-admin"]
+        login = f"{user}:{self.credential('grafana-admin').read_text(encoding='utf-8').strip()}"
         headers = {"Authorization": f"Basic {base64.b64encode(login.encode()).decode()}"}
         return Backend(self.api, table.service, table.port, headers=headers)
 

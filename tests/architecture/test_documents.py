@@ -30,13 +30,17 @@ def test_no_package_but_those_of_faults_and_causes_names_a_scenario() -> None:
         if package not in {"diagnosis", "faults", "fixtures", "runner"}
         for above in ("", "clusterspec/")
     )
+    # It gives a file's findings the verdicts of scenarios, without running them.
+    offline = "clusterspec/health/judging.py"
     ids = {
         found
         for path in features()
         for found in re.findall(r"@id:([\w-]+)", path.read_text(encoding="utf-8"))
     }
     assert {
-        name: found & ids for name, found in words().items() if name.startswith(others) and found & ids
+        name: found & ids
+        for name, found in words().items()
+        if name.startswith(others) and name != offline and found & ids
     } == {}
 
 

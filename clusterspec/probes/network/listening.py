@@ -10,6 +10,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
 _LISTEN = "0A"
+_END = "clusterspec-read"
 
 
 def ports(machine: Vantage) -> tuple[int, ...]:
@@ -24,8 +25,9 @@ def programs(machine: Vantage) -> frozenset[str]:
 
 
 def _read(machine: Vantage, what: str, pattern: str) -> str:
-    # cat fails for a process that has ended meanwhile.
-    done = machine.run(["sh", "-c", f"cat {pattern}"])
-    if not done.stdout:
+    # A process may end meanwhile, and a kernel may lack IPv6.
+    done = machine.run(["sh", "-c", f"cat {pattern} 2>/dev/null; echo {_END}"])
+    read = done.stdout.removesuffix(f"{_END}\n")
+    if done.returncode or read in {"", done.stdout}:
         raise CannotObserve(what, machine.name, str(done))
-    return done.stdout
+    return read

@@ -16,12 +16,14 @@ import requests
 
 from clusterspec.probes.cluster import access
 from clusterspec.probes.cluster.apiserver import ApiHealth, WriteRefused
+from clusterspec.probes.findings import Finding
 from clusterspec.probes.gitops.flux import Download
 from clusterspec.probes.leftovers import Leftovers
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.nameservers.notify import Capture, Traffic
 from clusterspec.probes.nameservers.transfer import CutAfterOpening, RefusedTransfer, Stalled
 from clusterspec.probes.network.tcp import Connected
+from clusterspec.probes.observability.servers import Failed
 from clusterspec.probes.oidc import signin
 from clusterspec.probes.oidc.discovery import Discovery
 from clusterspec.probes.oidc.relying_party import Refusal
@@ -31,6 +33,7 @@ from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.pki.expiry import Validity
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.planned import Answered
+from clusterspec.probes.recovery.acme import Account
 from clusterspec.probes.web import pages
 from clusterspec.probes.web.exposure import Visit
 from clusterspec.probes.web.http import Response
@@ -52,8 +55,13 @@ NOT_CALLED: Mapping[str, tuple[str, str]] = {
     "probes.http.session": ("returns a client that has sent nothing", "test_http.py"),
     "probes.node.pod_host": ("returns a host that has run nothing", "test_node.py"),
     "probes.node.shell_host": ("returns a host that has run nothing", "test_node.py"),
+    "probes.observability.deliveries.inbox": (
+        "returns a client that has sent nothing",
+        "test_observability.py",
+    ),
     "probes.oidc.keycloak.asks": ("reads a page that was requested before", "test_oidc.py"),
     "probes.pools.dial_from": ("changes a client that has sent nothing", "test_http.py"),
+    "probes.secret_stores.vault_reader.reading": ("returns a client that has sent nothing", "test_vault.py"),
     "probes.sessions.session": ("returns a connection, on which nothing was sent", "test_sessions.py"),
 }
 """Functions without an outcome of their own: why, and their test in `tests/unit/probes`."""
@@ -144,6 +152,10 @@ def failed(value: object, outcome: Outcome) -> bool:  # noqa: C901, PLR0911, PLR
             return value.failure != ""
         case Leftovers():
             return not value.nothing
+        case Finding():
+            return True
+        case Account():
+            return value.refusal != ""
         case Traffic():
             return value.others == 0
         case str():  # the output itself
@@ -160,8 +172,11 @@ def is_wrong(got: Got, outcome: Outcome) -> bool:
     if any(fnmatch(got.name, name) and fnmatch(outcome.name, of) for name, of in LEGITIMATE):
         return False
     if got.raised:
-        removes = got.name.endswith(".remove")
-        return not isinstance(got.value, (CannotObserve, OSError, *UNEXPECTED) if removes else CannotObserve)
+        # Their callers in `resources` turn these errors into verdicts.
+        administers = got.name.endswith((".remove", ".audit.settings", ".audit.ends"))
+        return not isinstance(
+            got.value, (CannotObserve, Failed, *((OSError, *UNEXPECTED) if administers else ()))
+        )
     return not failed(got.value, outcome)
 
 

@@ -13,6 +13,8 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any
 
+import dns.message
+
 from clusterspec import aliases, applications, probes
 from clusterspec.inventory import RelyingParty
 from clusterspec.probes.cluster.access import Identity
@@ -24,6 +26,9 @@ from clusterspec.probes.cluster.resources import Served
 from clusterspec.probes.gitops.flux import Source
 from clusterspec.probes.gitops.git import Remote
 from clusterspec.probes.nodes.node import shell_host
+from clusterspec.probes.observability.retention import Usage
+from clusterspec.probes.observability.servers import Server
+from clusterspec.probes.observability.traces import Trace
 from clusterspec.probes.oidc.relying_party import Access
 from clusterspec.probes.oidc.tokens import Client
 from clusterspec.probes.oidc.walk import Page, Walker
@@ -94,13 +99,16 @@ ARGUMENTS: Mapping[str, object] = {
     "kind": "keycloak",
     "kustomizations": (),
     "method": "GET",
+    "metrics": None,
     "name": "Radarr",
     "namespaces": {"cert-manager": "cert-manager"},
     "page": Page(f"https://{HOST}/if/flow/login/", 200, {}, LOGIN),
     "party": RelyingParty("app", URL, URL, ("openid",), "email", role="people"),
     "password": "pw",
+    "product": "prometheus",
     "places": {"one": "192.0.2.1"},
     "port": 443,
+    "question": dns.message.make_query(HOST, "A"),
     "questions": ((HOST, "A"),),
     "rdtype": "A",
     "remote": Remote(URL),
@@ -109,10 +117,13 @@ ARGUMENTS: Mapping[str, object] = {
     "since": NOW,
     "source": Source("GitRepository", "ns", "name", ready=True, artifact="http://source.ns.svc/name.tar.gz"),
     "snapshot": Snapshot("/snapshots/a.db", 1, NOW),
+    "trace": Trace.new(),
+    "usage": Usage("Service ns/name", 1.0, 1.0),
     "username": "anna",
+    "volumes": {"PersistentVolumeClaim ns/name": {"hostPath": {"path": "/data"}}},
 }
 """By the name of the parameter; any other text is "name"."""
-URLS = frozenset({"endpoint", "issuer", "jwks_uri", "token_endpoint", "url"})
+URLS = frozenset({"directory", "endpoint", "issuer", "jwks_uri", "origin", "token_endpoint", "url"})
 
 
 def modules() -> Iterator[ModuleType]:
@@ -167,6 +178,11 @@ def _arguments(function: Callable[..., object], place: Place) -> Iterator[tuple[
             yield name, FROM[_kind(parameter)](place)
         elif _kind(parameter) == "Served":
             yield name, Served("Widget", "example.com", "/apis/example.com/v1", "widgets", namespaced=True)
+        elif _kind(parameter) == "Server" and name == "server":
+            yield (
+                name,
+                Server("Service ns/name", place.vantage, f"http://{HOST}", namespace="ns", claims=("data",)),
+            )
         elif name in files:
             yield name, files[name]
         elif name in {"timeout", "idle", "within"}:

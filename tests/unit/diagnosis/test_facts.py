@@ -28,10 +28,18 @@ from clusterspec.probes.web.http import Response
 
 LEFT_OUT = {
     "probes.browser.site.Held": "holds cookies",
+    "probes.cluster.forwarding.Forwarded": "a way to look",
     "probes.cluster.kubeconfig._Copy": "a file in memory, no observation",
     "probes.etcd.Certificates": "files of the caller, no observation",
     "probes.git.Remote": "given by the caller, with the files of its login",
     "probes.network.socks.Proxied": "a way to look",
+    "probes.observability.deliveries.Followed": "a way to look",
+    "probes.observability.grafana._Dashboard": "within one probe",
+    "probes.observability.logs.Loki": "a way to look",
+    "probes.observability.logs.VictoriaLogs": "a way to look",
+    "probes.observability.servers.Backend": "a way to look",
+    "probes.observability.servers.Server": "a way to look",
+    "probes.observability.shipping.Pipeline": "a way to look",
     "probes.oidc.signin.LoginPage": "of its page only the status is recorded",
     "probes.oidc.tokens.Client": "given by the caller, with its secret",
     "probes.pinned.Pinned": "a way to look",

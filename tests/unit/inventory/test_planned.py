@@ -9,6 +9,7 @@ from typing import get_args, get_type_hints
 import pytest
 
 from clusterspec.inventory import Inventory, LeftOut, Planned, Strict, load, write
+from clusterspec.inventory.planned import as_written
 from clusterspec.reports.model import Verdict
 from clusterspec.runner import verdicts
 
@@ -30,6 +31,14 @@ def test_a_section_that_is_there_is_the_file_s() -> None:
         if getattr(inventory, each.name) is not None:
             assert getattr(planned, each.name) == getattr(inventory, each.name)
     assert planned.controlplanes == inventory.controlplanes
+
+
+def test_a_platform_without_traces_can_be_copied_and_compared():
+    inventory = dataclasses.replace(load(GOOD / "with_everything.toml"), traces=None)
+    copy = dataclasses.replace(Planned.of(inventory))
+    assert as_written(copy) == inventory
+    with pytest.raises(LeftOut, match=r"^the inventory has no \[traces\]$"):
+        _ = copy.traces.service
 
 
 def test_only_what_may_be_left_out_is_asked_for() -> None:

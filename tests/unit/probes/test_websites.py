@@ -10,12 +10,13 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
+from urllib.parse import urlencode
 
 import pytest
 from cryptography.hazmat.primitives import serialization
 
 from clusterspec.probes.cluster import storage
-from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.cluster.kubeapi import NOT_OURS, Api
 from clusterspec.probes.cluster.storage import Claim, Deployment, StorageClass, Volume
 from clusterspec.probes.network.pinned import Pinned
 from clusterspec.probes.outcomes import CannotObserve
@@ -239,10 +240,11 @@ def test_reads_issuers(api: Api, web: WebServer) -> None:
         {"http01": {"ingress": {}}},
     ]
     acme = {"spec": {"acme": {"server": "https://acme.example/dir", "solvers": solvers}}}
-    web.replies[f"{MANAGER}/clusterissuers?limit=500"] = listed(
+    owners = f"?limit=500&{urlencode({'labelSelector': NOT_OURS})}"
+    web.replies[f"{MANAGER}/clusterissuers{owners}"] = listed(
         {**acme, "metadata": {"name": "prod"}, "status": ready("True")}
     )
-    web.replies[f"{MANAGER}/issuers?limit=500"] = listed(named("own") | {"status": ready("False", "ErrInit")})
+    web.replies[f"{MANAGER}/issuers{owners}"] = listed(named("own") | {"status": ready("False", "ErrInit")})
     prod, own = cert_manager.issuers(api)
     assert (own, str(own)) == (Issuer("own", ready=False, namespace="shop"), "shop/own: not Ready (ErrInit)")
     assert prod.solvers == (Solver("DNS-01 by rfc2136", ("example",)), Solver("HTTP-01 by ingress"))
