@@ -71,6 +71,9 @@ def k3s_node(server, name="nuc.home.example.org"):
         ],
     }
     server.set_status(f"/api/v1/nodes/{name}", status)
+    # The API server taints a new node as not ready, and no controller runs that would lift it.
+    node = server.request("GET", f"/api/v1/nodes/{name}")
+    server.request("PUT", f"/api/v1/nodes/{name}", node | {"spec": spec})
     return f"/api/v1/nodes/{name}"
 
 

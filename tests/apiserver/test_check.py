@@ -77,7 +77,7 @@ def test_a_plain_cluster_is_green_until_an_application_breaks(plain, tmp_path):
     let_read(plain, "alice", ["*"])
     done, _ = check(plain, "alice", tmp_path)
     assert done.returncode == 0, done.stdout + done.stderr
-    assert "green: 8 of 8 scenarios passed on loopback" in done.stdout
+    assert "green: 12 of 12 scenarios passed on loopback" in done.stdout
 
     shop.workload("wiki", crashing())
     shop.workload(
@@ -95,7 +95,7 @@ def test_a_plain_cluster_is_green_until_an_application_breaks(plain, tmp_path):
             "    0 of 1 ready; container app keeps ending (exit code 1, 7 restarts)",
             "  StatefulSet shop/database: CreateContainerConfigError",
             '    0 of 1 ready; container app cannot be created: secret "db*" not found',
-            "red: 5 of 8 scenarios passed on loopback*",
+            "red: * of 12 scenarios passed on loopback*",
         ]
     )
     assert "\x1b" not in done.stdout

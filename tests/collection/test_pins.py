@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import dataclasses
+
 import pytest
 
 from tests.collection.conftest import FEATURE, STEPS, Suite
@@ -178,7 +180,9 @@ def test_a_known_failure_makes_no_run_red_while_its_incident_is_seen_and_one_tha
     pots.add("water/leak", steps=STEPS.replace("> 90", "> 900"))
     pots.pin(f"{KETTLE}: run", f"{POT}: run", "water-leak-3: known-failure a-leak")
     assert pots.run().ret == 1
-    monkeypatch.setattr("clusterspec.fixtures.recording.Naming.causes", lambda _naming, _red: ("a-leak",))
+    monkeypatch.setattr(
+        "clusterspec.fixtures.recording.named", lambda red, *_: dataclasses.replace(red, causes=("a-leak",))
+    )
     result = pots.run()
     assert result.ret == 0, result.stdout.str()
     assert "2 pass, 1 known failure" in result.stdout.str()
