@@ -188,7 +188,7 @@ def _definition(api: Api, kind: Served, item: JsonObject, served: list[Served]) 
 def _secrets(api: Api, path: str, *, keys: bool) -> list[JsonObject]:
     only = _SELECTORS["Secret"]
     if keys:
-        return [{"data": {}, **one} for one in Api.list(api, "the secrets", path, **only)]
+        return [{"data": {}, **one} for one in Api.list(api, "the secrets", path, metadata=False, **only)]
     # A table without objects has no namespaces, so each is asked; even metadata can quote the values.
     if "/namespaces/" in path:
         return _names_of_secrets(api, path.split("/")[-2])

@@ -6,6 +6,7 @@ import math
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
+from typing import Any
 
 from clusterspec.health import mentions
 from clusterspec.health.collecting import FORBIDDEN
@@ -65,7 +66,9 @@ class Container:
     @property
     def spec(self) -> JsonObject:
         """Its part of the pod's specification."""
-        return next((one for one in containers(self.pod) if one["name"] == self.status["name"]), {})
+        return next(
+            (one for one in containers(self.pod) if one["name"] == self.status["name"]), dict[str, Any]()
+        )
 
     @property
     def is_init(self) -> bool:

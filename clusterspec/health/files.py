@@ -244,7 +244,10 @@ def _unpacked(content: bytes) -> bytes:
     return gzip.open(io.BytesIO(content)).read(LARGEST + 1) if content[:2] == b"\x1f\x8b" else content
 
 
-class _Loader(getattr(yaml, "CSafeLoader", yaml.SafeLoader)):
+_SafeLoader: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
+
+
+class _Loader(_SafeLoader):
     """Times stay text, as in JSON."""
 
 

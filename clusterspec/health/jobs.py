@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import UTC, timedelta
+from typing import Any
 from zoneinfo import ZoneInfo
 
 from cronsim import CronSim, CronSimError
@@ -58,7 +59,8 @@ def analyze(snapshot: Snapshot) -> Iterator[Defect]:
 
 def _end(job: JsonObject) -> JsonObject:
     return next(
-        (one for name in ("Failed", "Complete") if (one := condition(job, name)).get("status") == "True"), {}
+        (one for name in ("Failed", "Complete") if (one := condition(job, name)).get("status") == "True"),
+        dict[str, Any](),
     )
 
 
@@ -155,7 +157,7 @@ def _missed(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Defect]:
     try:
         zone = ZoneInfo(spec["timeZone"]) if spec.get("timeZone") else UTC
         starts = CronSim(
-            _MACROS.get(spec["schedule"], spec["schedule"]), (last or snapshot.taken).astimezone(zone)
+            str(_MACROS.get(spec["schedule"], spec["schedule"])), (last or snapshot.taken).astimezone(zone)
         )
         # Two, as the controller's own time zone is not known.
         first, second = next(starts), next(starts)

@@ -69,7 +69,10 @@ def analyze(snapshot: Snapshot) -> Iterator[Defect]:
 
 def _terminating(snapshot: Snapshot, ref: Ref, going: list[Ref]) -> Defect:
     item, pods = snapshot.get(ref), snapshot.derived(Pods)
-    since, finalizers = item["metadata"]["deletionTimestamp"], item["metadata"].get("finalizers") or []
+    since, finalizers = (
+        item["metadata"]["deletionTimestamp"],
+        item["metadata"].get("finalizers") or list[str](),
+    )
     said = [
         of_condition(ref, one)
         for one in conditions(item)

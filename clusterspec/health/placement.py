@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator
 from contextlib import suppress
 
-from kubernetes.utils.quantity import parse_quantity
+from kubernetes.utils.quantity import parse_quantity  # pyright: ignore[reportUnknownVariableType]
 
 from clusterspec.health.model import Defect, Ref
 from clusterspec.health.reading import Pods, condition, created, labels, line, of_condition, selects

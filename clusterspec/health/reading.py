@@ -43,7 +43,7 @@ def conditions(item: JsonObject) -> list[JsonObject]:
 
 def condition(item: JsonObject, name: str) -> JsonObject:
     """Return a condition; empty if the object lacks it."""
-    return next((one for one in conditions(item) if one.get("type") == name), {})
+    return next((one for one in conditions(item) if one.get("type") == name), dict[str, Any]())
 
 
 def of_condition(ref: Ref, said: JsonObject) -> Evidence:

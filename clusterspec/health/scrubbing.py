@@ -141,7 +141,8 @@ class Scrubber:
         if "data" not in item and "stringData" not in item:
             return
         plain = {key: _decoded(str(value or "")) for key, value in part(item, "data").items()}
-        plain.update((key, str(value)) for key, value in (item.pop("stringData", None) or {}).items())
+        plain.update((key, str(value)) for key, value in part(item, "stringData").items())
+        item.pop("stringData", None)
         for key, value in plain.items():
             self._learn(key, value, secret=True)
         if validity := _validity(plain.get("tls.crt", "")):

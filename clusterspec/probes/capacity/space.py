@@ -6,6 +6,7 @@ measured there: its file system, and its content against what was claimed.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping
 
 from clusterspec.probes.capacity.levels import BYTES, Level
@@ -19,6 +20,7 @@ _EVICTION = {"nodefs": "10%", "imagefs": "15%"}
 """A kubelet's defaults for the free space below which it evicts pods."""
 _BEFORE_EVICTION = 0.95
 _ENLARGE = "Enlarge it, or delete what is not needed."
+_MEASURED = re.compile(r"absent||(\d+ +){5,}\d+ *")
 _MEASURE = """
 for folder; do
   cd "/proc/1/root$folder" 2>/dev/null || { echo absent; continue; }
@@ -123,7 +125,7 @@ def of_folders(node: Vantage, volumes: Mapping[str, JsonObject]) -> list[Level]:
     paths = [each["hostPath"]["path"] for each in volumes.values()]
     done = node.run(("/bin/sh", "-c", _MEASURE, "sh", *paths), timeout=30.0 + 20 * len(paths))
     lines = done.stdout.splitlines()
-    if done.returncode or len(lines) != len(paths):
+    if done.returncode or len(lines) != len(paths) or not all(map(_MEASURED.fullmatch, lines)):
         raise CannotObserve("the volumes", node.name, done.stderr.strip() or "not each was measured")
     found: list[Level] = []
     for (claim, volume), line in zip(volumes.items(), lines, strict=True):

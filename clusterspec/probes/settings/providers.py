@@ -88,13 +88,20 @@ def of_keycloak(ask: Ask, realm: str) -> Settings:
     return {name: flat(each, _KEYCLOAK_NOISE) for name, each in found.items()}
 
 
+def _as_used(mapper: JsonObject) -> JsonObject:
+    """Keycloak adds this setting to a mapper of groups at the first login."""
+    if mapper.get("protocolMapper") != "oidc-group-membership-mapper":
+        return mapper
+    return {**mapper, "config": {**part(mapper, "config"), "multivalued": "true"}}
+
+
 def _by_name(item: JsonObject) -> JsonObject:
     """An object whose mappers and steps are keyed, so that a difference names one of them."""
     steps = {
         f"{each.get('priority')} {each.get('authenticator') or each.get('flowAlias')}": each
         for each in parts(item, "authenticationExecutions")
     }
-    mappers = {each["name"]: each for each in parts(item, "protocolMappers")}
+    mappers = {each["name"]: _as_used(each) for each in parts(item, "protocolMappers")}
     return {**item, "protocolMappers": mappers, "authenticationExecutions": steps}
 
 

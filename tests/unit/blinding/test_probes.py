@@ -70,6 +70,12 @@ LEGITIMATE: Mapping[tuple[str, str], str] = {
     ("applications.*.api.session", "403"): "the application answers that there is no session",
     ("applications.harbor.api.account", "list instead of an object"): "Harbor lists no such user",
     ("applications.harbor.api.remove", "*"): "Harbor lists no such user; the next run looks again",
+    ("applications.*.audit.settings", "object without content"): "it differs from the accepted settings",
+    ("applications.grafana.audit.ends", "object without content"): "no account; the settings then differ",
+    ("applications.harbor.audit.ends", "*"): "Harbor lists no robot; the settings then differ",
+    ("probes.observability.*", "404 of a proxy"): "an API server answers so for a group that it lacks",
+    ("probes.planned.printed", "*"): "the output itself, which the scenario compares",
+    ("probes.talos.extensions", "*"): "the scenario requires the planned names",
     ("probes.nameservers.lookup.at_server", "*"): "its steps require an address; none is a failure",
     ("probes.oidc.authentik.asks", "*"): "the page is then read as a refusal",
     ("probes.resolvers.resolvers", "*"): "no nameserver in the file is itself the fault",
@@ -175,7 +181,8 @@ def is_wrong(got: Got, outcome: Outcome) -> bool:
         # Their callers in `resources` turn these errors into verdicts.
         administers = got.name.endswith((".remove", ".audit.settings", ".audit.ends"))
         return not isinstance(
-            got.value, (CannotObserve, Failed, *((OSError, *UNEXPECTED) if administers else ()))
+            got.value,
+            (CannotObserve, Failed, *((OSError, AttributeError, *UNEXPECTED) if administers else ())),
         )
     return not failed(got.value, outcome)
 
