@@ -10,9 +10,11 @@ from pathlib import Path
 from clusterspec import health
 from clusterspec.cli.answer import Answer, Failure, Status
 from clusterspec.cli.findings import WORDS, of_causes
-from clusterspec.health.acceptance import Acceptance
+from clusterspec.health.acceptance import Acceptance, Sorted
 from clusterspec.health.judging import SUBJECTS
+from clusterspec.health.model import Check
 from clusterspec.health.references import References
+from clusterspec.probes.findings import Finding
 from clusterspec.text import clean, counted, listed
 
 
@@ -23,7 +25,7 @@ def answer(file: Path, namespace: str, accepted: Sequence[Acceptance]) -> Answer
         if namespace and all(one.namespace != namespace for one in snapshot.objects):
             raise Failure(f"{file} has no object in the namespace {namespace}")
         snapshot.namespace = namespace or snapshot.namespace
-        judged = {
+        judged: dict[Check, Sorted[Finding]] = {
             check: health.judge(snapshot, check, accepted, datetime.now(UTC).date()) for check in SUBJECTS
         }
     except health.Unreadable as error:
@@ -32,7 +34,7 @@ def answer(file: Path, namespace: str, accepted: Sequence[Acceptance]) -> Answer
         raise Failure(
             f"{file} cannot be read: an object in it is not as the API has it ({type(error).__name__})"
         ) from None
-    verdicts = {
+    verdicts: dict[Check, str] = {
         check: "fail" if found.open else "pass" if SUBJECTS[check].count(snapshot) else "unsupported"
         for check, found in judged.items()
     }

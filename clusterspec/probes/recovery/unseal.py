@@ -100,7 +100,9 @@ def _decoded(value: bytes) -> bytes:
 def _opens(sealed: Sealed, key: bytes) -> bool:
     for nonce, ciphertext in _encryptions(sealed.blob, len(sealed.plain)) if len(key) == _KEY else ():
         with suppress(InvalidTag):
-            return AESGCM(key).decrypt(nonce, ciphertext, None) == sealed.plain
+            # Vault writes the checksums twice from a map, so their order can differ.
+            lines = AESGCM(key).decrypt(nonce, ciphertext, None).splitlines()
+            return sorted(lines) == sorted(sealed.plain.splitlines())
     return False
 
 
