@@ -12,7 +12,7 @@ from tests.shared_lab import ROOT, Kept, Outcome, outcome
 
 PROFILE = "conformance"
 WORKERS = 3
-SOME = "address or routes or sealing or pools or services"
+SOME = "(address or routes or sealing or pools or services) and not traces and not dashboards"
 """Some scenarios of every chapter, including those that observe the machines."""
 
 

@@ -67,11 +67,11 @@ def test_readonly_scenarios_only_read(kept: Kept, restricted: Path) -> None:
     done = kept.specification("-m", "readonly", inventory=restricted, workers=3)
     events = [event for name, event in logged(kept).items() if name not in before]
     assert set(done.verdicts.values()) == {"pass", "unsupported"}, done.end
-    # Beyond what this lab lacks, only the expiry of the operator's certificate: this operator has a token.
+    # Beyond what this lab lacks, this operator has a token instead of a certificate, and has accepted no settings.
     pinned = pins.parse(INVENTORY.with_suffix(pins.SUFFIX).read_text())
     unsupported = {name for name, one in done.verdicts.items() if one == "unsupported"}
     lacking = {name for name in unsupported if pinned[name].expected != "unsupported"}
-    assert lacking == {"cluster-certificates-valid[the operator's kubeconfig]"}
+    assert lacking == {"cluster-certificates-valid[the operator's kubeconfig]", "rbac-as-accepted"}
     # The log has what the run did.
     assert ("list", "nodes") in {
         (event["verb"], event.get("objectRef", {}).get("resource")) for event in events
