@@ -39,7 +39,7 @@ def answer(file: Path, namespace: str, accepted: Sequence[Acceptance]) -> Answer
         for check, found in judged.items()
     }
     passed, failed, absent = (
-        [one for one, its in verdicts.items() if its == verdict]
+        list[Check](one for one, its in verdicts.items() if its == verdict)
         for verdict in ("pass", "fail", "unsupported")
     )
     needed = (
