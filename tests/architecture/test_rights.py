@@ -61,4 +61,6 @@ def test_scenarios_are_tagged_readonly_if_and_only_if_they_were_recorded_so() ->
     found = {name: needed for name, needed in rights.committed()["conformance"].items() if name in tags}
     assert found
     reading = {name for name, needed in found.items() if not rights.beyond_reading(needed)}
+    # These list every kind, but judge what the role allows; `tests/lab/test_readonly.py` runs them with it.
+    reading |= {name for name, needed in found.items() if needed == ("list *.*",) and "health" in tags[name]}
     assert {name for name, each in tags.items() if "readonly" in each} == reading
