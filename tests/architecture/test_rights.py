@@ -62,5 +62,6 @@ def test_scenarios_are_tagged_readonly_if_and_only_if_they_were_recorded_so() ->
     assert found
     reading = {name for name, needed in found.items() if not rights.beyond_reading(needed)}
     # These list every kind, but judge what the role allows; `tests/lab/test_readonly.py` runs them with it.
-    reading |= {name for name, needed in found.items() if needed == ("list *.*",) and "health" in tags[name]}
+    judging = {name for name, each in tags.items() if "health" in each} | {"nodes-have-pod-network"}
+    reading |= {name for name in judging if found.get(name) == ("list *.*",)}
     assert {name for name, each in tags.items() if "readonly" in each} == reading
