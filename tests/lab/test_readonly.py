@@ -86,5 +86,7 @@ def test_readonly_scenarios_only_read(kept: Kept, restricted: Path) -> None:
         (event["objectRef"].get("namespace"), event["objectRef"].get("name"))
         for event in events
         if event.get("objectRef", {}).get("resource") == "secrets"
+        # The scenarios of health ask for the names of all Secrets, which this role refuses.
+        and event.get("responseStatus", {}).get("code") != 403
     }
     assert read <= known
