@@ -27,7 +27,6 @@ GROUPS: Mapping[str, Any] = {
             "config": {
                 "claim.name": "groups",
                 "full.path": "false",
-                "multivalued": "true",
                 "id.token.claim": "true",
                 "access.token.claim": "false",
                 "userinfo.token.claim": "true",
