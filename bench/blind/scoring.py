@@ -34,7 +34,8 @@ def score(incident: Incident, planted: Sequence[Incident], results: Sequence[Doc
     """Score one of the incidents that were planted together."""
     others = [each for each in planted if each is not incident]
     red: list[str] = []
-    said: dict[str, str] = {}
+    # The same cause may be confirmed in one scenario, and a suspect in another.
+    said: list[tuple[str, str]] = []
     for scenario in (each for run in results for each in run["scenarios"] if each["verdict"] == "fail"):
         causes: Sequence[Document] = scenario.get("diagnosis", ())
         failure = f"{scenario['id']} {scenario['reason']} {scenario['expected']}"
@@ -42,17 +43,17 @@ def score(incident: Incident, planted: Sequence[Incident], results: Sequence[Doc
         if not own and not _speaks_of(failure, incident, others):
             continue
         red.append(scenario["id"])
-        said.update({_line(cause): _mark(cause, incident) for cause in own})
+        said += [(_mark(cause, incident), _line(cause)) for cause in own]
         # A scenario that lists several applications has causes for the others, too.
         if not own and not any(each.app in failure for each in others):
-            said.update({_line(cause): "unrelated" for cause in causes if not cause.get("suspect")})
-    marks = set(said.values())
+            said += [("unrelated", _line(cause)) for cause in causes if not cause.get("suspect")]
+    marks = {mark for mark, _ in said}
     wrong = "unrelated" in marks or ("other object" in marks and not marks & {"right", "object only"})
     return Score(
         incident,
         [*dict.fromkeys(red)],
         "wrong" if wrong else "right" if "right" in marks else "none",
-        [f"{mark}: {line}" for line, mark in said.items()],
+        [f"{mark}: {line}" for mark, line in dict.fromkeys(said)],
     )
 
 

@@ -40,6 +40,8 @@ CRASH = cause("Pod zilo/zilo", "exit code 3 on worker0")
     [
         ([run(RIGHT, CRASH)], True, "right"),
         ([run(SYMPTOM), run(RIGHT)], True, "right"),
+        ([run(RIGHT), run({**RIGHT, "suspect": True})], True, "right"),
+        ([run(SYMPTOM), run({**SYMPTOM, "suspect": True})], True, "wrong"),
         ([run(SYMPTOM)], True, "wrong"),
         ([run({**SYMPTOM, "message": "no key could decrypt"})], True, "wrong"),
         ([run({**SYMPTOM, "suspect": True})], True, "none"),
