@@ -102,6 +102,25 @@ def test_the_zone_is_kept_without_what_changes_by_itself():
     assert zone(1)["DNS zone z.example"] == {"ALLOW-AXFR-FROM": "192.0.2.0/24", "kind": "Native"}
 
 
+@pytest.mark.parametrize(
+    ("kind", "added", "changes"),
+    [
+        ("oidc-group-membership-mapper", {"multivalued": "true"}, []),
+        ("oidc-group-membership-mapper", {"full.path": "true"}, ["config.full.path: (none) → true"]),
+        ("oidc-usermodel-attribute-mapper", {"multivalued": "true"}, ["config.multivalued: (none) → true"]),
+    ],
+)
+def test_only_what_keycloak_adds_to_a_mapper_at_the_first_login_is_no_difference(kind, added, changes):
+    def realm(**more):
+        mapper = {"name": "groups", "protocolMapper": kind, "config": {"claim.name": "groups", **more}}
+        export = {"clients": [{"clientId": "gitea", "protocolMappers": [mapper]}]}
+        return providers.of_keycloak(lambda method, _path: export if method == "POST" else [], "home")
+
+    assert [(each.object, each.message) for each in differences(realm(), realm(**added))] == [
+        ("Keycloak client gitea", f"protocolMappers.groups.{each}") for each in changes
+    ]
+
+
 def test_authentik_is_kept_by_names_so_that_a_rebuild_changes_nothing():
     authentik = description("authentik")
 

@@ -1,0 +1,43 @@
+"""An IngressClass does not show whether its controller runs; only the addresses of its Ingresses do."""
+
+from datetime import UTC, datetime
+
+import pytest
+
+from clusterspec import health
+from tests.apiserver.objects import READY
+from tests.apiserver.site import Site, ago
+
+ADDRESS = {"loadBalancer": {"ingress": [{"ip": "192.0.2.2"}]}}
+
+
+def traced(*, served, age):
+    """Why a host fails whose Ingress has the class "private" and no address. served: the classes of those with one."""
+    site = Site("shop")
+    site.web(READY)
+    site.items[-1]["spec"]["ingressClassName"] = "private"
+    site.items[-1]["metadata"]["creationTimestamp"] = ago(age)
+    site.items[-1].pop("status", None)
+    for name in ("public", "private"):
+        site.add("IngressClass", name, spec={"controller": f"example.org/{name}"})
+    for name in served:
+        site.add("Ingress", name, ADDRESS, spec={"ingressClassName": name})
+    snapshot = health.of_objects(site.items, taken=datetime.now(UTC))
+    assert health.findings(snapshot) == ()
+    return health.trace(snapshot, site.host, "tls")
+
+
+def test_a_class_that_alone_gets_no_address_is_suspected_when_its_host_fails():
+    cause = traced(served=["public"], age=3600)
+    assert cause.certainty == "suspect"
+    assert str(cause.finding).startswith("Ingress shop/web: ClassNotServed: ")
+    assert "its class private" in cause.finding.message
+
+
+@pytest.mark.parametrize(
+    ("served", "age"),
+    [(["public"], 5), (["public", "private"], 3600), ([], 3600)],
+    ids=["it is new", "another of its class has one", "no controller writes addresses"],
+)
+def test_a_missing_address_alone_says_nothing_of_the_class(served, age):
+    assert traced(served=served, age=age).finding is None
