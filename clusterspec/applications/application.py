@@ -13,6 +13,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.browser.site import Pages
     from clusterspec.probes.capacity.levels import Expiry
     from clusterspec.probes.findings import Finding
+    from clusterspec.probes.jsonobjects import Shape
     from clusterspec.probes.oidc.relying_party import Access, Account, Party, Refusal, SignedIn, Start
     from clusterspec.probes.oidc.tokens import Revealed
     from clusterspec.probes.oidc.walk import Page, Walker
@@ -46,8 +47,9 @@ class Administration(Protocol):
         headers: Mapping[str, str] = ...,
         *,
         expected: Collection[int] = ...,
+        shape: Shape = ...,
     ) -> tuple[int, Any]:
-        """Return status and JSON. Raises OSError: another status; CannotObserve: no answer."""
+        """Return status and JSON. Raises OSError: another status; CannotObserve: no answer, or another shape."""
         ...
 
     def secret(self, name: str, value: str) -> Revealed:

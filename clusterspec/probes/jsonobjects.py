@@ -4,10 +4,15 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Iterator
 from datetime import timedelta
+from types import UnionType
 from typing import Any, cast
 
 JsonObject = dict[str, Any]
+Shape = type | UnionType | list[Any] | dict[Any, Any]
+"""A type; `[item]`; `{"key": shape, …}`, where a missing key is None; or `{str: shape}` for one or more of any name."""
+ANY: Shape = object
 
 _SPAN = re.compile(r"(\d+(?:\.\d+)?)(ms|h|m|s)")
 _SECONDS = {"ms": 0.001, "s": 1.0, "m": 60.0, "h": 3600.0}
@@ -28,6 +33,30 @@ def listed(found: object) -> list[JsonObject]:
     if not all(isinstance(one, dict) for one in items):
         raise ValueError(f"not a list of JSON objects: {str(items)[:100]}")
     return cast("list[JsonObject]", items)
+
+
+def shaped(found: object, shape: Shape) -> Any:
+    """Return parsed JSON that has this shape. Raises ValueError, with the place but no value, which may be secret."""
+    if wrong := next(_misfits(found, shape, "the answer"), ""):
+        raise ValueError(wrong)
+    return found
+
+
+def _misfits(found: Any, shape: Shape, place: str) -> Iterator[str]:
+    kind = list if isinstance(shape, list) else dict if isinstance(shape, dict) else shape
+    if not isinstance(found, kind):
+        seen = "missing" if found is None else type(found).__name__
+        yield f"{place} is {seen}, where {getattr(kind, '__name__', kind)} is expected"
+    elif isinstance(shape, list):
+        for number, item in enumerate(cast("list[Any]", found)):
+            yield from _misfits(item, shape[0], f"{place}[{number}]")
+    elif isinstance(shape, dict):
+        given = cast("JsonObject", found)
+        keys: dict[str, Any] = dict.fromkeys(given, shape[str]) if str in shape else shape
+        if not keys:
+            yield f"{place} is empty"
+        for key, inner in keys.items():
+            yield from _misfits(given.get(key), inner, f"{place}[{key!r}]")
 
 
 def part(item: JsonObject, *keys: str) -> JsonObject:

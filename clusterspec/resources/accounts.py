@@ -14,6 +14,7 @@ from typing import Any
 from clusterspec.applications.application import Administration, Application
 from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.inventory import Inventory, LeftOut, RelyingParty
+from clusterspec.probes.jsonobjects import ANY, Shape, shaped
 from clusterspec.probes.oidc.relying_party import NOT_FOUND, Access
 from clusterspec.probes.oidc.walk import host_of
 from clusterspec.probes.outcomes import CannotObserve
@@ -51,6 +52,7 @@ class _Administration:
         headers: Mapping[str, str] = _NO_HEADERS,
         *,
         expected: Collection[int] = _OK,
+        shape: Shape = ANY,
     ) -> tuple[int, Any]:
         url = f"https://{self.host}{path}"
         status, document = web.ask(
@@ -59,7 +61,10 @@ class _Administration:
         # An application's own 404 is JSON; another one is a proxy's.
         if status not in expected or (status == NOT_FOUND and document is None):
             raise OSError(f"HTTP {status}: {str(document)[:200]}")
-        return status, document
+        try:
+            return status, shaped(document, shape)
+        except ValueError as error:
+            raise CannotObserve(url, self.vantage.name, str(error)) from None
 
     def secret(self, name: str, value: str) -> Secret:
         return Secret(name, value)

@@ -104,7 +104,7 @@ class Products:
     def _observing(self, what: str) -> Generator[None]:
         try:
             yield
-        except (OSError, AttributeError, *UNEXPECTED) as error:
+        except (OSError, *UNEXPECTED) as error:
             raise CannotObserve(what, self._api.vantage.name, f"{type(error).__name__}: {error}") from None
 
     @property

@@ -10,6 +10,7 @@ import json
 from typing import TYPE_CHECKING, Any, cast
 from urllib.parse import parse_qsl, urlencode
 
+from clusterspec.probes.jsonobjects import shaped
 from clusterspec.provisioning.identity.common import Server
 
 if TYPE_CHECKING:
@@ -87,7 +88,7 @@ class Authentik:
     def listed(self, path: str) -> list[JsonObject]:
         """Return all objects at a path below /api/v3, which may have a query."""
         place, _, query = path.partition("?")
-        return list(self._all(place, **dict(parse_qsl(query))))
+        return shaped(list(self._all(place, **dict(parse_qsl(query)))), [dict])
 
     def _find(self, username: str) -> JsonObject | None:
         found = self._all("/core/users/", username=username)

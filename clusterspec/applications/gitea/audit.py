@@ -10,7 +10,7 @@ from urllib.parse import urlsplit
 
 from clusterspec.applications.application import Administration
 from clusterspec.probes.findings import Finding
-from clusterspec.probes.jsonobjects import JsonObject, parts
+from clusterspec.probes.jsonobjects import ANY, JsonObject, Shape, parts
 from clusterspec.probes.oidc.relying_party import basic
 from clusterspec.probes.settings.recorded import Settings, flat
 from clusterspec.probes.strangers.visitor import Visitor
@@ -32,7 +32,8 @@ def open_to(visitor: Visitor) -> Iterator[Finding]:
         ("/api/v1/repos/search", "full_name", "read the repositories", "Make them private"),
         ("/api/v1/users/search", "login", "list the users", "Set REQUIRE_SIGNIN_VIEW in [service.explore]"),
     ):
-        if names := [each[key] for each in parts(visitor.data(f"{path}?limit=5") or {}, "data")]:
+        shown = visitor.data(f"{path}?limit=5", shape={"data": [{key: str}]})
+        if names := [each[key] for each in parts(shown or {}, "data")]:
             remedy = f"{advice}, or set REQUIRE_SIGNIN_VIEW in [service]."
             yield visitor.may("AnonymousRead", f"{what} ({', '.join(names)})", path, remedy)
     yield from visitor.defaults("/api/v1/user", _CHART)
@@ -41,31 +42,33 @@ def open_to(visitor: Visitor) -> Iterator[Finding]:
 def settings(administration: Administration) -> Settings:
     """See `Application.settings`. Users come by logins, so only administrators and local accounts are kept."""
 
-    def get(path: str) -> Any:
-        return administration.call("GET", f"/api/v1{path}", headers=basic(administration.access))[1]
+    def get(path: str, shape: Shape) -> Any:
+        headers = basic(administration.access)
+        return administration.call("GET", f"/api/v1{path}", headers=headers, shape=shape)[1]
 
-    def every(path: str) -> Iterator[JsonObject]:
+    def every(path: str, shape: Shape) -> Iterator[JsonObject]:
         for page in count(1):
-            answer = get(f"{path}{'&' if '?' in path else '?'}limit={_PAGE}&page={page}")
-            items: list[JsonObject] = answer["data"] if path.startswith("/repos/search") else answer
+            asked = f"{path}{'&' if '?' in path else '?'}limit={_PAGE}&page={page}"
+            is_search = path.startswith("/repos/search")
+            items = get(asked, {"data": [shape]})["data"] if is_search else get(asked, [shape])
             yield from items
             if len(items) < _PAGE:
                 return
 
-    found: dict[str, object] = {"Gitea setting repository": get("/settings/repository")}
-    for user in every("/admin/users"):
+    found: dict[str, object] = {"Gitea setting repository": get("/settings/repository", {str: ANY})}
+    for user in every("/admin/users", {"login": str, "is_admin": bool}):
         if user["is_admin"] or not user.get("source_id"):
             keys = ("is_admin", "active", "prohibit_login", "restricted", "visibility", "email")
             found[f"Gitea user {user['login']}"] = {key: user.get(key) for key in keys}
     found |= {
         f"Gitea organization {each['username']}": {"visibility": each["visibility"]}
-        for each in every("/admin/orgs")
+        for each in every("/admin/orgs", {"username": str, "visibility": str})
     }
     found |= {
         f"Gitea repository {each['full_name']}": {"private": False}
-        for each in every("/repos/search?is_private=false")
+        for each in every("/repos/search?is_private=false", {"full_name": str})
     }
-    for hook in every("/admin/hooks?type=all"):
+    for hook in every("/admin/hooks?type=all", {"id": int, "active": bool, "config": dict}):
         # The rest of its URL may be a secret.
         host = urlsplit(str(hook["config"].get("url", ""))).hostname
         found[f"Gitea webhook {hook['id']}"] = {
@@ -73,6 +76,6 @@ def settings(administration: Administration) -> Settings:
             "active": hook["active"],
             "events": hook["events"],
         }
-    for token in every(f"/users/{administration.access.name}/tokens"):
+    for token in every(f"/users/{administration.access.name}/tokens", {"name": str}):
         found[f"Gitea token {token['name']}"] = {"scopes": token.get("scopes")}
     return {name: flat(each) for name, each in found.items()}

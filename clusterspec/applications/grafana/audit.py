@@ -10,7 +10,7 @@ from typing import Any
 from clusterspec.applications.application import Administration
 from clusterspec.probes.capacity.levels import Expiry
 from clusterspec.probes.findings import Finding
-from clusterspec.probes.jsonobjects import JsonObject, parts
+from clusterspec.probes.jsonobjects import JsonObject, Shape
 from clusterspec.probes.oidc.relying_party import basic
 from clusterspec.probes.settings.recorded import Settings, flat
 from clusterspec.probes.strangers.visitor import Visitor
@@ -18,38 +18,40 @@ from clusterspec.probes.strangers.visitor import Visitor
 _LOGINS = (("admin", "admin"), ("admin", "prom-operator"))
 """Its own default, and that of kube-prometheus-stack. Five wrong ones in five minutes would lock the account."""
 _SECTIONS = ("auth", "security", "users")
+_TOKEN = {"name": str, "expiration": str | None}
 
 
 def open_to(visitor: Visitor) -> Iterator[Finding]:
     """See `Application.open_to`. Its login page has the settings of the front end."""
     if re.search(r'"disableUserSignUp":\s*false', visitor.ask("/login").text):
         yield visitor.may("SignUpOpen", "sign up", "/signup", "Set allow_sign_up to false in [users].")
-    if visitor.data("/api/search?limit=1") is not None:
+    if visitor.data("/api/search?limit=1", shape=list) is not None:
         yield visitor.may("AnonymousRead", "read the dashboards", "/api/search", "Disable [auth.anonymous].")
     yield from visitor.defaults("/api/admin/stats", *_LOGINS)
 
 
-def _get(administration: Administration, path: str) -> Any:
-    return administration.call("GET", f"/api{path}", headers=basic(administration.access))[1]
+def _get(administration: Administration, path: str, shape: Shape) -> Any:
+    return administration.call("GET", f"/api{path}", headers=basic(administration.access), shape=shape)[1]
 
 
 def _accounts(administration: Administration) -> list[JsonObject]:
-    return parts(_get(administration, "/serviceaccounts/search?perpage=1000"), "serviceAccounts")
+    shape = {"serviceAccounts": [{"id": int, "name": str}]}
+    return _get(administration, "/serviceaccounts/search?perpage=1000", shape)["serviceAccounts"]
 
 
 def settings(administration: Administration) -> Settings:
     """See `Application.settings`. Users come by logins, so only administrators of the server are kept."""
-    sections: JsonObject = _get(administration, "/admin/settings")
+    sections: JsonObject = _get(administration, "/admin/settings", {"security": dict})
     found: dict[str, object] = {
         f"Grafana setting {name}": each
         for name, each in sections.items()
         if name.partition(".")[0] in _SECTIONS
     }
-    for each in _get(administration, "/datasources"):
+    for each in _get(administration, "/datasources", [{"name": str}]):
         found[f"Grafana source {each['name']}"] = {
             key: each.get(key) for key in ("type", "url", "access", "isDefault")
         }
-    users = _get(administration, "/users?perpage=1000")
+    users = _get(administration, "/users?perpage=1000", [{"login": str}])
     found |= {f"Grafana user {each['login']}": {"isAdmin": True} for each in users if each.get("isAdmin")}
     for each in _accounts(administration):
         found[f"Grafana account {each['name']}"] = {
@@ -61,7 +63,7 @@ def settings(administration: Administration) -> Settings:
 def ends(administration: Administration) -> Iterator[Expiry]:
     """See `Application.ends`."""
     for account in _accounts(administration):
-        for each in _get(administration, f"/serviceaccounts/{account['id']}/tokens"):
+        for each in _get(administration, f"/serviceaccounts/{account['id']}/tokens", [_TOKEN]):
             if each.get("expiration") and not account.get("isDisabled"):
                 when = datetime.fromisoformat(each["expiration"])
                 yield Expiry(f"Grafana account {account['name']}", f"its token {each['name']}", when)

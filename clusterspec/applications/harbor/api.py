@@ -90,7 +90,8 @@ def account(
 def remove(administration: Administration, username: str) -> None:
     """See `Api.remove`."""
     headers = basic(administration.access)
-    _, found = administration.call("GET", _named(username), headers=headers)
+    shape = [{"username": str, "user_id": int}]
+    _, found = administration.call("GET", _named(username), headers=headers, shape=shape)
     for each in found:
         if each["username"] == username:
             administration.call("DELETE", f"{_API}/users/{each['user_id']}", headers=headers)

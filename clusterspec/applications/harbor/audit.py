@@ -11,35 +11,37 @@ from urllib.parse import urlencode
 from clusterspec.applications.application import Administration
 from clusterspec.probes.capacity.levels import Expiry
 from clusterspec.probes.findings import Finding
-from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.probes.jsonobjects import JsonObject, Shape
 from clusterspec.probes.oidc.relying_party import basic
 from clusterspec.probes.settings.recorded import Settings, flat
 from clusterspec.probes.strangers.visitor import Visitor
 
 _API, _PAGE = "/api/v2.0", 100
 _NOISE = frozenset({"id", "creation_time", "update_time", "editable", "status", "expires_at", "retention_id"})
+_NAMED = {"name": str}
+_ROBOT = {"name": str, "expires_at": int | None}
 
 
 def open_to(visitor: Visitor) -> Iterator[Finding]:
     """See `Application.open_to`. A public proxy cache has only images that are public anyway."""
-    about: JsonObject = visitor.data(f"{_API}/systeminfo") or {}
+    about: JsonObject = visitor.data(f"{_API}/systeminfo", shape={"auth_mode": str}) or {}
     if about.get("self_registration") and about.get("auth_mode") == "db_auth":
         yield visitor.may("SignUpOpen", "sign up", f"{_API}/systeminfo", "Turn self-registration off.")
-    projects: list[JsonObject] = visitor.data(f"{_API}/projects?page_size={_PAGE}") or []
+    projects: list[JsonObject] = visitor.data(f"{_API}/projects?page_size={_PAGE}", shape=[_NAMED]) or []
     if names := [each["name"] for each in projects if each.get("repo_count") and not each.get("registry_id")]:
         what = f"pull the images of the projects {', '.join(names)}"
         yield visitor.may("AnonymousRead", what, f"{_API}/projects", "Make them private.")
     yield from visitor.defaults(f"{_API}/users/current", ("admin", "Harbor12345"))
 
 
-def _get(administration: Administration, path: str) -> Any:
-    return administration.call("GET", f"{_API}{path}", headers=basic(administration.access))[1]
+def _get(administration: Administration, path: str, shape: Shape) -> Any:
+    return administration.call("GET", f"{_API}{path}", headers=basic(administration.access), shape=shape)[1]
 
 
-def _every(administration: Administration, path: str, **query: str) -> Iterator[JsonObject]:
+def _every(administration: Administration, path: str, shape: Shape, **query: str) -> Iterator[JsonObject]:
     for page in count(1):
         asked = urlencode({**query, "page": page, "page_size": _PAGE})
-        items: list[JsonObject] = _get(administration, f"{path}?{asked}") or []
+        items: list[JsonObject] = _get(administration, f"{path}?{asked}", [shape])
         yield from items
         if len(items) < _PAGE:
             return
@@ -47,13 +49,14 @@ def _every(administration: Administration, path: str, **query: str) -> Iterator[
 
 def settings(administration: Administration) -> Settings:
     """See `Application.settings`."""
-    values = {key: each.get("value", each) for key, each in _get(administration, "/configurations").items()}
+    configured: JsonObject = _get(administration, "/configurations", {str: dict})
+    values = {key: each.get("value", each) for key, each in configured.items()}
     found: dict[str, object] = {"Harbor setting configurations": values}
-    for each in _every(administration, "/projects"):
+    for each in _every(administration, "/projects", {"name": str, "metadata": dict}):
         found[f"Harbor project {each['name']}"] = {**each["metadata"], "proxy": bool(each.get("registry_id"))}
     for word, path in (("registry", "/registries"), ("robot", "/robots")):
-        found |= {f"Harbor {word} {each['name']}": each for each in _every(administration, path)}
-    users = _every(administration, "/users")
+        found |= {f"Harbor {word} {each['name']}": each for each in _every(administration, path, _NAMED)}
+    users = _every(administration, "/users", {"username": str})
     found |= {
         f"Harbor user {each['username']}": {"sysadmin_flag": True}
         for each in users
@@ -64,9 +67,11 @@ def settings(administration: Administration) -> Settings:
 
 def _robots(administration: Administration) -> Iterator[JsonObject]:
     """Those of a project are listed only when that project is asked for."""
-    yield from _every(administration, "/robots")
-    for each in _every(administration, "/projects"):
-        yield from _every(administration, "/robots", q=f"Level=project,ProjectID={each['project_id']}")
+    yield from _every(administration, "/robots", _ROBOT)
+    for each in _every(administration, "/projects", {"project_id": int}):
+        yield from _every(
+            administration, "/robots", _ROBOT, q=f"Level=project,ProjectID={each['project_id']}"
+        )
 
 
 def ends(administration: Administration) -> Iterator[Expiry]:

@@ -15,17 +15,18 @@ _CLIENT = "/_matrix/client/v3"
 
 def open_to(visitor: Visitor) -> Iterator[Finding]:
     """See `Application.open_to`. An empty registration creates nobody; its answer lists the stages of a real one."""
-    flows = parts(parsed(visitor.ask(f"{_CLIENT}/register", {}).body) or {}, "flows")
+    said = parsed(visitor.ask(f"{_CLIENT}/register", {}).body) or {}
+    flows = visitor.checked(f"{_CLIENT}/register", said.get("flows", []), [{"stages": [str]}])
     if any("m.login.registration_token" not in each["stages"] for each in flows):
         advice = "Set enable_registration to false, or registration_requires_token."
         yield visitor.may("SignUpOpen", "sign up", f"{_CLIENT}/register", advice)
-    if visitor.data(f"{_CLIENT}/publicRooms?limit=1") is not None:
+    if visitor.data(f"{_CLIENT}/publicRooms?limit=1", shape={"chunk": list}) is not None:
         advice = "Set allow_public_rooms_without_auth to false."
         yield visitor.may("AnonymousRead", "list the rooms", f"{_CLIENT}/publicRooms", advice)
 
 
 def settings(administration: Administration) -> Settings:
     """See `Application.settings`."""
-    flows = parts(administration.call("GET", f"{_CLIENT}/login")[1], "flows")
+    flows = administration.call("GET", f"{_CLIENT}/login", shape={"flows": [{"type": str}]})[1]["flows"]
     providers = [one["id"] for each in flows for one in parts(each, "identity_providers")]
     return {"Matrix setting login": flat({"flows": [each["type"] for each in flows], "providers": providers})}

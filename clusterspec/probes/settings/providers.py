@@ -9,7 +9,7 @@ from urllib.parse import quote
 
 from clusterspec.probes.capacity.levels import Expiry
 from clusterspec.probes.cluster.listing import SCRATCH
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.jsonobjects import JsonObject, part, parts, shaped
 from clusterspec.probes.settings.recorded import Settings, flat
 
 Ask = Callable[[str, str], Any]
@@ -64,7 +64,8 @@ _AUTHENTIK_NOISE = frozenset(
 def of_keycloak(ask: Ask, realm: str) -> Settings:
     """Return a realm as its export has it, its users with their groups and roles, and the administrators."""
     base = f"/admin/realms/{quote(realm, safe='')}"
-    export: JsonObject = ask("POST", f"{base}/partial-export?exportClients=true&exportGroupsAndRoles=true")
+    asked = f"{base}/partial-export?exportClients=true&exportGroupsAndRoles=true"
+    export: JsonObject = shaped(ask("POST", asked), {"clients": [dict]})
     found: dict[str, object] = {}
     for key, (word, name) in _KEYCLOAK_LISTS.items():
         found |= {f"Keycloak {word} {each[name]}": _by_name(each) for each in export.pop(key, ())}
@@ -107,9 +108,9 @@ def _by_name(item: JsonObject) -> JsonObject:
 
 def _users(ask: Ask, realm: str) -> dict[str, object]:
     base, found = f"/admin/realms/{quote(realm, safe='')}/users", dict[str, object]()
-    for user in ask("GET", f"{base}?max={_USERS}&briefRepresentation=true"):
+    for user in shaped(ask("GET", f"{base}?max={_USERS}&briefRepresentation=true"), [dict]):
         if not SCRATCH.search(user["username"]):
-            mapped: JsonObject = ask("GET", f"{base}/{user['id']}/role-mappings")
+            mapped: JsonObject = shaped(ask("GET", f"{base}/{user['id']}/role-mappings"), dict)
             clients = part(mapped, "clientMappings").items()
             found[f"Keycloak user {realm}/{user['username']}"] = {
                 "enabled": user["enabled"],
@@ -124,13 +125,13 @@ def _users(ask: Ask, realm: str) -> dict[str, object]:
 def ends_in_keycloak(ask: Ask, realm: str) -> Iterator[Expiry]:
     """Yield the ends of the certificates of active keys, and of client secrets under a policy of rotation."""
     base = f"/admin/realms/{quote(realm, safe='')}"
-    for key in parts(ask("GET", f"{base}/keys"), "keys"):
+    for key in shaped(ask("GET", f"{base}/keys"), {"keys": [dict]})["keys"]:
         if key.get("validTo") and key.get("status") == "ACTIVE":
             ends = datetime.fromtimestamp(key["validTo"] / 1000, UTC)
             yield Expiry(
                 f"Keycloak realm {realm}", f"the certificate of its key for {key['algorithm']}", ends
             )
-    for client in ask("GET", f"{base}/clients"):
+    for client in shaped(ask("GET", f"{base}/clients"), [dict]):
         if seconds := int(part(client, "attributes").get("client.secret.expiration.time") or 0):
             yield Expiry(
                 f"Keycloak client {client['clientId']}", "its secret", datetime.fromtimestamp(seconds, UTC)

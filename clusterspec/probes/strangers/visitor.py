@@ -15,6 +15,7 @@ from urllib.parse import urljoin, urlsplit
 from requests.cookies import RequestsCookieJar
 
 from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import ANY, Shape, shaped
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http
@@ -66,13 +67,28 @@ class Visitor:
                 return reply
         return http.Response(HTTPStatus.FOUND)
 
-    def data(self, path: str, body: object = None, *, login: tuple[str, str] | None = None) -> Any:
-        """Return the JSON of a successful answer, else None."""
+    def data(
+        self, path: str, body: object = None, *, login: tuple[str, str] | None = None, shape: Shape = ANY
+    ) -> Any:
+        """Return the JSON of a successful answer; None for a refusal or a page, such as that of a login.
+
+        Raises CannotObserve, also for JSON of another shape.
+        """
         reply = self.ask(path, body, login=login)
+        if reply.status != HTTPStatus.OK:
+            return None
         try:
-            return reply.json() if reply.status == HTTPStatus.OK else None
+            found = reply.json()
         except ValueError:
             return None
+        return self.checked(path, found, shape)
+
+    def checked(self, path: str, found: object, shape: Shape) -> Any:
+        """Return the JSON from a path. Raises CannotObserve if it has another shape."""
+        try:
+            return shaped(found, shape)
+        except ValueError as error:
+            raise CannotObserve(f"https://{self.host}{path}", self.vantage.name, str(error)) from None
 
     def may(self, reason: str, what: str, path: str, remediation: str) -> Finding:
         """Return the finding that a visitor may do something."""

@@ -69,10 +69,8 @@ LEGITIMATE: Mapping[tuple[str, str], str] = {
     ("applications.*.api.session", "401"): "the application answers that there is no session",
     ("applications.*.api.session", "403"): "the application answers that there is no session",
     ("applications.harbor.api.account", "list instead of an object"): "Harbor lists no such user",
-    ("applications.harbor.api.remove", "*"): "Harbor lists no such user; the next run looks again",
-    ("applications.*.audit.settings", "object without content"): "it differs from the accepted settings",
-    ("applications.grafana.audit.ends", "object without content"): "no account; the settings then differ",
-    ("applications.harbor.audit.ends", "*"): "Harbor lists no robot; the settings then differ",
+    ("applications.harbor.api.remove", "list instead of an object"): "Harbor lists no such user",
+    ("applications.harbor.audit.ends", "list instead of an object"): "Harbor lists no robot and no project",
     ("probes.observability.*", "404 of a proxy"): "an API server answers so for a group that it lacks",
     ("probes.planned.printed", "*"): "the output itself, which the scenario compares",
     ("probes.talos.extensions", "*"): "the scenario requires the planned names",
@@ -179,11 +177,9 @@ def is_wrong(got: Got, outcome: Outcome) -> bool:
         return False
     if got.raised:
         # Their callers in `resources` turn these errors into verdicts.
-        administers = got.name.endswith((".remove", ".audit.settings", ".audit.ends"))
-        return not isinstance(
-            got.value,
-            (CannotObserve, Failed, *((OSError, AttributeError, *UNEXPECTED) if administers else ())),
-        )
+        audits = got.name.endswith((".audit.settings", ".audit.ends"))
+        caught = (OSError, *UNEXPECTED) if got.name.endswith(".remove") else (OSError,) if audits else ()
+        return not isinstance(got.value, (CannotObserve, Failed, *caught))
     return not failed(got.value, outcome)
 
 

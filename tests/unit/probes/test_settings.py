@@ -10,6 +10,7 @@ import pytest
 
 from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.inventory.problem import Problem
+from clusterspec.probes.jsonobjects import shaped
 from clusterspec.probes.oidc.relying_party import Access
 from clusterspec.probes.settings import platform, providers
 from clusterspec.probes.settings.recorded import differences, flat, of_the_platform
@@ -182,15 +183,41 @@ def test_authentik_is_kept_by_names_so_that_a_rebuild_changes_nothing():
 def test_settings_and_ends_of_applications_that_the_lab_lacks(name, kept, ends):
     known = answers(name)
 
-    def call(_method, path, **_):
+    def call(_method, path, shape, **_):
         asked = re.split("[?&](?:per)?page=", unquote(path))[0]
-        return 200, known[f"administrator: {asked}"].json
+        return 200, shaped(known[f"administrator: {asked}"].json, shape)
 
     administration = SimpleNamespace(access=Access("admin", Secret("a", "made-up")), call=call)
     found = APPLICATIONS[name].settings(administration)
     assert found[kept[0]][kept[1]] == kept[2]
     assert "canary" not in str(found)
     assert list(map(str, APPLICATIONS[name].ends(administration))) == ends
+
+
+@pytest.mark.parametrize(
+    ("answer", "shape", "said"),
+    [
+        (None, [dict], "the answer is missing, where list is expected"),
+        ([{"id": 1}, {"id": "canary"}], [{"id": int}], "the answer[1]['id'] is str, where int is expected"),
+        ({"a": {}, "b": []}, {str: dict}, "the answer['b'] is list, where dict is expected"),
+        ({}, {str: dict}, "the answer is empty"),
+        (
+            {"b": 1},
+            {"a": str | None, "b": str | None},
+            "the answer['b'] is int, where str | None is expected",
+        ),
+    ],
+)
+def test_an_answer_of_another_shape_is_named_by_its_place_and_not_quoted(answer, shape, said):
+    with pytest.raises(ValueError, match=f"^{re.escape(said)}$"):
+        shaped(answer, shape)
+
+
+@pytest.mark.parametrize("answer", [None, [], [None], {}], ids=json.dumps)
+def test_an_answer_of_another_shape_is_no_realm_of_keycloak(answer):
+    for read in (providers.of_keycloak, providers.ends_in_keycloak):
+        with pytest.raises(ValueError, match="is expected"):
+            list(read(lambda _method, _path: answer, "home"))
 
 
 def test_the_file_of_accepted_settings(tmp_path):

@@ -107,6 +107,28 @@ def test_a_closed_application_has_no_finding_and_one_that_is_down_no_verdict(sit
         list(APPLICATIONS[name].open_to(site(Down())))
 
 
+@pytest.mark.parametrize("other", ["null", '"text"', "{}"])
+@pytest.mark.parametrize(
+    ("name", "path"),
+    [
+        ("gitea", "/api/v1/repos/search?limit=5"),
+        ("grafana", "/api/search?limit=1"),
+        ("harbor", "/api/v2.0/systeminfo"),
+        ("harbor", "/api/v2.0/projects?page_size=100"),
+        ("matrix", "/_matrix/client/v3/publicRooms?limit=1"),
+    ],
+)
+def test_an_answer_of_another_shape_is_no_verdict_and_a_login_page_no_finding(site, name, path, other):
+    with pytest.raises(CannotObserve, match="is expected"):
+        list(APPLICATIONS[name].open_to(site({path: (200, other)})))
+    assert list(APPLICATIONS[name].open_to(site({path: (200, "<title>Sign in</title>")}))) == []
+
+
+def test_stages_of_another_shape_are_no_verdict(site):
+    with pytest.raises(CannotObserve, match="stages"):
+        list(APPLICATIONS["matrix"].open_to(site({"/_matrix/client/v3/register": (401, {"flows": [{}]})})))
+
+
 @pytest.mark.parametrize(("stage", "count"), [("m.login.dummy", 1), ("m.login.registration_token", 0)])
 def test_registration_at_matrix(site, stage, count):
     guest = site({"/_matrix/client/v3/register": (401, {"flows": [{"stages": [stage]}]})})
