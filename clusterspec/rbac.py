@@ -14,7 +14,7 @@ import yaml
 
 from clusterspec import paths
 from clusterspec.reports.model import Run, Verdict
-from clusterspec.reports.requested import CHANGE, READ, ROLES, SECRETS, Right, beyond_reading
+from clusterspec.reports.requested import CHANGE, EVERY_KIND, READ, ROLES, SECRETS, Right, beyond_reading
 from clusterspec.reports.requested import EVERY_SECRET as EVERY_SECRET  # noqa: PLC0414 - a former name
 
 FOLDER = paths.DEPLOY / "rbac"
@@ -51,7 +51,7 @@ def of_run(run: Run) -> Recorded:
 def _least(rights: Iterable[str]) -> set[str]:
     """Without what every user has. After a request for all API groups, a scenario lists the objects of each kind."""
     found = {each for each in rights if not each.partition(" ")[2].startswith(_PUBLIC)}
-    return {each for each in found if each[:5] != "list "} | {"list *.*"} if "get /apis" in rights else found
+    return {each for each in found if each[:5] != "list "} | {EVERY_KIND} if "get /apis" in rights else found
 
 
 def committed() -> Recorded:
@@ -101,6 +101,7 @@ def _file() -> ConfigParser:
 def of_profile(recorded: Recorded, profile: str) -> frozenset[str]:
     """All rights that the scenarios of one of ``PROFILES`` need."""
     scenarios = recorded.get("conformance" if profile == "readonly" else profile, {})
+    # Without tags: what a scenario of health would use if it were allowed is not granted.
     chosen = [each for each in scenarios.values() if profile != "readonly" or not beyond_reading(each)]
     return frozenset(each for rights in (*chosen, *recorded.get(ATTACHING, {}).values()) for each in rights)
 

@@ -180,7 +180,8 @@ def _contradiction(scenario: Scenario) -> str:
         for step in scenario.steps:
             if step.verdict is not Verdict.PASS:
                 return f"It was recorded as passed, but the step “{step.text}” is {step.verdict.value}."
-        if "readonly" in map(_bare, scenario.tags) and (more := requested.beyond_reading(scenario.rights)):
+        tags = {_bare(each) for each in scenario.tags}
+        if "readonly" in tags and (more := requested.beyond_reading(scenario.rights, tags)):
             return f"It has the tag @readonly, but needed the right to {text.listed(more)}."
     if scenario.verdict is Verdict.PLANNED and not is_planned(scenario.tags):
         return "It was recorded as planned, but does not have the tag @planned."

@@ -15,6 +15,8 @@ ROLES = {
     "clusterspec-proxy": "Optional, so not bound: sends requests to kubelets and pods through the API server.",
 }
 """The ClusterRoles, each with what it permits; ``SECRETS`` is a Role in each namespace."""
+EVERY_KIND = "list *.*"
+"""In `deploy/rbac`, for all lists of a scenario that has asked which kinds there are."""
 _READING = frozenset({"get", "list", "watch"})
 
 
@@ -51,6 +53,10 @@ class Right:
         return READ
 
 
-def beyond_reading(rights: Iterable[str]) -> list[str]:
-    """Those rights that the profile `readonly` does not have."""
-    return [each for each in rights if Right.of(each).role not in {READ, SECRETS}]
+def beyond_reading(rights: Iterable[str], tags: Iterable[str] = ()) -> list[str]:
+    """Those rights of a scenario that the profile `readonly` does not have. tags: the scenario's, without "@".
+
+    One with the tag `health` lists every kind, but judges those that its role allows, and so needs no more.
+    """
+    optional = {EVERY_KIND} if "health" in tags else set[str]()
+    return [each for each in rights if each not in optional and Right.of(each).role not in {READ, SECRETS}]

@@ -5,13 +5,14 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from clusterspec.probes import kubernetes
-from clusterspec.probes.cluster import objects, rights
+from clusterspec.probes.cluster import rights
 from clusterspec.probes.jsonobjects import part
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
 
-_CILIUM = "/apis/cilium.io/v2/ciliumnodes"
+_GROUP = "/apis/cilium.io"
+_CILIUM = f"{_GROUP}/v2/ciliumnodes"
 
 
 def pod_ranges(api: Api) -> dict[str, tuple[str, ...]]:
@@ -24,7 +25,7 @@ def pod_ranges(api: Api) -> dict[str, tuple[str, ...]]:
     }
     # The roles follow from the needs on the lab, which has no Cilium.
     rights.need(*rights.of_request("GET", _CILIUM, {}))
-    if "cilium.io" in objects.versions(api):
+    if api.get("the API of Cilium", _GROUP, optional=True):
         for item in api.list("the nodes of Cilium", _CILIUM):
             own = tuple(str(one) for one in part(item, "spec", "ipam").get("podCIDRs") or () if "." in one)
             if own and item["metadata"]["name"] in found:

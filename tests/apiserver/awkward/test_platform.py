@@ -4,7 +4,8 @@ from datetime import UTC, datetime
 
 import pytest
 
-from clusterspec.probes.cluster import access
+from clusterspec import rbac
+from clusterspec.probes.cluster import access, rights
 from clusterspec.probes.network.pod_ranges import pod_ranges
 from clusterspec.probes.secret_stores import external_secrets, literals, vault
 from clusterspec.probes.workloads import dependencies, rollouts
@@ -126,4 +127,7 @@ def test_cilium_has_the_ranges_that_pods_get(api, server):
     node = {"apiVersion": "cilium.io/v2", "kind": "CiliumNode", "metadata": {"name": "one"}}
     ranges = {"ipam": {"podCIDRs": ["10.0.0.0/24", "fd00::/120"]}}
     server.request("POST", "/apis/cilium.io/v2/ciliumnodes", {**node, "spec": ranges})
+    rights.taken()
     assert pod_ranges(api) == {"one": ("10.0.0.0/24",), "two": ("10.244.2.0/24",)}
+    needed = {each.without_names({}) for each in rights.taken()}
+    assert needed == {"get /apis/cilium.io", *rbac.committed()["conformance"]["nodes-have-pod-network"]}

@@ -107,6 +107,12 @@ def test_a_scenario_that_looks_for_all_kinds_reads_every_object() -> None:
     assert not rights.of_profile(recorded, "readonly")
 
 
+def test_only_a_scenario_of_health_does_without_the_kinds_that_it_may_not_list() -> None:
+    needed = ("list *.*", "list pods", "create pods in *")
+    assert rights.beyond_reading(needed, {"readonly"}) == ["list *.*", "create pods in *"]
+    assert rights.beyond_reading(needed, {"readonly", "health"}) == ["create pods in *"]
+
+
 def test_a_scenario_that_is_tagged_readonly_and_is_not_makes_the_run_red() -> None:
     tags = ("conformance", "readonly")
     honest, other = (scenario(one, tags=tags, rights=(one,)) for one in ("list pods", "create pods in *"))
