@@ -91,7 +91,10 @@ class _Omitted:
 
 
 _SELDOM_THERE = frozenset({"metrics", "alerts", "logs", "traces", "dashboards"})
-"""`dataclasses.replace`, `repr` and `==` read every section, and must work for a platform without these."""
+"""`dataclasses.replace`, `repr` and `==` read every section, and must work for a platform without these.
+
+The others raise as soon as they are read: a fixture that only returns one must make its scenario unsupported.
+"""
 
 
 class Planned(Strict):
