@@ -1,18 +1,12 @@
 """Every request to Harbor."""
 
-from types import SimpleNamespace
-
 from clusterspec.applications import harbor
 from clusterspec.applications.harbor import api, audit, pages
-from clusterspec.probes.browser.outcomes import Greeted
-from clusterspec.probes.browser.site import Held, Site
-from clusterspec.probes.oidc.relying_party import SignedIn
-from clusterspec.probes.oidc.walk import Walker
-from clusterspec.probes.strangers.visitor import Visitor
 from clusterspec.probes.workloads import registry
 from clusterspec.resources import images
 from clusterspec.resources.run import Run
-from tests.described.traffic import ACCESS, ADMINISTRATION, HERE, HOST, ORIGIN
+from tests.described.applications import sign_in_and_remove, visit
+from tests.described.traffic import ACCESS, ADMINISTRATION, HERE, ORIGIN
 from tests.recorded import Answer, answers
 
 MARK = r"/api/v2\.0|/c/oidc/"
@@ -47,26 +41,12 @@ def _answer(asked):
     )
 
 
-def _to_a_visitor(asked):
-    key = f"open: {asked.url.removeprefix(ORIGIN)} {asked.headers.get('Authorization', '')}".strip()
-    return RECORDED.get(key, RECORDED["/api/v2.0/users/current, without a session"])
-
-
 def talk(wire):
-    wire.answer, walker, sign_in = _answer, Walker(HERE, None), harbor.APPLICATION.sign_in
-    assert api.begin(walker, SimpleNamespace(login_start=ORIGIN + sign_in.start)).client_id == "harbor"
-    assert api.finish(walker, f"{ORIGIN}{sign_in.back}?code=a&state=b") == SignedIn("anna")
-    assert api.account(HERE, HOST, "anna", ACCESS, None).administrator
-    api.remove(ADMINISTRATION, "anna")
+    wire.answer = _answer
+    sign_in_and_remove(wire, harbor.APPLICATION)
     assert [each.query for each in wire.requests[-2:]] == [{"q": "username=anna"}, {}]
     assert "Harbor project library" in audit.settings(ADMINISTRATION)
     assert len(list(audit.ends(ADMINISTRATION))) == 2
-
-    page, site = wire.page(), Site(ORIGIN + sign_in.start)
-    assert pages.begin(page, site) is page
-    assert pages.landed(page, site) == Greeted("anna", "a@example.org")
-    assert (pages.is_administrator(page, site), pages.accepts(page, site, Held())) == (True, True)
-    pages.sign_out(page, site)
 
     assert registry.images(HERE, f"{ORIGIN}/v2/quay-proxy") == {"prometheus/busybox"}
     pushed = images.Images(Run("1-ours", is_over=lambda _nonce: True), HERE, ORIGIN, None, lambda: ACCESS)
@@ -74,5 +54,4 @@ def talk(wire):
     pushed.remove()
     assert list(pushed.sweep()) == []
 
-    wire.answer = _to_a_visitor
-    assert len(list(audit.open_to(Visitor("it", HOST, HERE)))) == 3
+    visit(wire, harbor.APPLICATION, RECORDED, "/api/v2.0/users/current, without a session")
