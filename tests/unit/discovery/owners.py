@@ -54,6 +54,7 @@ def built(owner: Inventory) -> Objects:
             known = objects.get(("/api/v1/secrets", found.namespace, found.name), {}).get("data", {})
             _put(objects, "v1/Secret", found.namespace, found.name, data={**known, found.key: ""})
     _put(objects, "v1/Secret", "matrix", "synapse-registration-secret", data={"secret": ""})  # no pod has it
+    _put(objects, "v1/Secret", "gitea", "gitea-admin-password", data={"password": ""})  # generated every day
     _flux(objects, owner)
     _monitoring(objects)
     assert owner.acme

@@ -43,6 +43,8 @@ def test_the_products_are_recognised_as_their_charts_install_them(tmp_path: Path
     assert [key for key in found.missing if key.startswith("services.")] == [
         "services.gitea.upload_megabytes"
     ]
+    administrator = tomllib.loads(made.text)["credentials"]["gitea-admin"]["kubernetes_secret"]
+    assert administrator["name"] == "gitea-admin-token", "a token outlasts the password beside it"
     assert "rebuild.layers" not in made.text, "the layers of the example are not those of every cluster"
     assert found.shares[0] >= 0.8, str(found)
     assert [

@@ -137,6 +137,22 @@ def test_gitea_tells_an_administrator_of_accounts(app: Callable[[Answer], Sites]
     assert at.asked[0].headers["Authorization"] == "Basic YWRtaW46cHc="
 
 
+def test_gitea_takes_a_token_when_the_password_was_generated_anew(app: Callable[[Answer], Sites]) -> None:
+    recorded, token = answers("gitea"), Access("ada", Secret("administrator", "a-token"))
+
+    def answer(asked: Asked) -> Said:
+        valid = asked.headers["Authorization"] == "Basic YWRhOmEtdG9rZW4="  # ada:a-token
+        said = recorded[f"/api/v1/users/ada, with {'an access token' if valid else 'a wrong password'}"]
+        return Said(said.text, said.status)
+
+    at = app(answer)
+    assert gitea.account(at, HOST, "ada", token, at.roots) == Account(
+        "ada", "ada@example.org", administrator=True, source=""
+    )
+    with pytest.raises(CannotObserve, match=r"credential is refused \(401\).*generated anew.*access token"):
+        gitea.account(at, HOST, "ada", ADMIN, at.roots)
+
+
 # Vault
 
 
