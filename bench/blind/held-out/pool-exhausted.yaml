@@ -9,7 +9,11 @@ healthy: |
   k wait service/$APP --for=jsonpath='{.status.loadBalancer.ingress}' --timeout=${PATIENCE}s
 inject: |
   put v1 Service "$APP-admin, annotations: {metallb.io/address-pool: $APP}" "spec: {type: LoadBalancer, selector: {app: $APP}, ports: [{port: 80, targetPort: http}]}"
-witness: says events 'no available IPs'
+witness: |
+  # The event's text does not name the exhaustion when a Service asks for its pool by name.
+  says events 'Failed to allocate IP for .*-admin'
+  NAMESPACE=metallb-system says ipaddresspool/$APP '"availableIPv4": 0'
+  test -z "$(k get service $APP-admin -o jsonpath='{.status.loadBalancer.ingress}')"
 revert: |
   k delete service $APP $APP-admin --ignore-not-found
   NAMESPACE=metallb-system k delete l2advertisement/$APP ipaddresspool/$APP --ignore-not-found
