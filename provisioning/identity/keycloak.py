@@ -125,6 +125,11 @@ class Keycloak(KeycloakApi):
             mapped = [self.put_role(role) for role in roles]
             self.call("POST", f"/groups/{self._group_id(name)}/role-mappings/realm", mapped)
 
+    def put_default_group(self, name: str) -> None:
+        """Create a top-level group that every new user joins."""
+        self.put_group(name)
+        self.call("PUT", f"/default-groups/{self._group_id(name)}")
+
     def _find_group(self, name: str) -> JsonObject | None:
         found: list[JsonObject] = self.call("GET", "/groups", search=name, exact="true", max=_MANY)
         return next((each for each in found if each["name"] == name), None)

@@ -17,7 +17,8 @@ from tests import shared_lab as labs
 NAME = f"owner-{labs.CHECKOUT}"
 OUT = labs.REPORTS / "owner"
 WITH_ITS_SHAPES = (
-    *("sso-user[Gitea]", "sso-user[Matrix]", "websites-answer-visitor", "website-chain-of-environment"),
+    *("sso-user[Gitea]", "sso-user[Matrix]", "sso-user[Vault]"),
+    *("websites-answer-visitor", "website-chain-of-environment"),
     *(
         "cluster-has-vault-value",
         "external-secrets-refreshed",

@@ -4,11 +4,13 @@ import json
 import subprocess
 from collections.abc import Iterator
 from contextlib import contextmanager
+from dataclasses import replace
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from threading import Thread
 from types import SimpleNamespace
 from typing import Any, cast
+from unittest.mock import Mock, call, create_autospec
 from urllib.parse import parse_qs, urlsplit
 
 import pytest
@@ -21,7 +23,7 @@ from clusterspec.provisioning.identity.authentik import Authentik
 from clusterspec.provisioning.identity.keycloak import Keycloak
 from clusterspec.provisioning.identity.keycloak_flows import Step, allowed_only
 from clusterspec.provisioning.lab.lab import REPOSITORY, Lab
-from clusterspec.provisioning.lab.units.layer_03_configuration import relying_parties
+from clusterspec.provisioning.lab.units.layer_03_configuration import realm, relying_parties
 from clusterspec.provisioning.secret import Secret
 from clusterspec.repository.reading.substitution import Variables
 
@@ -118,6 +120,26 @@ def test_people_are_found_by_their_whole_name_and_put_into_groups() -> None:
         assert it.groups_of("anna") == {"people"}
     changed = [(method, path) for method, path, _ in asked if method != "GET"]
     assert changed == [("POST", "/users"), ("PUT", "/users/1/groups/9")]
+
+
+def test_every_new_user_joins_a_default_group() -> None:
+    with keycloak() as (it, asked):
+        it.put_default_group("people")
+    assert [(method, path) for method, path, _ in asked if method != "GET"] == [("PUT", "/default-groups/9")]
+
+
+@pytest.mark.parametrize(("allowed", "default"), [("people", []), (None, [call(realm.EVERYONE)])])
+def test_a_user_of_the_lab_has_a_group_even_if_none_is_needed_to_sign_in(
+    monkeypatch: pytest.MonkeyPatch, allowed: str | None, default: list[object]
+) -> None:
+    it, lab = create_autospec(Keycloak, instance=True), cast("Lab", SimpleNamespace(inventory=LAB))
+    it.realm_name = "it"
+    identity = replace(realm.identity_provider.settings(lab), allowed_group=allowed)
+    monkeypatch.setattr(realm.identity_provider, "settings", lambda _: identity)
+    monkeypatch.setattr(realm.identity_provider, "administration", lambda _: it)
+    monkeypatch.setattr(realm, "put_browser_flow", Mock())
+    realm.start(lab)
+    assert it.put_default_group.call_args_list == default
 
 
 def test_a_client_keeps_what_is_not_spoken_of_and_shows_its_secret_to_nobody() -> None:

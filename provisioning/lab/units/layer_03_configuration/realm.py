@@ -35,6 +35,11 @@ GROUPS: Mapping[str, Any] = {
     ],
 }
 """The scope that adds the user's groups to the token."""
+EVERYONE = "everyone"
+"""The group of all users where none is needed to sign in; it grants nothing.
+
+For a user without groups Keycloak omits the claim, and Vault then refuses the login. authentik sends an empty list.
+"""
 OTHER_CLIENT = "another-client"
 """A client that does not exist."""
 
@@ -78,6 +83,8 @@ def start(lab: Lab) -> str:
     )
     if identity.allowed_group is not None:
         keycloak.put_group(identity.allowed_group, identity.allowed_group)
+    else:
+        keycloak.put_default_group(EVERYONE)
     administrators = {party.admin_group for party in lab.inventory.relying_parties.values()} - {None}
     for group in sorted(map(str, administrators)):
         keycloak.put_group(group)
