@@ -20,12 +20,13 @@ _EFFECTS = 3
 
 @dataclass(frozen=True, slots=True)
 class Subject:
-    """A scenario, and what it judges. kinds: empty for all."""
+    """A scenario, and what it judges. kinds: empty for all. optional: even this platform may have none."""
 
     id: str
     title: str
     noun: str
     kinds: tuple[str, ...] = ()
+    optional: bool = False
 
     def count(self, snapshot: Snapshot) -> int:
         """Return how many of its objects a snapshot has."""
@@ -45,7 +46,12 @@ SUBJECTS: Mapping[Check, Subject] = {
     ),
     "references": Subject("references-resolve", "Every reference resolves", "Kubernetes object"),
     "jobs": Subject(
-        "jobs-succeeded", "The last Job of every CronJob succeeded", "CronJob or Job", ("CronJob", "Job")
+        "jobs-succeeded",
+        "The last Job of every CronJob succeeded",
+        "CronJob or Job",
+        ("CronJob", "Job"),
+        # The platform's only CronJobs are its backups, which an owner may do without.
+        optional=True,
     ),
     "terminating": Subject("nothing-terminating", "Nothing is stuck Terminating", "Kubernetes object"),
     "conditions": Subject("objects-ready", "Every object with conditions is Ready", "Kubernetes object"),
