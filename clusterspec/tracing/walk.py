@@ -231,7 +231,9 @@ def _refused(failure: Failure) -> Iterator[Cause]:
     for by, message in starts.refusals(failure):
         provider = urlsplit(failure.settings.get("identity.issuer", "")).hostname
         who = f"IdentityProvider {provider}" if by == "the identity provider" else f"Application {by.lower()}"
-        yield Cause(who, "LoginRefused", message, "Correct the setting that the message names.")
+        # A page's first line may be a mere heading, and a summary shows only that line.
+        said = " ".join(message.split())
+        yield Cause(who, "LoginRefused", said, "Correct the setting that the message names.")
 
 
 def _stated(snapshot: Snapshot, found: health.Cause, before: tuple[Hop, ...] = ()) -> Cause:

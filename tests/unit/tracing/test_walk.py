@@ -201,6 +201,12 @@ def test_a_refused_login_quotes_the_page():
     assert causes(failure(text="she is refused", fact=refused, chapter="identity")) == ()
 
 
+def test_the_reason_of_a_refused_login_is_not_hidden_below_the_heading_of_the_page():
+    refused = outcomes.Refused("Vault", 'Error\n\nlogin failed. "groups" claim not found in token')
+    (found,) = causes(failure(text="she is signed in", fact=refused, chapter="identity"))
+    assert found.message == 'Error login failed. "groups" claim not found in token'
+
+
 @pytest.mark.parametrize(("name", "gives_up"), [("wiki", True), ("shop", True), ("blog", False)])
 def test_a_wait_gives_up_only_for_what_has_failed_for_good(name, *, gives_up):
     failed = failure(expected=f"https://{name}.example.org/ answers")
