@@ -125,7 +125,12 @@ def down(given: argparse.Namespace) -> Answer:
 def rehearse(given: argparse.Namespace) -> Answer:
     """Destroy the running lab and build it again."""
     provider, begun = _provider(given), time.monotonic()
-    provider.begin_rebuild()
+
+    def say(text: str) -> None:
+        print(text, file=sys.stderr, flush=True)
+
+    provider.begin_rebuild(say)
+    say("The lab is destroyed. The rehearsal builds it again by --resume.")
     provider.end_rebuild()
     seconds = time.monotonic() - begun
     return Answer(

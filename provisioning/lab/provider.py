@@ -278,11 +278,11 @@ class LabProvider:
             workspace.bootstrap(self._operations())
         return self.attach()
 
-    def begin_rebuild(self) -> None:
+    def begin_rebuild(self, say: rehearsal.Say = rehearsal.unsaid) -> None:
         """Destroy the running lab as an owner's cluster is destroyed: by saved plans of its layers."""
         self.attach()
         with self.rehearsed() as rebuild:
-            rebuild.destroy()
+            rebuild.destroy(say)
 
     def end_rebuild(self) -> Target:
         """Build it again after `begin_rebuild`, as an owner's cluster is."""

@@ -52,7 +52,8 @@ class Agreement:
     def __str__(self) -> str:
         lines: list[str] = []
         for name, layer in self.content["layers"].items():
-            lines.append(f"{name}: {len(layer['deletes'])} resources are deleted")
+            count = len(layer["deletes"])
+            lines.append(f"{name}: {count} {'resource is' if count == 1 else 'resources are'} deleted")
             lines += [f"  {address}" for address, _ in layer["deletes"]]
             lines += [f"  not covered: {each}" for each in layer["uncovered"]]
             lines += ["  its data sources are read again before the destroy"] * layer.get("refresh", False)

@@ -8,6 +8,8 @@ from __future__ import annotations
 import re
 import signal
 import sys
+import textwrap
+from collections.abc import Callable
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
@@ -18,7 +20,6 @@ from clusterspec.provisioning.lab.layers.workspace import path_outside
 from clusterspec.provisioning.rebuild.journal import Journal
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
     from pathlib import Path
 
     from clusterspec.provisioning.lab.lab import Lab
@@ -26,6 +27,12 @@ if TYPE_CHECKING:
 
 NAME = "rebuild"
 """The name of its log, and the label of the events after the destroy."""
+Say = Callable[[str], None]
+"""Tells a person who watches what the rehearsal does in the owner's place."""
+
+
+def unsaid(_text: str) -> None:
+    """Nobody watches."""
 
 
 def describe(lab: Lab) -> Path:
@@ -50,18 +57,21 @@ class Rehearsal:
         """The newest journal, as it is now."""
         return Journal.below(self._lab.workspace / "state")[-1]
 
-    def plan(self) -> str:
+    def plan(self, say: Say = unsaid) -> str:
         """Plan the destroy, as an owner's first command does; return the option that agrees to it."""
         describe(self._lab)
         ended = self.command()
         found = re.search(rf"{PLAN_OPTION}=[0-9a-f]{{64}}", ended[1])
         self.shell.require(NAME, ended, 1 if found else 0)
+        say(f"The dry run of `clusterspec rebuild` says:\n{textwrap.indent(ended[1].rstrip(), '  | ')}")
         return found[0] if found else ""
 
-    def destroy(self) -> None:
+    def destroy(self, say: Say = unsaid) -> None:
         """Destroy the ephemeral layers."""
-        agreed = self.plan()
+        agreed = self.plan(say)
+        say("The rehearsal agrees to this plan. It will kill the command once, in the middle of layer 01.")
         self._do(agreed, "--destroy-only", kill=lambda: not self._lab.kubeconfig.exists())
+        say("The command was killed. The rehearsal waits for its tool, and goes on by --resume.")
         self.settle()
         self._do(agreed, "--destroy-only", "--resume")
 

@@ -1,0 +1,43 @@
+"""What a person reads who watches a rehearsal."""
+
+from __future__ import annotations
+
+import signal
+from pathlib import Path
+from unittest.mock import Mock
+
+import pytest
+
+from clusterspec.provisioning.events import Silence
+from clusterspec.provisioning.lab.layers import rehearsal
+from clusterspec.provisioning.lab.layers.rehearsal import Rehearsal
+from clusterspec.provisioning.rebuild.agreement import Agreement
+
+AGREE = f"--confirm-plan={'0' * 64}"
+
+
+def test_the_dry_run_is_shown_before_the_consent_and_the_kill_is_announced(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    seen: list[str] = []
+    ends = iter([(1, f"these have NO BACKUP\nto agree, add {AGREE}\n"), (-signal.SIGKILL, ""), (0, "")])
+
+    def command(_self: Rehearsal, *options: str, **_kill: object) -> tuple[int, str]:
+        seen.append(" ".join(("$", *options)))
+        return next(ends)
+
+    monkeypatch.setattr(rehearsal, "describe", Mock())
+    monkeypatch.setattr(Rehearsal, "command", command)
+    monkeypatch.setattr(Rehearsal, "journal", Mock(phases=tmp_path / "phases.jsonl"))
+    Rehearsal(Mock(), Silence()).destroy(seen.append)
+    planned, shown, announced, first, killed, second = seen
+    assert (planned, first, second) == ("$", f"$ {AGREE} --destroy-only", f"{first} --resume")
+    assert "  | these have NO BACKUP\n" in shown
+    assert "will kill the command" in announced
+    assert "was killed" in killed
+
+
+@pytest.mark.parametrize(("count", "said"), [(1, "1 resource is deleted"), (2, "2 resources are deleted")])
+def test_the_dry_run_counts_the_resources(count: int, said: str) -> None:
+    layer = {"deletes": [["a.b", "1"]] * count, "uncovered": []}
+    assert str(Agreement("", {"layers": {"02": layer}, "untested": []})).startswith(f"02: {said}\n")
