@@ -43,7 +43,14 @@ class Requested:
 def etcd_is_healthy(
     eventually: Wait, workstation: Vantage, inventory: Planned, etcd_certificates: etcd.Access
 ) -> None:
-    etcd.wait_until_healthy(eventually, workstation, inventory, etcd_certificates)
+    # During an election the members do not agree.
+    eventually(
+        lambda: etcd.states(workstation, inventory, etcd_certificates),
+        etcd.healthy,
+        expected="a healthy voting member of etcd on every control-plane node, and one leader",
+        timeouts="etcd",
+        vantage=workstation.name,
+    )
 
 
 @then(parsers.parse("the API is ready at {where}"))

@@ -92,7 +92,13 @@ def control_plane_is_whole_again(
     etcd_certificates: etcd.Access,
 ) -> None:
     platform.every_node_is_ready_again(eventually, api, inventory, power)
-    etcd.wait_until_healthy(eventually, workstation, inventory, etcd_certificates)
+    eventually(
+        lambda: etcd.states(workstation, inventory, etcd_certificates),
+        etcd.healthy,
+        expected="a healthy voting member of etcd on every control-plane node, and one leader",
+        timeouts="etcd",
+        vantage=workstation.name,
+    )
 
 
 @then(parsers.parse("{alive:d} of {all_:d} etcd members answers, without a leader"))

@@ -14,7 +14,7 @@ from clusterspec.probes.nodes import talos
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.together import at_once
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.wiring import CredentialFile, Wait
+from clusterspec.steps.wiring import CredentialFile
 
 States = dict[str, "Status | NetworkFailure"]
 """The status of each member, by the name of its control-plane node."""
@@ -61,14 +61,3 @@ def healthy(found: States) -> bool:
     ]
     leaders = {one.leader for one in members}
     return len(members) == len(found) and len(leaders) == 1 and leaders <= {one.member for one in members}
-
-
-def wait_until_healthy(eventually: Wait, workstation: Vantage, inventory: Planned, access: Access) -> None:
-    """Wait until the members are `healthy`; during an election they do not agree."""
-    eventually(
-        lambda: states(workstation, inventory, access),
-        healthy,
-        expected="a healthy voting member of etcd on every control-plane node, and one leader",
-        timeouts="etcd",
-        vantage=workstation.name,
-    )
