@@ -51,8 +51,21 @@ def read(file: Path) -> dict[str, Settings]:
             TypeAdapter(dict[str, dict[str, dict[str, str]]]).validate_python(document.get("settings"))
         )
     except (OSError, ValueError, userfiles.Unreadable) as error:
-        why = "it holds no accepted settings" if isinstance(error, ValidationError) else error
-        raise Problem(f"{file} cannot be read: {why}", "restore it, or remove it and accept anew") from None
+        why = (
+            f"it holds no accepted settings ({_place(error)})"
+            if isinstance(error, ValidationError)
+            else error
+        )
+        to_do = "correct or restore it, or remove it and accept anew"
+        raise Problem(f"{file} cannot be read: {why}", to_do) from None
+
+
+def _place(error: ValidationError) -> str:
+    """Where an edit or a merge has damaged it: accepting anew would also accept whatever has drifted."""
+    first = error.errors()[0]
+    if first["type"] == "json_invalid":
+        return first["msg"]
+    return f"{' / '.join(map(str, first['loc'])) or 'settings'}: {first['msg']}"
 
 
 def write(file: Path, settings: Mapping[str, Settings]) -> None:

@@ -230,6 +230,9 @@ def test_the_file_of_accepted_settings(tmp_path):
         ('{"schema": 2}', "upgrade clusterspec"),
         ("[1", "holds no accepted settings"),
         ('{"settings": 1}', "holds no"),
+        ('{\n"settings": {},\n}', "trailing comma at line 3"),
+        ('{\n<<<<<<< HEAD\n"settings": {}}', "at line 2"),
+        ('{"settings": {"Vault": {"Vault role ci": {"ttl": 60}}}}', "Vault / Vault role ci / ttl: .* string"),
     ):
         file.write_text(text)
         with pytest.raises(Problem, match=why):
