@@ -123,7 +123,7 @@ def failure(observed="", text="each website answers", fact=None, chapter="mine",
     return Failure(scenario, one, None, {})
 
 
-def causes(failed, trace=FAILS, at_pod=Connected(), needed=()):  # noqa: B008
+def causes(failed, trace=FAILS, at_pod: Connected | Refused = Connected(), needed=()):  # noqa: B008
     return walk.causes(failed, SNAPSHOT, needed, walk.Network(lambda _: trace, lambda *_: at_pod))
 
 
