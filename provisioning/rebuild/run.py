@@ -226,8 +226,10 @@ class Run:
     def _again(self) -> str:
         """A layer that was just built needs no change."""
         wrong: list[str] = []
+        changes = False
         for layer in reversed(self.site.doomed):
             changed = self.site.tool.changes(layer, self.journal.folder / f"{layer.name}-again.tfplan")
+            changes |= bool(changed)
             wrong += [
                 f"{layer.name}: {each}" for each in changed if not gate.matches(each, layer.spec.volatile)
             ]
@@ -236,7 +238,7 @@ class Run:
                 f"a second run would change {', '.join(wrong)}",
                 "correct the layers; what every plan changes belongs into `volatile`",
             )
-        return "no layer would change"
+        return "only what is volatile would change" if changes else "no layer would change"
 
     def _judge(self) -> str:
         planted = self.journal.last("sentinels") or {"planted": {}}

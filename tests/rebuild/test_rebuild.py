@@ -29,6 +29,9 @@ def test_a_rebuild_leaves_the_persistent_layer_and_makes_another_cluster(
     assert commit(owner) != head, "the commits of Flux' provider were not followed"
     assert {event.outcome for event in owner.seen} == {"ready"}
     assert [event.unit for event in owner.seen if "forgotten" in event.detail] == ["terraform_data.volumes"]
+    assert {event.detail for event in owner.seen if event.unit == "again"} == {
+        "only what is volatile would change"
+    }
     assert {"destroy 02-services", "procedure", "judge", "terraform_data.flux"} <= {
         event.unit for event in owner.seen
     }
