@@ -125,13 +125,18 @@ def down(given: argparse.Namespace) -> Answer:
 def rehearse(given: argparse.Namespace) -> Answer:
     """Destroy the running lab and build it again."""
     provider, begun = _provider(given), time.monotonic()
+    from clusterspec.resources import baseline
+    from clusterspec.runner.options import find_own_tools
 
     def say(text: str) -> None:
         print(text, file=sys.stderr, flush=True)
 
     provider.begin_rebuild(say)
     say("The lab is destroyed. The rehearsal builds it again by --resume.")
-    provider.end_rebuild()
+    target = provider.end_rebuild()
+    find_own_tools()
+    # The accepted settings were destroyed with the lab.
+    baseline.accept_first(target, provider.attached_inventory)
     seconds = time.monotonic() - begun
     return Answer(
         f"the lab {provider.name} was rebuilt in {seconds:.1f} s", {"lab": provider.name, "seconds": seconds}

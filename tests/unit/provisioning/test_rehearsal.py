@@ -1,17 +1,21 @@
-"""What a person reads who watches a rehearsal."""
+"""What a person reads who watches a rehearsal, and finds afterwards."""
 
 from __future__ import annotations
 
+import argparse
 import signal
 from pathlib import Path
 from unittest.mock import Mock
 
 import pytest
 
+from clusterspec.cli import lab
 from clusterspec.provisioning.events import Silence
 from clusterspec.provisioning.lab.layers import rehearsal
 from clusterspec.provisioning.lab.layers.rehearsal import Rehearsal
 from clusterspec.provisioning.rebuild.agreement import Agreement
+from clusterspec.resources import baseline
+from clusterspec.runner import options
 
 AGREE = f"--confirm-plan={'0' * 64}"
 
@@ -22,8 +26,8 @@ def test_the_dry_run_is_shown_before_the_consent_and_the_kill_is_announced(
     seen: list[str] = []
     ends = iter([(1, f"these have NO BACKUP\nto agree, add {AGREE}\n"), (-signal.SIGKILL, ""), (0, "")])
 
-    def command(_self: Rehearsal, *options: str, **_kill: object) -> tuple[int, str]:
-        seen.append(" ".join(("$", *options)))
+    def command(_self: Rehearsal, *words: str, **_kill: object) -> tuple[int, str]:
+        seen.append(" ".join(("$", *words)))
         return next(ends)
 
     monkeypatch.setattr(rehearsal, "describe", Mock())
@@ -41,3 +45,12 @@ def test_the_dry_run_is_shown_before_the_consent_and_the_kill_is_announced(
 def test_the_dry_run_counts_the_resources(count: int, said: str) -> None:
     layer = {"deletes": [["a.b", "1"]] * count, "uncovered": []}
     assert str(Agreement("", {"layers": {"02": layer}, "untested": []})).startswith(f"02: {said}\n")
+
+
+def test_the_rebuilt_lab_has_accepted_settings_as_a_built_one(monkeypatch: pytest.MonkeyPatch) -> None:
+    provider, accept = Mock(), Mock()
+    monkeypatch.setattr(lab, "_provider", lambda _: provider)
+    monkeypatch.setattr(options, "find_own_tools", Mock())
+    monkeypatch.setattr(baseline, "accept_first", accept)
+    lab.rehearse(argparse.Namespace())
+    accept.assert_called_once_with(provider.end_rebuild.return_value, provider.attached_inventory)
