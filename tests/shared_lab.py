@@ -35,6 +35,7 @@ from clusterspec.provisioning.lab.lab import HOME
 from clusterspec.provisioning.lab.provider import LabProvider, lab_name
 from clusterspec.provisioning.provider import Options
 from clusterspec.provisioning.target import Target
+from clusterspec.resources import baseline
 
 ROOT = Path(__file__).parents[1]
 INVENTORY = ROOT / "inventories/lab.toml"
@@ -140,6 +141,10 @@ class Kept:
         data = tomllib.loads((HOME / self.lab / "inventory.toml").read_text())
         self.inventory.write_text(tomli_w.dumps(data))
         self.impatient.write_text(tomli_w.dumps({**data, "patience": {**data["patience"], **IMPATIENT}}))
+        accepted = baseline.file_of(HOME / self.lab / "inventory.toml")
+        for file in map(baseline.file_of, (self.inventory, self.impatient)):
+            file.unlink(missing_ok=True)
+            file.symlink_to(accepted)
 
     def variant(self, name: str, change: Mapping[str, Any]) -> Path:
         """Write a copy of the impatient inventory with changed sections."""
