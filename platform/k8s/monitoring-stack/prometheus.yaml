@@ -56,6 +56,8 @@ spec:
             - --storage.tsdb.path=/data
             - --storage.tsdb.retention.time=7d
             - --storage.tsdb.retention.size=15GB
+            # A target that vanishes during a restart is not marked stale: its last sample would count for five minutes.
+            - --query.lookback-delta=45s
             - --rules.alert.resend-delay=10s
             - --web.enable-lifecycle
           env: [{name: GOMAXPROCS, value: "1"}]
