@@ -98,11 +98,18 @@ def _file() -> ConfigParser:
     return ConfigParser(delimiters=("=",), interpolation=None, default_section="")
 
 
+def only_reads(rights: Iterable[str], tags: Iterable[str] = ()) -> bool:
+    """Whether the holder of these rights can change nothing. One who reads an administrator's credential can."""
+    needed = tuple(rights)
+    administers = any(Right.of(each).credential.endswith(("-admin", "-root")) for each in needed)
+    return not administers and not beyond_reading(needed, tags)
+
+
 def of_profile(recorded: Recorded, profile: str) -> frozenset[str]:
     """All rights that the scenarios of one of ``PROFILES`` need."""
     scenarios = recorded.get("conformance" if profile == "readonly" else profile, {})
     # Without tags: what a scenario of health would use if it were allowed is not granted.
-    chosen = [each for each in scenarios.values() if profile != "readonly" or not beyond_reading(each)]
+    chosen = [each for each in scenarios.values() if profile != "readonly" or only_reads(each)]
     return frozenset(each for rights in (*chosen, *recorded.get(ATTACHING, {}).values()) for each in rights)
 
 

@@ -87,19 +87,3 @@ metadata: {name: clusterspec-read}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: clusterspec-read}
 subjects:
 - {kind: ServiceAccount, name: clusterspec, namespace: clusterspec}
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: Role
-metadata: {name: clusterspec-secrets, namespace: identity}
-rules:
-- apiGroups: ['']
-  resources: [secrets]
-  resourceNames: [identity-admin]
-  verbs: [get]
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: RoleBinding
-metadata: {name: clusterspec-secrets, namespace: identity}
-roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: clusterspec-secrets}
-subjects:
-- {kind: ServiceAccount, name: clusterspec, namespace: clusterspec}

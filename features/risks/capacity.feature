@@ -29,7 +29,7 @@ Feature: Nothing is running out
     Then every token of Vault in a Secret is valid, and lasts for the planned days
     And nothing in Vault ends within the planned days
 
-  @id:issued-credentials-last @readonly @needs:credentials.identity-admin @needs:identity
+  @id:issued-credentials-last @needs:credentials.identity-admin @needs:identity
   Scenario: No key or token of the identity provider or of an application ends soon
     Then nothing in the identity provider ends within the planned days
     And nothing in the applications ends within the planned days

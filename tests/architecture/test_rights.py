@@ -60,5 +60,5 @@ def test_scenarios_are_tagged_readonly_if_and_only_if_they_were_recorded_so() ->
             tags[name] = each.tags | feature.tags | (each.rule.tags if each.rule else set())
     found = {name: needed for name, needed in rights.committed()["conformance"].items() if name in tags}
     assert found
-    reading = {name for name, needed in found.items() if not rights.beyond_reading(needed, tags[name])}
+    reading = {name for name, needed in found.items() if rights.only_reads(needed, tags[name])}
     assert {name for name, each in tags.items() if "readonly" in each} == reading

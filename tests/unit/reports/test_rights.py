@@ -107,6 +107,14 @@ def test_a_scenario_that_looks_for_all_kinds_reads_every_object() -> None:
     assert not rights.of_profile(recorded, "readonly")
 
 
+def test_the_readonly_role_gets_no_credential_of_an_administrator() -> None:
+    needed = {
+        each: (f"get secrets in credentials.{each}",)
+        for each in ("identity-admin", "vault-root", "gitea-client")
+    }
+    assert rights.of_profile({"conformance": needed}, "readonly") == {*needed["gitea-client"]}
+
+
 def test_only_a_scenario_of_health_does_without_the_kinds_that_it_may_not_list() -> None:
     needed = ("list *.*", "list pods", "create pods in *")
     assert rights.beyond_reading(needed, {"readonly"}) == ["list *.*", "create pods in *"]
