@@ -84,7 +84,7 @@ def test_the_halves_share_no_source():
     assert len(set(sources)) == len(sources)
 
 
-@pytest.mark.parametrize("name", ["development", "held-out"])
+@pytest.mark.parametrize("name", incidents.HALVES)
 def test_a_half_is_whole(name):
     half = [each.named("kavu", "example.org") for each in incidents.load(incidents.HALVES[name])]
     assert len({each.source for each in half if each.source.startswith("https://")}) == 30

@@ -1,0 +1,29 @@
+source: https://github.com/rwlove/home-ops/pull/13277
+summary: "A new version also alters a finished migration Job, whose template is fixed, so Flux can apply nothing of that folder."
+harm: now
+healthy: |
+  mkdir m
+  printf '%s\n' --- "{apiVersion: apps/v1, kind: Deployment, metadata: {name: $APP}, spec: {selector: {matchLabels: {app: $APP}}, template: {metadata: {labels: {app: $APP}}, spec: {terminationGracePeriodSeconds: 1, containers: [{name: web, image: '$IMAGE', command: [sleep, '86400']}]}}}}" >m/deployment.yaml
+  printf '%s\n' --- "{apiVersion: batch/v1, kind: Job, metadata: {name: $APP-migrate}, spec: {template: {spec: {restartPolicy: Never, containers: [{name: migrate, image: '$IMAGE', command: [echo, schema 1]}]}}}}" >m/job.yaml
+  tar czf layer -C m .
+  echo -n '{}' >config
+  mkdir -p v2/app/blobs v2/app/manifests
+  echo '{}' >v2/index.html
+  sum() { echo "sha256:$(sha256sum <$1 | cut -c-64)"; }
+  blob() { cp $1 v2/app/blobs/$(sum $1); jq -n --arg t $2 --arg d $(sum $1) --argjson s $(wc -c <$1) '{mediaType: $t, digest: $d, size: $s}'; }
+  jq -n --argjson c "$(blob config application/vnd.cncf.flux.config.v1+json)" --argjson l "$(blob layer application/vnd.cncf.flux.content.v1.tar+gzip)" \
+    '{schemaVersion: 2, mediaType: "application/vnd.oci.image.manifest.v1+json", config: $c, layers: [$l]}' >manifest
+  cp manifest v2/app/manifests/latest
+  cp manifest v2/app/manifests/$(sum manifest)
+  APP=store-$APP web
+  tar c v2 | k exec -i deployment/store-$APP -- tar xo -C /tmp
+  put source.toolkit.fluxcd.io/v1 OCIRepository $APP "spec: {interval: 1h, insecure: true, url: 'oci://store-$APP.$APP.svc.cluster.local:80/app'}"
+  await ocirepository/$APP
+  put kustomize.toolkit.fluxcd.io/v1 Kustomization $APP "spec: {interval: 1h, prune: false, targetNamespace: $APP, sourceRef: {kind: OCIRepository, name: $APP}}"
+  await kustomization/$APP
+inject: |
+  merge kustomization/$APP "spec: {patches: [{target: {kind: Job}, patch: '- {op: replace, path: /spec/template/spec/containers/0/command/1, value: schema 2}'}]}"
+witness: |
+  says kustomization 'field is immutable'
+objects: ['Kustomization/$APP', 'Job/$APP-migrate']
+reason: ['immutable|cannot be (changed|modified|updated)']
