@@ -1,8 +1,8 @@
 """``python -m bench.blind HALF [INCIDENT …]``: injects incidents into the running lab, and scores the suite.
 
-HALF is `development`, `held-out`, `reserve` or a folder of incidents. Those with a namespace of their own are injected at
-once, those that disturb a shared component in a second round; each round has an unrelated broken pod. Exit status 1: an
-incident has not taken effect, or the suite has not run. A miss of the suite is a figure, not an error.
+HALF is `development`, `held-out`, `reserve` or a folder of incidents. Those with a namespace of their own are injected
+at once, those that disturb a shared component in a second round; each round has an unrelated broken pod. Exit status 1:
+an incident has not taken effect, or the suite has not run. A miss of the suite is a figure, not an error.
 """
 
 from __future__ import annotations
