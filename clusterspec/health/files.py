@@ -146,7 +146,7 @@ def from_json(document: JsonObject) -> Snapshot:
     """Return the snapshot of such a document. Raises ValueError, KeyError or TypeError."""
     formats.require(document, SCHEMA)
     return Snapshot(
-        document["items"],
+        [_without_redacted_data(one) for one in document["items"]],
         datetime.fromisoformat(document["taken"]).astimezone(UTC),
         document["complete"],
         namespace=document["namespace"],
@@ -156,6 +156,15 @@ def from_json(document: JsonObject) -> Snapshot:
             for one in document["logs"]
         ),
     )
+
+
+def _without_redacted_data(item: JsonObject) -> JsonObject:
+    """The evidence of a run has a text in place of each table `data`, so its keys are unknown."""
+    return {
+        key: _without_redacted_data(table(value)) if table(value) else value
+        for key, value in item.items()
+        if key != "data" or not (isinstance(value, str) and value.startswith("[redacted: "))
+    }
 
 
 def save(snapshot: Snapshot, path: Path) -> None:

@@ -221,3 +221,15 @@ def test_the_name_of_an_external_secrets_key_is_not_taken_for_a_secret():
     saved = json.dumps(health.to_json(health.of_objects(items)))
     assert "the store has no password" in saved
     assert "canary-2" not in saved
+
+
+def test_the_evidence_of_a_run_is_read_although_the_data_of_its_secrets_are_redacted(site, tmp_path):
+    site.add("Secret", "login", data={"key": "YQ=="})
+    site.add("ConfigMap", "settings", data={"port": "80"})
+    site.add("ExternalSecret", "login", spec={"target": {"template": {"data": "[redacted: a Secret]"}}})
+    document = json.loads(own(site.items))
+    for one in (one for one in document["items"] if "data" in one):
+        one["data"] = "[redacted: a Secret]"
+    (tmp_path / "objects.zip").write_bytes(zipped(json.dumps(document)))
+    found = health.roots(health.load(tmp_path / "objects.zip"))
+    assert [one.finding.reason for one in found] == ["CrashLoopBackOff"]
