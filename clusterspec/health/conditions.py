@@ -221,14 +221,18 @@ def _by_phase(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Defect
     for key, phase in phases.items():
         if not isinstance(phase, str) or condition(item, "Ready").get("status") == "True":
             continue
-        waits = phase.lower() == "pending" and bool(text)
+        pending = phase.lower() == "pending"
+        # Some controllers say only by an Event why they cannot go on.
+        events = snapshot.events(ref)[:1] if pending and not text else ()
+        text = text or "".join(line(one.get("message")) for one in events)
+        waits = pending and bool(text)
         if waits or _BAD_PHASE.fullmatch(phase):
             text = text or line(table(status, "operationState").get("message"))
             message, young = (
                 f"its {key} is {phase}" + f": {text}" * bool(text),
                 waits and snapshot.age(created(item)) < _PATIENCE and not snapshot.events(ref),
             )
-            evidence = (Evidence(f"status of {ref}", text or phase),)
+            evidence = (of_event(ref, events[0]) if events else Evidence(f"status of {ref}", text or phase),)
             yield Defect(
                 ref,
                 phase[0].upper() + phase[1:],

@@ -144,22 +144,36 @@ class Service:
             and not self.spec.get("externalIPs")
         ):
             events = snapshot.events(self.ref)[:1]
+            empty = self._empty_pools(item)
             yield Defect(
                 self.ref,
                 "NoAddress",
                 "no load balancer has given it an address"
+                + (f", and no free address is left in {listed([*map(str, empty)])}" if empty else "")
                 + "".join(f": {line(one.get('message'))}" for one in events),
                 tuple(of_event(self.ref, one) for one in events),
                 "Free or add an address in the pool, or mend the load balancer's controller.",
                 "services",
                 because=()
-                if events
+                if events or empty
                 else tuple(mentions.controllers(snapshot, "", "services/status", "update")),
                 young=not events and snapshot.age(created(item)) < _BRIEFLY,
                 since=created(item),
             )
 
         yield from self._unannounced(item)
+
+    def _empty_pools(self, item: JsonObject) -> list[Ref]:
+        """Return the pools of MetalLB that may serve it, if all say that they are used up."""
+        notes = part(item, "metadata", "annotations")
+        name = next((value for key, value in notes.items() if key.endswith("/address-pool")), None)
+        pools = {
+            ref: part(pool, "status")
+            for ref, pool in self.snapshot.of("IPAddressPool").items()
+            if (ref.name == name if name else part(pool, "spec").get("autoAssign", True))
+        }
+        used_up = (one.get("availableIPv4") == one.get("availableIPv6") == 0 for one in pools.values())
+        return [*pools] if all(used_up) else []
 
     def _unannounced(self, item: JsonObject) -> Iterator[Defect]:
         """MetalLB hands out the addresses of a pool even if no advertisement names it."""

@@ -120,3 +120,12 @@ def test_a_custom_resource_may_have_any_shape(odd):
     snapshot = health.of_objects(site.items)
     health.roots(snapshot)
     assert health.trace(snapshot, "Widget shop/odd-1").start.name == "odd-1"
+
+
+@pytest.mark.parametrize(("warned", "found"), [(False, []), (True, ["its state is pending: no solver fits"])])
+def test_what_is_pending_counts_if_a_warning_says_why(warned, found):
+    site = Site("shop")
+    site.add("Widget", "one", {"state": "pending"})
+    if warned:
+        site.warn("Solver", "no solver fits", "Widget", "one")
+    assert [one.message for one in health.findings(health.of_objects(site.items))] == found
