@@ -15,11 +15,13 @@ from typing import Any
 import pytest
 
 from clusterspec.diagnosis.scenario import Name
+from clusterspec.faults.catalogue import observability
 from clusterspec.faults.fault import Fault, discover
 from clusterspec.faults.symptoms import API_SILENT
 from clusterspec.faults.words import filled
 from clusterspec.fixtures import pins
 from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.waiting import eventually
 from clusterspec.reports.pins import UNSUPPORTED
 from tests import shared_lab as labs
 from tests.proof.batches import Batch, batches, observers
@@ -68,6 +70,7 @@ AFTERWARDS = (
     "nodes/control_plane",
 )
 """The scenarios that run without a fault at the end."""
+LAGGING = {each.slug for each in vars(observability).values() if isinstance(each, Fault)}
 RED = frozenset({"fail", "unknown"})
 
 
@@ -143,9 +146,23 @@ def _turned(faults: Iterable[Fault], names: Iterable[Name]) -> list[Name]:
 def _prove(kept: Kept, batch: Batch, names: list[Name], workers: int) -> None:
     """Run these scenarios with the faults in the lab, and judge the run."""
     modules, only = sorted({f"steps/{name.feature}.py" for name in names}), set(map(str, names))
+    _settle(kept, batch)
     outcome = kept.specification(*modules, faults=[each.slug for each in batch], only=only, workers=workers)
     assert set(outcome.verdicts) == only, outcome.end
     _judge(outcome, batch)
+
+
+def _settle(kept: Kept, batch: Batch) -> None:
+    """Alerts lag behind the objects: after the last run has restarted Prometheus, it sends none for a while."""
+    gates = [each.shows for each in batch if each.shows and each.slug in LAGGING]
+    if gates:
+        target = kept.target()
+        eventually(
+            lambda: [gate.expected for gate in gates if gate.until(gate.observe(target))],
+            lambda left: not left,
+            expected="the symptoms of the last run have passed",
+            timeouts=labs.MENDED,
+        )
 
 
 def _judge(outcome: Outcome, batch: Batch) -> None:
