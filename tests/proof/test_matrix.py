@@ -158,7 +158,7 @@ def _settle(kept: Kept, batch: Batch) -> None:
     if gates:
         target = kept.target()
         eventually(
-            lambda: [gate.expected for gate in gates if gate.until(gate.observe(target))],
+            lambda: [gate.expected for gate in gates if gate.holds(target)],
             lambda left: not left,
             expected="the symptoms of the last run have passed",
             timeouts=labs.MENDED,
