@@ -99,9 +99,9 @@ def _file() -> ConfigParser:
 
 
 def only_reads(rights: Iterable[str], tags: Iterable[str] = ()) -> bool:
-    """Whether the holder of these rights can change nothing. One who reads an administrator's credential can."""
+    """Whether these rights fit the role `readonly`: it reads, but not the `…-admin` credential of a product."""
     needed = tuple(rights)
-    administers = any(Right.of(each).credential.endswith(("-admin", "-root")) for each in needed)
+    administers = any(Right.of(each).credential.endswith("-admin") for each in needed)
     return not administers and not beyond_reading(needed, tags)
 
 

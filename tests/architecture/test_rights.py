@@ -51,6 +51,10 @@ def test_a_manifest_grants_what_was_recorded_and_nothing_else(profile: str) -> N
     assert text == rights.manifest(rights.of_profile(rights.committed(), profile), SECRETS)
 
 
+def test_the_shipped_readonly_role_reads_no_secret() -> None:
+    assert [each for each in recorded("readonly") if each.split()[1] in {"secrets", "*.*"}] == []
+
+
 def test_scenarios_are_tagged_readonly_if_and_only_if_they_were_recorded_so() -> None:
     tags: dict[str, set[str]] = {}
     for path in features():

@@ -110,7 +110,7 @@ def test_a_scenario_that_looks_for_all_kinds_reads_every_object() -> None:
 def test_the_readonly_role_gets_no_credential_of_an_administrator() -> None:
     needed = {
         each: (f"get secrets in credentials.{each}",)
-        for each in ("identity-admin", "vault-root", "gitea-client")
+        for each in ("identity-admin", "gitea-admin", "gitea-client")
     }
     assert rights.of_profile({"conformance": needed}, "readonly") == {*needed["gitea-client"]}
 
