@@ -5,6 +5,7 @@ Each collector takes a target and returns text; `fixtures.evidence` runs them wi
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable, Mapping
 from functools import partial
 
@@ -26,6 +27,8 @@ _EVENTS = 100
 _LOG_LINES = 25
 _LOGS_AT_ONCE = 8
 _PROGRAM_LINES = 40
+_PANIC = re.compile(r"(?:^|  )(?:panic|fatal error): ")
+"""How a Go program begins to die; s6 writes the time before each line."""
 _QUICK = 3.0
 _LIST_SECONDS = 12.0
 _COMPARED = 5.0
@@ -59,11 +62,16 @@ def _programs(target: Target) -> str:
             if not state.up or state.deaths:
                 log = supervisor.log_of(root, state.name)
                 text = log.read_text(errors="replace") if log.exists() else "no log"
-                found += [
-                    f"{host.name}: {state}",
-                    *(f"  {line}" for line in text.splitlines()[-_PROGRAM_LINES:]),
-                ]
+                found += [f"{host.name}: {state}", *(f"  {line}" for line in telling_lines(text))]
     return _lines(found) or "all programs run and none has died"
+
+
+def telling_lines(log: str) -> list[str]:
+    """Return the end of a program's log, after the beginning of its last panic, which a restart has pushed out."""
+    lines = log.splitlines()
+    end = max(len(lines) - _PROGRAM_LINES, 0)
+    panic = max((number for number, one in enumerate(lines[:end]) if _PANIC.search(one)), default=None)
+    return lines[end:] if panic is None else [*lines[panic:end][:_PROGRAM_LINES], "…", *lines[end:]]
 
 
 def _logs(target: Target) -> str:

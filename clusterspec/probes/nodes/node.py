@@ -47,6 +47,8 @@ __all__ = [
 _END = "--end-of-probe--"
 _LINK = re.compile(r"^\d+: ([^:@]+)(?:@[^:]*)?: <([^>]*)> mtu (\d+)", re.MULTILINE)
 _ADDRESS = re.compile(r"^\d+: (\S+?)(?:@\S*)? +inet6? (\S+)", re.MULTILINE)
+_COMMAND = re.compile(r"\?command=[^\s\"]*")
+"""The API server quotes the whole script in a URL, before the reason for which it cannot reach the kubelet."""
 _OK = 200
 _CHANGES = 3.0
 """Seconds within which a `Date` header must change."""
@@ -279,7 +281,8 @@ def _output(host: Host, what: str, script: str) -> str:
     done = host.run(f"({script}\n); code=$?; echo; echo {_END} $code")
     text, mark, code = done.stdout.rpartition(_END)
     if not mark:
-        raise CannotObserve(what, _name(host), done.stderr.strip() or f"exit code {done.rc} without output")
+        said = _COMMAND.sub("", done.stderr.strip())
+        raise CannotObserve(what, _name(host), said or f"exit code {done.rc} without output")
     if int(code):
         raise CannotObserve(what, _name(host), f"{text}{done.stderr}".strip() or f"exit code {int(code)}")
     return text

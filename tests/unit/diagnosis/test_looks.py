@@ -22,6 +22,7 @@ from clusterspec.faults.fault import discover, relation
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.cluster.storage import StorageClass
 from clusterspec.reports.model import Attachment, Observation, Scenario, Step, Verdict
+from clusterspec.runner.collectors import telling_lines
 from tests.proof.record import recording
 from tests.unit.faults.made import target
 from tests.unit.reports.made import run
@@ -148,3 +149,10 @@ def test_a_saved_run_is_made_a_recording(tmp_path: Path) -> None:
     assert [each["id"] for each in found["scenarios"]] == ["storage-class-default"]
     assert [each["type"] for each in found["looks"]] == ["diagnosis.chapters.storage.Look"]
     assert recording(run(red), tmp_path, discover()["rwo_rolled"]) is None
+
+
+def test_the_evidence_of_a_restarted_program_has_its_panic():
+    texts = ["started", "fatal error: concurrent map writes", *["a frame"] * 500, *["runs again"] * 40]
+    lines = telling_lines("\n".join(f"2030-01-01 00:00:00.0  {one}" for one in texts))
+    assert (lines[0].partition("  ")[2], len(lines)) == (texts[1], 81)
+    assert telling_lines("one\npanic: two") == ["one", "panic: two"]

@@ -200,3 +200,12 @@ def test_what_kubectl_could_not_ask_is_unknown(
     host = node.pod_host(here, Path("/kubeconfig"), "probes", "probe-x", kubectl=str(file), timeout=timeout)
     with pytest.raises(CannotObserve, match=because):
         node.interfaces(host)
+
+
+def test_the_reason_of_an_unreachable_kubelet_is_not_behind_the_script(here, tmp_path):
+    program, url = tmp_path / "kubectl", f"https://node:10250/exec/a/b/c?command={'x%2F' * 200}&error=1"
+    program.write_text(f"#!/bin/sh\necho 'Post \"{url}\": connection refused' >&2; exit 1")
+    program.chmod(0o755)
+    with pytest.raises(CannotObserve) as raised:
+        node.interfaces(node.pod_host(here, tmp_path / "config", "a", "b", kubectl=str(program)))
+    assert raised.value.because == 'Post "https://node:10250/exec/a/b/c": connection refused'
