@@ -23,13 +23,14 @@ from clusterspec import formats, userfiles
 from clusterspec.health.collecting import TAIL, worth_reading
 from clusterspec.health.model import Ref
 from clusterspec.health.reading import conditions, created, table, tables
-from clusterspec.health.scrubbing import Scrubber
+from clusterspec.health.scrubbing import REDACTED, Scrubber
 from clusterspec.health.snapshot import EVERYWHERE, Log, Snapshot, last_seen, moment, ref_of
 from clusterspec.probes.jsonobjects import JsonObject
 
 SCHEMA = 1
 LARGEST = 512 * 2**20
 """Bytes of a file, and of all that is read from an archive or a folder."""
+_KEYS = "namesInData"
 _KIND = "ClusterspecSnapshot"
 _SUFFIXES = (".json", ".yaml", ".yml")
 _LOG = re.compile(r"(?:^|/)pods/logs/([^/]+)/([^/]+)/([^/]+?)(-previous)?\.log$")
@@ -134,7 +135,7 @@ def to_json(snapshot: Snapshot) -> JsonObject:
         "namespace": snapshot.namespace,
         "complete": {kind: sorted(places) for kind, places in sorted(snapshot.complete.items())},
         "unread": snapshot.unread,
-        "items": [*snapshot.objects.values(), *snapshot.warnings],
+        "items": [*map(_with_keys, snapshot.objects.values()), *snapshot.warnings],
         "logs": [
             {"pod": str(one.pod), "container": one.container, "previous": one.previous, "text": one.text}
             for one in snapshot.logs
@@ -159,12 +160,23 @@ def from_json(document: JsonObject) -> Snapshot:
 
 
 def _without_redacted_data(item: JsonObject) -> JsonObject:
-    """The evidence of a run has a text in place of each table `data`, so its keys are unknown."""
-    return {
+    """The evidence of a run has a text in place of each table `data`; its keys are known only from `_with_keys`."""
+    found = {
         key: _without_redacted_data(table(value)) if table(value) else value
         for key, value in item.items()
         if key != "data" or not (isinstance(value, str) and value.startswith("[redacted: "))
     }
+    if keys := table(found.pop(_KEYS, None)):
+        found.setdefault("data", dict.fromkeys(keys["filled"], REDACTED) | dict.fromkeys(keys["empty"], ""))
+    return found
+
+
+def _with_keys(item: JsonObject) -> JsonObject:
+    if item["kind"] not in {"Secret", "ConfigMap"} or "data" not in item:
+        return item
+    data = table(item, "data")
+    filled, empty = [key for key in data if data[key]], [key for key in data if not data[key]]
+    return {**item, _KEYS: {"filled": filled, "empty": empty}}
 
 
 def save(snapshot: Snapshot, path: Path) -> None:

@@ -12,6 +12,7 @@ import yaml
 from clusterspec import health
 from clusterspec.cli import main
 from clusterspec.health.judging import SUBJECTS
+from clusterspec.redaction.redactor import Redactor
 from tests.apiserver.failures import variable
 from tests.apiserver.objects import READY
 from tests.apiserver.site import Site, ago, ended
@@ -233,3 +234,15 @@ def test_the_evidence_of_a_run_is_read_although_the_data_of_its_secrets_are_reda
     (tmp_path / "objects.zip").write_bytes(zipped(json.dumps(document)))
     found = health.roots(health.load(tmp_path / "objects.zip"))
     assert [one.finding.reason for one in found] == ["CrashLoopBackOff"]
+
+
+def test_the_evidence_of_a_run_still_shows_a_missing_key():
+    site = Site("shop")
+    site.add("Secret", "login", data={"password": "Y2FuYXJ5LTE=", "unused": ""})
+    site.workload(
+        "web", app={"env": [{"name": "A", "valueFrom": {"secretKeyRef": {"name": "login", "key": "pass"}}}]}
+    )
+    kept = Redactor().text(own(site.items))
+    assert "[redacted: a Secret]" in kept
+    found = {one.reason: one.message for one in health.findings(health.from_json(json.loads(kept)))}
+    assert found["KeyNotFound"].endswith("its keys are password and unused")
