@@ -143,11 +143,12 @@ def stale(server: Server) -> Iterator[Finding]:
     intervals = {one.job: one.interval for one in sorted(targets(server), key=lambda one: one.interval)}
     if not intervals:
         yield _without_targets(server)
-    # A query sees only the last five minutes, so a job that is scraped less often is mostly absent.
-    often = {job: interval for job, interval in intervals.items() if interval < seconds("5m")}
+    # A query sees only so far back, so a job that is scraped less often is mostly absent.
+    lookback = seconds(part(server.json("/api/v1/status/flags"), "data").get("query.lookback-delta", "5m"))
+    often = {job: interval for job, interval in intervals.items() if interval < lookback}
     for job, interval in sorted(often.items()):
         if job not in ages or ages[job] > overdue(interval):
-            said = f"is {span(ages[job])} old" if job in ages else "is not from the last 5 min"
+            said = f"is {span(ages[job])} old" if job in ages else f"is not from the last {span(lookback)}"
             advice = "Read its log: a full or read-only volume stops it from storing samples."
             message = f"the newest sample of the job {job} {said}; it is scraped every {span(interval)}"
             yield Finding(server.object, "StaleSamples", message, advice)
