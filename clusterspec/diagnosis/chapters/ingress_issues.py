@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from clusterspec.diagnosis import facts
 from clusterspec.diagnosis.chapters import certificates
 from clusterspec.diagnosis.chapters.ingress import Snapshot
 from clusterspec.diagnosis.known_issue import (
@@ -11,6 +12,7 @@ from clusterspec.diagnosis.known_issue import (
     of,
 )
 from clusterspec.diagnosis.snapshot import value_or
+from clusterspec.health.reading import tables
 from clusterspec.probes.web.ingresses import Ingress, IngressClass
 from clusterspec.probes.web.sessions import Announced
 
@@ -50,6 +52,14 @@ def _twice(evidence: Evidence) -> list[Ingress]:
     found = {(each.namespace, each.name): each for each in evidence.facts(Ingress)}.values()
     paths = [path for each in found for path in each.paths]
     return [each for each in found if any(paths.count(path) > 1 for path in each.paths)]
+
+
+def _limited(evidence: Evidence) -> list[Ingress]:
+    """Return the Ingresses of the hosts that have refused a request for its size."""
+    by_host = (pair for each in tables([*evidence.observed]) for pair in each.items())
+    hosts = {host for host, answer in by_host if any(one.too_large for one in facts.facts(answer, Announced))}
+    snapshot = evidence.snapshot(Snapshot)
+    return [each for each in (value_or(snapshot.ingresses, ()) if snapshot else ()) if hosts & {*each.hosts}]
 
 
 KNOWN_ISSUES = of(
@@ -115,7 +125,7 @@ KNOWN_ISSUES = of(
         cause="The ingress controller limits the size of requests.",
         remediation="Raise nginx.ingress.kubernetes.io/proxy-body-size on the Ingress.",
         matches=lambda evidence: any(each.too_large for each in evidence.facts(Announced)),
-        object="IngressSetting proxy-body-size",
+        finds=_limited,
         reproduce="clusterspec lab run --profile conformance --fault uploads_limited",
     ),
 )

@@ -173,7 +173,7 @@ UPLOADS_LIMITED = Fault(
     kind=_limited("gitea", "1m"),
     says="Gitea's Ingress accepts requests of up to 1 MB",
     cause="upload-limit",
-    object="IngressSetting proxy-body-size",
+    object="Ingress {services.gitea.namespace}/*",
     must_fail=("large-uploads-accepted",),
     may_fail=("bootstrap/second_run", "git-push-and-clone"),
 )
