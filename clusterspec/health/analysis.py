@@ -6,11 +6,33 @@ from collections import defaultdict
 from collections.abc import Mapping
 from dataclasses import replace
 
-from clusterspec.health import conditions, ingresses, jobs, lifecycle, missing, services, workloads
+from clusterspec.health import (
+    authorities,
+    conditions,
+    ingresses,
+    jobs,
+    lifecycle,
+    missing,
+    reloads,
+    services,
+    suspensions,
+    workloads,
+)
 from clusterspec.health.model import Defect, Ref
 from clusterspec.health.snapshot import Snapshot
 
-_ANALYZERS = (missing, ingresses, workloads, jobs, services, conditions, lifecycle)
+_ANALYZERS = (
+    missing,
+    ingresses,
+    workloads,
+    jobs,
+    services,
+    conditions,
+    lifecycle,
+    suspensions,
+    reloads,
+    authorities,
+)
 _SETTLED = frozenset(
     {
         "AdmissionDenied",

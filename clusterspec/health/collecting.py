@@ -11,6 +11,7 @@ from http import HTTPStatus
 from typing import Literal
 from urllib.parse import urlencode
 
+from clusterspec.health import reloads
 from clusterspec.health.model import Ref
 from clusterspec.health.reading import containers, created, is_ready
 from clusterspec.health.scrubbing import Scrubber
@@ -31,6 +32,8 @@ LOGS = 40
 """The most containers whose logs are read: one for each owner and name, the crashing ones first."""
 FORBIDDEN = re.compile(r'User \\*"system:serviceaccount:([\w-]+):([\w.-]+)\\*" cannot .*')
 """How the API refuses a pod. Of a container that is ready, only such lines of its last minute are kept."""
+_SINCE_CHANGE = {"tailLines": 5000, "limitBytes": 2_000_000}
+"""The end of the log, since a later reload may have succeeded."""
 _OFTEN = 3
 _DISCOVERY = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json"
 _TABLE = "application/json;as=Table;g=meta.k8s.io;v=v1"
@@ -208,7 +211,7 @@ def _names_of_secrets(api: Api, namespace: str) -> list[JsonObject]:
 
 
 def _logs(api: Api, items: list[JsonObject]) -> list[Log]:
-    def read(place: tuple[Ref, str, bool], **more: int) -> str:
+    def read(place: tuple[Ref, str, bool], **more: int | str) -> str:
         pod, container, previous = place
         query = {
             "container": container,
@@ -226,8 +229,14 @@ def _logs(api: Api, items: list[JsonObject]) -> list[Log]:
     def refusals(place: tuple[Ref, str, bool]) -> str:
         return "\n".join(one for one in read(place, sinceSeconds=60).splitlines() if FORBIDDEN.search(one))
 
+    def rejections(place: tuple[Ref, str, bool]) -> str:
+        return "\n".join(reloads.rejection(read(place, sinceTime=changed[place], **_SINCE_CHANGE)))
+
+    changed = _reconfigured(items)
     found = at_once(read, worth_reading(items), most=objects.AT_ONCE)
-    found |= at_once(refusals, [one for one in _newest(items) if one not in found], most=objects.AT_ONCE)
+    ready = at_once(refusals, [one for one in _newest(items) if one not in found], most=objects.AT_ONCE)
+    rejected = at_once(rejections, [one for one in changed if one not in found], most=objects.AT_ONCE)
+    found |= {one: f"{ready.get(one, '')}\n{rejected.get(one, '')}".strip() for one in ready | rejected}
     return [Log(pod, name, text, previous) for (pod, name, previous), text in found.items() if text.strip()]
 
 
@@ -240,6 +249,18 @@ def _newest(items: list[JsonObject]) -> list[tuple[Ref, str, bool]]:
         if owners and owners[0]["kind"] != "Node":
             chosen.setdefault(owners[0].get("uid"), (ref_of(pod), containers(pod)[0]["name"], False))
     return list(chosen.values())[:LOGS]
+
+
+def _reconfigured(items: list[JsonObject]) -> dict[tuple[Ref, str, bool], str]:
+    """Return when the files of ready containers were last changed after their start, for one pod of each owner."""
+    sources = {ref_of(one): one for one in items if one["kind"] in {"ConfigMap", "Secret"}}
+    chosen: dict[object, tuple[str, tuple[Ref, str, bool]]] = {}
+    for pod in (one for one in items if one["kind"] == "Pod" and is_ready(one)):
+        owner = next((one.get("uid") for one in parts(pod, "metadata", "ownerReferences")), ref_of(pod))
+        for name in (one["name"] for one in parts(pod, "spec", "containers")):
+            if written := reloads.changed(lambda ref: sources.get(ref, {}), pod, name):
+                chosen.setdefault((owner, name), (max(written.values()), (ref_of(pod), name, False)))
+    return {place: at for at, place in sorted(chosen.values(), reverse=True)[:LOGS]}
 
 
 def worth_reading(items: list[JsonObject]) -> Iterator[tuple[Ref, str, bool]]:

@@ -44,7 +44,9 @@ def analyze(snapshot: Snapshot) -> Iterator[Defect]:
             key=lambda one: (created(snapshot.get(one)), one),
         )
         if part(item, "spec").get("suspend"):
-            yield Defect(ref, "Suspended", "it starts no Jobs", (), "Resume it, if that is not meant.")
+            yield Defect(
+                ref, "Suspended", "it starts no Jobs", (), "Resume it, if that is not meant.", latent=True
+            )
             continue
         found = [*_active(snapshot, ref, jobs), *_last(snapshot, ref, item, jobs)]
         yield from found

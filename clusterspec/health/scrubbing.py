@@ -264,5 +264,12 @@ def _validity(pem: str) -> JsonObject:
         with suppress(x509.ExtensionNotFound):
             names = leaf.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
             found["dnsNames"] = names.get_values_for_type(x509.DNSName)
+        for one in (each.value for each in leaf.extensions):
+            if (
+                isinstance(one, x509.SubjectKeyIdentifier | x509.AuthorityKeyIdentifier)
+                and one.key_identifier
+            ):
+                own = isinstance(one, x509.SubjectKeyIdentifier)
+                found["subjectKeyId" if own else "authorityKeyId"] = one.key_identifier[:8].hex()
         return found
     return {}

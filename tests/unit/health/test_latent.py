@@ -1,0 +1,144 @@
+"""What works today and has been left behind: a suspension, a rejected configuration, a replaced authority."""
+
+import base64
+from datetime import UTC, datetime, timedelta
+
+import pytest
+from cryptography import x509
+from cryptography.hazmat.primitives import hashes, serialization
+from cryptography.hazmat.primitives.asymmetric import ec
+
+from clusterspec import health
+from clusterspec.health import collecting
+from tests.apiserver.objects import READY, container
+from tests.apiserver.site import Site, ago, said
+
+
+def found(site):
+    taken = health.of_objects(site.items, taken=datetime.now(UTC))
+    snapshot = health.Snapshot(taken.objects.values(), taken.taken, taken.complete, logs=site.logs)
+    return [(str(one.object), one.reason, one.check) for one in health.findings(snapshot)]
+
+
+def wrote(manager, top, *fields, since=60):
+    return {
+        "manager": manager,
+        "time": ago(since),
+        "fieldsV1": {f"f:{top}": {f"f:{one}": {} for one in fields}},
+    }
+
+
+@pytest.mark.parametrize(
+    ("kind", "field", "manager", "reason", "check"),
+    [
+        ("Kustomization", "suspend", "flux", "Suspended", "conditions"),
+        ("HelmRelease", "suspend", "kubectl-patch", "Suspended", "conditions"),
+        ("CronJob", "suspend", "kubectl-edit", "Suspended", "jobs"),
+        ("Widget", "paused", "k9s", "Paused", "conditions"),
+    ],
+)
+def test_what_a_person_has_suspended_is_a_finding(kind, field, manager, reason, check):
+    site = Site("shop")
+    writes = [wrote("kustomize-controller", "spec", "interval"), wrote(manager, "spec", field)]
+    site.add(kind, "one", metadata={"managedFields": writes}, spec={field: True})
+    assert found(site) == [(f"{kind} shop/one", reason, check)]
+
+
+@pytest.mark.parametrize(
+    "writes",
+    [
+        [],
+        [wrote("kustomize-controller", "spec", "suspend", "schedule")],
+        [wrote("kubectl-client-side-apply", "spec", "suspend", "schedule")],
+        [wrote("kube-green", "spec", "suspend")],
+        [wrote("flux", "spec", "suspend"), wrote("kustomize-controller", "spec", "suspend", "schedule")],
+    ],
+)
+def test_what_a_manifest_or_a_controller_has_suspended_is_meant(writes):
+    site = Site("shop")
+    site.add("CronJob", "one", metadata={"managedFields": writes}, spec={"suspend": True})
+    assert found(site) == []
+
+
+def reconfigured(log, *, since=60, **mount):
+    site = Site("shop")
+    writes = [wrote("kubectl-edit", "data", "app.conf", since=since)]
+    site.add("ConfigMap", "settings", metadata={"managedFields": writes}, data={"app.conf": "a text"})
+    status = {**READY, "containerStatuses": [container({"running": {"startedAt": ago(600)}}, ready=True)]}
+    site.workload(
+        "web",
+        status,
+        app={"volumeMounts": [{"name": "settings", "mountPath": "/etc/app", **mount}]},
+        volumes=[{"name": "settings", "configMap": {"name": "settings"}}],
+    )
+    site.log(log)
+    return site
+
+
+REJECTIONS = [
+    "[ERROR] plugin/reload: Corefile changed but reload failed: Unknown directive 'read'",
+    'level=error msg="Error reloading config" err="one or more errors occurred"',
+    'level=error component=configuration msg="Loading configuration file failed" err="undefined receiver"',
+    '[emerg] 1#1: unknown directive "lisen" in /etc/app/app.conf:3',
+    '{"level":"error","msg":"failed to parse the configuration"}',
+]
+
+
+@pytest.mark.parametrize("log", REJECTIONS)
+def test_a_rejected_change_is_a_finding_of_what_was_changed(log):
+    assert found(reconfigured(f"{log}\nGET / 200")) == [
+        ("ConfigMap shop/settings", "ReloadFailed", "references")
+    ]
+
+
+@pytest.mark.parametrize(
+    "site",
+    [
+        reconfigured(f"{REJECTIONS[0]}\n[INFO] Reloading complete"),
+        reconfigured(f'{REJECTIONS[1]}\nmsg="Completed loading of configuration file"'),
+        reconfigured('level=error msg="request failed" path=/cart'),
+        reconfigured('{"msg":"reload done","error":null}'),
+        reconfigured(REJECTIONS[0], since=900),
+        reconfigured(REJECTIONS[0], subPath="app.conf"),
+    ],
+)
+def test_a_mended_change_and_other_errors_are_none(site):
+    assert found(site) == []
+
+
+def test_of_a_ready_container_only_the_rejection_is_read(monkeypatch):
+    site, asked = reconfigured(""), []
+
+    def answer(_api, _what, path, _accept):
+        asked.append(path)
+        return f"a customer's address\n{REJECTIONS[0]}\nGET / 200".encode(), {}
+
+    monkeypatch.setattr(collecting, "_asked", answer)
+    items = [*health.of_objects(site.items).objects.values()]
+    assert [one.text for one in collecting._logs(None, items)] == [REJECTIONS[0]]
+    assert sum("sinceTime=" in one for one in asked) == 1
+
+
+def certificate(key, signer):
+    name, now = x509.Name.from_rfc4514_string("CN=one"), datetime.now(UTC)
+    made = (
+        x509.CertificateBuilder(name, name, key.public_key(), 1, now, now + timedelta(days=90))
+        .add_extension(x509.SubjectKeyIdentifier.from_public_key(key.public_key()), critical=False)
+        .add_extension(
+            x509.AuthorityKeyIdentifier.from_issuer_public_key(signer.public_key()), critical=False
+        )
+        .sign(signer, hashes.SHA256())
+    )
+    return {"tls.crt": base64.b64encode(made.public_bytes(serialization.Encoding.PEM)).decode()}
+
+
+@pytest.mark.parametrize("replaced", [False, True])
+def test_a_certificate_of_an_earlier_authority_is_a_finding(replaced):
+    leaf, earlier, later = (ec.generate_private_key(ec.SECP256R1()) for _ in range(3))
+    site, present = Site("shop"), later if replaced else earlier
+    site.add("Secret", "authority", data=certificate(present, present))
+    site.add("Secret", "tls", data=certificate(leaf, earlier))
+    site.add("Issuer", "own", said("Ready", "True"), spec={"ca": {"secretName": "authority"}})
+    spec = {"secretName": "tls", "issuerRef": {"name": "own"}}
+    site.add("Certificate", "web", said("Ready", "True"), spec=spec)
+    assert found(site) == [("Certificate shop/web", "AuthorityReplaced", "references")] * replaced
