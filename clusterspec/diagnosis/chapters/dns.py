@@ -226,10 +226,10 @@ def probing(context: Context) -> str:
 
 
 def _tsig(context: Context) -> Mapping[str, Mapping[str, str]]:
-    namespace = context.inventory.services["cert-manager"].namespace
+    namespace, acme = context.inventory.services["cert-manager"].namespace, context.inventory.acme
     return {
         "PowerDNS": powerdns.update_keys(_inside(context)),
-        "cert-manager": cert_manager.update_keys(context.api(), namespace),
+        "cert-manager": cert_manager.update_keys(context.api(), namespace, acme.issuer if acme else ""),
     }
 
 

@@ -126,7 +126,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="secret-change-unheard",
         symptom="Logins of an application fail hours after its secret was changed in Vault.",
-        cause="The workload is not annotated for Reloader, so its pods have the old value.",
+        cause="The workload is not annotated for Reloader, so its pods keep the old value after a change.",
         remediation="Add the annotation `reloader.stakater.com/auto`, and restart the workload once.",
         finds=among(Consumer, lambda each: each.not_reloaded),
         about=("secrets/rotation",),

@@ -181,11 +181,12 @@ def bundles(api: Api, name: str, key: str) -> Mapping[str, tuple[Certificate, ..
     }
 
 
-def update_keys(api: Api, namespace: str) -> Mapping[str, str]:
-    """Return the digests of the TSIG keys of the ClusterIssuers, by their names. namespace: cert-manager's."""
+def update_keys(api: Api, namespace: str, issuer: str = "") -> Mapping[str, str]:
+    """Return the digests of the TSIG keys of one ClusterIssuer or all, by their names. namespace: cert-manager's."""
     ways = (
         part(solver, "dns01", "rfc2136")
         for item in api.list("the ClusterIssuers", f"{_GROUP}/clusterissuers")
+        if issuer in {"", item["metadata"]["name"]}
         for solver in parts(item, "spec", "acme", "solvers")
     )
     references = {

@@ -1,0 +1,31 @@
+"""Known issues of Ingresses name the right object, also from redacted evidence."""
+
+from types import SimpleNamespace
+
+import pytest
+
+from clusterspec.diagnosis import facts
+from clusterspec.diagnosis.chapters import certificates, ingress, ingress_issues
+from clusterspec.diagnosis.known_issue import Evidence
+from clusterspec.probes.pki.cert_manager import CertificateResource
+from clusterspec.probes.web.ingresses import Ingress
+from clusterspec.probes.web.sessions import Announced
+
+ISSUES = {each.slug: each for each in ingress_issues.KNOWN_ISSUES}
+INGRESSES = (Ingress("git", "web", ("git.example",)), Ingress("shop", "web", ("shop.example",)))
+
+
+def test_the_limit_of_uploads_is_that_of_the_refusing_host():
+    observed = facts.encode({"git.example": Announced(413), "shop.example": Announced(100)})
+    evidence = Evidence(None, (observed,), {ingress.Snapshot: ingress.Snapshot((), INGRESSES, ())})
+    assert [each.object for each in ISSUES["upload-limit"].causes(evidence, {})] == ["Ingress git/web"]
+
+
+@pytest.mark.parametrize("ready", [False, True])
+def test_a_secret_that_a_certificate_is_still_to_write_is_not_called_unknown(ready):
+    made = CertificateResource("shop", "web", "[redacted: value]", ("shop.example",), "Issuer/own", ready)
+    snapshots = {
+        ingress.Snapshot: ingress.Snapshot((), INGRESSES, (), {"shop.example": "shop/tls"}),
+        certificates.Snapshot: SimpleNamespace(certificates=(made,)),
+    }
+    assert ISSUES["tls-secret-missing"].matches(Evidence(None, (), snapshots)) == ready
