@@ -7,13 +7,14 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 from clusterspec.health import (
-    authorities,
+    certificates,
     conditions,
     ingresses,
     jobs,
     lifecycle,
     missing,
     reloads,
+    rivals,
     services,
     suspensions,
     workloads,
@@ -31,7 +32,8 @@ _ANALYZERS = (
     lifecycle,
     suspensions,
     reloads,
-    authorities,
+    certificates,
+    rivals,
 )
 _SETTLED = frozenset(
     {

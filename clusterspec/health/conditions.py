@@ -359,7 +359,13 @@ def _because(snapshot: Snapshot, ref: Ref, item: JsonObject, found: Defect) -> t
         ):
             because.append(target)
     pods = snapshot.derived(Pods)
-    because += (one for one in pods.owned.get(ref, ()) if one.kind not in {"Pod", "Secret", "Service"})
+    made = [one for one in pods.owned.get(ref, ()) if one.kind not in {"Pod", "Secret", "Service"}]
+    # What is between them may say nothing, as an Order between a CertificateRequest and its Challenge.
+    silent = (one for one in made if one.kind not in _ELSEWHERE and not conditions(snapshot.get(one)))
+    because += (
+        *made,
+        *(each for one in silent for each in pods.owned.get(one, ()) if each.kind not in _ELSEWHERE),
+    )
     waited = _TIMED_OUT.search(text) and not any(
         one.kind != "Service" for one in mentions.blamed(snapshot, text, ref.namespace)
     )

@@ -35,11 +35,18 @@ def _by_applier(snapshot: Snapshot) -> dict[Ref, list[Ref]]:
     return found
 
 
+def inventory(item: JsonObject) -> list[Ref]:
+    """Return the objects that a Kustomization or a HelmRelease lists in its status."""
+    entries = (
+        str(one.get("id")).split("_") for one in tables(table(item, "status", "inventory").get("entries"))
+    )
+    return [Ref(one[-1], one[0], one[1]) for one in entries if one[3:]]
+
+
 def applied(snapshot: Snapshot, ref: Ref, item: JsonObject) -> list[Ref]:
     """Return what a Kustomization, a HelmRelease or an Application of Argo CD has applied."""
     status = table(item, "status")
-    entries = (str(one.get("id")).split("_") for one in tables(table(status, "inventory").get("entries")))
-    found = [Ref(one[-1], one[0], one[1]) for one in entries if one[3:]]
+    found = inventory(item)
     found += (
         Ref(str(one.get("kind")), str(one.get("namespace") or ""), str(one.get("name")))
         for one in tables(status.get("resources"))

@@ -5,9 +5,11 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from clusterspec.health.addresses import addresses
+from clusterspec.health.graph import routes
 from clusterspec.health.model import Defect, Evidence, Ref
 from clusterspec.health.reading import WORKLOADS, containers, created, template
-from clusterspec.health.references import References, published
+from clusterspec.health.references import References, published, service_named
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.text import listed
@@ -27,6 +29,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Defect]:
         named = _class(item)
         if snapshot.of("IngressClass"):
             yield from _of_other_class(snapshot, ref, named) if named else _without_class(snapshot, ref)
+        yield from _asks_nobody(snapshot, ref, item)
         if any(key.endswith("/canary") or "/router." in key for key in part(item, "metadata", "annotations")):
             continue
         for one in (one for one in snapshot.derived(References).of.get(ref, ()) if one.host and one.path):
@@ -38,6 +41,15 @@ def analyze(snapshot: Snapshot) -> Iterator[Defect]:
                 yield Defect(
                     ref, "HostClaimedTwice", message, (), "Remove one of the rules.", "references", (first,)
                 )
+
+
+def _asks_nobody(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Defect]:
+    """The server that checks each request may be outside the cluster, so an unknown one is only a suspect."""
+    notes = part(item, "metadata", "annotations")
+    named = (host for key in notes if key.endswith("/auth-url") for host, _ in addresses(notes[key]))
+    for host in (one for one in named if not service_named(snapshot, one, "") and not routes(snapshot, one)):
+        message = f"its auth-url has each request checked at {host}, which no Ingress and no Service has"
+        yield Defect(ref, "UnknownAuthHost", message, (), "Check that this name resolves.", suspect=True)
 
 
 def _class(item: JsonObject) -> str:

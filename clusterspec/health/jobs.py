@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import UTC, timedelta
+from itertools import islice
 from typing import Any
 from zoneinfo import ZoneInfo
 
@@ -32,6 +33,8 @@ _LATE = timedelta(hours=1)
 """A Job may outlast some starts of a CronJob that forbids a second one."""
 _SLOWER = 10
 """A Job hangs if it takes so many times as long as the longest one before it."""
+_SKIPPED = 5
+"""So many starts that a hanging Job has prevented count, even within that time."""
 _SUFFIX = re.compile(r"-[^-]*$")
 
 
@@ -51,7 +54,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Defect]:
         found = [*_active(snapshot, ref, jobs), *_last(snapshot, ref, item, jobs)]
         yield from found
         if all(one.young for one in found):
-            yield from [*_missed(snapshot, ref, item)] or _piled(snapshot, ref, jobs)
+            yield from [*_missed(snapshot, ref, item, jobs)] or _piled(snapshot, ref, jobs)
     for ref, item in snapshot.of("Job").items():
         if pods.top(ref).kind != "CronJob" and not part(item, "spec").get("suspend"):
             yield from _active(snapshot, ref, [ref])
@@ -143,7 +146,7 @@ def _piled(snapshot: Snapshot, ref: Ref, jobs: list[Ref]) -> Iterator[Defect]:
     if not done or not active[1:]:
         return
     job, since = min(active, key=lambda one: one[1])
-    usual = max(snapshot.age(one["startTime"]) - snapshot.age(one["completionTime"]) for one in done)
+    usual = _usual(snapshot, jobs)
     overdue = snapshot.age(since) > max(_LATE.total_seconds(), _SLOWER * usual)
     if overdue and all(one["startTime"] < since for one in done):
         message = (
@@ -153,7 +156,16 @@ def _piled(snapshot: Snapshot, ref: Ref, jobs: list[Ref]) -> Iterator[Defect]:
         yield Defect(ref, "JobsDoNotEnd", message, (), to_do, "jobs", (job,), since=since)
 
 
-def _missed(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Defect]:
+def _usual(snapshot: Snapshot, jobs: list[Ref]) -> float:
+    """Return the seconds of the longest Job that has completed; 0 if none has."""
+    ends = (part(snapshot.get(one), "status") for one in jobs)
+    done = (one for one in ends if one.get("completionTime") and one.get("startTime"))
+    return max(
+        (snapshot.age(one["startTime"]) - snapshot.age(one["completionTime"]) for one in done), default=0
+    )
+
+
+def _missed(snapshot: Snapshot, ref: Ref, item: JsonObject, jobs: list[Ref]) -> Iterator[Defect]:
     spec, status = part(item, "spec"), part(item, "status")
     last = moment(status.get("lastScheduleTime") or created(item))
     try:
@@ -162,11 +174,12 @@ def _missed(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Defect]:
             str(_MACROS.get(spec["schedule"], spec["schedule"])), (last or snapshot.taken).astimezone(zone)
         )
         # Two, as the controller's own time zone is not known.
-        first, second = next(starts), next(starts)
-    except (CronSimError, KeyError, ValueError, StopIteration):
+        first, second, *_, latest = islice(starts, _SKIPPED)
+    except (CronSimError, KeyError, ValueError):
         return
-    if second + _LATE < snapshot.taken:
-        active = tuple(Ref("Job", ref.namespace, one.get("name", "")) for one in parts(status, "active"))
+    active = tuple(Ref("Job", ref.namespace, one.get("name", "")) for one in parts(status, "active"))
+    hangs = active and snapshot.age(status.get("lastScheduleTime")) > _SLOWER * _usual(snapshot, jobs)
+    if second + _LATE < snapshot.taken or (hangs and latest < snapshot.taken):
         events = [of_event(ref, one) for one in snapshot.events(ref)[:1]]
         why = f"; {active[0]} still runs" if active else f"; {events[0].text}" if events else ""
         since = first.astimezone(UTC).strftime("%Y-%m-%dT%H:%M:%SZ")

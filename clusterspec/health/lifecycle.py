@@ -6,6 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from clusterspec.health import mentions
+from clusterspec.health.fitting import misfits
 from clusterspec.health.model import Defect, Evidence, Ref
 from clusterspec.health.placement import homes
 from clusterspec.health.reading import (
@@ -26,6 +27,7 @@ from clusterspec.text import listed
 
 DELETION, PROVISIONING = 60, 60
 """Seconds that these may take."""
+_STATIC = "kubernetes.io/no-provisioner"
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Defect]:
@@ -179,7 +181,11 @@ def _claim(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Defect]:
     notes = [line(one.get("message")) for one in events]
     notes += ["it names no StorageClass, and got no default one"] * classless
     notes += (f"{one} is Released, and still reserved for an earlier claim" for one in released[:1])
-    makers = mentions.controllers(snapshot, "", "persistentvolumes", "create") if kind and not events else []
+    static = kind.get("provisioner", _STATIC) == _STATIC or spec.get("volumeName") or spec.get("selector")
+    unfit = [*misfits(snapshot, ref).items()][:1] if static else []
+    notes += (f"{one} is free, but {why}" for one, why in unfit)
+    awaited = kind and not events and not unfit
+    makers = mentions.controllers(snapshot, "", "persistentvolumes", "create") if awaited else []
     yield Defect(
         ref,
         str(events[0].get("reason")) if events else "NoStorageClass" if classless else "ClaimPending",
@@ -187,9 +193,9 @@ def _claim(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Defect]:
         tuple(of_event(ref, one) for one in events),
         "Name a class that exists, mend its provisioner, or provide a volume that fits.",
         "other" if patient and not (events or chosen) else "conditions",
-        (*needs, *released),
+        (*needs, *released, *(one for one, _ in unfit)),
         (*needs, *makers),
-        young=not (events or classless or released) and snapshot.age(created(item)) < PROVISIONING,
+        young=not (events or classless or released or unfit) and snapshot.age(created(item)) < PROVISIONING,
         since=created(item),
     )
 

@@ -35,24 +35,34 @@ def unscheduled(snapshot: Snapshot, workload: Ref, ref: Ref, pod: JsonObject) ->
     if said.get("reason") == "SchedulingGated":
         yield Defect(workload, "SchedulingGated", line(said.get("message")), related=(ref,), young=True)
         return
+    named = (part(one, "persistentVolumeClaim").get("claimName") for one in parts(spec, "volumes"))
+    claims = [Ref("PersistentVolumeClaim", ref.namespace, name) for name in named if name]
     if not said:
+        # The scheduler writes nothing while it waits for a volume on the node that it has chosen.
+        awaited = [one for one in claims if _is_awaited(snapshot.get(one))]
         name = spec.get("schedulerName", "default-scheduler")
+        message, to_do = (
+            (f"pod {ref.name} waits for {awaited[0]}", "Get its claim bound.")
+            if awaited
+            else (
+                f"the scheduler {name} has not looked at pod {ref.name}",
+                "Start this scheduler, or correct schedulerName.",
+            )
+        )
         own = snapshot.derived(Pods).labelled("kube-system", {"component": "kube-scheduler"})
         yield Defect(
             workload,
             "NotScheduled",
-            f"the scheduler {name} has not looked at pod {ref.name}",
-            remediation="Start this scheduler, or correct schedulerName.",
+            message,
+            remediation=to_do,
             check="workloads",
             related=(ref,),
-            because=tuple(own) if name == "default-scheduler" else (),
+            because=tuple(awaited or (own if name == "default-scheduler" else ())),
             young=snapshot.age(created(pod)) < _BRIEFLY,
             since=created(pod),
         )
         return
     message = line(said.get("message")).partition(" preemption: ")[0]
-    named = (part(one, "persistentVolumeClaim").get("claimName") for one in parts(spec, "volumes"))
-    claims = [Ref("PersistentVolumeClaim", ref.namespace, name) for name in named if name]
     bound = {
         one: Ref("PersistentVolume", "", part(snapshot.get(one), "spec").get("volumeName", ""))
         for one in claims
@@ -89,6 +99,11 @@ def unscheduled(snapshot: Snapshot, workload: Ref, ref: Ref, pod: JsonObject) ->
         young=passing and snapshot.age(since) < _BRIEFLY,
         since=since,
     )
+
+
+def _is_awaited(claim: JsonObject) -> bool:
+    chosen = "volume.kubernetes.io/selected-node" in part(claim, "metadata", "annotations")
+    return chosen and part(claim, "status").get("phase") == "Pending"
 
 
 def _absent(snapshot: Snapshot, volume: Ref) -> str:

@@ -27,6 +27,8 @@ Need = Literal["now", "start", "perhaps"]
 """When the target is needed: all the time; at the next start or renewal; or it is optional, or may be an output."""
 ROUTES = ("Ingress", "HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute", "IngressRoute")
 WEBHOOKS = ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration")
+NAMES_A_SECRET = re.compile(r"nginx\.ingress\.kubernetes\.io/(auth|auth-tls|proxy-ssl)-secret")
+"""Annotations of an Ingress whose value is the name of a Secret."""
 _IMPLIED = (
     (re.compile(r"(?i).*secret(?:key)?refs?|certificateRefs"), "Secret"),
     (re.compile(r"(?i).*configmap(?:key)?refs?"), "ConfigMap"),
@@ -157,8 +159,10 @@ def _of_workload(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Ref
 
 def _of_own_pods(snapshot: Snapshot, ref: Ref) -> Iterator[Reference]:
     """What a template does not tell: the claims of a StatefulSet, and all that a pod of an earlier version lacks."""
+    spec = table(snapshot.get(ref), "spec")
+    stays = spec.get("paused") is True or table(spec, "updateStrategy").get("type") == "OnDelete"
     for _, pod in snapshot.derived(Pods).alive(ref):
-        unknown = part(pod, "status").get("phase") == "Pending" or not template(snapshot.get(ref))
+        unknown = stays or part(pod, "status").get("phase") == "Pending" or not template(snapshot.get(ref))
         if unknown or ref.kind == "StatefulSet":
             every = of_pod(snapshot, ref.namespace, pod)
             yield from (one for one in every if unknown or one.target.kind == "PersistentVolumeClaim")
@@ -293,7 +297,20 @@ def _of_ingress(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Refe
     for one in (one for one in parts(spec, "tls") if one.get("secretName")):
         for host in one.get("hosts") or [""]:
             yield Reference(Ref("Secret", ref.namespace, one["secretName"]), "its certificate", host=host)
-    named = part(item, "metadata", "annotations").get("traefik.ingress.kubernetes.io/router.middlewares", "")
+    yield from _of_annotations(snapshot, ref, part(item, "metadata", "annotations"))
+
+
+def _of_annotations(snapshot: Snapshot, ref: Ref, notes: JsonObject) -> Iterator[Reference]:
+    for key, value in notes.items():
+        where = f"its annotation {key.rpartition('/')[2]}"
+        # A snapshot of an earlier release has no names here.
+        if NAMES_A_SECRET.fullmatch(key) and not value.startswith("[redacted"):
+            namespace, _, name = value.rpartition("/")
+            yield Reference(Ref("Secret", namespace or ref.namespace, name), where)
+        for host, port in addresses(value) if key.endswith("/auth-url") else ():
+            if ".svc" in host and (target := service_named(snapshot, host, "")):
+                yield Reference(target, where, port=port)
+    named = notes.get("traefik.ingress.kubernetes.io/router.middlewares", "")
     known = {f"{one.namespace}-{one.name}": one for one in snapshot.of("Middleware")}
     for name in re.findall(r"([\w.-]+)@kubernetescrd", named) if snapshot.knows("Middleware") else ():
         meant = Ref("Middleware", ref.namespace, name.removeprefix(f"{ref.namespace}-"))

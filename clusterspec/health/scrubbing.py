@@ -17,6 +17,7 @@ from typing import Any, cast
 from cryptography import x509
 
 from clusterspec.health.addresses import addresses, listening
+from clusterspec.health.references import NAMES_A_SECRET
 from clusterspec.health.snapshot import Log
 from clusterspec.probes.jsonobjects import JsonObject, part
 from clusterspec.redaction.redactor import STRONG, Redactor
@@ -37,6 +38,7 @@ _PUBLIC_KEY = re.compile(
 _PASSWORD_IN_URL = re.compile(r"://[^\s:/@]*:(\S+)@")
 _HARMLESS = re.compile(r"(?i)\d{0,5}|true|false|\[redacted\](?: //[a-z0-9.:-]+| :\d+)*")
 _OPTION = re.compile(r"--[a-z][a-z.-]{0,60}(?:=|$)|--[a-z]+(?:\.[a-z][a-zA-Z]{0,40}){1,6}(?:=|$)|-[a-zA-Z]$")
+_OBJECT = re.compile(r"(?:[a-z0-9-]+/)?[a-z0-9.-]+")
 _PROGRAM = re.compile(r"[\w./+-]{1,80}")
 _KEPT_ANNOTATION = re.compile(
     r"(?:[\w.-]+\.)?(?:kubernetes\.io|k8s\.io|cert-manager\.io|fluxcd\.io|helm\.sh|metallb\.(?:io|universe\.tf)|"
@@ -202,7 +204,8 @@ class Scrubber:
         if key == "annotations":
             value.pop("kubectl.kubernetes.io/last-applied-configuration", None)
             for name, text in value.items():
-                if _KEPT_ANNOTATION.match(name) and not _SECRET_NAME.search(name):
+                plain = _KEPT_ANNOTATION.match(name) and not _SECRET_NAME.search(name)
+                if plain or (NAMES_A_SECRET.fullmatch(name) and _OBJECT.fullmatch(str(text))):
                     value[name] = str(text)
                     self._texts.append((value, name))
                 else:
@@ -260,7 +263,8 @@ def _validity(pem: str) -> JsonObject:
     """What every client is told of a certificate."""
     with suppress(ValueError, x509.InvalidVersion, x509.DuplicateExtension):
         leaf = x509.load_pem_x509_certificate(pem.encode())
-        found: JsonObject = {"notAfter": leaf.not_valid_after_utc.strftime("%Y-%m-%dT%H:%M:%SZ")}
+        times = {"notBefore": leaf.not_valid_before_utc, "notAfter": leaf.not_valid_after_utc}
+        found: JsonObject = {key: one.strftime("%Y-%m-%dT%H:%M:%SZ") for key, one in times.items()}
         with suppress(x509.ExtensionNotFound):
             names = leaf.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
             found["dnsNames"] = names.get_values_for_type(x509.DNSName)

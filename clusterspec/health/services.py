@@ -8,6 +8,7 @@ from dataclasses import dataclass
 
 from clusterspec.health import mentions
 from clusterspec.health.addresses import listening
+from clusterspec.health.announcing import unannounced
 from clusterspec.health.model import Check, Defect, Ref
 from clusterspec.health.reading import (
     Pods,
@@ -20,7 +21,6 @@ from clusterspec.health.reading import (
     labels,
     line,
     of_event,
-    selects,
     template,
 )
 from clusterspec.health.references import References, of_pod, published
@@ -116,6 +116,7 @@ class Service:
             return
         if pods:
             yield from self._ports(pods)
+            yield from self._scraped(pods)
         ready = [pod for pod in pods.values() if is_ready(pod) or self.spec.get("publishNotReadyAddresses")]
         if not ready:
             yield self._unready(pods) if self.workloads() else self._selects_nothing()
@@ -161,7 +162,7 @@ class Service:
                 since=created(item),
             )
 
-        yield from self._unannounced(item)
+        yield from unannounced(snapshot, self.ref, self.pods()) if published(item) else ()
 
     def _empty_pools(self, item: JsonObject) -> list[Ref]:
         """Return the pools of MetalLB that may serve it, if all say that they are used up."""
@@ -175,26 +176,20 @@ class Service:
         used_up = (one.get("availableIPv4") == one.get("availableIPv6") == 0 for one in pools.values())
         return [*pools] if all(used_up) else []
 
-    def _unannounced(self, item: JsonObject) -> Iterator[Defect]:
-        """MetalLB hands out the addresses of a pool even if no advertisement names it."""
-        snapshot, notes = self.snapshot, part(item, "metadata", "annotations")
-        name = next((value for key, value in notes.items() if key.endswith("/ip-allocated-from-pool")), None)
-        kinds = ("L2Advertisement", "BGPAdvertisement")
-        for pool in (one for one in snapshot.of("IPAddressPool") if one.name == name and published(item)):
-            every = [part(one, "spec") for kind in kinds for one in snapshot.of(kind).values()]
-            if snapshot.knows(kinds[0], pool.namespace) and not any(
-                _names(one, pool, snapshot.get(pool)) for one in every
+    def _scraped(self, pods: Mapping[Ref, JsonObject]) -> Iterator[Defect]:
+        """By this annotation Prometheus goes to the pods, so a port that only the Service has refuses it."""
+        notes = part(self.snapshot.get(self.ref), "metadata", "annotations")
+        named = notes.get("prometheus.io/port") if notes.get("prometheus.io/scrape") == "true" else None
+        for port in (one for one in parts(self.spec, "ports") if str(one["port"]) == named):
+            target = port.get("targetPort") or port["port"]
+            if target != port["port"] and all(
+                self._has(one, {"port": port["port"]}) is False for one in pods.values()
             ):
-                message = f"no advertisement names its {pool}, so nobody announces {published(item)[0]}"
-                yield Defect(
-                    self.ref,
-                    "NotAdvertised",
-                    message,
-                    (),
-                    "Add the pool to an advertisement.",
-                    "services",
-                    (pool,),
+                message = (
+                    f"its annotation prometheus.io/port is {named}, but its pods are scraped, on {target}"
                 )
+                to_do = "Set the annotation to the port of the container."
+                yield Defect(self.ref, "ScrapePortNotFound", message, (), to_do, "services", latent=True)
 
     def _unready(self, pods: Mapping[Ref, JsonObject]) -> Defect:
         workloads = self.workloads()
@@ -324,15 +319,6 @@ def _declared(pod: JsonObject) -> set[tuple[int | str, str]]:
             asked = (part(container, name, how).get("port") for how in ("httpGet", "tcpSocket", "grpc"))
             found.update((one, "TCP") for one in asked if isinstance(one, int))
     return found
-
-
-def _names(advertisement: JsonObject, pool: Ref, item: JsonObject) -> bool:
-    names, selectors = advertisement.get("ipAddressPools"), parts(advertisement, "ipAddressPoolSelectors")
-    return (
-        not (names or selectors)
-        or pool.name in (names or ())
-        or any(selects(one, labels(item)) for one in selectors)
-    )
 
 
 def _shown(found: Mapping[str, str]) -> str:

@@ -19,6 +19,7 @@ from clusterspec.health.reading import (
     created,
     desired,
     is_ready,
+    labels,
     line,
     of_condition,
     of_event,
@@ -75,7 +76,26 @@ def analyze(snapshot: Snapshot) -> Iterator[Defect]:
                 yield one
                 continue
             count = f"{_ready(ref, item)} of {desired(ref, item)} ready"
-            yield replace(one, message=f"{count}; {one.message}", latent=0 < desired(ref, item) <= serving)
+            stated = _unless_outdated(snapshot, one) if ref.kind == "StatefulSet" else one
+            yield replace(
+                stated, message=f"{count}; {stated.message}", latent=0 < desired(ref, item) <= serving
+            )
+
+
+def _unless_outdated(snapshot: Snapshot, found: Defect) -> Defect:
+    """A StatefulSet replaces no pod that is not ready, so a corrected template does not reach it."""
+    item = snapshot.get(found.object)
+    wanted = part(item, "spec").get("podManagementPolicy") != "Parallel" and part(item, "status").get(
+        "updateRevision"
+    )
+    for ref in (one for one in found.related if one.kind == "Pod" and not is_ready(snapshot.get(one))):
+        if wanted and labels(snapshot.get(ref)).get("controller-revision-hash", wanted) != wanted:
+            return replace(
+                found,
+                message=f"pod {ref.name} keeps an earlier template until it is ready; {found.message}",
+                remediation=f"If the template is right now: `kubectl delete pod -n {ref.namespace} {ref.name}`.",
+            )
+    return found
 
 
 def _logged(snapshot: Snapshot) -> dict[Ref, list[Container]]:

@@ -1,4 +1,4 @@
-"""What works today and has been left behind: a suspension, a rejected configuration, a replaced authority."""
+"""What looks healthy today, and does its harm later."""
 
 import base64
 from datetime import UTC, datetime, timedelta
@@ -119,10 +119,12 @@ def test_of_a_ready_container_only_the_rejection_is_read(monkeypatch):
     assert sum("sinceTime=" in one for one in asked) == 1
 
 
-def certificate(key, signer):
+def certificate(key, signer, days=90):
     name, now = x509.Name.from_rfc4514_string("CN=one"), datetime.now(UTC)
     made = (
-        x509.CertificateBuilder(name, name, key.public_key(), 1, now, now + timedelta(days=90))
+        x509.CertificateBuilder(
+            name, name, key.public_key(), 1, now - timedelta(hours=1), now + timedelta(days)
+        )
         .add_extension(x509.SubjectKeyIdentifier.from_public_key(key.public_key()), critical=False)
         .add_extension(
             x509.AuthorityKeyIdentifier.from_issuer_public_key(signer.public_key()), critical=False
@@ -142,3 +144,77 @@ def test_a_certificate_of_an_earlier_authority_is_a_finding(replaced):
     spec = {"secretName": "tls", "issuerRef": {"name": "own"}}
     site.add("Certificate", "web", said("Ready", "True"), spec=spec)
     assert found(site) == [("Certificate shop/web", "AuthorityReplaced", "references")] * replaced
+
+
+def test_an_authority_that_ends_before_the_next_renewal_is_a_finding():
+    def site(days, due):
+        made, key = Site("shop"), ec.generate_private_key(ec.SECP256R1())
+        made.add("Secret", "authority", data=certificate(key, key, days))
+        made.add("Issuer", "own", spec={"ca": {"secretName": "authority"}})
+        made.add(
+            "Certificate", "web", {"renewalTime": ago(-due * 86400)}, spec={"issuerRef": {"name": "own"}}
+        )
+        return made
+
+    assert found(site(9, 200)) == [("Secret shop/authority", "AuthorityEndsFirst", "references")]
+    assert found(site(9, 5)) == found(site(90, 200)) == []
+
+
+@pytest.mark.parametrize(
+    ("mount", "started", "stale"),
+    [({"subPath": "tls.crt"}, 7200, True), ({"subPath": "tls.crt"}, 60, False), ({}, 7200, False)],
+)
+def test_a_renewed_certificate_does_not_reach_a_subpath(mount, started, stale):
+    site, key = Site("shop"), ec.generate_private_key(ec.SECP256R1())
+    site.add("Secret", "tls", data=certificate(key, key))
+    site.workload(
+        "web",
+        {**READY, "containerStatuses": [container({"running": {"startedAt": ago(started)}}, ready=True)]},
+        app={"volumeMounts": [{"name": "tls", "mountPath": "/tls/tls.crt", **mount}]},
+        volumes=[{"name": "tls", "secret": {"secretName": "tls"}}],
+    )
+    assert found(site) == [("Deployment shop/web", "StaleCertificate", "references")] * stale
+
+
+@pytest.mark.parametrize(
+    ("generation", "since", "fought"), [(17, 30, True), (1, 30, False), (17, 86400, False)]
+)
+def test_two_kustomizations_that_overwrite_each_other_are_a_finding(generation, since, fought):
+    site = Site("shop")
+    writes = [wrote("kustomize-controller", "spec", "size", since=since)]
+    site.add("Widget", "one", metadata={"generation": generation, "managedFields": writes})
+    for name in ("apps", "shop"):
+        listed = {"inventory": {"entries": [{"id": "shop_one_unknown.example_Widget"}]}}
+        site.add("Kustomization", name, listed, spec={"interval": "10m"})
+    assert found(site) == [("Widget shop/one", "AppliedTwice", "conditions")] * fought
+
+
+@pytest.mark.parametrize("paused", [False, True])
+def test_a_pod_that_stays_needs_its_own_settings(paused):
+    site = Site("shop")
+    site.add("ConfigMap", "new", data={})
+    site.workload("web", READY, app={"envFrom": [{"configMapRef": {"name": "new"}}]})
+    site.item("Deployment")["spec"]["paused"] = paused
+    site.item("Pod")["spec"] = {
+        "containers": [{"name": "app", "envFrom": [{"configMapRef": {"name": "old"}}]}]
+    }
+    assert found(site) == [("ConfigMap shop/old", "NotFound", "references")] * paused
+
+
+@pytest.mark.parametrize(("port", "refused"), [("80", True), ("9090", False), ("9100", False)])
+def test_pods_are_not_scraped_at_the_port_of_their_service(port, refused):
+    site = Site("shop")
+    site.workload("web", READY)
+    site.service()["metadata"]["annotations"] = {"prometheus.io/scrape": "true", "prometheus.io/port": port}
+    assert found(site) == [("Service shop/web", "ScrapePortNotFound", "services")] * refused
+
+
+@pytest.mark.parametrize(("since", "took", "hangs"), [(400, 0, True), (400, 300, False), (130, 0, False)])
+def test_a_job_that_keeps_later_ones_from_starting_is_a_finding(since, took, hangs):
+    site = Site("shop")
+    if took:
+        done = {**said("Complete", "True"), "startTime": ago(1000), "completionTime": ago(1000 - took)}
+        site.add("Job", "sweep-1", done, site.owned("CronJob", "sweep"))
+    status = {"active": [{"name": "sweep-2"}], "lastScheduleTime": ago(since)}
+    site.add("CronJob", "sweep", status, spec={"schedule": "* * * * *", "concurrencyPolicy": "Forbid"})
+    assert found(site) == [("CronJob shop/sweep", "ScheduleMissed", "jobs")] * hangs

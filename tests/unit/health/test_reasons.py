@@ -1,0 +1,128 @@
+"""A plain failure is put down to the reason that a person can mend, and not only to its symptom."""
+
+from datetime import UTC, datetime
+
+import pytest
+
+from clusterspec import health
+from tests.apiserver.objects import READY, waiting
+from tests.apiserver.site import Site, ago, said
+
+OLD = {"creationTimestamp": ago(600)}
+
+
+def taken(site):
+    return health.of_objects(site.items, taken=datetime.now(UTC))
+
+
+def cause(site):
+    (only,) = health.roots(taken(site))
+    return str(only.finding)
+
+
+@pytest.mark.parametrize(
+    ("wanted", "has", "words"),
+    [
+        (
+            {"selector": {"matchLabels": {"tier": "a"}}},
+            {},
+            "lacks the labels of the claim's selector (tier=a)",
+        ),
+        (
+            {"resources": {"requests": {"storage": "2Gi"}}},
+            {},
+            "has a capacity of 1Gi, less than the 2Gi requested",
+        ),
+        ({"accessModes": ["ReadWriteMany"]}, {}, "lacks the access mode ReadWriteMany"),
+        ({}, {"volumeMode": "Block"}, "has the volumeMode Block"),
+        ({}, {"claimRef": {"namespace": "old", "name": "data"}}, "is reserved for the claim old/data"),
+        ({"volumeName": "disk"}, {"storageClassName": "slow"}, "has the class slow"),
+    ],
+)
+def test_a_claim_says_why_a_free_volume_does_not_fit(wanted, has, words):
+    site, spec = Site("shop"), {"storageClassName": "local"}
+    site.add("StorageClass", "local", provisioner="kubernetes.io/no-provisioner")
+    site.add(
+        "PersistentVolume",
+        "disk",
+        {"phase": "Available"},
+        spec={**spec, "capacity": {"storage": "1Gi"}, **has},
+    )
+    site.add("PersistentVolumeClaim", "data", {"phase": "Pending"}, spec={**spec, **wanted})
+    assert (
+        cause(site)
+        == f"PersistentVolumeClaim shop/data: ClaimPending: PersistentVolume disk is free, but {words}"
+    )
+
+
+def test_the_scheduler_is_not_blamed_while_it_waits_for_a_volume():
+    site = Site("shop")
+    site.workload(
+        "web", {"phase": "Pending"}, volumes=[{"name": "a", "persistentVolumeClaim": {"claimName": "data"}}]
+    )
+    chosen = {**OLD, "annotations": {"volume.kubernetes.io/selected-node": "one"}}
+    site.add(
+        "PersistentVolumeClaim", "data", {"phase": "Pending"}, chosen, spec={"storageClassName": "local"}
+    )
+    site.warn("ProvisioningFailed", "only ReadWriteOnce", "PersistentVolumeClaim", "data")
+    assert cause(site) == "PersistentVolumeClaim shop/data: ProvisioningFailed: only ReadWriteOnce"
+
+
+def test_a_request_leads_through_its_silent_order_to_the_challenge():
+    site = Site("shop")
+    site.add("CertificateRequest", "web", said("Ready", "False", "Pending", "waits for its order"))
+    site.add("Order", "web", {"state": "pending"}, site.owned("CertificateRequest", "web"))
+    site.add(
+        "Challenge", "web", {"state": "pending", "reason": "no key"}, {**OLD, **site.owned("Order", "web")}
+    )
+    assert cause(site) == "Challenge shop/web: Pending: its state is pending: no key"
+
+
+@pytest.mark.parametrize(("revision", "outdated"), [("1", True), ("2", False)])
+def test_a_stateful_set_says_that_its_correction_does_not_reach_the_pod(revision, outdated):
+    site = Site("shop")
+    site.add("StatefulSet", "db", {"updateRevision": "2"}, spec={"replicas": 1})
+    metadata = {"labels": {"controller-revision-hash": revision}, **site.owned("StatefulSet", "db")}
+    site.add("Pod", "db-0", waiting("InvalidImageName"), metadata, spec={"containers": [{"name": "app"}]})
+    assert ("pod db-0 keeps an earlier template" in cause(site)) == outdated
+
+
+@pytest.mark.parametrize(
+    ("policy", "selected", "words"),
+    [
+        ("Local", "two", "its pods are on one, but L2Advertisement shop/lan selects only two"),
+        ("Cluster", "three", "the nodeSelectors of L2Advertisement shop/lan match no node"),
+        ("Cluster", "two", ""),
+        ("Local", "one", ""),
+    ],
+)
+def test_an_address_needs_a_node_that_may_announce_it(policy, selected, words):
+    site = Site("shop")
+    for name in ("one", "two"):
+        site.add("Node", name, metadata={"labels": {"name": name}})
+    site.workload("web", READY, nodeName="one")
+    service = site.service()
+    service["metadata"]["annotations"] = {"metallb.io/ip-allocated-from-pool": "lan"}
+    service["spec"] |= {"type": "LoadBalancer", "externalTrafficPolicy": policy}
+    service["status"] = {"loadBalancer": {"ingress": [{"ip": "192.0.2.1"}]}}
+    site.add("IPAddressPool", "lan")
+    site.add("L2Advertisement", "lan", spec={"nodeSelectors": [{"matchLabels": {"name": selected}}]})
+    assert [words in one.message for one in health.findings(taken(site))] == [True] * bool(words)
+
+
+@pytest.mark.parametrize(
+    ("key", "value", "expected"),
+    [
+        ("auth-secret", "users", "cause: Secret shop/users: NotFound"),
+        ("auth-tls-secret", "shop/clients", "cause: Secret shop/clients: NotFound"),
+        ("auth-url", "http://gate.shop.svc.cluster.local/check", "cause: Service shop/gate: NotFound"),
+        ("auth-url", "https://gate.example.org/check", "suspect: Ingress shop/web: UnknownAuthHost"),
+        ("auth-url", "https://shop.example.org/check", "unknown"),
+    ],
+)
+def test_what_an_ingress_asks_before_each_request_is_on_its_path(key, value, expected):
+    site = Site("shop")
+    site.web(READY)
+    site.add("Secret", "other", data={})
+    site.item("Ingress")["metadata"]["annotations"] = {f"nginx.ingress.kubernetes.io/{key}": value}
+    assert str(health.trace(taken(site), site.host, "http")).startswith(expected)
