@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
@@ -29,6 +30,10 @@ _UNDER_WAY = frozenset({"Progressing", "ProgressingWithRetry"})
 _REPEATING = frozenset(
     {"CrashLoopBackOff", "ImagePullBackOff", "LivenessProbeFailed", "NotFound", "OOMKilled", "Unschedulable"}
 )
+_OF_THE_CLIENT = re.compile(
+    r"(?i)(?:invalid|unauthorized|unknown)[ _](?:scope|client|redirect)|unsupported[ _](?:grant|response)"
+)
+"""Errors of OAuth by which the provider says that the client is not registered as the application uses it."""
 _REPEATED = 60.0
 """Seconds after which such a failure is taken to stay."""
 _PODS, _APART = 3, 50
@@ -233,6 +238,8 @@ def _refused(failure: Failure) -> Iterator[Cause]:
         who = f"IdentityProvider {provider}" if by == "the identity provider" else f"Application {by.lower()}"
         # A page's first line may be a mere heading, and a summary shows only that line.
         said = " ".join(message.split())
+        if by != "the identity provider" and _OF_THE_CLIENT.search(said):
+            who = f"Client {by.lower()}"
         yield Cause(who, "LoginRefused", said, "Correct the setting that the message names.")
 
 

@@ -242,7 +242,9 @@ KNOWN_ISSUES = of(
         symptom="A token from an old script or log still lets a machine join the cluster.",
         cause="The token was created without a ttl.",
         remediation="Delete its Secret in kube-system, and create tokens with a ttl.",
-        finds=lambda evidence: [each.secret for each in evidence.facts(BootstrapToken) if each.ends is None],
+        finds=lambda evidence: [
+            each.name or each.secret for each in evidence.facts(BootstrapToken) if each.ends is None
+        ],
         object="Secret kube-system/*",
         reproduce="clusterspec lab run --profile conformance --fault bootstrap_token_permanent",
     ),

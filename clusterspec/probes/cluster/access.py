@@ -73,11 +73,15 @@ class Denied:
 
 @dataclass(frozen=True, slots=True)
 class BootstrapToken:
-    """A token by which nodes join. secret: its Secret; ends: UTC, None for never. groups: those that it adds."""
+    """A token by which nodes join. secret: its Secret; ends: UTC, None for never. groups: those that it adds.
+
+    name: that of its Secret again, since the evidence redacts a field that is named "secret".
+    """
 
     secret: str
     ends: datetime | None = None
     groups: str = ""
+    name: str = field(default="", compare=False)
 
     def __str__(self) -> str:
         return f"{self.secret}: " + (f"until {self.ends:%Y-%m-%d %H:%M}" if self.ends else "permanent")
@@ -133,7 +137,8 @@ def needlessly_permanent(tokens: tuple[BootstrapToken, ...]) -> list[BootstrapTo
 def _token(item: dict[str, Any]) -> BootstrapToken:
     data = part(item, "data")
     ends, groups = (b64decode(data.get(key) or "").decode() for key in ("expiration", "auth-extra-groups"))
-    return BootstrapToken(item["metadata"]["name"], datetime.fromisoformat(ends) if ends else None, groups)
+    name = item["metadata"]["name"]
+    return BootstrapToken(name, datetime.fromisoformat(ends) if ends else None, groups, name)
 
 
 def _ask(

@@ -264,3 +264,11 @@ def test_a_name_server_s_service_is_a_suspect_only_if_it_is_silent(reason, suspe
         failure("dns.example.org"), health.of_objects(items, taken=SNAPSHOT.taken), (), network
     )
     assert short(found) == [(end.object, reason, False), *[("Service dns/dns", "NoAddress", True)] * suspects]
+
+
+@pytest.mark.parametrize("words", ["Invalid scopes: email groups", "oauth2: unauthorized_client"])
+def test_what_the_provider_holds_against_a_client_is_put_down_to_that(words):
+    (found,) = causes(
+        failure(text="she is signed in", fact=outcomes.Refused("Gitea", words), chapter="identity")
+    )
+    assert (found.object, found.message) == ("Client gitea", words)

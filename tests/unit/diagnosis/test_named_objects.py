@@ -1,15 +1,17 @@
-"""Known issues of Ingresses name the right object, also from redacted evidence."""
+"""Known issues name the right object, also from redacted evidence."""
 
 from types import SimpleNamespace
 
 import pytest
 
 from clusterspec.diagnosis import facts
-from clusterspec.diagnosis.chapters import certificates, ingress, ingress_issues
+from clusterspec.diagnosis.chapters import certificates, control_plane_issues, ingress, ingress_issues
 from clusterspec.diagnosis.known_issue import Evidence
+from clusterspec.probes.cluster import access
 from clusterspec.probes.pki.cert_manager import CertificateResource
 from clusterspec.probes.web.ingresses import Ingress
 from clusterspec.probes.web.sessions import Announced
+from clusterspec.redaction.redactor import Redactor
 
 ISSUES = {each.slug: each for each in ingress_issues.KNOWN_ISSUES}
 INGRESSES = (Ingress("git", "web", ("git.example",)), Ingress("shop", "web", ("shop.example",)))
@@ -29,3 +31,12 @@ def test_a_secret_that_a_certificate_is_still_to_write_is_not_called_unknown(rea
         certificates.Snapshot: SimpleNamespace(certificates=(made,)),
     }
     assert ISSUES["tls-secret-missing"].matches(Evidence(None, (), snapshots)) == ready
+
+
+def test_a_permanent_token_is_named_by_its_secret():
+    token = access._token({"metadata": {"name": "bootstrap-token-abcdef"}})
+    (issue,) = (
+        each for each in control_plane_issues.KNOWN_ISSUES if each.slug == "bootstrap-token-permanent"
+    )
+    (found,) = issue.causes(Evidence(None, (Redactor().data(facts.encode(token)),)), {})
+    assert found.object == "Secret kube-system/bootstrap-token-abcdef"
