@@ -109,12 +109,14 @@ class NamespaceVantage:
 
     nameservers: addresses of name servers that are asked from the namespace, instead of this machine's resolver.
     whole: the namespace belongs to a machine with its own PID 1, and programs run on that machine, as over ssh.
+    cgroup: the group of cgroup v2 for its connections: Cilium translates Services only for those of its node.
     """
 
     name: str
     namespace: str
     nameservers: tuple[str, ...] = ()
     whole: bool = False
+    cgroup: Path | None = None
 
     def run(self, argv: Sequence[str], *, timeout: float = 30.0, stdin: bytes | None = None) -> Completed:
         """See `Vantage.run`. It uses `nsenter`, because `ip netns exec` remounts /sys."""
@@ -144,7 +146,9 @@ class NamespaceVantage:
     def _dial(self, host: str, port: int, kind: socket.SocketKind, timeout: float) -> socket.socket:
         place = _NETNS / self.namespace
         try:
-            return namespaces.dial(place, host, port, kind, timeout, nameservers=self.nameservers)
+            return namespaces.dial(
+                place, host, port, kind, timeout, nameservers=self.nameservers, cgroup=self.cgroup
+            )
         except namespaces.CannotEnter as error:
             raise CannotObserve(f"{host}:{port}", self.name, f"no way into its namespace: {error}") from None
 

@@ -47,19 +47,31 @@ class Running:
 
 
 def hierarchies() -> tuple[Path, ...]:
-    """Return the cgroup hierarchies of this machine: one with cgroup v2, one per controller with v1."""
+    """Return the cgroup hierarchies of this machine: one with cgroup v2, one per controller with v1.
+
+    Beside those of v1 there is often one of v2 without controllers. A machine has a group in it too: a BPF program that
+    it attaches to its root would otherwise see every socket of this machine.
+    """
     if (CGROUPS / "cgroup.controllers").exists():
         return (CGROUPS,)
     return tuple(
         entry
         for entry in sorted(CGROUPS.iterdir())
-        if entry.is_dir() and not entry.is_symlink() and (entry / "tasks").exists()
+        if entry.is_dir() and not entry.is_symlink() and (entry / "cgroup.procs").exists()
     )
 
 
 def cgroups(lab: str, host: str = "") -> tuple[Path, ...]:
     """Return the cgroup folders of a lab, or of one of its hosts, in every hierarchy (existing or not)."""
     return tuple(hierarchy / "clusterspec" / lab / host for hierarchy in hierarchies())
+
+
+def socket_cgroup(lab: str, host: str) -> Path | None:
+    """Return the group of cgroup v2 in which a machine's supervisor runs; None without such a hierarchy."""
+    if (CGROUPS / "cgroup.controllers").exists():
+        return cgroups(lab, host)[0] / "init"
+    unified = (top for top in hierarchies() if (top / "cgroup.controllers").exists())
+    return next((top / "clusterspec" / lab / host for top in unified), None)
 
 
 def _make_cgroup(folder: Path) -> None:

@@ -10,6 +10,8 @@ import ctypes
 import ipaddress
 import os
 import socket
+import subprocess
+import sys
 import threading
 import time
 from concurrent.futures import Future
@@ -30,6 +32,14 @@ if TYPE_CHECKING:
 T = TypeVar("T")
 _CLONE_NEWNET = 0x40000000
 _DNS_PORT = 53
+_MAKE_SOCKET = """
+import os, socket, sys
+channel, family, kind = map(int, sys.argv[2:])
+with open(sys.argv[1], "w") as members:
+    members.write(str(os.getpid()))
+made = socket.socket(family, kind)
+socket.send_fds(socket.socket(fileno=channel), [b"."], [made.fileno()])
+"""
 _libc = ctypes.CDLL(None, use_errno=True)
 
 
@@ -69,11 +79,12 @@ def dial(
     timeout: float,
     *,
     nameservers: Sequence[str] = (),
+    cgroup: Path | None = None,
 ) -> socket.socket:
     """Return a socket connected from the namespace, or else from this process's own.
 
     The addresses of the host are tried one after another within `timeout` seconds, which is also the timeout of later
-    calls on the socket.
+    calls on the socket. cgroup: the folder of a group of cgroup v2, whose BPF programs then see the socket.
 
     Raises:
         OSError: the connection to the last address failed; `CannotResolve` without an address.
@@ -81,11 +92,11 @@ def dial(
 
     """
     deadline = time.monotonic() + timeout
-    found = addresses(namespace, host, timeout, nameservers)
+    found = addresses(namespace, host, timeout, nameservers, cgroup)
     for more, address in reversed(list(enumerate(reversed(found)))):
         left = max(deadline - time.monotonic(), 0.001)
         try:
-            sock = _connected(namespace, (address, port), kind, left / (more + 1))
+            sock = _connected(namespace, (address, port), kind, left / (more + 1), cgroup)
         except OSError:
             if not more:
                 raise
@@ -130,11 +141,34 @@ def _enter(namespace: Path) -> None:
         os.close(descriptor)
 
 
+def _of_cgroup(
+    namespace: Path | None, cgroup: Path, family: socket.AddressFamily, kind: socket.SocketKind
+) -> socket.socket:
+    """A socket keeps the cgroup of its creator, and a thread cannot join another: so a child creates it."""
+    ours, theirs = socket.socketpair()
+    with ours, theirs:
+        entered = ("nsenter", f"--net={namespace}", "--") if namespace else ()
+        words = map(str, (cgroup / "cgroup.procs", theirs.fileno(), int(family), int(kind)))
+        argv = [*entered, sys.executable, "-I", "-S", "-c", _MAKE_SOCKET, *words]
+        done = subprocess.run(argv, pass_fds=[theirs.fileno()], capture_output=True, text=True, check=False)
+        if done.returncode:
+            raise CannotEnter(done.stderr.strip().rpartition("\n")[2])
+        (descriptor,) = socket.recv_fds(ours, 1, 1)[1]
+    os.set_inheritable(descriptor, False)  # noqa: FBT003 - it takes no keyword
+    return socket.socket(fileno=descriptor)
+
+
 def _connected(
-    namespace: Path | None, address: tuple[str, int], kind: socket.SocketKind, timeout: float
+    namespace: Path | None,
+    address: tuple[str, int],
+    kind: socket.SocketKind,
+    timeout: float,
+    cgroup: Path | None = None,
 ) -> socket.socket:
     family = socket.AF_INET6 if ":" in address[0] else socket.AF_INET
-    if namespace is None:
+    if cgroup is not None:
+        sock = _of_cgroup(namespace, cgroup, family, kind)
+    elif namespace is None:
         sock = socket.socket(family, kind)
     else:
         # Without a time limit: a busy machine is no silent network, and a late socket would stay open.
@@ -150,14 +184,16 @@ def _connected(
     return sock
 
 
-def addresses(namespace: Path | None, host: str, timeout: float, nameservers: Sequence[str]) -> list[str]:
+def addresses(
+    namespace: Path | None, host: str, timeout: float, nameservers: Sequence[str], cgroup: Path | None = None
+) -> list[str]:
     """Return the addresses that `dial` would try. Raises as `dial`."""
     try:
         return [str(ipaddress.ip_address(host))]
     except ValueError:
         pass
     if nameservers:
-        return _asked(namespace, host, timeout, nameservers)
+        return _asked(namespace, host, timeout, nameservers, cgroup)
     # In a thread even without a namespace, because getaddrinfo has no timeout.
     try:
         found = inside(namespace, lambda: socket.getaddrinfo(host, None, type=socket.SOCK_STREAM), timeout)
@@ -168,7 +204,9 @@ def addresses(namespace: Path | None, host: str, timeout: float, nameservers: Se
     return list(dict.fromkeys(str(entry[4][0]) for entry in found))
 
 
-def _asked(namespace: Path | None, host: str, timeout: float, nameservers: Sequence[str]) -> list[str]:
+def _asked(
+    namespace: Path | None, host: str, timeout: float, nameservers: Sequence[str], cgroup: Path | None
+) -> list[str]:
     """Ask the name servers in turn; the first answer counts, even a negative one."""
     trouble = "no name server"
     for server in nameservers:
@@ -176,7 +214,7 @@ def _asked(namespace: Path | None, host: str, timeout: float, nameservers: Seque
             found = [
                 address
                 for rdtype in (dns.rdatatype.A, dns.rdatatype.AAAA)
-                for address in _ask(namespace, host, rdtype, server, timeout / len(nameservers) / 2)
+                for address in _ask(namespace, host, rdtype, server, timeout / len(nameservers) / 2, cgroup)
             ]
         except (dns.exception.Timeout, TimeoutError):
             trouble = f"name server {server} did not answer"
@@ -190,10 +228,15 @@ def _asked(namespace: Path | None, host: str, timeout: float, nameservers: Seque
 
 
 def _ask(
-    namespace: Path | None, host: str, rdtype: dns.rdatatype.RdataType, server: str, timeout: float
+    namespace: Path | None,
+    host: str,
+    rdtype: dns.rdatatype.RdataType,
+    server: str,
+    timeout: float,
+    cgroup: Path | None,
 ) -> list[str]:
     question = dns.message.make_query(host, rdtype)
-    with _connected(namespace, (server, _DNS_PORT), socket.SOCK_DGRAM, timeout) as sock:
+    with _connected(namespace, (server, _DNS_PORT), socket.SOCK_DGRAM, timeout, cgroup) as sock:
         reply = dns.query.udp(question, server, timeout=timeout, port=_DNS_PORT, sock=sock)
     if reply.rcode() not in {dns.rcode.NOERROR, dns.rcode.NXDOMAIN}:
         raise OSError(dns.rcode.to_text(reply.rcode()))
