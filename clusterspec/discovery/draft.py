@@ -14,6 +14,7 @@ from typing import cast
 from clusterspec import paths
 from clusterspec.discovery import (
     checkout,
+    cni,
     credentials,
     front,
     gitops,
@@ -43,6 +44,7 @@ _FIXED = (
     networks.pools,
     networks.vips,
     networks.ranges,
+    cni.of_cni,
     names.of_resolvers,
     names.of_certificates,
     platform.of_ingress,

@@ -30,6 +30,7 @@ from clusterspec.inventory.cluster import (
     Vips,
     Waiting,
 )
+from clusterspec.inventory.cni import Cni
 from clusterspec.inventory.errors import LeftOut
 from clusterspec.inventory.nightly import Nightly
 from clusterspec.inventory.observability import Alerts, Dashboards, Logs, Metrics, Traces
@@ -144,6 +145,8 @@ class Inventory(Table):
     """the trace store"""
     dashboards: Dashboards | None = None
     """Grafana"""
+    cni: Cni = field(default_factory=Cni)
+    """the network plugin"""
 
     def __post_init__(self) -> None:
         if "workstation" not in self.vantages:

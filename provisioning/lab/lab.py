@@ -152,7 +152,9 @@ class Lab:
     def vantage(self, host: str) -> NamespaceVantage:
         """The vantage point on a host of the lab, with that host's DNS resolvers."""
         nameservers = (str(self.inventory.lab.resolver),)
-        return NamespaceVantage(host, network.namespace(self.name, host), nameservers)
+        translated = self.inventory.cni.cilium is not None and any(one.name == host for one in self.nodes)
+        cgroup = machine.socket_cgroup(self.name, host) if translated else None
+        return NamespaceVantage(host, network.namespace(self.name, host), nameservers, cgroup=cgroup)
 
     def api(self) -> Api:
         """The API as cluster administrator, from the workstation by the API VIP."""

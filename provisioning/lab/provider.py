@@ -190,7 +190,7 @@ class LabProvider:
         return {
             "Debian in namespaces, with s6": ("Talos", "a Talos node is a virtual machine of its own"),
             "a plain link of MTU 1280": ("Tailscale", "its control server is not a part of the lab yet"),
-            "flannel and kube-proxy": ("Cilium", "its eBPF programs are not available as Go modules"),
+            "flannel and kube-proxy": ("Cilium", "it is heavier, and runs only in a variant"),
             "keepalived": ("Talos' virtual IP", "it is a part of Talos"),
             "Pebble": ("Let's Encrypt", "a public authority signs no certificate for a lab"),
             "a PowerDNS with the zones above the cluster's": ("the registry and Route 53", "they are public"),

@@ -1,0 +1,33 @@
+"""The network plugin."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterspec.discovery.fact import Fact
+from clusterspec.discovery.known import Known
+from clusterspec.discovery.workloads import Workload
+
+
+def of_cni(known: Known) -> Iterator[Fact]:
+    """Cilium with its settings; Calico, which enforces policies too."""
+    if agent := _running(known, "cilium-agent"):
+        settings = known.reading.configmap(agent.namespace, "cilium-config")
+        source = f"the ConfigMap {agent.namespace}/cilium-config"
+        enforces = (
+            settings.get("enable-policy") != "never" and settings.get("enable-k8s-networkpolicy") != "false"
+        )
+        yield Fact("cni.enforces_policies", enforces, source)
+        yield Fact("cni.cilium.namespace", agent.namespace, str(agent))
+        yield Fact("cni.cilium.agent", agent.name)
+        if operator := _running(known, "cilium-operator"):
+            yield Fact("cni.cilium.operator", operator.name)
+        replaces = settings.get("kube-proxy-replacement") in {"true", "strict"}
+        yield Fact("cni.cilium.replaces_kube_proxy", replaces, source)
+    elif calico := _running(known, "calico-node"):
+        yield Fact("cni.enforces_policies", value=True, source=str(calico))
+
+
+def _running(known: Known, container: str) -> Workload | None:
+    found = (one for one in known.workloads if any(each.get("name") == container for each in one.containers))
+    return next(found, None)

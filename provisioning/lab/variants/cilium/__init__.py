@@ -1,0 +1,1 @@
+"""The variant `cilium`: Cilium instead of flannel and kube-proxy."""

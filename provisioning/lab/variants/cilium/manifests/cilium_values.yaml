@@ -1,0 +1,47 @@
+# The owner's settings.
+kubeProxyReplacement: "true"
+k8sServiceHost: "{{ inventory.vips.api }}"
+k8sServicePort: 6443
+routingMode: native
+autoDirectNodeRoutes: true
+ipv4NativeRoutingCIDR: "{{ inventory.cluster.pod_network }}"
+enableIPv4Masquerade: true
+endpointRoutes: {enabled: true}
+socketLB: {enabled: true}
+l2announcements: {enabled: true}
+nodePort: {bindProtection: true}
+loadBalancer: {algorithm: random}
+ipam:
+  mode: cluster-pool
+  operator: {clusterPoolIPv4PodCIDRList: ["{{ pool }}"]}
+bpf:
+  hostLegacyRouting: true
+  # By default a share of the memory, all of which every machine of the lab takes for its own.
+  ctTcpMax: 16384
+  ctAnyMax: 16384
+  natMax: 16384
+  neighMax: 16384
+  lbMapMax: 4096
+  policyMapMax: 1024
+
+# The lab's.
+image: {override: "{{ images['cilium'] }}"}
+operator:
+  image: {override: "{{ images['cilium-operator'] }}"}
+  replicas: 1
+  # On busy processors it would lose its Lease, and exit.
+  extraArgs: [--leader-election-lease-duration=60s, --leader-election-renew-deadline=45s, --leader-election-retry-period=5s]
+cni: {iptablesRemoveAWSRules: false}
+envoy: {enabled: false}
+l7Proxy: false
+hubble: {enabled: false}
+sysctlfix: {enabled: false}
+cgroup:
+  autoMount: {enabled: false}
+  hostRoot: "{{ cgroup_root }}"
+extraEnv: [{name: GOMAXPROCS, value: "1"}]
+securityContext:
+  # Without SYS_MODULE, as on Talos, and without SYS_RESOURCE, which a host may lack.
+  capabilities:
+    ciliumAgent: [CHOWN, KILL, NET_ADMIN, NET_RAW, IPC_LOCK, SYS_ADMIN, DAC_OVERRIDE, FOWNER, SETGID, SETUID, SYSLOG]
+    cleanCiliumState: [NET_ADMIN, SYS_ADMIN]

@@ -1,0 +1,125 @@
+"""Cilium, installed by Helm from its own chart, in place of the units of flannel and kube-proxy.
+
+All machines share one kernel. An agent attaches programs to the links of its machine's network namespace and to the
+root of its machine's cgroup namespace, and pins them in a BPF file system that the chart mounts in that machine. So
+they all end with the machine.
+"""
+
+from __future__ import annotations
+
+import json
+import shutil
+import tarfile
+from dataclasses import replace
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import yaml
+
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab import machine
+from clusterspec.provisioning.lab.artifacts import manifests
+from clusterspec.provisioning.lab.units import rollout
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import cni, nodes
+
+if TYPE_CHECKING:
+    from clusterspec.probes.vantage import Completed
+    from clusterspec.provisioning.lab.lab import Lab
+
+RELEASE, NAMESPACE = "cilium", "kube-system"
+OWN = "/var/lib/cilium-lab"
+"""The folder of a node that has what the agent gets instead of `SHARED`."""
+SHARED = ("/proc/sys/kernel", "/lib/modules")
+"""What the chart mounts into the agent, and a machine shares with this one."""
+SETTINGS = ("timer_migration", "unprivileged_bpf_disabled")
+"""The agent sets these for the whole kernel. It gets files that nothing reads."""
+
+
+def require_own_cgroup(lab: str, host: str, membership: str) -> None:
+    """Raise Problem unless a machine has a group of cgroup v2 to itself. membership: /proc/PID/cgroup of its PID 1."""
+    group = next((line[3:] for line in membership.splitlines() if line.startswith("0::")), "")
+    if not f"{group}/".startswith(f"/clusterspec/{lab}/{host}/"):
+        raise Problem(
+            f"{host} has no group of cgroup v2 to itself, so Cilium would see the host's connections",
+            "mount cgroup2 at /sys/fs/cgroup/unified, and build the lab anew",
+        )
+
+
+def confined(daemonset: str) -> str:
+    """Return the chart's template of the agents with folders of `OWN` for `SHARED`. Raises Problem."""
+    for path in SHARED:
+        volume = f" path: {path}\n"
+        if daemonset.count(volume) != 1:
+            raise Problem(f"Cilium's chart mounts {path} {daemonset.count(volume)} times", "correct SHARED")
+        daemonset = daemonset.replace(volume, f" path: {OWN}/{Path(path).name}\n")
+    return daemonset
+
+
+def _chart(lab: Lab) -> Path:
+    folder = lab.state / "charts"
+    shutil.rmtree(folder / RELEASE, ignore_errors=True)
+    (archive,) = (lab.artifacts.manifests / manifests.CHARTS).glob(f"{RELEASE}-*.tgz")
+    with tarfile.open(archive) as packed:
+        packed.extractall(folder)  # noqa: S202 - the lab has packed it
+    template = folder / RELEASE / "templates/cilium-agent/daemonset.yaml"
+    template.write_text(confined(template.read_text()))
+    return folder / RELEASE
+
+
+def _values(lab: Lab) -> str:
+    # The controller manager assigns the lower half to the Nodes, so whatever trusts their podCIDR is always wrong.
+    _, pool = lab.inventory.cluster.pod_network.subnets()
+    # Beside cgroup v1, the agent mounts the second hierarchy itself, and sees its machine's group as the root.
+    root = "/sys/fs/cgroup" if machine.hierarchies() == (machine.CGROUPS,) else "/run/cilium/cgroupv2"
+    return lab.render("cilium_values.yaml", pool=pool, cgroup_root=root)
+
+
+def _helm(lab: Lab, *words: str, stdin: str = "") -> Completed:
+    helm = (str(lab.artifacts.bin / "helm"), f"--kubeconfig={lab.kubeconfig}", f"--namespace={NAMESPACE}")
+    return lab.vantage("workstation").run([*helm, *words], timeout=180.0, stdin=stdin.encode())
+
+
+def _installed(lab: Lab, values: str) -> bool:
+    done = _helm(lab, "status", RELEASE, "--output=json")
+    if done.returncode:
+        return False
+    found = json.loads(done.stdout)
+    return found["info"]["status"] == "deployed" and found["config"] == yaml.safe_load(values)
+
+
+def install(lab: Lab) -> None:
+    """Install the release unless it has these values, as Terraform's Helm provider does."""
+    for one in machine.running(lab.name):
+        require_own_cgroup(lab.name, one.host, Path(f"/proc/{one.pid}/cgroup").read_text())
+    for host in lab.nodes:
+        for name in SETTINGS:
+            lab.write(host.name, f"{OWN}/kernel/{name}", "")
+    if not _installed(lab, values := _values(lab)):
+        done = _helm(lab, "upgrade", "--install", RELEASE, str(_chart(lab)), "--values=-", stdin=values)
+        if done.returncode:
+            raise OSError(str(done))
+
+
+def lacking(lab: Lab) -> tuple[str, ...]:
+    """Return which of agents, operator and routes are not there yet."""
+    unready = rollout.lacking(lab, NAMESPACE, "daemonset/cilium", "deployment/cilium-operator")
+    return unready or cni.unrouted(lab)
+
+
+UNITS: tuple[Unit[Lab], ...] = (
+    Unit(
+        name=cni.UNIT.name,
+        layer=Layer.INFRASTRUCTURE,
+        needs=("kubelet", "operator_access", "controller_manager", "scheduler"),
+        start=install,
+        gate=Gate(
+            observe=lacking,
+            expected="Cilium runs on every node, with routes to the others' pods",
+            timeouts="cni",
+            abort_if=rollout.abort_if,
+        ),
+    ),
+    replace(nodes.UNIT, needs=("kubelet", "cni")),
+)

@@ -1,0 +1,45 @@
+"""The network plugin is drafted from its workloads and its settings."""
+
+import tomllib
+
+import pytest
+
+from clusterspec.discovery.cni import of_cni
+from clusterspec.discovery.draft import written
+from clusterspec.discovery.fact import Fact
+from clusterspec.discovery.known import Known
+from clusterspec.discovery.reading import Reading
+from tests.unit.probes.listings import item
+
+WAY = {"cluster.name": "home", "cluster.kubeconfig": "k", "credentials.k.environment": "KUBECONFIG"}
+
+
+@pytest.mark.parametrize(
+    ("container", "namespace", "settings", "drafted"),
+    [
+        (
+            "cilium-agent",
+            "network",
+            {"kube-proxy-replacement": "true", "enable-policy": "default"},
+            {"enforces_policies": True, "cilium": {"replaces_kube_proxy": True, "namespace": "network"}},
+        ),
+        (
+            "cilium-agent",
+            "kube-system",
+            {"enable-policy": "never"},
+            {"cilium": {"replaces_kube_proxy": False}},
+        ),
+        ("calico-node", "kube-system", {}, {"enforces_policies": True}),
+        ("kube-flannel", "kube-system", {}, None),
+    ],
+)
+def test_the_plugin_is_drafted(container, namespace, settings, drafted, tmp_path):
+    pod = {"spec": {"containers": [{"name": container, "image": "agent:1"}]}}
+    objects = {
+        "daemonsets": (item("DaemonSet", "cilium", namespace, spec={"template": pod}),),
+        "configmaps": (item("ConfigMap", "cilium-config", namespace, data=settings),),
+    }
+    found = of_cni(Known.of(Reading("https://127.0.0.1", "v1.34.3", "", objects)))
+    made = written([*(Fact(*each) for each in WAY.items()), *found], tmp_path / "mine.toml")
+    assert made.missing == ()
+    assert tomllib.loads(made.text).get("cni") == drafted

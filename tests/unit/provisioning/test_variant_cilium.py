@@ -1,0 +1,67 @@
+"""The variant `cilium` keeps each agent to its machine."""
+
+import pytest
+
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.lab import machine
+from clusterspec.provisioning.lab.units import discovery
+from clusterspec.provisioning.lab.variants.cilium import release
+
+VOLUMES = """
+      - name: lib-modules
+        hostPath:
+          path: /lib/modules
+      - name: host-proc-sys-kernel
+        hostPath:
+          path: /proc/sys/kernel
+"""
+
+
+@pytest.mark.parametrize("group", ["/clusterspec/made/worker0", "/clusterspec/made/worker0/init"])
+def test_a_machine_with_a_group_of_its_own_gets_cilium(group):
+    assert release.require_own_cgroup("made", "worker0", f"1:cpu:/\n0::{group}\n") is None
+
+
+@pytest.mark.parametrize(
+    "line", ["", "0::/", "0::/user.slice", "0::/clusterspec/made", "0::/clusterspec/made/worker01"]
+)
+def test_a_machine_that_shares_its_group_is_refused(line):
+    with pytest.raises(Problem, match="worker0 has no group of cgroup v2 to itself"):
+        release.require_own_cgroup("made", "worker0", f"1:cpu:/clusterspec/made/worker0\n{line}\n")
+
+
+@pytest.mark.parametrize(
+    ("files", "group"),
+    [
+        (["cgroup.controllers"], "clusterspec/made/worker0/init"),
+        (
+            ["cpu/cgroup.procs", "unified/cgroup.procs", "unified/cgroup.controllers"],
+            "unified/clusterspec/made/worker0",
+        ),
+        (["cpu/cgroup.procs"], None),
+    ],
+)
+def test_a_machine_has_a_group_in_the_second_hierarchy_wherever_that_is(tmp_path, monkeypatch, files, group):
+    monkeypatch.setattr(machine, "CGROUPS", tmp_path)
+    for name in files:
+        (tmp_path / name).parent.mkdir(exist_ok=True)
+        (tmp_path / name).touch()
+    found = machine.socket_cgroup("made", "worker0")
+    assert found == (group and tmp_path / group)
+    assert found is None or any(found.is_relative_to(one) for one in machine.cgroups("made", "worker0"))
+
+
+def test_the_agent_gets_neither_the_kernel_s_settings_nor_its_modules():
+    paths = [line.split()[1] for line in release.confined(VOLUMES).splitlines() if "path:" in line]
+    assert paths == [f"{release.OWN}/modules", f"{release.OWN}/kernel"]
+
+
+def test_a_chart_that_mounts_them_otherwise_is_refused():
+    with pytest.raises(Problem, match="mounts /proc/sys/kernel 0 times"):
+        release.confined(VOLUMES.replace("/proc/sys/kernel", "/proc/sys"))
+
+
+def test_cilium_takes_the_place_of_flannel_and_kube_proxy():
+    units = {unit.name: unit for unit in discovery.discover(["cilium"])}
+    assert units["cni"].start is release.install
+    assert "kube_proxy" not in units
