@@ -10,9 +10,11 @@ from typing import Any, cast
 
 from clusterspec.faults import hosts, reach
 from clusterspec.inventory import Pool, Strict
+from clusterspec.inventory.cni import Cilium
 from clusterspec.probes.cluster import etcd
 from clusterspec.probes.gitops import flux
 from clusterspec.probes.nameservers import powerdns
+from clusterspec.probes.network.pod_ranges import pod_ranges
 from clusterspec.probes.secret_stores import external_secrets, sealed_secrets
 from clusterspec.probes.workloads.workload_images import image_of
 from clusterspec.provisioning.lab.topology import GATEWAY_TAILNET
@@ -138,8 +140,9 @@ def _relative(inventory: Strict, host: str) -> str:
 
 
 def _pods_of(target: Target, node: str) -> str:
-    found = reach.api(target).get(f"node {node}", f"/api/v1/nodes/{node}") or {}
-    return str(ipaddress.ip_network(found["spec"]["podCIDR"]))
+    for found in pod_ranges(reach.api(target)).get(node, ()):
+        return str(ipaddress.ip_network(found))
+    raise LookupError(f"{node} has no range for its pods")
 
 
 def _there(inventory: Strict, name: str) -> Any:
@@ -169,6 +172,11 @@ def _half(inventory: Strict) -> str:
     return f"{whole.first}-{whole.first + (int(whole.last) - int(whole.first)) // 2}"
 
 
+def _cilium(inventory: Strict) -> Cilium:
+    """Without Cilium, its usual names: a fault then says that its object does not exist."""
+    return inventory.cni.cilium or Cilium(replaces_kube_proxy=False)
+
+
 def _beyond(inventory: Strict) -> str:
     end = inventory.routes.advertised.broadcast_address
     return f"{end + 9}-{end + 29}"
@@ -195,6 +203,9 @@ _DERIVED: Mapping[str, Callable[[Strict], object]] = {
     # the namespaces of Prometheus and of the log store
     "of metrics": lambda inventory: _there(inventory, "metrics.service").partition("/")[0],
     "of logs": lambda inventory: _there(inventory, "logs.service").partition("/")[0],
+    "cilium namespace": lambda inventory: _cilium(inventory).namespace,
+    "cilium agent": lambda inventory: _cilium(inventory).agent,
+    "cilium operator": lambda inventory: _cilium(inventory).operator,
     "first worker": lambda inventory: inventory.workers[0].name,
     "beyond the route": _beyond,  # unused addresses outside the advertised route
 }

@@ -2,7 +2,7 @@
 @needs:probe
 Feature: Pods reach each other on every node
   When this fails, applications time out between some nodes only.
-  Not covered: network policies, egress, IPv6.
+  Not covered: egress, IPv6.
 
   @id:pod-to-pod
   Scenario Outline: <from> reaches a pod on the <to>

@@ -15,6 +15,7 @@ from clusterspec.probes.capacity import counts, credentials, levels, space
 from clusterspec.probes.capacity.levels import Expiry, Level
 from clusterspec.probes.cluster.listing import Listing, name_of
 from clusterspec.probes.findings import Finding
+from clusterspec.probes.network.pod_ranges import pod_ranges
 from clusterspec.probes.together import at_once
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary import etcd
@@ -78,8 +79,11 @@ def quotas_are_left(listing: Listing, running_out: RunningOut, unaccepted: Unacc
 def addresses_are_left(
     listing: Listing, target: Target, some: Some, running_out: RunningOut, unaccepted: Unaccepted
 ) -> None:
-    cluster, nodes = target.inventory.cluster, some("node", list(counts.of_nodes(listing)))
-    networks = counts.of_networks(listing, cluster.pod_network, cluster.service_network)
+    cluster, ranges = target.inventory.cluster, pod_ranges(listing.api)
+    nodes, networks = (
+        some("node", list(counts.of_nodes(listing, ranges))),
+        counts.of_networks(listing, cluster.pod_network, cluster.service_network, ranges),
+    )
     no_findings(
         unaccepted(
             running_out((*nodes, *networks, *counts.of_pools(listing), *counts.of_config_maps(listing)))

@@ -6,12 +6,12 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from ipaddress import IPv4Network
 
-from clusterspec.diagnosis.chapters.nodes import on_each_node, pod_range
+from clusterspec.diagnosis.chapters.nodes import on_each_node
 from clusterspec.diagnosis.snapshot import ON_NODE, Collector, Context, Unavailable
-from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.kubeobjects import Workload
 from clusterspec.probes.network import metallb, routes
 from clusterspec.probes.network.metallb import AddressPool, Advertisement
+from clusterspec.probes.network.pod_ranges import pod_ranges
 from clusterspec.probes.network.routes import Hop, NoRoute
 
 SPEAKERS = ("speaker", "metallb-speaker")
@@ -61,8 +61,8 @@ def _plan(context: Context) -> Plan:
 
 
 def _hops(context: Context) -> Mapping[str, Mapping[str, Hop | NoRoute]]:
-    ranges = {each.name: pod_range(each) for each in context.ask(kubernetes.nodes)}
-    names = {str(one[1]): name for name, one in ranges.items() if one}
+    ranges = context.ask(pod_ranges)
+    names = {str(IPv4Network(own[0], strict=False)[1]): name for name, own in ranges.items() if own}
     hops = on_each_node(context, lambda name: routes.hops(context.on_node(name), names, timeout=ON_NODE))
     return {
         name: {names[address]: hop for address, hop in each.items() if names[address] != name}

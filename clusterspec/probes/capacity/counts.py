@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from ipaddress import IPv4Network, ip_address, ip_network
 
 from clusterspec.probes.capacity.levels import BYTES, Level
@@ -32,8 +32,21 @@ def quotas(listing: Listing) -> Iterator[Level]:
             yield Level(called(item), key, used, quantity(hard), "QuotaNearlyFull", "Raise the quota.", unit)
 
 
-def of_nodes(listing: Listing) -> Iterator[Level]:
-    """Yield the pods of each node, and the addresses of its range."""
+Ranges = Mapping[str, Sequence[str]]
+"""The ranges for pods by node, as `probes.network.pod_ranges` returns them. None stands for the Nodes' own."""
+
+
+def _of_each(listing: Listing, ranges: Ranges | None) -> Ranges:
+    if ranges is not None:
+        return ranges
+    return {
+        name_of(node): [own] for node in listing.all("Node") if (own := part(node, "spec").get("podCIDR"))
+    }
+
+
+def of_nodes(listing: Listing, ranges: Ranges | None = None) -> Iterator[Level]:
+    """Yield the pods of each node, and the addresses of its ranges."""
+    ranges = _of_each(listing, ranges)
     pods = Counter(pod["spec"]["nodeName"] for pod in listing.running_pods())
     addressed = Counter(
         pod["spec"]["nodeName"] for pod in listing.running_pods() if not pod["spec"].get("hostNetwork")
@@ -41,9 +54,9 @@ def of_nodes(listing: Listing) -> Iterator[Level]:
     for node in listing.all("Node"):
         most, name = quantity(part(node, "status", "allocatable").get("pods")), name_of(node)
         yield Level(called(node), "pods", pods[name], most, "TooManyPods", "Raise maxPods, or add a node.")
-        if written := part(node, "spec").get("podCIDR"):
+        if written := ", ".join(ranges.get(name, ())):
             size, advice = (
-                ip_network(written).num_addresses - _RESERVED,
+                sum(ip_network(each).num_addresses - _RESERVED for each in ranges[name]),
                 "Give nodes larger ranges, or add a node.",
             )
             yield Level(
@@ -51,10 +64,12 @@ def of_nodes(listing: Listing) -> Iterator[Level]:
             )
 
 
-def of_networks(listing: Listing, pods: IPv4Network | None, services: IPv4Network | None) -> Iterator[Level]:
+def of_networks(
+    listing: Listing, pods: IPv4Network | None, services: IPv4Network | None, ranges: Ranges | None = None
+) -> Iterator[Level]:
     """Yield the ranges of the pod network, the addresses of the Service network, and the node ports."""
-    ranges = [ip_network(each) for node in listing.all("Node") if (each := part(node, "spec").get("podCIDR"))]
-    if pods is not None and (inside := [each.num_addresses for each in ranges if each[0] in pods]):
+    given = [ip_network(each) for own in _of_each(listing, ranges).values() for each in own]
+    if pods is not None and (inside := [each.num_addresses for each in given if each[0] in pods]):
         used, most = len(inside), pods.num_addresses // max(inside)
         yield Level(
             f"Network {pods}", "ranges for nodes", used, most, "PodRangeNearlyFull", "Widen the network."

@@ -32,6 +32,7 @@ LEFT_OUT = {
     "probes.cluster.kubeconfig._Copy": "a file in memory, no observation",
     "probes.etcd.Certificates": "files of the caller, no observation",
     "probes.git.Remote": "given by the caller, with the files of its login",
+    "probes.network.cilium.Agents": "a way to look",
     "probes.network.socks.Proxied": "a way to look",
     "probes.observability.deliveries.Followed": "a way to look",
     "probes.observability.grafana._Dashboard": "within one probe",

@@ -50,6 +50,15 @@ def test_frequent_runs_neither_make_a_trend_nor_fill_the_history():
     assert 3 < len(nights(*range(1, 73), apart=3600)[1]) < 15
 
 
+def test_the_ranges_that_count_are_those_of_the_cni():
+    cluster, ranges = listing(node("a", podCIDR="10.1.0.0/24"), *workload(on="aaaaa")), {"a": ["10.2.0.0/29"]}
+    assert today(counts.of_nodes(cluster)) == []
+    assert today(counts.of_nodes(cluster, ranges)) == ["Node a: PodRangeNearlyFull"]
+    assert today(counts.of_networks(cluster, ip_network("10.2.0.0/29"), None, ranges)) == [
+        "Network 10.2.0.0/29: PodRangeNearlyFull"
+    ]
+
+
 def test_quotas_pods_ranges_and_pools():
     quota = item(
         "ResourceQuota",

@@ -1,0 +1,120 @@
+"""Faults of Cilium, in the variant `cilium` of the lab."""
+
+from __future__ import annotations
+
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds import cilium, kubernetes, network
+from clusterspec.faults.kinds.together import Together
+
+_WORKLOADS = f"/apis/apps/v1/namespaces/{cilium.NAMESPACE}"
+_ELSEWHERE = {"key": "kubernetes.io/hostname", "operator": "NotIn", "values": ["{node}"]}
+_REQUIRED = {
+    "requiredDuringSchedulingIgnoredDuringExecution": {
+        "nodeSelectorTerms": [{"matchExpressions": [_ELSEWHERE]}]
+    }
+}
+_WITH_NEW_PODS = (
+    "networking/*",
+    "nodes/*",
+    "storage/*",
+    "platform/*",
+    "dns/*",
+    "secrets/*",
+    "certificates/*",
+    "gitops/*",
+)
+"""Chapters whose scenarios start pods, on any node."""
+_UNKNOWN = "unknown-to-cilium"
+
+CILIUM_AGENT_MISSING = Fault(
+    slug="cilium_agent_missing",
+    kind=kubernetes.ObjectChanged(
+        f"{_WORKLOADS}/daemonsets/{{cilium agent}}",
+        {
+            "spec": {
+                # The other agents are not restarted.
+                "updateStrategy": {"type": "OnDelete", "rollingUpdate": None},
+                "template": {"spec": {"affinity": {"nodeAffinity": _REQUIRED}}},
+            }
+        },
+        on="last worker",
+    ),
+    says="the DaemonSet of Cilium's agents leaves out the last worker",
+    cause="NoAgent",
+    object="Node {name of last worker}",
+    must_fail=("cilium-agents-healthy", "cilium-replaces-kube-proxy"),
+    may_fail=_WITH_NEW_PODS,
+    shows=cilium.no_agent(),
+    alone=True,
+    variant="cilium",
+)
+CILIUM_OPERATOR_ABSENT = Fault(
+    slug="cilium_operator_absent",
+    kind=kubernetes.ObjectChanged(
+        f"{_WORKLOADS}/deployments/{{cilium operator}}", {"spec": {"replicas": 0}}, settles=True
+    ),
+    says="Cilium's operator has no pod",
+    cause="NoOperator",
+    object="Deployment {cilium namespace}/{cilium operator}",
+    must_fail=("cilium-operator-runs",),
+    may_fail=("workloads-have-pods",),
+    variant="cilium",
+)
+CILIUM_ENDPOINT_DELETED = Fault(
+    slug="cilium_endpoint_deleted",
+    kind=Together(
+        (
+            kubernetes.ObjectAdded(
+                "/api/v1/namespaces/{probe.namespace}/pods",
+                {
+                    "apiVersion": "v1",
+                    "kind": "Pod",
+                    "metadata": {"name": _UNKNOWN},
+                    "spec": {
+                        "terminationGracePeriodSeconds": 0,
+                        "containers": [{"name": "idle", "image": "{image}", "command": ["sleep", "86400"]}],
+                    },
+                },
+            ),
+            cilium.EndpointRemoved("{probe.namespace}", _UNKNOWN),
+        )
+    ),
+    says="a running pod has lost its CiliumEndpoint",
+    cause="NoEndpoint",
+    object=f"Pod {{probe.namespace}}/{_UNKNOWN}",
+    must_fail=("pods-have-endpoints",),
+    may_fail=("gitops/ownership", "cilium-agents-healthy"),
+    variant="cilium",
+)
+CILIUM_ROUTE_MISSING = Fault(
+    slug="cilium_route_missing",
+    kind=network.NetworkChanged("first control-plane node", "unreachable {pods of first worker}"),
+    says="the first control-plane node has no route to the addresses that Cilium has given to the first worker",
+    cause="PeerUnreachable",
+    object="Node {name of first control-plane node}",
+    must_fail=("nodes-reach-each-other",),
+    # The API VIP may be on that node, whose API server then reaches no webhook there.
+    may_fail=(*_WITH_NEW_PODS, "observability/metrics_server"),
+    variant="cilium",
+)
+KUBE_PROXY_NOT_REPLACED = Fault(
+    slug="kube_proxy_not_replaced",
+    kind=cilium.AgentConfigured("first control-plane node", "kube-proxy-replacement", "false"),
+    says="the agent of the first control-plane node leaves Services to a kube-proxy that does not run",
+    cause="KubeProxyNotReplaced",
+    object="Node {name of first control-plane node}",
+    must_fail=("cilium-replaces-kube-proxy",),
+    # That node may announce an address of MetalLB.
+    may_fail=(*_WITH_NEW_PODS, "identity/*"),
+    variant="cilium",
+)
+POLICIES_NOT_ENFORCED = Fault(
+    slug="policies_not_enforced",
+    kind=cilium.AgentConfigured("last worker", "enable-policy", "never"),
+    says="the agent of the last worker enforces no policy",
+    cause="PolicyNotEnforced",
+    object="Node {name of last worker}",
+    must_fail=("policy-denies", "policy-admits-only-its-client"),
+    may_fail=("gitops/ownership",),
+    variant="cilium",
+)

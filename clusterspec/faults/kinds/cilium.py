@@ -1,0 +1,139 @@
+"""Changes of single agents and endpoints of Cilium."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from clusterspec.faults import hosts, reach
+from clusterspec.faults.kinds.base import Change, FaultKind
+from clusterspec.faults.kinds.kubernetes import CONFLICT, NOT_FOUND, get, send
+from clusterspec.faults.kinds.monitoring import found
+from clusterspec.faults.words import filled
+from clusterspec.probes import kubernetes
+from clusterspec.probes.network.cilium import API, CONTAINER, Agents
+from clusterspec.probes.waiting import Timeouts, eventually
+from clusterspec.provisioning import vantages
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.target import Target
+
+NAMESPACE = "{cilium namespace}"
+_SETTINGS = "/tmp/cilium/config-map"  # noqa: S108 - in the agent's pod
+_STARTED = Timeouts(within=420.0, every=2.0)
+"""An agent compiles its datapath when it starts."""
+
+
+def agents(target: Target) -> Agents:
+    """Return the agents of a target."""
+    return Agents(
+        reach.api(target),
+        filled(target, NAMESPACE),
+        filled(target, "{cilium agent}"),
+        lambda namespace, pod, container: vantages.in_pod(target, namespace, pod, container=container),
+    )
+
+
+def no_agent() -> Gate[Target]:
+    """The symptom that a node has no agent."""
+    return found("NoAgent", lambda target: agents(target).absent())
+
+
+@dataclass(frozen=True, slots=True)
+class AgentConfigured(Change):
+    """A CiliumNodeConfig overrides a key of Cilium's ConfigMap for one node, whose agent is restarted.
+
+    on: the node, in the words of `faults.hosts`.
+    """
+
+    on: str
+    key: str
+    value: str
+
+    @property
+    def places(self) -> frozenset[str]:
+        """The agent."""
+        return frozenset({f"the agent of Cilium on {self.on}"})
+
+    def _why_not(self, target: Target) -> str | None:
+        return (
+            None if self._agent(target, hosts.one(target, self.on)) else f"the {self.on} has no ready agent"
+        )
+
+    def _where(self, target: Target) -> Iterable[str]:
+        return (hosts.one(target, self.on),)
+
+    def _agent(self, target: Target, node: str) -> kubernetes.Pod | None:
+        pod = (agents(target).pods() or {}).get(node)
+        return pod if pod and pod.ready else None
+
+    def _read(self, target: Target, at: str) -> str | None:
+        """Return the value with which the agent has started; None unless it is ready."""
+        if (pod := self._agent(target, at)) is None:
+            return None
+        return (
+            agents(target)
+            .enter(pod.namespace, pod.name, CONTAINER)
+            .run(["cat", f"{_SETTINGS}/{self.key}"])
+            .stdout.strip()
+        )
+
+    def _alter(self, _target: Target, _at: str, _was: object) -> str:
+        return self.value
+
+    def _write(self, target: Target, at: str, value: object) -> None:
+        collection, name = (
+            filled(target, f"{API}/namespaces/{NAMESPACE}/ciliumnodeconfigs"),
+            f"{at}-{self.key}",
+        )
+        if value == self.value:
+            spec = {
+                "nodeSelector": {"matchLabels": {"kubernetes.io/hostname": at}},
+                "defaults": {self.key: value},
+            }
+            override = {"apiVersion": "cilium.io/v2", "kind": "CiliumNodeConfig", "metadata": {"name": name}}
+            send(target, "POST", collection, {**override, "spec": spec}, fine=(CONFLICT,))
+        else:
+            send(target, "DELETE", f"{collection}/{name}", None, fine=(NOT_FOUND,))
+        if self._read(target, at) != value and (old := (agents(target).pods() or {}).get(at)):
+            send(
+                target,
+                "DELETE",
+                f"/api/v1/namespaces/{old.namespace}/pods/{old.name}",
+                None,
+                fine=(NOT_FOUND,),
+            )
+        eventually(
+            lambda: self._agent(target, at), bool, expected=f"the agent on {at} is ready", timeouts=_STARTED
+        )
+
+
+@dataclass(frozen=True, slots=True)
+class EndpointRemoved(FaultKind):
+    """The CiliumEndpoint of a pod is deleted. An earlier part of the fault has created the pod, and removes it."""
+
+    namespace: str
+    pod: str
+
+    def _why_not(self, target: Target) -> str | None:
+        return None if agents(target).pods() else f"{target.name} has no Cilium"
+
+    def _harm(self, target: Target, _at: str, _was: None) -> None:
+        namespace = filled(target, self.namespace)
+        path = f"{API}/namespaces/{namespace}/ciliumendpoints/{self.pod}"
+        eventually(
+            lambda: [pod.name for pod in kubernetes.pods(reach.api(target), namespace) if pod.ready],
+            lambda ready: self.pod in ready,
+            expected=f"the pod {self.pod} is ready",
+            timeouts=_STARTED,
+        )
+        if get(target, path):
+            send(target, "DELETE", path, None, fine=(NOT_FOUND,))
+
+    def _undo(self, target: Target, _at: str, _was: None) -> None:
+        pass
+
+    def _undone(self, target: Target, _at: str, _was: None) -> bool:
+        return (
+            get(target, f"{API}/namespaces/{filled(target, self.namespace)}/ciliumendpoints/{self.pod}")
+            is None
+        )

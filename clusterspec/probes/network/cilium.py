@@ -1,0 +1,201 @@
+"""Cilium: its agents and its operator, the endpoints of pods, and the Services that the agents translate.
+
+Every function raises CannotObserve as `Api.get`; a command in an agent takes at most 60 s.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+from clusterspec.probes import kubernetes
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.together import at_once
+
+if TYPE_CHECKING:
+    from clusterspec.probes.kubernetes import Api, Pod
+    from clusterspec.probes.vantage import Vantage
+
+API = "/apis/cilium.io/v2"
+CONTAINER = "cilium-agent"
+_WRONG = frozenset({"Warning", "Failure"})
+_LASTING = 3
+"""Failures in a row. A controller fails once or twice whenever a pod is deleted during its work."""
+_OTHER_PROXY = "service.kubernetes.io/service-proxy-name"
+_AT_ONCE = 8
+
+
+@dataclass(frozen=True, slots=True)
+class Agents:
+    """The pods of a DaemonSet. enter: takes a namespace, a pod and a container; returns the vantage point there."""
+
+    api: Api
+    namespace: str
+    name: str
+    enter: Callable[[str, str, str], Vantage]
+
+    def pods(self) -> dict[str, Pod] | None:
+        """Return the agent of each node that has one; None without the DaemonSet."""
+        path = f"/apis/apps/v1/namespaces/{self.namespace}/daemonsets/{self.name}"
+        if (found := self.api.get(f"the DaemonSet {self.name}", path, optional=True)) is None:
+            return None
+        selector = ",".join(map("=".join, part(found, "spec", "selector", "matchLabels").items()))
+        every = kubernetes.pods(self.api, self.namespace, selector)
+        return {pod.node: pod for pod in every if not pod.terminating}
+
+    def absent(self) -> Iterator[Finding]:
+        """Yield the nodes without a ready agent."""
+        if (pods := self.pods()) is None:
+            advice = "Install Cilium, or correct [cni.cilium] in the inventory."
+            yield Finding(f"DaemonSet {self.namespace}/{self.name}", "NotFound", "it does not exist", advice)
+            return
+        for node in kubernetes.nodes(self.api):
+            if (pod := pods.get(node.name)) is None:
+                says = "no agent of Cilium is there, so no new pod gets a network"
+                advice = (
+                    f"Compare the affinity and the tolerations of the DaemonSet {self.name} with the node."
+                )
+                yield Finding(f"Node {node.name}", "NoAgent", says, advice)
+            elif not pod.ready:
+                yield Finding(_called(pod), pod.reason or "AgentNotReady", str(pod), "Read its log.")
+
+    def ask(self, *command: str) -> dict[Pod, Any]:
+        """Return the answer of each ready agent to a command of `cilium-dbg`."""
+        ready = [pod for pod in (self.pods() or {}).values() if pod.ready]
+        return at_once(lambda pod: self._answer(pod, command), ready, most=_AT_ONCE)
+
+    def _answer(self, pod: Pod, command: tuple[str, ...]) -> Any:
+        agent = self.enter(pod.namespace, pod.name, CONTAINER)
+        done = agent.run(["cilium-dbg", *command, "--output=json"], timeout=60.0)
+        try:
+            return json.loads(done.stdout)
+        except ValueError:
+            raise CannotObserve(f"Cilium's {command[0]}", agent.name, str(done)[:500]) from None
+
+
+def _called(pod: Pod) -> str:
+    return f"Pod {pod.namespace}/{pod.name}"
+
+
+def unhealthy(agents: Agents) -> Iterator[Finding]:
+    """Yield the nodes without a ready agent, and what the others report as failing."""
+    yield from agents.absent()
+    for pod, status in agents.ask("status").items():
+        for reason, says in _troubles(status):
+            advice = "Run `cilium-dbg status --verbose` in this pod."
+            yield Finding(_called(pod), reason, f"on {pod.node}, {says}", advice)
+
+
+def _troubles(status: JsonObject) -> Iterator[tuple[str, str]]:
+    if "cilium" not in status:
+        yield "ComponentFailing", "the agent reports no state of its own"
+    for name in (name for name, value in status.items() if isinstance(value, dict)):
+        # Hubble only observes; a relay that nobody has connected is no failure of the network.
+        if not name.startswith("hubble") and (state := part(status, name).get("state")) in _WRONG:
+            yield "ComponentFailing", f"{name}: {state}: {part(status, name).get('msg', '')}"
+    for name, since in part(status, "stale").items():
+        yield "ComponentFailing", f"{name} has not answered since {since}"
+    for controller in parts(status, "controllers"):
+        if part(controller, "status").get("consecutive-failure-count", 0) >= _LASTING:
+            yield "ControllerFailing", f"{controller['name']}: {controller['status'].get('last-failure-msg')}"
+
+
+def without_operator(api: Api, namespace: str, name: str) -> Iterator[Finding]:
+    """Yield the operator if none of its pods is ready. One is enough: the others only wait for its Lease."""
+    found = kubernetes.deployment(api, namespace, name)
+    if found is None or not found.ready:
+        says = f"{found or 'it does not exist'}; no new node gets addresses, and identities are not collected"
+        yield Finding(f"Deployment {namespace}/{name}", "NoOperator", says, "Run one pod of the operator.")
+
+
+def networked_pods(api: Api) -> list[JsonObject]:
+    """Return the running pods that have an address of their own."""
+    return [
+        pod
+        for pod in api.list("the running pods", "/api/v1/pods", fieldSelector="status.phase=Running")
+        if part(pod, "status").get("podIP")
+        and not pod["spec"].get("hostNetwork")
+        and not pod["metadata"].get("deletionTimestamp")
+    ]
+
+
+def unmanaged(api: Api) -> Iterator[Finding]:
+    """Yield the running pods without a ready CiliumEndpoint that has their address."""
+    # The pods first: an endpoint is older than its running pod.
+    pods = networked_pods(api)
+    endpoints = {_place(one): one for one in api.list("Cilium's endpoints", f"{API}/ciliumendpoints")}
+    advice = (
+        "Delete the pod. If it has started before the agent, register nodes with the taint agent-not-ready."
+    )
+    for pod in pods:
+        called, address = f"Pod {_place(pod)}", pod["status"]["podIP"]
+        if (endpoint := endpoints.get(_place(pod))) is None:
+            says = (
+                f"it runs on {pod['spec']['nodeName']} without a CiliumEndpoint, so policies do not know it"
+            )
+            yield Finding(called, "NoEndpoint", says, advice)
+            continue
+        known = [
+            each for pair in parts(endpoint, "status", "networking", "addressing") for each in pair.values()
+        ]
+        if address not in known:
+            says = f"it has {address}, its CiliumEndpoint {', '.join(known) or 'no address'}"
+            yield Finding(called, "StaleEndpoint", says, advice)
+        elif (state := endpoint["status"].get("state")) != "ready":
+            yield Finding(
+                called, "EndpointNotReady", f"its CiliumEndpoint is {state}", "Read the agent's log."
+            )
+
+
+def _place(item: JsonObject) -> str:
+    return f"{item['metadata']['namespace']}/{item['metadata']['name']}"
+
+
+def unreplaced(agents: Agents) -> Iterator[Finding]:
+    """Yield each kube-proxy that runs, and each node whose agent is absent or leaves Services to it."""
+    for pod in kubernetes.pods(agents.api, "kube-system"):
+        if pod.name.startswith("kube-proxy-") and pod.phase == "Running":
+            advice = "Remove kube-proxy and its rules; on Talos, set cluster.proxy.disabled."
+            yield Finding(_called(pod), "KubeProxyRuns", f"it runs beside Cilium on {pod.node}", advice)
+    yield from agents.absent()
+    for pod, status in agents.ask("status").items():
+        # Before 1.16, "Strict" meant the same.
+        if (mode := part(status, "kube-proxy-replacement").get("mode")) not in {"True", "Strict"}:
+            advice = "Set kubeProxyReplacement, also in every CiliumNodeConfig, and restart the agent."
+            says = f"its agent has KubeProxyReplacement {mode}"
+            yield Finding(f"Node {pod.node}", "KubeProxyNotReplaced", says, advice)
+
+
+def frontends(api: Api) -> dict[tuple[str, int], str]:
+    """Return the Service of each cluster IP and load balancer address, with each port."""
+    found: dict[tuple[str, int], str] = {}
+    for service in api.list("the Services", "/api/v1/services"):
+        if _OTHER_PROXY in part(service, "metadata", "labels") or service["metadata"].get(
+            "deletionTimestamp"
+        ):
+            continue
+        balanced = parts(service, "status", "loadBalancer", "ingress")
+        addresses = [
+            service["spec"].get("clusterIP"),
+            *(one.get("ip") for one in balanced if one.get("ipMode") != "Proxy"),
+        ]
+        for address in (one for one in addresses if one and one != "None"):
+            found |= {(address, port["port"]): _place(service) for port in parts(service, "spec", "ports")}
+    return found
+
+
+def untranslated(agents: Agents, wanted: Mapping[tuple[str, int], str]) -> Iterator[Finding]:
+    """Yield the nodes whose agent lacks one of these `frontends`."""
+    for pod, services in agents.ask("service", "list").items():
+        realized = (part(one, "status", "realized", "frontend-address") for one in services or ())
+        lacking = sorted(wanted.keys() - {(one.get("ip"), one.get("port")) for one in realized})
+        if named := tuple(f"{wanted[ip, port]} at {ip}:{port}" for ip, port in lacking):
+            says = f"its agent does not translate {named[0]}" + (
+                f" and {len(named) - 1} more" if named[1:] else ""
+            )
+            advice = f"Read the log of {pod.name}: a full map needs a larger bpf.lbMapMax."
+            yield Finding(f"Node {pod.node}", "ServiceNotTranslated", says, advice, named[:10])

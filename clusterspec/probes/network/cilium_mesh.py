@@ -1,0 +1,95 @@
+"""Whether each node reaches the responders that Cilium runs on every node: one in its network, one as a pod has it.
+
+The agents ask them too, but only every few minutes; this asks now.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import part, parts
+from clusterspec.probes.network.cilium import API
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.together import at_once
+
+if TYPE_CHECKING:
+    from clusterspec.probes.kubernetes import Api
+    from clusterspec.probes.vantage import Vantage
+
+PORT = 4240
+_CALL_ALL = """port=$1; shift
+for at; do
+  { why=$(timeout 5 wget -qO /dev/null "http://$at:$port/hello" 2>&1) && why=ok; echo "$at" ${why:-no answer}; } &
+done; wait"""
+
+
+@dataclass(frozen=True, slots=True)
+class Responder:
+    """One responder. of_pods: it is in the pod network."""
+
+    node: str
+    address: str
+    of_pods: bool
+
+    def __str__(self) -> str:
+        return f"{'the pods of ' * self.of_pods}{self.node} at {self.address}"
+
+
+def responders(api: Api) -> tuple[Responder, ...]:
+    """Return those of IPv4. Raises CannotObserve as `Api.get`."""
+    found: list[Responder] = []
+    for item in api.list("the nodes of Cilium", f"{API}/ciliumnodes"):
+        name, addresses = item["metadata"]["name"], parts(item, "spec", "addresses")
+        own = [one["ip"] for one in addresses if one["type"] == "InternalIP" and "." in one["ip"]]
+        found += [Responder(name, address, of_pods=False) for address in own[:1]]
+        if address := part(item, "spec", "health").get("ipv4"):
+            found.append(Responder(name, address, of_pods=True))
+    return tuple(found)
+
+
+def silent(vantage: Vantage, asked: Sequence[Responder], port: int = PORT) -> dict[Responder, str]:
+    """Return those that do not answer a place with BusyBox, and why; within 60 s. Raises CannotObserve."""
+    done = vantage.run(
+        ["sh", "-c", _CALL_ALL, "call", str(port), *(one.address for one in asked)], timeout=60.0
+    )
+    said = {at: why for at, _, why in (line.partition(" ") for line in done.stdout.splitlines())}
+    if any(one.address not in said for one in asked):
+        raise CannotObserve("Cilium's responders", vantage.name, str(done))
+    return {one: said[one.address] for one in asked if said[one.address] != "ok"}
+
+
+def unreached(
+    every: Sequence[Responder], nodes: Iterable[str], at: Callable[[str], Vantage]
+) -> Iterator[Finding]:
+    """Yield those of these nodes that have no responder for their pods, and then as `blamed`."""
+    places = {node: at(node) for node in nodes}
+    for node in sorted(places.keys() - {one.node for one in every if one.of_pods}):
+        advice = "Start its agent, with endpointHealthChecking."
+        yield Finding(f"Node {node}", "NoHealthEndpoint", "no CiliumNode has a health address for it", advice)
+    asked = {node: [one for one in every if one.node != node and one.node in places] for node in places}
+    yield from blamed(at_once(lambda node: silent(places[node], asked[node]), places, most=8))
+
+
+def blamed(failures: Mapping[str, Mapping[Responder, str]]) -> Iterator[Finding]:
+    """Yield a node that none of several others reaches, or else the node that does not reach it.
+
+    failures: for every node, what `silent` has returned.
+    """
+    advice = (
+        f"Compare `ip route` on both nodes with their CiliumNodes, and allow TCP port {PORT} between them."
+    )
+    for responder in dict.fromkeys(one for found in failures.values() for one in found):
+        why = {node: found[responder] for node, found in failures.items() if responder in found}
+        if len(why) == len(failures) - 1 > 1:
+            told = tuple(f"{node}: {reason}" for node, reason in why.items())
+            yield Finding(
+                f"Node {responder.node}", "Unreachable", f"no node reaches {responder}", advice, told
+            )
+        else:
+            for node, reason in why.items():
+                yield Finding(
+                    f"Node {node}", "PeerUnreachable", f"it does not reach {responder}: {reason}", advice
+                )

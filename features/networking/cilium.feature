@@ -1,0 +1,28 @@
+@conformance
+@needs:cni.cilium
+Feature: Cilium connects every node, pod and Service
+  When this fails, new pods stay in ContainerCreating, or connections time out on some nodes only.
+  Not covered: Hubble, Envoy, encryption, BGP, IPv6.
+
+  @id:cilium-agents-healthy
+  Scenario: Every node has a healthy agent
+    Then an agent of Cilium is ready on every node, and reports nothing that fails
+
+  @id:cilium-operator-runs @readonly
+  Scenario: The operator runs
+    Then a pod of Cilium's operator is ready
+
+  @id:pods-have-endpoints @readonly
+  Scenario: Cilium manages every pod
+    Then every running pod has a ready CiliumEndpoint with its address
+
+  @id:nodes-reach-each-other
+  @needs:nodes @needs:probe
+  Scenario: Every node reaches every other
+    Then every node reaches Cilium's responders on every other node and among its pods
+
+  @id:cilium-replaces-kube-proxy
+  @needs:cni.cilium.replaces_kube_proxy
+  Scenario: Services need no kube-proxy
+    Then no kube-proxy runs, and every agent replaces it
+    And every agent translates every cluster IP and load balancer address

@@ -1,0 +1,80 @@
+"""Cilium connects every node, pod and Service."""
+
+from __future__ import annotations
+
+import pytest
+from pytest_bdd import scenarios, then
+
+from clusterspec.inventory import LeftOut, Planned
+from clusterspec.inventory.cni import Cilium
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.network import cilium, cilium_mesh
+from clusterspec.probes.network.cilium import Agents
+from clusterspec.steps.vocabulary.monitoring import Settles
+from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.wiring import At, InPod
+
+scenarios("networking/cilium.feature")
+
+SOON = "service_answers"
+"""Other scenarios create and delete pods and Services meanwhile, which the agents follow a moment later."""
+
+
+@pytest.fixture
+def installed(inventory: Planned) -> Cilium:
+    """The inventory's table."""
+    if inventory.cni.cilium is None:
+        raise LeftOut("[cni.cilium]")
+    return inventory.cni.cilium
+
+
+@pytest.fixture
+def agents(api: Api, installed: Cilium, in_pod: InPod) -> Agents:
+    """Cilium's agents."""
+    return Agents(api, installed.namespace, installed.agent, in_pod)
+
+
+@then("an agent of Cilium is ready on every node, and reports nothing that fails")
+def agents_are_healthy(settles: Settles, agents: Agents) -> None:
+    settles(lambda: cilium.unhealthy(agents), "every node has a healthy agent", timeouts=SOON)
+
+
+@then("a pod of Cilium's operator is ready")
+def operator_runs(settles: Settles, api: Api, installed: Cilium) -> None:
+    settles(
+        lambda: cilium.without_operator(api, installed.namespace, installed.operator),
+        "the operator is ready",
+        timeouts=SOON,
+    )
+
+
+@then("every running pod has a ready CiliumEndpoint with its address")
+def pods_have_endpoints(settles: Settles, api: Api, record: Recorder) -> None:
+    assert record("the pods in the pod network", len(cilium.networked_pods(api))), (
+        "no pod runs in the pod network"
+    )
+    settles(lambda: cilium.unmanaged(api), "every pod has an endpoint", timeouts=SOON)
+
+
+@then("every node reaches Cilium's responders on every other node and among its pods")
+def nodes_reach_each_other(settles: Settles, api: Api, inventory: Planned, at_node: At) -> None:
+    names = [node.name for node in inventory.nodes]
+    settles(
+        lambda: cilium_mesh.unreached(cilium_mesh.responders(api), names, at_node),
+        "every responder answers every node",
+        timeouts=SOON,
+    )
+
+
+@then("no kube-proxy runs, and every agent replaces it")
+def kube_proxy_is_replaced(settles: Settles, agents: Agents) -> None:
+    settles(lambda: cilium.unreplaced(agents), "only Cilium translates Services", timeouts=SOON)
+
+
+@then("every agent translates every cluster IP and load balancer address")
+def services_are_translated(settles: Settles, api: Api, agents: Agents) -> None:
+    settles(
+        lambda: cilium.untranslated(agents, cilium.frontends(api)),
+        "every agent has every address",
+        timeouts=SOON,
+    )

@@ -1,0 +1,220 @@
+"""Cilium's agents, endpoints and responders: each failure, and the healthy state that looks most like it."""
+
+import json
+from types import SimpleNamespace
+
+import pytest
+
+from clusterspec.probes.network import cilium, cilium_mesh
+from clusterspec.probes.network.cilium import Agents
+from clusterspec.probes.network.cilium_mesh import Responder
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Completed
+from tests.unit.probes.listings import item, named
+
+HEALTHY = {
+    "cilium": {"state": "Ok", "msg": "1.20.2"},
+    "kvstore": {"state": "Disabled"},
+    "kubernetes": {"state": "Ok"},
+    "kube-proxy-replacement": {"mode": "True"},
+    "routing": {"inter-host-routing-mode": "Native"},
+    "attach-mode": "tcx",
+    "controllers": [{"name": "sync-host-ips", "status": {"success-count": 3}}],
+}
+DAEMONSET = item(
+    "DaemonSet", "cilium", "kube-system", spec={"selector": {"matchLabels": {"k8s-app": "cilium"}}}
+)
+NODES = [item("Node", name, "", spec={}, status={}) for name in "ab"]
+
+
+def cluster(*objects):
+    def of(plural):
+        return [one for one in objects if f"{one['kind'].lower()}s" == plural]
+
+    def listed(_what, path, **selectors):
+        key, _, value = selectors.get("labelSelector", "").partition("=")
+        found = of(path.rpartition("/")[2])
+        return [one for one in found if not key or one["metadata"].get("labels", {}).get(key) == value]
+
+    def get(_what, path, **_):
+        *_, plural, name = path.split("/")
+        return next((one for one in of(plural) if one["metadata"]["name"] == name), None)
+
+    return SimpleNamespace(list=listed, get=get)
+
+
+def pod(name, on="a", *, ready=True, metadata=(), **spec):
+    conditions = [{"type": "Ready", "status": str(ready)}]
+    status = {"phase": "Running", "podIP": "192.0.2.9", "conditions": conditions}
+    return item("Pod", name, "kube-system", metadata, spec={"nodeName": on, **spec}, status=status)
+
+
+def agent(on, **more):
+    return pod(f"cilium-{on}", on, metadata={"labels": {"k8s-app": "cilium"}}, **more)
+
+
+def agents(*objects, a=HEALTHY, b=HEALTHY):
+    """The agents on the nodes a and b, with their answers."""
+
+    def enter(_namespace, name, _container):
+        answer = {"cilium-a": a, "cilium-b": b}[name]
+        done = answer if isinstance(answer, Completed) else Completed((), 0, json.dumps(answer), "")
+        return SimpleNamespace(name=name, run=lambda *_, **__: done)
+
+    return Agents(cluster(*NODES, *(objects or BOTH)), "kube-system", "cilium", enter)
+
+
+BOTH = (DAEMONSET, agent("a"), agent("b"))
+
+
+def failing(times):
+    return [
+        {"name": "sync", "status": {"consecutive-failure-count": times, "last-failure-msg": "map is full"}}
+    ]
+
+
+@pytest.mark.parametrize(
+    ("change", "reason", "says"),
+    [
+        (
+            {"kubernetes": {"state": "Failure", "msg": "connection refused"}},
+            "ComponentFailing",
+            "connection refused",
+        ),
+        ({"cni-file": {"state": "Warning", "msg": "read-only"}}, "ComponentFailing", "cni-file: Warning"),
+        ({"stale": {"kubernetes": "2026-01-02T00:00:00Z"}}, "ComponentFailing", "has not answered"),
+        ({"controllers": failing(3)}, "ControllerFailing", "sync: map is full"),
+    ],
+)
+def test_an_agent_is_named_with_what_it_reports(change, reason, says):
+    (found,) = cilium.unhealthy(agents(b=HEALTHY | change))
+    assert (found.object, found.reason) == ("Pod kube-system/cilium-b", reason)
+    assert says in found.message
+
+
+@pytest.mark.parametrize("change", [{}, {"controllers": failing(2)}, {"hubble": {"state": "Warning"}}])
+def test_what_does_not_harm_the_network_is_healthy(change):
+    assert named(cilium.unhealthy(agents(b=HEALTHY | change))) == []
+
+
+def test_an_empty_status_is_not_healthy():
+    assert named(cilium.unhealthy(agents(b={}))) == ["Pod kube-system/cilium-b: ComponentFailing"]
+
+
+def test_an_agent_without_an_answer_is_unknown():
+    with pytest.raises(CannotObserve, match="cilium-dbg: not found"):
+        list(cilium.unhealthy(agents(b=Completed(("cilium-dbg",), 127, "", "cilium-dbg: not found"))))
+
+
+@pytest.mark.parametrize(
+    ("objects", "found"),
+    [
+        ((agent("a"),), "DaemonSet kube-system/cilium: NotFound"),
+        ((DAEMONSET, agent("a"), pod("cilium-envoy-b", "b")), "Node b: NoAgent"),
+        ((DAEMONSET, agent("a"), agent("b", ready=False)), "Pod kube-system/cilium-b: AgentNotReady"),
+    ],
+)
+def test_a_node_without_a_ready_agent_is_named(objects, found):
+    assert named(cilium.unhealthy(agents(*objects))) == [found]
+
+
+@pytest.mark.parametrize(("ready", "found"), [(0, ["Deployment kube-system/operator: NoOperator"]), (1, [])])
+def test_one_of_two_operators_is_enough(ready, found):
+    operator = item(
+        "Deployment", "operator", "kube-system", spec={"replicas": 2}, status={"readyReplicas": ready}
+    )
+    assert named(cilium.without_operator(cluster(operator), "kube-system", "operator")) == found
+
+
+def endpoint(name, address="192.0.2.9", state="ready"):
+    status = {"state": state, "networking": {"addressing": [{"ipv4": address, "ipv6": "fd00::9"}]}}
+    return item("CiliumEndpoint", name, "kube-system", status=status)
+
+
+def test_a_pod_without_its_endpoint_is_named():
+    found = cluster(
+        *map(pod, ("managed", "unmanaged", "moved", "waiting")),
+        pod("of-the-node", hostNetwork=True),
+        pod("ending", metadata={"deletionTimestamp": "2026-01-02T00:00:00Z"}),
+        *(
+            endpoint("managed"),
+            endpoint("moved", "192.0.2.8"),
+            endpoint("waiting", state="waiting-for-identity"),
+        ),
+    )
+    assert named(cilium.unmanaged(found)) == [
+        "Pod kube-system/unmanaged: NoEndpoint",
+        "Pod kube-system/moved: StaleEndpoint",
+        "Pod kube-system/waiting: EndpointNotReady",
+    ]
+
+
+def test_kube_proxy_and_an_agent_that_relies_on_it_are_named():
+    assert named(cilium.unreplaced(agents())) == []
+    mixed = agents(*BOTH, pod("kube-proxy-x"), b=HEALTHY | {"kube-proxy-replacement": {"mode": "False"}})
+    assert named(cilium.unreplaced(mixed)) == [
+        "Pod kube-system/kube-proxy-x: KubeProxyRuns",
+        "Node b: KubeProxyNotReplaced",
+    ]
+
+
+def service(name, address, *balanced, metadata=()):
+    spec, status = {"clusterIP": address, "ports": [{"port": 80}]}, {"loadBalancer": {"ingress": balanced}}
+    return item("Service", name, "shop", metadata, spec=spec, status=status)
+
+
+def test_an_address_that_an_agent_lacks_is_named():
+    wanted = cilium.frontends(
+        cluster(
+            service(
+                "web",
+                "10.96.0.5",
+                {"ip": "192.0.2.1"},
+                {"hostname": "lb.example"},
+                {"ip": "192.0.2.2", "ipMode": "Proxy"},
+            ),
+            service("headless", "None"),
+            service(
+                "foreign",
+                "10.96.0.6",
+                metadata={"labels": {"service.kubernetes.io/service-proxy-name": "other"}},
+            ),
+        )
+    )
+    assert wanted == {("10.96.0.5", 80): "shop/web", ("192.0.2.1", 80): "shop/web"}
+    every = [{"status": {"realized": {"frontend-address": {"ip": ip, "port": port}}}} for ip, port in wanted]
+    (found,) = cilium.untranslated(agents(a=every, b=every[:1]), wanted)
+    assert str(found) == "Node b: ServiceNotTranslated: its agent does not translate shop/web at 192.0.2.1:80"
+
+
+def test_the_responders_are_those_of_the_cilium_nodes():
+    addresses = [("InternalIP", "fd00::1"), ("InternalIP", "192.0.2.1"), ("CiliumInternalIP", "10.0.0.1")]
+    spec = {"addresses": [{"type": kind, "ip": ip} for kind, ip in addresses], "health": {"ipv4": "10.0.0.7"}}
+    found = cilium_mesh.responders(cluster(item("CiliumNode", "a", "", spec=spec)))
+    assert list(map(str, found)) == ["a at 192.0.2.1", "the pods of a at 10.0.0.7"]
+
+
+def test_a_responder_that_refuses_is_silent(here, web):
+    web.replies["/hello"] = (200, b"")
+    listening, closed = Responder("a", "127.0.0.1", of_pods=False), Responder("b", "127.0.0.2", of_pods=False)
+    busybox = SimpleNamespace(name="here", run=lambda argv, **more: here.run(["busybox", *argv], **more))
+    found = cilium_mesh.silent(busybox, [listening, closed], web.port)
+    assert list(found) == [closed]
+    assert "refused" in found[closed]
+
+
+def test_a_place_that_says_nothing_is_unknown():
+    place = SimpleNamespace(name="a", run=lambda *_, **__: Completed(("sh",), 137, "", ""))
+    with pytest.raises(CannotObserve):
+        cilium_mesh.silent(place, [Responder("b", "127.0.0.1", of_pods=True)])
+
+
+def test_a_node_without_a_responder_among_its_pods_is_named(here):
+    assert named(cilium_mesh.unreached([], ["a"], lambda _: here)) == ["Node a: NoHealthEndpoint"]
+
+
+def test_the_node_that_nobody_reaches_is_blamed_and_else_the_caller():
+    lost = {Responder("c", "10.0.2.7", of_pods=True): "no answer"}
+    assert named(cilium_mesh.blamed({"a": lost, "b": lost, "c": {}})) == ["Node c: Unreachable"]
+    assert named(cilium_mesh.blamed({"a": lost, "b": {}, "c": {}})) == ["Node a: PeerUnreachable"]
+    assert named(cilium_mesh.blamed({"a": lost, "c": {}})) == ["Node a: PeerUnreachable"]
