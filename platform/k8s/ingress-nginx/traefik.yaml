@@ -89,6 +89,9 @@ spec:
             # No retries: Traefik ends the possibility of a retry in another thread, after it has written the request. If the
             # response is faster, its header and first bytes are lost.
             - --providers.kubernetesingressnginx.proxynextupstreamtries=1
+            # Traefik's 60 s for a response run from when the connection became idle. With the default of 60 s here, a
+            # request may get only the last moment of them, and a 504.
+            - --providers.kubernetesingressnginx.upstreamkeepalivetimeout=15
             - --providers.kubernetesingressnginx.publishservice=ingress-system/ingress-nginx-controller
           ports:
             - {containerPort: 8000, name: http, protocol: TCP}
