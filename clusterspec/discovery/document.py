@@ -14,6 +14,7 @@ from clusterspec.inventory.reference import explained
 PLACES: Mapping[str, str] = {
     "cluster.domain": "the zone of your host names",
     "node.services": "only Talos and the lab have it",
+    "talos": "on Talos, `talosctl version` and `talosctl get extensions`",
     "vips": "the addresses of the API, the ingress controller and the DNS server, if they are virtual ones",
     "routes": "the route that the cluster advertises on a tailnet, if it has one",
     "cluster.gateway": "the default route of a node; --talosconfig finds it",

@@ -188,6 +188,8 @@ class Capabilities(Table):
     """switch all nodes off at once; needs `power`"""
     processes: kinds.Flag = False
     """stop and pause single services of a machine; only the lab"""
+    reboot: kinds.Flag = False
+    """reboot a worker through Talos' API"""
 
     def granted(self) -> frozenset[str]:
         """The names of the allowed capabilities."""

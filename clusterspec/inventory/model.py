@@ -54,6 +54,7 @@ from clusterspec.inventory.services import (
     Vault,
     Vps,
 )
+from clusterspec.inventory.talos import Talos
 
 
 @dataclass(frozen=True, slots=True)
@@ -147,6 +148,8 @@ class Inventory(Table):
     """Grafana"""
     cni: Cni = field(default_factory=Cni)
     """the network plugin"""
+    talos: Talos | None = None
+    """the version and the extensions of Talos"""
 
     def __post_init__(self) -> None:
         if "workstation" not in self.vantages:

@@ -192,6 +192,11 @@ def _git_login(inventory: Inventory) -> None:
         _all(inventory, "credentials.git-key", "credentials.git-known-hosts")
 
 
+def _talos_nodes(inventory: Inventory) -> None:
+    if inventory.node.services != "talos":
+        raise _Lacks("the nodes do not run Talos (node.services)")
+
+
 def _worker_per_replica(inventory: Inventory) -> None:
     _all(inventory, "ingress", f"workers={inventory.ingress.replicas if inventory.ingress else 1}")
 
@@ -204,6 +209,7 @@ NAMED: Mapping[str, Test] = {
     "ingress-pool": lambda inventory: inventory.ingress_pool,
     "logins": lambda inventory: inventory.logins,
     "shared-pool": lambda inventory: inventory.auto_assigned,
+    "talos-nodes": _talos_nodes,
     "uploads": lambda inventory: inventory.uploads,
     "worker-per-ingress-replica": _worker_per_replica,
 }

@@ -31,6 +31,7 @@ DEFAULTS: Mapping[str, Waiting] = {
     "service_answers": Waiting(30.0),
     "snapshot_taken": Waiting(600.0),
     "stays_ready": Waiting(30.0, every=2.0, hold=20.0),
+    "talos_healthy": Waiting(60.0),
     "vault": Waiting(180.0),
     "volume_mounted": Waiting(300.0),
     "website_answers": Waiting(60.0, every=1.0, hold=2.0),

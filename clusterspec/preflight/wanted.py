@@ -36,7 +36,10 @@ _BROWSERS = "_browsers"
 PROGRAMS = (
     _program("kubectl", "workstation", "in_pod on_node at_node pod_on program=kubectl"),
     _program(
-        "talosctl", "workstation", "services_on", when=lambda inventory: inventory.node.services == "talos"
+        "talosctl",
+        "workstation",
+        "services_on talos-nodes",
+        when=lambda inventory: inventory.node.services == "talos",
     ),
     _program("chromium", "workstation", _BROWSERS),
     _program(

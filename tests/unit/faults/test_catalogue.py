@@ -50,6 +50,13 @@ ASKED_FOR = {
 """Values of a host, or from the API."""
 NOT_TO_BE_BROKEN = {
     "firecrawl-scrapes": "the lab has no Firecrawl; tests/unit/probes/test_firecrawl.py has its failures",
+    **dict.fromkeys(
+        (
+            *("talos-answers", "talos-booted", "talos-conditions-met", "talos-extensions", "talos-health"),
+            *("talos-needs-certificate", "talos-no-diagnostics", "talos-version", "talos-worker-reboots"),
+        ),
+        "the lab's nodes do not run Talos; tests/products/test_talos_cluster.py turns each red",
+    ),
     "destroy-leaves-no-trace": (
         "what would be left over must not be left over by the proof either; tests/lab/kill proves the sweep"
     ),

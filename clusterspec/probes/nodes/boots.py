@@ -1,0 +1,19 @@
+"""The boot of a node that its kubelet has last reported."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.jsonobjects import part
+from clusterspec.probes.outcomes import CannotObserve
+
+if TYPE_CHECKING:
+    from clusterspec.probes.cluster.kubeapi import Api
+
+
+def boot_id(api: Api, node: str) -> str:
+    """Return the id that the node's kernel draws at each boot. Raises CannotObserve, also if there is none."""
+    found = api.list(f"the Node {node}", "/api/v1/nodes", fieldSelector=f"metadata.name={node}")
+    if not (boot := found and part(found[0], "status", "nodeInfo").get("bootID")):
+        raise CannotObserve(f"the boot of {node}", api.vantage.name, "its Node has no bootID")
+    return str(boot)

@@ -1,0 +1,176 @@
+"""The state of a node by Talos' API, its reboot, and whom the API admits. All but the last is asked by talosctl.
+
+The resources are those of `pkg/machinery/resources/runtime` in Talos 1.11. A function takes `timeout` seconds at most,
+and raises CannotObserve if talosctl is missing, has no right, or prints something else than the answer.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import ssl
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.jsonobjects import JsonObject, Shape, parts, shaped
+from clusterspec.probes.nodes.talos import API_PORT
+from clusterspec.probes.outcomes import CannotObserve, Malformed, NetworkFailure, Truncated, classify
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from clusterspec.probes.vantage import Vantage
+
+OF_THE_CLIENT = re.compile(
+    r"code = (?:PermissionDenied|Unauthenticated)|\bx509: |remote error: tls: \w* ?certificate"
+)
+"""An error that another talosconfig may not get; it says nothing about the node."""
+_NO_ANSWER = re.compile(r"code = (?:Unavailable|DeadlineExceeded) desc = (.+)")
+_TAG = re.compile(r"^Server:\n(?:\t.*\n)*?\tTag: +(v\S+)$", re.MULTILINE)
+_VIRTUAL = frozenset({"schematic", "modules.dep"})
+"""Listed as extensions: the id of the Image Factory's recipe, and the index of the extensions' kernel modules."""
+_SECONDS = 30.0
+"""More than the 20 s after which talosctl gives up a connection."""
+_SETTINGS = 4
+"""The type of the frame with which a server of HTTP/2 begins."""
+
+
+@dataclass(frozen=True, slots=True)
+class Unanswered(NetworkFailure):
+    """talosctl, or the endpoint that passes its request on, does not reach the node."""
+
+    reason: str
+
+    def __str__(self) -> str:
+        return self.reason
+
+
+@dataclass(frozen=True, slots=True)
+class Machine:
+    """stage: "booting", "running", "rebooting" …; unmet: why it is not ready, as (condition, reason)."""
+
+    stage: str
+    unmet: tuple[tuple[str, str], ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class Diagnostic:
+    """A mistake that Talos has found by itself. id: "address-overlap", "kubelet-csr" …."""
+
+    id: str
+    message: str
+    details: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class Stranger:
+    """What a client without a certificate gets: the start of a session, or the alert that asks for one."""
+
+    admitted: bool
+
+    def __str__(self) -> str:
+        return "admitted" if self.admitted else "refused: certificate required"
+
+
+def talosctl(talosconfig: Path | None, *words: str) -> list[str]:
+    """Return a command line. talosconfig: None for talosctl's own default."""
+    return ["talosctl", *([] if talosconfig is None else ["--talosconfig", str(talosconfig)]), *words]
+
+
+def version(
+    vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = _SECONDS, *, direct: bool = False
+) -> str | Unanswered:
+    """Return the version of the node with this address: "v1.11.5". direct: by no other endpoint than the node."""
+    endpoint = ("--endpoints", node) if direct else ()
+    done = vantage.run(talosctl(talosconfig, "--nodes", node, *endpoint, "version"), timeout=timeout)
+    if not done.returncode and (tag := _TAG.search(done.stdout)):
+        return tag[1]
+    if (silent := _NO_ANSWER.search(done.stderr)) and not OF_THE_CLIENT.search(done.stderr):
+        return Unanswered(silent[1].strip())
+    raise CannotObserve(f"the version of {node}", vantage.name, str(done))
+
+
+def machine(vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = _SECONDS) -> Machine:
+    """Return how far a node has booted, and what it waits for."""
+    shape: Shape = {"spec": {"stage": str, "status": {"ready": bool}}}
+    found = _get(vantage, node, talosconfig, "machinestatus", shape, timeout)
+    if len(found) != 1:
+        raise CannotObserve(f"the machinestatus of {node}", vantage.name, f"talosctl lists {len(found)}")
+    spec = found[0]["spec"]
+    unmet = [
+        (str(one.get("name")), str(one.get("reason"))) for one in parts(spec, "status", "unmetConditions")
+    ]
+    if not (unmet or spec["status"]["ready"]):
+        unmet = [("ready", "Talos gives no reason")]
+    return Machine(spec["stage"], tuple(sorted(unmet)))
+
+
+def diagnostics(
+    vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = _SECONDS
+) -> tuple[Diagnostic, ...]:
+    """Return the diagnostics of a node. Talos lists one after it has lasted for 30 s."""
+    shape: Shape = {"metadata": {"id": str}, "spec": {"message": str}}
+    return tuple(
+        Diagnostic(one["metadata"]["id"], one["spec"]["message"], tuple(one["spec"].get("details") or ()))
+        for one in _get(vantage, node, talosconfig, "diagnostics", shape, timeout)
+    )
+
+
+def extensions(
+    vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = _SECONDS
+) -> frozenset[str]:
+    """Return the names of the extensions that were chosen for a node's image."""
+    found = _get(vantage, node, talosconfig, "extensions", {"spec": {"metadata": {"name": str}}}, timeout)
+    return frozenset(one["spec"]["metadata"]["name"] for one in found) - _VIRTUAL
+
+
+def reboot(vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = _SECONDS) -> None:
+    """Ask a node to reboot, and do not wait for it. Only its next boot shows that it has obeyed."""
+    done = vantage.run(talosctl(talosconfig, "--nodes", node, "reboot", "--wait=false"), timeout=timeout)
+    if done.returncode or done.stdout.strip():
+        raise CannotObserve(f"a reboot of {node}", vantage.name, str(done))
+
+
+def stranger(vantage: Vantage, address: str, timeout: float = 10.0) -> Stranger | NetworkFailure:
+    """Connect to a node's API without a certificate, and send no request. It takes 3 x `timeout` seconds at most.
+
+    With TLS 1.3 the client's handshake ends before the server has judged it, so the next bytes decide.
+    """
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE  # a stranger has no authority either
+    context.set_alpn_protocols(["h2"])
+    try:
+        with vantage.dial(address, API_PORT, timeout=timeout) as plain, context.wrap_socket(plain) as secure:
+            first = secure.recv(9)
+    except (OSError, EOFError) as error:
+        if "certificate required" in str(error).lower():
+            return Stranger(admitted=False)
+        if (failure := classify(error, after=timeout)) is None:
+            raise
+        return failure
+    if first[3:4] == bytes([_SETTINGS]):
+        return Stranger(admitted=True)
+    return Malformed("not the start of HTTP/2") if first else Truncated()
+
+
+def _get(
+    vantage: Vantage, node: str, talosconfig: Path | None, kind: str, shape: Shape, timeout: float
+) -> Sequence[JsonObject]:
+    done = vantage.run(
+        talosctl(talosconfig, "--nodes", node, "get", kind, "--output", "json"), timeout=timeout
+    )
+    if done.returncode:
+        raise CannotObserve(f"the {kind} of {node}", vantage.name, str(done))
+    try:
+        return shaped(list(_documents(done.stdout)), [shape])
+    except ValueError as error:
+        raise CannotObserve(f"the {kind} of {node}", vantage.name, f"talosctl's output: {error}") from None
+
+
+def _documents(text: str) -> Iterator[object]:
+    """The output has one JSON document after another. Raises ValueError."""
+    while text := text.lstrip():
+        found, end = json.JSONDecoder().raw_decode(text)
+        yield found
+        text = text[end:]

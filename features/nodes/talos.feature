@@ -1,0 +1,49 @@
+@needs:nodes @needs:talos-nodes
+Feature: Talos is healthy, as planned, and closed to strangers
+  When this fails, an upgrade or a reboot does not end, or anybody on the network can configure a node.
+  Not covered: the machine configuration, upgrades, disk encryption, the roles of client certificates.
+
+  @id:talos-answers @conformance @readonly
+  Scenario: Every node answers at Talos' API
+    Then every node tells talosctl its version
+
+  @id:talos-health @conformance @readonly
+  @needs:control-planes=1
+  Scenario: Talos' own checks of the cluster pass
+    They are about etcd and its members, apid, memory, disks, diagnostics, kubelets, the boot, the Nodes, the control
+    plane's pods, kube-proxy and CoreDNS.
+
+    Then "talosctl health" passes for the nodes of the inventory
+
+  @id:talos-booted @conformance @readonly
+  Scenario: Every node has finished its boot
+    Then every node is in Talos' stage "running"
+
+  @id:talos-conditions-met @conformance @readonly
+  Scenario: No node has an unmet condition
+    Then no node waits for its time, its network, a service, a static pod or its Node
+
+  @id:talos-no-diagnostics @conformance @readonly
+  Scenario: No node has a diagnostic
+    Then Talos lists no diagnostic on any node
+
+  @id:talos-version @conformance @readonly
+  @needs:talos
+  Scenario: Every node runs the planned version of Talos
+    Then every node has the planned version of Talos
+
+  @id:talos-extensions @conformance @readonly
+  @needs:talos
+  Scenario: Every node has the planned extensions
+    Then every node has exactly the system extensions that are planned for its role
+
+  @id:talos-needs-certificate @conformance @readonly
+  Scenario: Talos' API refuses a client without a certificate
+    Then every node asks a client without a certificate for one, but answers the operator at the same address
+
+  @id:talos-worker-reboots @disruptive @requires:reboot
+  @needs:workers=1
+  Scenario: A worker that is rebooted through Talos' API returns at its address
+    Given every node of the inventory is Ready
+    When the last worker is rebooted through Talos' API
+    Then it is Ready after a new boot, at its planned address, and Talos runs there without an unmet condition

@@ -1,0 +1,263 @@
+"""Talos is healthy, as planned, and closed to strangers."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass
+from datetime import UTC, datetime
+from pathlib import Path
+from typing import TYPE_CHECKING, TypeVar, cast
+
+import pytest
+from pytest_bdd import scenarios, then, when
+
+from clusterspec.inventory import Node, Planned
+from clusterspec.probes import kubernetes
+from clusterspec.probes.cluster import stale_status
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.nodes import boots, talos_api, talos_health
+from clusterspec.probes.nodes.talos_api import Diagnostic, Machine, Stranger, Unanswered
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.together import at_once
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.vocabulary.record import Recorder, no_findings
+from clusterspec.steps.wiring import Wait
+
+if TYPE_CHECKING:
+    from clusterspec.inventory.talos import Talos
+
+scenarios("nodes/talos.feature")
+
+T = TypeVar("T")
+CONSOLE = "Look at the machine's console, and at the way to its port 50000."
+IMAGE = (
+    "Upgrade the node to the planned image (`talosctl upgrade --image`), or correct [talos] in the inventory."
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Machines:
+    """The nodes of the inventory, as talosctl on the workstation reaches them."""
+
+    nodes: tuple[Node, ...]
+    workstation: Vantage
+    talosconfig: Path | None
+    record: Recorder
+
+    def judged(
+        self,
+        what: str,
+        look: Callable[[Vantage, str, Path | None], T],
+        judge: Callable[[Node, T], Iterable[Finding]],
+    ) -> list[Finding]:
+        """Return the findings on all nodes. One that cannot be observed hides none, but leaves no pass either."""
+
+        def tried(node: Node) -> T | CannotObserve:
+            try:
+                return look(self.workstation, str(node.address), self.talosconfig)
+            except CannotObserve as error:
+                return error
+
+        seen = at_once(tried, self.nodes)
+        self.record(what, {node.name: one for node, one in seen.items()})
+        found = [
+            each
+            for node, one in seen.items()
+            if not isinstance(one, CannotObserve)
+            for each in judge(node, one)
+        ]
+        unknown = [one for one in seen.values() if isinstance(one, CannotObserve)]
+        if unknown and not found:
+            raise unknown[0]
+        return found
+
+
+@pytest.fixture
+def machines(
+    inventory: Planned, workstation: Vantage, talosconfig: Path | None, record: Recorder
+) -> Machines:
+    return Machines(inventory.nodes, workstation, talosconfig, record)
+
+
+@pytest.fixture
+def planned_image(inventory: Planned) -> Talos:
+    return cast("Talos", inventory.talos)  # the scenarios need it
+
+
+def _on(node: Node, reason: str, message: str, remediation: str, evidence: tuple[str, ...] = ()) -> Finding:
+    return Finding(f"Node {node.name}", reason, message, remediation, evidence)
+
+
+@then("every node tells talosctl its version")
+def every_node_answers(machines: Machines) -> None:
+    no_findings(machines.judged("the versions of Talos", talos_api.version, _silent))
+
+
+def _silent(node: Node, version: str | Unanswered) -> Iterator[Finding]:
+    if isinstance(version, Unanswered):
+        yield _on(node, "ApiUnreachable", f"Talos' API does not answer at {node.address}: {version}", CONSOLE)
+
+
+@then('"talosctl health" passes for the nodes of the inventory')
+def own_checks_pass(
+    workstation: Vantage, talosconfig: Path | None, inventory: Planned, record: Recorder
+) -> None:
+    planes, workers = (
+        [str(one.address) for one in role] for role in (inventory.controlplanes, inventory.workers)
+    )
+    found = talos_health.health(
+        workstation, planes, talosconfig, workers, inventory.timeouts["talos_healthy"].within
+    )
+    no_findings(
+        record("talosctl health", found).findings({one.name: str(one.address) for one in inventory.nodes})
+    )
+
+
+@then('every node is in Talos\' stage "running"')
+def every_node_has_booted(machines: Machines) -> None:
+    no_findings(machines.judged("the stages of Talos", talos_api.machine, _not_booted))
+
+
+def _not_booted(node: Node, machine: Machine) -> Iterator[Finding]:
+    if machine.stage != "running":
+        waits = tuple(f"{name}: {why}" for name, why in machine.unmet)
+        advice = f"`talosctl --nodes {node.address} services` shows what it waits for."
+        yield _on(node, "NotBooted", f"Talos is in the stage {machine.stage}", advice, waits)
+
+
+@then("no node waits for its time, its network, a service, a static pod or its Node")
+def conditions_are_met(machines: Machines) -> None:
+    no_findings(machines.judged("the conditions of Talos", talos_api.machine, _unmet))
+
+
+def _unmet(node: Node, machine: Machine) -> Iterator[Finding]:
+    if machine.unmet:
+        message = "; ".join(f"{name}: {why}" for name, why in machine.unmet)
+        yield _on(node, "UnmetCondition", message, f"Read `talosctl --nodes {node.address} dmesg`.")
+
+
+@then("Talos lists no diagnostic on any node")
+def no_diagnostics(machines: Machines) -> None:
+    no_findings(machines.judged("the diagnostics of Talos", talos_api.diagnostics, _diagnosed))
+
+
+def _diagnosed(node: Node, found: tuple[Diagnostic, ...]) -> Iterator[Finding]:
+    for one in found:
+        advice = f"See https://talos.dev/diagnostic/{one.id}."
+        yield _on(node, "Diagnostic", f"{one.id}: {one.message}", advice, one.details)
+
+
+@then("every node has the planned version of Talos")
+def planned_version(machines: Machines, planned_image: Talos) -> None:
+    def other(node: Node, version: str) -> Iterator[Finding]:
+        if version != planned_image.version:
+            yield _on(node, "OtherVersion", f"it runs Talos {version}, not {planned_image.version}", IMAGE)
+
+    no_findings(machines.judged("the versions of Talos", _version, other))
+
+
+def _version(workstation: Vantage, address: str, talosconfig: Path | None, *, direct: bool = False) -> str:
+    found = talos_api.version(workstation, address, talosconfig, direct=direct)
+    if isinstance(found, Unanswered):
+        raise CannotObserve(f"Talos' API at {address}", workstation.name, str(found))
+    return found
+
+
+@then("every node has exactly the system extensions that are planned for its role")
+def planned_extensions(machines: Machines, planned_image: Talos) -> None:
+    no_findings(
+        machines.judged(
+            "the extensions of Talos",
+            talos_api.extensions,
+            lambda node, found: _other_extensions(node, found, planned_image.extensions_of(node)),
+        )
+    )
+
+
+def _other_extensions(node: Node, found: frozenset[str], planned: frozenset[str]) -> Iterator[Finding]:
+    if missing := sorted(planned - found):
+        yield _on(node, "ExtensionMissing", f"its image lacks {', '.join(missing)}", IMAGE)
+    if further := sorted(found - planned):
+        yield _on(node, "ExtensionUnplanned", f"its image also has {', '.join(further)}", IMAGE)
+
+
+@then("every node asks a client without a certificate for one, but answers the operator at the same address")
+def strangers_are_refused(machines: Machines) -> None:
+    no_findings(machines.judged("the answers to a client without a certificate", _witnessed, _admits))
+
+
+def _witnessed(workstation: Vantage, address: str, talosconfig: Path | None) -> Stranger:
+    """A refusal counts only where the operator is answered: a closed port or another server refuses too."""
+    found = talos_api.stranger(workstation, address)
+    if isinstance(found, NetworkFailure):
+        raise CannotObserve(f"Talos' API at {address}", workstation.name, str(found))
+    if not found.admitted:
+        _version(workstation, address, talosconfig, direct=True)
+    return found
+
+
+def _admits(node: Node, stranger: Stranger) -> Iterator[Finding]:
+    if stranger.admitted:
+        message = (
+            f"Talos' API at {node.address} admits a client without a certificate, as in maintenance mode"
+        )
+        yield _on(
+            node, "ApiOpen", message, "Apply the node's configuration: until then anybody can apply one."
+        )
+
+
+@dataclass(frozen=True, slots=True)
+class Rebooted:
+    """A node, the id of its boot before the request, and the time of the request."""
+
+    node: Node
+    boot: str
+    asked: datetime
+
+
+@when("the last worker is rebooted through Talos' API", target_fixture="rebooted")
+def reboot_worker(
+    api: Api, reboot_by_talos: Callable[[str], None], inventory: Planned, record: Recorder
+) -> Rebooted:
+    before = _before(api, inventory.workers[-1])
+    reboot_by_talos(str(before.node.address))
+    return record("the reboot", before)
+
+
+def _before(api: Api, node: Node) -> Rebooted:
+    return Rebooted(node, boots.boot_id(api, node.name), datetime.now(UTC))
+
+
+@then("it is Ready after a new boot, at its planned address, and Talos runs there without an unmet condition")
+def worker_returns(
+    eventually: Wait, api: Api, workstation: Vantage, talosconfig: Path | None, rebooted: Rebooted
+) -> None:
+    eventually(
+        lambda: _not_back(api, rebooted) or _not_running(workstation, rebooted.node, talosconfig),
+        lambda found: not found,
+        expected=f"{rebooted.node.name} has booted again, and is Ready at {rebooted.node.address}",
+        timeouts="node_ready",
+    )
+
+
+def _not_back(api: Api, rebooted: Rebooted) -> list[Finding]:
+    """A node that returns quickly never becomes NotReady, so only the id of its boot shows the reboot."""
+    node = rebooted.node
+    if boots.boot_id(api, node.name) == rebooted.boot:
+        return [_on(node, "NoNewBoot", "its kubelet has reported no boot since the request", CONSOLE)]
+    now = [one for one in kubernetes.nodes(api) if one.name == node.name]
+    if (addresses := [each for one in now for each in one.ipv4]) != [str(node.address)]:
+        message = f"it has returned at {', '.join(addresses) or 'no address'}, not at {node.address}"
+        advice = "Give it a static address without DHCP, and set kubelet.nodeIP.validSubnets."
+        return [_on(node, "AddressChanged", message, advice)]
+    # Otherwise the next scenario would see dead pods with the condition Ready.
+    waits = [one.reason for one in now if not one.ready] or stale_status.of(api, node.name, rebooted.asked)
+    return [_on(node, "NotReady", "; ".join(waits), "Read the conditions of the Node.")] if waits else []
+
+
+def _not_running(workstation: Vantage, node: Node, talosconfig: Path | None) -> list[Finding]:
+    if silent := list(_silent(node, talos_api.version(workstation, str(node.address), talosconfig))):
+        return silent
+    machine = talos_api.machine(workstation, str(node.address), talosconfig)
+    return [*_not_booted(node, machine), *_unmet(node, machine)]
