@@ -26,6 +26,7 @@ COMMANDS = (
     "nightly",
     "decisions",
     "rebuild",
+    "proxmox",
     "faults",
     "lab",
 )

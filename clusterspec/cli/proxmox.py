@@ -1,0 +1,60 @@
+"""``clusterspec proxmox``: the commands of an inventory's ``[power]`` for machines of Proxmox VE."""
+
+from __future__ import annotations
+
+import argparse
+import os
+
+from clusterspec.cli import parsing
+from clusterspec.cli.answer import Answer, Failure
+
+VARIABLE = "PROXMOX_VE_API_TOKEN"
+_MORE = f"""\
+`off` is a power cut, not a shutdown. Each prints `on` or `off` when the machine is so. The API token,
+USER@REALM!NAME=SECRET, is read from --token-file or ${VARIABLE}; it needs VM.Audit and VM.PowerMgmt."""
+
+
+def add(commands: parsing.Commands) -> None:
+    """Declare the command."""
+    parser = parsing.command(
+        commands, "proxmox", "switch a virtual machine of Proxmox VE, for [power]", _proxmox, more=_MORE
+    )
+    parser.add_argument("action", choices=("off", "on", "status"), help="what to do")
+    parser.add_argument("machine", metavar="NAME", help="the name of the virtual machine")
+    parser.add_argument("--url", required=True, help="of the API: https://HOST:8006")
+    parser.add_argument("--host", required=True, metavar="NAME", help="the name of the host in Proxmox")
+    parser.add_argument(
+        "--ids", required=True, type=_ids, metavar="ID,…", help="the only machines that may be switched"
+    )
+    parser.add_argument(
+        "--token-file", type=parsing.path, metavar="FILE", help=f"has the token; default: ${VARIABLE}"
+    )
+    parser.add_argument(
+        "--roots", type=parsing.path, metavar="FILE", help="the API's authority; default: the system's"
+    )
+
+
+def _ids(text: str) -> frozenset[int]:
+    try:
+        return frozenset(map(int, text.split(",")))
+    except ValueError:
+        raise argparse.ArgumentTypeError("write numbers with commas between them") from None
+
+
+def _proxmox(given: argparse.Namespace) -> Answer:
+    from clusterspec.provisioning.proxmox import Proxmox
+    from clusterspec.provisioning.secret import Secret
+
+    file = given.token_file
+    token = (file.read_text("utf-8", "replace") if file else os.environ.get(VARIABLE, "")).strip()
+    if not token:
+        raise Failure(
+            f"{file} is empty" if file else f"there is no token: use --token-file, or set {VARIABLE}"
+        )
+    proxmox = Proxmox(given.url, given.host, given.ids, Secret("proxmox", token), given.roots)
+    if given.action == "status":
+        power = "on" if proxmox.is_on(given.machine) else "off"
+    else:
+        power = given.action
+        proxmox.switch(given.machine, on=power == "on")
+    return Answer(power, {"machine": given.machine, "power": power})

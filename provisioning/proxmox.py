@@ -1,0 +1,119 @@
+"""Switch a virtual machine by the API of Proxmox VE, for the commands in an inventory's ``[power]``.
+
+Paths and answers are those of `PVE/API2/Qemu.pm` (qemu-server 9.2) and `PVE/API2/Tasks.pm` (pve-manager).
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+from urllib.parse import quote, urlsplit
+
+from clusterspec.inventory.problem import Problem
+from clusterspec.probes.jsonobjects import Shape, shaped
+from clusterspec.probes.outcomes import NetworkFailure, Untrusted
+from clusterspec.probes.vantage import LocalVantage
+from clusterspec.probes.waiting import Timeouts, eventually
+from clusterspec.probes.web import http
+from clusterspec.provisioning.secret import Secret
+
+_HERE = LocalVantage("this machine")
+_TOKEN = re.compile(r"[\w.@+-]+@[\w.-]+![\w.-]+=[\w-]+", re.ASCII)
+_SUCCEEDED = re.compile(r"OK|WARNINGS: \d+")
+_RIGHTS = "give the token VM.Audit and VM.PowerMgmt on /vms/ID"
+_ADVICE = {401: "correct the token, or renew it", 403: _RIGHTS}
+_SWITCHED = Timeouts(within=40.0)
+"""Below the minute after which a run ends a command of ``[power]``."""
+
+
+@dataclass(frozen=True, slots=True)
+class Proxmox:
+    """One host of Proxmox VE. Every method raises Problem if the API does not do what is asked.
+
+    url: "https://HOST:PORT". host: its name in Proxmox. ids: the only machines that may be switched.
+    token: "USER@REALM!NAME=SECRET". roots: a PEM file; None for those of the system.
+    """
+
+    url: str
+    host: str
+    ids: Collection[int]
+    token: Secret
+    roots: Path | None = None
+    timeouts: Timeouts = _SWITCHED
+
+    def __post_init__(self) -> None:
+        address = urlsplit(self.url)
+        if address.scheme != "https" or not address.hostname or "@" in address.netloc:
+            raise Problem("the URL of Proxmox is not https://HOST[:PORT]", "correct --url")
+        # An HTTP client would repeat a malformed header in its error.
+        if not _TOKEN.fullmatch(self.token.reveal()):
+            raise Problem("the token of Proxmox is not USER@REALM!NAME=SECRET", "write it so, in one line")
+
+    def is_on(self, name: str) -> bool:
+        """Return whether the machine with this name runs."""
+        return self._runs(self._id(name))
+
+    def switch(self, name: str, *, on: bool) -> None:
+        """Start a machine, or stop it as a power cut does; return when it is so, at once if it already is.
+
+        Raises:
+            NeverHappened: the task or the machine has not got there in time.
+
+        """
+        machine, verb = self._id(name), "start" if on else "stop"
+        if self._runs(machine) == on:
+            return
+        task = self._ask("POST", f"qemu/{machine}/status/{verb}", str)
+        ended = eventually(
+            lambda: self._ask("GET", f"tasks/{quote(task, safe='')}/status", {"status": str}),
+            lambda now: now["status"] == "stopped",
+            expected=f"the task to {verb} {name} ends",
+            timeouts=self.timeouts,
+        )
+        if not _SUCCEEDED.fullmatch(result := str(ended.get("exitstatus"))):
+            raise Problem(f"Proxmox could not {verb} {name}: {result}", f"read the log of the task {task}")
+        # The task of a machine under Proxmox' own HA only passes the request on.
+        eventually(
+            lambda: self._runs(machine),
+            lambda runs: runs == on,
+            expected=f"{name} is {'on' if on else 'off'}",
+            timeouts=self.timeouts,
+        )
+
+    def _id(self, name: str) -> int:
+        listed = self._ask("GET", "qemu", [{"vmid": int | str}])
+        found = [int(one["vmid"]) for one in listed if one.get("name") == name]
+        allowed = [one for one in found if one in self.ids]
+        if not found:
+            raise Problem(f"{self.host} lists no machine {name}", f"correct the name, or {_RIGHTS}")
+        if len(allowed) != 1:
+            raise Problem(
+                f"{name} is the name of {', '.join(map(str, found))}, and --ids must have exactly one of them",
+                "correct --ids, or the names of the machines",
+            )
+        return allowed[0]
+
+    def _runs(self, machine: int) -> bool:
+        status = self._ask("GET", f"qemu/{machine}/status/current", {"status": str})["status"]
+        if status not in {"running", "stopped"}:
+            raise Problem(f"the machine {machine} is neither running nor stopped", "look at it in Proxmox")
+        return status == "running"
+
+    def _ask(self, method: str, path: str, shape: Shape) -> Any:
+        url = f"{self.url.rstrip('/')}/api2/json/nodes/{quote(self.host, safe='')}/{path}"
+        headers = {"Authorization": f"PVEAPIToken={self.token.reveal()}"}
+        answer = http.request(_HERE, method, url, verify=self.roots or True, headers=headers)
+        if isinstance(answer, NetworkFailure):
+            advice = "name its authority by --roots" if isinstance(answer, Untrusted) else "correct --url"
+            raise Problem(f"{method} {url}: {answer}", advice)
+        # No part of the body is shown: the error page of a proxy may repeat the request.
+        if answer.status != 200:  # noqa: PLR2004
+            advice = _ADVICE.get(answer.status, "check --url and --host, and the log of pveproxy")
+            raise Problem(f"{method} {url}: HTTP {answer.status}", advice)
+        try:
+            return shaped(answer.json(), {"data": shape})["data"]
+        except ValueError as error:
+            raise Problem(f"{method} {url}: not an answer of Proxmox: {error}", "correct --url") from None
