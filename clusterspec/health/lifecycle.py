@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from clusterspec.health import mentions
 from clusterspec.health.fitting import misfits
 from clusterspec.health.model import Defect, Evidence, Ref
-from clusterspec.health.placement import homes
+from clusterspec.health.placement import adrift, homes
 from clusterspec.health.reading import (
     Pods,
     conditions,
@@ -43,6 +43,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Defect]:
                 ref, "VolumeFailed", line(status.get("message")), (), "Reclaim it by hand.", "conditions"
             )
     yield from _drains(snapshot)
+    yield from adrift(snapshot)
     for kind, why in snapshot.unread.items():
         if "conversion webhook" in why:
             name = next(

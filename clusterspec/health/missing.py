@@ -110,7 +110,11 @@ def _certificate(snapshot: Snapshot, target: Ref, item: JsonObject, uses: Uses) 
     ):
         found = "CertificateExpired", f"its certificate expired at {status['notAfter']}", firm
     elif status and names and strange:
-        found = "CertificateForOtherNames", f"it is for {listed(names)}, not {strange[0][1].host}", strange
+        found = (
+            "CertificateForOtherNames",
+            f"its certificate does not cover {strange[0][1].host}, only {listed(names)}",
+            strange,
+        )
     elif (
         (name := part(item, "metadata", "annotations").get("cert-manager.io/certificate-name"))
         and not makers

@@ -1,4 +1,4 @@
-"""Why the scheduler finds no node for a pod."""
+"""Why the scheduler finds no node for a pod, or may choose one without its data."""
 
 from __future__ import annotations
 
@@ -9,7 +9,8 @@ from contextlib import suppress
 from kubernetes.utils.quantity import parse_quantity  # pyright: ignore[reportUnknownVariableType]
 
 from clusterspec.health.model import Defect, Ref
-from clusterspec.health.reading import Pods, condition, created, labels, line, of_condition, selects
+from clusterspec.health.reading import Pods, condition, created, labels, line, of_condition, selects, template
+from clusterspec.health.references import References
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.text import listed
@@ -104,6 +105,34 @@ def unscheduled(snapshot: Snapshot, workload: Ref, ref: Ref, pod: JsonObject) ->
 def _is_awaited(claim: JsonObject) -> bool:
     chosen = "volume.kubernetes.io/selected-node" in part(claim, "metadata", "annotations")
     return chosen and part(claim, "status").get("phase") == "Pending"
+
+
+def adrift(snapshot: Snapshot) -> Iterator[Defect]:
+    """Yield the volumes that are a folder of whichever node their pod starts on.
+
+    One that a provisioner has made, or that several nodes may mount, is taken to be on a shared file system.
+    """
+    for ref, item in snapshot.of("PersistentVolume").items():
+        spec, claim = part(item, "spec"), part(item, "spec", "claimRef")
+        made = "pv.kubernetes.io/provisioned-by" in part(item, "metadata", "annotations")
+        shared = any(one.endswith("Many") for one in spec.get("accessModes") or ())
+        if made or shared or not spec.get("hostPath") or spec.get("nodeAffinity"):
+            continue
+        held = Ref("PersistentVolumeClaim", claim.get("namespace", ""), claim.get("name", ""))
+        for user, _ in snapshot.derived(References).to.get(held, ()):
+            pod = part(template(snapshot.get(user)), "spec")
+            nodes = [node.name for node, each in snapshot.of("Node").items() if _allows(pod, node, each)]
+            if pod and nodes[1:] and not pod.get("nodeName") and user.kind != "Pod":
+                yield Defect(
+                    ref,
+                    "NoNodeAffinity",
+                    f"it is the hostPath {spec['hostPath'].get('path')} without nodeAffinity, "
+                    f"so {user} finds its data on only one of {listed(nodes)}",
+                    remediation="Make it a local volume with the nodeAffinity of the node that has the data.",
+                    check="references",
+                    related=(held, user),
+                    latent=True,
+                )
 
 
 def _absent(snapshot: Snapshot, volume: Ref) -> str:

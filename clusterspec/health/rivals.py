@@ -1,4 +1,4 @@
-"""Objects that two controllers keep changing back, while both report success."""
+"""Objects that two others write, while both may report success."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from clusterspec.health.gitops import inventory
 from clusterspec.health.model import Defect, Evidence, Ref
 from clusterspec.health.reading import table, tables
+from clusterspec.health.references import References
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import duration
 from clusterspec.text import listed
@@ -17,6 +18,24 @@ _CHANGED_BACK = 3
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Defect]:
+    """Yield all these findings."""
+    yield from _applied_twice(snapshot)
+    for secret, makers in snapshot.derived(References).makers.items():
+        # An ExternalSecret may merge into a Secret, and says itself when it cannot own one.
+        own = [one for one in makers if one.kind == "Certificate"]
+        if own[1:]:
+            yield Defect(
+                secret,
+                "WrittenTwice",
+                f"{listed([*map(str, own)])} have the same secretName, so it has the certificate of only one",
+                remediation="Give each Certificate a Secret of its own.",
+                check="references",
+                related=tuple(own),
+                latent=True,
+            )
+
+
+def _applied_twice(snapshot: Snapshot) -> Iterator[Defect]:
     """Yield each object that is in the inventories of several Kustomizations, and has just been changed again."""
     appliers = defaultdict[Ref, list[Ref]](list)
     for ref, item in snapshot.of("Kustomization").items():

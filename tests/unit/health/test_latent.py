@@ -218,3 +218,29 @@ def test_a_job_that_keeps_later_ones_from_starting_is_a_finding(since, took, han
     status = {"active": [{"name": "sweep-2"}], "lastScheduleTime": ago(since)}
     site.add("CronJob", "sweep", status, spec={"schedule": "* * * * *", "concurrencyPolicy": "Forbid"})
     assert found(site) == [("CronJob shop/sweep", "ScheduleMissed", "jobs")] * hangs
+
+
+@pytest.mark.parametrize("second", ["tls", "other"])
+def test_two_certificates_cannot_share_a_secret(second):
+    site = Site("shop")
+    for name, secret in (("one", "tls"), ("two", second)):
+        site.add("Certificate", name, said("Ready", "True"), spec={"secretName": secret})
+    assert found(site) == [("Secret shop/tls", "WrittenTwice", "references")] * (second == "tls")
+
+
+@pytest.mark.parametrize(
+    ("mode", "selector", "adrift"),
+    [("ReadWriteOnce", {}, True), ("ReadWriteOnce", {"name": "one"}, False), ("ReadWriteMany", {}, False)],
+)
+def test_a_folder_of_a_node_must_be_tied_to_it(mode, selector, adrift):
+    site = Site("shop")
+    for name in ("one", "two"):
+        site.add("Node", name, metadata={"labels": {"name": name}})
+    held = {"namespace": "shop", "name": "data"}
+    site.add(
+        "PersistentVolume", "disk", spec={"accessModes": [mode], "hostPath": {"path": "/a"}, "claimRef": held}
+    )
+    site.add("PersistentVolumeClaim", "data", {"phase": "Bound"}, spec={"volumeName": "disk"})
+    volumes = [{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}]
+    site.workload("web", READY, volumes=volumes, nodeSelector=selector)
+    assert found(site) == [("PersistentVolume disk", "NoNodeAffinity", "references")] * adrift
