@@ -15,7 +15,8 @@ from clusterspec.inventory.problem import Problem
 DEVELOPMENT = Path(__file__).with_name("development")
 HELD_OUT = Path(__file__).with_name("held-out")
 RESERVE = Path(__file__).with_name("reserve")
-HALVES = {half.name: half for half in (DEVELOPMENT, HELD_OUT, RESERVE)}
+FOURTH = Path(__file__).with_name("fourth")
+HALVES = {half.name: half for half in (DEVELOPMENT, HELD_OUT, RESERVE, FOURTH)}
 _WORKLOAD = ("Deployment/$APP", "ReplicaSet/$APP-*", "Pod/$APP-*")
 
 

@@ -87,7 +87,7 @@ def test_the_halves_share_no_source():
 @pytest.mark.parametrize("name", incidents.HALVES)
 def test_a_half_is_whole(name):
     half = [each.named("kavu", "example.org") for each in incidents.load(incidents.HALVES[name])]
-    assert len({each.source for each in half if each.source.startswith("https://")}) == 30
+    assert len({each.source for each in half if each.source.startswith("https://")}) == len(half) >= 30
     assert [each.name for each in half if each.shared and not each.revert] == []
     # The application's name alone must not pass for a reason.
     assert [each.name for each in half if all(re.search(one, "kavu") for one in each.reason)] == []
