@@ -54,6 +54,7 @@ from clusterspec.inventory.services import (
     Vault,
     Vps,
 )
+from clusterspec.inventory.tailnet import Tailnet
 from clusterspec.inventory.talos import Talos
 
 
@@ -150,6 +151,8 @@ class Inventory(Table):
     """the network plugin"""
     talos: Talos | None = None
     """the version and the extensions of Talos"""
+    tailnet: Tailnet | None = None
+    """Tailscale and its control server"""
 
     def __post_init__(self) -> None:
         if "workstation" not in self.vantages:

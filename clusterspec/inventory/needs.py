@@ -192,6 +192,12 @@ def _git_login(inventory: Inventory) -> None:
         _all(inventory, "credentials.git-key", "credentials.git-known-hosts")
 
 
+def _route_switch(inventory: Inventory) -> None:
+    """A lab's route is deleted in its namespace; any other VPS is told by Tailscale's client not to accept it."""
+    if not inventory.capabilities.processes:
+        _all(inventory, "tailnet", "vantages.vps.tailnet_address", "routes")
+
+
 def _talos_nodes(inventory: Inventory) -> None:
     if inventory.node.services != "talos":
         raise _Lacks("the nodes do not run Talos (node.services)")
@@ -208,6 +214,7 @@ NAMED: Mapping[str, Test] = {
     "internet": lambda inventory: inventory.vantages.get("internet") or inventory.address_of("vps"),
     "ingress-pool": lambda inventory: inventory.ingress_pool,
     "logins": lambda inventory: inventory.logins,
+    "route-switch": _route_switch,
     "shared-pool": lambda inventory: inventory.auto_assigned,
     "talos-nodes": _talos_nodes,
     "uploads": lambda inventory: inventory.uploads,

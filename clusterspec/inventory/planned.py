@@ -11,6 +11,7 @@ from clusterspec.inventory.errors import LeftOut
 from clusterspec.inventory.model import Inventory
 from clusterspec.inventory.observability import Alerts, Dashboards, Logs, Metrics, Traces
 from clusterspec.inventory.services import Acme, Dns, Gitops, Identity, Ingress, Registry, Storage, Vps
+from clusterspec.inventory.tailnet import Tailnet
 
 
 class _Required:
@@ -90,7 +91,7 @@ class _Omitted:
         raise LeftOut(f"[{self._name}]")
 
 
-_SELDOM_THERE = frozenset({"metrics", "alerts", "logs", "traces", "dashboards"})
+_SELDOM_THERE = frozenset({"metrics", "alerts", "logs", "traces", "dashboards", "tailnet"})
 """`dataclasses.replace`, `repr` and `==` read every section, and must work for a platform without these.
 
 The others raise as soon as they are read: a fixture that only returns one must make its scenario unsupported.
@@ -114,6 +115,7 @@ class Planned(Strict):
     logs: Logs
     traces: Traces
     dashboards: Dashboards
+    tailnet: Tailnet
 
     @classmethod
     def of(cls, inventory: Inventory) -> Planned:

@@ -2,7 +2,7 @@
 @needs:vantages.vps
 Feature: Only the VPS reaches the cluster, through the tailnet
   When this fails, public websites are down, or the cluster is open to the internet.
-  Not covered: tailnet authentication, route failover.
+  Not covered: the tailnet's nodes and keys, and route failover, which have features of their own.
 
   @id:route-covers-vips
   @needs:program=ip @needs:routes @needs:vantages.vps.tailnet_address

@@ -26,7 +26,7 @@ Feature: Websites recover from lost pods, nodes and routes
     When the node is powered on again
     Then every node of the inventory is Ready again
 
-  @id:tailnet-route-restored @requires:processes
+  @id:tailnet-route-restored @needs:route-switch
   @touches:ingress @touches:powerdns @touches:registry @touches:tailnet @touches:vault
   Scenario: Websites recover with the tailnet route
     When the VPS loses the tailnet route

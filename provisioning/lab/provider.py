@@ -39,6 +39,7 @@ from clusterspec.provisioning.lab.lab import HOME, Lab
 from clusterspec.provisioning.lab.layers import rehearsal, workspace
 from clusterspec.provisioning.lab.layers.api import Operations
 from clusterspec.provisioning.lab.units import discovery
+from clusterspec.provisioning.lab.variants.tailnet import control
 from clusterspec.provisioning.target import Target
 
 if TYPE_CHECKING:
@@ -157,6 +158,7 @@ class LabProvider:
             "git-known-hosts": self.state / "git_known_hosts",
             "git-push": self.persistent / "operator",
             "sealing_certificate": self.persistent / "sealing.crt",
+            **(control.files(self.state) if inventory.tailnet else {}),
         }
         # An owner keeps this key in a keyring, which only a command can read.
         key = Credential(command=("cat", str(self.persistent / "sealing.key")))
@@ -189,7 +191,7 @@ class LabProvider:
     def _stand_ins(self) -> dict[str, tuple[str, str]]:
         return {
             "Debian in namespaces, with s6": ("Talos", "a Talos node is a virtual machine of its own"),
-            "a plain link of MTU 1280": ("Tailscale", "its control server is not a part of the lab yet"),
+            "a plain link of MTU 1280": ("Tailscale", "it runs only in a variant"),
             "flannel and kube-proxy": ("Cilium", "it is heavier, and runs only in a variant"),
             "keepalived": ("Talos' virtual IP", "it is a part of Talos"),
             "Pebble": ("Let's Encrypt", "a public authority signs no certificate for a lab"),

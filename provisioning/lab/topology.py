@@ -7,7 +7,7 @@ segments. `network.py` creates the links from these values, `machine.py` the hos
 from __future__ import annotations
 
 import ipaddress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from clusterspec.inventory import Strict
@@ -155,7 +155,7 @@ def from_inventory(inventory: Inventory) -> Topology:
         )
         for node in inventory.nodes
     )
-    return Topology(
+    linked = Topology(
         networks=(
             Network("lan", str(lan)),
             Network("tailnet", TAILNET, TAILNET_MTU),
@@ -189,3 +189,17 @@ def from_inventory(inventory: Inventory) -> Topology:
             ),
         ),
     )
+    return _without_link(linked) if inventory.tailnet else linked
+
+
+def _without_link(linked: Topology) -> Topology:
+    """With Tailscale, the nodes reach the VPS only through the gateway's NAT, and the VPS has no way back."""
+    hosts = (
+        replace(
+            host,
+            nics=tuple(nic for nic in host.nics if nic.network != "tailnet"),
+            routes=tuple(route for route in host.routes if route.via != GATEWAY_TAILNET),
+        )
+        for host in linked.hosts
+    )
+    return Topology(tuple(one for one in linked.networks if one.name != "tailnet"), tuple(hosts))

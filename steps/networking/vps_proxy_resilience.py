@@ -23,6 +23,8 @@ HOLD = 5.0
 """Seconds for which all websites must stay up: every second connection may still go to the lost pod or node."""
 FAULT = "advertised_route_missing"
 """The fault of the catalogue that removes the tailnet route from the VPS."""
+WITH_TAILSCALE = "routes_not_accepted"
+"""The one that does so by Tailscale's client, also on a live cluster."""
 
 
 @given("every website answers the public internet", target_fixture="monitor")
@@ -97,8 +99,8 @@ def announcer_on(power: Power, switched: tuple[Node, ...]) -> None:
 
 
 @when("the VPS loses the tailnet route")
-def lose_route(breaking: Breaking, monitor: Monitor) -> None:
-    breaking.inject(FAULT)
+def lose_route(breaking: Breaking, monitor: Monitor, inventory: Planned) -> None:
+    breaking.inject(WITH_TAILSCALE if inventory.tailnet else FAULT)
     monitor.restart()
 
 

@@ -1,0 +1,253 @@
+"""Faults of Tailscale and Headscale, for the variant `tailnet`. The numbers are issues of these projects."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+from clusterspec.faults import symptoms
+from clusterspec.faults.catalogue.names import GROWN, LARGE, OTHERWISE, PUBLIC
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds import files, kubernetes, network, process, tailnet
+from clusterspec.faults.kinds.tailnet import SERVING, STANDBY, STANDBYS, found_by
+from clusterspec.faults.kinds.together import Together
+from clusterspec.probes.tailnet.rules import CONTROL
+from clusterspec.probes.tailnet.survey import Survey
+
+_VARIANT = "tailnet"
+_ROUTERS = "every control-plane node"
+_ANY_NODE, _VPS = "Tailnet node *", "Tailnet node vps"
+_APPROVED, _SERVED = "tailnet-route-approved", "tailnet-route-served"
+_ACCEPTED, _FORWARDS = "tailnet-route-accepted", "tailnet-route-forwards"
+_CONNECTED, _DIRECT = "tailnet-nodes-connected", "tailnet-paths-direct"
+_KEYS, _CERTIFICATE = "tailnet-keys-valid", "tailnet-certificate-valid"
+_BY_API = ("tailnet-one-node-per-machine", _CONNECTED, _APPROVED, _SERVED, _DIRECT, _KEYS, _CERTIFICATE)
+_DARK = (*PUBLIC, "networking/*")
+"""What may fail when the VPS does not reach the VIPs."""
+_TLS = "etc/headscale/tls.crt"
+
+ROUTES_NOT_ACCEPTED = Fault(
+    slug="routes_not_accepted",
+    kind=tailnet.PreferenceSet("vps", "RouteAll", value=False),
+    says="the VPS' client accepts no routes",
+    cause="RoutesNotAccepted",
+    object=_VPS,
+    must_fail=(_ACCEPTED, _FORWARDS),
+    may_fail=_DARK,
+    alone=True,
+    variant=_VARIANT,
+)
+ROUTE_NOT_ADVERTISED = Fault(
+    slug="route_not_advertised",
+    kind=tailnet.PreferenceSet(STANDBY, "AdvertiseRoutes", ""),
+    says="a standby router advertises no route",
+    cause="RouteNotAdvertised",
+    object=_ANY_NODE,
+    must_fail=(_APPROVED,),
+    shows=found_by(Survey.routers, "RouteNotAdvertised"),
+    variant=_VARIANT,
+)
+# What a tag leaves that the policy does not count: headscale 2668.
+ROUTE_NOT_APPROVED = Fault(
+    slug="route_not_approved",
+    kind=tailnet.ApprovalWithdrawn(SERVING),
+    says="the route of the serving router is no longer approved",
+    cause="RouteNotApproved",
+    object=_ANY_NODE,
+    must_fail=(_APPROVED,),
+    variant=_VARIANT,
+)
+STANDBYS_NOT_APPROVED = Fault(
+    slug="standbys_not_approved",
+    kind=tailnet.ApprovalWithdrawn(STANDBYS),
+    says="only the route of the serving router is approved",
+    cause="RouteNotApproved",
+    object=_ANY_NODE,
+    must_fail=(_APPROVED, "tailnet-route-handed-over"),
+    may_fail=("tailnet-router-lost",),
+    variant=_VARIANT,
+)
+# tailscale 3292, headscale 2033
+ROUTER_KEY_EXPIRED = Fault(
+    slug="router_key_expired",
+    kind=tailnet.KeyEnds(SERVING, days=0),
+    says="the key of the serving router has expired",
+    cause="KeyExpired",
+    object=_ANY_NODE,
+    must_fail=(_KEYS,),
+    may_fail=_DARK,
+    alone=True,
+    variant=_VARIANT,
+)
+ROUTER_KEY_ENDING = Fault(
+    slug="router_key_ending",
+    kind=tailnet.KeyEnds(STANDBY, days=5),
+    says="the key of a standby router ends in five days",
+    cause="KeyExpiresSoon",
+    object=_ANY_NODE,
+    must_fail=(_KEYS,),
+    variant=_VARIANT,
+)
+# headscale 2743
+ROUTER_JOINED_TWICE = Fault(
+    slug="router_joined_twice",
+    kind=tailnet.JoinedAgain(STANDBY),
+    says="a router has joined again, and its old node remains",
+    cause="DuplicateNode",
+    object=_ANY_NODE,
+    must_fail=("tailnet-one-node-per-machine",),
+    variant=_VARIANT,
+)
+# The state of headscale 3203, where it lasts after the routers have returned.
+ROUTERS_STOPPED = Fault(
+    slug="routers_stopped",
+    kind=process.ProgramInterrupted("tailscaled", _ROUTERS, by="kill"),
+    says="tailscaled is down on every control-plane node",
+    cause="RouteNotServed",
+    object="Tailnet route {routes.advertised}",
+    must_fail=(_SERVED,),
+    may_fail=_DARK,
+    shows=found_by(Survey.holder, "RouteNotServed"),
+    alone=True,
+    variant=_VARIANT,
+)
+CONTROL_SERVER_STOPPED = Fault(
+    slug="control_server_stopped",
+    kind=tailnet.ControlStopped(),
+    says="the control server of the tailnet is stopped",
+    cause="ControlUnreachable",
+    object=CONTROL,
+    must_fail=_BY_API,
+    may_fail=("networking/tailnet_resilience",),
+    variant=_VARIANT,
+)
+CONTROL_CERTIFICATE_ENDING = Fault(
+    slug="control_certificate_ending",
+    kind=files.FileMade("vps", _TLS, tailnet.Certificate(timedelta(days=5)), restarts="headscale"),
+    says="the certificate of the control server ends in five days",
+    cause="CertificateExpiresSoon",
+    object=CONTROL,
+    must_fail=(_CERTIFICATE,),
+    variant=_VARIANT,
+)
+# tailscale 16785
+CONTROL_CERTIFICATE_EXPIRED = Fault(
+    slug="control_certificate_expired",
+    kind=files.FileMade("vps", _TLS, tailnet.Certificate(timedelta(minutes=-1)), restarts="headscale"),
+    says="the certificate of the control server has expired",
+    cause="CertificateNotTrusted",
+    object=CONTROL,
+    must_fail=_BY_API,
+    # Clients still connect, but not to the relay: if the restart moves the route, the VPS finds no path to it.
+    may_fail=_DARK,
+    alone=True,
+    variant=_VARIANT,
+)
+# headscale 2870
+CONTROL_KEY_REPLACED = Fault(
+    slug="control_key_replaced",
+    kind=files.FileMade(
+        "vps", "var/lib/headscale/noise_private.key", tailnet.another_noise_key, restarts="headscale"
+    ),
+    says="the control server has a new key, and the clients still use the old one",
+    cause="NoNodeConnected",
+    object=CONTROL,
+    must_fail=(_CONNECTED,),
+    may_fail=(_SERVED, "networking/tailnet_resilience"),
+    shows=found_by(Survey.connections, "NoNodeConnected"),
+    variant=_VARIANT,
+)
+POLICY_WITHOUT_ROUTE = Fault(
+    slug="policy_without_route",
+    kind=files.FileChanged(
+        "vps",
+        ("/etc/headscale/policy.json",),
+        ((r"{routes.advertised}:\*", "192.0.2.0/24:*"),),
+        restarts="headscale",
+    ),
+    says="the tailnet's policy allows the VPS another network than the advertised one",
+    cause="RouteNotReceived",
+    object=_VPS,
+    must_fail=(_ACCEPTED, _FORWARDS),
+    may_fail=_DARK,
+    shows=found_by(Survey.acceptance, "RouteNotReceived"),
+    alone=True,
+    variant=_VARIANT,
+)
+# tailscale 1227
+OWN_ROUTE_ACCEPTED = Fault(
+    slug="own_route_accepted",
+    kind=tailnet.PreferenceSet(STANDBY, "RouteAll", value=True),
+    says="a standby router accepts the route to its own network",
+    cause="OwnNetworkThroughTunnel",
+    object=_ANY_NODE,
+    must_fail=("nodes-reach-vips-directly",),
+    # Its kubelet reaches the API by the VIP.
+    may_fail=("nodes/*", "networking/*"),
+    alone=True,
+    variant=_VARIANT,
+)
+# tailscale 10169
+FORWARDING_REJECTED = Fault(
+    slug="forwarding_rejected",
+    kind=network.NetworkChanged(_ROUTERS, "iptables filter FORWARD -i tailscale0 -j REJECT"),
+    says="a rule before Tailscale's own rejects what the routers should forward",
+    cause="NotForwarded",
+    object=_ANY_NODE,
+    must_fail=(_FORWARDS,),
+    may_fail=_DARK,
+    alone=True,
+    variant=_VARIANT,
+)
+TUNNEL_RELAYED = Fault(
+    slug="tunnel_relayed",
+    kind=network.NetworkChanged(
+        "gateway", "iptables filter FORWARD -p udp -m multiport --ports 41641 -j DROP"
+    ),
+    says="a firewall drops the tunnel's UDP, so that all traffic goes through the relay",
+    cause="Relayed",
+    object=_VPS,
+    must_fail=(_DIRECT, "tailnet-control-lost"),
+    shows=found_by(Survey.paths, "Relayed"),
+    variant=_VARIANT,
+)
+# headscale 2129. The kernel closes the connections of a lab's machine that loses power; a real machine says nothing.
+ROUTER_LOSS_SILENT = Fault(
+    slug="router_loss_silent",
+    kind=Together(
+        tuple(
+            network.NetworkChanged("gateway", f"iptables filter {packets} -j DROP")
+            for packets in (
+                "FORWARD -p tcp --dport 8080 --tcp-flags FIN FIN",
+                "FORWARD -p tcp --dport 8080 --tcp-flags RST RST",
+                "OUTPUT -p icmp -d {vantages.vps.address}",
+            )
+        )
+    ),
+    says="no packet tells the control server that a router has gone",
+    cause="LossUnnoticed",
+    object=CONTROL,
+    must_fail=("tailnet-router-lost",),
+    variant=_VARIANT,
+)
+TUNNEL_BLACKHOLED = Fault(
+    slug="tunnel_blackholed",
+    kind=Together(
+        (
+            tailnet.FullSegmentsInvited("vps"),
+            network.NetworkChanged(
+                _ROUTERS, "iptables filter OUTPUT -p icmp --icmp-type fragmentation-needed -j DROP"
+            ),
+            # A new pod: the old one has the path MTU in its cache.
+            kubernetes.ObjectChanged(
+                kubernetes.workload("powerdns"), {"spec": {"template": {"spec": {"securityContext": None}}}}
+            ),
+        )
+    ),
+    says="segments exceed the tunnel, ICMP fragmentation-needed is dropped, and PowerDNS' pod has TCP MTU probing off",
+    cause="axfr-pmtud-blackhole",
+    object="Tunnel vps",
+    must_fail=("powerdns-mtu-probing", GROWN, LARGE),
+    may_fail=OTHERWISE,
+    shows=symptoms.unprobed(),
+    variant=_VARIANT,
+)

@@ -1,0 +1,301 @@
+"""Changes of a tailnet. Those by the VPS' client, the control server's API or its service need no lab.
+
+Besides the words of `faults.hosts`, hosts are `SERVING`, `STANDBY` (the last of the others) and `STANDBYS`.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import sqlite3
+from collections.abc import Callable, Generator, Iterable
+from dataclasses import dataclass
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+from typing import Any
+
+from cryptography import x509
+from cryptography.hazmat.primitives import hashes, serialization
+from cryptography.hazmat.primitives.asymmetric import ec, x25519
+
+from clusterspec.faults import hosts, reach
+from clusterspec.faults.kinds import files
+from clusterspec.faults.kinds.base import Change, FaultKind
+from clusterspec.inventory import Planned
+from clusterspec.inventory.needs import lacking
+from clusterspec.inventory.tailnet import API_KEY, AUTHORITY
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.pki.certificates import private_key
+from clusterspec.probes.tailnet.client import Client
+from clusterspec.probes.tailnet.headscale import Member
+from clusterspec.probes.tailnet.survey import Findings, Survey
+from clusterspec.provisioning import credential_files, tailnet
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.lab import certificates
+from clusterspec.provisioning.lab.variants.tailnet import clients, control
+from clusterspec.provisioning.target import Target
+
+SERVING, STANDBY, STANDBYS = "the serving router", "a standby router", "every standby router"
+_PLAN = ("tailnet", "vantages.vps.tailnet_address", "routes", "nodes")
+_FLAGS = {"RouteAll": "--accept-routes", "AdvertiseRoutes": "--advertise-routes"}
+
+
+@contextlib.contextmanager
+def surveyed(target: Target) -> Generator[Survey]:
+    """Provide the target's tailnet."""
+    with contextlib.ExitStack() as stack:
+        yield tailnet.survey(
+            target.inventory,
+            target.vantages["vps"],
+            lambda name: credential_files.file(target.inventory, reach.api(target), name, stack),
+        )
+
+
+def found_by(check: Callable[[Survey], Findings], reason: str) -> Gate[Target]:
+    """Return the symptom that a check has a finding with this reason."""
+
+    def reasons(target: Target) -> list[str]:
+        with surveyed(target) as survey:
+            return [one.reason for one in check(survey)]
+
+    return Gate(reasons, f"the tailnet shows {reason}", lambda found: reason in found)
+
+
+def _members(target: Target) -> tuple[Member, ...]:
+    with surveyed(target) as survey:
+        found = survey.control.members()
+    if isinstance(found, NetworkFailure):
+        raise OSError(f"the control server does not answer: {found}")
+    return found
+
+
+def _member(target: Target, name: str) -> Member:
+    """Return the oldest node of this name."""
+    for one in _members(target):
+        if one.name == name:
+            return one
+    raise LookupError(f"the tailnet has no node {name}")
+
+
+@dataclass(frozen=True, slots=True)
+class _InTailnet(FaultKind):
+    """A fault of the hosts `on`; by default it needs the lab's variant."""
+
+    on: str
+
+    def _why_not(self, target: Target, /) -> str | None:
+        return lacking(target.inventory, _PLAN) or (None if reach.lab_of(target) else reach.NO_MACHINES)
+
+    def _where(self, target: Target, /) -> Iterable[str]:
+        if self.on not in {SERVING, STANDBY, STANDBYS}:
+            return hosts.select(target, self.on)
+        with surveyed(target) as survey:
+            peer = survey.vps.status().router(survey.plan.route)
+        if peer is None:
+            raise LookupError("the VPS knows no router")
+        others = [name for name in survey.plan.routers if name != peer.name]
+        return {SERVING: [peer.name], STANDBY: others[-1:], STANDBYS: others}[self.on]
+
+
+@dataclass(frozen=True, slots=True)
+class PreferenceSet(_InTailnet, Change):
+    """A client has another preference: "RouteAll", a bool, or "AdvertiseRoutes", routes between commas."""
+
+    preference: str
+    value: bool | str
+
+    def _why_not(self, target: Target) -> str | None:
+        if self.on == "vps":
+            return lacking(target.inventory, _PLAN) or None
+        return super(PreferenceSet, self)._why_not(target)
+
+    def _read(self, target: Target, at: str) -> Any:
+        found: Any = self._client(target, at).preference(self.preference)
+        return found if isinstance(found, bool) else ",".join(found or ())
+
+    def _alter(self, _target: Target, _at: str, _was: object) -> Any:
+        return self.value
+
+    def _write(self, target: Target, at: str, value: Any) -> None:
+        self._client(target, at).set(f"{_FLAGS[self.preference]}={str(value).lower()}")
+
+    def _client(self, target: Target, at: str) -> Client:
+        if at == "vps":
+            return Client(target.vantages["vps"], Planned.of(target.inventory).tailnet.client)
+        return clients.client(reach.lab(target), at)
+
+
+@dataclass(frozen=True, slots=True)
+class ApprovalWithdrawn(_InTailnet, Change):
+    """The advertised route of these routers is not approved; their other routes stay so."""
+
+    def _why_not(self, target: Target) -> str | None:
+        return lacking(target.inventory, (*_PLAN, f"credentials.{API_KEY}")) or None
+
+    def _where(self, target: Target) -> Iterable[str]:
+        """By their ids, which a second node of the same name does not have."""
+        names = super(ApprovalWithdrawn, self)._where(target)
+        with surveyed(target) as survey:
+            current = survey.plan.current(_members(target))
+        return [current[name].id for name in names]
+
+    def _read(self, target: Target, at: str) -> Any:
+        return sorted(route for one in _members(target) if one.id == at for route in one.approved)
+
+    def _alter(self, target: Target, _at: str, was: Any) -> Any:
+        return [route for route in was if route != str(target.inventory.routes.advertised)]
+
+    def _write(self, target: Target, at: str, value: Any) -> None:
+        with surveyed(target) as survey:
+            survey.control.approve(at, value)
+
+
+@dataclass(frozen=True, slots=True)
+class ControlStopped(FaultKind):
+    """The service of the control server on the VPS is stopped."""
+
+    def _why_not(self, target: Target) -> str | None:
+        return lacking(target.inventory, (*_PLAN, "tailnet.service", "vps")) or None
+
+    def _look(self, target: Target, _at: str) -> None:
+        if not self._undone(target, "", None):
+            raise LookupError("the control server is down already")
+
+    def _harm(self, target: Target, _at: str, _was: None) -> None:
+        self._order(target, "stop")
+
+    def _undo(self, target: Target, _at: str, _was: None) -> None:
+        self._order(target, "start")
+
+    def _undone(self, target: Target, _at: str, _was: None) -> bool:
+        with surveyed(target) as survey:
+            return not isinstance(survey.control.members(), NetworkFailure)
+
+    def _order(self, target: Target, verb: str) -> None:
+        planned = Planned.of(target.inventory)
+        service = str(planned.tailnet.service)
+        argv = ["systemctl", verb, service]
+        if planned.vps.services == "s6":
+            argv = ["s6-svc", *(("-wd", "-d") if verb == "stop" else ("-u",)), f"/run/service/{service}"]
+        if (done := target.vantages["vps"].run(argv, timeout=120.0)).returncode:
+            raise OSError(str(done))
+
+
+@dataclass(frozen=True, slots=True)
+class KeyEnds(_InTailnet):
+    """The key of a node ends in so many days; with 0, the control server expires it now."""
+
+    days: int
+
+    def _look(self, target: Target, at: str) -> str:
+        if (member := _member(target, at)).expires:
+            raise LookupError(f"the key of {at} has an end already")
+        return member.id
+
+    def _harm(self, target: Target, _at: str, was: str) -> None:
+        if self.days:
+            _set_expiry(target, was, (datetime.now(UTC) + timedelta(days=self.days)).isoformat(" "))
+        else:
+            with surveyed(target) as survey:
+                survey.control.expire(was)
+
+    def _undo(self, target: Target, at: str, was: str) -> None:
+        _set_expiry(target, was, None)
+        if not self.days:
+            clients.join(reach.lab(target), at)
+
+    def _undone(self, target: Target, at: str, _was: str) -> bool:
+        member = _member(target, at)
+        return member.online and not member.expires
+
+
+def _set_expiry(target: Target, node: str, end: str | None) -> None:
+    """The API of version 0.26 can only expire a key at once."""
+    file = reach.lab(target).root(control.HOST) / "var/lib/headscale/db.sqlite"
+    with contextlib.closing(sqlite3.connect(file)) as database, database:
+        database.execute("UPDATE nodes SET expiry = ? WHERE id = ?", (end, node))
+
+
+@dataclass(frozen=True, slots=True)
+class JoinedAgain(_InTailnet):
+    """A machine has lost its state, as in a rebuild, and has joined as a new node."""
+
+    def _look(self, target: Target, at: str) -> str:
+        return _member(target, at).id
+
+    def _harm(self, target: Target, at: str, was: str) -> None:
+        if not self._newer(target, at, was):
+            files.keep(self._state(target, at))
+            self._while_stopped(target, at, lambda file: file.write_text("{}"))
+            clients.join(reach.lab(target), at)
+
+    def _undo(self, target: Target, at: str, was: str) -> None:
+        self._while_stopped(target, at, files.restore)
+        with surveyed(target) as survey:
+            for one in self._newer(target, at, was):
+                survey.control.remove(one.id)
+        files.forget(self._state(target, at))
+
+    def _undone(self, target: Target, at: str, was: str) -> bool:
+        return [(one.id, one.online) for one in _members(target) if one.name == at] == [(was, True)]
+
+    def _newer(self, target: Target, at: str, was: str) -> list[Member]:
+        return [one for one in _members(target) if one.name == at and one.id != was]
+
+    def _state(self, target: Target, at: str) -> Path:
+        return reach.lab(target).root(at) / clients.STATE.lstrip("/")
+
+    def _while_stopped(self, target: Target, at: str, change: Callable[[Path], object]) -> None:
+        machine, service = control.machine(reach.lab(target), at), f"/run/service/{clients.PROGRAM}"
+        machine.run(["s6-svc", "-wd", "-d", service])
+        try:
+            change(self._state(target, at))
+        finally:
+            machine.run(["s6-svc", "-u", service])
+
+
+@dataclass(frozen=True, slots=True)
+class FullSegmentsInvited(_InTailnet, Change):
+    """Towards the DNS VIP, the host announces the TCP segments of Ethernet, as a container on a bridge does.
+
+    By itself it announces those of the tunnel, and no sender ever exceeds its MTU.
+    """
+
+    def _read(self, target: Target, at: str) -> bool:
+        return "advmss" in reach.within(target, at, "ip", "route", "show", *self._route(target))
+
+    def _alter(self, _target: Target, _at: str, _was: object) -> bool:
+        return True
+
+    def _write(self, target: Target, at: str, value: Any) -> None:
+        if value != self._read(target, at):
+            words = ("add" if value else "del", *self._route(target), "advmss", "1460")
+            reach.within(target, at, "ip", "route", *words)
+
+    def _route(self, target: Target) -> tuple[str, ...]:
+        return (f"{target.inventory.vips.dns}/32", "dev", clients.INTERFACE, "table", "52")
+
+
+@dataclass(frozen=True, slots=True)
+class Certificate:
+    """For `files.FileMade`: a certificate for the control server's key that is valid for so long from now."""
+
+    valid: timedelta
+
+    def __call__(self, target: Target, file: Path) -> None:
+        """Replace the certificate in this file."""
+        authority = control.files(reach.lab(target).state)[AUTHORITY]
+        old = x509.load_pem_x509_certificate(file.read_bytes())
+        key, signer = (private_key(one.with_suffix(".key").read_bytes()) for one in (file, authority))
+        if not (
+            isinstance(key, ec.EllipticCurvePrivateKey) and isinstance(signer, ec.EllipticCurvePrivateKey)
+        ):
+            raise OSError(f"{file} is no certificate of the lab")
+        made = certificates.begun(old.subject, old.issuer, key, self.valid)
+        for extension in old.extensions:
+            made = made.add_extension(extension.value, extension.critical)
+        file.write_bytes(made.sign(signer, hashes.SHA256()).public_bytes(serialization.Encoding.PEM))
+
+
+def another_noise_key(_target: Target, file: Path) -> None:
+    """For `files.FileMade`: write a new key for the protocol between clients and the control server."""
+    file.write_text(f"privkey:{x25519.X25519PrivateKey.generate().private_bytes_raw().hex()}")

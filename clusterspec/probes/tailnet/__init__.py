@@ -1,0 +1,1 @@
+"""The tailnet, as its control server and the client on the VPS see it."""

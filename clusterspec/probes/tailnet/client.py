@@ -1,0 +1,107 @@
+"""Tailscale's client on a machine, by its command line. Each command takes 40 s at most."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from clusterspec.probes.jsonobjects import JsonObject, parsed, part
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Completed, Vantage
+
+RUNNING, NO_DAEMON = "Running", "NoDaemon"
+_NOT_CONNECTED = "failed to connect to local"
+_PONG = re.compile(r"(?m)^pong from .* via (\S+) in ")
+_SILENT = re.compile(r"timed out|no reply|no matching peer|node key has expired|is stopped|Logged out")
+
+
+@dataclass(frozen=True, slots=True)
+class Peer:
+    """Another node. routes: those for which the client sends to it."""
+
+    name: str
+    addresses: tuple[str, ...]
+    routes: tuple[str, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class Status:
+    """state: "Running", "Stopped", "NeedsLogin", "NoState" …, or `NO_DAEMON`. health: the client's own warnings."""
+
+    state: str
+    accepts_routes: bool = False
+    addresses: tuple[str, ...] = ()
+    peers: tuple[Peer, ...] = ()
+    health: tuple[str, ...] = ()
+
+    def router(self, route: str) -> Peer | None:
+        """Return the peer to which the client sends the packets of this route."""
+        return next((peer for peer in self.peers if route in peer.routes), None)
+
+
+@dataclass(frozen=True, slots=True)
+class Pong:
+    """A peer has answered. via: its address and port, or "DERP(region)"."""
+
+    via: str
+
+    @property
+    def direct(self) -> bool:
+        """Whether no relay is in between."""
+        return not self.via.startswith(("DERP(", "peer-relay("))
+
+
+@dataclass(frozen=True, slots=True)
+class Client:
+    """The client that `command` runs at a vantage point."""
+
+    vantage: Vantage
+    command: Sequence[str] = ("tailscale",)
+
+    def status(self) -> Status:
+        """Return its state. Raises CannotObserve if the command prints something else."""
+        done = self._run("status", "--json")
+        if done.returncode and _NOT_CONNECTED in done.stderr:
+            return Status(NO_DAEMON, health=(done.stderr.strip(),))
+        found = self._json(done, "BackendState")
+        peers = (
+            Peer(one["HostName"], tuple(one.get("TailscaleIPs") or ()), tuple(one.get("PrimaryRoutes") or ()))
+            for one in part(found, "Peer").values()
+        )
+        return Status(
+            state=found["BackendState"],
+            accepts_routes=self.preference("RouteAll") is True,
+            addresses=tuple(found.get("TailscaleIPs") or ()),
+            peers=tuple(sorted(peers, key=lambda one: (one.name, one.addresses))),
+            health=tuple(found.get("Health") or ()),
+        )
+
+    def preference(self, name: str) -> object:
+        """Return one of its preferences, such as "AdvertiseRoutes". Raises as `status`."""
+        return self._json(self._run("debug", "prefs"), name)[name]
+
+    def ping(self, address: str, count: int = 3) -> Pong | None:
+        """Return the best path of so many pings, which no policy of the tailnet stops; None without an answer."""
+        done = self._run("ping", f"--c={count}", "--timeout=2s", address)
+        if paths := _PONG.findall(done.stdout):
+            return Pong(paths[-1])
+        if _SILENT.search(done.stdout + done.stderr):
+            return None
+        raise CannotObserve(f"a ping of {address}", self.vantage.name, str(done))
+
+    def set(self, *flags: str) -> None:
+        """Change preferences. Raises OSError."""
+        if (done := self._run("set", *flags)).returncode:
+            raise OSError(str(done))
+
+    def _run(self, *words: str) -> Completed:
+        return self.vantage.run([*self.command, *words], timeout=40.0)
+
+    def _json(self, done: Completed, key: str) -> JsonObject:
+        found = parsed(done.stdout.encode())
+        if found is None or key not in found:
+            # Without the output: it may have a link by which anybody could register this machine.
+            why = done.stderr.strip() or f"it prints no {key}"
+            raise CannotObserve(f"`{' '.join(done.argv)}`", self.vantage.name, why)
+        return found

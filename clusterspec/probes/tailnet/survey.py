@@ -1,0 +1,133 @@
+"""Observe a tailnet and judge it. Each check returns its findings."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass
+from datetime import UTC, datetime
+
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.network import tcp
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.tailnet import rules
+from clusterspec.probes.tailnet.client import Client, Pong
+from clusterspec.probes.tailnet.headscale import Headscale, Member
+from clusterspec.probes.tailnet.rules import Plan
+from clusterspec.probes.vantage import Vantage
+
+Findings = tuple[Finding, ...]
+Place = tuple[str, int]
+"""An address and a TCP port."""
+_CONNECT = 2.0
+_PATIENT = 12
+"""Pings, a second apart: a client tries the direct paths again every 5 s."""
+
+
+@dataclass(frozen=True, slots=True)
+class Survey:
+    """A tailnet, by its control server and the client of the VPS. Every check raises CannotObserve as these do."""
+
+    plan: Plan
+    control: Headscale
+    vps: Client
+
+    def membership(self) -> Findings:
+        """Each machine has exactly one node."""
+        return self._of_members(lambda found: rules.of_membership(self.plan, found))
+
+    def connections(self) -> Findings:
+        """Each machine is connected to the control server."""
+        return self._of_members(lambda found: rules.of_connections(self.plan, found, self.vps.status()))
+
+    def routers(self) -> Findings:
+        """The route is advertised by the routers only, and approved."""
+        return self._of_members(lambda found: rules.of_routers(self.plan, found))
+
+    def holder(self) -> Findings:
+        """A working node serves the route."""
+        return self._of_members(lambda found: rules.of_holder(self.plan, found, datetime.now(UTC)))
+
+    def keys(self) -> Findings:
+        """No key ends soon."""
+        key = self.control.own_key()
+        if isinstance(key, NetworkFailure):
+            return (rules.unreachable(key),)
+        return self._of_members(lambda found: rules.of_keys(self.plan, found, key, datetime.now(UTC)))
+
+    def certificate(self) -> Findings:
+        """The certificate of the control server is trusted, and does not end soon."""
+        return tuple(rules.of_certificate(self.plan, self.control.certificate(), datetime.now(UTC)))
+
+    def acceptance(self) -> Findings:
+        """The VPS has the route. This does not need the control server."""
+        return tuple(rules.of_vps(self.plan, self.vps.status()))
+
+    def paths(self) -> Findings:
+        """The VPS has a direct path to each router."""
+        return self._of_members(self._paths)
+
+    def forwarding(self, places: Iterable[Place], *, all_of_them: bool = True) -> Findings:
+        """The VPS connects to all these places, or to one. This does not need the control server."""
+        places = tuple(places)
+        failed = _failures(self.vps.vantage, places)
+        if not failed or (not all_of_them and len(failed) < len(places)):
+            return ()
+        status = self.vps.status()
+        router = status.router(self.plan.route)
+        if (own := tuple(rules.of_vps(self.plan, status))) or router is None:
+            return own
+        return tuple(rules.of_forwarding(router.name, self.vps.ping(router.addresses[0]), failed))
+
+    def failover(self, lost: str, places: Iterable[Place]) -> Findings:
+        """Another router than this one serves the route, and the VPS connects through it to one of these places."""
+        return (
+            self._of_members(lambda found: rules.of_successor(self.plan, found, lost, datetime.now(UTC)))
+            or tuple(rules.of_vps(self.plan, self.vps.status(), lost))
+            # A VIP that the lost node held moves in its own time.
+            or self.forwarding(places, all_of_them=False)
+        )
+
+    def without_control(self, places: Iterable[Place]) -> Findings:
+        """As `forwarding`, while the control server is down: a router that is then silent had needed its relay."""
+        return tuple(map(rules.needs_control, self.forwarding(places)))
+
+    def whole(self) -> Findings:
+        """All machines are connected, and the VPS has the route; the findings of the first check that has any."""
+        return self.connections() or self.routers() or self.holder() or self.acceptance()
+
+    def _paths(self, members: tuple[Member, ...]) -> Iterable[Finding]:
+        current = self.plan.current(members)
+        return rules.of_paths(
+            {
+                name: self._best_path(current[name].addresses[0]) if name in current else None
+                for name in self.plan.routers
+            }
+        )
+
+    def _best_path(self, address: str) -> Pong | None:
+        """The first packets to an idle peer are always relayed, while both look for a way through the NAT."""
+        first = self.vps.ping(address)
+        return first if first is None or first.direct else self.vps.ping(address, _PATIENT)
+
+    def _of_members(self, rule: Callable[[tuple[Member, ...]], Iterable[Finding]]) -> Findings:
+        found = self.control.members()
+        return (rules.unreachable(found),) if isinstance(found, NetworkFailure) else tuple(rule(found))
+
+
+def answering(home: Vantage, places: Iterable[Place]) -> tuple[Place, ...]:
+    """Return the places that accept a connection from the nodes' network. Raises CannotObserve if none does."""
+    places = tuple(places)
+    failed = _failures(home, places)
+    if found := tuple(place for place in places if _named(place) not in failed):
+        return found
+    said = "; ".join(f"{place}: {why}" for place, why in failed.items())
+    raise CannotObserve("what the tailnet forwards", home.name, f"no VIP answers without it: {said}")
+
+
+def _failures(vantage: Vantage, places: Iterable[Place]) -> Mapping[str, NetworkFailure]:
+    tried = {_named(place): tcp.connect(vantage, *place, _CONNECT) for place in places}
+    return {name: outcome for name, outcome in tried.items() if isinstance(outcome, NetworkFailure)}
+
+
+def _named(place: Place) -> str:
+    return f"{place[0]}:{place[1]}"

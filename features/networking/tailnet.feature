@@ -1,0 +1,45 @@
+@conformance @readonly
+@needs:tailnet @needs:nodes @needs:routes @needs:vantages.vps.tailnet_address
+Feature: The tailnet carries the route to the VIPs
+  Every control-plane node advertises the route; the control server lets one of them serve it.
+
+  When this fails, public websites are down, or will be after the next restart of a node.
+  Not covered: what the tailnet's policy forbids, the owner's other devices, Tailscale's own control server.
+
+  @id:tailnet-one-node-per-machine @needs:credentials.headscale-api
+  Scenario: The tailnet has one node for each machine
+    Then the control server knows each machine exactly once
+
+  @id:tailnet-nodes-connected @needs:credentials.headscale-api
+  Scenario: Every machine is connected to the control server
+    Then the control server lists each machine as online
+
+  @id:tailnet-route-approved @needs:credentials.headscale-api
+  Scenario: Every control-plane node can serve the route
+    Then the control-plane nodes, and no others, advertise the route and have it approved
+
+  @id:tailnet-route-served @needs:credentials.headscale-api
+  Scenario: A working node serves the route
+    Then the node that serves the route is online, and its key is valid
+
+  @id:tailnet-route-accepted
+  Scenario: The VPS accepts the route
+    Then the client of the VPS runs, accepts routes, and has a peer for the route
+
+  @id:tailnet-route-forwards
+  @needs:vips.api @needs:vips.dns @needs:vips.ingress
+  Scenario: The router forwards the connections of the VPS
+    Given the VIPs that accept a connection from the operator's workstation
+    Then each of them accepts a connection from the VPS
+
+  @id:tailnet-paths-direct @needs:credentials.headscale-api @needs:tailnet.direct
+  Scenario: The VPS reaches the routers without a relay
+    Then every control-plane node answers a ping of the VPS on a direct path
+
+  @id:tailnet-keys-valid @needs:credentials.headscale-api
+  Scenario: No key ends soon
+    Then the keys of the machines, and the key for the API, are valid for the planned days
+
+  @id:tailnet-certificate-valid
+  Scenario: The certificate of the control server does not end soon
+    Then the VPS trusts the certificate of the control server, which is valid for the planned days

@@ -1,0 +1,11 @@
+@conformance
+@needs:tailnet @needs:nodes @needs:probe @needs:vips.api @needs:vips.dns @needs:vips.ingress
+Feature: Nodes reach their own network without the tailnet
+  The advertised route is a part of the nodes' network. A node that accepts it sends to its neighbours through the tunnel.
+
+  When this fails, a node's way to the API depends on the tailnet, and answers take another path than requests.
+  Not covered: other addresses of the route than the VIPs.
+
+  @id:nodes-reach-vips-directly
+  Scenario: No node routes a VIP through the tailnet
+    Then no node's route to a VIP uses Tailscale's interface

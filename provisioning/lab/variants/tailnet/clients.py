@@ -1,0 +1,80 @@
+"""tailscaled on the control-plane nodes, which advertise the route, and on the VPS, which accepts it."""
+
+from __future__ import annotations
+
+import json
+from typing import TYPE_CHECKING
+
+from clusterspec.inventory.tailnet import AUTHORITY
+from clusterspec.probes.tailnet.client import NO_DAEMON, Client
+from clusterspec.probes.waiting import eventually
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.variants.tailnet import control
+
+if TYPE_CHECKING:
+    from clusterspec.provisioning.lab.lab import Lab
+
+PROGRAM, INTERFACE, PORT = "tailscaled", "tailscale0", 41641
+STATE = "/var/lib/tailscale/tailscaled.state"
+_ROOTS, _KEY = "/etc/tailscale/ca.crt", "/run/tailscale.key"
+
+
+def client(lab: Lab, host: str) -> Client:
+    """Return the client of a machine."""
+    return Client(control.machine(lab, host), control.settings(lab).client)
+
+
+def start(lab: Lab) -> None:
+    """Declare the daemons, and join the machines that Headscale does not know."""
+    hosts = [host.name for host in lab.controlplanes]
+    # Headscale gives out its addresses in order, and the inventory has that of the VPS.
+    hosts.insert(int(lab.inventory.lab.vps_tailnet) - int(control.ADDRESSES[1]), control.HOST)
+    roots = {_ROOTS: control.files(lab.state)[AUTHORITY].read_text()}
+    # Without /var/run, the daemon would put its socket into its working folder, where no client looks.
+    serve = f"mkdir -p /var/run && exec {PROGRAM} --state={STATE} --tun={INTERFACE} --port={PORT}"
+    for host in hosts:
+        lab.serve(host, PROGRAM, "/bin/sh", "-c", serve, files=roots, SSL_CERT_FILE=_ROOTS)
+    known = {one["name"] for one in json.loads(control.headscale(lab, "nodes", "list")) or ()}
+    for host in hosts:
+        if host not in known:
+            join(lab, host)
+
+
+def join(lab: Lab, host: str) -> None:
+    """Log a machine in with a new key for one use, which is on no command line. Raises OSError."""
+    own, router = client(lab, host), host != control.HOST
+    eventually(
+        own.status,
+        lambda status: status.state != NO_DAEMON,
+        expected=f"{PROGRAM} of {host} answers",
+        timeouts=control.STARTS,
+    )
+    (user,) = json.loads(control.headscale(lab, "users", "list"))
+    tags = (f"--tags={control.TAG}",) if router else ()
+    made = json.loads(control.headscale(lab, "preauthkeys", "create", f"--user={user['id']}", *tags))
+    flags = (
+        *("--reset", "--force-reauth", "--timeout=60s", f"--auth-key=file:{_KEY}"),
+        *(f"--login-server={control.settings(lab).control}", "--accept-dns=false"),
+        f"--advertise-routes={lab.inventory.routes.advertised}" if router else "--accept-routes",
+    )
+    file = lab.write(host, _KEY, made["key"], mode=0o600)
+    try:
+        done = own.vantage.run([*own.command, "up", *flags], timeout=70)
+    finally:
+        file.unlink()
+    if done.returncode:
+        raise OSError(f"{host} cannot join the tailnet: {done}")
+
+
+UNIT: Unit[Lab] = Unit(
+    name="tailscaled",
+    layer=Layer.INFRASTRUCTURE,
+    needs=("headscale",),
+    start=start,
+    gate=Gate(
+        observe=lambda lab: control.survey(lab).whole(),
+        expected="every machine is in the tailnet, and the VPS has the route",
+        timeouts="tailnet",
+    ),
+)

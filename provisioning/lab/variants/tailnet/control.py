@@ -1,0 +1,108 @@
+"""Headscale on the VPS, with its relay, one user, and a key for its API."""
+
+from __future__ import annotations
+
+import json
+from ipaddress import IPv4Network
+from pathlib import Path
+from typing import TYPE_CHECKING
+from urllib.parse import urlsplit
+
+from clusterspec.inventory.tailnet import API_KEY, AUTHORITY, Tailnet
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.vantage import NamespaceVantage
+from clusterspec.probes.waiting import Timeouts, eventually
+from clusterspec.probes.web import http
+from clusterspec.provisioning import tailnet
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab import certificates, network
+from clusterspec.provisioning.lab.lab import needed
+
+if TYPE_CHECKING:
+    from clusterspec.probes.tailnet.survey import Survey
+    from clusterspec.provisioning.lab.lab import Lab
+
+HOST, PROGRAM = "vps", "headscale"
+USER, TAG = "owner", "tag:cluster-router"
+ADDRESSES = IPv4Network("100.64.0.0/10")
+STARTS = Timeouts(within=60.0, every=0.5)
+
+
+def files(state: Path) -> dict[str, Path]:
+    """Return the files of the credentials of the lab with this folder."""
+    return {API_KEY: state / "tailnet/api.key", AUTHORITY: state / "tailnet/ca.crt"}
+
+
+def settings(lab: Lab) -> Tailnet:
+    """Return the section `[tailnet]`."""
+    return needed(lab.inventory.tailnet, "tailnet")
+
+
+def machine(lab: Lab, host: str) -> NamespaceVantage:
+    """Return the vantage point whose programs run on a machine."""
+    resolvers = (str(lab.inventory.lab.resolver),)
+    return NamespaceVantage(host, network.namespace(lab.name, host), resolvers, whole=True)
+
+
+def survey(lab: Lab) -> Survey:
+    """Return the lab's tailnet."""
+    return tailnet.survey(lab.inventory, machine(lab, HOST), files(lab.state).__getitem__)
+
+
+def headscale(lab: Lab, *words: str) -> str:
+    """Run Headscale's command line on the VPS; return its JSON, which may have a key. Raises OSError without it."""
+    done = machine(lab, HOST).run([f"/opt/clusterspec/bin/{PROGRAM}", *words, "--output=json"], timeout=60)
+    if done.returncode:
+        raise OSError(f"`{PROGRAM} {' '.join(words)}` ended with {done.returncode}: {done.stderr.strip()}")
+    return done.stdout
+
+
+def start(lab: Lab) -> None:
+    """Declare the server; create the user and the API key unless they exist."""
+    url, (key, ca) = urlsplit(settings(lab).control), files(lab.state).values()
+    own, name = ca.with_name("control.crt"), url.hostname or ""
+    certificates.authority(ca, "the lab's authority for the tailnet")
+    if not own.exists():
+        certificates.sign(ca, own, name, serves=(name,))
+    values = {"url": url.geturl(), "port": url.port, "addresses": ADDRESSES, "user": USER, "tag": TAG}
+    lab.serve(
+        HOST,
+        PROGRAM,
+        "/bin/sh",
+        "-c",
+        f"mkdir -p /var/lib/headscale && exec {PROGRAM} serve",
+        files={
+            "/etc/headscale/config.yaml": lab.render("tailnet/headscale.yaml", **values),
+            "/etc/headscale/policy.json": lab.render("tailnet/policy.json", **values),
+            **{f"/etc/headscale/tls{end}": own.with_suffix(end).read_text() for end in (".crt", ".key")},
+        },
+    )
+    eventually(
+        lambda: http.get(lab.vantage(HOST), f"{url.geturl()}/health", verify=ca, timeout=3.0),
+        lambda answer: isinstance(answer, http.Response),
+        expected="Headscale listens",
+        timeouts=STARTS,
+    )
+    if not json.loads(headscale(lab, "users", "list")):
+        headscale(lab, "users", "create", USER)
+        key.unlink(missing_ok=True)  # a new database knows no key
+    if not key.exists():
+        unfinished = key.with_suffix(".unfinished")
+        unfinished.touch(mode=0o600)
+        unfinished.write_text(json.loads(headscale(lab, "apikeys", "create", "--expiration=365d")))
+        unfinished.rename(key)
+
+
+UNIT: Unit[Lab] = Unit(
+    name="headscale",
+    layer=Layer.INFRASTRUCTURE,
+    needs=("machines", "parent_zone", "public_resolver"),
+    start=start,
+    gate=Gate(
+        observe=lambda lab: survey(lab).control.own_key(),
+        until=lambda found: not isinstance(found, NetworkFailure),
+        expected="Headscale accepts the API key",
+        timeouts="tailnet",
+    ),
+)

@@ -1,0 +1,45 @@
+"""The tailnet of an inventory, for scenarios, faults and the lab's gates."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import cache
+from pathlib import Path
+
+from clusterspec.inventory import Inventory, Planned
+from clusterspec.inventory.tailnet import API_KEY, AUTHORITY
+from clusterspec.probes.tailnet.client import Client
+from clusterspec.probes.tailnet.headscale import Headscale
+from clusterspec.probes.tailnet.rules import Plan
+from clusterspec.probes.tailnet.survey import Place, Survey
+from clusterspec.probes.vantage import Vantage
+from clusterspec.provisioning.secret import Secret
+
+
+def survey(inventory: Inventory, vps: Vantage, credential: Callable[[str], Path]) -> Survey:
+    """Return the tailnet as the VPS sees it. credential: returns the file of one. Raises LeftOut."""
+    planned = Planned.of(inventory)
+    tailnet = planned.tailnet
+    plan = Plan(
+        route=str(planned.routes.advertised),
+        routers=tuple(node.name for node in planned.controlplanes),
+        others=tuple(node.name for node in planned.workers) if tailnet.workers else (),
+        vps=planned.address_of("vps", "tailnet_address"),
+        days_left=tailnet.days_left,
+    )
+
+    # Read at the first request: what only asks the VPS' client needs no key.
+    @cache
+    def key() -> Secret:
+        return Secret(API_KEY, credential(API_KEY).read_text().strip())
+
+    ca = credential(AUTHORITY) if AUTHORITY in planned.credentials else None
+    return Survey(
+        plan, Headscale(vps, tailnet.control, lambda: key().reveal(), ca), Client(vps, tailnet.client)
+    )
+
+
+def vips(inventory: Inventory) -> tuple[Place, ...]:
+    """Return the three VIPs with their ports. Raises LeftOut."""
+    planned = Planned.of(inventory).vips
+    return ((str(planned.api), 6443), (str(planned.ingress), 443), (str(planned.dns), 53))

@@ -1,0 +1,61 @@
+"""The tailnet carries the route to the VIPs."""
+
+from __future__ import annotations
+
+from pytest_bdd import given, scenarios, then
+
+from clusterspec.probes.tailnet.survey import Place, Survey, answering
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.vocabulary.record import Recorder, no_findings
+
+scenarios("networking/tailnet.feature")
+
+
+@then("the control server knows each machine exactly once")
+def one_node_per_machine(tailnet: Survey, vps: Vantage, record: Recorder) -> None:
+    no_findings(record("what is wrong with the nodes", tailnet.membership(), vps))
+
+
+@then("the control server lists each machine as online")
+def machines_are_online(tailnet: Survey, vps: Vantage, record: Recorder) -> None:
+    no_findings(record("what is wrong with the connections", tailnet.connections(), vps))
+
+
+@then("the control-plane nodes, and no others, advertise the route and have it approved")
+def route_is_approved(tailnet: Survey, vps: Vantage, record: Recorder) -> None:
+    no_findings(record("what is wrong with the routers", tailnet.routers(), vps))
+
+
+@then("the node that serves the route is online, and its key is valid")
+def route_is_served(tailnet: Survey, vps: Vantage, record: Recorder) -> None:
+    no_findings(record("what is wrong with the serving router", tailnet.holder(), vps))
+
+
+@then("the client of the VPS runs, accepts routes, and has a peer for the route")
+def route_is_accepted(tailnet: Survey, vps: Vantage, record: Recorder) -> None:
+    no_findings(record("what is wrong with the client", tailnet.acceptance(), vps))
+
+
+@given("the VIPs that accept a connection from the operator's workstation", target_fixture="open_vips")
+def vips_at_home(workstation: Vantage, vip_ports: tuple[Place, ...], record: Recorder) -> tuple[Place, ...]:
+    return record("the VIPs that answer", answering(workstation, vip_ports))
+
+
+@then("each of them accepts a connection from the VPS")
+def router_forwards(tailnet: Survey, open_vips: tuple[Place, ...], vps: Vantage, record: Recorder) -> None:
+    no_findings(record("why connections fail", tailnet.forwarding(open_vips), vps))
+
+
+@then("every control-plane node answers a ping of the VPS on a direct path")
+def paths_are_direct(tailnet: Survey, vps: Vantage, record: Recorder) -> None:
+    no_findings(record("what is wrong with the paths", tailnet.paths(), vps))
+
+
+@then("the keys of the machines, and the key for the API, are valid for the planned days")
+def keys_are_valid(tailnet: Survey, vps: Vantage, record: Recorder) -> None:
+    no_findings(record("the keys that end soon", tailnet.keys(), vps))
+
+
+@then("the VPS trusts the certificate of the control server, which is valid for the planned days")
+def certificate_is_valid(tailnet: Survey, vps: Vantage, record: Recorder) -> None:
+    no_findings(record("what is wrong with the certificate", tailnet.certificate(), vps))

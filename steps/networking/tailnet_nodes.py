@@ -1,0 +1,21 @@
+"""Nodes reach their own network without the tailnet."""
+
+from __future__ import annotations
+
+from pytest_bdd import scenarios, then
+
+from clusterspec.inventory import Planned
+from clusterspec.probes.network import routes
+from clusterspec.probes.tailnet import rules
+from clusterspec.probes.tailnet.survey import Place
+from clusterspec.steps.vocabulary.record import Recorder, no_findings
+from clusterspec.steps.wiring import At
+
+scenarios("networking/tailnet_nodes.feature")
+
+
+@then("no node's route to a VIP uses Tailscale's interface")
+def vips_are_near(at_node: At, inventory: Planned, vip_ports: tuple[Place, ...], record: Recorder) -> None:
+    found = {node.name: routes.hops(at_node(node.name), dict(vip_ports)) for node in inventory.nodes}
+    record("the routes of the nodes to the VIPs", found)
+    no_findings(one for name, hops in found.items() for one in rules.of_own_routes(name, hops))

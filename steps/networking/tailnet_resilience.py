@@ -1,0 +1,111 @@
+"""The route survives the loss of a router and of the control server."""
+
+from __future__ import annotations
+
+import time
+from dataclasses import dataclass
+from operator import not_
+
+import pytest
+from pytest_bdd import given, parsers, scenarios, then, when
+
+from clusterspec.inventory import Node, Planned
+from clusterspec.probes.tailnet.survey import Place, Survey
+from clusterspec.probes.waiting import Timeouts
+from clusterspec.steps.vocabulary.change import Breaking
+from clusterspec.steps.vocabulary.power import switch
+from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.wiring import Power, Wait
+
+scenarios("networking/tailnet_resilience.feature")
+
+WITHDRAWN, STOPPED = "route_not_approved", "control_server_stopped"
+"""Faults of the catalogue."""
+SETTLES = Timeouts(within=120.0, every=1.0, hold=2.0)
+"""A client waits up to 30 s between its attempts to connect."""
+
+
+@dataclass(frozen=True, slots=True)
+class Loss:
+    """A router, and when it was lost, by `time.monotonic`."""
+
+    router: Node
+    at: float
+
+
+@pytest.fixture
+def serving_router(tailnet: Survey, inventory: Planned, record: Recorder) -> Node:
+    """The node to which the VPS sends."""
+    peer = record("the serving router", tailnet.vps.status().router(tailnet.plan.route), tailnet.vps.vantage)
+    found = [node for node in inventory.controlplanes if peer and node.name == peer.name]
+    assert found, f"no control-plane node serves the route, but {peer}"
+    return found[0]
+
+
+@given("every machine is in the tailnet, and the VPS reaches all VIPs")
+@then("every machine is in the tailnet again, and the VPS reaches all VIPs")
+def tailnet_works(eventually: Wait, tailnet: Survey, vip_ports: tuple[Place, ...]) -> None:
+    eventually(
+        lambda: tailnet.connections() or tailnet.holder() or tailnet.forwarding(vip_ports),
+        not_,
+        expected="every machine is in the tailnet, and the VPS reaches all VIPs",
+        timeouts=SETTLES,
+        vantage=tailnet.vps.vantage.name,
+    )
+
+
+@when("the approval of the serving router is withdrawn", target_fixture="loss")
+def withdraw(breaking: Breaking, serving_router: Node) -> Loss:
+    breaking.inject(WITHDRAWN)
+    return Loss(serving_router, time.monotonic())
+
+
+@when("the serving router is powered off", target_fixture="loss")
+def router_off(power: Power, serving_router: Node) -> Loss:
+    switch(power, (serving_router,), "off")
+    return Loss(serving_router, time.monotonic())
+
+
+@when("the router is powered on again")
+def router_on(power: Power, loss: Loss) -> None:
+    switch(power, (loss.router,), "on")
+
+
+@then("the VPS reaches a VIP through another router in time")
+def route_fails_over(
+    eventually: Wait,
+    tailnet: Survey,
+    inventory: Planned,
+    vip_ports: tuple[Place, ...],
+    loss: Loss,
+    record: Recorder,
+) -> None:
+    eventually(
+        lambda: tailnet.failover(loss.router.name, vip_ports),
+        not_,
+        expected=f"the VPS reaches a VIP through another router than {loss.router.name}",
+        timeouts=Timeouts(within=inventory.tailnet.failover, every=0.5),
+        vantage=tailnet.vps.vantage.name,
+    )
+    record("the seconds of the failover", round(time.monotonic() - loss.at, 1), tailnet.vps.vantage)
+
+
+@when("the control server is stopped")
+def stop_control(breaking: Breaking) -> None:
+    breaking.inject(STOPPED)
+
+
+@then(parsers.parse("the VPS reaches all VIPs for {seconds:d} s"))
+def traffic_goes_on(holds: Wait, tailnet: Survey, vip_ports: tuple[Place, ...], seconds: int) -> None:
+    holds(
+        lambda: tailnet.without_control(vip_ports),
+        not_,
+        expected="the VPS reaches all VIPs",
+        timeouts=Timeouts(within=2 * seconds, every=1.0, hold=seconds),
+        vantage=tailnet.vps.vantage.name,
+    )
+
+
+@when("the control server is started again")
+def start_control(breaking: Breaking) -> None:
+    breaking.revert()

@@ -1,0 +1,118 @@
+"""The faults of a tailnet that need no lab change only what they should, and restore it."""
+
+import json
+from dataclasses import dataclass, field, replace
+from typing import Any
+
+import pytest
+
+from clusterspec.faults.fault import discover
+from clusterspec.faults.kinds import tailnet
+from clusterspec.inventory import Capabilities, Credential, Vps, needs
+from clusterspec.inventory.tailnet import API_KEY, Tailnet
+from clusterspec.probes.outcomes import Refused
+from clusterspec.probes.tailnet.headscale import Headscale, Member
+from clusterspec.probes.vantage import Completed
+from tests.unit.faults.made import target
+
+ROUTE, OTHER = "10.0.3.0/27", "192.0.2.0/24"
+FAULTS = discover()
+
+
+@dataclass
+class Live:
+    """A VPS with systemd, and the control server on it. The second router serves the route."""
+
+    state: dict[str, Any] = field(
+        default_factory=lambda: {
+            "accepts": True,
+            "runs": True,
+            "0": [ROUTE],
+            "1": [ROUTE, OTHER],
+            "2": [ROUTE],
+        }
+    )
+    name = "the VPS"
+
+    def run(self, argv, **_options):
+        printed = {}
+        match list(argv):
+            case ["sudo", "tailscale", "status", "--json"]:
+                peer = {"HostName": "controlplane1", "PrimaryRoutes": [ROUTE]}
+                printed = {"BackendState": "Running", "Peer": {"key": peer}}
+            case ["sudo", "tailscale", "debug", "prefs"]:
+                printed = {"RouteAll": self.state["accepts"]}
+            case ["sudo", "tailscale", "set", ("--accept-routes=true" | "--accept-routes=false") as flag]:
+                self.state["accepts"] = flag.endswith("true")
+            case ["systemctl", ("start" | "stop") as verb, "headscale"]:
+                self.state["runs"] = verb == "start"
+            case _:
+                pytest.fail(f"unexpected: {argv}")
+        return Completed(tuple(argv), 0, json.dumps(printed), "")
+
+    def members(self):
+        found = (Member(n, f"controlplane{n}", "", (), online=True, approved=self.state[n]) for n in "012")
+        return tuple(found) if self.state["runs"] else Refused()
+
+
+@pytest.fixture
+def live(monkeypatch):
+    made = Live()
+    monkeypatch.setattr(Headscale, "members", lambda _self: made.members())
+    monkeypatch.setattr(Headscale, "approve", lambda _self, node, routes: made.state.update({node: routes}))
+    return made
+
+
+def owners(live, service: str | None = "headscale"):
+    inventory = replace(
+        target().inventory,
+        tailnet=Tailnet("https://control.example", ("sudo", "tailscale"), service),
+        vps=Vps("systemd"),
+        credentials={API_KEY: Credential(environment="KEY")},
+        capabilities=Capabilities(),
+    )
+    return replace(target(), provider="existing", inventory=inventory, vantages={"vps": live})
+
+
+@pytest.mark.parametrize(
+    ("slug", "changed"),
+    [
+        ("routes_not_accepted", {"accepts": False}),
+        ("route_not_approved", {"1": [OTHER]}),
+        ("standbys_not_approved", {"0": [], "2": []}),
+        ("control_server_stopped", {"runs": False}),
+    ],
+)
+def test_a_fault_of_a_live_tailnet_is_restored_from_its_memo(live, slug, changed):
+    kind, cluster, was = FAULTS[slug].kind, owners(live), dict(live.state)
+    assert kind.available(cluster) is None
+    memo = json.loads(json.dumps(kind.before(cluster)))
+    assert live.state == was
+    for _ in range(2):
+        kind.inject(cluster, memo)
+        assert (live.state, kind.reverted(cluster, memo)) == (was | changed, False)
+    with pytest.raises(LookupError, match=r"would change|down already"):
+        kind.before(cluster)
+    for _ in range(2):
+        kind.revert(cluster, memo)
+        assert (live.state, kind.reverted(cluster, memo)) == (was, True)
+
+
+def test_the_control_server_is_stopped_only_if_the_inventory_names_its_service(live):
+    assert "tailnet.service" in str(tailnet.ControlStopped().available(owners(live, None)))
+
+
+@pytest.mark.parametrize("slug", ["router_key_expired", "router_joined_twice", "own_route_accepted"])
+def test_what_only_a_lab_can_restore_is_refused_elsewhere(live, slug):
+    assert FAULTS[slug].kind.available(owners(live)) == "its machines are not a lab of this machine"
+    assert "[tailnet]" in str(FAULTS[slug].kind.available(target()))
+
+
+def test_the_route_can_be_taken_away_in_a_lab_or_with_a_tailnet(live):
+    inventory = owners(live).inventory
+    assert (
+        needs.lacking(inventory, ["route-switch"])
+        == needs.lacking(target().inventory, ["route-switch"])
+        == ""
+    )
+    assert "[tailnet]" in needs.lacking(replace(inventory, tailnet=None), ["route-switch"])

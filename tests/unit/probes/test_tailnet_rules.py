@@ -1,0 +1,193 @@
+"""Each rule about a tailnet names the object and the reason, and spares the healthy state that looks most like it."""
+
+from dataclasses import replace
+from datetime import UTC, datetime, timedelta
+
+import pytest
+
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.network.routes import Hop, NoRoute
+from clusterspec.probes.outcomes import Refused, TimedOut
+from clusterspec.probes.pki.tls import Handshake
+from clusterspec.probes.tailnet import rules
+from clusterspec.probes.tailnet.client import Peer, Pong, Status
+from clusterspec.probes.tailnet.headscale import ApiKey, Member
+
+NOW = datetime(2026, 1, 1, tzinfo=UTC)
+ROUTE = "10.0.3.0/27"
+PLAN = rules.Plan(ROUTE, ("a", "b"), ("w",), "100.64.0.3")
+A = Member(
+    "1", "a", "a", ("100.64.0.1",), online=True, advertised=(ROUTE,), approved=(ROUTE,), served=(ROUTE,)
+)
+B = Member("2", "b", "b", ("100.64.0.2",), online=True, advertised=(ROUTE,), approved=(ROUTE,))
+VPS = Member("3", "front", "front", ("100.64.0.3",), online=True)
+W = Member("4", "w", "w", ("100.64.0.4",), online=True)
+LAPTOP = Member("5", "laptop", "laptop", ("100.64.0.5",), online=False, expires=NOW - timedelta(days=1))
+ALL = (A, B, VPS, W, LAPTOP, replace(LAPTOP, id="6"))
+STATUS = Status(
+    "Running", accepts_routes=True, peers=(Peer("a", A.addresses, (ROUTE,)), Peer("b", B.addresses, ()))
+)
+KEY = ApiKey("1", None)
+CONTROL = "Tailnet control server"
+
+
+def named(findings):
+    return [f"{one.object.removeprefix('Tailnet node ')}: {one.reason}" for one in findings]
+
+
+def but(member, **changes):
+    return tuple(replace(one, **changes) if one is member else one for one in ALL)
+
+
+def without(member):
+    return tuple(one for one in ALL if one is not member)
+
+
+def test_the_other_devices_of_the_owner_do_not_count():
+    found = (
+        *rules.of_membership(PLAN, ALL),
+        *rules.of_connections(PLAN, ALL, STATUS),
+        *rules.of_routers(PLAN, ALL),
+        *rules.of_holder(PLAN, ALL, NOW),
+        *rules.of_keys(PLAN, ALL, KEY, NOW),
+        *rules.of_vps(PLAN, STATUS),
+    )
+    assert found == ()
+
+
+@pytest.mark.parametrize(("member", "machine"), [(B, "b"), (W, "w"), (VPS, "vps")])
+def test_a_machine_without_a_node_is_named(member, machine):
+    assert named(rules.of_membership(PLAN, without(member))) == [f"{machine}: NotJoined"]
+    assert named(rules.of_connections(PLAN, without(member), STATUS)) == [f"{machine}: NotJoined"]
+
+
+@pytest.mark.parametrize(("online", "stale"), [("2", "9"), ("9", "2")])
+def test_of_two_nodes_the_offline_one_is_to_be_removed_and_nothing_else_is_red(online, stale):
+    twins = (replace(B, id=name, online=name == online) for name in ("2", "9"))
+    members = (*without(B), *twins)
+    (found,) = rules.of_membership(PLAN, members)
+    assert named([found]) == ["b: DuplicateNode"]
+    assert f"--identifier {stale}" in found.remediation
+    assert (*rules.of_connections(PLAN, members, STATUS), *rules.of_routers(PLAN, members)) == ()
+
+
+def test_the_control_server_is_blamed_only_if_no_node_is_connected():
+    nobody = [replace(one, online=False) for one in ALL]
+    assert named(rules.of_connections(PLAN, but(W, online=False), STATUS)) == ["w: Offline"]
+    assert named(rules.of_connections(PLAN, nobody, STATUS)) == [f"{CONTROL}: NoNodeConnected"]
+    assert len(list(rules.of_connections(PLAN, nobody, Status("NoDaemon")))) == 4
+
+
+@pytest.mark.parametrize(
+    ("members", "expected"),
+    [
+        (without(B), ["b: NotJoined"]),
+        (but(B, advertised=("10.0.3.0/28",)), ["b: RouteNotAdvertised"]),
+        (but(B, approved=()), ["b: RouteNotApproved"]),
+        (but(W, advertised=(ROUTE,), approved=(ROUTE,)), ["w: ForeignRouter"]),
+        (but(LAPTOP, advertised=("10.0.3.2/32",), approved=("10.0.3.2/32",)), ["laptop: ForeignRouter"]),
+        (but(LAPTOP, advertised=("10.0.3.2/32",)), []),
+        (
+            but(
+                LAPTOP,
+                advertised=("0.0.0.0/0", "::/0", "fd00::/64"),
+                approved=("0.0.0.0/0", "::/0", "fd00::/64"),
+            ),
+            [],
+        ),
+    ],
+)
+def test_routers(members, expected):
+    assert named(rules.of_routers(PLAN, members)) == expected
+
+
+@pytest.mark.parametrize(
+    ("members", "expected"),
+    [
+        (but(A, served=()), [f"Tailnet route {ROUTE}: RouteNotServed"]),
+        (but(A, expires=NOW), ["a: KeyExpired"]),
+        (but(A, online=False), ["a: Offline"]),
+        (but(A, expires=NOW + timedelta(hours=1)), []),
+    ],
+)
+def test_the_serving_router(members, expected):
+    assert named(rules.of_holder(PLAN, members, NOW)) == expected
+
+
+def test_a_restart_of_headscale_is_advised_only_if_a_router_is_able():
+    (able,) = rules.of_holder(PLAN, but(A, served=()), NOW)
+    (unable,) = rules.of_holder(PLAN, [replace(one, served=(), online=False) for one in ALL], NOW)
+    assert (able.remediation, "Restart" in unable.remediation) == ("Restart Headscale.", False)
+
+
+@pytest.mark.parametrize(
+    ("members", "expected"),
+    [
+        (ALL, [f"{CONTROL}: LossUnnoticed"]),
+        ((replace(A, served=(), approved=()), replace(B, approved=())), ["b: RouteNotApproved"]),
+        ((replace(A, served=(), approved=()), B), [f"Tailnet route {ROUTE}: RouteNotServed"]),
+        ((replace(A, served=(), online=False), replace(B, served=(ROUTE,))), []),
+    ],
+)
+def test_the_successor_of_a_lost_router(members, expected):
+    assert named(rules.of_successor(PLAN, members, "a", NOW)) == expected
+
+
+@pytest.mark.parametrize(
+    ("status", "lost", "reason"),
+    [
+        (replace(STATUS, state="NeedsLogin"), "", "ClientNotRunning"),
+        (replace(STATUS, accepts_routes=False), "", "RoutesNotAccepted"),
+        (replace(STATUS, peers=STATUS.peers[1:]), "", "RouteNotReceived"),
+        (STATUS, "a", "RouteOutdated"),
+    ],
+)
+def test_the_client_of_the_vps(status, lost, reason):
+    assert named(rules.of_vps(PLAN, status, lost)) == [f"vps: {reason}"]
+
+
+def test_a_router_that_answers_pings_is_told_from_a_silent_one():
+    failed = {"10.0.3.2:443": TimedOut(2.0)}
+    (filtering,), (silent,) = (rules.of_forwarding("a", pong, failed) for pong in (Pong("DERP(lab)"), None))
+    assert named([filtering, silent]) == ["a: NotForwarded", "a: RouterSilent"]
+    assert named(map(rules.needs_control, (filtering, silent))) == ["a: NotForwarded", "vps: Relayed"]
+    assert list(rules.of_forwarding("a", None, {})) == []
+
+
+def test_the_vps_is_blamed_only_if_every_path_is_relayed():
+    direct, relayed = Pong("203.0.113.1:41641"), Pong("DERP(lab)")
+    assert named(rules.of_paths({"a": direct, "b": direct})) == []
+    assert named(rules.of_paths({"a": relayed, "b": relayed})) == ["vps: Relayed"]
+    assert named(rules.of_paths({"a": relayed, "b": None, "c": direct})) == ["a: Relayed", "b: RouterSilent"]
+
+
+def test_only_the_tunnel_is_a_wrong_way_to_a_vip():
+    near = {"10.0.3.1": Hop("lo", None), "10.0.3.2": Hop("eth0", None), "10.0.3.3": NoRoute("unreachable")}
+    assert named(rules.of_own_routes("a", near)) == []
+    far = {**near, "10.0.3.2": Hop("tailscale0", None)}
+    assert named(rules.of_own_routes("a", far)) == ["a: OwnNetworkThroughTunnel"]
+
+
+@pytest.mark.parametrize(("days", "reason"), [(0, "KeyExpired"), (29, "KeyExpiresSoon"), (30, "")])
+def test_keys(days, reason):
+    end = NOW + timedelta(days=days)
+    expected = [f"vps: {reason}", f"Tailnet API key 7: {reason}"] if reason else []
+    assert named(rules.of_keys(PLAN, but(VPS, expires=end), ApiKey("7", end), NOW)) == expected
+
+
+def shown(days, *, verified=True):
+    return Handshake((), "", "", (), NOW, NOW + timedelta(days=days), verified, "" if verified else "expired")
+
+
+@pytest.mark.parametrize(
+    ("seen", "reasons"),
+    [
+        (shown(30), []),
+        (shown(29), ["CertificateExpiresSoon"]),
+        (shown(-1, verified=False), ["CertificateNotTrusted"]),
+        (Refused(), ["ControlUnreachable"]),
+    ],
+)
+def test_the_certificate(seen, reasons):
+    found: list[Finding] = list(rules.of_certificate(PLAN, seen, NOW))
+    assert named(found) == [f"{CONTROL}: {reason}" for reason in reasons]
