@@ -7,7 +7,7 @@ from clusterspec.faults.kinds import cilium, kubernetes, network
 from clusterspec.faults.kinds.together import Together
 
 _WORKLOADS = f"/apis/apps/v1/namespaces/{cilium.NAMESPACE}"
-_ELSEWHERE = {"key": "kubernetes.io/hostname", "operator": "NotIn", "values": ["{node}"]}
+_ELSEWHERE = {"key": "kubernetes.io/hostname", "operator": "NotIn", "values": ["{name of last worker}"]}
 _REQUIRED = {
     "requiredDuringSchedulingIgnoredDuringExecution": {
         "nodeSelectorTerms": [{"matchExpressions": [_ELSEWHERE]}]
@@ -37,7 +37,6 @@ CILIUM_AGENT_MISSING = Fault(
                 "template": {"spec": {"affinity": {"nodeAffinity": _REQUIRED}}},
             }
         },
-        on="last worker",
     ),
     says="the DaemonSet of Cilium's agents leaves out the last worker",
     cause="NoAgent",
