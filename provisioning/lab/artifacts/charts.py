@@ -18,6 +18,20 @@ Files = Mapping[str, bytes]
 INDEX = "index.yaml"
 _UNUSED = ("ci", "tests")
 """Helm would store these folders with every revision of a release."""
+_OF_HELM = (
+    *(
+        "annotations",
+        "apiVersion",
+        "appVersion",
+        "condition",
+        "dependencies",
+        "deprecated",
+        "description",
+        "home",
+    ),
+    *("icon", "keywords", "kubeVersion", "maintainers", "name", "sources", "tags", "type", "version"),
+)
+"""The keys of a chart that an index may have. Helm and Flux refuse an index with another, as Cilium's `links`."""
 
 
 def read(chart: Chart, source: Path, version: str) -> Files:
@@ -44,7 +58,8 @@ def publish(charts: Iterable[Files], folder: Path) -> None:
         about = yaml.safe_load(files["Chart.yaml"])
         name, archive = f"{about['name']}-{about['version']}.tgz", _packed(about["name"], files)
         (folder / name).write_bytes(archive)
-        entries[about["name"]] = [about | {"urls": [name], "digest": hashlib.sha256(archive).hexdigest()}]
+        known = {key: value for key, value in about.items() if key in _OF_HELM}
+        entries[about["name"]] = [known | {"urls": [name], "digest": hashlib.sha256(archive).hexdigest()}]
     (folder / INDEX).write_text(yaml.safe_dump({"apiVersion": "v1", "entries": entries}))
 
 

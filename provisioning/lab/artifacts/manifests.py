@@ -14,7 +14,7 @@ from clusterspec.provisioning.lab.artifacts.toolchain import Go
 
 CHARTS = "charts"
 """The folder with the files of a Helm repository."""
-_RECIPE = b"3"  # increase it when the output changes for the same inputs
+_RECIPE = b"4"  # increase it when the output changes for the same inputs
 
 
 def key(pins: Pins) -> str:

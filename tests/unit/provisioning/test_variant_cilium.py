@@ -1,9 +1,11 @@
 """The variant `cilium` keeps each agent to its machine."""
 
 import pytest
+import yaml
 
 from clusterspec.inventory.problem import Problem
 from clusterspec.provisioning.lab import machine
+from clusterspec.provisioning.lab.artifacts import charts
 from clusterspec.provisioning.lab.units import discovery
 from clusterspec.provisioning.lab.variants.cilium import release
 
@@ -65,3 +67,10 @@ def test_cilium_takes_the_place_of_flannel_and_kube_proxy():
     units = {unit.name: unit for unit in discovery.discover(["cilium"])}
     assert units["cni"].start is release.install
     assert "kube_proxy" not in units
+
+
+def test_the_index_of_charts_has_no_key_that_helm_refuses(tmp_path):
+    about = b"{apiVersion: v2, name: cilium, version: 1.20.2, displayName: Cilium, links: []}"
+    charts.publish([{"Chart.yaml": about}], tmp_path / "charts")
+    (entry,) = yaml.safe_load((tmp_path / "charts" / charts.INDEX).read_text())["entries"]["cilium"]
+    assert sorted(entry) == ["apiVersion", "digest", "name", "urls", "version"]
