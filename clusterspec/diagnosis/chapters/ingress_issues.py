@@ -28,14 +28,10 @@ def _without_secret(evidence: Evidence) -> dict[str, str]:
     snapshot, issued = evidence.snapshot(Snapshot), evidence.snapshot(certificates.Snapshot)
     every = value_or(issued.certificates, ()) if issued else ()
     # The evidence redacts a field that is named "secret". A Certificate without its Secret is not Ready.
-    awaited = {(each.namespace, host) for each in every if not each.ready for host in each.names}
+    awaited = {host for each in every if not each.ready for host in each.names}
     made = {f"{each.namespace}/{each.secret}" for each in every}
     missing = value_or(snapshot.without_secret, dict[str, str]()) if snapshot else dict[str, str]()
-    return {
-        host: secret
-        for host, secret in missing.items()
-        if secret not in made and (secret.partition("/")[0], host) not in awaited
-    }
+    return {host: secret for host, secret in missing.items() if secret not in made and host not in awaited}
 
 
 def _without_tls(evidence: Evidence) -> list[Ingress]:

@@ -141,7 +141,7 @@ def failed(value: object, outcome: Outcome) -> bool:  # noqa: C901, PLR0911, PLR
         ):  # the answer itself
             return True
         case (
-            Connected() | Handshake() | Validity()
+            Connected() | Handshake() | Validity() | (str(), int())
         ):  # true where a server accepts connections, whatever it answers
             return outcome.error is None
         case ApiHealth():

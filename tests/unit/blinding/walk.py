@@ -25,6 +25,7 @@ from clusterspec.probes.cluster.kubeobjects import Service
 from clusterspec.probes.cluster.resources import Served
 from clusterspec.probes.gitops.flux import Source
 from clusterspec.probes.gitops.git import Remote
+from clusterspec.probes.network.cilium_mesh import Responder
 from clusterspec.probes.nodes.node import shell_host
 from clusterspec.probes.observability.retention import Usage
 from clusterspec.probes.observability.servers import Server
@@ -123,6 +124,10 @@ ARGUMENTS: Mapping[str, object] = {
     "volumes": {"PersistentVolumeClaim ns/name": {"hostPath": {"path": "/data"}}},
 }
 """By the name of the parameter; any other text is "name"."""
+BY_TYPE = {
+    "Iterable[Place]": (("192.0.2.1", 443),),
+    "Sequence[Responder]": (Responder("one", "192.0.2.1", of_pods=False),),
+}
 URLS = frozenset({"directory", "endpoint", "issuer", "jwks_uri", "origin", "token_endpoint", "url"})
 
 
@@ -183,6 +188,8 @@ def _arguments(function: Callable[..., object], place: Place) -> Iterator[tuple[
                 name,
                 Server("Service ns/name", place.vantage, f"http://{HOST}", namespace="ns", claims=("data",)),
             )
+        elif _kind(parameter) in BY_TYPE:
+            yield name, BY_TYPE[_kind(parameter)]
         elif name in files:
             yield name, files[name]
         elif name in {"timeout", "idle", "within"}:
