@@ -36,6 +36,11 @@ class Evidence:
         """Return the observed values of a probe's type, in order."""
         return tuple(facts.facts(list(self.observed), kind))
 
+    def named(self, kind: type[T]) -> dict[str, T]:
+        """Return those that a step has recorded in a table, by their keys, such as host names."""
+        tables = (cast("dict[str, facts.JSON]", each) for each in self.observed if isinstance(each, dict))
+        return {key: one for each in tables for key in each for one in facts.facts(each[key], kind)}
+
     def snapshot(self, kind: type[T]) -> T | None:
         """Return the snapshot of a chapter; None without one."""
         return cast("T | None", self.snapshots.get(kind))

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from clusterspec.diagnosis import facts
 from clusterspec.diagnosis.chapters import certificates
 from clusterspec.diagnosis.chapters.ingress import Snapshot
 from clusterspec.diagnosis.known_issue import (
@@ -12,7 +11,6 @@ from clusterspec.diagnosis.known_issue import (
     of,
 )
 from clusterspec.diagnosis.snapshot import value_or
-from clusterspec.health.reading import tables
 from clusterspec.probes.web.ingresses import Ingress, IngressClass
 from clusterspec.probes.web.sessions import Announced
 
@@ -59,8 +57,7 @@ def _twice(evidence: Evidence) -> list[Ingress]:
 
 def _limited(evidence: Evidence) -> list[Ingress]:
     """Return the Ingresses of the hosts that have refused a request for its size."""
-    by_host = (pair for each in tables([*evidence.observed]) for pair in each.items())
-    hosts = {host for host, answer in by_host if any(one.too_large for one in facts.facts(answer, Announced))}
+    hosts = {host for host, answer in evidence.named(Announced).items() if answer.too_large}
     snapshot = evidence.snapshot(Snapshot)
     return [each for each in (value_or(snapshot.ingresses, ()) if snapshot else ()) if hosts & {*each.hosts}]
 
