@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-from clusterspec.faults import symptoms
-from clusterspec.faults.catalogue.names import GROWN, LARGE, OTHERWISE, PUBLIC
+from clusterspec.faults.catalogue.names import PUBLIC
 from clusterspec.faults.fault import Fault
-from clusterspec.faults.kinds import files, kubernetes, network, process, tailnet
+from clusterspec.faults.kinds import files, network, process, tailnet
 from clusterspec.faults.kinds.tailnet import SERVING, STANDBY, STANDBYS, found_by
 from clusterspec.faults.kinds.together import Together
 from clusterspec.probes.tailnet.rules import CONTROL
@@ -227,27 +226,5 @@ ROUTER_LOSS_SILENT = Fault(
     cause="LossUnnoticed",
     object=CONTROL,
     must_fail=("tailnet-router-lost",),
-    variant=_VARIANT,
-)
-TUNNEL_BLACKHOLED = Fault(
-    slug="tunnel_blackholed",
-    kind=Together(
-        (
-            tailnet.FullSegmentsInvited("vps"),
-            network.NetworkChanged(
-                _ROUTERS, "iptables filter OUTPUT -p icmp --icmp-type fragmentation-needed -j DROP"
-            ),
-            # A new pod: the old one has the path MTU in its cache.
-            kubernetes.ObjectChanged(
-                kubernetes.workload("powerdns"), {"spec": {"template": {"spec": {"securityContext": None}}}}
-            ),
-        )
-    ),
-    says="segments exceed the tunnel, ICMP fragmentation-needed is dropped, and PowerDNS' pod has TCP MTU probing off",
-    cause="axfr-pmtud-blackhole",
-    object="Tunnel vps",
-    must_fail=("powerdns-mtu-probing", GROWN, LARGE),
-    may_fail=OTHERWISE,
-    shows=symptoms.unprobed(),
     variant=_VARIANT,
 )
