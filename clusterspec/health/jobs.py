@@ -178,7 +178,10 @@ def _missed(snapshot: Snapshot, ref: Ref, item: JsonObject, jobs: list[Ref]) -> 
     except (CronSimError, KeyError, ValueError):
         return
     active = tuple(Ref("Job", ref.namespace, one.get("name", "")) for one in parts(status, "active"))
-    hangs = active and snapshot.age(status.get("lastScheduleTime")) > _SLOWER * _usual(snapshot, jobs)
+    usual = _usual(snapshot, jobs)
+    # Jobs that have succeeded and were removed may have taken as long as this one.
+    comparable = usual or not status.get("lastSuccessfulTime")
+    hangs = active and comparable and snapshot.age(status.get("lastScheduleTime")) > _SLOWER * usual
     if second + _LATE < snapshot.taken or (hangs and latest < snapshot.taken):
         events = [of_event(ref, one) for one in snapshot.events(ref)[:1]]
         why = f"; {active[0]} still runs" if active else f"; {events[0].text}" if events else ""

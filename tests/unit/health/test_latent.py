@@ -244,3 +244,11 @@ def test_a_folder_of_a_node_must_be_tied_to_it(mode, selector, adrift):
     volumes = [{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}]
     site.workload("web", READY, volumes=volumes, nodeSelector=selector)
     assert found(site) == [("PersistentVolume disk", "NoNodeAffinity", "references")] * adrift
+
+
+@pytest.mark.parametrize(("since", "hangs"), [(400, False), (4000, True)])
+def test_a_job_has_an_hour_if_the_earlier_ones_are_not_kept(since, hangs):
+    site = Site("shop")
+    status = {"active": [{"name": "a"}], "lastScheduleTime": ago(since), "lastSuccessfulTime": ago(since + 9)}
+    site.add("CronJob", "sweep", status, spec={"schedule": "* * * * *", "concurrencyPolicy": "Forbid"})
+    assert found(site) == [("CronJob shop/sweep", "ScheduleMissed", "jobs")] * hangs
