@@ -8,11 +8,14 @@ import tempfile
 from collections.abc import Collection
 from pathlib import Path
 
-from tests.shared_lab import ROOT, Kept, Outcome, outcome
+from clusterspec.fixtures import pins
+from clusterspec.reports.pins import RUN
+from tests.shared_lab import INVENTORY, ROOT, Kept, Outcome, outcome
 
+PINS = pins.parse(INVENTORY.with_suffix(pins.SUFFIX).read_text(encoding="utf-8"))
 PROFILE = "conformance"
 WORKERS = 3
-SOME = "(address or routes or sealing or pools or services) and not traces and not dashboards"
+SOME = "(address or routes or sealing or pools or services)"
 """Some scenarios of every chapter, including those that observe the machines."""
 
 
@@ -20,7 +23,10 @@ def test_the_verdicts_do_not_depend_on_who_attached(kept: Kept) -> None:
     attached = kept.specification("-m", PROFILE, "-k", SOME, workers=WORKERS)
     built = _by_the_builder(kept, attached.verdicts) or _as_lab(kept)
     assert attached.verdicts == {name: built.verdicts[name] for name in attached.verdicts}
-    assert set(attached.verdicts.values()) == {"pass"}, attached.end
+    pinned = {name: PINS[name].expected for name in attached.verdicts}
+    assert RUN in pinned.values(), attached.end
+    expected = {name: "pass" if pin == RUN else pin for name, pin in pinned.items()}
+    assert attached.verdicts == expected, attached.end
 
 
 def _by_the_builder(kept: Kept, names: Collection[str]) -> Outcome | None:
