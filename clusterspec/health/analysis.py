@@ -8,11 +8,13 @@ from dataclasses import replace
 
 from clusterspec.health import (
     certificates,
+    clients,
     conditions,
     ingresses,
     jobs,
     lifecycle,
     missing,
+    persistence,
     reloads,
     rivals,
     services,
@@ -34,6 +36,8 @@ _ANALYZERS = (
     reloads,
     certificates,
     rivals,
+    clients,
+    persistence,
 )
 _SETTLED = frozenset(
     {

@@ -11,7 +11,7 @@ from http import HTTPStatus
 from typing import Literal
 from urllib.parse import urlencode
 
-from clusterspec.health import reloads
+from clusterspec.health import clients, reloads
 from clusterspec.health.model import Ref
 from clusterspec.health.reading import containers, created, is_ready
 from clusterspec.health.scrubbing import Scrubber
@@ -31,7 +31,8 @@ TAIL = 40
 LOGS = 40
 """The most containers whose logs are read: one for each owner and name, the crashing ones first."""
 FORBIDDEN = re.compile(r'User \\*"system:serviceaccount:([\w-]+):([\w.-]+)\\*" cannot .*')
-"""How the API refuses a pod. Of a container that is ready, only such lines of its last minute are kept."""
+"""How the API refuses a pod."""
+FULL = re.compile(r"(?i)no space left on device|disk quota exceeded|ENOSPC|disk is full")
 _SINCE_CHANGE = {"tailLines": 5000, "limitBytes": 2_000_000}
 """The end of the log, since a later reload may have succeeded."""
 _OFTEN = 3
@@ -111,7 +112,7 @@ def take(api: Api, namespace: str = "", *, secrets: Secrets = "keys", logs: bool
         complete.pop(kind, None)  # another group has a kind of this name
     scrubber = Scrubber()
     scrubber.objects(items)
-    tails = scrubber.finish(_logs(optional, items) if logs else ())
+    tails = scrubber.finish(_logs(optional, Snapshot(items, now, complete)) if logs else ())
     return Snapshot(items, now, complete, namespace=namespace, unread=unread, logs=tails)
 
 
@@ -210,7 +211,7 @@ def _names_of_secrets(api: Api, namespace: str) -> list[JsonObject]:
     return [{"metadata": {"name": name, "namespace": namespace}, "type": kind} for name, kind, *_ in rows]
 
 
-def _logs(api: Api, items: list[JsonObject]) -> list[Log]:
+def _logs(api: Api, snapshot: Snapshot) -> list[Log]:
     def read(place: tuple[Ref, str, bool], **more: int | str) -> str:
         pod, container, previous = place
         query = {
@@ -227,17 +228,26 @@ def _logs(api: Api, items: list[JsonObject]) -> list[Log]:
         return "" if text.startswith("unable to retrieve container logs") else text
 
     def refusals(place: tuple[Ref, str, bool]) -> str:
-        return "\n".join(one for one in read(place, sinceSeconds=60).splitlines() if FORBIDDEN.search(one))
+        return complaints(snapshot, place[0], read(place, sinceSeconds=60))
 
     def rejections(place: tuple[Ref, str, bool]) -> str:
         return "\n".join(reloads.rejection(read(place, sinceTime=changed[place], **_SINCE_CHANGE)))
 
+    items = [*snapshot.objects.values()]
     changed = _reconfigured(items)
     found = at_once(read, worth_reading(items), most=objects.AT_ONCE)
     ready = at_once(refusals, [one for one in _newest(items) if one not in found], most=objects.AT_ONCE)
     rejected = at_once(rejections, [one for one in changed if one not in found], most=objects.AT_ONCE)
     found |= {one: f"{ready.get(one, '')}\n{rejected.get(one, '')}".strip() for one in ready | rejected}
     return [Log(pod, name, text, previous) for (pod, name, previous), text in found.items() if text.strip()]
+
+
+def complaints(snapshot: Snapshot, pod: Ref, log: str) -> str:
+    """Return those lines of a ready container that can prove a finding; no others are kept."""
+    calls = {one for _, said in clients.failed_calls(snapshot, pod, log) for one in said}
+    return "\n".join(
+        one for one in log.splitlines() if one in calls or FORBIDDEN.search(one) or FULL.search(one)
+    )
 
 
 def _newest(items: list[JsonObject]) -> list[tuple[Ref, str, bool]]:

@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from clusterspec.health import mentions
-from clusterspec.health.collecting import FORBIDDEN
+from clusterspec.health.collecting import FORBIDDEN, FULL
 from clusterspec.health.model import Defect, Evidence, Ref
 from clusterspec.health.reading import condition, containers, line, of_event
 from clusterspec.health.references import of_pod
@@ -28,7 +28,6 @@ _NEVER = re.compile(
     r"statuscode: 40\d|but the container declares|executable file not found|HTTP response to HTTPS"
 )
 """A probe that fails so does not wait for a slow start."""
-_FULL = re.compile(r"(?i)no space left on device|disk quota exceeded|ENOSPC|disk is full")
 _TO_DO = (
     (r"(?i)exec format error", "Use an image for the architecture of the node."),
     (
@@ -92,13 +91,14 @@ class Container:
             yield from self._with_log(self._unready(), self._log(previous=False))
 
     def refusals(self) -> Iterator[Defect]:
-        """Yield that the API keeps refusing it, although it is ready."""
+        """Yield that the API or a full volume keeps refusing it, although it is ready."""
         log = self._log(previous=False)
-        if len(FORBIDDEN.findall(log)) > 1:
-            yield from (
-                replace(one, check="references", related=(self.workload,), needed_by=(self.workload,))
-                for one in self._forbidden(log)
-            )
+        for pattern, proved in ((FORBIDDEN, self._forbidden), (FULL, self._full)):
+            if sum(bool(pattern.search(one)) for one in log.splitlines()) > 1:
+                yield from (
+                    replace(one, check="references", related=(self.workload,), needed_by=(self.workload,))
+                    for one in proved(log)
+                )
 
     def _finding(self, reason: str, message: str, to_do: str, *evidence: Evidence) -> Defect:
         name = f"{'init ' * self.is_init}container {self.status['name']}"
@@ -311,7 +311,7 @@ class Container:
             )
 
     def _full(self, log: str) -> Iterator[Defect]:
-        said = next((one for one in log.splitlines() if _FULL.search(one)), "")
+        said = next((one for one in log.splitlines() if FULL.search(one)), "")
         claims = {
             one["name"]: part(one, "persistentVolumeClaim") for one in parts(self.pod, "spec", "volumes")
         }

@@ -158,17 +158,26 @@ def covers(pattern: str, host: str) -> bool:
     return pattern == host or (pattern.startswith("*.") and host.partition(".")[2] == pattern[2:])
 
 
+def _offered(service: JsonObject) -> list[str]:
+    ports = parts(service, "spec", "ports")
+    return [str(value) for one in ports for value in (one["port"], one.get("name")) if value]
+
+
+def lacks_port(service: JsonObject, reference: Reference) -> bool:
+    """Whether a reference names a port that its Service does not have."""
+    # A headless Service is only a name for its pods, on any port.
+    direct = part(service, "spec").get("clusterIP") == "None" and reference.need == "perhaps"
+    offered = _offered(service)
+    return bool(reference.port and offered) and str(reference.port) not in offered and not direct
+
+
 def _ports(target: Ref, item: JsonObject, uses: Uses) -> Iterator[Defect]:
-    spec = part(item, "spec")
-    offered = [value for one in parts(spec, "ports") for value in (one["port"], one.get("name")) if value]
     for user, one in uses:
-        # A headless Service is only a name for its pods, on any port.
-        direct = spec.get("clusterIP") == "None" and one.need == "perhaps"
-        if one.port and str(one.port) not in map(str, offered) and offered and not direct:
+        if lacks_port(item, one):
             yield Defect(
                 user,
                 "ServicePortNotFound",
-                f"{one.where} is port {one.port} of {target}, which has only {listed([*map(str, offered)])}",
+                f"{one.where} is port {one.port} of {target}, which has only {listed(_offered(item))}",
                 remediation=f"Name a port of {target}, or add this one to it.",
                 check="other" if one.need == "perhaps" else "references",
                 related=(target,),

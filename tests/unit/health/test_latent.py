@@ -114,8 +114,7 @@ def test_of_a_ready_container_only_the_rejection_is_read(monkeypatch):
         return f"a customer's address\n{REJECTIONS[0]}\nGET / 200".encode(), {}
 
     monkeypatch.setattr(collecting, "_asked", answer)
-    items = [*health.of_objects(site.items).objects.values()]
-    assert [one.text for one in collecting._logs(None, items)] == [REJECTIONS[0]]
+    assert [one.text for one in collecting._logs(None, health.of_objects(site.items))] == [REJECTIONS[0]]
     assert sum("sinceTime=" in one for one in asked) == 1
 
 
@@ -252,3 +251,41 @@ def test_a_job_has_an_hour_if_the_earlier_ones_are_not_kept(since, hangs):
     status = {"active": [{"name": "a"}], "lastScheduleTime": ago(since), "lastSuccessfulTime": ago(since + 9)}
     site.add("CronJob", "sweep", status, spec={"schedule": "* * * * *", "concurrencyPolicy": "Forbid"})
     assert found(site) == [("CronJob shop/sweep", "ScheduleMissed", "jobs")] * hangs
+
+
+@pytest.mark.parametrize(
+    ("name", "phase", "listed", "mounted", "lost"),
+    [
+        ("web-data", "Pending", False, False, True),
+        ("web", "Bound", True, False, False),
+        ("web", "Bound", True, True, False),
+        ("web", "Bound", False, False, False),
+        ("web-backup", "Pending", False, False, False),
+    ],
+)
+def test_a_workload_must_mount_its_claim(name, phase, listed, mounted, lost):
+    site = Site("shop")
+    site.add("PersistentVolumeClaim", name, {"phase": phase}, {"creationTimestamp": ago(600)})
+    volumes = [{"name": "data", "persistentVolumeClaim": {"claimName": name}}] * listed
+    mounts = [{"name": "data", "mountPath": "/data"}] * mounted
+    site.workload("web", READY, volumes=volumes, app={"volumeMounts": mounts})
+    assert found(site) == [("Deployment shop/web", "ClaimNotMounted", "references")] * lost
+
+
+@pytest.mark.parametrize(
+    ("kind", "pods", "folder", "lost"),
+    [
+        ("StatefulSet", 1, "/bitnami/postgresql", True),
+        ("StatefulSet", 1, "/var/run/postgresql", False),
+        ("StatefulSet", 3, "/var/lib/etcd", False),
+        ("Deployment", 1, "/var/lib/postgresql/data", False),
+    ],
+)
+def test_the_only_copy_of_a_database_must_last(kind, pods, folder, lost):
+    site = Site("shop")
+    mounts = {"volumeMounts": [{"name": "data", "mountPath": folder}]}
+    site.workload("db", *[READY] * pods, volumes=[{"name": "data", "emptyDir": {}}], app=mounts)
+    site.item("Deployment")["kind"] = kind
+    for pod in site.items[-pods:]:
+        pod["metadata"] |= site.owned(kind, "db")
+    assert found(site) == [("StatefulSet shop/db", "DataNotPersistent", "references")] * lost

@@ -1,0 +1,70 @@
+"""Data that end with their pod, although the objects show that they are meant to last."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from clusterspec.health.model import Defect, Ref
+from clusterspec.health.reading import Pods, containers, created, desired, table, tables, template
+from clusterspec.health.references import References
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject
+
+_OF_A_DATABASE = re.compile(
+    r"/(?:(?:var/lib|bitnami)/(?:postgresql|mysql|mariadb|mongodb|etcd)(?:/data)?|data/db|vault/(?:data|file))/?"
+)
+"""The folders in which the usual images keep a database."""
+_OF_THE_POD = {"emptyDir", "configMap", "secret", "projected", "downwardAPI"}
+_ROLLOUT = 60
+
+
+def analyze(snapshot: Snapshot) -> Iterator[Defect]:
+    """Yield these findings for the running workloads that mount nothing lasting."""
+    for ref, item in {**snapshot.of("Deployment"), **snapshot.of("StatefulSet")}.items():
+        volumes = {one.get("name"): one for one in tables(table(template(item), "spec").get("volumes"))}
+        mounts = [
+            one
+            for each in containers(template(item))
+            for one in (*tables(each.get("volumeMounts")), *tables(each.get("volumeDevices")))
+        ]
+        # A mount without a volume is that of a StatefulSet's own claim.
+        passing = all(_OF_THE_POD & volumes.get(one.get("name"), {}).keys() for one in mounts)
+        if passing and any(snapshot.derived(Pods).alive(ref)):
+            empty = [one["mountPath"] for one in mounts if "emptyDir" in volumes[one.get("name")]]
+            yield from [*_unmounted(snapshot, ref)] or _database(ref, item, empty)
+
+
+def _unmounted(snapshot: Snapshot, ref: Ref) -> Iterator[Defect]:
+    """Yield that a claim has its name, and no pod has ever asked for it. A bound one may be left over."""
+    for claim, item in snapshot.of("PersistentVolumeClaim", ref.namespace).items():
+        own = re.fullmatch(rf"{re.escape(ref.name)}(-data|-pvc|-storage)?", claim.name)
+        if (
+            own
+            and table(item, "status").get("phase") == "Pending"
+            and not snapshot.derived(References).to.get(claim)
+        ):
+            yield Defect(
+                ref,
+                "ClaimNotMounted",
+                f"its containers do not mount {claim}, nor any other lasting volume, so its data end with its pod",
+                remediation="Save the data, and mount the claim at their folder.",
+                check="references",
+                related=(claim,),
+                latent=True,
+                young=snapshot.age(created(item)) < _ROLLOUT,
+            )
+
+
+def _database(ref: Ref, item: JsonObject, empty: list[str]) -> Iterator[Defect]:
+    """A Deployment may be a queue or a cache, and replicas restore each other."""
+    if ref.kind == "StatefulSet" and desired(ref, item) == 1:
+        for folder in filter(_OF_A_DATABASE.fullmatch, empty):
+            yield Defect(
+                ref,
+                "DataNotPersistent",
+                f"its database in {folder} is on an emptyDir, and ends with its only pod",
+                remediation="Save the data, and give it a claim.",
+                check="references",
+                latent=True,
+            )
