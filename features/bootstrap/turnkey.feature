@@ -25,5 +25,5 @@ Feature: One command bootstraps the platform from scratch
     And no container has restarted
 
   @id:bootstrap-within-time @requires:units
-  Scenario: The bootstrap takes at most 7 minutes
-    Then the bootstrap took at most 7 minutes
+  Scenario: The bootstrap ends in time
+    Then the bootstrap ended in time

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+import pytest
 from pytest_bdd import parsers, scenarios, then
 
 from clusterspec.inventory import Planned
@@ -86,7 +87,13 @@ def no_container_restarted(api: Api, record: Recorder) -> None:
     assert [str(pod) for pod in pods if pod.restarts] == []
 
 
-@then(parsers.parse("the bootstrap took at most {minutes:d} minutes"))
-def bootstrap_in_time(bootstrap: Bootstrap, record: Recorder, minutes: int) -> None:
+@pytest.fixture
+def minutes(inventory: Planned) -> float:
+    """How long a bootstrap may take."""
+    return inventory.timeouts["bootstrap"].within / 60
+
+
+@then("the bootstrap ended in time")
+def bootstrap_in_time(bootstrap: Bootstrap, record: Recorder, minutes: float) -> None:
     seconds = record("seconds until the last gate held", max(_completed(bootstrap).values()))
     assert seconds <= minutes * 60
