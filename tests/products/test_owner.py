@@ -4,18 +4,13 @@ The report is in reports/out/proof/owner.
 """
 
 import json
-import os
-import subprocess
-import sys
 
 import pytest
 
 from clusterspec.provisioning.lab import variants
-from clusterspec.provisioning.lab.lab import HOME
-from tests import shared_lab as labs
+from tests.products.variant import VariantLab, red
 
-NAME = f"owner-{labs.CHECKOUT}"
-OUT = labs.REPORTS / "owner"
+LAB = VariantLab("owner", anew=True)
 WITH_ITS_SHAPES = (
     *("sso-user[Gitea]", "sso-user[Matrix]", "sso-user[Vault]"),
     *("websites-answer-visitor", "website-chain-of-environment"),
@@ -36,58 +31,24 @@ WITH_ITS_SHAPES = (
 """Scenarios that must pass: `unsupported` would hide what the variant is there to show."""
 
 
-def run(*words):
-    environment = {**os.environ, "CLUSTERSPEC_LAB_NAME": NAME}
-    return subprocess.run(
-        [sys.executable, "-m", *words],
-        cwd=labs.ROOT,
-        env=environment,
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-
-
-def lab(command):
-    done = run("clusterspec", "lab", command, "--variant=owner")
-    assert done.returncode == 0, (done.stderr + done.stdout)[-6000:]
-    return done.stdout.strip()
-
-
 @pytest.fixture(scope="module", autouse=True)
 def _built():
-    try:
-        lab("down")
-        lab("up")
+    with LAB.built():
         yield
-    finally:
-        lab("down")
 
 
 def test_the_rebuild_passes_twice_in_a_row():
-    identity = HOME / NAME / "identity"
+    identity = LAB.home / "identity"
     clusters = [identity.read_text()]
     for _ in range(2):
-        lab("rehearse")
+        LAB.command("rehearse")
         clusters.append(identity.read_text())
     assert len(set(clusters)) == 3
 
 
 def test_conformance_has_no_red_and_no_unknown():
-    (OUT / "results.json").unlink(missing_ok=True)
-    options = (
-        "-m",
-        "conformance",
-        "-n",
-        "6",
-        "--keep",
-        f"--inventory={lab('inventory')}",
-        f"--run-dir={OUT}",
-    )
-    done = run("pytest", *options)
-    outcome = labs.outcome(done.returncode, done.stdout + done.stderr, OUT)
-    fine = {"pass", "planned", "unsupported"}
-    assert {name: one for name, one in outcome.verdicts.items() if one not in fine} == {}, outcome.end
+    outcome = LAB.specification("healthy", "-m", "conformance", "-n6", inventory=LAB.command("inventory"))
+    assert red(outcome) == {}
     assert {name: outcome.verdicts.get(name) for name in WITH_ITS_SHAPES} == dict.fromkeys(
         WITH_ITS_SHAPES, "pass"
     )

@@ -1,0 +1,95 @@
+"""The lab of a variant, for the tests of that variant. Their reports are in reports/out/proof/VARIANT.
+
+If this checkout's lab runs with the variant, it is used and left running. Otherwise one is built, and removed.
+"""
+
+import os
+import subprocess
+import sys
+import tomllib
+from contextlib import contextmanager
+from fnmatch import fnmatchcase
+
+from clusterspec.faults.fault import discover
+from clusterspec.faults.words import filled
+from clusterspec.provisioning.lab import machine
+from clusterspec.provisioning.lab.lab import HOME
+from clusterspec.provisioning.lab.provider import lab_name
+from tests import shared_lab as labs
+from tests.unit.faults.test_catalogue import TARGET
+
+
+class VariantLab:
+    """anew: never use the lab that runs."""
+
+    def __init__(self, variant, *, anew=False):
+        self.variant = variant
+        self.kept = not anew and variant in _running_variants()
+        self.name = lab_name() if self.kept else f"{variant}-{labs.CHECKOUT}"
+        self.home, self.reports = HOME / self.name, labs.REPORTS / variant
+        self.faults = [fault for fault in discover().values() if fault.variant == variant]
+
+    def _run(self, *words):
+        environment = {**os.environ, "CLUSTERSPEC_LAB_NAME": self.name}
+        argv = [sys.executable, "-m", *words]
+        return subprocess.run(
+            argv, cwd=labs.ROOT, env=environment, capture_output=True, text=True, check=False
+        )
+
+    def command(self, word):
+        done = self._run("clusterspec", "lab", word, f"--variant={self.variant}")
+        assert done.returncode == 0, (done.stderr + done.stdout)[-6000:]
+        return done.stdout.strip()
+
+    @contextmanager
+    def built(self):
+        if self.kept:
+            yield
+            return
+        try:
+            self.command("down")
+            self.command("up")
+            yield
+        finally:
+            self.command("down")
+
+    def specification(self, report, *options, only=(), faults=(), inventory=None):
+        """Run scenarios; attached, unless the inventory is that of the lab's provider."""
+        out = self.reports / report
+        (out / "results.json").unlink(missing_ok=True)
+        done = self._run(
+            *("pytest", "--keep", "--confirm-target=lab", f"--run-dir={out}", *options),
+            f"--inventory={inventory or self.home / 'inventory.toml'}",
+            *(f"--scenario={name}" for name in only),
+            *(f"--fault={fault.slug}" for fault in faults),
+        )
+        outcome = labs.outcome(done.returncode, done.stdout + done.stderr, out)
+        assert outcome.verdicts, outcome.end
+        assert "was not restored" not in outcome.said, outcome.end
+        return outcome
+
+
+def _running_variants():
+    file = HOME / lab_name() / "inventory.toml"
+    runs = file.exists() and machine.running(lab_name())
+    return tomllib.loads(file.read_text())["cluster"].get("variants", []) if runs else []
+
+
+def red(outcome):
+    """The reasons of the scenarios that are neither green, planned nor unsupported."""
+    fine = {"pass", "planned", "unsupported"}
+    return {name: one["reason"] for name, one in outcome.scenarios.items() if one["verdict"] not in fine}
+
+
+def unnamed(outcome, *faults):
+    """What the scenarios of these faults say, if they do not name the fault's cause and object."""
+    return [
+        f"{fault.slug}: {name}: {outcome.verdicts[name]}, {outcome.scenarios[name]['diagnosis']}"
+        for fault in faults
+        for name in fault.must_fail
+        if not any(
+            fault.cause in {cause["reason"], cause["slug"]}
+            and fnmatchcase(cause["object"], filled(TARGET, fault.object))
+            for cause in outcome.scenarios[name]["diagnosis"]
+        )
+    ]
