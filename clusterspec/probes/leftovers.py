@@ -133,7 +133,8 @@ class _Look:
 
     def processes(self) -> Iterator[Process]:
         mark = f"{MARK}={self.lab}".encode()
-        group = re.compile(rf"/clusterspec/{re.escape(self.lab)}(/|$)", re.MULTILINE)
+        # Only a process that has ended can be in a deleted group; cgroup v2 lists it there until its parent reaps it.
+        group = re.compile(rf"/clusterspec/{re.escape(self.lab)}(/.*)?(?<! \(deleted\))$", re.MULTILINE)
         pids = sorted(int(entry.name) for entry in self.proc.iterdir() if entry.name.isdigit())
         # Without this process, and PID 1: a container may not read its environment.
         for pid in (one for one in pids if one not in {1, os.getpid()}):

@@ -1,0 +1,23 @@
+"""The host's init may take seconds to reap what a machine leaves to it."""
+
+import os
+import secrets
+import subprocess
+
+from clusterspec.probes.leftovers import leftovers
+from clusterspec.provisioning.lab import machine
+
+
+def test_a_process_that_has_ended_is_no_leftover(tmp_path):
+    lab = f"test-{secrets.token_hex(4)}"
+    group = machine.socket_cgroup(lab, "host")
+    group.mkdir(parents=True)
+    with subprocess.Popen(["sleep", "60"]) as child:
+        try:
+            (group / "cgroup.procs").write_text(str(child.pid))
+            assert [one.pid for one in leftovers(lab, tmp_path / lab).processes] == [child.pid]
+        finally:
+            child.kill()
+            os.waitid(os.P_PID, child.pid, os.WEXITED | os.WNOWAIT)
+            machine.remove_cgroups(lab)
+        assert leftovers(lab, tmp_path / lab).processes == ()
