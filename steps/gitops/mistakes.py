@@ -25,9 +25,11 @@ MISTAKES: Mapping[str, Callable[[OwnFlux], None]] = {
 """Mistakes that need no commit."""
 
 
-def _kustomization(own: OwnFlux, branch: str = "", path: str = "./", needs: str = "") -> None:
+def _kustomization(
+    own: OwnFlux, branch: str = "", path: str = "./", needs: str = "", retry: timedelta = INTERVAL
+) -> None:
     own.source(NAME, branch)
-    own.kustomization(NAME, NAME, path, needs, timeout=timedelta(seconds=5))
+    own.kustomization(NAME, NAME, path, needs, timeout=timedelta(seconds=5), retry=retry)
 
 
 @given(parsers.re(rf"a (?P<kind>\w+) with (?P<mistake>{'|'.join(MISTAKES)})"), target_fixture="kind")
@@ -46,7 +48,8 @@ def invalid_manifest(own_flux: OwnFlux, git_branch: GitBranch) -> str:
 @given("a Kustomization with a failing pod", target_fixture="kind")
 def failing_pod(own_flux: OwnFlux, git_branch: GitBranch, pod_image: str) -> str:
     git_branch.push({"pod.yaml": pod_manifest(NAME, pod_image, {"exec": {"command": ["false"]}})})
-    _kustomization(own_flux, git_branch.name)
+    # Flux waits at least 30 s for the pod, and shows the failure only until it tries again.
+    _kustomization(own_flux, git_branch.name, retry=timedelta(minutes=1))
     return "Kustomization"
 
 

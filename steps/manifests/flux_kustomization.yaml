@@ -12,5 +12,5 @@ spec:
   prune: true
   wait: true
   interval: {{ interval }}
-  retryInterval: {{ interval }}
+  retryInterval: {{ retry | default(interval) }}
   timeout: {{ timeout }}

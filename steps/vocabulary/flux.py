@@ -131,12 +131,18 @@ class OwnFlux:
             )
 
     def kustomization(
-        self, name: str, source: str, path: str = "./", needs: str = "", timeout: timedelta = _WORK
+        self,
+        name: str,
+        source: str,
+        path: str = "./",
+        needs: str = "",
+        timeout: timedelta = _WORK,
+        retry: timedelta = INTERVAL,
     ) -> None:
-        """Create a Kustomization."""
+        """Create a Kustomization. retry: the pause after a failure."""
         space, source = self.place(source)
         about = {"name": name, "source": source, "source_namespace": space, "path": path, "needs": needs}
-        lasts = {"interval": _written(INTERVAL), "timeout": _written(timeout)}
+        lasts = {"interval": _written(INTERVAL), "timeout": _written(timeout), "retry": _written(retry)}
         self.scratch.apply("flux_kustomization.yaml", namespace=self.scratch.namespace, **about, **lasts)
 
     def place(self, source: str) -> tuple[str, str]:
