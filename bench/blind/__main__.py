@@ -1,6 +1,6 @@
 """``python -m bench.blind HALF [INCIDENT …]``: injects incidents into the running lab, and scores the suite.
 
-HALF is `development`, `held-out`, `reserve`, `fourth` or a folder. Incidents with a namespace of their own are injected
+HALF is a folder, or the name of one beside this file. Incidents with a namespace of their own are injected
 at once, those that disturb a shared component in a second round; each round has an unrelated broken pod. Exit status 1:
 an incident has not taken effect, or the suite has not run. A miss of the suite is a figure, not an error.
 """
@@ -29,7 +29,7 @@ from clusterspec.inventory.problem import Problem
 
 def _arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m bench.blind", description=__doc__)
-    parser.add_argument("half", help="development, held-out, reserve, fourth, or a folder")
+    parser.add_argument("half", help=f"{', '.join(incidents.HALVES)}, or a folder")
     parser.add_argument("incident", nargs="*", help="only these, by the names of their files")
     parser.add_argument(
         "--suite",

@@ -16,7 +16,8 @@ DEVELOPMENT = Path(__file__).with_name("development")
 HELD_OUT = Path(__file__).with_name("held-out")
 RESERVE = Path(__file__).with_name("reserve")
 FOURTH = Path(__file__).with_name("fourth")
-HALVES = {half.name: half for half in (DEVELOPMENT, HELD_OUT, RESERVE, FOURTH)}
+FIFTH = Path(__file__).with_name("fifth")
+HALVES = {half.name: half for half in (DEVELOPMENT, HELD_OUT, RESERVE, FOURTH, FIFTH)}
 _WORKLOAD = ("Deployment/$APP", "ReplicaSet/$APP-*", "Pod/$APP-*")
 
 
