@@ -1,9 +1,10 @@
-"""Data that end with their pod, although the objects show that they are meant to last."""
+"""Data that end with their pod or are left behind, although the objects show that they are meant to last."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from itertools import pairwise
 
 from clusterspec.health.model import Defect, Ref
 from clusterspec.health.reading import Pods, containers, created, desired, table, tables, template
@@ -16,11 +17,13 @@ _OF_A_DATABASE = re.compile(
 )
 """The folders in which the usual images keep a database."""
 _OF_THE_POD = {"emptyDir", "configMap", "secret", "projected", "downwardAPI"}
-_ROLLOUT = 60
+_ROLLOUT, _WEEK = 60, 7 * 86400
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Defect]:
-    """Yield these findings for the running workloads that mount nothing lasting."""
+    """Yield all these findings."""
+    for ref in snapshot.of("Deployment"):
+        yield from _replaced(snapshot, ref)
     for ref, item in {**snapshot.of("Deployment"), **snapshot.of("StatefulSet")}.items():
         volumes = {one.get("name"): one for one in tables(table(template(item), "spec").get("volumes"))}
         mounts = [
@@ -54,6 +57,43 @@ def _unmounted(snapshot: Snapshot, ref: Ref) -> Iterator[Defect]:
                 latent=True,
                 young=snapshot.age(created(item)) < _ROLLOUT,
             )
+
+
+def _claims(item: JsonObject) -> dict[str, str]:
+    volumes = tables(table(template(item), "spec").get("volumes"))
+    return {
+        one["name"]: name for one in volumes if (name := table(one, "persistentVolumeClaim").get("claimName"))
+    }
+
+
+def _replaced(snapshot: Snapshot, ref: Ref) -> Iterator[Defect]:
+    """Yield that a rollout has brought another claim. One that was made before it may have been filled."""
+    owned = snapshot.derived(Pods).owned.get(ref, ())
+    versions = sorted((snapshot.get(one) for one in owned if one.kind == "ReplicaSet"), key=created)
+    for volume, name in _claims(snapshot.get(ref)).items():
+        for earlier, later in pairwise(versions):
+            old, new = (
+                Ref("PersistentVolumeClaim", ref.namespace, one)
+                for one in (_claims(earlier).get(volume, name), name)
+            )
+            age, claim = snapshot.age(created(later)), snapshot.get(new)
+            empty = abs(snapshot.age(created(claim)) - age) < _ROLLOUT and not table(
+                claim, "spec", "dataSourceRef"
+            )
+            left = table(snapshot.get(old), "status").get("phase") == "Bound" and not snapshot.derived(
+                References
+            ).to.get(old)
+            if old != new and _claims(later).get(volume) == name and empty and left and age < _WEEK:
+                yield Defect(
+                    ref,
+                    "ClaimReplaced",
+                    f"its volume {volume} is now the new claim {name}; its data are in {old}, which no pod mounts",
+                    remediation="Name the earlier claim again; or copy the data, and delete it.",
+                    check="references",
+                    related=(old, new),
+                    latent=True,
+                    since=created(later),
+                )
 
 
 def _database(ref: Ref, item: JsonObject, empty: list[str]) -> Iterator[Defect]:

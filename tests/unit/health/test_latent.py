@@ -289,3 +289,20 @@ def test_the_only_copy_of_a_database_must_last(kind, pods, folder, lost):
     for pod in site.items[-pods:]:
         pod["metadata"] |= site.owned(kind, "db")
     assert found(site) == [("StatefulSet shop/db", "DataNotPersistent", "references")] * lost
+
+
+@pytest.mark.parametrize(
+    ("made", "spec", "left"),
+    [(605, {}, True), (3600, {}, False), (605, {"dataSourceRef": {"name": "old"}}, False)],
+)
+def test_a_rollout_must_not_leave_the_data_behind(made, spec, left):
+    site = Site("shop")
+    site.add("PersistentVolumeClaim", "old", {"phase": "Bound"})
+    site.add("PersistentVolumeClaim", "new", {"phase": "Bound"}, {"creationTimestamp": ago(made)}, spec=spec)
+    for name, age in (("old", 9000), ("new", 600)):
+        volumes = [{"name": "data", "persistentVolumeClaim": {"claimName": name}}]
+        pod = {"spec": {"containers": [{"name": "app"}], "volumes": volumes}}
+        about = {"creationTimestamp": ago(age), **site.owned("Deployment", "web")}
+        site.add("ReplicaSet", name, metadata=about, apiVersion="apps/v1", spec={"template": pod})
+    site.workload("web", READY, volumes=volumes)
+    assert found(site) == [("Deployment shop/web", "ClaimReplaced", "references")] * left
