@@ -7,12 +7,12 @@ from clusterspec.diagnosis.chapters.certificates import Snapshot
 from clusterspec.diagnosis.known_issue import (
     KnownIssue,
     contradicted,
-    either,
     of,
     on,
     within,
 )
 from clusterspec.diagnosis.snapshot import value_or
+from clusterspec.probes.pki.cert_manager import issuer_called, issuer_of
 
 
 def _expired(snapshot: Snapshot) -> list[str]:
@@ -27,14 +27,18 @@ def _by_http(snapshot: Snapshot) -> list[str]:
     return [each.name for each in issuers for solver in each.solvers if {"HTTP-01"} <= solver.challenges]
 
 
-def _mixed(snapshot: Snapshot) -> bool:
-    """A website's chain, or the issuers' directory, is not of the planned environment."""
+def _mixed(snapshot: Snapshot) -> list[str]:
+    """The issuers of chains of another environment than the planned one; else all, if none has its directory."""
     plan = value_or(snapshot.plan, None)
     if plan is None:
-        return False
-    shown = {name for each in value_or(snapshot.websites, {}).values() for name in each.authorities}
-    directories = {each.directory for each in value_or(snapshot.issuers, ()) if each.directory}
-    return not shown <= {plan.environment} or (bool(directories) and plan.directory not in directories)
+        return []
+    sites = value_or(snapshot.websites, {}).items()
+    if hosts := [host for host, each in sites if each.authorities - {plan.environment}]:
+        certificates = value_or(snapshot.certificates, ())
+        return [issuer_of(host, certificates) or f"Certificate of {host}" for host in hosts]
+    acme = [each for each in value_or(snapshot.issuers, ()) if each.directory]
+    planned = any(each.directory == plan.directory for each in acme)
+    return [] if planned else [issuer_called(each.namespace, each.name) for each in acme]
 
 
 KNOWN_ISSUES = of(
@@ -71,9 +75,11 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="profile-mixed",
         symptom="After a switch of the ACME environment, some websites keep the old certificate.",
-        cause="The certificates were not requested again, or a second setting selects the environment.",
+        cause="Staging and production are mixed: it asks the other one, or has not issued its certificates again.",
         remediation="Delete the Certificates' Secrets after a switch; keep a single setting.",
-        matches=either(contradicted, on(Snapshot, _mixed)),
+        matches=contradicted,
+        finds=within(Snapshot, _mixed),
+        object="*",
         about=("decision-one-acme-switch",),
         reproduce="clusterspec lab run --profile conformance --fault staging_in_production",
     ),
