@@ -38,11 +38,15 @@ def renewal_is_before_expiry(api: Api, eventually: Wait) -> tuple[CertificateRes
         lambda found: not _without_renewal(found),
         expected="every Certificate is due before its expiry",
         timeouts="certificate_issued",
-        # Only a first issuance may still be under way.
         abort_if=lambda found: (
-            "; ".join(_without_renewal([one for one in found if one.not_after is not None])) or None
+            "; ".join(_without_renewal([one for one in found if not _awaited(api, one)])) or None
         ),
     )
+
+
+def _awaited(api: Api, resource: CertificateResource) -> bool:
+    """Whether its first issuance may still be under way."""
+    return resource.not_after is None and resource.names_one_of(cert_manager.issuers(api))
 
 
 def _without_renewal(resources: Sequence[CertificateResource]) -> list[str]:
