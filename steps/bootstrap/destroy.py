@@ -74,7 +74,7 @@ def destroy(provider: Provider, built_again: None) -> None:  # noqa: ARG001 - fo
 @then("only layer 00 is left of it on this machine")
 def nothing_is_left(leftovers: Callable[[], Leftovers], record: Recorder) -> None:
     found = record("what is left", leftovers(), "this machine")
-    assert found.nothing, found
+    assert found.nothing, str(found)
 
 
 @when("the platform is bootstrapped from scratch", target_fixture="rebuilt")
