@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from clusterspec.diagnosis.chapters import dns
 from clusterspec.diagnosis.chapters.certificates import Snapshot
+from clusterspec.diagnosis.issuers import issuer_called, issuer_of
 from clusterspec.diagnosis.known_issue import (
     KnownIssue,
     contradicted,
@@ -12,7 +13,6 @@ from clusterspec.diagnosis.known_issue import (
     within,
 )
 from clusterspec.diagnosis.snapshot import value_or
-from clusterspec.probes.pki.cert_manager import issuer_called, issuer_of
 
 
 def _expired(snapshot: Snapshot) -> list[str]:

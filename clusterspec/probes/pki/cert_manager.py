@@ -123,20 +123,6 @@ class IssuanceStep:
         return f"{self.kind} {self.namespace}/{self.name} of {self.of}: {self.state or 'no state'}{why}"
 
 
-def issuer_called(namespace: str, name: str) -> str:
-    """Return an issuer as findings name it."""
-    return f"Issuer {namespace}/{name}" if namespace else f"ClusterIssuer {name}"
-
-
-def issuer_of(host: str, resources: tuple[CertificateResource, ...]) -> str:
-    """Return the issuer of a host's own Certificate, or else of its wildcard, as findings name it; "" without one."""
-    for name in (host, f"*.{host.partition('.')[2]}"):
-        for each in (one for one in resources if name in one.names):
-            kind, _, issuer = each.issuer.partition("/")
-            return issuer_called(each.namespace * (kind == "Issuer"), issuer)
-    return ""
-
-
 def issuers(api: Api) -> tuple[Issuer, ...]:
     """Return the ClusterIssuers, and the Issuers of all namespaces, sorted; without those of scenarios."""
     found = [
