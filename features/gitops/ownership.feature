@@ -2,7 +2,7 @@
 @needs:gitops
 Feature: Git has every object, and has it once
   When this fails, a rebuilt cluster lacks an object, or two Kustomizations overwrite each other.
-  Not covered: what Terraform applies, such as the CNI, and programs that use another tool's name.
+  Not covered: what Terraform applies, the CNI's Helm release, and programs that use another tool's name.
 
   @id:single-owner
   Scenario: No object has two owners

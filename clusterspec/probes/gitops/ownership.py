@@ -36,6 +36,8 @@ _OURS = ("app.kubernetes.io/managed-by", "clusterspec")
 _OF_HELM = "helm.toolkit.fluxcd.io/name"
 """The label of what helm-controller installs."""
 _HELM_RECORD = ("owner", "helm")
+_OF_A_CNI = re.compile(r"calico|cilium|(kube-)?flannel|tigera-operator")
+"""The usual names of their Helm releases. Flux needs the network, so something else must install it."""
 
 
 @dataclass(frozen=True, slots=True, order=True)
@@ -165,6 +167,9 @@ def _held(every: Collection[tuple[Kind, JsonObject]], owners: dict[str, str]) ->
         if not named and any(
             _FOR_THE_SUITE.fullmatch(metadata.get(each, "")) for each in ("namespace", "name")
         ):
+            continue
+        release = part(metadata, "annotations").get("meta.helm.sh/release-name", "")
+        if not named and tools == ("helm",) and _OF_A_CNI.fullmatch(release):
             continue
         if tools or (named and key not in owners):
             pruned = bool(named) and key not in owners and "deletionTimestamp" in metadata

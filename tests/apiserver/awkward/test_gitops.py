@@ -177,6 +177,14 @@ def test_only_tools_of_persons_leave_objects_beside_git(api, space):
     assert found == [f"ConfigMap {space.name}/installed", f"ConfigMap {space.name}/typed"]
 
 
+def test_the_release_of_the_cni_is_not_beside_git(api, space):
+    for release, manager in (("cilium", "helm"), ("wiki", "helm"), ("calico", "kubectl-edit")):
+        metadata = {"name": release, "annotations": {"meta.helm.sh/release-name": release}}
+        space.create(f"configmaps?fieldManager={manager}", {"metadata": metadata})
+    found = [one.key for one in ownership.beside_git(api, ()).unowned if space.name in one.key]
+    assert found == [f"ConfigMap {space.name}/calico", f"ConfigMap {space.name}/wiki"]
+
+
 def test_the_disk_of_a_killed_run_is_freed_and_no_other(api, server):
     claims = {
         "pvc-1": ("clusterspec-00000001-dead-gwx1", "1"),
