@@ -111,6 +111,8 @@ def _explains(issue: Cause, traced: Cause, *, stray: bool) -> bool:
 def _as_known(cause: Cause, same: Cause | None) -> Cause:
     if same is None or same.suspect or not _fits(same, cause):
         return cause
+    if cause.suspect and cause.reason == "KeyNotFound":
+        return same  # the key is optional, and an issue of its object does not make it needed
     return replace(cause, slug=same.slug, remediation=same.remediation, suspect=False)
 
 
