@@ -24,8 +24,10 @@ OWN_MARK = "0x80000/0xff0000"
 """tailscaled marks its own packets, so that they stay out of its tunnel."""
 
 
-def scenarios(report, *options, **chosen):
-    outcome = LAB.specification(report, *options, **chosen)
+def scenarios(report, *options, only=(), faults=()):
+    # Only the lab's provider may cut the power.
+    inventory = LAB.command("inventory") if "tailnet-router-lost" in only else None
+    outcome = LAB.specification(report, *options, only=only, faults=faults, inventory=inventory)
     key = control.files(LAB.home)[API_KEY].read_bytes()
     written = (file.read_bytes() for file in (LAB.reports / report).rglob("*") if file.is_file())
     leaked = any(key in text for text in (*written, outcome.said.encode()))

@@ -6,7 +6,6 @@ If this checkout's lab runs with the variant, it is used and left running. Other
 import os
 import subprocess
 import sys
-import tomllib
 from contextlib import contextmanager
 from fnmatch import fnmatchcase
 
@@ -23,8 +22,8 @@ class VariantLab:
     """anew: never use the lab that runs."""
 
     def __init__(self, variant, *, anew=False):
-        self.variant = variant
         self.kept = not anew and variant in _running_variants()
+        self.variants = _running_variants() if self.kept else [variant]
         self.name = lab_name() if self.kept else f"{variant}-{labs.CHECKOUT}"
         self.home, self.reports = HOME / self.name, labs.REPORTS / variant
         self.faults = [fault for fault in discover().values() if fault.variant == variant]
@@ -37,7 +36,7 @@ class VariantLab:
         )
 
     def command(self, word):
-        done = self._run("clusterspec", "lab", word, f"--variant={self.variant}")
+        done = self._run("clusterspec", "lab", word, *(f"--variant={one}" for one in self.variants))
         assert done.returncode == 0, (done.stderr + done.stdout)[-6000:]
         return done.stdout.strip()
 
@@ -70,9 +69,9 @@ class VariantLab:
 
 
 def _running_variants():
-    file = HOME / lab_name() / "inventory.toml"
+    file = HOME / lab_name() / "variants"
     runs = file.exists() and machine.running(lab_name())
-    return tomllib.loads(file.read_text())["cluster"].get("variants", []) if runs else []
+    return file.read_text().split() if runs else []
 
 
 def red(outcome):
