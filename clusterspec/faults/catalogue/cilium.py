@@ -25,6 +25,20 @@ _WITH_NEW_PODS = (
 )
 """Chapters whose scenarios start pods, on any node."""
 _UNKNOWN = "unknown-to-cilium"
+_ADMISSION = "admissionregistration.k8s.io/v1"
+_NEW_ENDPOINT = {
+    "apiGroups": ["cilium.io"],
+    "apiVersions": ["*"],
+    "operations": ["CREATE"],
+    "resources": ["ciliumendpoints"],
+    "resourceNames": [_UNKNOWN],
+}
+
+
+def _admission(kind: str, plural: str, **spec: object) -> kubernetes.ObjectAdded:
+    manifest = {"apiVersion": _ADMISSION, "kind": kind, "metadata": {"name": _UNKNOWN}, "spec": spec}
+    return kubernetes.ObjectAdded(f"/apis/{_ADMISSION}/{plural}", manifest)
+
 
 CILIUM_AGENT_MISSING = Fault(
     slug="cilium_agent_missing",
@@ -63,6 +77,19 @@ CILIUM_ENDPOINT_DELETED = Fault(
     slug="cilium_endpoint_deleted",
     kind=Together(
         (
+            # The agent would write it again within seconds.
+            _admission(
+                "ValidatingAdmissionPolicy",
+                "validatingadmissionpolicies",
+                matchConstraints={"resourceRules": [_NEW_ENDPOINT]},
+                validations=[{"expression": "false"}],
+            ),
+            _admission(
+                "ValidatingAdmissionPolicyBinding",
+                "validatingadmissionpolicybindings",
+                policyName=_UNKNOWN,
+                validationActions=["Deny"],
+            ),
             kubernetes.ObjectAdded(
                 "/api/v1/namespaces/{probe.namespace}/pods",
                 {
@@ -78,7 +105,7 @@ CILIUM_ENDPOINT_DELETED = Fault(
             cilium.EndpointRemoved("{probe.namespace}", _UNKNOWN),
         )
     ),
-    says="a running pod has lost its CiliumEndpoint",
+    says="a running pod has lost its CiliumEndpoint, and the API refuses a new one",
     cause="NoEndpoint",
     object=f"Pod {{probe.namespace}}/{_UNKNOWN}",
     must_fail=("pods-have-endpoints",),
