@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-from clusterspec.faults.catalogue.names import PUBLIC
+from clusterspec.faults import symptoms
+from clusterspec.faults.catalogue.names import GROWN, LARGE, OTHERWISE, PUBLIC
 from clusterspec.faults.fault import Fault
-from clusterspec.faults.kinds import files, network, process, tailnet
+from clusterspec.faults.kinds import files, kubernetes, network, process, tailnet
 from clusterspec.faults.kinds.tailnet import SERVING, STANDBY, STANDBYS, found_by
 from clusterspec.faults.kinds.together import Together
 from clusterspec.probes.tailnet.rules import CONTROL
@@ -22,6 +23,8 @@ _KEYS, _CERTIFICATE = "tailnet-keys-valid", "tailnet-certificate-valid"
 _BY_API = ("tailnet-one-node-per-machine", _CONNECTED, _APPROVED, _SERVED, _DIRECT, _KEYS, _CERTIFICATE)
 _DARK = (*PUBLIC, "networking/*")
 """What may fail when the VPS does not reach the VIPs."""
+_UNPROBED = {"sysctls": [{"name": "net.ipv4.tcp_mtu_probing", "value": "0"}]}
+"""Cilium 1.20 switches it on in a pod that does not say."""
 _TLS = "etc/headscale/tls.crt"
 
 ROUTES_NOT_ACCEPTED = Fault(
@@ -226,5 +229,28 @@ ROUTER_LOSS_SILENT = Fault(
     cause="LossUnnoticed",
     object=CONTROL,
     must_fail=("tailnet-router-lost",),
+    variant=_VARIANT,
+)
+TUNNEL_BLACKHOLED = Fault(
+    slug="tunnel_blackholed",
+    kind=Together(
+        (
+            tailnet.FullSegmentsInvited("vps"),
+            network.NetworkChanged(
+                _ROUTERS, "iptables filter OUTPUT -p icmp --icmp-type fragmentation-needed -j DROP"
+            ),
+            # A new pod: the old one has the path MTU in its cache.
+            kubernetes.ObjectChanged(
+                kubernetes.workload("powerdns"),
+                {"spec": {"template": {"spec": {"securityContext": _UNPROBED}}}},
+            ),
+        )
+    ),
+    says="segments exceed the tunnel, ICMP fragmentation-needed is dropped, and PowerDNS' pod has TCP MTU probing off",
+    cause="axfr-pmtud-blackhole",
+    object="Tunnel vps",
+    must_fail=("powerdns-mtu-probing", GROWN, LARGE),
+    may_fail=OTHERWISE,
+    shows=symptoms.unprobed(),
     variant=_VARIANT,
 )

@@ -254,6 +254,28 @@ class JoinedAgain(_InTailnet):
 
 
 @dataclass(frozen=True, slots=True)
+class FullSegmentsInvited(_InTailnet, Change):
+    """Towards the DNS VIP, the host announces the TCP segments of Ethernet, as a container on a bridge does.
+
+    By itself it announces those of the tunnel, and no sender ever exceeds its MTU.
+    """
+
+    def _read(self, target: Target, at: str) -> bool:
+        return "advmss" in reach.within(target, at, "ip", "route", "show", *self._route(target))
+
+    def _alter(self, _target: Target, _at: str, _was: object) -> bool:
+        return True
+
+    def _write(self, target: Target, at: str, value: Any) -> None:
+        if value != self._read(target, at):
+            words = ("add" if value else "del", *self._route(target), "advmss", "1460")
+            reach.within(target, at, "ip", "route", *words)
+
+    def _route(self, target: Target) -> tuple[str, ...]:
+        return (f"{target.inventory.vips.dns}/32", "dev", clients.INTERFACE, "table", "52")
+
+
+@dataclass(frozen=True, slots=True)
 class Certificate:
     """For `files.FileMade`: a certificate for the control server's key that is valid for so long from now."""
 
