@@ -236,9 +236,7 @@ def _logs(api: Api, snapshot: Snapshot) -> list[Log]:
         pod, now = place[0], snapshot.taken
         if not is_ready(snapshot.get(pod)):
             return "", last_errors(read(place, timestamps="true", tailLines=_OF_A_JOB), now)
-        lines = loglines.stamped(
-            read(place, timestamps="true", tailLines=100, limitBytes=200_000, sinceSeconds=3600)
-        )
+        lines = loglines.latest(lambda **query: read(place, timestamps="true", **query), now)
         recent = "\n".join(one.text for one in lines if (now - one.at).total_seconds() < _MINUTE)
         return complaints(snapshot, pod, recent), loglines.excerpt(lines, now)
 

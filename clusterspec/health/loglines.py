@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 import statistics
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from itertools import pairwise
@@ -83,6 +83,7 @@ _OFTEN, _LONG, _SLACK = 5, 60, 10
 _SHARE = 5
 """Since it began, it is at least one in so many lines: a busy program that works logs errors too."""
 _LONGEST, _KEPT = 2000, 3
+_TAIL, _FLOOD = 100, 5000
 
 
 @dataclass(frozen=True, slots=True)
@@ -100,6 +101,18 @@ def stamped(log: str) -> list[Line]:
     """Return the lines of a log that was read with `timestamps`."""
     split = (one.partition(" ") for one in clean(log).splitlines())
     return [Line(at, text) for stamp, _, text in split if text.strip() and (at := moment(stamp))]
+
+
+def latest(read: Callable[..., str], now: datetime) -> list[Line]:
+    """Return the end of a log; more of it if it has errors, and is too brief to tell whether they go on.
+
+    read: takes the options of the API's `pods/log`.
+    """
+    log = read(tailLines=_TAIL, limitBytes=_TAIL * _LONGEST, sinceSeconds=3600)
+    lines = stamped(log)
+    if len(log.splitlines()) < _TAIL or not _alike(lines) or (now - lines[0].at).total_seconds() > 3 * _LONG:
+        return lines
+    return stamped(read(tailLines=_FLOOD, limitBytes=_FLOOD * _LONGEST, sinceSeconds=3 * _LONG)) or lines
 
 
 def mechanism(text: str) -> tuple[str, str] | None:

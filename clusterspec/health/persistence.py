@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterator
 from itertools import pairwise
 
+from clusterspec.health import data_paths
 from clusterspec.health.model import Defect, Ref
 from clusterspec.health.reading import Pods, containers, created, desired, table, tables, template
 from clusterspec.health.references import References
@@ -33,9 +34,35 @@ def analyze(snapshot: Snapshot) -> Iterator[Defect]:
         ]
         # A mount without a volume is that of a StatefulSet's own claim.
         passing = all(_OF_THE_POD & volumes.get(one.get("name"), {}).keys() for one in mounts)
-        if passing and any(snapshot.derived(Pods).alive(ref)):
-            empty = [one["mountPath"] for one in mounts if "emptyDir" in volumes[one.get("name")]]
-            yield from [*_unmounted(snapshot, ref)] or _database(ref, item, empty)
+        if any(snapshot.derived(Pods).alive(ref)):
+            empty = [one["mountPath"] for one in mounts if "emptyDir" in volumes.get(one.get("name"), {})]
+            found = ([*_unmounted(snapshot, ref)] or [*_database(ref, item, empty)]) if passing else []
+            yield from found or _beside(ref, item)
+
+
+def _beside(ref: Ref, item: JsonObject) -> Iterator[Defect]:
+    """Yield the data in a container's own file system. Without a claim, only a single database is meant to last."""
+    own = (
+        table(one, "metadata").get("name") for one in tables(table(item, "spec").get("volumeClaimTemplates"))
+    )
+    claims = {*_claims(item), *own}
+    for container in tables(table(template(item), "spec").get("containers")):
+        mounts = tables(container.get("volumeMounts"))
+        lasting = [
+            one["mountPath"] for one in mounts if one.get("name") in claims and not one.get("readOnly")
+        ]
+        for setting in container.get(data_paths.FIELD, ()):
+            if lasting or (data_paths.DATABASE.fullmatch(setting) and desired(ref, item) == 1):
+                where = f"outside its volume at {', '.join(lasting)}" if lasting else "on no volume"
+                yield Defect(
+                    ref,
+                    "DataNotPersistent",
+                    f"{setting} puts the data of container {container['name']} {where}, so they end with the container",
+                    remediation="Save the data first; then mount a claim at that path.",
+                    check="references",
+                    latent=True,
+                    aside=True,
+                )
 
 
 def _unmounted(snapshot: Snapshot, ref: Ref) -> Iterator[Defect]:

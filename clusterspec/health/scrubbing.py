@@ -16,7 +16,9 @@ from typing import Any, cast
 
 from cryptography import x509
 
+from clusterspec.health import data_paths
 from clusterspec.health.addresses import addresses, listening
+from clusterspec.health.reading import containers, template
 from clusterspec.health.references import NAMES_A_SECRET
 from clusterspec.health.snapshot import Log
 from clusterspec.health.values import FIELD, flaws
@@ -121,6 +123,9 @@ class Scrubber:
         managers = [_manager(one) for one in metadata.pop("managedFields", None) or ()]
         if item["kind"] in {"Secret", "ConfigMap"} and version == "v1":
             self._data(item)
+        for container in containers(template(item)) if item["kind"] in {"Deployment", "StatefulSet"} else ():
+            if settings := data_paths.unmounted(container):
+                container[data_paths.FIELD] = settings
         foreign = not _BUILT_IN.fullmatch(version)
         self._walk(metadata, free=False, prose=False)
         rest = {key: item[key] for key in item.keys() - {"apiVersion", "kind", "metadata", "status"}}

@@ -1,4 +1,4 @@
-"""Failures that only a log, an Event or the value of a Secret shows."""
+"""Failures that only a log, an Event or the value of a Secret or a setting shows."""
 
 import json
 from datetime import UTC, datetime
@@ -151,3 +151,53 @@ def test_a_warning_that_keeps_coming(count, first, last, found):
     site.warn("NotificationDispatchFailed", "status 404", "Widget", "chat", count)
     site.item("Event").update(firstTimestamp=ago(first), lastTimestamp=ago(last))
     assert causes(site) == ["Widget shop/chat: NotificationDispatchFailed"] * found
+
+
+@pytest.mark.parametrize(
+    ("text", "seconds", "requests", "goes_on"),
+    [(REFUSED, 600, 2, True), (REFUSED, 30, 2, False), ("uploaded part 17", 600, 1, False)],
+)
+def test_a_flood_of_errors_is_read_far_enough_back(text, seconds, requests, goes_on):
+    asked = []
+
+    def read(**query):
+        asked.append(query)
+        ages = [tenth // 10 for tenth in range(10 * min(seconds, query["sinceSeconds"]))]
+        return log(text, ages[: query["tailLines"]])
+
+    now = datetime.now(UTC)
+    assert any(loglines.lasting(loglines.latest(read, now), now)) is goes_on
+    assert len(asked) == requests
+
+
+@pytest.mark.parametrize(
+    ("setting", "claim_at", "lost"),
+    [
+        ("PGDATA=/srv/private/18", "/srv/private/data", True),
+        ("DATA_DIR=/private-2", "/private", True),
+        ("--data-dir /private", "/data", True),
+        ("--storage.tsdb.path=/private", "", True),
+        ("MB_DB_FILE=/tmp/private.db", "", True),
+        ("DATABASE_URL=sqlite:////private/app.db?timeout=5", "/data", True),
+        ("DATABASE_URL=sqlite:///relative.db", "/data", False),
+        ("DATABASE_URL=postgres://db.example/shop", "/data", False),
+        ("PGDATA=/data/pg", "/data/", False),
+        ("DATA_DIR=/app/.", "/app/state", False),
+        ("DATA_DIR=/private", "", False),
+        ("DATA_DIR=/$(ROOT)/state", "/data", False),
+        ("GEOIP_DB_PATH=/app/cities", "/data", False),
+        ("DATABASE_URL_FILE=/vault/url", "/data", False),
+    ],
+)
+def test_a_setting_must_put_the_data_on_a_volume(setting, claim_at, lost):
+    site = Site("shop")
+    name, _, value = setting.partition("=")
+    app = {"args": setting.split()} if name.startswith("--") else {"env": [{"name": name, "value": value}]}
+    volumes = []
+    if claim_at:
+        site.add("PersistentVolumeClaim", "store", {"phase": "Bound"})
+        volumes = [{"name": "data", "persistentVolumeClaim": {"claimName": "store"}}]
+        app["volumeMounts"] = [{"name": "data", "mountPath": claim_at}]
+    site.workload("web", READY, volumes=volumes, app=app)
+    assert causes(site) == ["Deployment shop/web: DataNotPersistent"] * lost
+    assert (value or setting.split()[-1]) not in saved(site)
