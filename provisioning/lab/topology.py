@@ -155,6 +155,9 @@ def from_inventory(inventory: Inventory) -> Topology:
         )
         for node in inventory.nodes
     )
+    # The VPS announces TCP segments that are too large for the tailnet, and ICMP corrects that. Cilium passes no
+    # such message for a load balancer's address on to the pod, so with it every TLS handshake would stall.
+    announced = 0 if inventory.cni.cilium else ETHERNET_MSS
     linked = Topology(
         networks=(
             Network("lan", str(lan)),
@@ -178,9 +181,8 @@ def from_inventory(inventory: Inventory) -> Topology:
                 "vps",
                 "vps",
                 (Nic("eth0", "public", str(vps_public)), Nic("tailnet0", "tailnet", str(vps_tailnet))),
-                # The tailnet's subnet router advertises this route and the VPS accepts it. The VPS' programs use the
-                # standard MTU, so they announce TCP segments that are too large for the tailnet.
-                (Route(str(inventory.routes.advertised), GATEWAY_TAILNET, ETHERNET_MSS),),
+                # The tailnet's subnet router advertises this route and the VPS accepts it.
+                (Route(str(inventory.routes.advertised), GATEWAY_TAILNET, announced),),
             ),
             Host("internet", "internet", (Nic("eth0", "public", str(inventory.lab.internet)),)),
             Host("parent", "parent", (Nic("eth0", "public", str(inventory.lab.parent)),)),

@@ -1,11 +1,13 @@
 """The parts of the lab around the cluster: networks, parent zones, ACME authorities."""
 
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 from cryptography import x509
 
 from clusterspec.inventory import load
+from clusterspec.inventory.cni import Cilium, Cni
 from clusterspec.provisioning.lab import certificates, network, topology
 from clusterspec.provisioning.lab.artifacts.build import Artifacts
 from clusterspec.provisioning.lab.lab import Lab
@@ -37,6 +39,13 @@ def test_only_the_vps_has_a_way_to_the_advertised_route(lab: Lab) -> None:
         host.name: route for host in lab.topology.hosts for route in host.routes if route.to == advertised
     }
     assert ways == {"vps": Route(advertised, topology.GATEWAY_TAILNET, advmss=1460)}
+
+
+def test_with_cilium_the_vps_announces_segments_that_fit() -> None:
+    inventory = replace(
+        load(ROOT / "inventories" / "lab.toml"), cni=Cni(cilium=Cilium(replaces_kube_proxy=True))
+    )
+    assert [route.advmss for route in topology.from_inventory(inventory).host("vps").routes] == [0]
 
 
 def test_a_route_is_written_as_ip_reads_it() -> None:
