@@ -209,6 +209,9 @@ def _restart(target: Target, host: str, program: str, *, api: bool = False) -> N
     if program and (root / "run/service" / program).exists() and reach.is_on(target, host):
         supervisor.order(root, program, "-k" if api else "-r")
         reach.await_restart(target, host, program)
+        if (host, program) == ("parent", "pdns"):
+            # For some seconds the public resolver would answer from the delegation in its cache.
+            _restart(target, "internet", "pdns-recursor")
         if api:
             _await_api(target, host)
             # If the VIP has left this node meanwhile, its kubelet would use a dead connection from the VIP for 45 s.
