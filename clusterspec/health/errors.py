@@ -15,6 +15,8 @@ from clusterspec.health.snapshot import Log, Snapshot
 _HARMLESS = re.compile(r"(?i)retry|ignor|already (?:exists|initiali)|waiting|attempt \d|\(NotFound\)")
 """What a script goes on from on purpose."""
 _WORD = re.compile(r"[a-z0-9][a-z0-9-]*")
+_RECONCILED = re.compile(r'"controllerKind": ?"(\w+)".*?"name": ?"([^"]+)"')
+"""The object of an error of controller-runtime."""
 _JUST_NOW = 120
 
 
@@ -80,6 +82,9 @@ def _is_own(snapshot: Snapshot, pod: Ref, text: str, broken: Collection[Ref]) ->
     """A controller also logs the failures of the objects that it serves."""
     if SCRATCH.search(text):
         return False
+    served = _RECONCILED.search(text)
+    if served and not any(one.name == served[2] for one in snapshot.of(served[1])):
+        return False  # its retries were minutes apart when it was deleted
     account = table(snapshot.get(pod), "spec").get("serviceAccountName") or "default"
     if (pod.namespace, account) not in snapshot.derived(_operators):
         return True

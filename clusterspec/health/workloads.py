@@ -261,7 +261,9 @@ def _evicted(snapshot: Snapshot, workload: Ref) -> Iterator[Defect]:
             status["reason"],
             f"{len(lately)} of its pods were ended by their node: {said}",
             (Evidence(f"status of {ref}", said),),
-            "Raise the limit that it exceeds, or free the node.",
+            "Allow this on the node, or remove it from the pod."
+            if status["reason"].startswith(("Sysctl", "AppArmor"))
+            else "Raise the limit that it exceeds, or free the node.",
             "workloads",
             (ref, node),
             (node,) if "node" in said.lower() else (),

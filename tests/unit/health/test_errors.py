@@ -98,6 +98,12 @@ def test_a_controller_is_not_blamed_for_the_objects_that_it_serves(text, count):
     assert len(causes(site)) == count
 
 
+@pytest.mark.parametrize(("name", "count"), [("web", 1), ("deleted", 0)])
+def test_the_errors_of_a_controller_end_with_their_object(name, count):
+    text = json.dumps({"level": "error", "controllerKind": "Deployment", "Deployment": {"name": name}})
+    assert len(causes(logging(text))) == count
+
+
 def test_a_snapshot_has_neither_secrets_nor_other_lines():
     site = logging("error: hunter2-hunter2 is refused", GOES_ON, [(50, "a private line")])
     site.add("Secret", "login", stringData={"password": "hunter2-hunter2"})
