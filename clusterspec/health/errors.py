@@ -79,7 +79,7 @@ def _operators(snapshot: Snapshot) -> set[tuple[str, str]]:
 
 
 def _is_own(snapshot: Snapshot, pod: Ref, text: str, broken: Collection[Ref]) -> bool:
-    """A controller also logs the failures of the objects that it serves."""
+    """A controller also logs the failures of the objects that it serves, and an ingress those of its backends."""
     if SCRATCH.search(text):
         return False
     served = _RECONCILED.search(text)
@@ -89,11 +89,17 @@ def _is_own(snapshot: Snapshot, pod: Ref, text: str, broken: Collection[Ref]) ->
     if (pod.namespace, account) not in snapshot.derived(_operators):
         return True
     others = {one.name for one in (*snapshot.of("Namespace"), *broken)} - {pod.namespace}
-    return others.isdisjoint(_WORD.findall(text))
+    return others.isdisjoint(_WORD.findall(text)) and not loglines.FAILED_REQUEST.search(text)
 
 
 def _finding(snapshot: Snapshot, log: Log, errors: Sequence[Sequence[Line]], state: str) -> Defect:
-    times = min(errors, key=lambda one: loglines.mechanism(one[-1].text) is None)
+    times = min(
+        errors,
+        key=lambda one: (
+            bool(loglines.FAILED_REQUEST.search(one[-1].text)),
+            not loglines.mechanism(one[-1].text),
+        ),
+    )
     first, last = times[0], times[-1]
     reason, to_do = loglines.mechanism(last.text) or ("ErrorLogged", "Correct what its log says.")
     quoted = "\n".join(line(one[-1].text) for one in reversed(errors))

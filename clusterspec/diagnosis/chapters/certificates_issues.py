@@ -55,7 +55,7 @@ KNOWN_ISSUES = of(
     KnownIssue(
         slug="expired-certificate",
         symptom="From one day to the next, browsers reject the website.",
-        cause="cert-manager is down, or its challenges have failed for a month.",
+        cause="It has expired: it has no Certificate, cert-manager is down, or its challenges keep failing.",
         remediation="Start cert-manager; read the status of its Challenges.",
         finds=within(Snapshot, _expired),
         object="Certificate of *",

@@ -207,3 +207,23 @@ def test_a_setting_must_put_the_data_on_a_volume(setting, claim_at, lost):
     site.workload("web", READY, volumes=volumes, app=app)
     assert causes(site) == ["Deployment shop/web: DataNotPersistent"] * lost
     assert (value or setting.split()[-1]) not in saved(site)
+
+
+@pytest.mark.parametrize(
+    "form",
+    [
+        '10.0.0.7 - - "POST /upload HTTP/1.1" {} 500',
+        "[I] router: completed POST /upload for 10.0.0.7:0, {} in 2ms",
+        "level=info method=POST path=/upload status={} remote_addr=10.0.0.7",
+    ],
+)
+@pytest.mark.parametrize(
+    ("status", "served", "count"), [(500, 5, 1), (500, 120, 0), (503, 0, 0), (404, 0, 0)]
+)
+def test_requests_that_keep_failing_count_by_their_share(form, status, served, count):
+    site = logging(form.format(status), GOES_ON, [(age + 6, form.format(200)) for age in range(served)])
+    assert causes(site) == ["Deployment shop/web: RequestsFail"] * count
+
+
+def test_a_request_is_kept_without_its_query():
+    assert excerpt('"GET /callback?code=abc&s=x HTTP/1.1" 500').endswith('"GET /callback HTTP/1.1" 500')
