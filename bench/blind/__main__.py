@@ -41,9 +41,7 @@ def _arguments() -> argparse.Namespace:
         "--scenario", action="append", default=[], help="also run this id, feature or chapter (repeatable)"
     )
     parser.add_argument("--round", choices=("isolated", "shared"), help="only this round")
-    parser.add_argument(
-        "--before", metavar="COMMAND", help="run it on the healthy lab, as to accept a baseline"
-    )
+    parser.add_argument("--before", metavar="COMMAND", help="run it before the applications are built")
     parser.add_argument("--during", metavar="COMMAND", help="run it while the incidents are in the lab")
     parser.add_argument("--patience", type=int, default=300, metavar="SECONDS", help="for each wait (300)")
     parser.add_argument("-n", type=int, default=2, dest="workers", help="processes for scenarios (2)")

@@ -18,7 +18,8 @@ RESERVE = Path(__file__).with_name("reserve")
 FOURTH = Path(__file__).with_name("fourth")
 FIFTH = Path(__file__).with_name("fifth")
 SIXTH = Path(__file__).with_name("sixth")
-HALVES = {half.name: half for half in (DEVELOPMENT, HELD_OUT, RESERVE, FOURTH, FIFTH, SIXTH)}
+SEVENTH = Path(__file__).with_name("seventh")
+HALVES = {half.name: half for half in (DEVELOPMENT, HELD_OUT, RESERVE, FOURTH, FIFTH, SIXTH, SEVENTH)}
 _WORKLOAD = ("Deployment/$APP", "ReplicaSet/$APP-*", "Pod/$APP-*")
 
 

@@ -6,6 +6,7 @@ import fcntl
 import json
 import os
 import subprocess
+import sys
 import tempfile
 from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
@@ -14,11 +15,13 @@ from pathlib import Path
 
 from bench.blind.incidents import Incident
 from clusterspec import inventory
+from clusterspec.faults.kinds import files
 from clusterspec.inventory.problem import Problem
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab import network
 from clusterspec.provisioning.lab.lab import HOME
 from clusterspec.provisioning.lab.provider import lab_name
+from clusterspec.resources import baseline
 
 _STEPS = Path(__file__).with_name("steps.sh")
 
@@ -84,12 +87,27 @@ class RunningLab:
             yield
 
     def inject(self, incidents: Sequence[Incident]) -> dict[str, str]:
-        """Inject all at once; return, by name, why an incident has not taken effect."""
-        with ThreadPoolExecutor(len(incidents)) as pool:
-            errors = list(pool.map(self._inject, incidents))
-        return {each.name: error for each, error in zip(incidents, errors, strict=True) if error}
+        """Build all applications, accept them as their owner would, and break them.
 
-    def _inject(self, incident: Incident) -> str:
+        Return, by name, why an incident has not taken effect.
+        """
+        with ThreadPoolExecutor(len(incidents)) as pool:
+            errors = dict(
+                zip((each.name for each in incidents), pool.map(self._build, incidents), strict=True)
+            )
+            self._accept()
+            built = [each for each in incidents if not errors[each.name]]
+            errors.update(zip((each.name for each in built), pool.map(self._inject, built), strict=True))
+        return {name: error for name, error in errors.items() if error}
+
+    def _accept(self) -> None:
+        files.keep(baseline.file_of(self.inventory))
+        command = (sys.executable, "-m", "clusterspec", "drift", "--accept", f"--inventory={self.inventory}")
+        done = subprocess.run(command, capture_output=True, text=True, check=False)
+        if done.returncode:
+            raise Failed((done.stdout + done.stderr).strip()[-400:])
+
+    def _build(self, incident: Incident) -> str:
         app = incident.app
         entry = self._journal / f"{app}.new"
         entry.write_text(json.dumps({"revert": incident.revert}), encoding="utf-8")
@@ -97,10 +115,15 @@ class RunningLab:
         namespace = (
             "k create namespace $APP\nk wait serviceaccount/default --for=create --timeout=${PATIENCE}s"
         )
-        stage = "healthy"
         try:
             self._run(app, f"{namespace}\n{incident.healthy}")
-            stage = "inject"
+        except Failed as failed:
+            return f"healthy: {failed}"
+        return ""
+
+    def _inject(self, incident: Incident) -> str:
+        app, stage = incident.app, "inject"
+        try:
             self._run(app, incident.inject)
             stage = "witness"
             self._insist(app, incident.witness)
@@ -127,6 +150,8 @@ class RunningLab:
 
     def remove(self) -> None:
         """Remove all that the journal names, of this run or a killed one."""
+        files.restore(accepted := baseline.file_of(self.inventory))
+        files.forget(accepted)
         entries = sorted(self._journal.glob("*.json"))
         with ThreadPoolExecutor(max(len(entries), 1)) as pool:
             errors = [error for error in pool.map(self._revert, entries) if error]

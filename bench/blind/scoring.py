@@ -90,6 +90,9 @@ def _concerns(cause: Document, incident: Incident, others: Sequence[Incident]) -
     text = " ".join((cause["object"], cause["message"], *cause.get("affects", ())))
     if _accepted(cause, incident) and not any(each.app in text for each in others):
         return True
+    # So many applications fill the lab; which pods would then lack room is chance.
+    if cause["reason"] == "NoSpareCapacity":
+        return False
     # An object of another application, or one at fault in another incident, is that one's cause.
     if any(each.app in cause["object"] or _accepted(cause, each) for each in others):
         return incident.app in text

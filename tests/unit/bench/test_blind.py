@@ -53,6 +53,7 @@ CRASH = cause("Pod zilo/zilo", "exit code 3 on worker0")
         ([run({**CRASH, "affects": ["kavu.example.org"]})], True, "wrong"),
         ([run(CRASH, reason="kavu and zilo are down")], True, "none"),
         ([run(CRASH)], False, "none"),
+        ([run(cause("Node worker1", "no room", reason="NoSpareCapacity", evidence=["kavu"]))], False, "none"),
         ([run(RIGHT, verdict="pass")], False, "none"),
         ([run(reason="kavu could not be read", verdict="unknown")], False, "none"),
     ],
