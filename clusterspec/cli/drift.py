@@ -12,7 +12,8 @@ from clusterspec.cli.answer import Answer, Failure, Status
 
 _MORE = """\
 It reads Vault, the identity provider, the applications, the zone and RBAC, as far as the inventory has them, and
-changes none. Accepted settings are in INVENTORY.settings.json, without secrets: keep it in Git."""
+changes none. It also lists the workloads, CronJobs, Ingresses and volumes that are gone.
+Accepted settings are in INVENTORY.settings.json, without secrets: keep it in Git."""
 
 
 def add(commands: parsing.Commands) -> None:
@@ -39,6 +40,7 @@ def _drift(given: argparse.Namespace) -> Answer:
     run.locate(given)
     from clusterspec import text
     from clusterspec.cli import cluster
+    from clusterspec.probes.settings.holdings import HOLDINGS, losses
     from clusterspec.probes.settings.recorded import differences
     from clusterspec.provisioning.provider import Options, provider_for
     from clusterspec.resources import baseline
@@ -52,7 +54,7 @@ def _drift(given: argparse.Namespace) -> Answer:
         one
         for name, each in now.settings.items()
         if name in accepted
-        for one in differences(accepted[name], each)
+        for one in (losses if name == HOLDINGS else differences)(accepted[name], each)
     ]
     new = [name for name in now.settings if name not in accepted]
     if given.accept is not None:
@@ -88,7 +90,9 @@ def _drift(given: argparse.Namespace) -> Answer:
             if found
             else f"no change in {', '.join(now.settings)}"
         )
-    status = Status.UNKNOWN if now.unread or (new and given.accept is None) else Status.OK
+    # A file that an earlier release has written lacks the objects, and is still complete.
+    lacking = given.accept is None and any(name != HOLDINGS for name in new)
+    status = Status.UNKNOWN if now.unread or lacking else Status.OK
     data = {"file": file, "changes": list(map(dataclasses.asdict, found)), "unread": now.unread}
     return Answer(
         text.clean("\n".join(lines)), data, Status.RED if found and given.accept is None else status

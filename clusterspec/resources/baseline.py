@@ -15,6 +15,7 @@ from clusterspec.inventory import LeftOut
 from clusterspec.inventory.problem import Problem
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.settings.holdings import HOLDINGS
 from clusterspec.probes.settings.recorded import Settings
 from clusterspec.provisioning.secret import heard_by
 from clusterspec.provisioning.target import Target
@@ -23,6 +24,7 @@ from clusterspec.resources.products import SOURCES, Products
 
 SUFFIX = ".settings.json"
 SCHEMA = 1
+_ALL = (*SOURCES, HOLDINGS)
 _SHORTEST = 8
 _LARGEST = 16 * 2**20
 
@@ -76,7 +78,7 @@ def write(file: Path, settings: Mapping[str, Settings]) -> None:
     store.write_unchecked(file, f"{text}\n".encode())
 
 
-def present(target: Target, sources: Iterable[str] = SOURCES) -> Present:
+def present(target: Target, sources: Iterable[str] = _ALL) -> Present:
     """Read the settings that the inventory gives access to. A source that repeats a known secret counts as unread."""
     found, secrets = Present(), dict[str, str]()
     with ExitStack() as stack, heard_by(lambda name, value: secrets.update({value: name})):
@@ -104,5 +106,5 @@ def present(target: Target, sources: Iterable[str] = SOURCES) -> Present:
 def accept_first(target: Target, inventory: Path) -> None:
     """Accept the settings of a lab that was just built, as far as none are accepted yet."""
     accepted = read(file := file_of(inventory))
-    if new := present(target, (each for each in SOURCES if each not in accepted)).settings:
+    if new := present(target, (each for each in _ALL if each not in accepted)).settings:
         write(file, {**accepted, **new})

@@ -18,6 +18,7 @@ from clusterspec.probes.nameservers import powerdns
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.secret_stores.vault_reader import Reader, reading
 from clusterspec.probes.settings import platform, providers
+from clusterspec.probes.settings.holdings import HOLDINGS, held
 from clusterspec.probes.settings.recorded import Settings, of_the_platform
 from clusterspec.probes.vantage import Vantage
 from clusterspec.provisioning import credential_files, vantages
@@ -62,13 +63,14 @@ class Products:
         return self._stack.enter_context(reading(servers.client()))
 
     def settings(self, source: str) -> Settings:
-        """Return the settings of one of `SOURCES`."""
+        """Return the settings of one of `SOURCES`, or `HOLDINGS`."""
         read = {
             VAULT: lambda: platform.of_vault(self.vault()),
             IDENTITY: self._of_identity,
             APPLICATION: self._of_applications,
             ZONE: self._of_zone,
             RBAC: lambda: platform.of_rbac(Listing(self._api)),
+            HOLDINGS: lambda: held(Listing(self._api)),
         }[source]
         with self._observing(f"the settings of {source}"):
             return of_the_platform(read())

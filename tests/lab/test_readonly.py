@@ -71,7 +71,11 @@ def test_readonly_scenarios_only_read(kept: Kept, restricted: Path) -> None:
     pinned = pins.parse(INVENTORY.with_suffix(pins.SUFFIX).read_text())
     unsupported = {name for name, one in done.verdicts.items() if one == "unsupported"}
     lacking = {name for name in unsupported if pinned[name].expected != "unsupported"}
-    assert lacking == {"cluster-certificates-valid[the operator's kubeconfig]", "rbac-as-accepted"}
+    assert lacking == {
+        "cluster-certificates-valid[the operator's kubeconfig]",
+        "rbac-as-accepted",
+        "nothing-lost",
+    }
     # The log has what the run did.
     assert ("list", "nodes") in {
         (event["verb"], event.get("objectRef", {}).get("resource")) for event in events

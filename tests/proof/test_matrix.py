@@ -69,6 +69,7 @@ AFTERWARDS = (
     "nodes/nodes",
     "nodes/control_plane",
     "risks/drift",
+    "risks/losses",
 )
 """The scenarios that run without a fault at the end. The settings show a fault that has come back."""
 LAGGING = {each.slug for each in vars(observability).values() if isinstance(each, Fault)}

@@ -273,3 +273,20 @@ BINDING_ADDED_BY_HAND = Fault(
     must_fail=("rbac-as-accepted",),
     may_fail=_ORDER,
 )
+BACKUP_JOB_DELETED = Fault(
+    slug="backup_job_deleted",
+    kind=Together(
+        (
+            kubernetes.ObjectChanged(
+                "/apis/kustomize.toolkit.fluxcd.io/v1/namespaces/{gitops.namespace}/kustomizations/vault-snapshot",
+                {"spec": {"suspend": True}},
+            ),
+            kubernetes.ObjectDeleted("/apis/batch/v1/namespaces/{vault snapshots}"),
+        )
+    ),
+    says="the CronJob of Vault's snapshots was deleted while Flux is suspended",
+    cause="Deleted",
+    object="CronJob {services.vault.namespace}/*",
+    must_fail=("nothing-lost",),
+    may_fail=(*_ORDER, "platform/backups", "platform/restore_drill", "gitops/*", "objects-ready"),
+)

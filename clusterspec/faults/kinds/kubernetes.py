@@ -226,6 +226,30 @@ class ObjectRemoved(ExistingObject):
         return there and is_settled(target, filled(target, self.rolls))
 
 
+@dataclass(frozen=True, slots=True)
+class ObjectDeleted(ExistingObject):
+    """An object of Flux is deleted. An earlier part of the fault has suspended its Kustomization."""
+
+    def _look(self, target: Target, at: str) -> Json:
+        return original(get(target, at) or {})
+
+    def _harm(self, target: Target, at: str, _was: Json) -> None:
+        send(target, "DELETE", at, None, fine=(NOT_FOUND,))
+
+    def _undo(self, target: Target, at: str, was: Json) -> None:
+        # With another manager it would count as made by hand.
+        send(
+            target,
+            "POST",
+            f"{at.rpartition('/')[0]}?fieldManager=kustomize-controller",
+            was,
+            fine=(CONFLICT,),
+        )
+
+    def _undone(self, target: Target, at: str, _was: Json) -> bool:
+        return get(target, at) is not None
+
+
 def scaled_down(service: str) -> ObjectChanged:
     """The Deployment of an inventory's service has no pod."""
     return ObjectChanged(workload(service), {"spec": {"replicas": 0}})

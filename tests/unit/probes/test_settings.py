@@ -12,7 +12,7 @@ from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.inventory.problem import Problem
 from clusterspec.probes.jsonobjects import shaped
 from clusterspec.probes.oidc.relying_party import Access
-from clusterspec.probes.settings import platform, providers
+from clusterspec.probes.settings import holdings, platform, providers
 from clusterspec.probes.settings.recorded import differences, flat, of_the_platform
 from clusterspec.probes.vantage import Completed
 from clusterspec.provisioning.secret import Secret
@@ -237,3 +237,28 @@ def test_the_file_of_accepted_settings(tmp_path):
         file.write_text(text)
         with pytest.raises(Problem, match=why):
             baseline.read(file)
+
+
+def holding(*objects, volume="one", cluster="first"):
+    claim = item("PersistentVolumeClaim", "data", spec={"volumeName": volume})
+    return holdings.held(listing(item("Namespace", "kube-system", "", {"uid": cluster}), claim, *objects))
+
+
+@pytest.mark.parametrize(
+    ("accepted", "present", "lost"),
+    [
+        (holding(item("CronJob", "backup")), holding(), ["CronJob shop/backup: Deleted"]),
+        (holding(item("Ingress", "web")), holding(cluster="rebuilt"), ["Ingress shop/web: Deleted"]),
+        (
+            holding(item("Ingress", "solver", metadata={"ownerReferences": [{"kind": "Challenge"}]})),
+            holding(),
+            [],
+        ),
+        (holding(), holding(item("Deployment", "new")), []),
+        (holding(), holding(volume="two"), ["PersistentVolumeClaim shop/data: VolumeReplaced"]),
+        (holding(), holding(volume="two", cluster="rebuilt"), []),
+        (holding(volume=""), holding(), []),
+    ],
+)
+def test_what_is_gone_or_has_another_volume_is_lost(accepted, present, lost):
+    assert [f"{one.object}: {one.reason}" for one in holdings.losses(accepted, present)] == lost

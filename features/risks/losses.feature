@@ -1,0 +1,8 @@
+@conformance
+Feature: Nothing is lost
+  When this fails, a website, a nightly job or a volume is gone, by hand or by a commit, and all that is left looks healthy.
+  Not covered: the files in a volume; custom resources; what was added after the last acceptance.
+
+  @id:nothing-lost @readonly
+  Scenario: The cluster still has what it had
+    Then every workload, CronJob, Ingress and volume that `clusterspec drift --accept` has recorded still exists
