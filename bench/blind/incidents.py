@@ -19,7 +19,8 @@ FOURTH = Path(__file__).with_name("fourth")
 FIFTH = Path(__file__).with_name("fifth")
 SIXTH = Path(__file__).with_name("sixth")
 SEVENTH = Path(__file__).with_name("seventh")
-HALVES = {half.name: half for half in (DEVELOPMENT, HELD_OUT, RESERVE, FOURTH, FIFTH, SIXTH, SEVENTH)}
+EIGHTH = Path(__file__).with_name("eighth")
+HALVES = {half.name: half for half in (DEVELOPMENT, HELD_OUT, RESERVE, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH)}
 _WORKLOAD = ("Deployment/$APP", "ReplicaSet/$APP-*", "Pod/$APP-*")
 
 
