@@ -1,4 +1,4 @@
-"""Certificates that stay Ready although their authority has a new key or ends first, or a pod has the earlier one."""
+"""Certificates that stay Ready although their authority was replaced or ends first, or a pod has the earlier one."""
 
 from __future__ import annotations
 
@@ -33,22 +33,27 @@ def _targets(snapshot: Snapshot, ref: Ref, where: str) -> list[Ref]:
 
 
 def _replaced(snapshot: Snapshot, ref: Ref, secret: Ref, issuer: Ref, authority: Ref) -> Iterator[Defect]:
-    signer = table(snapshot.get(secret), "status").get("authorityKeyId")
-    present = table(snapshot.get(authority), "status").get("subjectKeyId")
-    if signer and present and present != signer:
-        yield Defect(
-            ref,
-            "AuthorityReplaced",
-            f"it is signed by an earlier key of {issuer}, so whoever trusts {authority} rejects it",
-            (
-                Evidence(f"certificate in {secret}", f"authority key identifier {signer}…"),
-                Evidence(f"certificate in {authority}", f"subject key identifier {present}…"),
-            ),
-            f"Have it issued again: `cmctl renew -n {ref.namespace} {ref.name}`.",
-            "references",
-            (secret, issuer, authority),
-            latent=True,
-        )
+    own, above = (table(snapshot.get(one), "status") for one in (secret, authority))
+    pairs = (
+        ("key", own.get("authorityKeyId"), above.get("subjectKeyId")),
+        ("name", own.get("issuer"), above.get("subject")),
+    )
+    for what, signer, present in pairs:
+        if signer and present and present != signer:
+            yield Defect(
+                ref,
+                "AuthorityReplaced",
+                f"it is signed by an earlier {what} of {issuer}, so whoever trusts {authority} rejects it",
+                (
+                    Evidence(f"certificate in {secret}", f"{what} of the former authority: {signer}"),
+                    Evidence(f"certificate in {authority}", f"its {what}: {present}"),
+                ),
+                f"Have it issued again: `cmctl renew -n {ref.namespace} {ref.name}`.",
+                "references",
+                (secret, issuer, authority),
+                latent=True,
+            )
+            return
 
 
 def _ends_first(snapshot: Snapshot, ref: Ref, authority: Ref) -> Iterator[Defect]:

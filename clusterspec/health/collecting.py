@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from datetime import UTC, datetime
 from email.utils import parsedate_to_datetime
+from functools import partial
 from http import HTTPStatus
 from typing import Literal
 from urllib.parse import urlencode
@@ -236,7 +237,7 @@ def _logs(api: Api, snapshot: Snapshot) -> list[Log]:
         pod, now = place[0], snapshot.taken
         if not is_ready(snapshot.get(pod)):
             return "", last_errors(read(place, timestamps="true", tailLines=_OF_A_JOB), now)
-        lines = loglines.latest(lambda **query: read(place, timestamps="true", **query), now)
+        lines = loglines.latest(partial(read, place, timestamps="true"), now)
         recent = "\n".join(one.text for one in lines if (now - one.at).total_seconds() < _MINUTE)
         return complaints(snapshot, pod, recent), loglines.excerpt(lines, now)
 

@@ -19,7 +19,7 @@ _DATA = re.compile(
     r"(?i).*(?:\b|_)(?:(?:data|storage|uploads?)[_.-]?(?:dir(?:ectory)?|folder|path)|paths_data)"
 )
 _NOT_MEANT_TO_LAST = re.compile(
-    r"(?i)cache|te?mp[_.-]|geo|mmdb|static|seed|sample|test|schema|/(?:usr/share|run|dev)/"
+    r"(?i)cache|(?:temp|tmp)[_.-]|geo|mmdb|static|seed|sample|test|schema|/(?:usr/share|run|dev)/"
 )
 """What a program makes again, or only reads from its image."""
 _PATH = re.compile(r"(?:sqlite\w*:///|file:(?://)?)?(/[^\s$?]*)(?:\?.*)?")

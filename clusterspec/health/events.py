@@ -6,7 +6,7 @@ import re
 from collections.abc import Collection, Iterator
 
 from clusterspec.health import mentions
-from clusterspec.health.model import Defect
+from clusterspec.health.model import Defect, Ref
 from clusterspec.health.reading import WORKLOADS, condition, line, of_event, table
 from clusterspec.health.snapshot import Snapshot, last_seen
 
@@ -19,6 +19,8 @@ def analyze(snapshot: Snapshot, known: Collection[Defect]) -> Iterator[Defect]:
     """Yield the warnings that keep coming for an object without another finding."""
     explained = {each for one in known if one.check != "other" for each in (one.object, *one.needed_by)}
     for ref, item in snapshot.objects.items():
+        if ref.kind == "StatefulSet" and ref not in explained:
+            yield from _not_updated(snapshot, ref)
         if ref.kind in _ELSEWHERE or ref in explained or condition(item, "Ready"):
             continue
         for event in snapshot.events(ref)[:1]:
@@ -40,3 +42,16 @@ def analyze(snapshot: Snapshot, known: Collection[Defect]) -> Iterator[Defect]:
                     since=str(since),
                     aside=True,
                 )
+
+
+def _not_updated(snapshot: Snapshot, ref: Ref) -> Iterator[Defect]:
+    """Its retries become rare, so the pods that are still outdated show that it goes on."""
+    status = table(snapshot.get(ref), "status")
+    outdated = status.get("updatedReplicas", 0) < status.get("replicas", 0)
+    for event in snapshot.events(ref, "FailedUpdate", "FailedDelete")[:1]:
+        if outdated and (event.get("count") or 1) >= _OFTEN:
+            message = f"its pods keep an earlier template: {line(event.get('message'))}"
+            to_do = "Delete these pods, one at a time."
+            yield Defect(
+                ref, event["reason"], message, (of_event(ref, event),), to_do, "workloads", latent=True
+            )

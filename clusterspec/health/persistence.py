@@ -42,10 +42,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Defect]:
 
 def _beside(ref: Ref, item: JsonObject) -> Iterator[Defect]:
     """Yield the data in a container's own file system. Without a claim, only a single database is meant to last."""
-    own = (
-        table(one, "metadata").get("name") for one in tables(table(item, "spec").get("volumeClaimTemplates"))
-    )
-    claims = {*_claims(item), *own}
+    claims = {*_claims(item), *_templates(item)}
     for container in tables(table(template(item), "spec").get("containers")):
         mounts = tables(container.get("volumeMounts"))
         lasting = [
@@ -66,10 +63,11 @@ def _beside(ref: Ref, item: JsonObject) -> Iterator[Defect]:
 
 
 def _unmounted(snapshot: Snapshot, ref: Ref) -> Iterator[Defect]:
-    """Yield that a claim has its name, and no pod has ever asked for it. A bound one may be left over."""
+    """Yield the claim of its template, or one with its name that no pod has asked for: a bound one may be left over."""
+    templates = {f"{name}-{ref.name}-0" for name in _templates(snapshot.get(ref))}
     for claim, item in snapshot.of("PersistentVolumeClaim", ref.namespace).items():
         own = re.fullmatch(rf"{re.escape(ref.name)}(-data|-pvc|-storage)?", claim.name)
-        if (
+        if claim.name in templates or (
             own
             and table(item, "status").get("phase") == "Pending"
             and not snapshot.derived(References).to.get(claim)
@@ -84,6 +82,13 @@ def _unmounted(snapshot: Snapshot, ref: Ref) -> Iterator[Defect]:
                 latent=True,
                 young=snapshot.age(created(item)) < _ROLLOUT,
             )
+
+
+def _templates(item: JsonObject) -> list[str]:
+    return [
+        table(one, "metadata").get("name", "")
+        for one in tables(table(item, "spec").get("volumeClaimTemplates"))
+    ]
 
 
 def _claims(item: JsonObject) -> dict[str, str]:

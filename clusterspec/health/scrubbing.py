@@ -275,6 +275,7 @@ def _validity(pem: str) -> JsonObject:
         leaf = x509.load_pem_x509_certificate(pem.encode())
         times = {"notBefore": leaf.not_valid_before_utc, "notAfter": leaf.not_valid_after_utc}
         found: JsonObject = {key: one.strftime("%Y-%m-%dT%H:%M:%SZ") for key, one in times.items()}
+        found |= {"subject": leaf.subject.rfc4514_string(), "issuer": leaf.issuer.rfc4514_string()}
         with suppress(x509.ExtensionNotFound):
             names = leaf.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
             found["dnsNames"] = names.get_values_for_type(x509.DNSName)

@@ -142,7 +142,8 @@ def _finding(changed: Sequence[Value]) -> Finding:
     return Finding(
         one.source,
         "ChangedSinceStart",
-        f"{one.workload} runs with an earlier value of {keys}: no start has tried the present one",
+        f"{one.workload} runs with an earlier value of {keys}: no start has tried the present one"
+        + ", which is empty" * (not any(each.content for each in changed)),
         f"Restore the value, or restart {one.workload} while you can watch it.",
         (f"written at {one.written}; the container {one.reading.container} reads it as a {one.reading.how}",),
     )

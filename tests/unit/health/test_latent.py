@@ -118,8 +118,8 @@ def test_of_a_ready_container_only_the_rejection_is_read(monkeypatch):
     assert sum("sinceTime=" in one for one in asked) == 1
 
 
-def certificate(key, signer, days=90):
-    name, now = x509.Name.from_rfc4514_string("CN=one"), datetime.now(UTC)
+def certificate(key, signer, days=90, subject="CN=one"):
+    name, now = x509.Name.from_rfc4514_string(subject), datetime.now(UTC)
     made = (
         x509.CertificateBuilder(
             name, name, key.public_key(), 1, now - timedelta(hours=1), now + timedelta(days)
@@ -133,11 +133,13 @@ def certificate(key, signer, days=90):
     return {"tls.crt": base64.b64encode(made.public_bytes(serialization.Encoding.PEM)).decode()}
 
 
-@pytest.mark.parametrize("replaced", [False, True])
-def test_a_certificate_of_an_earlier_authority_is_a_finding(replaced):
+@pytest.mark.parametrize(
+    ("new_key", "subject", "replaced"), [(False, "CN=one", 0), (True, "CN=one", 1), (False, "CN=two", 1)]
+)
+def test_a_certificate_of_an_earlier_authority_is_a_finding(new_key, subject, replaced):
     leaf, earlier, later = (ec.generate_private_key(ec.SECP256R1()) for _ in range(3))
-    site, present = Site("shop"), later if replaced else earlier
-    site.add("Secret", "authority", data=certificate(present, present))
+    site, present = Site("shop"), later if new_key else earlier
+    site.add("Secret", "authority", data=certificate(present, present, subject=subject))
     site.add("Secret", "tls", data=certificate(leaf, earlier))
     site.add("Issuer", "own", said("Ready", "True"), spec={"ca": {"secretName": "authority"}})
     spec = {"secretName": "tls", "issuerRef": {"name": "own"}}
@@ -282,13 +284,34 @@ def test_a_workload_must_mount_its_claim(name, phase, listed, mounted, lost):
     ],
 )
 def test_the_only_copy_of_a_database_must_last(kind, pods, folder, lost):
-    site = Site("shop")
     mounts = {"volumeMounts": [{"name": "data", "mountPath": folder}]}
-    site.workload("db", *[READY] * pods, volumes=[{"name": "data", "emptyDir": {}}], app=mounts)
+    site = database(kind, pods, volumes=[{"name": "data", "emptyDir": {}}], app=mounts)
+    assert found(site) == [("StatefulSet shop/db", "DataNotPersistent", "references")] * lost
+
+
+def database(kind="StatefulSet", pods=1, **spec):
+    site = Site("shop")
+    site.workload("db", *[READY] * pods, **spec)
     site.item("Deployment")["kind"] = kind
     for pod in site.items[-pods:]:
         pod["metadata"] |= site.owned(kind, "db")
-    assert found(site) == [("StatefulSet shop/db", "DataNotPersistent", "references")] * lost
+    return site
+
+
+@pytest.mark.parametrize("mounted", [False, True])
+def test_a_stateful_set_must_mount_the_claim_of_its_template(mounted):
+    site = database(app={"volumeMounts": [{"name": "data", "mountPath": "/data"}] * mounted})
+    site.item("StatefulSet")["spec"]["volumeClaimTemplates"] = [{"metadata": {"name": "data"}}]
+    site.add("PersistentVolumeClaim", "data-db-0", {"phase": "Bound"}, {"creationTimestamp": ago(600)})
+    assert found(site) == [("StatefulSet shop/db", "ClaimNotMounted", "references")] * (not mounted)
+
+
+@pytest.mark.parametrize(("updated", "count", "stuck"), [(0, 9, True), (1, 9, False), (0, 1, False)])
+def test_a_stateful_set_that_cannot_update_its_pod(updated, count, stuck):
+    site = database()
+    site.item("StatefulSet")["status"].update(replicas=1, updatedReplicas=updated)
+    site.warn("FailedUpdate", "pod updates may not change fields", "StatefulSet", "db", count)
+    assert [one.reason for one in health.findings(health.of_objects(site.items))] == ["FailedUpdate"] * stuck
 
 
 @pytest.mark.parametrize(
