@@ -20,7 +20,10 @@ FIFTH = Path(__file__).with_name("fifth")
 SIXTH = Path(__file__).with_name("sixth")
 SEVENTH = Path(__file__).with_name("seventh")
 EIGHTH = Path(__file__).with_name("eighth")
-HALVES = {half.name: half for half in (DEVELOPMENT, HELD_OUT, RESERVE, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH)}
+NINTH = Path(__file__).with_name("ninth")
+HALVES = {
+    half.name: half for half in (DEVELOPMENT, HELD_OUT, RESERVE, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH, NINTH)
+}
 _WORKLOAD = ("Deployment/$APP", "ReplicaSet/$APP-*", "Pod/$APP-*")
 
 
