@@ -83,20 +83,24 @@ def _is_own(snapshot: Snapshot, pod: Ref, text: str, broken: Collection[Ref]) ->
     if SCRATCH.search(text):
         return False
     served = _RECONCILED.search(text)
-    if served and not any(one.name == served[2] for one in snapshot.of(served[1])):
+    if (
+        served
+        and snapshot.knows(served[1], pod.namespace)
+        and not any(one.name == served[2] for one in snapshot.of(served[1]))
+    ):
         return False  # its retries were minutes apart when it was deleted
     account = table(snapshot.get(pod), "spec").get("serviceAccountName") or "default"
     if (pod.namespace, account) not in snapshot.derived(_operators):
         return True
     others = {one.name for one in (*snapshot.of("Namespace"), *broken)} - {pod.namespace}
-    return others.isdisjoint(_WORD.findall(text)) and not loglines.FAILED_REQUEST.search(text)
+    return others.isdisjoint(_WORD.findall(text)) and not loglines.fails_request(text)
 
 
 def _finding(snapshot: Snapshot, log: Log, errors: Sequence[Sequence[Line]], state: str) -> Defect:
     times = min(
         errors,
         key=lambda one: (
-            bool(loglines.FAILED_REQUEST.search(one[-1].text)),
+            loglines.fails_request(one[-1].text),
             not loglines.mechanism(one[-1].text),
         ),
     )

@@ -20,7 +20,7 @@ REFUSED = re.compile(
     r"NOAUTH|(?:invalid|bad|wrong|incorrect|expired)[ _-]?(?:password|credentials|token|(?:api|access)[ _]?key)|"
     r"invalid_client|token (?:is |has )?expired|SignatureDoesNotMatch"
 )
-FAILED_REQUEST = re.compile(
+_FAILED_REQUEST = re.compile(
     r"HTTP/[\d.]+\"? 50[024]\b|\b(?:GET|POST|PUT|PATCH|DELETE) /\S* (?:for \S+ )?50[024]\b|\| 50[024] \||"
     r"\bstatus(?:_?[cC]ode)?\"?[=:] ?\"?50[024]\b"
 )
@@ -64,7 +64,7 @@ _MECHANISMS = (
         ),
         "Correct the name or the address in its settings, or mend that server.",
     ),
-    ("RequestsFail", FAILED_REQUEST, "Repeat this request, and read its answer."),
+    ("RequestsFail", _FAILED_REQUEST, "Repeat this request, and read its answer."),
 )
 _LEVEL = re.compile(
     r"^(?P<letter>[IWEF])\d{4} |\[(?P<short>[DIWEF])\]|"
@@ -84,7 +84,7 @@ _OF_A_CLIENT = re.compile(
 )
 """Requests, what a server says of visitors and probes, and what a retry settles, as a peer without an address."""
 _QUERY = re.compile(r"\?[\w.%-]+=[^\s\"\\]*")
-"""Of a URL: it may hold a credential under any name."""
+"""Of a request in an access log: it may hold a credential under any name."""
 _VARYING = re.compile(r"\b[a-fA-F-]*\d[\w.:-]*|\d+")
 _OFTEN, _LONG, _SLACK = 5, 60, 10
 """An error goes on if it comes so often, over so many seconds, and its next time is at most so many seconds overdue."""
@@ -139,7 +139,7 @@ def level(text: str) -> str:
 
 def is_error(text: str) -> bool:
     """Whether a program says that it has failed at something. An indented line continues another."""
-    if _fails_request(text):
+    if fails_request(text):
         return True
     said = level(text)
     if said == "info" or text[:1].isspace() or _OF_A_CLIENT.search(text[:_LONGEST]):
@@ -147,15 +147,16 @@ def is_error(text: str) -> bool:
     return said == "error" or bool(mechanism(text) or (not said and _FAILURE.search(text[:_LONGEST])))
 
 
-def _fails_request(text: str) -> bool:
-    return FAILED_REQUEST.search(text[:_LONGEST]) is not None
+def fails_request(text: str) -> bool:
+    """Whether it is an access log's line of a failed request. A program's own error may quote a status too."""
+    return _FAILED_REQUEST.search(text[:_LONGEST]) is not None and level(text) != "error"
 
 
 def _alike(lines: Sequence[Line]) -> list[list[int]]:
     """Return the places of each error, whatever its numbers; the latest error first."""
     places = defaultdict[tuple[str, bool], list[int]](list)
     for number, one in enumerate(lines):
-        places[_VARYING.sub("", one.text[:_LONGEST]), _fails_request(one.text)].append(number)
+        places[_VARYING.sub("", one.text[:_LONGEST]), fails_request(one.text)].append(number)
     errors = (each for each in places.values() if is_error(lines[each[-1]].text))
     return sorted(errors, key=lambda each: -each[-1])
 
@@ -175,11 +176,11 @@ def lasting(lines: Sequence[Line], now: datetime) -> Iterator[tuple[Line, ...]]:
     """Yield the first time and the last two times of each error that goes on."""
     lines = [one for one in lines if not one.text[:1].isspace()]
     yield from _lasting(
-        [one for one in lines if not (_OF_A_CLIENT.search(one.text[:_LONGEST]) or _fails_request(one.text))],
+        [one for one in lines if not (_OF_A_CLIENT.search(one.text[:_LONGEST]) or fails_request(one.text))],
         now,
     )
     # Requests that fail are weighed against those that succeed.
-    yield from (times for times in _lasting(lines, now) if _fails_request(times[0].text))
+    yield from (times for times in _lasting(lines, now) if fails_request(times[0].text))
 
 
 def _lasting(lines: Sequence[Line], now: datetime) -> Iterator[tuple[Line, ...]]:
@@ -201,9 +202,10 @@ def excerpt(lines: Sequence[Line], now: datetime) -> str:
     """Return a few errors: three times each that goes on, and the latest others once."""
     going_on = (one for each in [*lasting(lines, now)][:_KEPT] for one in each)
     # That one request has failed says less than its answer.
-    others = [last for each in _alike(lines) if not _fails_request((last := lines[each[-1]]).text)]
+    others = [last for each in _alike(lines) if not fails_request((last := lines[each[-1]]).text)]
     kept = {*going_on, *others[:_KEPT]}
-    return "\n".join(_QUERY.sub("", str(one)) for one in dict.fromkeys(lines) if one in kept)
+    ordered = (one for one in dict.fromkeys(lines) if one in kept)
+    return "\n".join(_QUERY.sub("", str(one)) if fails_request(one.text) else str(one) for one in ordered)
 
 
 def repeated(errors: str) -> list[list[Line]]:

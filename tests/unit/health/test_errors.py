@@ -98,9 +98,11 @@ def test_a_controller_is_not_blamed_for_the_objects_that_it_serves(text, count):
     assert len(causes(site)) == count
 
 
-@pytest.mark.parametrize(("name", "count"), [("web", 1), ("deleted", 0)])
-def test_the_errors_of_a_controller_end_with_their_object(name, count):
-    text = json.dumps({"level": "error", "controllerKind": "Deployment", "Deployment": {"name": name}})
+@pytest.mark.parametrize(
+    ("kind", "name", "count"), [("Deployment", "web", 1), ("Deployment", "deleted", 0), ("Unread", "one", 1)]
+)
+def test_the_errors_of_a_controller_end_with_their_object(kind, name, count):
+    text = json.dumps({"level": "error", "controllerKind": kind, kind: {"name": name}})
     assert len(causes(logging(text))) == count
 
 
@@ -227,3 +229,13 @@ def test_requests_that_keep_failing_count_by_their_share(form, status, served, c
 
 def test_a_request_is_kept_without_its_query():
     assert excerpt('"GET /callback?code=abc&s=x HTTP/1.1" 500').endswith('"GET /callback HTTP/1.1" 500')
+
+
+def test_an_error_that_quotes_a_status_is_kept_like_any_other():
+    assert excerpt('level=error msg="upload failed" status=500', [5]).endswith("status=500")
+
+
+def test_two_errors_that_differ_in_a_query_are_not_one_that_goes_on():
+    assert (
+        causes(logging("error: cannot get /find?q=cat", [5], [(900, "error: cannot get /find?q=dog")])) == []
+    )
