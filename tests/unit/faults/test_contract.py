@@ -190,7 +190,7 @@ class World:
 
     def request(self, method: str, path: str, *, body: Any, **_words: object) -> Any:
         self.change()
-        collection = path.rstrip("/")
+        collection = path.partition("?")[0].rstrip("/")
         if method == "PATCH":
             path = path.removesuffix("/status")
             self.objects[path] = merged(self.objects[path], body)
@@ -446,6 +446,7 @@ KINDS: Mapping[str, Kind] = {
     "lists in lists": kubernetes.ObjectChanged(f"{CORE}/ingresses/site", PATHS),
     "object added": kubernetes.ObjectAdded(APPS, deployment("more"), {"metadata": {"labels": {"a": "b"}}}),
     "object removed": kubernetes.ObjectRemoved(f"{ASKED}/given", f"{CORE}/secrets/given", f"{APPS}/app"),
+    "object deleted": kubernetes.ObjectDeleted(f"{CORE}/ingresses/site"),
     "Secret overwritten": secrets.SecretOverwritten(f"{CORE}/secrets/given", "key"),
     "sealing key beside": secrets.SealingKeyAdded(instead=False),
     "sealing key instead": secrets.SealingKeyAdded(instead=True),
