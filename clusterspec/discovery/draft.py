@@ -125,6 +125,7 @@ def given(sources: Sources, reading: Reading) -> Iterator[Fact]:
     """What the options and the kubeconfig say."""
     yield Fact("cluster.name", kubeconfig.cluster_name(sources.kubeconfig), "the kubeconfig")
     yield Fact("cluster.provider", "existing")
+    yield Fact("cluster.conventions", False, "true only if this cluster is the roadmap's platform")  # noqa: FBT003
     yield Fact("cluster.kubernetes_version", reading.version, "the API server")
     if reading.identity:
         yield Fact("cluster.identity", reading.identity, "the UID of the namespace kube-system")

@@ -62,7 +62,6 @@ def survey(sources: Sources, namespace: str = "", *, network: bool = False) -> S
 
 def _of_the_api(sources: Sources, known: Known) -> Iterator[Fact]:
     yield from draft.given(sources, known.reading)
-    # With node.services, the absence of what this platform has would be a failure.
     yield from (one for one in networks.nodes(known) if one.key == "nodes")
     yield from gitops.of_flux(known)
     if "clustersecretstores" in known.reading.objects:

@@ -19,6 +19,7 @@ from clusterspec.inventory.cluster import (
     VantageName,
     VantageSpec,
     Vips,
+    has_conventions,
 )
 from clusterspec.inventory.finding import Check, Finding
 from clusterspec.inventory.nightly import LONGEST_WINDOW, Nightly
@@ -37,10 +38,10 @@ PATIENCE = tuple(timeouts.DEFAULTS)
 _VARIABLE = re.compile(r"[A-Z_][A-Z0-9_]*")
 
 
-def _control_plane(nodes: tuple[Node, ...], node: NodeKind) -> Iterator[Finding]:
+def _control_plane(cluster: Cluster, nodes: tuple[Node, ...], node: NodeKind) -> Iterator[Finding]:
     """Other distributions may keep their data outside of etcd, or hide their control plane."""
     number = sum(node.role == CONTROLPLANE for node in nodes)
-    if nodes and node.services and number % 2 == 0:
+    if nodes and has_conventions(cluster, node) and number % 2 == 0:
         yield Finding(
             "nodes",
             f'{number or "no"} nodes with the role "{CONTROLPLANE}"',
@@ -197,7 +198,8 @@ def _lab_keys(
 def _resolvers(
     cluster: Cluster, node: NodeKind, vantages: Mapping[VantageName, VantageSpec]
 ) -> Iterator[Finding]:
-    if not node.resolvers and (cluster.provider == "lab" or (node.services and "internet" in vantages)):
+    asked_from_outside = has_conventions(cluster, node) and "internet" in vantages
+    if not node.resolvers and (cluster.provider == "lab" or asked_from_outside):
         allowed = "at least one IPv4 address, because scenarios query it from the public internet"
         yield Finding("node.resolvers", "nothing", allowed)
 
@@ -309,7 +311,7 @@ CHECKS = (
     Check(_existing, ("cluster",)),
     Check(_resolvers, ("cluster", "node", "vantages")),
     Check(_kubeconfig, ("cluster", "credentials"), whole=("credentials",)),
-    Check(_control_plane, ("nodes", "node"), whole=("nodes",)),
+    Check(_control_plane, ("cluster", "nodes", "node"), whole=("nodes",)),
     Check(_hosts, ("cluster", "services")),
     Check(_paths, ("services",)),
     Check(_sources, ("credentials",)),

@@ -71,6 +71,9 @@ class Cluster(Table):
     """the reasons of [findings](../docs/findings.md) that are not reported, on any object"""
     operators: tuple[kinds.File, ...] = ()
     """files with your own [entries about operators](../docs/operators.md)"""
+    conventions: kinds.Flag | None = None
+    """`true`: the cluster is the roadmap's platform, so its [conventions](../docs/layers.md) apply and its products
+    must exist. Default: `true` with `node.services`, otherwise `false`"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,7 +83,7 @@ class Node(Table):
     name: kinds.Domain
     """the node's name in Kubernetes; unique"""
     role: Literal["controlplane", "worker"]
-    """`"controlplane"` or `"worker"`; with `node.services`, the number of control-plane nodes is odd"""
+    """`"controlplane"` or `"worker"`; with `cluster.conventions`, the number of control-plane nodes is odd"""
     address: kinds.Address
     """the node's only IPv4 address"""
 
@@ -91,13 +94,21 @@ class NodeKind(Table):
 
     services: Literal["s6", "talos"] | None = None
     """what supervises a node's services: `"s6"` (lab) or `"talos"`. Leave it out for any other distribution: scenarios
-    about how this platform sets up its nodes and its control plane are then *unsupported*"""
+    about these services are then *unsupported*. It also sets the default of `cluster.conventions`"""
     interface: kinds.Text = "eth0"
     """the network interface with the node's address"""
     resolvers: tuple[kinds.Address, ...] = ()
-    """the DNS resolvers of the nodes themselves; with `services` and `[vantages.internet]`, at least one"""
+    """the DNS resolvers of the nodes themselves; with `cluster.conventions` and `[vantages.internet]`, at least one"""
     unsafe_sysctls: tuple[kinds.Text, ...] = ()
     """the unsafe sysctls that the kubelet allows pods to set (`allowedUnsafeSysctls`)"""
+
+
+def has_conventions(cluster: Cluster, node: NodeKind) -> bool:
+    """Return whether these tables say that the cluster is the roadmap's platform."""
+    if cluster.conventions is not None:
+        return cluster.conventions
+    # The tables of a `Strict` inventory raise for a key that is left out.
+    return object.__getattribute__(node, "services") is not None
 
 
 @dataclass(frozen=True, slots=True)

@@ -29,6 +29,7 @@ from clusterspec.inventory.cluster import (
     VantageSpec,
     Vips,
     Waiting,
+    has_conventions,
 )
 from clusterspec.inventory.cni import Cni
 from clusterspec.inventory.errors import LeftOut
@@ -167,6 +168,11 @@ class Inventory(Table):
     def timeouts(self) -> Mapping[str, Patiences]:
         """`timeouts`, by the name of its section."""
         return self.patience
+
+    @property
+    def conventions(self) -> bool:
+        """Whether the cluster is the roadmap's platform: its conventions apply, and its products must exist."""
+        return has_conventions(self.cluster, self.node)
 
     @property
     def controlplanes(self) -> ControlPlane:

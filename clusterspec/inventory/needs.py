@@ -23,6 +23,8 @@ from clusterspec.inventory.model import Inventory
 from clusterspec.inventory.services import ASSUMED_BACKUPS
 
 TAG = "needs:"
+CONVENTIONS = "conventions"
+"""``@needs:conventions``: the scenario is a choice of the roadmap's platform, and no promise of every cluster."""
 PROGRAM = "program"
 """``@needs:program=tcpdump``: no inventory says whether it is installed, so only `preflight` looks at it."""
 _COLUMN = re.compile(r"<([^<>]+)>")
@@ -94,8 +96,10 @@ def summed_up(reasons: Iterable[str]) -> list[tuple[str, int]]:
 
 
 def _rank(need: str) -> tuple[int, int, str]:
-    """Applications first, in the order of their table; then sections before keys, and last what no key names."""
+    """Conventions, then applications in the order of their table, sections, keys, and last what no key names."""
     name, equals, _ = need.partition("=")
+    if need == CONVENTIONS:
+        return -1, 0, need
     if equals and WITH_VALUE[name].values is APPLICATIONS:
         return 0, list(WITH_VALUE).index(name), need
     return 2 if equals or name in NAMED else 1, need.count("."), need
@@ -175,9 +179,14 @@ def _all(inventory: Inventory, *needs: str) -> None:
 
 
 def _backups(inventory: Inventory) -> None:
-    """On the platform's own nodes, the CronJobs are looked for under their usual names."""
-    if inventory.backups is ASSUMED_BACKUPS and inventory.node.services is None:
+    """On the roadmap's platform, the CronJobs are looked for under their usual names."""
+    if inventory.backups is ASSUMED_BACKUPS and not inventory.conventions:
         raise LeftOut("[backups]")
+
+
+def _conventions(inventory: Inventory) -> None:
+    if not inventory.conventions:
+        raise _Lacks("it is a convention of the roadmap's platform (cluster.conventions)")
 
 
 def _etcd(inventory: Inventory) -> object:
@@ -209,6 +218,7 @@ def _worker_per_replica(inventory: Inventory) -> None:
 
 NAMED: Mapping[str, Test] = {
     "backups": _backups,
+    CONVENTIONS: _conventions,
     "etcd": _etcd,
     "git-login": _git_login,
     "internet": lambda inventory: inventory.vantages.get("internet") or inventory.address_of("vps"),
@@ -254,8 +264,8 @@ def _accounts(name: str, inventory: Inventory) -> None:
 
 
 def _product(name: str, inventory: Inventory) -> None:
-    """A cluster with the platform's own nodes must have its products, even if the inventory does not name them."""
-    if inventory.node.services is None:
+    """The roadmap's platform must have its products, even if the inventory does not name them."""
+    if not inventory.conventions:
         _all(inventory, f"services.{name}")
 
 

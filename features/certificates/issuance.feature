@@ -47,7 +47,7 @@ Feature: Every website has a certificate of the chosen ACME environment
       Then the planned issuer has the chosen environment's directory URL
 
     @id:dns01-only @readonly
-    @needs:cluster.domain @needs:product=cert-manager
+    @needs:cluster.domain @needs:conventions @needs:product=cert-manager
     Scenario: Only DNS-01 challenges prove names
       Then every ACME issuer has only DNS-01 solvers, one of them for the domain
       And every recent challenge is DNS-01

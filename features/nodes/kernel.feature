@@ -5,7 +5,7 @@ Feature: Nodes have the planned sysctls, clocks and services
   Not covered: kernel version and modules.
 
   @id:node-sysctls
-  @needs:probe
+  @needs:conventions @needs:probe
   Scenario: TCP MTU probing is the only unsafe sysctl allowed
     When on every node one pod sets net.ipv4.tcp_mtu_probing=1, and another net.core.somaxconn=1024
     Then the first runs with this value

@@ -25,7 +25,7 @@ Feature: The cluster consists of the planned nodes
     Then every network card has only its planned address, and one the API VIP too
 
   @id:nodes-have-roles @readonly
-  @needs:node.services @needs:nodes
+  @needs:conventions @needs:nodes
   Scenario: Only control-plane nodes have a NoSchedule taint
     Then only control-plane nodes have that role and its NoSchedule taint
 

@@ -5,6 +5,7 @@ Feature: No workload waits for itself
   Not covered: dependencies at run time, Secrets created by hand.
 
   @id:dependencies-acyclic
+  @needs:conventions
   Scenario: Dependencies through Secrets have no cycle
     Given the Secrets that each workload needs to start, and their sources
     Then every application with single sign-on depends on Vault

@@ -31,6 +31,7 @@ Feature: External Secrets copies values from Vault into Secrets
     And it creates no Secret
 
   @id:generated-secrets-stable @readonly
+  @needs:conventions
   Scenario: Generated secrets are not regenerated
     Then every ExternalSecret with a generator has a refresh interval of at least 8760 hours
 

@@ -19,7 +19,7 @@ Feature: Pods restart when their Secret changes
     And its pods are replaced and have the new value
 
   @id:vault-users-ask-for-restart @readonly
-  @needs:product=reloader
+  @needs:conventions @needs:product=reloader
   Scenario: Workloads with Secrets from Vault are annotated for Reloader
     Then every workload with a Secret from Vault is annotated for Reloader
 

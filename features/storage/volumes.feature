@@ -4,7 +4,7 @@ Feature: Data outlives its pod and its PersistentVolumeClaim
   Not covered: speed, snapshots, disk failure, shared volumes.
 
   @id:storage-class-default @readonly
-  @needs:storage
+  @needs:conventions @needs:storage
   Scenario: The only default StorageClass retains its volumes
     Then the planned StorageClass is the only default
     And its volumes have the reclaim policy Retain
@@ -32,7 +32,7 @@ Feature: Data outlives its pod and its PersistentVolumeClaim
     Then the new pod reads the same file
 
   @id:volume-outlives-claim
-  @needs:probe @needs:storage
+  @needs:conventions @needs:probe @needs:storage
   Scenario: A volume outlives its PersistentVolumeClaim
     Given a pod with a PersistentVolumeClaim
     When the pod and the claim are deleted

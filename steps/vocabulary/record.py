@@ -9,7 +9,6 @@ from typing import Protocol, TypeVar
 import pytest
 
 from clusterspec.inventory import Planned
-from clusterspec.inventory.needs import lacking
 from clusterspec.probes.findings import Finding, Found
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.wiring import Observed, SayUnsupported
@@ -45,7 +44,7 @@ def some(inventory: Planned, unsupported: SayUnsupported) -> Some:
     """``some("PodDisruptionBudget", found)``: the positive witness of a scenario that holds on any cluster."""
 
     def witness(kind: str, found: T) -> T:
-        if not found and lacking(inventory, ["node.services"]):
+        if not found and not inventory.conventions:
             unsupported(f"there is no {kind}")
         return existing(kind, found)
 
