@@ -1,0 +1,80 @@
+"""The hosts and paths of a rule of Traefik, such as Host(`wiki.example.org`) && PathPrefix(`/api`)."""
+
+from __future__ import annotations
+
+import re
+from collections import deque
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from typing import Literal
+
+_QUOTED = r'`[^`]*`|"[^"]*"'
+_TOKEN = re.compile(rf"\w+\(\s*(?:(?:{_QUOTED})\s*,?\s*)*\)|&&|\|\||[!()]")
+_PATH_MATCHERS: Mapping[str, Literal["prefix", "exact", "pattern"]] = {
+    "PathPrefix": "prefix",
+    "Path": "exact",
+    "PathRegexp": "pattern",
+}
+_NEGATED = "!"
+_MOST_ALTERNATIVES = 200
+_Terms = tuple[tuple[str, str], ...]
+"""Matchers that must all hold, each with its argument."""
+
+
+@dataclass(frozen=True, slots=True)
+class Alternative:
+    """One way in which a request matches a rule. conditional: it needs more than this host and path."""
+
+    host: str
+    path: str = "/"
+    how: Literal["prefix", "exact", "pattern"] = "prefix"
+    conditional: bool = False
+
+
+def alternatives(rule: str) -> Iterator[Alternative]:
+    """Yield those that name a host. A rule that cannot be read has none."""
+    try:
+        found = _either(deque(_TOKEN.findall(rule)))
+    except (IndexError, RecursionError):
+        return
+    for terms in found:
+        hosts = {value for matcher, value in terms if matcher in {"Host", "HostHeader"}}
+        paths = [(value, _PATH_MATCHERS[matcher]) for matcher, value in terms if matcher in _PATH_MATCHERS]
+        others = {matcher for matcher, _ in terms} - {"Host", "HostHeader", _NEGATED, *_PATH_MATCHERS}
+        if len(hosts) == 1:
+            path, how = max(
+                paths, key=lambda entry: len(entry[0]), default=("/", _PATH_MATCHERS["PathPrefix"])
+            )
+            yield Alternative(hosts.pop(), path, how, conditional=bool(others))
+
+
+def _either(tokens: deque[str]) -> list[_Terms]:
+    found = _both(tokens)
+    while tokens and tokens[0] == "||":
+        tokens.popleft()
+        found += _both(tokens)
+    return found
+
+
+def _both(tokens: deque[str]) -> list[_Terms]:
+    found = _operand(tokens)
+    while tokens and tokens[0] == "&&":
+        tokens.popleft()
+        right = _operand(tokens)
+        found = [(*first, *second) for first in found for second in right][:_MOST_ALTERNATIVES]
+    return found
+
+
+def _operand(tokens: deque[str]) -> list[_Terms]:
+    token = tokens.popleft()
+    if token == _NEGATED:
+        # What a rule excludes is no host or path of it.
+        _operand(tokens)
+        return [((_NEGATED, ""),)]
+    if token == "(":  # noqa: S105 - a token of the grammar
+        inner = _either(tokens)
+        tokens.popleft()
+        return inner
+    # Traefik 2 takes several arguments, of which one must match.
+    matcher = token.partition("(")[0]
+    return [((matcher, argument[1:-1]),) for argument in re.findall(_QUOTED, token)]
