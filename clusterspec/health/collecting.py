@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from datetime import UTC, datetime
 from email.utils import parsedate_to_datetime
@@ -59,11 +59,18 @@ _SELECTORS: Mapping[str, Mapping[str, str]] = {
 }
 
 
-def take(api: Api, namespace: str = "", *, secrets: Secrets = "keys", logs: bool = True) -> Snapshot:
+def take(
+    api: Api,
+    namespace: str = "",
+    *,
+    secrets: Secrets = "keys",
+    logs: bool = True,
+    before_scrubbing: Callable[[Sequence[JsonObject]], None] | None = None,
+) -> Snapshot:
     """Read all objects of a namespace ("": of all), and those that belong to none.
 
     A kind that the user may not list is unknown in the snapshot. Rights to Secrets and logs are used where they exist,
-    and are not recorded as needed.
+    and are not recorded as needed. before_scrubbing: is shown the objects with their values, and must keep none.
 
     Raises:
         CannotObserve: the API does not answer, or does not list the pods.
@@ -98,6 +105,8 @@ def take(api: Api, namespace: str = "", *, secrets: Secrets = "keys", logs: bool
         items += ({**item, "kind": kind.kind, "apiVersion": _version(kind)} for item in answer)
     for kind in unread:
         complete.pop(kind, None)  # another group has a kind of this name
+    if before_scrubbing:
+        before_scrubbing(items)
     scrubber = Scrubber()
     scrubber.objects(items)
     objects_only = Snapshot(items, now, complete)
