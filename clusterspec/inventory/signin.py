@@ -1,0 +1,39 @@
+"""Sign-in at any provider. The string below a field is its explanation in the reference."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from urllib.parse import urlsplit
+
+from clusterspec.inventory import kinds
+from clusterspec.inventory.cluster import Table
+from clusterspec.inventory.services import Identity
+
+TEST_ACCOUNT = "test-account"
+"""The name of the credential with the password of `SignIn.account`."""
+
+
+@dataclass(frozen=True, slots=True)
+class SignIn(Table):
+    """Sign-in at any OpenID Connect provider, or at a proxy's portal."""
+
+    issuer: kinds.Url | None = None
+    """the provider's issuer, below which its discovery document is; `{client}` stands for a client ID. Default:
+    `identity.issuer`. The providers to which logins lead are also found without it"""
+    provider: kinds.Domain | None = None
+    """the host of the provider's login form, the only one at which the password is typed; default: the issuer's"""
+    websites: tuple[kinds.Url, ...] = ()
+    """addresses from which a login must lead to the provider, and at which the test account must arrive. Default:
+    the published hosts whose login leads there"""
+    account: kinds.Text | None = None
+    """the user name of a test account without a second factor; its password is the credential `test-account`"""
+
+
+def issuer_of(sign_in: SignIn | None, identity: Identity | None) -> str:
+    """Return the issuer that an inventory names; "" without one."""
+    return (sign_in.issuer if sign_in else None) or (identity.issuer if identity else "")
+
+
+def provider_of(sign_in: SignIn | None, identity: Identity | None) -> str:
+    """Return the host of the login form that an inventory names; "" without one."""
+    return (sign_in.provider if sign_in else None) or urlsplit(issuer_of(sign_in, identity)).hostname or ""
