@@ -55,6 +55,7 @@ from clusterspec.inventory.services import (
     Vault,
     Vps,
 )
+from clusterspec.inventory.signin import SignIn
 from clusterspec.inventory.tailnet import Tailnet
 from clusterspec.inventory.talos import Talos
 
@@ -154,6 +155,8 @@ class Inventory(Table):
     """the version and the extensions of Talos"""
     tailnet: Tailnet | None = None
     """Tailscale and its control server"""
+    sign_in: SignIn | None = None
+    """sign-in at any provider, and a test account"""
 
     def __post_init__(self) -> None:
         if "workstation" not in self.vantages:

@@ -201,6 +201,12 @@ def _git_login(inventory: Inventory) -> None:
         _all(inventory, "credentials.git-key", "credentials.git-known-hosts")
 
 
+def _test_account(inventory: Inventory) -> None:
+    """The administrator of a known provider can create one."""
+    if lacking(inventory, ["identity", "acme", "credentials.identity-admin", "relying_parties"]):
+        _all(inventory, "sign_in.account")
+
+
 def _route_switch(inventory: Inventory) -> None:
     """A lab's route is deleted in its namespace; any other VPS is told by Tailscale's client not to accept it."""
     if not inventory.capabilities.processes:
@@ -227,6 +233,7 @@ NAMED: Mapping[str, Test] = {
     "route-switch": _route_switch,
     "shared-pool": lambda inventory: inventory.auto_assigned,
     "talos-nodes": _talos_nodes,
+    "test-account": _test_account,
     "uploads": lambda inventory: inventory.uploads,
     "worker-per-ingress-replica": _worker_per_replica,
 }
