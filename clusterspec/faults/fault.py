@@ -25,6 +25,8 @@ _ANY_PORT = "services-have-listeners"
 """It notices any port that a fault has moved, and needs the probe of every node."""
 _ANY_CHANGE = "risks/*"
 """Likewise the scenarios that look at every setting, and at all that a next start needs."""
+_ANY_WEBSITE = "networking/websites"
+"""Any outage of a website turns it red, with the cause that the walk finds."""
 _WATCHING = tuple(
     f"observability/{feature}" for feature in ("alerts", "grafana", "logs", "metrics", "strangers", "traces")
 )
@@ -121,7 +123,7 @@ class Fault:
 
     def must_pass(self, scenario: Name) -> bool:
         """Return whether this scenario must pass."""
-        beside = () if self.harmless else (_ANY_POD, _ANY_PORT, _ANY_CHANGE)
+        beside = () if self.harmless else (_ANY_POD, _ANY_PORT, _ANY_CHANGE, _ANY_WEBSITE)
         watching = _WATCHING if self.watched and not self.harmless else ()
         return not any(
             map(scenario.matches, (*self.must_fail, *self.may_fail, *beside, *watching, _ANY_OBJECT))

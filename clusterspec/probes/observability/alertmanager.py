@@ -121,7 +121,7 @@ def silences(server: Server, longest: float) -> Iterator[Finding]:
         if one["status"]["state"] == "expired":
             continue
         matchers, lasts = (
-            [_matcher(each) for each in one["matchers"]],
+            matchers_of(one),
             unix(one["endsAt"]) - unix(one["startsAt"]),
         )
         name, by = f"Silence {one['id']}", (f"by {one['createdBy']}: {one['comment']}",)
@@ -149,6 +149,11 @@ def not_reloaded(servers: Sequence[Server]) -> Iterator[Finding]:
                 said,
                 "Read its log, and check that port 9094, TCP and UDP, passes between its pods.",
             )
+
+
+def matchers_of(silence: JsonObject) -> list[Matcher]:
+    """Return the conditions of a silence."""
+    return [_matcher(item) for item in silence["matchers"]]
 
 
 def _matcher(item: JsonObject) -> Matcher:

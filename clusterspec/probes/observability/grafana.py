@@ -40,6 +40,11 @@ def unhealthy(server: Server) -> Iterator[Finding]:
         )
 
 
+def titled(server: Server, title: str) -> list[JsonObject]:
+    """Return the dashboards with this title."""
+    return [hit for hit in server.json("/api/search", type="dash-db", query=title) if hit["title"] == title]
+
+
 def without_data(
     server: Server, titles: Iterable[str], nodes: Mapping[str, str], now: float
 ) -> Iterator[Finding]:
@@ -47,9 +52,7 @@ def without_data(
     sources: list[JsonObject] = server.json("/api/datasources")
     for title in titles:
         name = f"Dashboard {title}"
-        hits = [
-            one for one in server.json("/api/search", type="dash-db", query=title) if one["title"] == title
-        ]
+        hits = titled(server, title)
         if not hits:
             advice = "Check its provisioning, or correct dashboards.of_nodes in the inventory."
             yield Finding(name, "NotFound", f"{server.object} does not have it", advice)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import re
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from typing import Protocol
@@ -55,6 +55,10 @@ class Store(Protocol):
 
     def values(self, label: str, start: float, end: float) -> frozenset[str]:
         """Return the values of a label in a window."""
+        ...
+
+    def counts(self, labels: Sequence[str], start: float, end: float) -> Mapping[tuple[str, ...], float]:
+        """Return the number of lines in a window, by the values of these labels; "" stands for a missing one."""
         ...
 
     def retention(self) -> float | None:
@@ -121,6 +125,16 @@ class Loki:
             self.server.json(path, start=int(start * _NANO), end=int(end * _NANO)).get("data") or ()
         )
 
+    def counts(self, labels: Sequence[str], start: float, end: float) -> Mapping[tuple[str, ...], float]:
+        """See `Store.counts`."""
+        lines = f'count_over_time({{{labels[0]}=~".+"}}[{end - start:.0f}s])'
+        query = f"sum by ({', '.join(labels)}) ({lines})"
+        found = self.server.json("/loki/api/v1/query", query=query, time=int(end * _NANO))
+        return {
+            tuple(series["metric"].get(label, "") for label in labels): float(series["value"][1])
+            for series in parts(found, "data", "result")
+        }
+
     def retention(self) -> float | None:
         """See `Store.retention`: the shortest of its limits. Those of single tenants and streams are not read."""
         return self._shortest(only_deleting=False)
@@ -184,6 +198,18 @@ class VictoriaLogs:
         """See `Store.values`."""
         found = self.server.json("/select/logsql/field_values", query=_window(start, end), field=label)
         return frozenset(one["value"] for one in parts(found, "values"))
+
+    def counts(self, labels: Sequence[str], start: float, end: float) -> Mapping[tuple[str, ...], float]:
+        """See `Store.counts`."""
+        path, by = "/select/logsql/query", ", ".join(map(_quoted, labels))
+        reply = self.server.ask(path, query=f"{_window(start, end)} | stats by ({by}) count() as lines")
+        if reply.status != 200:  # noqa: PLR2004
+            raise self.server.unusable(path, reply)
+        try:
+            rows = [json.loads(row) for row in reply.text.split("\n") if row]
+            return {tuple(row.get(label, "") for label in labels): float(row["lines"]) for row in rows}
+        except (ValueError, KeyError):
+            raise self.server.unusable(path, reply) from None
 
     def retention(self) -> float | None:
         """See `Store.retention`. A number without a unit is months."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
@@ -43,6 +43,21 @@ class Target:
     node: str
     pod: str
     interval: float
+    labels: Mapping[str, str] = field(default_factory=dict[str, str], compare=False)
+
+    @property
+    def identity(self) -> tuple[str, str]:
+        """The job and the instance of its series."""
+        return self.job, self.labels.get("instance", "")
+
+    @property
+    def monitor(self) -> str:
+        """The object that declares it."""
+        return _monitor(self.pool)
+
+    def is_on(self, node: str, address: str) -> bool:
+        """Return whether it is on the node with this name and address."""
+        return self.node == node or urlsplit(self.url).hostname == address
 
     @property
     def down(self) -> Finding:
@@ -80,6 +95,7 @@ def targets(server: Server) -> tuple[Target, ...]:
             next((labels[key] for key in _NODE if labels.get(key)), ""),
             labels.get("__meta_kubernetes_pod_name", ""),
             seconds(one.get("scrapeInterval", "1m")),
+            part(one, "labels"),
         )
         for one, labels in labelled
         if not SCENARIOS.fullmatch(labels.get("__meta_kubernetes_namespace", ""))
@@ -99,11 +115,7 @@ def unexported(server: Server, nodes: Mapping[str, str], jobs: Iterable[str]) ->
     found = targets(server)
     for job in jobs:
         for node, address in nodes.items():
-            own = [
-                one
-                for one in found
-                if one.job == job and (one.node == node or urlsplit(one.url).hostname == address)
-            ]
+            own = [one for one in found if one.job == job and one.is_on(node, address)]
             yield from (one.down for one in own if one.health != "up")
             if not own:
                 advice = (

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
@@ -21,6 +21,16 @@ _CLASSES = {
 }
 
 
+def compiled(expression: str, what: str = "") -> re.Pattern[str]:
+    """Return a regular expression of Go. what: its name in an error. Raises CannotObserve."""
+    pattern = re.sub(r"\[:(\w+):\]", lambda name: _CLASSES.get(name[1], name[0]), expression)
+    try:
+        return re.compile(pattern)
+    except re.error as error:
+        what = what or f"the regular expression {expression}"
+        raise CannotObserve(what, "this machine", f"not understood: {error}") from None
+
+
 @dataclass(frozen=True, slots=True)
 class Matcher:
     """A condition on one label. operator: "=", "!=", "=~" or "!~"."""
@@ -35,11 +45,7 @@ class Matcher:
         return same is not self.operator.startswith("!")
 
     def _matches(self, value: str) -> bool:
-        pattern = re.sub(r"\[:(\w+):\]", lambda name: _CLASSES.get(name[1], name[0]), self.value)
-        try:
-            return re.fullmatch(pattern, value) is not None
-        except re.error as error:
-            raise CannotObserve(f"the matcher {self}", "this machine", f"not understood: {error}") from None
+        return compiled(self.value, f"the matcher {self}").fullmatch(value) is not None
 
     def __str__(self) -> str:
         return f'{self.label}{self.operator}"{self.value}"'
@@ -54,10 +60,43 @@ class Receiver:
     resolves: bool
 
 
+@dataclass(frozen=True, slots=True)
+class Route:
+    """A route at which an alert ends. muted, active: the names of its time intervals. wait: its group_wait."""
+
+    receiver: Receiver
+    muted: tuple[str, ...]
+    active: tuple[str, ...]
+    wait: str
+
+
+def routes(configuration: JsonObject, labels: Mapping[str, str]) -> tuple[Route, ...]:
+    """Return the routes of an alert. configuration: as Alertmanager prints it."""
+    known = {item["name"]: _receiver(item) for item in parts(configuration, "receivers")}
+    return tuple(
+        Route(
+            known[route["receiver"]],
+            tuple(route.get("mute_time_intervals") or ()),
+            tuple(route.get("active_time_intervals") or ()),
+            route.get("group_wait", ""),
+        )
+        for route in _routed(part(configuration, "route"), labels, {})
+    )
+
+
+def read_by(route: JsonObject) -> set[str]:
+    """Return the labels on which a route, or one below it, decides."""
+    return {matcher.label for matcher in matchers(route)}.union(*map(read_by, parts(route, "routes")))
+
+
+def accept(conditions: Iterable[Matcher], labels: Mapping[str, str]) -> bool:
+    """Return whether the labels meet all of these. Raises CannotObserve."""
+    return all(matcher.accepts(labels.get(matcher.label, "")) for matcher in conditions)
+
+
 def receivers(configuration: JsonObject, labels: Mapping[str, str]) -> tuple[Receiver, ...]:
     """Return the receivers of an alert. configuration: as Alertmanager prints it."""
-    known = {one["name"]: _receiver(one) for one in parts(configuration, "receivers")}
-    return tuple(known[name] for name in _routed(part(configuration, "route"), labels, ""))
+    return tuple(route.receiver for route in routes(configuration, labels))
 
 
 def possible_receivers(
@@ -80,7 +119,7 @@ def _possibly_routed(
     """As `_routed`, for a route that the alert has entered."""
     own, is_taken = route.get("receiver") or inherited, False
     for child in parts(route, "routes"):
-        outcomes = [(matcher.label, _outcomes(matcher, values)) for matcher in _matchers(child)]
+        outcomes = [(matcher.label, _outcomes(matcher, values)) for matcher in matchers(child)]
         if any(True not in possible for _, possible in outcomes):
             continue
         unsure = frozenset(label for label, possible in outcomes if False in possible)
@@ -107,10 +146,14 @@ def _receiver(item: JsonObject) -> Receiver:
     return Receiver(item["name"], frozenset(kinds), resolves)
 
 
-def _routed(route: JsonObject, labels: Mapping[str, str], inherited: str) -> list[str]:
-    if not all(one.accepts(labels.get(one.label, "")) for one in _matchers(route)):
+def _routed(route: JsonObject, labels: Mapping[str, str], parent: JsonObject) -> list[JsonObject]:
+    if not accept(matchers(route), labels):
         return []
-    own, found = route.get("receiver") or inherited, list[str]()
+    # Time intervals are not inherited.
+    inherited = {
+        key: parent[key] for key in ("receiver", "group_wait") if key in parent and not route.get(key)
+    }
+    own, found = {**route, **inherited}, list[JsonObject]()
     for child in parts(route, "routes"):
         chosen = _routed(child, labels, own)
         found += chosen
@@ -119,10 +162,11 @@ def _routed(route: JsonObject, labels: Mapping[str, str], inherited: str) -> lis
     return found or [own]
 
 
-def _matchers(route: JsonObject) -> Iterator[Matcher]:
-    for key, operator in (("match", "="), ("match_re", "=~")):
-        yield from (Matcher(label, operator, str(value)) for label, value in part(route, key).items())
-    for text in map(str, route.get("matchers") or ()):
+def matchers(item: JsonObject, side: str = "") -> Iterator[Matcher]:
+    """Yield those of a route, or of the side "source_" or "target_" of an inhibit rule. Raises CannotObserve."""
+    for key, operator in ((f"{side}match", "="), (f"{side}match_re", "=~")):
+        yield from (Matcher(label, operator, str(value)) for label, value in part(item, key).items())
+    for text in map(str, item.get(f"{side}matchers") or ()):
         if (match := _MATCHER.fullmatch(text)) is None:
             raise CannotObserve(f"the matcher {text}", "this machine", "not understood")
         value = re.sub(r"\\(.)", lambda escape: "\n" if escape[1] == "n" else escape[1], match[3])

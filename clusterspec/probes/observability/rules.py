@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import PurePosixPath
@@ -15,7 +16,8 @@ from clusterspec.probes.observability.servers import SCENARIOS, Server, custom, 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
 
-CRITICAL = "critical"
+CRITICAL, WARNING = "critical", "warning"
+_CONSTANT = re.compile(r"[\s(]*vector\([\d.]+\)[\s)]*(?:[=!<>]+\s*[\d.]+\s*)?")
 _NAMESPACED = {
     "persistentvolumeclaim": "PersistentVolumeClaim",
     "deployment": "Deployment",
@@ -59,10 +61,14 @@ class Alert:
 
 @dataclass(frozen=True, slots=True)
 class AlertingRule:
-    """labels: those that each of its alerts has when it reaches Alertmanager."""
+    """labels: those that each of its alerts has when it leaves Prometheus.
+
+    external: those of them that are Prometheus' own, which give way to a label of the series.
+    """
 
     labels: Mapping[str, str]
     expression: str
+    external: frozenset[str] = frozenset()
 
     @property
     def name(self) -> str:
@@ -79,11 +85,25 @@ def alerting(server: Server) -> tuple[AlertingRule, ...]:
     """Return the alerting rules."""
     external = part(prometheus.configuration(server), "global", "external_labels")
     return tuple(
-        AlertingRule({**external, **part(rule, "labels"), "alertname": rule["name"]}, rule["query"])
+        AlertingRule(
+            {**external, **part(rule, "labels"), "alertname": rule["name"]},
+            rule["query"],
+            frozenset(external.keys() - part(rule, "labels").keys()),
+        )
         for group in groups(server)
         for rule in parts(group, "rules")
         if rule["type"] == "alerting"
     )
+
+
+def of_severity(server: Server, severity: str) -> list[AlertingRule]:
+    """Return the alerting rules of a severity."""
+    return [rule for rule in alerting(server) if rule.labels.get("severity") == severity]
+
+
+def is_constant(expression: str) -> bool:
+    """Return whether it is the expression of an alert that always fires, to show that alerts arrive."""
+    return _CONSTANT.fullmatch(expression) is not None
 
 
 def firing(server: Server) -> tuple[Alert, ...]:

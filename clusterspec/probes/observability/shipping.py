@@ -24,7 +24,10 @@ if TYPE_CHECKING:
 TRACE = ("Traceback (most recent call last):", "  File one, in outer", "    inner()", "KeyError: on purpose")
 LONG = "".join(f"{number:05}" for number in range(1, 20_001))
 """100,000 characters; a container runtime writes them as seven partial lines."""
-PRINTS_LONG = f"printf '{''.join(f'{line}{chr(92)}n' for line in TRACE)}'; seq -w 1 20000 | tr -d '\\n'; echo"
+PRINTS_LONG = (
+    f"printf '{''.join(f'{line}{chr(92)}n' for line in TRACE)}' >&2; seq -w 1 20000 | tr -d '\\n'; echo"
+)
+"""The trace goes to standard error, as a real one does."""
 _NUMBERED = re.compile(r"numbered line (\d+) ends")
 _SKEW = 600.0
 """Seconds by which a window is widened, for a node whose clock is off."""
@@ -121,7 +124,9 @@ class Pipeline:
             unseen = (
                 namespace not in stored and namespace not in missing and not SCENARIOS.fullmatch(namespace)
             )
-            if unseen and any(_logs(self.api, pod, f"sinceSeconds={retention.HOUR:.0f}&tailLines=1")):
+            if unseen and any(
+                container_logs(self.api, pod, f"sinceSeconds={retention.HOUR:.0f}&tailLines=1")
+            ):
                 missing[namespace] = pod["metadata"]["name"]
         for namespace, name in missing.items():
             said = f"its pod {name} has printed in the last hour, and {self.store.server.object} has no line of it"
@@ -146,7 +151,7 @@ class Pipeline:
         """The store refuses them, or the collector does not send them."""
         server = self.store.server
         usage = (
-            retention.of_logs(self.store, None, printed.since)
+            retention.ofcontainer_logs(self.store, None, printed.since)
             if isinstance(self.store, VictoriaLogs)
             else None
         )
@@ -164,7 +169,7 @@ class Pipeline:
             return Finding(
                 server.object, reason, f"{said}; it refuses lines: {', '.join(refused)}", "Raise that limit."
             )
-        log = "\n".join(_logs(self.api, pod, "sinceSeconds=180&tailLines=200")) if pod else ""
+        log = "\n".join(container_logs(self.api, pod, "sinceSeconds=180&tailLines=200")) if pod else ""
         troubles = [line[:300] for line in log.splitlines() if _TROUBLE.search(line)]
         if limited := [line for line in troubles if _LIMITED.search(line)] or self._limits_reached(pod):
             return Finding(self._object, "RateLimited", said, "Raise the rate limit.", tuple(limited[-1:]))
@@ -206,7 +211,7 @@ def running(api: Api) -> list[JsonObject]:
     return api.list("the running pods", "/api/v1/pods", fieldSelector="status.phase=Running")
 
 
-def _logs(api: Api, pod: JsonObject, query: str) -> Iterator[str]:
+def container_logs(api: Api, pod: JsonObject, query: str) -> Iterator[str]:
     """Yield the log of each container; one that has not started, or whose node does not answer, has none."""
     metadata = part(pod, "metadata")
     path = f"/api/v1/namespaces/{metadata['namespace']}/pods/{metadata['name']}/log"

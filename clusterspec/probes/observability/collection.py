@@ -1,0 +1,84 @@
+"""Whether the log store has what the cluster's own containers print, by comparing it with their kubelets' logs."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable, Iterator
+
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.observability.logs import Question
+from clusterspec.probes.observability.servers import SCENARIOS, unix
+from clusterspec.probes.observability.shipping import Pipeline, container_logs
+from clusterspec.probes.together import at_once
+
+_RECENT_SECONDS, _HOUR_SECONDS = 60, 3600
+_EARLIER_SECONDS, _LATER_SECONDS = 30, 600
+"""A store may take the time from a line's text, and a node's clock may be ahead."""
+_LAST_LINES = 5
+"""One of these suffices, since a collector may drop single lines on purpose."""
+_EXCLUDING = {"fluentbit.io/exclude": "true", "vector.dev/exclude": "true"}
+_STAMPED = re.compile(r"^(\d{4}-\S+) +\S", re.MULTILINE)
+_FILTERS, _ITS_LOG = "Check the collector's filters.", "Read the collector's log on that node."
+_MOST_NAMED, _AT_ONCE = 5, 4
+
+
+def has_pod_label(pipeline: Pipeline, now: float) -> bool:
+    """Return whether lines of the last hour have the label that the inventory names for their pod."""
+    return any(pipeline.store.values(pipeline.labels.pod, now - _HOUR_SECONDS, now + _LATER_SECONDS))
+
+
+def uncollected(pipeline: Pipeline, running: Collection[JsonObject], now: float) -> Iterator[Finding]:
+    """Yield the nodes and namespaces with pods of whose last lines the store has none."""
+    labels, pods = pipeline.labels, _one_of_each(pipeline, running)
+    recent = pipeline.store.counts((labels.namespace, labels.pod), now - _RECENT_SECONDS, now)
+    quiet = (name for name in pods if name not in recent)
+    stored = at_once(lambda name: _is_stored(pipeline, pods[name], now), quiet, most=_AT_ONCE)
+    arriving = {pod["spec"]["nodeName"] for name, pod in pods.items() if stored.get(name, True)}
+    missing = dict[tuple[str, str], list[str]]()
+    for name in (name for name, is_stored in stored.items() if is_stored is False):
+        node = pods[name]["spec"]["nodeName"]
+        place = (f"Namespace {name[0]}", _FILTERS) if node in arriving else (f"Node {node}", _ITS_LOG)
+        missing.setdefault(place, []).append("/".join(name))
+    store = pipeline.store.server.object
+    for (where, advice), names in sorted(missing.items()):
+        said = f"{store} has none of the last lines of {', '.join(sorted(names)[:_MOST_NAMED])}"
+        yield Finding(where, "NotCollected", said, advice)
+    if not arriving and not missing:
+        yield Finding(store, "NotCollected", "it has no line of a running pod", "Start the collector.")
+
+
+def _one_of_each(pipeline: Pipeline, running: Iterable[JsonObject]) -> dict[tuple[str, str], JsonObject]:
+    """Return one pod of each workload and node, by namespace and name. A collector may leave out its own lines."""
+    chosen = dict[tuple[str, ...], JsonObject]()
+    for pod in running:
+        metadata = pod["metadata"]
+        namespace = metadata["namespace"]
+        # The owner of a static pod is its node.
+        owners = (owner["name"] for owner in parts(metadata, "ownerReferences") if owner["kind"] != "Node")
+        owner = next(owners, metadata["name"])
+        marks = (part(metadata, "labels") | part(metadata, "annotations")).items()
+        is_excluded = any(_EXCLUDING.get(key) == value for key, value in marks)
+        if not (
+            is_excluded or SCENARIOS.fullmatch(namespace) or f"{namespace}/{owner}" == pipeline.collector
+        ):
+            chosen.setdefault((namespace, owner, pod["spec"]["nodeName"]), pod)
+    return {(pod["metadata"]["namespace"], pod["metadata"]["name"]): pod for pod in chosen.values()}
+
+
+def _is_stored(pipeline: Pipeline, pod: JsonObject, now: float) -> bool | None:
+    """Return whether the store has a line as new as the pod's last ones; None if it has printed nothing."""
+    query = f"sinceSeconds={_HOUR_SECONDS}&tailLines={_LAST_LINES}&timestamps=true"
+    firsts = [min(times) for log in container_logs(pipeline.api, pod, query) if (times := _times(log))]
+    if not firsts:
+        return None
+    metadata, labels = pod["metadata"], pipeline.labels
+    own = {labels.namespace: metadata["namespace"], labels.pod: metadata["name"]}
+    return bool(
+        pipeline.store.lines(Question(own, max(firsts) - _EARLIER_SECONDS, now + _LATER_SECONDS, most=1))
+    )
+
+
+def _times(log: str) -> list[float]:
+    """Return the times of the lines that have a text."""
+    return [unix(time) for time in _STAMPED.findall(log)]

@@ -1,0 +1,236 @@
+"""Whether the alerts of real rules would be sent, now and at every minute of the coming week.
+
+Their labels pass what real alerts pass: Prometheus' relabelling, then Alertmanager's inhibit rules, silences, routes
+and time intervals. Nothing is sent.
+"""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import TypeAlias
+
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.observability import alertmanager, prometheus, promql, relabelling, routing, rules
+from clusterspec.probes.observability.intervals import WEEK_MINUTES, Week
+from clusterspec.probes.observability.relabelling import Dropped
+from clusterspec.probes.observability.servers import SCENARIOS, Failed, Server, seconds, unix
+
+Labels: TypeAlias = Mapping[str, str]
+_LONGEST_WAIT_SECONDS = 3600
+_MOST_EXAMPLES, _MOST_NAMED = 200, 5
+
+
+@dataclass(frozen=True, slots=True)
+class Obstacle:
+    """What keeps an alert from being sent. does: a sentence with {alerts}. chosen: somebody has meant this alert."""
+
+    object: str
+    reason: str
+    does: str
+    remediation: str
+    minutes: frozenset[int] = WEEK_MINUTES
+    chosen: bool = False
+
+
+def unsent(metrics: Server, alerts: Server, now: float) -> Iterator[Finding]:
+    """Yield what keeps critical alerts from every receiver at some time of the week.
+
+    It is a warning if the rule's alerts about other objects are sent, or if a silence names the alert.
+    """
+    if not (critical := rules.of_severity(metrics, rules.CRITICAL)):
+        yield rules.without_critical_rule(metrics)
+    way, stopped = _Way.of(metrics, alerts, now), dict[tuple[Obstacle, bool], set[str]]()
+    for rule in critical:
+        met = [way.obstacles(labels) for labels in way.examples(rule)]
+        for obstacle in {obstacle for obstacles in met for obstacle in obstacles}:
+            stopped.setdefault((obstacle, obstacle.chosen or not all(met)), set()).add(rule.name)
+    yield from _findings(stopped, "critical", way.week)
+
+
+def never_sent(metrics: Server, alerts: Server, now: float) -> Iterator[Finding]:
+    """Yield what mutes warnings for the whole week although their route leads to somebody.
+
+    An owner may well drop a warning, route it to nobody, silence it, or mute it at night.
+    """
+    way, stopped = _Way.of(metrics, alerts, now), dict[tuple[Obstacle, bool], set[str]]()
+    for rule in rules.of_severity(metrics, rules.WARNING):
+        met = [way.for_good(labels) for labels in way.examples(rule)]
+        for obstacle in {obstacle for obstacles in met for obstacle in obstacles} if all(met) else ():
+            stopped.setdefault((obstacle, False), set()).add(rule.name)
+    yield from _findings(stopped, "warning", way.week)
+
+
+def _findings(stopped: Mapping[tuple[Obstacle, bool], set[str]], severity: str, week: Week) -> list[Finding]:
+    found = list[Finding]()
+    for (obstacle, is_warning), names in stopped.items():
+        some = "some of " if is_warning and not obstacle.chosen else ""
+        alerts = f"{some}{len(names)} {severity} alert{'s' if len(names) > 1 else ''}"
+        when = f" {week.text(obstacle.minutes)}" if obstacle.reason in {"Muted", "Silenced"} else ""
+        said = f"{obstacle.does.replace('{alerts}', alerts)}{when}: {', '.join(sorted(names)[:_MOST_NAMED])}"
+        found.append(
+            Finding(obstacle.object, obstacle.reason, said, obstacle.remediation, warning=is_warning)
+        )
+    return sorted(found)
+
+
+@dataclass(frozen=True, slots=True)
+class _Way:
+    """The way of an alert. relabellings: the steps towards each group of Alertmanagers. firing: the alerts there."""
+
+    metrics: Server
+    week: Week
+    relabellings: Sequence[Sequence[JsonObject]]
+    configuration: JsonObject
+    intervals: Mapping[str, frozenset[int]]
+    silences: Sequence[JsonObject]
+    firing: Sequence[Labels]
+    constant: frozenset[str]
+    """The names of the alerts that always fire."""
+
+    @classmethod
+    def of(cls, metrics: Server, alerts: Server, now: float) -> _Way:
+        alerting, week = part(prometheus.configuration(metrics), "alerting"), Week(now)
+        common, configuration = parts(alerting, "alert_relabel_configs"), alertmanager.configuration(alerts)
+        groups = parts(alerting, "alertmanagers") or [{}]
+        return cls(
+            metrics,
+            week,
+            [[*common, *parts(group, "alert_relabel_configs")] for group in groups],
+            configuration,
+            week.named(configuration),
+            [
+                silence
+                for silence in alerts.json("/api/v2/silences")
+                if silence["status"]["state"] != "expired"
+            ],
+            [alert["labels"] for alert in alertmanager.alerts(alerts, {})],
+            frozenset(rule.name for rule in rules.alerting(metrics) if rules.is_constant(rule.expression)),
+        )
+
+    def examples(self, rule: rules.AlertingRule) -> list[Labels]:
+        """Return the labels of the alerts that the rule would fire for today's series, as far as they decide."""
+        inherited = sorted(self._deciding() - (rule.labels.keys() - rule.external))
+        found = list[Labels]()
+        if inherited:
+            counted = f"count by ({', '.join(inherited)}) (\n{promql.without_thresholds(rule.expression)}\n)"
+            # Without a threshold a join may meet two series where it expects one.
+            with contextlib.suppress(Failed):
+                found = [sample.labels for sample in prometheus.query(self.metrics, counted)]
+        found = [labels for labels in found if not SCENARIOS.fullmatch(labels.get("namespace", ""))]
+        return [
+            {**rule.labels, **{name: labels[name] for name in inherited if name in labels}}
+            for labels in found[:_MOST_EXAMPLES] or [dict[str, str]()]
+        ]
+
+    def _deciding(self) -> set[str]:
+        inhibitions = [
+            inhibition
+            for inhibition in parts(self.configuration, "inhibit_rules")
+            if self._sources(inhibition)
+        ]
+        conditions = (
+            *(matcher for silence in self.silences for matcher in alertmanager.matchers_of(silence)),
+            *(matcher for inhibition in inhibitions for matcher in routing.matchers(inhibition, "target_")),
+        )
+        return {matcher.label for matcher in conditions}.union(
+            routing.read_by(part(self.configuration, "route")),
+            *map(relabelling.read_by, self.relabellings),
+            *(inhibition.get("equal") or () for inhibition in inhibitions),
+        )
+
+    def obstacles(self, labels: Labels) -> list[Obstacle]:
+        """Return what keeps an alert from all its receivers in some minute."""
+        sent = self._relabelled(labels)
+        if isinstance(sent, Dropped):
+            does = f"{sent} of its alert_relabel_configs drops {{alerts}}"
+            return [Obstacle(self.metrics.object, "AlertDropped", does, "Narrow or remove that step.")]
+        return [*self._inhibiting(sent), *self._silencing(sent), *self._of_routes(sent)]
+
+    def for_good(self, labels: Labels) -> list[Obstacle]:
+        """Return what mutes an alert that has a route to somebody, and does not end by itself."""
+        sent = self._relabelled(labels)
+        if isinstance(sent, Dropped) or not self._sending(sent):
+            return []
+        muting = (obstacle for obstacle in self._of_routes(sent) if obstacle.reason == "Muted")
+        return [
+            *(
+                obstacle
+                for obstacle in self._inhibiting(sent)
+                if obstacle.object.removeprefix("Alert ") in self.constant
+            ),
+            *(obstacle for obstacle in muting if obstacle.minutes == WEEK_MINUTES),
+        ]
+
+    def _relabelled(self, labels: Labels) -> Labels | Dropped:
+        results = [relabelling.relabelled(labels, steps) for steps in self.relabellings]
+        return next((result for result in results if not isinstance(result, Dropped)), results[0])
+
+    def _sources(self, inhibition: JsonObject) -> list[Labels]:
+        """Return the alerts by which it inhibits now. Of a critical one somebody is told, so that hides nothing."""
+        return [
+            alert
+            for alert in self.firing
+            if routing.accept(routing.matchers(inhibition, "source_"), alert)
+            and (alert.get("severity") != rules.CRITICAL or alert.get("alertname") in self.constant)
+        ]
+
+    def _inhibiting(self, labels: Labels) -> Iterator[Obstacle]:
+        for inhibition in parts(self.configuration, "inhibit_rules"):
+            source, target = (list(routing.matchers(inhibition, side)) for side in ("source_", "target_"))
+            for alert in self._sources(inhibition) if routing.accept(target, labels) else ():
+                # Two alerts that both match both sides do not inhibit each other.
+                mutual = routing.accept(source, labels) and routing.accept(target, alert)
+                equal = all(alert.get(name) == labels.get(name) for name in inhibition.get("equal") or ())
+                if equal and not mutual:
+                    does = f"it fires, and by the inhibit rule for {', '.join(map(str, target))} it mutes {{alerts}}"
+                    yield Obstacle(
+                        f"Alert {alert.get('alertname')}", "Inhibited", does, "Narrow that inhibit rule."
+                    )
+
+    def _silencing(self, labels: Labels) -> Iterator[Obstacle]:
+        for silence in self.silences:
+            matchers = alertmanager.matchers_of(silence)
+            if routing.accept(matchers, labels) and (
+                minutes := self.week.between(unix(silence["startsAt"]), unix(silence["endsAt"]))
+            ):
+                yield Obstacle(
+                    f"Silence {silence['id']}",
+                    "Silenced",
+                    f"by {', '.join(map(str, matchers))} it mutes {{alerts}}",
+                    f"End it: amtool silence expire {silence['id']}",
+                    minutes,
+                    chosen=any(
+                        matcher.label == "alertname" and labels["alertname"] in matcher.value.split("|")
+                        for matcher in matchers
+                    ),
+                )
+
+    def _sending(self, labels: Labels) -> list[routing.Route]:
+        return [route for route in routing.routes(self.configuration, labels) if route.receiver.integrations]
+
+    def _of_routes(self, labels: Labels) -> Iterator[Obstacle]:
+        if not (sending := self._sending(labels)):
+            receiver = routing.receivers(self.configuration, labels)[0].name
+            advice = "Route them to a receiver that reaches a person."
+            yield Obstacle(f"Receiver {receiver}", "NoRoute", "it sends nothing, and gets {alerts}", advice)
+        elif minutes := WEEK_MINUTES.intersection(*map(self._muted, sending)):
+            route = sending[0]
+            names = (
+                *(f"the mute interval {name}" for name in route.muted),
+                *(f"the active interval {name}" for name in route.active),
+            )
+            does = f"by {' and '.join(names)}, its route holds back {{alerts}}"
+            advice = "Give them a route without a time interval."
+            yield Obstacle(f"Receiver {route.receiver.name}", "Muted", does, advice, minutes)
+        elif all(seconds(route.wait) > _LONGEST_WAIT_SECONDS for route in sending):
+            does = f"its route waits {sending[0].wait} before it sends {{alerts}}"
+            yield Obstacle(f"Receiver {sending[0].receiver.name}", "Delayed", does, "Shorten its group_wait.")
+
+    def _muted(self, route: routing.Route) -> frozenset[int]:
+        inactive = WEEK_MINUTES.difference(*(self.intervals[name] for name in route.active))
+        return (inactive if route.active else frozenset[int]()).union(
+            *(self.intervals[name] for name in route.muted)
+        )

@@ -1,0 +1,162 @@
+"""The alerts that fire in a cluster of which nothing is known: its Alertmanager or Prometheus is found by its pods."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from http import HTTPStatus
+from typing import TYPE_CHECKING, Any
+from urllib.parse import parse_qs, urlsplit
+
+from clusterspec.probes.cluster.forwarding import Forwarded
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import JsonObject, Shape, part, parts, shaped
+from clusterspec.probes.observability import rules
+from clusterspec.probes.observability.servers import SCENARIOS, Failed, Server, is_ready
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+
+if TYPE_CHECKING:
+    from clusterspec.probes.cluster.kubeapi import Api
+
+_ALERTMANAGER, _PROMETHEUS = "alertmanager", "prometheus"
+_PORTS = {_ALERTMANAGER: 9093, _PROMETHEUS: 9090}
+_URGENT = frozenset({"critical", "page", "emergency", "fatal", "error", "high"})
+_IDLE = frozenset({"none", "info", "debug"})
+"""The severities of alerts that ask for nothing."""
+_HEARTBEATS = frozenset({"watchdog", "deadmansswitch", "deadmanssnitch", "infoinhibitor"})
+_ALERTS: Shape = [{"labels": dict}]
+
+
+class Refused(CannotObserve):
+    """The user may neither use the API server's proxy for the pod nor forward a port to it."""
+
+
+@dataclass(frozen=True, slots=True)
+class Firing:
+    """sources: the pods that were asked. findings: an urgent alert is a problem, any other a warning."""
+
+    sources: tuple[str, ...]
+    findings: tuple[Finding, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class _Pod:
+    """A pod of Alertmanager or Prometheus. owner: the same for its replicas. prefix: of its paths."""
+
+    namespace: str
+    name: str
+    owner: str
+    port: int
+    prefix: str
+
+    def __str__(self) -> str:
+        return f"Pod {self.namespace}/{self.name}"
+
+
+def firing(api: Api) -> Firing | None:
+    """Return what fires and is neither silenced nor inhibited; None if the cluster has neither program.
+
+    It lists the running pods, and asks one of each Alertmanager; without any, one of each Prometheus.
+
+    Raises:
+        CannotObserve: one does not answer; `Refused`, if the user may not ask it.
+
+    """
+    running = api.list("the running pods", "/api/v1/pods", fieldSelector="status.phase=Running")
+    if pods := _pods_of(_ALERTMANAGER, running):
+        alerts = [alert for pod in pods for alert in _asked(api, pod, "/api/v2/alerts", _ALERTS)]
+        alerts = [alert for alert in alerts if part(alert, "status").get("state") != "suppressed"]
+    elif pods := _pods_of(_PROMETHEUS, running):
+        answers = (_asked(api, pod, "/api/v1/alerts", {"data": {"alerts": _ALERTS}}) for pod in pods)
+        alerts = [alert for answer in answers for alert in answer["data"]["alerts"]]
+        alerts = [alert for alert in alerts if alert.get("state") == "firing"]
+    else:
+        return None
+    return Firing(tuple(map(str, pods)), tuple(sorted(set(findings(alerts)))))
+
+
+def findings(alerts: Iterable[JsonObject]) -> Iterator[Finding]:
+    """Yield a finding for each alert that says that something is wrong. alerts: as either program lists them."""
+    for item in alerts:
+        annotations = part(item, "annotations")
+        says = next(filter(None, map(annotations.get, ("description", "message", "summary"))), "")
+        alert = rules.Alert(item["labels"], " ".join(says.split()))
+        severity = alert.labels.get("severity", "").lower()
+        expressions = parse_qs(urlsplit(item.get("generatorURL", "")).query).get("g0.expr", ())
+        is_heartbeat = alert.name.lower() in _HEARTBEATS or any(map(rules.is_constant, expressions))
+        if is_heartbeat or severity in _IDLE or SCENARIOS.fullmatch(alert.labels.get("namespace", "")):
+            continue
+        runbook = annotations.get("runbook_url")
+        yield Finding(
+            alert.object,
+            alert.name,
+            alert.says or "this alert fires",
+            f"Follow its runbook: {runbook}" if runbook else "",
+            warning=severity not in _URGENT,
+            since=str(item.get("startsAt") or item.get("activeAt") or ""),
+        )
+
+
+def _pods_of(program: str, pods: Iterable[JsonObject]) -> list[_Pod]:
+    found = dict[tuple[str, str], _Pod]()
+    for pod in filter(is_ready, pods):
+        metadata = pod["metadata"]
+        for container in parts(pod, "spec", "containers"):
+            image = str(container.get("image", "")).partition("@")[0].rpartition("/")[2].partition(":")[0]
+            flags = _flags(container)
+            # An agent evaluates no rule.
+            is_agent = "agent" in flags or "agent" in flags.get("enable-feature", "").split(",")
+            if program in {image, image.rpartition("-")[2]} and "config.file" in flags and not is_agent:
+                port = flags.get("web.listen-address", "").rpartition(":")[2]
+                prefix = flags.get("web.route-prefix", urlsplit(flags.get("web.external-url", "")).path)
+                own = _Pod(
+                    metadata["namespace"],
+                    metadata["name"],
+                    next((owner["name"] for owner in parts(metadata, "ownerReferences")), metadata["name"]),
+                    int(port) if port.isdigit() else _PORTS[program],
+                    f"/{prefix.strip('/')}".rstrip("/"),
+                )
+                found.setdefault((own.namespace, own.owner), own)
+    return list(found.values())
+
+
+def _flags(container: JsonObject) -> dict[str, str]:
+    """Return the value of each flag. Without any argument, the image's own name the configuration."""
+    words = [str(word) for key in ("command", "args") for word in container.get(key) or ()]
+    flags = {} if words else {"config.file": ""}
+    for word, following in zip(words, [*words[1:], ""], strict=False):
+        if word.startswith("--"):
+            name, is_joined, value = word[2:].partition("=")
+            flags[name] = value if is_joined else following
+    return flags
+
+
+def _asked(api: Api, pod: _Pod, path: str, shape: Shape) -> Any:
+    """Ask by port forwarding, which no NetworkPolicy stops, or else by the proxy, which only needs `get`."""
+    what = f"the alerts of {pod}"
+    server = Server(
+        str(pod), Forwarded(api, pod.namespace, pod.name), f"http://localhost:{pod.port}{pod.prefix}"
+    )
+    try:
+        try:
+            return shaped(server.json(path), shape)
+        except CannotObserve:
+            return shaped(_by_proxy(api, pod, path), shape)
+    except Failed as failed:
+        raise CannotObserve(what, api.vantage.name, failed.finding.message) from None
+    except ValueError as error:
+        raise CannotObserve(what, api.vantage.name, f"the answer is no list of alerts: {error}") from None
+
+
+def _by_proxy(api: Api, pod: _Pod, path: str) -> object:
+    what = f"the alerts of {pod}"
+    proxy = f"/api/v1/namespaces/{pod.namespace}/pods/{pod.name}:{pod.port}/proxy{pod.prefix}{path}"
+    reply = api.request("GET", proxy, what=what)
+    if isinstance(reply, NetworkFailure):
+        raise CannotObserve(what, api.vantage.name, str(reply))
+    if reply.status == HTTPStatus.FORBIDDEN:
+        why = f"that needs the right to get pods/proxy, or to create pods/portforward, in {pod.namespace}"
+        raise Refused(what, api.vantage.name, why)
+    if reply.status != HTTPStatus.OK:
+        raise CannotObserve(what, api.vantage.name, f"HTTP {reply.status} through the API server's proxy")
+    return reply.json()

@@ -1,0 +1,157 @@
+"""Series, log lines and notifications that used to flow and have stopped, or that run away."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator
+from functools import partial
+
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.probes.observability import prometheus, series
+from clusterspec.probes.observability.history import History, Past, Reading
+from clusterspec.probes.observability.logs import Store
+from clusterspec.probes.observability.servers import SCENARIOS, Server, is_ready
+
+STOPPED, RUNAWAY = "FlowStopped", "FlowRunsAway"
+_FACTOR = 10
+_MANY_SERIES, _FEW_SERIES = 5000, 10
+"""Of one target."""
+_LINES_SECONDS, _MANY_LINES_PER_SECOND = 300, 50
+_NOTIFICATIONS_SECONDS, _MANY_NOTIFICATIONS_PER_SECOND, _NOTIFICATIONS_FACTOR = 600, 3 / 60, 5
+_STILL_SECONDS = 60
+"""What has run away is no finding once it has been calm for so long."""
+_EVENTS = ("_total", "_count", "_sum", "_bucket")
+"""A program may offer such a metric only after the first event since its start."""
+
+
+def of_series(server: Server, past: Past, running: Iterable[JsonObject], now: float) -> Iterator[Finding]:
+    """Yield jobs whose series collapse or multiply, pods that are no longer scraped, and metrics that alerts lost."""
+    readers = dict[str, set[str]]()
+    for selector, alerts in series.read(server).items():
+        if not selector.metric.endswith(_EVENTS) and selector.metric not in {"up", "ALERTS"}:
+            readers.setdefault(selector.metric, set()).update(alerts)
+    history = past.history(partial(_series_at, server, readers), now)
+    if not history.present:
+        yield Finding(server.object, STOPPED, "no target is up", "Check its scrape configuration.")
+        return
+    monitors = {target.job: target.monitor for target in prometheus.targets(server)}
+    ready = {f"{pod['metadata']['namespace']}/{pod['metadata']['name']}" for pod in running if is_ready(pod)}
+    for name in history.names:
+        kind, _, subject = name.partition(" ")
+        if kind == "job":
+            yield from _of_job(history, subject, monitors.get(subject, f"ScrapeJob {subject}"))
+        elif kind == "pod" and subject in ready and (change := history.count(name).collapsed(1)):
+            said = f"it is ready and used to be scraped, and has no target {change.since}"
+            yield Finding(f"Pod {subject}", STOPPED, said, "Compare its labels and ports with its monitor.")
+        elif kind == "metric":
+            metric, _, job = subject.partition(" ")
+            is_moved = any(other.startswith(f"metric {metric} ") for other in history.present)
+            is_lost = metric in readers and f"job {job}" in history.present and not is_moved
+            # A program that still offers the metric has nothing to report in it.
+            if (
+                is_lost
+                and (change := history.count(name).collapsed(1))
+                and not series.offering(server, metric)
+            ):
+                names = ", ".join(sorted(readers[metric]))
+                said = f"it is up, and lacks {metric} {change.since}; that is read by {names}"
+                advice = "Check whether an upgrade has renamed the metric, or a setting has switched it off."
+                yield Finding(monitors.get(job, f"ScrapeJob {job}"), STOPPED, said, advice)
+
+
+def _series_at(server: Server, metrics: Collection[str], at: float) -> Reading:
+    sizes = prometheus.query(server, "max by (job) (scrape_samples_post_metric_relabeling and up == 1)", at)
+    if not sizes:
+        return {}
+    pods = series.stored(server, ["up"], ("namespace", "pod"), at)
+    return {
+        **{f"job {sample.labels.get('job', '')}": sample.value for sample in sizes},
+        **{
+            f"pod {labels['namespace']}/{labels['pod']}": 1.0
+            for labels in pods
+            if {"namespace", "pod"} <= labels.keys() and not SCENARIOS.fullmatch(labels["namespace"])
+        },
+        **{
+            f"metric {labels['__name__']} {labels.get('job', '')}": 1.0
+            for labels in series.stored(server, metrics, ("job",), at)
+        },
+    }
+
+
+def _of_job(history: History, job: str, monitor: str) -> Iterator[Finding]:
+    flow = history.level(f"job {job}")
+    if (change := flow.collapsed(_FACTOR)) and change.usual >= _FEW_SERIES:
+        said = f"a target used to have {change.usual:.0f} series, and has {change.present:.0f} {change.since}"
+        yield Finding(
+            monitor, STOPPED, said, "Check its metric_relabel_configs, and what its targets answer."
+        )
+    if change := flow.ran_away(_FACTOR, _MANY_SERIES):
+        said = f"a target used to have up to {change.usual:.0f} series, and has {change.present:.0f} {change.since}"
+        yield Finding(
+            monitor, RUNAWAY, said, "Find the label with the many values under Status, TSDB Status."
+        )
+
+
+def of_lines(
+    store: Store, label: str, past: Past, running: Iterable[JsonObject], now: float
+) -> Iterator[Finding]:
+    """Yield the namespaces that have fallen silent, or flood the store. label: the one with a line's namespace."""
+
+    def rates(end: float, seconds: float = _LINES_SECONDS) -> Reading:
+        counts = store.counts((label,), end - seconds, end)
+        return {
+            name: count / seconds
+            for (name,), count in counts.items()
+            if name and not SCENARIOS.fullmatch(name)
+        }
+
+    history, inhabited = past.history(rates, now), {pod["metadata"]["namespace"] for pod in running}
+    if not any((history.present, *history.earlier.values())):
+        yield Finding(
+            store.server.object,
+            STOPPED,
+            f"it has no line of the last hours with the label {label}",
+            "Start the collector.",
+        )
+    for namespace in history.names:
+        flow = history.count(namespace)
+        if namespace in inhabited and (change := flow.ceased()):
+            said = f"it had lines at every reading of a week, and has had none {change.since}"
+            advice = "Compare `kubectl logs` of its pods with the store: either they hang, or their lines are dropped."
+            yield Finding(f"Namespace {namespace}", STOPPED, said, advice)
+        change = flow.ran_away(_FACTOR, _MANY_LINES_PER_SECOND)
+        if change and rates(now, _STILL_SECONDS).get(namespace, 0) >= _MANY_LINES_PER_SECOND:
+            said = f"it logs {change.present:.0f} lines a second {change.since}; the most before was {change.usual:.1f}"
+            yield Finding(
+                f"Namespace {namespace}",
+                RUNAWAY,
+                said,
+                "Read what its pods print, and check their log level.",
+            )
+
+
+def of_notifications(metrics: Server, alerts: str, past: Past, now: float) -> Iterator[Finding]:
+    """Yield that a steady flow of notifications has ended, or that they flood. alerts: Alertmanager's object."""
+
+    def rates(end: float, seconds: int = _NOTIFICATIONS_SECONDS) -> Reading:
+        sent = f"sum by (integration) (rate(alertmanager_notifications_total[{seconds}s]))"
+        return {
+            sample.labels.get("integration", ""): sample.value
+            for sample in prometheus.query(metrics, sent, end)
+        }
+
+    history = past.history(rates, now)
+    for integration in history.present:
+        flow = history.level(integration)
+        if change := flow.ceased():
+            said = f"it notified by {integration} at every reading of a week, and has not {change.since}"
+            yield Finding(alerts, STOPPED, said, "Check the route of the alert that always fires.")
+        change = flow.ran_away(_NOTIFICATIONS_FACTOR, _MANY_NOTIFICATIONS_PER_SECOND)
+        if change and rates(now, 2 * _STILL_SECONDS).get(integration, 0) >= _MANY_NOTIFICATIONS_PER_SECOND:
+            sends = (
+                f"it sends {change.present * 3600:.0f} notifications an hour by {integration} {change.since}"
+            )
+            said = f"{sends}; the most before was {change.usual * 3600:.0f}"
+            yield Finding(
+                alerts, RUNAWAY, said, "Look for an alert that flaps, and check group_by and repeat_interval."
+            )

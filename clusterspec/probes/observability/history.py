@@ -1,0 +1,118 @@
+"""Readings of what flows, from earlier runs and from a store's own past, and the time since which one has changed."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from typing import TypeAlias
+
+from clusterspec.probes.observability.retention import DAY, HOUR
+from clusterspec.probes.observability.servers import span
+
+Reading: TypeAlias = dict[str, float]
+"""The amount of each flow at one time; empty if the store has nothing of that time."""
+Remember: TypeAlias = Callable[[Callable[[dict[str, Reading]], dict[str, Reading]]], dict[str, Reading]]
+"""Passes the readings of earlier runs, by Unix time, to a function, and keeps its result for later runs."""
+
+_LOOK_BACK_SECONDS = tuple(60 * 2**power for power in range(11))
+"""From a minute to 17 hours."""
+_KEPT_SECONDS, _NEW_SECONDS = 9 * DAY, 3 * DAY
+"""A change is the usual state once it has lasted for three days."""
+_FEWEST_READINGS = 3
+
+
+@dataclass(frozen=True, slots=True)
+class Change:
+    """A flow differs since a reading that is `age` seconds old. usual: the earlier amount that is nearest to it."""
+
+    usual: float
+    present: float
+    age: float
+
+    @property
+    def since(self) -> str:
+        """Its duration in words."""
+        return f"for at least {span(self.age)}" if self.age else "now"
+
+
+@dataclass(frozen=True, slots=True)
+class Flow:
+    """The amounts of one flow, with the age of each in seconds; the last is the present one."""
+
+    amounts: tuple[tuple[float, float], ...]
+
+    def collapsed(self, factor: float) -> Change | None:
+        """For what does not depend on the time of day: it has fallen by this factor below the readings just before."""
+        return self._change(lambda before, after: _fall(before[-_FEWEST_READINGS:], after, factor))
+
+    def ceased(self) -> Change | None:
+        """For what may rest: it has been zero for an hour, after a week in which it never was."""
+        change = self._change(lambda before, after: min(before) if min(before) and not any(after) else None)
+        if change and change.age >= HOUR and self.amounts[0][0] - change.age >= 7 * DAY:
+            return change
+        return None
+
+    def ran_away(self, factor: float, least: float) -> Change | None:
+        """It is at least so much, and has risen by this factor above all that it ever was."""
+        if not self.amounts or self.amounts[-1][1] < least:
+            return None
+        return self._change(lambda before, after: max(before) if min(after) > max(before) * factor else None)
+
+    def _change(self, usual_of: Callable[[list[float], list[float]], float | None]) -> Change | None:
+        values = [amount for _, amount in self.amounts]
+        for first in range(_FEWEST_READINGS, len(values)):
+            age = self.amounts[first][0]
+            if age < _NEW_SECONDS and (usual := usual_of(values[:first], values[first:])) is not None:
+                return Change(usual, values[-1], age)
+        return None
+
+
+def _fall(before: list[float], after: list[float], factor: float) -> float | None:
+    return min(before) if min(before) > max(after) * factor else None
+
+
+@dataclass(frozen=True, slots=True)
+class History:
+    """Readings by their age in seconds, the oldest first, and the present one."""
+
+    earlier: Mapping[float, Reading]
+    present: Reading
+
+    @property
+    def names(self) -> list[str]:
+        """The flows of all readings."""
+        return sorted(set(self.present).union(*self.earlier.values()))
+
+    def level(self, name: str) -> Flow:
+        """Return a flow that was not measured where a reading lacks it; none if it is not measured now."""
+        readings = {**self.earlier, 0.0: self.present}.items() if name in self.present else ()
+        return Flow(tuple((age, reading[name]) for age, reading in readings if name in reading))
+
+    def count(self, name: str) -> Flow:
+        """Return a flow that is zero where a reading lacks it."""
+        readings = {**self.earlier, 0.0: self.present}.items()
+        return Flow(tuple((age, reading.get(name, 0.0)) for age, reading in readings))
+
+
+class Past:
+    """Reads a store's past once, however often a scenario looks at the present."""
+
+    def __init__(self, remember: Remember) -> None:
+        self._remember = remember
+        self._readings: dict[float, Reading] | None = None
+
+    def history(self, read: Callable[[float], Reading], now: float) -> History:
+        """read: returns the reading of a Unix time."""
+        if self._readings is None:
+            new = {f"{now - age:.0f}": read(now - age) for age in _LOOK_BACK_SECONDS}
+            kept = self._remember(lambda before: _thinned(before | new, now))
+            self._readings = {float(time): reading for time, reading in (kept | new).items() if reading}
+        earlier = {now - time: self._readings[time] for time in sorted(self._readings) if time < now}
+        return History(earlier, read(now))
+
+
+def _thinned(readings: dict[str, Reading], now: float) -> dict[str, Reading]:
+    """Keep one of each hour, so that frequent runs need no more room."""
+    times = sorted(int(time) for time, reading in readings.items() if reading and time.isdigit())
+    hourly = {time // HOUR: time for time in times if 0 <= now - time < _KEPT_SECONDS}
+    return {str(time): readings[str(time)] for time in hourly.values()}

@@ -1,0 +1,68 @@
+"""Whether receivers accept the notifications of real alerts, by Alertmanager's counters in Prometheus."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import pairwise
+
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import parts
+from clusterspec.probes.observability import prometheus
+from clusterspec.probes.observability.servers import Server, span
+
+_TRIED, _FAILED = (
+    "alertmanager_notification_requests_total",
+    "alertmanager_notification_requests_failed_total",
+)
+_WINDOW_SECONDS, _STEP_SECONDS = 6 * 3600, 10
+_LONGEST_RETRY_SECONDS = 600
+"""A failed notification is tried again at its group's interval, by default five minutes."""
+_REPEATED = 3
+
+
+def is_counted(metrics: Server) -> bool:
+    """Return whether Prometheus scrapes Alertmanager."""
+    return bool(prometheus.query(metrics, f"count({_TRIED})"))
+
+
+def failing(metrics: Server, alerts: str, now: float) -> Iterator[Finding]:
+    """Yield each integration whose last request has failed, or of which requests keep failing while others pass."""
+    failures = _rises(metrics, _FAILED, now)
+    successes = _rises(metrics, f"{_TRIED} - {_FAILED}", now) if failures else {}
+    for integration, times in sorted(failures.items()):
+        if max(successes.get(integration, [0.0])) < times[-1]:
+            said = f"its last notification by {integration} failed {span(now - times[-1])} ago"
+        elif _goes_on(times, now):
+            said = f"notifications by {integration} fail again and again, while others pass"
+        else:
+            continue
+        yield Finding(
+            alerts, "NotDelivered", said, "Its log names the receiver and the error; correct that receiver."
+        )
+
+
+def _goes_on(times: Sequence[float], now: float) -> bool:
+    gap = max((later - earlier for earlier, later in pairwise(times[-_REPEATED:])), default=0.0)
+    return (
+        len(times) >= _REPEATED
+        and gap <= _LONGEST_RETRY_SECONDS
+        and now - times[-1] <= 2 * gap + _STEP_SECONDS
+    )
+
+
+def _rises(metrics: Server, counter: str, now: float) -> dict[str, list[float]]:
+    """Return the Unix times at which a counter of any replica rose, by integration."""
+    # Most integrations are never used, so zeros are left out.
+    used = f"({counter}) > 0"
+    answer = metrics.json(
+        "/api/v1/query_range", query=used, start=now - _WINDOW_SECONDS, end=now, step=_STEP_SECONDS
+    )
+    found = dict[str, set[float]]()
+    for series in parts(answer, "data", "result"):
+        values = series["values"]
+        is_new = values[0][0] > now - _WINDOW_SECONDS + _STEP_SECONDS
+        for (_, before), (time, after) in pairwise([(0.0, "0"), *values] if is_new else values):
+            # A counter that has fallen has started anew.
+            if after != before:
+                found.setdefault(series["metric"].get("integration", ""), set()).add(time)
+    return {integration: sorted(times) for integration, times in found.items()}

@@ -1,0 +1,72 @@
+"""What Prometheus' relabelling makes of the labels of an alert or a sample."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+
+from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.probes.observability.routing import compiled
+
+_REFERENCE = re.compile(r"\$(?:(\$)|\{(\w+)\}|(\w+))")
+
+
+@dataclass(frozen=True, slots=True)
+class Dropped:
+    """The step that drops them, and its position from 1."""
+
+    step: JsonObject
+    position: int
+
+    def __str__(self) -> str:
+        sources = ", ".join(self.step.get("source_labels") or ())
+        return f"step {self.position} ({self.step.get('action')} [{sources}] {self.step.get('regex', '')})"
+
+
+def read_by(steps: Iterable[JsonObject]) -> set[str]:
+    """Return the labels on whose values the steps depend."""
+    return {label for step in steps for label in step.get("source_labels") or ()}
+
+
+def relabelled(labels: Mapping[str, str], steps: Iterable[JsonObject]) -> dict[str, str] | Dropped:
+    """Return the labels after all steps, as Prometheus prints these. Raises CannotObserve."""
+    present = dict(labels)
+    for position, step in enumerate(steps, start=1):
+        following = _applied(step, present)
+        if following is None:
+            return Dropped(step, position)
+        present = {name: value for name, value in following.items() if value}
+    return present
+
+
+def _applied(step: JsonObject, labels: dict[str, str]) -> dict[str, str] | None:
+    action, target = step.get("action", "replace"), step.get("target_label", "")
+    sources = (labels.get(label, "") for label in step.get("source_labels") or ())
+    value = str(step.get("separator", ";")).join(sources)
+    # Prometheus prints an empty expression as null, and leaves out an empty replacement.
+    pattern = compiled(str(step.get("regex", "(.*)") or ""))
+    replacement, match = str(step.get("replacement", "")), pattern.fullmatch(value)
+    is_equal = labels.get(target, "") == value
+    drops = {"drop": bool(match), "keep": not match, "dropequal": is_equal, "keepequal": not is_equal}
+    if action in drops:
+        return None if drops[action] else labels
+    named = {name: found for name in labels if (found := pattern.fullmatch(name))}
+    if action in {"labeldrop", "labelkeep"}:
+        return {name: labels[name] for name in labels if (name in named) is (action == "labelkeep")}
+    if action == "labelmap":
+        return labels | {_expanded(found, replacement): labels[name] for name, found in named.items()}
+    if action == "replace":
+        return labels | ({_expanded(match, target): _expanded(match, replacement)} if match else {})
+    if action == "hashmod":
+        digest = hashlib.md5(value.encode(), usedforsecurity=False).digest()
+        return labels | {target: str(int.from_bytes(digest[8:]) % step["modulus"])}
+    return labels | {target: value.upper() if action == "uppercase" else value.lower()}
+
+
+def _expanded(match: re.Match[str], template: str) -> str:
+    """Fill in `$1` and `${name}` as Go does: a group that does not exist is empty."""
+    groups = {str(number): text for number, text in enumerate((match[0], *match.groups()))}
+    groups |= match.groupdict()
+    return _REFERENCE.sub(lambda name: name[1] or groups.get(name[2] or name[3]) or "", template)

@@ -1,0 +1,190 @@
+"""Whether Prometheus stores the series that alerts and dashboards read. A target that is up says nothing about that."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import JsonObject, parts
+from clusterspec.probes.observability import prometheus, promql, relabelling, rules
+from clusterspec.probes.observability.prometheus import Target
+from clusterspec.probes.observability.promql import Selector
+from clusterspec.probes.observability.relabelling import Dropped
+from clusterspec.probes.observability.servers import Server
+
+OF_MACHINES = (
+    "node_cpu_seconds_total",
+    "node_filesystem_avail_bytes",
+    "node_load1",
+    "node_memory_MemAvailable_bytes",
+    "node_network_receive_bytes_total",
+)
+"""What every dashboard of nodes reads from node-exporter."""
+_OF_CONTAINERS = ("container_cpu_usage_seconds_total", "container_memory_working_set_bytes")
+_OF_ANY_NODE_EXPORTER = "node_scrape_collector_success"
+_NAMING_A_NODE = ("instance", "node", "nodename", "kubernetes_node")
+_OF_ANY_PROGRAM = re.compile(r"up|ALERTS\w*|(scrape|process|go|rest_client|workqueue|grpc|http)_\w+")
+_SUFFIX = re.compile(r"_(bucket|sum|count|total)$")
+_MOST_NAMED = 5
+_KEEP_THEM = "Correct its metric_relabel_configs (metricRelabelings of a monitor)."
+
+
+def read(server: Server) -> dict[Selector, set[str]]:
+    """Return the scraped metrics that alerts read, also through recording rules, with the names of these alerts."""
+    recorded, alerting = dict[str, list[str]](), list[JsonObject]()
+    for rule in (rule for group in rules.groups(server) for rule in parts(group, "rules")):
+        if rule["type"] == "alerting":
+            alerting.append(rule)
+        else:
+            recorded.setdefault(rule["name"], []).append(rule["query"])
+    found = dict[Selector, set[str]]()
+    for rule in alerting:
+        expressions, followed = [rule["query"]], set[str]()
+        while expressions:
+            for selector in promql.selectors(expressions.pop()):
+                if selector.metric not in recorded:
+                    found.setdefault(selector, set()).add(rule["name"])
+                elif selector.metric not in followed:
+                    followed.add(selector.metric)
+                    expressions += recorded[selector.metric]
+    return found
+
+
+def offering(server: Server, metric: str) -> set[tuple[str, str]]:
+    """Return job and instance of the targets that offer a metric. Prometheus notes that before it relabels."""
+    found = (
+        item["target"]
+        for family in {metric, _SUFFIX.sub("", metric)}
+        for item in parts(server.json("/api/v1/targets/metadata", metric=family), "data")
+    )
+    return {(target.get("job", ""), target.get("instance", "")) for target in found}
+
+
+def stored(
+    server: Server, metrics: Collection[str], by: Iterable[str], at: float | None = None
+) -> list[Mapping[str, str]]:
+    """Return the values of these labels, and `__name__`, among the series of these metrics."""
+    named = f"{{__name__=~{json.dumps('|'.join(sorted(metrics)))}}}"
+    counted = f"count by ({', '.join(('__name__', *by))}) ({named})"
+    return [sample.labels for sample in prometheus.query(server, counted, at)] if metrics else []
+
+
+def lacking_on_nodes(server: Server, nodes: Mapping[str, str], jobs: Collection[str]) -> Iterator[Finding]:
+    """Yield each of these jobs that stores nothing, or lacks the figures of a machine. nodes: addresses by name."""
+    yield from prometheus.unexported(server, nodes, jobs)
+    targets = [
+        target for target in prometheus.targets(server) if target.job in jobs and target.health == "up"
+    ]
+    kept = prometheus.query(server, "sum by (job) (scrape_samples_post_metric_relabeling and up == 1)")
+    empty = {sample.labels.get("job") for sample in kept if not sample.value}
+    for job, monitor in {target.job: target.monitor for target in targets if target.job in empty}.items():
+        said = f"the targets of the job {job} are up, and no sample of theirs is stored"
+        yield Finding(monitor, "SeriesDropped", said, _KEEP_THEM)
+    exporters, present = offering(server, _OF_ANY_NODE_EXPORTER), stored(server, OF_MACHINES, _NAMING_A_NODE)
+    lacking = dict[tuple[str, tuple[str, ...]], list[str]]()
+    for target in (target for target in targets if target.identity in exporters and target.job not in empty):
+        for node in (node for node, address in nodes.items() if target.is_on(node, address)):
+            names = {target.labels.get("instance"), node, nodes[node]}
+            own = {labels["__name__"] for labels in present if not names.isdisjoint(labels.values())}
+            if absent := tuple(metric for metric in OF_MACHINES if metric not in own):
+                lacking.setdefault((target.monitor, absent), []).append(node)
+    for (monitor, absent), names in lacking.items():
+        said = f"its targets are up, and Prometheus has no {', '.join(absent)} of {', '.join(names)}"
+        if any(offering(server, metric) >= exporters for metric in absent):
+            yield Finding(monitor, "SeriesDropped", said, _KEEP_THEM)
+        else:
+            yield Finding(
+                monitor, "SeriesMissing", said, "Check the exporter's collectors, and its mounts of the host."
+            )
+
+
+def unreadable(server: Server) -> Iterator[Finding]:
+    """Yield what keeps alerts from metrics that are scraped. A metric that nobody offers is no finding."""
+    wanted, targets = read(server), prometheus.targets(server)
+    for metric in _OF_CONTAINERS:
+        wanted.setdefault(Selector(metric), set())
+    present = stored(server, {selector.metric for selector in wanted}, ("job", "instance"))
+    have = dict[str, set[tuple[str, str]]]()
+    for labels in present:
+        have.setdefault(labels["__name__"], set()).add((labels.get("job", ""), labels.get("instance", "")))
+    for pool in parts(prometheus.configuration(server), "scrape_configs"):
+        if steps := _certain(parts(pool, "metric_relabel_configs")):
+            own = [target for target in targets if target.pool == pool["job_name"] and target.health == "up"]
+            yield from _dropped(server, own, steps, wanted, have)
+    yield from _under_another_job(wanted, have, targets)
+
+
+def _certain(steps: Iterable[JsonObject]) -> list[JsonObject]:
+    """Return the steps; one that depends on labels of the sample, which are not known, changes nothing."""
+    known, found = {"__name__", "job", "instance", "node"}, list[JsonObject]()
+    for step in steps:
+        is_known = relabelling.read_by([step]) <= known
+        (known.add if is_known else known.discard)(step.get("target_label", ""))
+        found.append(step if is_known else {"action": "keep"})
+    return found
+
+
+def _dropped(
+    server: Server,
+    targets: Sequence[Target],
+    steps: Sequence[JsonObject],
+    wanted: Mapping[Selector, set[str]],
+    have: Mapping[str, set[tuple[str, str]]],
+) -> Iterator[Finding]:
+    """A metric counts as dropped if a step drops it, the target offers it, and it is not stored."""
+    sources, alike = sorted(relabelling.read_by(steps)), dict[tuple[str, ...], list[Target]]()
+    for target in targets:
+        alike.setdefault(tuple(target.labels.get(label, "") for label in sources), []).append(target)
+    for selector, alerts in wanted.items():
+        metric, kept = selector.metric, have.get(selector.metric, set())
+        # Where two jobs scrape one program, as on k3s, one of them is meant to drop the doubles.
+        jobs = {selector.job} if selector.job else {job for job, _ in kept}
+        for group in alike.values():
+            lacking = [
+                target for target in group if target.identity not in kept and (not jobs or target.job in jobs)
+            ]
+            result = lacking and relabelling.relabelled({**lacking[0].labels, "__name__": metric}, steps)
+            if not isinstance(result, Dropped):
+                continue
+            offered = offering(server, metric)
+            if places := sorted(
+                {target.node or target.identity[1] for target in lacking if target.identity in offered}
+            ):
+                readers = ", ".join(sorted(alerts)[:_MOST_NAMED]) or "dashboards"
+                said = (
+                    f"{result} drops {metric} of {', '.join(places[:_MOST_NAMED])}; it is read by {readers}"
+                )
+                advice = "Keep the metric in its metric_relabel_configs, or remove the rule that reads it."
+                # Histograms are often dropped on purpose, for their size.
+                yield Finding(
+                    group[0].monitor, "SeriesDropped", said, advice, warning=metric.endswith("_bucket")
+                )
+
+
+def _under_another_job(
+    wanted: Mapping[Selector, set[str]], have: Mapping[str, set[tuple[str, str]]], targets: Sequence[Target]
+) -> Iterator[Finding]:
+    """Yield each job that no rule names, and that has most of the metrics that rules seek in a job without targets."""
+    named = {selector.job for selector in wanted if selector.job}
+    existing = {target.job for target in targets} | {job for series in have.values() for job, _ in series}
+    for job in sorted(named - existing):
+        sought = [
+            selector
+            for selector in wanted
+            if selector.job == job and not _OF_ANY_PROGRAM.fullmatch(selector.metric)
+        ]
+        for other, monitor in {
+            target.job: target.monitor for target in targets if target.job not in named
+        }.items():
+            there = [
+                selector
+                for selector in sought
+                if any(own == other for own, _ in have.get(selector.metric, ()))
+            ]
+            if 2 * len(there) > len(sought):
+                alerts = sorted({name for selector in there for name in wanted[selector]})
+                readers = ", ".join(alerts[:_MOST_NAMED])
+                said = f'its series have job="{other}", and rules read them with job="{job}": {readers}'
+                yield Finding(monitor, "JobRenamed", said, "Give the job the name that the rules read.")
