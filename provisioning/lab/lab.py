@@ -138,7 +138,7 @@ class Lab:
     @property
     def machines(self) -> tuple[Host, ...]:
         """Hosts with processes of their own; the others are only network namespaces."""
-        return self.topology.with_role("controlplane", "worker", "vps", "internet", "parent")
+        return self.topology.with_role("controlplane", "worker", "router", "vps", "internet", "parent")
 
     @property
     def cluster_dns(self) -> str:

@@ -83,6 +83,8 @@ def plug(lab: str, topology: Topology, host: Host) -> None:
     _ip([f"netns add {space}"])
     # First, because an interface gets the defaults of the moment when it is created.
     settings = [*_HOST_SETTINGS, *(_NODE_SETTINGS if host.forwards else ())]
+    if any(nic.ipv6 for nic in host.nics):
+        settings += ["net.ipv6.conf.all.disable_ipv6=0", "net.ipv6.conf.default.disable_ipv6=0"]
     within(space, ["sysctl", "-q", "-w", *settings])
     for nic in host.nics:
         network = topology.network(nic.network)
@@ -100,12 +102,15 @@ def plug(lab: str, topology: Topology, host: Host) -> None:
             [
                 f"link set dev {nic.device} address {mac} mtu {network.mtu} up",
                 f"address add {nic.address}/{length} dev {nic.device}",
+                *([f"address add {nic.ipv6}/64 dev {nic.device} nodad"] if nic.ipv6 else []),
             ],
             space,
         )
     _ip(["link set lo up", *map(_route, host.routes)], space)
     if host.hides_behind:
         within(space, ["iptables-restore"], stdin=_HIDING.format(card=host.hides_behind))
+    for port in host.open_ports:
+        within(space, ["iptables", "-I", "INPUT", "-p", "tcp", "--dport", str(port), "-j", "ACCEPT"])
 
 
 def _route(route: Route) -> str:

@@ -172,7 +172,7 @@ class LabProvider:
     @property
     def stand_ins(self) -> dict[str, tuple[str, str]]:
         """The lab's stand-ins: for each the product that it stands for, and the reason."""
-        found = dict(self._stand_ins)
+        found = {} if variants.standalone(self.variants) else dict(self._stand_ins)
         for one in variants.load(self.variants):
             found = {name: why for name, why in found.items() if name not in one.without_stand_ins}
             found |= one.stand_ins
@@ -277,7 +277,10 @@ class LabProvider:
         with self._exclusively():
             if not self.generation():
                 sweep.sweep(self.name)
-            workspace.bootstrap(self._operations())
+            if variants.standalone(self.variants):
+                self._operations().converge_all()
+            else:
+                workspace.bootstrap(self._operations())
         return self.attach()
 
     def begin_rebuild(self, say: rehearsal.Say = rehearsal.unsaid) -> None:
@@ -295,14 +298,23 @@ class LabProvider:
     @contextlib.contextmanager
     def rehearsed(self) -> Generator[rehearsal.Rehearsal]:
         """Provide the command that rebuilds the lab."""
+        self._check_layers()
         with self._exclusively(), workspace.shell(self._operations()) as shell:
             yield rehearsal.Rehearsal(shell, self.options.listener)
 
     def in_layers(self, argv: Sequence[str]) -> int:
         """Run a command beside `bootstrap.sh`, on the lab as it is, complete or not; return its status."""
         self.check()
+        self._check_layers()
         with self._exclusively():
             return workspace.run(self._operations(), argv)
+
+    def _check_layers(self) -> None:
+        if other := variants.standalone(self.variants):
+            raise Problem(
+                f"the variant {other.name} is not built by OpenTofu and bootstrap.sh",
+                "build it anew by `clusterspec lab down` and `clusterspec lab up`",
+            )
 
     def _operations(self) -> Operations:
         """Prepare this machine for the layers, and check the graph of all units."""
@@ -388,7 +400,8 @@ class LabProvider:
                     variants=self.variants,
                 )
             )
-        lab = Lab(self.name, self.inventory, topology.from_inventory(self.inventory), self._artifacts)
+        lay_out = next(discovery.of_variants("topology", self.variants), topology.from_inventory)
+        lab = Lab(self.name, self.inventory, lay_out(self.inventory), self._artifacts)
         return replace(lab, forgiven={where: crashes for where, (crashes, _) in lab.crashes().items()})
 
     @property

@@ -33,11 +33,15 @@ class Network:
 
 @dataclass(frozen=True, slots=True)
 class Nic:
-    """One interface of a host: `device` on segment `network` with `address` (without prefix length)."""
+    """One interface of a host: `device` on segment `network` with `address` (without prefix length).
+
+    `ipv6`: a further address, in a network of 64 bits.
+    """
 
     device: str
     network: str
     address: str
+    ipv6: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,7 +60,8 @@ class Route:
 class Host:
     """One machine. `role`: a role of the inventory's nodes, or `gateway`, `vps`, `internet`, `parent`, `workstation`.
 
-    `hides_behind`: the interface on which the host masquerades (NAT); it accepts no new connection there.
+    `hides_behind`: the interface on which the host masquerades (NAT); it accepts no new connection there, except
+    at its own `open_ports` of TCP. The role `router` is a gateway that runs programs.
     """
 
     name: str
@@ -65,6 +70,7 @@ class Host:
     routes: tuple[Route, ...] = ()
     forwards: bool = False
     hides_behind: str = ""
+    open_ports: tuple[int, ...] = ()
 
     @property
     def address(self) -> str:

@@ -30,7 +30,7 @@ def _pinned(module: GoModule) -> bytes:
 
 
 def _with_manifests(pins: Pins) -> tuple[GoModule, ...]:
-    return tuple(module for module in pins.modules if module.manifests or module.charts)
+    return tuple(module for module in (*pins.modules, *pins.libraries) if module.manifests or module.charts)
 
 
 def export(pins: Pins, go: Go, into: Path, *, build_cache: Path) -> None:

@@ -18,7 +18,7 @@ from pathlib import Path, PurePosixPath
 from typing import Any
 
 from clusterspec.inventory.problem import Problem
-from clusterspec.provisioning.lab.variants import having
+from clusterspec.provisioning.lab.variants import having, standalone
 
 _HERE = Path(__file__).parent
 REGISTRY = "clusterspec.lab"
@@ -76,6 +76,9 @@ def load(folder: Path = _HERE, variants: Sequence[str] = ()) -> tuple[Image, ...
     """All images, each after its base, otherwise by name. Problem names an invalid file."""
     folders = (folder, *having(variants, _HERE.name))
     images = {path.stem: _read(path) for one in folders for path in sorted(one.glob("*.toml"))}
+    if other := standalone(variants):
+        wanted = {*other.images, *(path.stem for path in (other.folder / _HERE.name).glob("*.toml"))}
+        images = {name: image for name, image in images.items() if name in wanted}
     bases = {name: image.base for name, image in images.items() if image.base}
     if lost := [f"{name}.toml: {base}" for name, base in bases.items() if base not in images]:
         raise Problem(f"an image's base is missing: {', '.join(lost)}", f"use one of: {', '.join(images)}")

@@ -20,6 +20,7 @@ from clusterspec.probes.waiting import eventually
 from clusterspec.provisioning.converge import STARTS, ProvisioningFailed, converge
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab.layers.resources import KINDS
+from clusterspec.provisioning.lab.units.layer_02_services import repository
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -117,6 +118,12 @@ class Operations:
         self.ready.clear()
         if Layer(layer) is max(Layer):
             self.complete()
+
+    def converge_all(self) -> None:
+        """Commit the repository and run every layer, for a platform without `bootstrap.sh`."""
+        repository.publish(self.lab)
+        for layer in Layer:
+            self.converge(str(layer))
 
     def _unless_failed(self) -> None:
         # Otherwise each of the resources that wait for their turn would use up the timeouts again.

@@ -36,12 +36,14 @@ data:
         reload
         loadbalance
     }
+{%- if "powerdns" in inventory.services %}
     # Queries for the cluster's zone go to the primary: the public side receives changes later.
     {{ inventory.cluster.domain }}:53 {
         errors
         cache 5
         forward . {{ inventory.vips.dns }}
     }
+{%- endif %}
 ---
 apiVersion: apps/v1
 kind: Deployment

@@ -20,6 +20,8 @@ if TYPE_CHECKING:
 def discover(chosen: Sequence[str] = ()) -> tuple[Unit[Lab], ...]:
     """Return all units of a lab with these variants."""
     found = (*declared("UNIT"), *(unit for units in declared("UNITS") for unit in units))
+    if variants.standalone(chosen):
+        found = ()
     if not chosen:
         return found
     of_flux = {unit.name for unit in kustomization.units({}, {})}

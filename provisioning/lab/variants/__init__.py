@@ -8,6 +8,12 @@ what has the same name:
     manifests/           templates of units
     pins.toml, modules/  further programs
     images/              definitions of images
+
+A `standalone` variant is another platform. It takes nothing of the lab but the units that it lists and the images
+that it names, and has these too:
+
+    inventory.toml       the description from which it is built
+    *.py                 `topology(inventory)`, its hosts and networks
 """
 
 from __future__ import annotations
@@ -55,6 +61,9 @@ class Variant:
     """For each the product that it stands for, and the reason."""
     without_stand_ins: Iterable[str] = ()
     """Those of the lab that this variant replaces by the product."""
+    standalone: bool = False
+    images: Iterable[str] = ()
+    """Of a standalone variant: the lab's images that it needs besides its own."""
 
     @property
     def name(self) -> str:
@@ -69,7 +78,19 @@ def names() -> list[str]:
 
 def load(chosen: Iterable[str]) -> tuple[Variant, ...]:
     """Return these variants, each once; a later one overrules an earlier one. Raises Problem."""
-    return tuple(map(_read, dict.fromkeys(chosen)))
+    loaded = tuple(map(_read, dict.fromkeys(chosen)))
+    for variant in loaded:
+        if variant.standalone and len(loaded) > 1:
+            raise Problem(
+                f"the variant {variant.name} is another platform, and cannot be combined with a variant",
+                f"choose only --variant={variant.name}",
+            )
+    return loaded
+
+
+def standalone(chosen: Iterable[str]) -> Variant | None:
+    """Return the variant if it is another platform. Raises Problem."""
+    return next((variant for variant in load(chosen) if variant.standalone), None)
 
 
 def having(chosen: Iterable[str], name: str) -> list[Path]:

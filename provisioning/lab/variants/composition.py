@@ -27,6 +27,8 @@ def inventory(chosen: Sequence[str], file: Path = paths.LAB_INVENTORY) -> Path:
     if not chosen:
         return file
     had = load(file).cluster.variants
+    if other := variants.standalone((*had, *chosen)):
+        return file if had else other.folder / "inventory.toml"
     document: dict[str, Any] = userfiles.toml(file)
     for variant in variants.load(name for name in chosen if name not in had):
         _merge(document, variant.inventory)
@@ -59,7 +61,7 @@ def repository(chosen: Sequence[str]) -> Path:
     """Return the folder of the platform's repository with these variants. Raises Problem."""
     if not chosen:
         return paths.PLATFORM
-    files = _files(paths.PLATFORM)
+    files = {} if variants.standalone(chosen) else _files(paths.PLATFORM)
     for variant in variants.load(chosen):
         _change(files, variant)
     listed = "".join(f"  - {found[1]}\n" for name in sorted(files) if (found := _OF_FLUX.fullmatch(name)))

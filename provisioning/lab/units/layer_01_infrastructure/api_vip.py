@@ -14,14 +14,17 @@ if TYPE_CHECKING:
 HIGHEST = 150
 
 
-def start(lab: Lab) -> None:
-    """Declare keepalived on each control-plane node, with a health check of the local API server."""
+def start(lab: Lab, beside: tuple[str, ...] = ()) -> None:
+    """Declare keepalived on each control-plane node, with a health check of the local API server.
+
+    beside: further addresses, which move with the VIP.
+    """
     for rank, host in enumerate(lab.controlplanes):
         lab.write(host.name, "/etc/keepalived/ready", lab.render("api_vip_ready.sh", host=host), mode=0o755)
         lab.write(
             host.name,
             "/etc/keepalived/keepalived.conf",
-            lab.render("keepalived.conf", host=host, priority=HIGHEST - 10 * rank),
+            lab.render("keepalived.conf", host=host, priority=HIGHEST - 10 * rank, beside=beside),
         )
         lab.declare(
             host.name,

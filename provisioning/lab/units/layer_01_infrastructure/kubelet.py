@@ -16,7 +16,9 @@ def start(lab: Lab) -> None:
     """Declare the kubelets. They register when the API answers at its VIP."""
     for host in lab.nodes:
         lab.write(host.name, "/etc/kubernetes/kubelet.yaml", lab.render("kubelet.yaml", host=host))
-        taints = "node-role.kubernetes.io/control-plane=:NoSchedule" if host.role == "controlplane" else ""
+        # Without workers, the control plane runs the pods.
+        reserved = host.role == "controlplane" and lab.topology.with_role("worker")
+        taints = "node-role.kubernetes.io/control-plane=:NoSchedule" if reserved else ""
         lab.declare(
             host.name,
             "kubelet",

@@ -16,27 +16,37 @@ from clusterspec.provisioning.lab.units.layer_01_infrastructure import (
 )
 
 if TYPE_CHECKING:
+    from collections.abc import Mapping
+
     from clusterspec.provisioning.lab.lab import Lab
 
 SERVER = "ns.parent.example."
 """The DNS server of all these zones."""
 TTL = 60
 HOST = "parent"
+COMMAND = "mkdir -p /run/pdns && exec pdns_server --guardian=no --daemon=no"
 
 
 def start(lab: Lab) -> None:
     """Write the zones and declare the server."""
-    zones = ("", *_above(lab), "example")
-    files = {_file(name): _text(lab, name) for name in zones}
+    serve(lab, zones(lab))
+
+
+def zones(lab: Lab) -> dict[str, list[str]]:
+    """Return the records of each zone, by its name."""
+    return {name: zone(lab, name) for name in ("", *_above(lab), "example")}
+
+
+def serve(lab: Lab, zones: Mapping[str, list[str]]) -> None:
+    """Declare the server with these zones."""
+    files = {
+        _file(name): lab.render("public/parent_zone.txt", zone=name, ttl=TTL, server=SERVER, records=records)
+        for name, records in zones.items()
+    }
     entries = (f'zone "{name or "."}" {{ type master; file "{_file(name)}"; }};\n' for name in zones)
     files["/etc/powerdns/named.conf"] = "".join(entries)
     files["/etc/powerdns/pdns.conf"] = lab.render("public/parent_pdns.conf")
-    serve = "mkdir -p /run/pdns && exec pdns_server --guardian=no --daemon=no"
-    lab.serve(HOST, "pdns", "/bin/sh", "-c", serve, files=files)
-
-
-def _text(lab: Lab, name: str) -> str:
-    return lab.render("public/parent_zone.txt", zone=name, ttl=TTL, server=SERVER, records=zone(lab, name))
+    lab.serve(HOST, "pdns", "/bin/sh", "-c", COMMAND, files=files)
 
 
 def zone(lab: Lab, name: str) -> list[str]:

@@ -15,6 +15,8 @@ from clusterspec.provisioning.lab.units.layer_02_services.flux_definitions impor
 from clusterspec.provisioning.lab.units.layer_02_services.platform_secrets import encoded
 
 if TYPE_CHECKING:
+    from collections.abc import Mapping
+
     from clusterspec.provisioning.lab.lab import Lab
 
 ROOT = "flux-system"
@@ -24,14 +26,19 @@ _SOURCE = f"/apis/source.toolkit.fluxcd.io/v1/namespaces/{ROOT}/gitrepositories/
 
 
 def start(lab: Lab) -> None:
-    """Apply the controllers, their settings, and the objects by which they follow the repository."""
+    """Install Flux with the platform's settings."""
+    install(lab, settings.values(lab))
+
+
+def install(lab: Lab, values: Mapping[str, str]) -> None:
+    """Apply the controllers, the values of the variables, and the objects by which they follow the repository."""
     access = {
         "identity": encoded(lab.persistent / "deploy"),
         "identity.pub": encoded(lab.persistent / "deploy.pub"),
         "known_hosts": encoded(repository.known_hosts(lab)),
     }
     lab.apply(lab.kustomize("flux", *CONTROLLERS, controllers=CONTROLLERS))
-    lab.apply(lab.render("flux_settings.yaml", settings=settings.values(lab), access=access))
+    lab.apply(lab.render("flux_settings.yaml", settings=values, access=access))
     lab.apply(git_server.SYNC.read_text())
     _prompt(lab)
 

@@ -1,0 +1,1 @@
+"""A second platform, which shares no convention with the first."""

@@ -1,0 +1,83 @@
+"""Sign-in: the passwords, the realm with a client for each oauth2-proxy, and the test account."""
+
+from __future__ import annotations
+
+import secrets
+from typing import TYPE_CHECKING
+
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.identity.administration import Person, realm_of
+from clusterspec.provisioning.identity.keycloak import Keycloak
+from clusterspec.provisioning.lab.units import credentials, outputs, publishing
+from clusterspec.provisioning.lab.units.layer_02_services import identity_provider
+from clusterspec.provisioning.lab.variants.gateway import gateways
+
+if TYPE_CHECKING:
+    from clusterspec.provisioning.lab.lab import Lab
+
+TEST_ACCOUNT = "tester"
+_PROVIDER, _MEMBERS = "accounts", "members"
+"""The namespaces of the provider and of the protected applications."""
+_CLIENTS = {"doorman": "auth", "photos": "photos"}
+"""For each client the website to which a login returns."""
+
+
+def keep_passwords(lab: Lab) -> None:
+    """Create the missing Secrets, before the pods that read them."""
+    for name in ("keeper", TEST_ACCOUNT):
+        credentials.keep(lab, name, "password", _PROVIDER)
+    for client in _CLIENTS:
+        credentials.keep(lab, f"{client}-client", "secret", _MEMBERS)
+        # oauth2-proxy wants exactly 32 bytes.
+        credentials.keep(lab, f"{client}-cookie", "secret", _MEMBERS, make=lambda: secrets.token_hex(16))
+
+
+def configure(lab: Lab) -> None:
+    """Create or correct the realm, its clients and the test account."""
+    identity, domain = identity_provider.settings(lab), lab.inventory.cluster.domain
+    keycloak = Keycloak(
+        publishing.inside(lab),
+        f"http://keycloak.{_PROVIDER}.svc.cluster.local",
+        realm_of(identity),
+        identity.administrator,
+        credentials.given(lab, "keeper", "password", _PROVIDER),
+        None,
+    )
+    keycloak.put_realm({"enabled": True, "registrationAllowed": False})
+    for client, site in _CLIENTS.items():
+        keycloak.put_client(
+            {
+                "clientId": client,
+                "secret": credentials.given(lab, f"{client}-client", "secret", _MEMBERS),
+                "publicClient": False,
+                "directAccessGrantsEnabled": False,
+                "redirectUris": [f"https://{site}.{domain}/oauth2/callback"],
+            }
+        )
+    if TEST_ACCOUNT not in keycloak.people(TEST_ACCOUNT):
+        password = credentials.given(lab, TEST_ACCOUNT, "password", _PROVIDER)
+        keycloak.create_person(
+            Person(TEST_ACCOUNT, f"{TEST_ACCOUNT}@{domain}", "Test", "Account", password), ()
+        )
+
+
+def unpublished(lab: Lab) -> tuple[str, ...]:
+    """Return why the provider does not answer at its name. If it does, Flux may start the proxies, which ask it."""
+    if lacks := gateways.unanswered(lab, {"id": 302}):
+        return lacks
+    outputs.publish(lab, "realm", {"issuer": identity_provider.settings(lab).issuer})
+    return ()
+
+
+TIMEOUTS = {"accounts": "identity_provider"}
+UNITS: tuple[Unit[Lab], ...] = (
+    Unit(name="passwords", layer=Layer.SERVICES, needs=("operator_access",), start=keep_passwords),
+    Unit(
+        name="realm",
+        layer=Layer.CONFIGURATION,
+        needs=("accounts", "gateways", "gateway_addresses", "forwarded_ports"),
+        start=configure,
+        gate=Gate(observe=unpublished, expected="the provider answers at its name", timeouts="test_site"),
+    ),
+)

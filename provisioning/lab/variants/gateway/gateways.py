@@ -1,0 +1,86 @@
+"""The way of a request: the router's ports, the definitions of Gateway API and of Traefik, the Gateways' addresses."""
+
+from __future__ import annotations
+
+import json
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.web.http import Response
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.units import publishing
+from clusterspec.provisioning.lab.variants.gateway import layout
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+
+    from clusterspec.provisioning.lab.lab import Lab
+
+_TRAEFIK_KINDS = (
+    *("IngressRoute", "IngressRouteTCP", "IngressRouteUDP", "Middleware", "MiddlewareTCP"),
+    *("ServersTransport", "ServersTransportTCP", "TLSOption", "TLSStore", "TraefikService"),
+)
+_SERVED = ("gateway.networking.k8s.io/v1/httproutes", "traefik.io/v1alpha1/traefikservices")
+
+
+def forward_ports(lab: Lab) -> None:
+    """Declare the router's forwarder."""
+    files = {"/etc/nginx/nginx.conf": lab.render("router.conf", layout=layout)}
+    command = "mkdir -p /var/log/nginx /var/lib/nginx && exec nginx -c /etc/nginx/nginx.conf"
+    lab.serve(layout.ROUTER, "nginx", "/bin/sh", "-c", command, files=files)
+
+
+def define(lab: Lab) -> None:
+    """Apply the definitions."""
+    files = sorted((lab.artifacts.manifests / "gateway-api").glob("*.yaml"))
+    of_traefik = lab.render("traefik_definitions.yaml", kinds=_TRAEFIK_KINDS)
+    lab.apply("\n---\n".join((*(file.read_text() for file in files), of_traefik)))
+
+
+def served(lab: Lab) -> bool:
+    """Return True; raises CannotObserve while the API does not serve them."""
+    return all(lab.api().get(kind, f"/apis/{kind}") for kind in _SERVED)
+
+
+def assign_addresses(lab: Lab) -> None:
+    """Write the status of the Gateways' Services, as a load balancer does. keepalived holds the addresses."""
+    for gateway, address in layout.GATEWAYS.items():
+        status = {"status": {"loadBalancer": {"ingress": [{"ip": address, "ipMode": "VIP"}]}}}
+        lab.kubectl(
+            *("patch", "--namespace=edge", f"service/traefik-{gateway}"),
+            *("--subresource=status", "--type=merge", f"--patch={json.dumps(status)}"),
+        )
+
+
+def unanswered(lab: Lab, statuses: Mapping[str, int]) -> tuple[str, ...]:
+    """Return what these websites, by their first labels, answer the workstation in place of their status."""
+    workstation, domain = lab.vantage("workstation"), lab.inventory.cluster.domain
+    answers = {site: publishing.answer(lab, workstation, f"https://{site}.{domain}/") for site in statuses}
+    return tuple(
+        f"{site}.{domain}: {answer}"
+        for site, answer in answers.items()
+        if not isinstance(answer, Response) or answer.status != statuses[site]
+    )
+
+
+MORE: Mapping[str, Callable[[Lab], tuple[str, ...]]] = {
+    "home": lambda lab: unanswered(lab, {"www": 200, "status": 200, "nas": 200}),
+    "members": lambda lab: unanswered(lab, {"notes": 302, "photos": 302}),
+}
+UNITS: tuple[Unit[Lab], ...] = (
+    Unit(
+        name="forwarded_ports",
+        layer=Layer.INFRASTRUCTURE,
+        needs=("machines",),
+        on=layout.ROUTER,
+        start=forward_ports,
+    ),
+    Unit(
+        name="gateway_definitions",
+        layer=Layer.SERVICES,
+        needs=("operator_access",),
+        start=define,
+        gate=Gate(observe=served, until=bool, expected="the API serves routes", timeouts="apiserver"),
+    ),
+    Unit(name="gateway_addresses", layer=Layer.SERVICES, needs=("edge",), start=assign_addresses),
+)

@@ -1,0 +1,110 @@
+"""The zone at a DNS provider, which the cluster changes only for the challenges of its certificates."""
+
+from __future__ import annotations
+
+import contextlib
+import sqlite3
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.nameservers import dns
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.units import credentials
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import parent_zone
+from clusterspec.provisioning.lab.units.layer_01_infrastructure.vps_name_server import SCHEMA
+from clusterspec.provisioning.lab.variants.gateway import layout
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from clusterspec.provisioning.lab.lab import Lab
+    from clusterspec.provisioning.secret import Secret
+
+SITES = {"public": ("www", "id", "auth", "notes", "photos", "status"), "internal": ("metrics", "nas")}
+"""The first labels of the websites, by their Gateway. The repository has their routes."""
+_DATABASE = "var/lib/powerdns/pdns.sqlite3"
+_KEY_NAME = "acme-challenges"
+_TTL_SECONDS = 60
+
+
+def delegate(lab: Lab) -> None:
+    """Declare the server of the zones above, which delegate to the provider."""
+    (server,) = lab.dns.nameservers
+    zones = parent_zone.zones(lab)
+    zones["example"].append(f"{server}. IN A {layout.HOSTER_ADDRESS}")
+    zones[lab.dns.parent] = [f"{lab.inventory.cluster.domain}. IN NS {server}."]
+    parent_zone.serve(lab, zones)
+
+
+def records(lab: Lab) -> Iterator[tuple[str, str, str]]:
+    """Yield name, type and content. A website is an alias of its Gateway, whose name has the addresses."""
+    domain, (server,) = lab.inventory.cluster.domain, lab.dns.nameservers
+    yield domain, "SOA", f"{server} hostmaster.{domain} 1 3600 600 604800 5"
+    yield domain, "NS", server
+    yield f"public.{domain}", "A", layout.PUBLIC_IPV4
+    yield f"public.{domain}", "AAAA", layout.PUBLIC_IPV6
+    yield f"internal.{domain}", "A", layout.GATEWAYS["internal"]
+    for gateway, sites in SITES.items():
+        for site in sites:
+            yield f"{site}.{domain}", "CNAME", f"{gateway}.{domain}"
+
+
+def start(lab: Lab) -> None:
+    """Write the zone and the key for updates, which cert-manager gets too, and declare the server."""
+    key = credentials.keep(lab, "dns-provider", "key", "certificates", make=credentials.symmetric_key)
+    _make_database(lab, key)
+    files = {"/etc/powerdns/pdns.conf": lab.render("hoster.conf", address=layout.HOSTER_ADDRESS)}
+    lab.serve(layout.HOSTER, "pdns", "/bin/sh", "-c", parent_zone.COMMAND, files=files)
+
+
+def _make_database(lab: Lab, key: Secret) -> None:
+    file = lab.root(layout.HOSTER) / _DATABASE
+    if file.exists():
+        return
+    file.parent.mkdir(parents=True, exist_ok=True)
+    unfinished = file.with_suffix(".unfinished")
+    unfinished.unlink(missing_ok=True)
+    with contextlib.closing(sqlite3.connect(unfinished)) as database, database:
+        database.executescript(SCHEMA.read_text())
+        database.execute(
+            "INSERT INTO domains (id, name, type) VALUES (1, ?, 'NATIVE')", (lab.inventory.cluster.domain,)
+        )
+        database.executemany(
+            "INSERT INTO records (domain_id, name, type, content, ttl) VALUES (1, ?, ?, ?, ?)",
+            ((*record, _TTL_SECONDS) for record in records(lab)),
+        )
+        database.execute(
+            "INSERT INTO tsigkeys (name, algorithm, secret) VALUES (?, 'hmac-sha256', ?)",
+            (_KEY_NAME, key.reveal()),
+        )
+        database.execute(
+            "INSERT INTO domainmetadata (domain_id, kind, content) VALUES (1, 'TSIG-ALLOW-DNSUPDATE', ?)",
+            (_KEY_NAME,),
+        )
+    unfinished.rename(file)
+
+
+def resolved(lab: Lab) -> tuple[str, ...]:
+    """Return the addresses of the public Gateway, as the provider answers them.
+
+    Not the public resolver: it would avoid for a minute a server that has refused it while it started.
+    """
+    name = f"public.{lab.inventory.cluster.domain}"
+    answer = dns.query(lab.vantage("workstation"), layout.HOSTER_ADDRESS, name, "A")
+    return answer.data("A") if isinstance(answer, dns.Answer) else ()
+
+
+UNITS: tuple[Unit[Lab], ...] = (
+    replace(parent_zone.UNIT, start=delegate),
+    Unit(
+        name="hosted_zone",
+        layer=Layer.INFRASTRUCTURE,
+        needs=("public_resolver", "operator_access"),
+        on=layout.HOSTER,
+        start=start,
+        gate=Gate(
+            observe=resolved, until=bool, expected="the provider answers for the zone", timeouts="name_server"
+        ),
+    ),
+)

@@ -1,0 +1,84 @@
+"""The lab's own units that this platform has too: the machines, Kubernetes, the public internet and Flux."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+from functools import partial
+from typing import TYPE_CHECKING
+
+from clusterspec.provisioning.lab.images.definitions import REGISTRY
+from clusterspec.provisioning.lab.units.layer_00_persistent_auth import operator_identity
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import (
+    acme,
+    alert_receiver,
+    api_vip,
+    apiserver,
+    chart_repository,
+    cni,
+    containerd,
+    controller_manager,
+    coredns,
+    etcd,
+    git_server,
+    kube_proxy,
+    kubelet,
+    machines,
+    network_segments,
+    nodes,
+    operator_access,
+    pki,
+    pod_networks,
+    public_resolver,
+    scheduler,
+)
+from clusterspec.provisioning.lab.units.layer_02_services import flux, flux_definitions, repository
+from clusterspec.provisioning.lab.units.layer_02_services.platform_secrets import encoded
+from clusterspec.provisioning.lab.variants.gateway import layout
+
+if TYPE_CHECKING:
+    from clusterspec.provisioning.graph import Unit
+    from clusterspec.provisioning.lab.lab import Lab
+
+
+def settings(lab: Lab) -> dict[str, str]:
+    """Return the values of the variables in the repository: what only a build knows."""
+    return {
+        "acme_authority": encoded(acme.https_authority(lab)),
+        "acme_directory": lab.acme.chosen.directory,
+        "alert_receiver": alert_receiver.URL,
+        "images": REGISTRY,
+        "public_roots": json.dumps(acme.roots(lab, lab.acme.environment).read_text()),
+        "version_cert_manager": lab.artifacts.versions["cert-manager"],
+        **{f"image_{name.replace('-', '_')}": image for name, image in lab.artifacts.images.items()},
+    }
+
+
+_UNCHANGED = (
+    *(
+        operator_identity,
+        machines,
+        containerd,
+        etcd,
+        apiserver,
+        controller_manager,
+        scheduler,
+        operator_access,
+    ),
+    *(kubelet, kube_proxy, pod_networks, cni, nodes, coredns),
+    *(public_resolver, acme, alert_receiver, chart_repository, git_server, repository, flux_definitions),
+)
+UNITS: tuple[Unit[Lab], ...] = (
+    *(module.UNIT for module in _UNCHANGED),
+    replace(network_segments.UNIT, needs=("operator_identity",)),
+    replace(pki.UNIT, needs=("operator_identity",)),
+    replace(api_vip.UNIT, start=partial(api_vip.start, beside=tuple(layout.GATEWAYS.values()))),
+    replace(
+        flux.UNIT,
+        needs=(
+            *("nodes", "coredns", "chart_repository", "acme", "repository"),
+            *("flux_definitions", "gateway_definitions", "passwords"),
+        ),
+        start=lambda lab: flux.install(lab, settings(lab)),
+    ),
+)

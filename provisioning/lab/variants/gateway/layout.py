@@ -1,0 +1,59 @@
+"""The hosts and networks of a home: nodes and a workstation behind a router, and a few machines on the internet."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from clusterspec.provisioning.lab.topology import GATEWAY_PUBLIC, PUBLIC, Host, Network, Nic, Route, Topology
+
+if TYPE_CHECKING:
+    from clusterspec.inventory import Strict
+
+ROUTER, HOSTER = "router", "hoster"
+PUBLIC_IPV4, PUBLIC_IPV6 = GATEWAY_PUBLIC, "2001:db8:113::1"
+"""The router's addresses on the internet, in the documentation ranges."""
+HOSTER_ADDRESS = "203.0.113.30"
+GATEWAYS = {"public": "192.168.42.80", "internal": "192.168.42.81"}
+"""The address of each Gateway. The router forwards `WEB_PORTS` to the public one."""
+WEB_PORTS = (80, 443)
+_ROUTER_AT_HOME = "2001:db8:42::1"
+
+
+def topology(inventory: Strict) -> Topology:
+    """Return them. Only the router, the workstation and the visitor on the internet have IPv6."""
+    addresses = inventory.lab
+    to_world = Route("default", str(addresses.gateway))
+    nodes = (
+        Host(
+            node.name,
+            node.role,
+            (Nic(inventory.node.interface, "lan", str(node.address)),),
+            (to_world,),
+            forwards=True,
+        )
+        for node in inventory.nodes
+    )
+    router = Host(
+        ROUTER,
+        "router",
+        (
+            Nic("eth0", "lan", str(addresses.gateway), _ROUTER_AT_HOME),
+            Nic("wan0", "public", PUBLIC_IPV4, PUBLIC_IPV6),
+        ),
+        forwards=True,
+        hides_behind="wan0",
+        open_ports=WEB_PORTS,
+    )
+    workstation = Host(
+        "workstation",
+        "workstation",
+        (Nic("eth0", "lan", str(addresses.workstation), "2001:db8:42::10"),),
+        (to_world, Route("default", _ROUTER_AT_HOME)),
+    )
+    outside = (
+        Host("internet", "internet", (Nic("eth0", "public", str(addresses.internet), "2001:db8:113::10"),)),
+        Host("parent", "parent", (Nic("eth0", "public", str(addresses.parent)),)),
+        Host(HOSTER, "internet", (Nic("eth0", "public", HOSTER_ADDRESS),)),
+    )
+    networks = (Network("lan", str(inventory.cluster.node_network)), Network("public", PUBLIC))
+    return Topology(networks, (*nodes, router, workstation, *outside))

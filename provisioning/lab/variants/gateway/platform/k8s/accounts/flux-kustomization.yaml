@@ -1,0 +1,13 @@
+apiVersion: kustomize.toolkit.fluxcd.io/v1
+kind: Kustomization
+metadata: {name: accounts, namespace: flux-system}
+spec:
+  interval: 1h
+  retryInterval: 10s
+  timeout: 8m
+  path: ./k8s/accounts
+  prune: true
+  wait: true
+  sourceRef: {kind: GitRepository, name: flux-system}
+  postBuild: {substituteFrom: [{kind: ConfigMap, name: cluster-settings}]}
+  dependsOn: [{name: volumes}]

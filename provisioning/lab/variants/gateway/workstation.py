@@ -1,0 +1,30 @@
+"""The script `workstation` in the lab's folder, by which a command meets the cluster as its owner's would."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab import network
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import acme
+
+if TYPE_CHECKING:
+    from clusterspec.provisioning.lab.lab import Lab
+
+
+def start(lab: Lab) -> None:
+    """Write the script, and the list of resolvers that it uses."""
+    resolvers, script = lab.state / "resolv.conf", lab.state / "workstation"
+    resolvers.write_text(f"nameserver {lab.inventory.lab.resolver}\n")
+    script.write_text(
+        lab.render(
+            "workstation.sh",
+            namespace=network.NETNS / network.namespace(lab.name, "workstation"),
+            resolvers=resolvers,
+            roots=acme.roots(lab, lab.acme.environment),
+        )
+    )
+    script.chmod(0o755)
+
+
+UNIT: Unit[Lab] = Unit(name="workstation", layer=Layer.INFRASTRUCTURE, needs=("acme",), start=start)
