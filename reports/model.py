@@ -173,6 +173,10 @@ class Cause:
     """The other objects that fail because of it."""
     accepted: str = ""
     """Why and until when the owner accepts it."""
+    commit: str = ""
+    """The whole id of the commit that made ``change``, if that is known."""
+    revert: str = ""
+    """The command that takes ``change`` back."""
 
     @property
     def name(self) -> str:

@@ -4,6 +4,7 @@
 
     out/index.html results.json junit.xml                    of the newest run
     out/runs/<run id>/run.json                               the record
+    out/runs/<run id>/fingerprint.json.gz                    the desired state of the cluster
     out/runs/<run id>/evidence/<scenario>/<n>-<name>         attachments
     out/runs/<run id>/index.html results.json …              the documents of that run
     out/history.sqlite                                       the index of all results.json
@@ -30,6 +31,7 @@ from clusterspec.reports.model import Run
 
 RUN_FILE = "run.json"
 RESULTS_FILE = "results.json"
+FINGERPRINT_FILE = "fingerprint.json.gz"
 _RUN_ID = re.compile(r"\d{8}T\d{6}Z-[0-9a-f]{4,6}")
 
 

@@ -1,0 +1,38 @@
+"""What has changed in a cluster between two runs, on the path of which failure, and by which commit."""
+
+from __future__ import annotations
+
+from clusterspec.changes.checkout import Checkout, Commit
+from clusterspec.changes.commits import Blame, blame
+from clusterspec.changes.comparing import differences
+from clusterspec.changes.files import FILE, Unreadable, load, of_run, save
+from clusterspec.changes.model import Difference, Field, Fingerprint, Revision
+from clusterspec.changes.paths import changed_on_path, path
+from clusterspec.changes.revisions import commit_of
+from clusterspec.changes.taking import of_objects, of_snapshot, take
+from clusterspec.reports.findings import Compared, compare_findings
+
+__all__ = [
+    "FILE",
+    "Blame",
+    "Checkout",
+    "Commit",
+    "Compared",
+    "Difference",
+    "Field",
+    "Fingerprint",
+    "Revision",
+    "Unreadable",
+    "blame",
+    "changed_on_path",
+    "commit_of",
+    "compare_findings",
+    "differences",
+    "load",
+    "of_objects",
+    "of_run",
+    "of_snapshot",
+    "path",
+    "save",
+    "take",
+]

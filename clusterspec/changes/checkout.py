@@ -1,0 +1,118 @@
+"""Reads the history of a Git checkout. It changes nothing there, and fetches nothing."""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any, cast
+
+import yaml
+
+from clusterspec import userfiles
+from clusterspec.changes.model import SHORT_COMMIT
+from clusterspec.probes.jsonobjects import JsonObject
+
+_GIT_SECONDS = 20
+_COMMIT = re.compile(r"[0-9a-f]{40}")
+_LOADER: Any = getattr(yaml, "CBaseLoader", yaml.BaseLoader)
+"""It makes only texts, lists and mappings, whatever the tags."""
+_LARGEST_MANIFEST_BYTES = 2 * 1024 * 1024
+
+
+class GitFailed(Exception):
+    """Git is not installed, the folder is no checkout, or it lacks a commit."""
+
+
+@dataclass(frozen=True, slots=True)
+class Commit:
+    """One commit of the applied branch. files: those in which it differs from its first parent."""
+
+    id: str
+    subject: str = ""
+    parents: tuple[str, ...] = ()
+    files: tuple[str, ...] = ()
+
+    def __str__(self) -> str:
+        return f"{self.id[:SHORT_COMMIT]} “{self.subject}”" if self.subject else self.id[:SHORT_COMMIT]
+
+
+class Checkout:
+    """A folder that may be within a checkout. Methods raise ``GitFailed``; each question is asked of Git once."""
+
+    def __init__(self, folder: Path) -> None:
+        self.folder = folder
+        self._answers: dict[tuple[str, ...], bytes] = {}
+        self._manifests: dict[str, list[JsonObject] | None] = {}
+        self._trees: dict[str, dict[str, str]] = {}
+
+    def commits(self, after: str, until: str) -> list[Commit]:
+        """Return the commits that lead from one to the other, the newest first; none if they are not in one line."""
+        if not (_COMMIT.fullmatch(after) and _COMMIT.fullmatch(until)):
+            raise GitFailed("a revision is no commit")
+        options = (
+            "--first-parent",
+            "-m",
+            "--name-only",
+            "--no-renames",
+            "--no-relative",
+            "--no-show-signature",
+        )
+        log = self._git("log", *options, "-z", "--format=%x01%H %P%x02%s", f"{after}..{until}", "--")
+        found: list[Commit] = []
+        for record in log.decode(errors="replace").split("\x01")[1:]:
+            head, *files = record.split("\0")
+            ids, _, subject = head.partition("\x02")
+            own, *parents = ids.split()
+            found.append(
+                Commit(own, subject, tuple(parents), tuple(name.lstrip("\n") for name in files if name))
+            )
+        return found if found and found[-1].parents[:1] == (after,) else []
+
+    def tree(self, commit: str) -> dict[str, str]:
+        """Return the id of each file's content at a commit, by its path from the top."""
+        if commit not in self._trees:
+            entries = (
+                self._git("ls-tree", "-r", "-z", "--full-tree", commit).decode(errors="replace").split("\0")
+            )
+            described = (entry.split("\t", 1) for entry in entries if entry)
+            self._trees[commit] = {name: about.split()[2] for about, name in described if " blob " in about}
+        return self._trees[commit]
+
+    def manifests(self, commit: str, file: str) -> list[JsonObject] | None:
+        """Return the mappings in a file at a commit: none if it does not exist, and None if it is no YAML."""
+        blob = self.tree(commit).get(file)
+        if blob is None:
+            return []
+        if blob not in self._manifests:
+            is_yaml = file.endswith((".yaml", ".yml", ".json", "Kustomization"))
+            self._manifests[blob] = _parsed(self._git("cat-file", "blob", blob)) if is_yaml else None
+        return self._manifests[blob]
+
+    def _git(self, *arguments: str) -> bytes:
+        if arguments not in self._answers:
+            # A partial clone would fetch what it lacks.
+            command = ["git", "-c", "protocol.allow=never", "-C", str(self.folder), *arguments]
+            environment = {name: value for name, value in os.environ.items() if name != "GIT_DIR"}
+            try:
+                done = subprocess.run(
+                    command, capture_output=True, check=True, timeout=_GIT_SECONDS, env=environment
+                )
+            except (OSError, subprocess.SubprocessError) as error:
+                raise GitFailed(f"git {arguments[0]} failed in {self.folder}") from error
+            self._answers[arguments] = done.stdout
+        return self._answers[arguments]
+
+
+def _parsed(content: bytes) -> list[JsonObject] | None:
+    if len(content) > _LARGEST_MANIFEST_BYTES:
+        return None
+    try:
+        documents: list[object] = [*filter(None, yaml.load_all(userfiles.decoded(content), _LOADER))]
+    except (yaml.YAMLError, ValueError, RecursionError):
+        return None
+    return (
+        cast("list[JsonObject]", documents) if all(isinstance(found, dict) for found in documents) else None
+    )

@@ -1,0 +1,111 @@
+"""By which commit a change came, as far as that is known, and the command that takes it back."""
+
+from __future__ import annotations
+
+import shlex
+from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import Path
+
+from clusterspec import text
+from clusterspec.changes import manifests
+from clusterspec.changes.checkout import Checkout, Commit, GitFailed
+from clusterspec.changes.manifests import Inputs, Touch
+from clusterspec.changes.model import SHORT_COMMIT, Difference
+from clusterspec.changes.revisions import commit_of
+
+_MOST_COMMITS = 300
+"""Of a range that is searched."""
+
+
+@dataclass(frozen=True, slots=True)
+class Blame:
+    """Where a change came from.
+
+    Attributes:
+        range: the revision after which it came, and the one by which it had come; None if GitOps did not bring it.
+        candidates: the commits of the range that have changed its manifests or may have, the newest first.
+        commit: the one that made it; None unless that is known.
+        revert: the command that takes it back; "" if none is known. Nothing runs it.
+
+    """
+
+    range: tuple[str, str] | None = None
+    candidates: tuple[Commit, ...] = ()
+    commit: Commit | None = None
+    revert: str = ""
+
+    def __str__(self) -> str:
+        if self.commit:
+            return f"commit {self.commit}"
+        if self.range is None:
+            return ""
+        revisions = "..".join(_short(revision) for revision in self.range)
+        if self.candidates:
+            return f"within {revisions}, perhaps by {text.listed([*map(str, self.candidates)], 3)}"
+        return f"within {revisions}"
+
+
+def blame(changed: Difference, checkout: Checkout | Path | None = None) -> Blame:
+    """Return the commit of a change if the checkout shows it, and otherwise its range.
+
+    checkout: any folder; one that lacks the two revisions is as good as none.
+    """
+    if changed.range is None or changed.revisions is None:
+        return Blame(revert=_rollback(changed))
+    after, until = changed.range
+    if not (commit_of(after) and commit_of(until)):
+        return Blame(changed.range)
+    whole = Blame(changed.range, revert=f"git revert --no-edit {_short(after)}..{_short(until)}")
+    if checkout is not None:
+        with suppress(GitFailed):
+            history = Checkout(checkout) if isinstance(checkout, Path) else checkout
+            return _in_checkout(history, history.commits(after, until), changed, changed.revisions[1].path)
+    return whole
+
+
+def _in_checkout(checkout: Checkout, commits: list[Commit], changed: Difference, folder: str) -> Blame:
+    if len(commits) > _MOST_COMMITS:
+        return Blame(changed.range)
+    touches = _touches(checkout, commits, changed, folder)
+    certain = [commit for commit in commits if touches[commit] is Touch.YES]
+    candidates = tuple(certain or [commit for commit in commits if touches[commit] is Touch.PERHAPS])
+    if not candidates:
+        # The branch was reset, or the change came from elsewhere: a variable, a chart, another client.
+        return Blame(changed.range)
+    is_known = len(commits) == 1 or (len(certain) == 1 and not _has_rivals(touches, changed))
+    if not is_known:
+        candidates = tuple(commit for commit in commits if touches[commit])
+    return Blame(changed.range, candidates, candidates[0] if is_known else None, _revert(candidates))
+
+
+def _touches(
+    checkout: Checkout, commits: list[Commit], changed: Difference, folder: str
+) -> dict[Commit, Touch]:
+    ends = (commits[0].id, commits[-1].parents[0]) if commits else ()
+    inputs = Inputs(checkout, folder, ends)
+    return {commit: manifests.touch(checkout, commit, inputs, changed) for commit in commits}
+
+
+def _has_rivals(touches: dict[Commit, Touch], changed: Difference) -> bool:
+    """Whether another commit may have made a part of the change. One field, or a new file, has one maker."""
+    return Touch.PERHAPS in touches.values() and changed.action == "changed" and len(changed.fields) != 1
+
+
+def _revert(commits: tuple[Commit, ...]) -> str:
+    mainline = ["-m", "1"] if any(len(commit.parents) > 1 for commit in commits) else []
+    return shlex.join(["git", "revert", "--no-edit", *mainline, *(_short(commit.id) for commit in commits)])
+
+
+def _rollback(changed: Difference) -> str:
+    """A Deployment keeps its earlier templates."""
+    only_template = changed.fields and all(
+        found.path.startswith("spec.template.") for found in changed.fields
+    )
+    if changed.object.kind != "Deployment" or not (only_template and changed.rollout.isdecimal()):
+        return ""
+    return changed.object.kubectl("rollout undo", f"--to-revision={changed.rollout}")
+
+
+def _short(revision: str) -> str:
+    return revision[:SHORT_COMMIT] if commit_of(revision) == revision else revision

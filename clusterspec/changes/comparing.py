@@ -1,0 +1,113 @@
+"""The differences between two fingerprints of a cluster."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from clusterspec.changes import fields
+from clusterspec.changes.model import HIDDEN, PRESENT, Action, Difference, Field, Fingerprint, Revision, State
+from clusterspec.health.model import Ref
+
+_LONGEST_CHAIN = 6
+"""Of appliers and owners, which may be a cycle."""
+_BY_HAND = ("kubectl", "k9s", "headlamp", "node-fetch", "Mozilla")
+"""How the field managers of people's tools begin."""
+_VALUES_OF_A_RELEASE = frozenset({"ConfigMap", "Secret", "OCIRepository", "HelmRepository", "GitRepository"})
+
+
+def differences(before: Fingerprint, after: Fingerprint) -> tuple[Difference, ...]:
+    """Return the objects that were added, removed or changed. One that either could not see is left out."""
+    found = (difference(before, after, ref) for ref in sorted({*before.objects, *after.objects}))
+    return tuple(filter(None, found))
+
+
+def difference(before: Fingerprint, after: Fingerprint, ref: Ref) -> Difference | None:
+    """Return how one object differs; None if it does not, or if that is not known."""
+    old, new = before.objects.get(ref), after.objects.get(ref)
+    changed: tuple[Field, ...] = ()
+    action: Action = "changed"
+    if old and new:
+        has_digests = bool(before.key) and before.key == after.key
+        if ref.kind == "Secret" and not (fields.WRITTEN in old.fields and fields.WRITTEN in new.fields):
+            return None
+        if old.fields != new.fields:
+            alike = before.scrubbed == after.scrubbed
+            changed = tuple(_fields(old.fields, new.fields, has_digests=has_digests, alike=alike))
+        if not changed and (has_digests or not _may_differ_unseen(old, new)):
+            return None
+    elif (new and before.lacks(ref)) or (old and after.lacks(ref)):
+        action = "added" if new else "removed"
+    else:
+        return None
+    # The removal of a field, or a change of a label, may leave the time of the last write as it was.
+    at, by = (new.written, new.by) if new and (not old or new.written > old.written) else ("", "")
+    declared_by, applier = _origin(after if new else before, ref)
+    is_applied = applier is not None and not by.startswith(_BY_HAND)
+    return Difference(
+        ref,
+        action,
+        changed,
+        between=(before.taken, after.taken),
+        at=at,
+        by=by,
+        applier=applier,
+        declared_by=declared_by,
+        revisions=_moved(before, after, applier) if applier and is_applied else None,
+        rollout=old.rollout if old else "",
+    )
+
+
+def _fields(
+    old: Mapping[str, str], new: Mapping[str, str], *, has_digests: bool, alike: bool
+) -> Iterator[Field]:
+    """Yield the specification first. alike: a field that only one has is missing in the other's object."""
+    for path in sorted({*old, *new}, key=lambda path: (path.startswith("metadata."), path)):
+        was, now = old.get(path), new.get(path)
+        if was is None or now is None:
+            if alike:
+                yield Field(path, "added" if was is None else "removed", _shown(was), _shown(now))
+        elif was != now:
+            hidden = was.startswith(HIDDEN) + now.startswith(HIDDEN)
+            if has_digests or not hidden or (alike and hidden == 1):
+                is_time = path == fields.WRITTEN
+                yield (
+                    Field("data", "changed") if is_time else Field(path, "changed", _shown(was), _shown(now))
+                )
+
+
+def _shown(value: str | None) -> str:
+    return "" if value is None or value == PRESENT or value.startswith(HIDDEN) else value
+
+
+def _may_differ_unseen(old: State, new: State) -> bool:
+    return bool(old.version and new.version) and old.version != new.version
+
+
+def _origin(fingerprint: Fingerprint, ref: Ref) -> tuple[tuple[Ref, ...], Ref | None]:
+    """Return the objects of whose manifests an object is made, and the Kustomization or Application of these."""
+    declared_by = [ref]
+    for _ in range(_LONGEST_CHAIN):
+        state = fingerprint.objects.get(ref, State())
+        if ref.kind == "HelmRelease" and len(declared_by) > 1:
+            declared_by += (used for used in state.uses if used.kind in _VALUES_OF_A_RELEASE)
+        if state.applier and state.applier.kind != "HelmRelease":
+            return tuple(dict.fromkeys(declared_by)), state.applier
+        if (above := state.applier or state.owner) is None:
+            break
+        declared_by.append(ref := above)
+    return tuple(dict.fromkeys(declared_by)), None
+
+
+def _moved(before: Fingerprint, after: Fingerprint, applier: Ref) -> tuple[Revision, Revision] | None:
+    """Return the only source of an applier that has a new revision."""
+    old, new = ([found for found in side.revisions if found.applier == applier] for side in (before, after))
+    for now in new[len(old) :]:
+        # A new applier comes with a commit of its own source, where another one stood before.
+        beside = {found.applied for found in before.revisions if found.url and found.url == now.url}
+        old.append(Revision(applier, beside.pop() if len(beside) == 1 else "", url=now.url, path=now.path))
+    moved = [
+        (was, now)
+        for was, now in zip(old, new, strict=False)
+        if was.applied and now.attempted and was.applied != now.attempted and was.url == now.url
+    ]
+    return moved[0] if len(moved) == 1 else None

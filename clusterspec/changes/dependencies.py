@@ -1,0 +1,141 @@
+"""What each object needs, and what configures it: the edges that a fingerprint keeps."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterator, Mapping
+
+from clusterspec.health import routing
+from clusterspec.health.model import Ref
+from clusterspec.health.pod_references import of_pod
+from clusterspec.health.reading import containers, labels, owner, selects, template
+from clusterspec.health.references import ROUTES, References
+from clusterspec.health.services import Service
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
+
+CONTROLLING = ("Deployment", "StatefulSet", "DaemonSet")
+_BUILT_IN = re.compile(r"|apps|batch|policy|autoscaling|(?!gateway\.|snapshot\.)[a-z.]+\.k8s\.io")
+_WRITING = frozenset({"*", "update", "patch"})
+# serviceMonitorSelector, ruleSelector
+_SELECTOR_OF_A_KIND = re.compile(r"(\w+?)(?<!Namespace)Selector")
+_SAYS_NOTHING_OF_BEHAVIOUR = frozenset({"its dependsOn", "its healthChecks"})
+
+
+def group_of(item: JsonObject) -> str:
+    """Return the API group of a custom resource; "" for any other object."""
+    group = str(item.get("apiVersion") or "").rpartition("/")[0]
+    return "" if _BUILT_IN.fullmatch(group) else group
+
+
+def words_of_arguments(item: JsonObject) -> set[str]:
+    """Return what the arguments of a workload end in, which may be a name: ``--configmap=$(NAMESPACE)/nginx``."""
+    arguments = (word for container in containers(template(item)) for word in container.get("args") or ())
+    return {re.split(r"[=/]", str(word))[-1] for word in arguments}
+
+
+class Dependencies:
+    """The edges of a snapshot.
+
+    Attributes:
+        controllers: for each API group, the workloads whose accounts may write its objects by a rule that names it.
+
+    """
+
+    def __init__(self, snapshot: Snapshot) -> None:
+        self._snapshot = snapshot
+        self._references = snapshot.derived(References)
+        self._bindings = defaultdict[Ref, list[Ref]](list)
+        self._custom = defaultdict[str, list[Ref]](list)
+        for kind in ("RoleBinding", "ClusterRoleBinding"):
+            for binding, item in snapshot.of(kind).items():
+                for subject in tables(item.get("subjects")):
+                    namespace = str(subject.get("namespace") or binding.namespace)
+                    self._bindings[Ref(str(subject.get("kind")), namespace, str(subject.get("name")))].append(
+                        binding
+                    )
+        for ref, item in snapshot.objects.items():
+            if group := group_of(item):
+                self._custom[group].append(ref)
+        self.controllers = self._controllers()
+
+    def calls(self, ref: Ref) -> list[Ref]:
+        """Return the Services that the settings of an object name."""
+        references = self._references.of.get(ref, ())
+        return [
+            found.target for found in references if found.target.kind == "Service" and found.need == "perhaps"
+        ]
+
+    def uses(self, ref: Ref) -> Iterator[Ref]:
+        """Yield what an object needs or is configured by, but for the Services that it calls."""
+        snapshot, item, called = self._snapshot, self._snapshot.get(ref), self.calls(ref)
+        for reference in self._references.of.get(ref, ()):
+            if reference.target not in called and reference.where not in _SAYS_NOTHING_OF_BEHAVIOUR:
+                yield reference.target
+        yield from self._references.makers.get(ref, ())
+        if above := owner(snapshot, ref):
+            yield above
+        if ref.kind == "Service":
+            yield from Service(snapshot, ref).workloads()
+        elif ref.kind in ROUTES or ref.kind == "Gateway":
+            yield from routing.entrances(snapshot, ref)
+        elif ref.kind == "ServiceAccount":
+            yield from self._bindings.get(ref, ())
+        if pod := template(item):
+            yield from self._of_workload(ref, pod)
+        yield from self._selected_by(ref, item)
+        yield from self._attached_to(ref)
+
+    def _of_workload(self, ref: Ref, pod: JsonObject) -> Iterator[Ref]:
+        snapshot = self._snapshot
+        if ref not in self._references.of:  # it has no pods now
+            yield from (
+                found.target for found in of_pod(snapshot, ref.namespace, pod) if found.need != "perhaps"
+            )
+        for kind in ("LimitRange", "ResourceQuota"):
+            yield from snapshot.of(kind, ref.namespace)
+        for kind, field in (("NetworkPolicy", "podSelector"), ("CiliumNetworkPolicy", "endpointSelector")):
+            for policy, item in snapshot.of(kind, ref.namespace).items():
+                if selects(table(item, "spec", field), labels(pod)):
+                    yield policy
+
+    def _attached_to(self, ref: Ref) -> Iterator[Ref]:
+        """An autoscaler, or a policy of the Gateway API, names the object whose behaviour it changes."""
+        for other, reference in self._references.to.get(ref, ()):
+            if reference.where in {"its scaleTargetRef", "its targetRef", "its targetRefs"}:
+                yield other
+
+    def _selected_by(self, ref: Ref, item: JsonObject) -> Iterator[Ref]:
+        """A Prometheus takes in the PrometheusRules of its ruleSelector."""
+        group = group_of(item)
+        for field, selector in table(item, "spec").items() if group else ():
+            if (named := _SELECTOR_OF_A_KIND.fullmatch(field)) and isinstance(selector, dict):
+                everywhere = f"{named[1]}NamespaceSelector" in item["spec"]
+                yield from (
+                    other
+                    for other in self._custom[group]
+                    if other.kind.lower().endswith(named[1].lower())
+                    and (everywhere or other.namespace == ref.namespace)
+                    and selects(table(item, "spec", field), labels(self._snapshot.get(other)))
+                )
+
+    def _controllers(self) -> Mapping[str, tuple[Ref, ...]]:
+        found = defaultdict[str, dict[Ref, None]](dict)
+        for kind in CONTROLLING:
+            for workload, item in self._snapshot.of(kind).items():
+                account = table(template(item), "spec").get("serviceAccountName") or "default"
+                for rule in self._rules(Ref("ServiceAccount", workload.namespace, account)):
+                    if not _WRITING.isdisjoint(rule.get("verbs") or ()):
+                        for group in rule.get("apiGroups") or ():
+                            found[group][workload] = None
+        return {
+            group: tuple(found[group])
+            for group in sorted(found)
+            if not _BUILT_IN.fullmatch(group) and group != "*"
+        }
+
+    def _rules(self, account: Ref) -> Iterator[JsonObject]:
+        for binding in self._bindings.get(account, ()):
+            for role in self._references.of.get(binding, ()):
+                yield from tables(self._snapshot.get(role.target).get("rules"))

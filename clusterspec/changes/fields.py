@@ -1,0 +1,257 @@
+"""The desired state of one object as fields by their paths, without any value that could be a secret.
+
+A value is kept if its field is one of the API that names or counts something, or if it is a word such as `debug`. Any
+other becomes a keyed digest. Of a Secret no digest is made either: its keys are kept, and when they were written.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from functools import lru_cache
+from typing import Any, cast
+
+from clusterspec.changes.key import Key
+from clusterspec.changes.model import HIDDEN, PRESENT
+from clusterspec.health.model import Ref
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
+
+WRITTEN = "data (last written)"
+"""The field of a Secret that stands for all its values."""
+_MOST_FIELDS = 400
+_DEPTHS = (12, 6, 3, 1)
+"""Tried in turn until an object has few enough fields; what lies deeper is one value."""
+_NOT_DECLARED = frozenset({"apiVersion", "kind", "metadata", "status"})
+_BOOKKEEPING = re.compile(
+    r"kubectl\.kubernetes\.io/last-applied-configuration|deployment\.kubernetes\.io/|deprecated\.daemonset\."
+    r"|control-plane\.alpha\.kubernetes\.io/leader|autoscaling\.alpha\.kubernetes\.io/|reconcile\.[\w.-]+/"
+    r"|(?:pv|volume(?:\.beta)?|volumes)\.kubernetes\.io/|argocd\.argoproj\.io/refresh|force-sync$"
+    r"|.*(?i:last-?(?:updated?|seen|sync\w*)|heartbeat|timestamp|renew-?time)$"
+)
+"""Annotations that programs write for themselves."""
+_SECRET_NAME = re.compile(r"(?i)pass|pwd|secret|token|credential|auth|salt|dsn|private|(?:key|pin|user)s?$")
+_FREE_FORM = frozenset(
+    {
+        "annotations",
+        "args",
+        "binaryData",
+        "command",
+        "config",
+        "data",
+        "env",
+        "httpHeaders",
+        "options",
+        "parameters",
+    }
+    | {"patches", "plugin", "substitute", "values", "valuesObject", "volumeAttributes"}
+)
+"""Below these fields people write what they like."""
+_NAMING_FIELD = re.compile(
+    r"(?:name|namespace|kind|path|host|hostnames?|hosts|chart|branch|semver|controller|provisioner|protocol|type|cpu"
+    r"|memory|storage|schedule|interval|timeout|operator|effect|addresses|cidr|\w+(?:Name|Policy|Class|Path|Type|Mode))"
+)
+_NAMING_VALUE = re.compile(r"[\w./*:, -]{1,120}", re.ASCII)
+_VERSION_FIELD = re.compile(r"tag|\w*[vV]ersion")
+_VERSION = re.compile(r"v?\d+(?:\.[\dx]+){1,3}(?:[-+][\w.+-]{1,30})?", re.ASCII)
+_IMAGE = re.compile(r"[a-z0-9][\w./:-]{0,200}(?:@sha256:[0-9a-f]{64})?", re.ASCII)
+_SWITCH = re.compile(
+    r"(?i)true|false|yes|no|on|off|(?:en|dis)abled|none|always|never|trace|debug|info|warn(?:ing)?|error|fatal"
+)
+_COUNT = re.compile(r"\d{1,5}(?:m|[KMGT]i?|ms|s|h)?")
+_CHOICE_FIELD = re.compile(
+    r"(?i).*(?:policy|mode|level|format|strategy|interval|timeout|replicas|count|memory|cpu)\]?"
+)
+_CHOICE = re.compile(rf"[a-zA-Z]{{1,12}}(?:-[a-z]{{1,12}})?|{_COUNT.pattern}")
+# --policy=sync, and in Go also -remoteWrite.url=…; but -pWORD gives a database's client its password.
+_OPTION = re.compile(r"((?:--|-(?!p\w*(?:=|$))(?=[\w.]{3,}=))[a-z][a-zA-Z.-]{0,60})(?:=(.*))?", re.DOTALL)
+_WORD_OF_A_NAME = re.compile(r"[A-Z]?[a-z]{1,20}\d{0,4}|[A-Z]{1,20}\d{0,4}(?![a-z])|\d{1,5}")
+_NAME = re.compile(r"[\w./-]{1,100}", re.ASCII)
+_LETTERS_PER_WORD = 3
+"""Names have longer words on average, and random text has shorter ones."""
+
+
+def of_object(ref: Ref, item: JsonObject, key: Key) -> dict[str, str]:
+    """Return the fields of an object that still has its values. ref: makes equal values of two objects differ."""
+    metadata = table(item, "metadata")
+    declared = {name: value for name, value in item.items() if name not in _NOT_DECLARED}
+    noted = {
+        name: value for name, value in table(metadata, "annotations").items() if not _BOOKKEEPING.match(name)
+    }
+    if ref.kind == "Secret":
+        return _of_secret(item)
+    if ref.kind == "Node":
+        return _of_node(ref, item, key)
+    declared["metadata"] = {"labels": table(metadata, "labels"), "annotations": noted}
+    fields: dict[str, str] = {}
+    for depth in _DEPTHS:
+        fields = dict(_Flattener(ref, key, depth).mapping((), declared))
+        if len(fields) <= _MOST_FIELDS:
+            break
+    return fields
+
+
+def last_write(item: JsonObject) -> tuple[str, str]:
+    """Return when more than the metadata or the status of an object was last written, and by which field manager."""
+    writes = [
+        (str(entry.get("time") or ""), str(entry.get("manager") or ""))
+        for entry in tables(table(item, "metadata").get("managedFields"))
+        if entry.get("subresource") != "status" and _owns_declared_fields(entry)
+    ]
+    return max(writes, default=("", ""))
+
+
+def _owns_declared_fields(entry: JsonObject) -> bool:
+    # A snapshot has the names of the fields in a list.
+    tops = [*(top[2:] for top in table(entry, "fieldsV1")), *(entry.get("fields") or ())]
+    return any(str(top).partition(".")[0] not in _NOT_DECLARED for top in tops)
+
+
+def _of_secret(item: JsonObject) -> dict[str, str]:
+    """Even its annotations may quote its values, or have their plain hash."""
+    fields = {f"data.{name}": PRESENT for name in table(item, "data") if is_name(name)}
+    if "data" in item and (written := last_write(item)[0]):
+        fields[WRITTEN] = written
+    return fields
+
+
+def _of_node(ref: Ref, item: JsonObject, key: Key) -> dict[str, str]:
+    """Its programs are what an upgrade changes. The taints of Kubernetes tell its state, and are not declared."""
+    spec, programs = table(item, "spec"), table(item, "status", "nodeInfo")
+    taints = [taint for taint in tables(spec.get("taints")) if not str(taint.get("key")).startswith("node.")]
+    declared = {
+        "spec": {"unschedulable": spec.get("unschedulable"), "taints": taints},
+        "metadata": {"labels": table(item, "metadata", "labels")},
+    }
+    versions = ("kubeletVersion", "osImage", "kernelVersion", "containerRuntimeVersion")
+    return {
+        **{name: str(programs[name]) for name in versions if name in programs},
+        **dict(_Flattener(ref, key, _DEPTHS[0]).mapping((), declared)),
+    }
+
+
+@lru_cache(maxsize=16384)
+def is_name(word: str) -> bool:
+    """Whether a key reads as words. A map may have tokens, or the addresses of people, as its keys."""
+    if not _NAME.fullmatch(word):
+        return False
+    parts = (part for part in re.split(r"[._/-]", word) if len(part) > 2 * _LETTERS_PER_WORD)
+    return all(len(part) >= _LETTERS_PER_WORD * len(_WORD_OF_A_NAME.findall(part)) for part in parts)
+
+
+@lru_cache(maxsize=16384)
+def _tells_of_a_secret(name: str) -> bool:
+    return _SECRET_NAME.search(name) is not None
+
+
+class _Flattener:
+    """`names` are the keys from the object down to a value; that of an entry of a list stands in brackets."""
+
+    def __init__(self, ref: Ref, key: Key, depth: int) -> None:
+        self._object, self._key, self._depth = str(ref), key, depth
+
+    def mapping(self, names: tuple[str, ...], mapping: JsonObject) -> Iterator[tuple[str, str]]:
+        unnamed = {str(name): value for name, value in mapping.items() if not is_name(str(name))}
+        for name, value in mapping.items():
+            if str(name) not in unnamed:
+                yield from self._value((*names, str(name)), value)
+        if unnamed:
+            yield self._hidden((*names, "(other keys)"), unnamed)
+
+    def _value(self, names: tuple[str, ...], value: object) -> Iterator[tuple[str, str]]:
+        if value is None or value == [] or (names[0] == "metadata" and value == {}):
+            return
+        if not isinstance(value, dict | list):
+            yield self._scalar(names, value)
+        elif not value:
+            yield _path(names), PRESENT
+        elif len(names) >= self._depth or self._may_have_secret_keys(names):
+            yield self._hidden(names, cast("object", value))
+        elif isinstance(value, dict):
+            yield from self.mapping(names, cast("JsonObject", value))
+        elif names[-1] in {"args", "command"}:
+            yield from self._arguments(names, [str(word) for word in cast("list[Any]", value)])
+        else:
+            yield from self._entries(names, cast("list[Any]", value))
+
+    @staticmethod
+    def _may_have_secret_keys(names: tuple[str, ...]) -> bool:
+        is_free = not _FREE_FORM.isdisjoint(names[:-1]) and not names[-1].endswith(("]", "Ref"))
+        return names[-1] in {"encryptedData", "stringData", "sops"} or (
+            is_free and _tells_of_a_secret(names[-1])
+        )
+
+    def _entries(self, names: tuple[str, ...], entries: list[Any]) -> Iterator[tuple[str, str]]:
+        """Entries with names are known by them, so that one more does not move the others."""
+        own_names = [str(table(entry).get("name", "")) for entry in entries]
+        if all(map(is_name, own_names)) and len({*own_names}) == len(entries):
+            for name, entry in zip(own_names, entries, strict=True):
+                rest = {field: value for field, value in entry.items() if field != "name"}
+                yield from self._value((*names, f"[{name}]"), rest)
+        elif not any(isinstance(entry, dict | list) for entry in entries):
+            yield self._scalar(names, ", ".join(map(str, entries)))
+        elif names == ("rules",):  # of a role: many, and without names
+            yield self._hidden(names, entries)
+        else:
+            for number, entry in enumerate(entries):
+                yield from self._value((*names, f"[{number}]"), entry)
+
+    def _arguments(self, names: tuple[str, ...], words: Sequence[str]) -> Iterator[tuple[str, str]]:
+        """Each long option is a field, and the other words together are one."""
+        options: list[tuple[str, str | None]] = []
+        others: list[str] = []
+        for before, word in zip(("", *words), words, strict=False):
+            may_be_value = before.startswith("-") and "=" not in before and _tells_of_a_secret(before)
+            if (option := _OPTION.fullmatch(word)) and is_name(option[1]) and not may_be_value:
+                options.append((option[1], option[2]))
+            else:
+                others.append(f"{before if before.startswith('--') else ''} {word}")
+        times = Counter(name for name, _ in options)
+        for name in times:
+            values = [value for other, value in options if other == name and value is not None]
+            place = (*names, f"[{name}]")
+            yield self._scalar(place, ", ".join(values)) if values else (_path(place), PRESENT)
+        if others:
+            yield self._hidden(names, others)
+
+    def _scalar(self, names: tuple[str, ...], value: object) -> tuple[str, str]:
+        shown = json.dumps(value) if isinstance(value, bool) else str(value)
+        if not shown:
+            return _path(names), '""'
+        return (_path(names), shown) if _is_public(names, value, shown) else self._hidden(names, value)
+
+    def _hidden(self, names: tuple[str, ...], value: object) -> tuple[str, str]:
+        path = _path(names)
+        whole = value if isinstance(value, str) else json.dumps(value, sort_keys=True, default=str)
+        return path, HIDDEN + self._key.digest(self._object, path, whole)
+
+
+def _path(names: tuple[str, ...]) -> str:
+    return ".".join(names).replace(".[", "[")
+
+
+def _is_public(names: tuple[str, ...], value: object, shown: str) -> bool:
+    field = names[-1]
+    if isinstance(value, bool):
+        return True
+    if not _FREE_FORM.isdisjoint(names) or field == "value":
+        return _is_harmless_setting(names[-2] if field == "value" and names[1:] else field, shown)
+    if field == "image":
+        return _IMAGE.fullmatch(shown) is not None
+    if _NAMING_FIELD.fullmatch(field) or names[-2:-1] in {("labels",), ("matchLabels",), ("selector",)}:
+        # The path of a webhook may be its secret.
+        is_plain = field != "path" or all(is_name(part) for part in shown.split("/") if part)
+        return is_plain and _NAMING_VALUE.fullmatch(shown) is not None and "//" not in shown
+    if isinstance(value, int):
+        return not _tells_of_a_secret(field) and _COUNT.fullmatch(shown) is not None
+    return _is_harmless_setting(field, shown)
+
+
+def _is_harmless_setting(name: str, value: str) -> bool:
+    if _tells_of_a_secret(name.rstrip("]")):
+        return False
+    is_version = _VERSION_FIELD.fullmatch(name) and _VERSION.fullmatch(value)
+    return bool(
+        _SWITCH.fullmatch(value) or is_version or (_CHOICE_FIELD.fullmatch(name) and _CHOICE.fullmatch(value))
+    )

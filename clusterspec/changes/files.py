@@ -1,0 +1,120 @@
+"""A fingerprint as a file: JSON in gzip, in the folder of its run."""
+
+from __future__ import annotations
+
+import gzip
+import json
+import zlib
+from dataclasses import asdict
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+from pydantic import TypeAdapter
+
+from clusterspec import formats
+from clusterspec.changes.model import Fingerprint, State
+from clusterspec.health.model import Ref
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import store
+
+SCHEMA = 1
+FILE = store.FINGERPRINT_FILE
+_LARGEST_BYTES = 256 * 1024 * 1024
+"""Unpacked."""
+
+
+class Unreadable(ValueError):
+    """A file is no fingerprint that this release can read."""
+
+
+def save(fingerprint: Fingerprint, file: Path, redactor: Redactor | None = None) -> None:
+    """Write the file. Raises OSError, or `SecretFound` if it would have a secret that the redactor cannot remove."""
+    document = {
+        formats.KEY: SCHEMA,
+        "taken": fingerprint.taken,
+        "key": fingerprint.key,
+        "scrubbed": fingerprint.scrubbed,
+        "complete": fingerprint.complete,
+        "revisions": [{**asdict(found), "applier": str(found.applier)} for found in fingerprint.revisions],
+        "controllers": fingerprint.controllers,
+        "objects": {str(ref): _of_state(state) for ref, state in fingerprint.objects.items()},
+    }
+    content = json.dumps(document, separators=(",", ":"), default=str)
+    redactor = redactor or Redactor()
+    if redactor.leaks(content.encode()):
+        content = json.dumps(_redacted(json.loads(content), redactor), separators=(",", ":"))
+        store.write(file, gzip.compress(content.encode(), mtime=0), redactor, list)
+    else:
+        store.write_unchecked(file, gzip.compress(content.encode(), compresslevel=6, mtime=0))
+
+
+def _of_state(state: State) -> dict[str, object]:
+    return {name: value for name in State.__slots__ if (value := getattr(state, name))}
+
+
+def _redacted(document: dict[str, Any], redactor: Redactor) -> dict[str, Any]:
+    """A credential of the run is also the name of something. Its objects are left out, and their kinds are unknown."""
+    leaking = {
+        name
+        for name, state in document["objects"].items()
+        if redactor.leaks(json.dumps([name, state]).encode())
+    }
+    kinds = {name.partition(" ")[0] for name in leaking}
+    return {
+        **document,
+        "objects": {name: state for name, state in document["objects"].items() if name not in leaking},
+        "complete": {kind: places for kind, places in document["complete"].items() if kind not in kinds},
+    }
+
+
+def load(file: Path) -> Fingerprint:
+    """Read the file. Raises ``Unreadable``."""
+    try:
+        with gzip.open(file) as packed:
+            document = json.loads(packed.read(_LARGEST_BYTES))
+        formats.require(document, SCHEMA)
+        return _adapter().validate_python(_with_refs(document))
+    except formats.Unknown as error:
+        raise Unreadable(f"{file} cannot be read: {error}") from None
+    except OSError as error:
+        raise Unreadable(f"{file} cannot be read: {error.strerror or error}") from None
+    except (ValueError, LookupError, TypeError, AttributeError, EOFError, RecursionError, zlib.error):
+        raise Unreadable(f"{file} cannot be read: it is not a whole fingerprint") from None
+
+
+def of_run(folder: Path) -> Fingerprint | None:
+    """Return the fingerprint of a saved run; None if it has none that can be read, like a run of an earlier release."""
+    try:
+        return load(folder / FILE)
+    except Unreadable:
+        return None
+
+
+@cache
+def _adapter() -> TypeAdapter[Fingerprint]:
+    return TypeAdapter(Fingerprint)
+
+
+def _with_refs(document: dict[str, Any]) -> dict[str, Any]:
+    def state(stored: dict[str, Any]) -> dict[str, Any]:
+        edges = {name: [*map(_ref, stored.get(name, ()))] for name in ("uses", "calls")}
+        return {
+            **stored,
+            **edges,
+            **{name: _ref(stored[name]) for name in ("applier", "owner") if name in stored},
+        }
+
+    return {
+        **document,
+        "objects": {_ref(name): state(stored) for name, stored in document["objects"].items()},
+        "revisions": [{**stored, "applier": _ref(stored["applier"])} for stored in document["revisions"]],
+        "controllers": {group: [*map(_ref, names)] for group, names in document["controllers"].items()},
+    }
+
+
+def _ref(name: str) -> Ref:
+    """Unlike `Ref.parse` it takes any name that a manifest has given to what it refers to."""
+    kind, _, place = name.partition(" ")
+    namespace, slash, own = place.partition("/")
+    return Ref(kind, namespace, own) if slash else Ref(kind, "", place)

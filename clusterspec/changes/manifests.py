@@ -1,0 +1,173 @@
+"""Whether a commit has changed an object, by the files that it touches. Nothing is rendered."""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from collections.abc import Iterator, Sequence
+from enum import IntEnum
+from typing import Any, cast
+
+from clusterspec.changes.checkout import Checkout, Commit
+from clusterspec.changes.model import Difference
+from clusterspec.health.model import Ref
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
+
+_KUSTOMIZATIONS = ("kustomization.yaml", "kustomization.yml", "Kustomization")
+_LISTS_OF_FILES = ("resources", "bases", "components")
+_GENERATORS = ("configMapGenerator", "secretGenerator")
+_ONLY_FOR_READERS = (".md", ".rst", ".adoc")
+# What kustomize appends to the name of a generated ConfigMap or Secret.
+_HASH_SUFFIX = re.compile(r"-[2456789bcdfghkmt]{10}$")
+
+
+class Touch(IntEnum):
+    """What a commit has to do with an object."""
+
+    NO = 0
+    PERHAPS = 1
+    """It changes something that may go into the object, such as a template."""
+    YES = 2
+
+
+class Inputs:
+    """The files of which a folder's objects are made at some commits: those that its kustomizations lead to.
+
+    Attributes:
+        files: these files.
+        generated: for the file of a generator, the names that it generates.
+        namespaces: for each file, those that kustomizations give to its objects; "" stands for their own.
+
+    """
+
+    def __init__(self, checkout: Checkout, folder: str, commits: Sequence[str]) -> None:
+        self._checkout = checkout
+        self.files: set[str] = set()
+        self.generated: dict[str, set[str]] = {}
+        self.namespaces: dict[str, set[str]] = {}
+        self._seen: set[tuple[str, str, str]] = set()
+        for commit in commits:
+            self._add(commit, posixpath.normpath(folder.lstrip("/") or "."), "")
+
+    def _add(self, commit: str, place: str, namespace: str) -> None:
+        tree = self._checkout.tree(commit)
+        if (commit, place, namespace) in self._seen or place.startswith("../"):
+            return
+        self._seen.add((commit, place, namespace))
+        prefix = "" if place == "." else f"{place}/"
+        own = next((prefix + name for name in _KUSTOMIZATIONS if prefix + name in tree), None)
+        if own is None:
+            within = [place] if place in tree else [file for file in tree if file.startswith(prefix)]
+            # Of a folder without a kustomization, Flux takes the files and the kustomizations below it.
+            below = {
+                posixpath.dirname(file) for file in within if posixpath.basename(file) in _KUSTOMIZATIONS
+            }
+            for file in within:
+                if not any(file.startswith(f"{folder}/") for folder in below):
+                    self.files.add(file)
+                    self.namespaces.setdefault(file, set()).add(namespace)
+            for folder in below:
+                self._add(commit, folder, namespace)
+            return
+        self.files.add(own)
+        for kustomization in self._checkout.manifests(commit, own) or ():
+            for word in _words([kustomization.get(field) for field in _LISTS_OF_FILES]):
+                self._add(commit, _joined(place, word), namespace or str(kustomization.get("namespace", "")))
+            self.files.update(tree.keys() & {_joined(place, word) for word in _words(kustomization)})
+            for generator in (entry for field in _GENERATORS for entry in tables(kustomization.get(field))):
+                for word in _words([generator.get("files"), generator.get("envs")]):
+                    self.generated.setdefault(_joined(place, word), set()).add(str(generator.get("name")))
+
+
+def _joined(folder: str, word: str) -> str:
+    """The file of a generator may be written KEY=FILE."""
+    return posixpath.normpath(posixpath.join(folder, word.rpartition("=")[2]))
+
+
+def _words(value: object) -> Iterator[str]:
+    if isinstance(value, str):
+        yield value
+    elif isinstance(value, dict | list):
+        inner = cast("JsonObject", value).values() if isinstance(value, dict) else cast("list[Any]", value)
+        for element in inner:
+            yield from _words(element)
+
+
+def touch(checkout: Checkout, commit: Commit, inputs: Inputs, changed: Difference) -> Touch:
+    """Return whether a commit has changed the manifests of an object."""
+    files = (file for file in commit.files if file in inputs.files and not file.endswith(_ONLY_FOR_READERS))
+    return max((_of_file(checkout, commit, file, inputs, changed) for file in files), default=Touch.NO)
+
+
+def _of_file(checkout: Checkout, commit: Commit, file: str, inputs: Inputs, changed: Difference) -> Touch:
+    if file in inputs.generated:
+        return Touch.NO if inputs.generated[file].isdisjoint(_names(changed)) else Touch.YES
+    before, after = (checkout.manifests(side, file) for side in (commit.parents[0], commit.id))
+    if before is None or after is None:
+        return Touch.PERHAPS
+    if posixpath.basename(file) in _KUSTOMIZATIONS:
+        return _of_kustomization(next(iter(before), {}), next(iter(after), {}), changed)
+    differing = [manifest for manifest in (*before, *after) if (manifest in before) != (manifest in after)]
+    namespaces = inputs.namespaces.get(file, {""})
+    return max((_of_manifest(manifest, namespaces, changed) for manifest in differing), default=Touch.NO)
+
+
+def _of_manifest(manifest: JsonObject, namespaces: set[str], changed: Difference) -> Touch:
+    kind, name = manifest.get("kind"), table(manifest, "metadata").get("name")
+    if not isinstance(kind, str) or not isinstance(name, str):
+        return Touch.PERHAPS
+    own = str(table(manifest, "metadata").get("namespace", ""))
+    return max(
+        _is_of(Ref(kind, namespace or own, name), ref)
+        for namespace in namespaces
+        for ref in changed.declared_by or (changed.object,)
+    )
+
+
+def _is_of(written: Ref, ref: Ref) -> Touch:
+    if written.kind != ref.kind.partition(".")[0]:
+        return Touch.NO
+    if written.name == ref.name:
+        # The targetNamespace of a Kustomization may move it.
+        is_elsewhere = (
+            ref.namespace and written.namespace not in {"", ref.namespace} and "${" not in written.namespace
+        )
+        return Touch.PERHAPS if is_elsewhere else Touch.YES
+    # A variable, a prefix or a suffix may make the name.
+    has_affix = ref.name.startswith(f"{written.name}-") or ref.name.endswith(f"-{written.name}")
+    return Touch.PERHAPS if "${" in written.name or has_affix else Touch.NO
+
+
+def _of_kustomization(before: JsonObject, after: JsonObject, changed: Difference) -> Touch:
+    found = Touch.NO
+    for field in {*before, *after} - {"apiVersion", "kind"}:
+        old, new = (_entries(side.get(field)) for side in (before, after))
+        for entry in (entry for entry in (*old, *new) if (entry in old) != (entry in new)):
+            found = max(found, _of_entry(field, entry, changed))
+    return found
+
+
+def _entries(value: object) -> list[object]:
+    return cast("list[object]", value) if isinstance(value, list) else [] if value is None else [value]
+
+
+def _of_entry(field: str, entry: object, changed: Difference) -> Touch:
+    if field in {"resources", "bases"}:
+        return Touch.NO if changed.action == "changed" else Touch.PERHAPS
+    name = table(entry).get("name") or table(entry, "target").get("name")
+    if field == "images":
+        images = [value for found in changed.fields for value in (found.before, found.after) if value]
+        names = {str(name), str(table(entry).get("newName"))}
+        is_named = any(re.split(r"@|:(?!.*/)", image)[0] in names for image in images)
+        return Touch.YES if is_named else Touch.NO
+    if isinstance(name, str) and re.fullmatch(r"[\w.-]+", name):
+        kind = table(entry, "target").get("kind")
+        is_of_kind = not kind or any(kind == ref.kind for ref in changed.declared_by)
+        return Touch.YES if name in _names(changed) and is_of_kind else Touch.NO
+    return Touch.PERHAPS
+
+
+def _names(changed: Difference) -> set[str]:
+    """The names under which an object, or a ConfigMap whose new name it has got, stands in a kustomization."""
+    generated = (found.after for found in changed.fields if _HASH_SUFFIX.search(found.after))
+    return {_HASH_SUFFIX.sub("", name) for name in (*(ref.name for ref in changed.declared_by), *generated)}

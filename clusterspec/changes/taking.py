@@ -1,0 +1,134 @@
+"""Makes a fingerprint: of the objects while they still have their values, and of their snapshot."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from datetime import datetime
+
+from clusterspec import text
+from clusterspec.changes import dependencies, fields, key, revisions
+from clusterspec.changes.dependencies import Dependencies, group_of
+from clusterspec.changes.key import Key
+from clusterspec.changes.model import Fingerprint, Revision, State
+from clusterspec.health import collecting, files, routing
+from clusterspec.health.collecting import Secrets
+from clusterspec.health.model import Ref
+from clusterspec.health.reading import is_scratch, owner
+from clusterspec.health.references import ROUTES, References
+from clusterspec.health.snapshot import Snapshot, ref_of
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
+
+_NEVER_DECLARED = frozenset(
+    {"CiliumNode", "CSINode", "EndpointSlice", "Event", "HelmChart", "PersistentVolume", "VolumeAttachment"}
+)
+"""Kinds that controllers write for themselves."""
+_DECLARED_BY_AN_OPERATOR = frozenset(
+    {"Certificate", "ConfigMap", "CronJob", "DaemonSet", "Deployment", "ExternalSecret", "Secret", "Service"}
+    | {"StatefulSet", "PersistentVolumeClaim", "ServiceAccount", "NetworkPolicy", "Application", *ROUTES}
+)
+"""Kinds that count although they have an owner. Other objects with one are its pods, runs and requests."""
+
+
+def take(
+    api: Api, namespace: str = "", *, secrets: Secrets = "names", logs: bool = False
+) -> tuple[Snapshot, Fingerprint]:
+    """Return a snapshot as `health.take` does, and from the same requests its fingerprint.
+
+    Raises:
+        CannotObserve: the API does not answer, or does not list the pods.
+
+    """
+    declared = _Declared(key.of(api))
+    snapshot = collecting.take(api, namespace, secrets=secrets, logs=logs, before_scrubbing=declared.read)
+    return snapshot, declared.fingerprint(snapshot)
+
+
+def of_objects(
+    items: Sequence[JsonObject],
+    secret: Key,
+    taken: datetime | None = None,
+    complete: Mapping[str, Iterable[str]] | None = None,
+) -> Fingerprint:
+    """Return the fingerprint of objects with their values and kinds. taken, complete: as in `health.of_objects`."""
+    declared = _Declared(secret)
+    declared.read(items)
+    return declared.fingerprint(files.of_objects(items, (), taken, complete))
+
+
+def of_snapshot(snapshot: Snapshot) -> Fingerprint:
+    """Return the fingerprint of a snapshot. It has lost its free values, so only versions tell of a change to these."""
+    declared = _Declared(Key())
+    declared.read(list(snapshot.objects.values()))
+    return declared.fingerprint(snapshot, scrubbed=True)
+
+
+class _Declared:
+    """What only the unscrubbed objects tell."""
+
+    def __init__(self, secret: Key) -> None:
+        self._key = secret
+        self._fields: dict[tuple[str, Ref], Mapping[str, str]] = {}
+        self._named: dict[Ref, list[Ref]] = {}
+        self._revisions: tuple[Revision, ...] = ()
+
+    def read(self, items: Sequence[JsonObject]) -> None:
+        lasting = [(ref_of(item), item) for item in items if _is_declared(item)]
+        settings = {ref for ref, _ in lasting if ref.kind in {"ConfigMap", "Secret"}}
+        for ref, item in lasting:
+            self._fields[str(item.get("apiVersion")), ref] = fields.of_object(ref, item, self._key)
+            words = sorted(dependencies.words_of_arguments(item))
+            named = (Ref(kind, ref.namespace, word) for word in words for kind in ("ConfigMap", "Secret"))
+            self._named[ref] = [setting for setting in named if setting in settings]
+        self._revisions = revisions.of_objects(items)
+
+    def fingerprint(self, snapshot: Snapshot, *, scrubbed: bool = False) -> Fingerprint:
+        edges, appliers = Dependencies(snapshot), revisions.appliers(snapshot)
+        objects: dict[Ref, State] = {}
+        for ref, item in sorted(snapshot.objects.items(), key=lambda entry: entry[0]):
+            declared = self._fields.get((str(item.get("apiVersion")), ref_of(item)))
+            if declared is None or is_scratch(snapshot, ref):
+                continue
+            metadata, applier = item["metadata"], appliers.get(ref)
+            # A chart's values configure what it renders; a Kustomization passes manifests on.
+            release = [applier] if applier and applier.kind == "HelmRelease" else []
+            uses = dict.fromkeys((*edges.uses(ref), *self._named.get(ref, ()), *release))
+            written, by = fields.last_write(item)
+            objects[ref] = State(
+                fields=_without_scaling(snapshot, ref, declared),
+                version=str(metadata.get("generation") or written),
+                written=written,
+                by=by,
+                applier=applier,
+                owner=owner(snapshot, ref),
+                uses=tuple(other for other in uses if other != ref and other.kind not in _NEVER_DECLARED),
+                calls=tuple(dict.fromkeys(edges.calls(ref))),
+                hosts=tuple(dict.fromkeys(map(str, routing.hosts(item)))) if ref.kind in ROUTES else (),
+                group=group_of(item),
+                rollout=str(table(metadata, "annotations").get("deployment.kubernetes.io/revision", "")),
+            )
+        return Fingerprint(
+            taken=text.timestamp(snapshot.taken),
+            key=self._key.name,
+            objects=objects,
+            complete={kind: tuple(sorted(places)) for kind, places in sorted(snapshot.complete.items())},
+            revisions=self._revisions,
+            controllers=edges.controllers,
+            scrubbed=scrubbed,
+        )
+
+
+def _is_declared(item: JsonObject) -> bool:
+    metadata, kind = table(item, "metadata"), item["kind"]
+    owners = {owner.get("kind") for owner in tables(metadata.get("ownerReferences"))}
+    if kind in _NEVER_DECLARED or metadata.get("generateName"):
+        return False
+    is_static_pod = kind == "Pod" and owners == {"Node"}
+    return not owners or is_static_pod or kind in _DECLARED_BY_AN_OPERATOR
+
+
+def _without_scaling(snapshot: Snapshot, ref: Ref, declared: Mapping[str, str]) -> Mapping[str, str]:
+    """What an autoscaler sets is not declared."""
+    if any(use.where == "its scaleTargetRef" for _, use in snapshot.derived(References).to.get(ref, ())):
+        return {path: value for path, value in declared.items() if path != "spec.replicas"}
+    return declared

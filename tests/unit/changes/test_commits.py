@@ -1,0 +1,158 @@
+"""A commit is named only when a real checkout shows it."""
+
+from __future__ import annotations
+
+import shlex
+import subprocess
+
+import pytest
+import yaml
+
+from clusterspec import changes
+from tests.unit.changes.objects import WEB, by_name, container, differences, made, shop, write
+
+
+class Repository:
+    def __init__(self, folder):
+        self.folder = folder
+        self.git("init", "-q", "-b", "main")
+        self.first = self.commit(
+            "Begin",
+            {
+                "apps/kustomization.yaml": kustomization(),
+                "base/web.yaml": deployment("web"),
+                "apps/blog.yaml": deployment("blog"),
+                "apps/app.ini": "workers = 4",
+                "staging/web.yaml": deployment("web"),
+            },
+        )
+
+    def git(self, *arguments):
+        command = ["git", "-c", "user.name=test", "-c", "user.email=test@example.org", *arguments]
+        return subprocess.run(
+            command, cwd=self.folder, check=True, capture_output=True, text=True
+        ).stdout.strip()
+
+    def commit(self, subject, files):
+        for name, content in files.items():
+            (self.folder / name).parent.mkdir(exist_ok=True, parents=True)
+            (self.folder / name).write_text(content)
+        self.git("add", "-A")
+        self.git("commit", "-qm", subject)
+        return self.git("rev-parse", "HEAD")
+
+    def harmless(self, number):
+        self.commit("Update the blog", {"apps/blog.yaml": deployment("blog", f"blog:{number}")})
+        self.commit("Update staging", {"staging/web.yaml": deployment("web", f"app:{number}")})
+        web = (self.folder / "base/web.yaml").read_text()
+        self.commit("Explain", {"base/web.yaml": f"# {number}\n{web}", "apps/README.md": str(number)})
+
+    def new_image(self, by="kustomize-controller"):
+        before, after = shop(self.first), shop(self.git("rev-parse", "HEAD"))
+        before[str(WEB)]["metadata"]["annotations"] = {"deployment.kubernetes.io/revision": "3"}
+        container(write(after[str(WEB)], by))["image"] = "registry.example/app:2.0"
+        return differences(before, after)[0]
+
+
+def deployment(name, image="registry.example/app:1.0"):
+    return yaml.safe_dump({"kind": "Deployment", "metadata": {"name": name}, "spec": {"image": image}})
+
+
+def kustomization(**more):
+    generators = [{"name": "web", "files": ["app.ini"]}]
+    resources = ["../base/web.yaml", "blog.yaml"]
+    return yaml.safe_dump(
+        {"namespace": "shop", "resources": resources, "configMapGenerator": generators, **more}
+    )
+
+
+@pytest.fixture
+def repository(tmp_path):
+    return Repository(tmp_path)
+
+
+@pytest.mark.parametrize(
+    "files",
+    [
+        {"base/web.yaml": deployment("web", "registry.example/app:2.0")},
+        {
+            "apps/kustomization.yaml": kustomization(
+                images=[{"name": "registry.example/app", "newTag": "2.0"}]
+            )
+        },
+        {"apps/kustomization.yaml": kustomization(patches=[{"target": {"name": "web"}, "patch": "…"}])},
+    ],
+)
+def test_the_commit_is_found_among_harmless_ones_and_its_command_reverts_it(repository, files):
+    repository.harmless(1)
+    bad = repository.commit("Update the shop", files)
+    repository.commit("Update the blog", {"apps/blog.yaml": deployment("blog", "blog:9")})
+    head = repository.git("rev-parse", "HEAD")
+    found = changes.blame(repository.new_image(), repository.folder / "staging")
+    assert (str(found), found.revert) == (
+        f"commit {bad[:10]} “Update the shop”",
+        f"git revert --no-edit {bad[:10]}",
+    )
+    assert (repository.git("rev-parse", "HEAD"), repository.git("status", "--short")) == (head, "")
+    repository.git(*shlex.split(found.revert)[1:])
+    assert repository.git("diff", f"{bad}^", "--", *files) == ""
+
+
+def test_the_file_of_a_generator_makes_its_configmap(repository):
+    bad = repository.commit("More workers", {"apps/app.ini": "workers = 5"})
+    repository.harmless(1)
+    after = shop(repository.git("rev-parse", "HEAD"))
+    write(after["ConfigMap shop/web"])["data"]["app.ini"] = "workers = 5"
+    assert changes.blame(differences(shop(repository.first), after)[0], repository.folder).commit.id == bad
+
+
+def test_what_a_chart_renders_is_laid_on_the_commit_of_its_release(repository):
+    def cluster(commit):
+        found = shop(commit) | by_name([made("HelmRelease shop/store", spec={})])
+        own = {"helm.toolkit.fluxcd.io/name": "store", "helm.toolkit.fluxcd.io/namespace": "shop"}
+        found["Deployment shop/db"]["metadata"]["labels"] = own
+        return found
+
+    bad = repository.commit("Upgrade", {"apps/blog.yaml": "kind: HelmRelease\nmetadata: {name: store}"})
+    repository.commit("Other", {"base/web.yaml": deployment("web", "a")})
+    after = cluster(repository.git("rev-parse", "HEAD"))
+    container(write(after["Deployment shop/db"], "helm-controller"))["image"] = "db:2"
+    assert changes.blame(differences(cluster(repository.first), after)[0], repository.folder).commit.id == bad
+
+
+def test_of_two_commits_that_change_the_object_neither_is_named(repository):
+    ids = [repository.commit("Update", {"base/web.yaml": deployment("web", image)}) for image in ("a", "b")]
+    found = changes.blame(repository.new_image(), repository.folder)
+    assert (found.commit, found.revert) == (None, f"git revert --no-edit {ids[1][:10]} {ids[0][:10]}")
+
+
+def test_no_commit_is_named_or_reverted_if_none_has_touched_the_object(repository):
+    repository.harmless(1)
+    found = changes.blame(repository.new_image(), repository.folder)
+    assert (found.commit, found.candidates, found.revert) == (None, (), "")
+
+
+def test_a_merge_is_reverted_against_its_first_parent(repository):
+    repository.git("switch", "-qc", "update")
+    repository.commit("Update", {"base/web.yaml": deployment("web", "a")})
+    repository.git("switch", "-q", "main")
+    repository.git("merge", "-q", "--no-ff", "-m", "Merge", "update")
+    merge = repository.git("rev-parse", "HEAD")
+    assert (
+        changes.blame(repository.new_image(), repository.folder).revert
+        == f"git revert --no-edit -m 1 {merge[:10]}"
+    )
+
+
+def test_without_a_checkout_that_has_the_revisions_only_the_range_is_known(repository, tmp_path_factory):
+    head = repository.commit("Update", {"base/web.yaml": deployment("web", "a")})
+    revisions = f"{repository.first[:10]}..{head[:10]}"
+    for folder in (None, tmp_path_factory.mktemp("empty"), repository.folder / "absent"):
+        found = changes.blame(repository.new_image(), folder)
+        assert (str(found), found.revert) == (f"within {revisions}", f"git revert --no-edit {revisions}")
+
+
+def test_an_edit_by_hand_is_laid_on_no_commit(repository):
+    repository.commit("Update", {"base/web.yaml": deployment("web", "a")})
+    found = changes.blame(repository.new_image("kubectl-set"), repository.folder)
+    assert (str(found), found.revert) == ("", "kubectl -n shop rollout undo deployment/web --to-revision=3")

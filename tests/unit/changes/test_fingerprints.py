@@ -1,0 +1,274 @@
+"""What a fingerprint keeps, what it never keeps, and how two differ."""
+
+from __future__ import annotations
+
+import gzip
+import json
+from dataclasses import replace
+
+import pytest
+
+from clusterspec import changes, health
+from clusterspec.changes.key import Key
+from clusterspec.health import Ref
+from clusterspec.redaction.redactor import Redactor
+from tests.unit.changes.objects import (
+    APPS,
+    KEY,
+    WEB,
+    at_commit,
+    by_name,
+    container,
+    differences,
+    fingerprint,
+    made,
+    shop,
+    workload,
+    write,
+)
+
+
+def said(before, after):
+    return [f"{found.object}: {found.what}" for found in differences(before, after)]
+
+
+def test_a_difference_has_fields_time_applier_and_range():
+    after = shop("b" * 40)
+    container(write(after[str(WEB)])).update(args=[], image="registry.example/app:2.0")
+    (found,) = differences(shop(), after)
+    assert str(found) == (
+        "Deployment shop/web: containers[main].args[--policy]=sync removed, containers[main].image: "
+        "registry.example/app:1.0 → registry.example/app:2.0; at 2030-01-02 12:00:00 UTC by kustomize-controller"
+    )
+    assert (found.applier, found.range) == (APPS, ("a" * 40, "b" * 40))
+
+
+def test_the_keys_of_a_configmap_and_helm_values_are_compared():
+    before = shop() | by_name(
+        [made("HelmRelease shop/cache", spec={"values": {"auth": {"a": "b"}, "size": "9Gi"}})]
+    )
+    after = at_commit(before, "a" * 40)
+    after["ConfigMap shop/web"]["data"] = {"LOG_LEVEL": "debug", "app.ini": "[server]\nworkers = 5\n"}
+    after["HelmRelease shop/cache"]["spec"]["values"] = {"auth": {"a": "c"}, "size": "9Gi", "tls": False}
+    assert said(before, after) == [
+        "ConfigMap shop/web: data.LOG_LEVEL: info → debug, data.app.ini changed",
+        "HelmRelease shop/cache: spec.values.auth changed, spec.values.tls=false added",
+    ]
+
+
+def test_what_moves_by_itself_is_no_change():
+    target = {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"}
+    before = shop() | by_name([made("HorizontalPodAutoscaler shop/web", spec={"scaleTargetRef": target})])
+    after = at_commit(before, "b" * 40)
+    write(after[str(WEB)])["spec"]["replicas"] = 7
+    after[str(WEB)]["status"] = {"readyReplicas": 7}
+    after[str(WEB)]["metadata"]["annotations"] = {"deployment.kubernetes.io/revision": "9"}
+    after |= by_name([workload("Deployment clusterspec-0a1b2c3d-web/web")])
+    assert said(before, after) == []
+
+
+def test_an_object_is_added_or_removed_only_where_both_could_see_it():
+    after = shop() | by_name([workload("Deployment shop/new")])
+    del after["ConfigMap shop/web"]
+    assert said(shop(), after) == ["ConfigMap shop/web: deleted", "Deployment shop/new: created"]
+    assert (
+        changes.differences(
+            replace(fingerprint(shop()), complete={}), replace(fingerprint(after), complete={})
+        )
+        == ()
+    )
+
+
+def test_a_change_without_a_time_lies_between_the_runs():
+    after = shop()
+    container(after[str(WEB)])["args"] = []
+    assert differences(shop(), after)[0].when == "between 2030-01-02 00:00:00 UTC and 2030-01-03 00:00:00 UTC"
+
+
+def test_a_secret_is_known_by_its_keys_and_the_time_of_its_write():
+    after = shop()
+    after["Secret shop/web"]["data"]["password"] = "b3RoZXI="
+    assert fingerprint(after) == fingerprint(shop())
+    write(after["Secret shop/web"])
+    assert said(shop(), after) == ["Secret shop/web: data changed"]
+
+
+def with_secret(secret):
+    values = {
+        "admin": {"password": secret},
+        "x": secret,
+        "users": {secret: "admin"},
+        "list": [secret],
+        "name": secret,
+    }
+    arguments = [f"--password={secret}", "-p", secret, f"--dsn=db://a:{secret}@db", "--token", f"--{secret}"]
+    noted = made("Secret shop/noted", stringData={"a": secret})
+    noted["metadata"]["annotations"] = {"checksum": secret}
+    items = [
+        workload(
+            "Deployment shop/a", args=arguments, command=["sh", secret], env=[{"name": "A", "value": secret}]
+        ),
+        made(
+            "ConfigMap shop/a", data={"a": secret, "name": secret, "host": secret, "b.yaml": f"{secret}: 1"}
+        ),
+        made("HelmRelease shop/a", spec={"values": values, "postRenderers": [{"patch": secret}]}),
+        made(
+            "ClusterSecretStore a", spec={"provider": {"fake": {"data": [{"value": secret}]}, "pin": secret}}
+        ),
+        made(
+            "GitRepository flux-system/main",
+            spec={"url": f"https://bot:{secret}@git.example/a.git?t={secret}"},
+        ),
+        noted,
+    ]
+    return shop() | by_name(items)
+
+
+def stored(cluster, folder, key=KEY):
+    changes.save(fingerprint(cluster, key=key), folder / changes.FILE)
+    return gzip.decompress((folder / changes.FILE).read_bytes()).decode()
+
+
+@pytest.mark.parametrize("secret", ["swordfish", "4711", "Zk3pQ9vX2mLr8TnB"])
+def test_no_value_is_stored_and_no_guess_can_be_tried_without_the_key(secret, tmp_path):
+    content = stored(with_secret(secret), tmp_path)
+    assert secret not in content
+    assert KEY.secret.decode() not in content
+    # All that depends on the secret depends on the key.
+    assert stored(with_secret(secret), tmp_path, Key()) == stored(with_secret("other"), tmp_path, Key())
+    assert content != stored(with_secret("other"), tmp_path)
+
+
+def test_a_token_as_the_key_of_a_map_is_not_stored(tmp_path):
+    cluster = by_name(
+        [made("HelmRelease shop/a", spec={"values": {"map": {"Zk3pQ9vX2mLr8TnB": "a", "ann@a.org": "b"}}})]
+    )
+    content = stored(cluster, tmp_path)
+    assert ("Zk3p" in content, "ann@" in content, "spec.values.map.(other keys)" in content) == (
+        False,
+        False,
+        True,
+    )
+
+
+@pytest.mark.parametrize("key", [Key(), Key(b"another")])
+def test_without_a_common_key_the_version_tells_of_a_hidden_change(key):
+    after = shop()
+    write(after["ConfigMap shop/web"])["data"]["app.ini"] = ""
+    container(write(after[str(WEB)]))["env"][0]["value"] = "postgres://db:5432/other"
+    found = changes.differences(fingerprint(shop()), fingerprint(after, key=key))
+    assert [changed.what for changed in found] == [
+        "data.app.ini changed",
+        "written, in a value that is not kept",
+    ]
+
+
+def test_a_snapshot_has_a_fingerprint_that_differs_only_by_real_changes():
+    after = shop()
+    container(write(after[str(WEB)]))["image"] = "registry.example/app:2.0"
+    of_snapshot = changes.of_snapshot(health.of_objects(after.values()))
+    assert [found.object for found in changes.differences(fingerprint(shop()), of_snapshot)] == [WEB]
+
+
+def test_it_is_read_as_it_was_saved(tmp_path):
+    changes.save(fingerprint(shop()), tmp_path / changes.FILE)
+    assert changes.of_run(tmp_path) == fingerprint(shop())
+
+
+def test_an_object_whose_name_is_a_credential_of_the_run_is_left_out(tmp_path):
+    cluster = shop() | by_name([made("ConfigMap shop/correct-horse-battery")])
+    changes.save(
+        fingerprint(cluster), tmp_path / changes.FILE, Redactor([("a password", "correct-horse-battery")])
+    )
+    saved = changes.load(tmp_path / changes.FILE)
+    assert WEB in saved.objects
+    assert b"horse" not in gzip.decompress((tmp_path / changes.FILE).read_bytes())
+    assert changes.differences(fingerprint(cluster), saved) == ()
+
+
+@pytest.mark.parametrize(
+    ("content", "why"),
+    [
+        (gzip.compress(json.dumps({"schema": 2}).encode()), "it has schema 2; this version reads up to 1"),
+        (gzip.compress(b"[]"), "not a whole fingerprint"),
+        (gzip.compress(b'{"objects": {}}')[:-9], "not a whole fingerprint"),
+        (b"text", "Not a gzipped file"),
+    ],
+)
+def test_another_file_is_refused_with_the_reason(content, why, tmp_path):
+    (tmp_path / changes.FILE).write_bytes(content)
+    with pytest.raises(changes.Unreadable, match=why):
+        changes.load(tmp_path / changes.FILE)
+    assert changes.of_run(tmp_path) is None
+
+
+def test_argo_cd_has_applied_what_it_has_synced_and_not_what_it_has_compared():
+    status = {
+        "sync": {"status": "OutOfSync", "revision": "c" * 40},
+        "operationState": {"syncResult": {"revision": "b" * 40}},
+        "history": [{"revision": "0" * 40}, {"revision": "a" * 40}],
+        "resources": [{"kind": "Deployment", "namespace": "shop", "name": "web"}],
+    }
+    source = {"repoURL": "https://git.example/a.git", "path": "shop"}
+    web = workload(str(WEB))
+    web["metadata"]["labels"] = {}
+    found = fingerprint(
+        by_name([web, made("Application argocd/shop", {}, spec={"source": source}, status=status)])
+    )
+    application = Ref("Application", "argocd", "shop")
+    assert found.revisions == (changes.Revision(application, "a" * 40, "b" * 40, source["repoURL"], "shop"),)
+    assert found.objects[WEB].applier == application
+
+
+def test_the_path_of_a_host_has_what_serves_it_and_nothing_beside_it():
+    found = changes.path(fingerprint(shop()), Ref("Host", "", "shop.example.org"))
+    assert {str(ref): distance for ref, distance in found.items()} == {
+        "Host shop.example.org": 0,
+        "Ingress shop/web": 1,
+        "Service shop/web": 2,
+        "Deployment shop/web": 3,
+        "ConfigMap shop/web": 4,
+        "Secret shop/web": 4,
+        "Service shop/db": 4,
+        "ExternalSecret shop/web": 5,
+        "Deployment shop/db": 5,
+    }
+
+
+def test_a_custom_resource_has_its_controller_on_its_path_and_a_controller_its_stores():
+    found, controller = fingerprint(shop()), Ref("Deployment", "secrets", "external-secrets")
+    store, consumer = Ref("ClusterSecretStore", "", "vault"), Ref("ExternalSecret", "shop", "web")
+    assert {store, controller} <= changes.path(found, consumer).keys()
+    assert (store in changes.path(found, controller), consumer in changes.path(found, controller)) == (
+        True,
+        False,
+    )
+
+
+def test_policies_named_settings_and_selected_rules_are_on_a_path():
+    items = [
+        workload("Deployment a/proxy", args=["--configmap=$(POD_NAMESPACE)/settings"]),
+        made("ConfigMap a/settings"),
+        made("NetworkPolicy a/all", spec={"podSelector": {}}),
+        made("NetworkPolicy a/other", spec={"podSelector": {"matchLabels": {"app": "other"}}}),
+        made("Prometheus a/main", spec={"ruleSelector": {}, "ruleNamespaceSelector": {}}),
+        made("PrometheusRule b/disks", spec={}),
+    ]
+    found = changes.path(
+        fingerprint(by_name(items)), Ref("Deployment", "a", "proxy"), Ref("Prometheus", "a", "main")
+    )
+    assert [str(ref) for ref in found][2:] == [
+        "NetworkPolicy a/all",
+        "ConfigMap a/settings",
+        "PrometheusRule b/disks",
+    ]
+
+
+def test_what_has_left_a_path_has_changed_on_it():
+    after = shop()
+    del after["Ingress shop/web"]
+    container(after["Deployment shop/blog"])["image"] = "other"
+    found = changes.changed_on_path(
+        fingerprint(shop()), fingerprint(after), [Ref("Host", "", "shop.example.org")]
+    )
+    assert [(str(changed.object), changed.action) for changed in found] == [("Ingress shop/web", "removed")]
