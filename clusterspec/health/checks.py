@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 Check = Literal[
     "workloads", "services", "references", "jobs", "terminating", "conditions",
     "nodes", "node-conditions", "flux", "stores", "claims", "apis", "memory", "next-pods", "scheduling", "webhooks",
-    "grants", "quotas", "addresses",
+    "grants", "quotas", "addresses", "backups",
     "next-secrets", "renewal", "spreading", "controllers", "administrators", "replicas", "budgets", "rollouts",
     "paused", "other",
 ]  # fmt: skip
@@ -80,6 +80,12 @@ def _has_server(snapshot: Snapshot, ref: Ref) -> bool:
 
 def _has_webhooks(snapshot: Snapshot, ref: Ref) -> bool:
     return bool(snapshot.get(ref).get("webhooks"))
+
+
+def _is_a_backup(snapshot: Snapshot, ref: Ref) -> bool:
+    from clusterspec.health.backups import plans  # noqa: PLC0415 - every rule imports this module
+
+    return plans.declares_a_backup(snapshot, ref)
 
 
 SUBJECTS: Mapping[Check, Subject] = {
@@ -194,6 +200,7 @@ SUBJECTS: Mapping[Check, Subject] = {
         reads=("CiliumNode", "IPAddressPool"),
         whole_cluster=True,
     ),
+    "backups": Subject("backups-work", "Every backup works", "backup", optional=True, selects=_is_a_backup),
 }
 """As in the feature files, which a check of a file does not run."""
 FURTHER: Mapping[Check, Subject] = {

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections.abc import Mapping
+from dataclasses import dataclass, field
 from pathlib import Path
 
 from clusterspec.health.rule import Rule
@@ -18,6 +19,8 @@ class Expectations:
         operator_files: the owner's own entries about operators.
         disabled: the reasons of the rules that are switched off.
         strict: warnings count as problems.
+        promised_backups: the greatest age of a backup in seconds, by patterns of "namespace/name".
+        former_backups: for each claim or database, what has backed it up before (`backups.memory`).
 
     """
 
@@ -26,6 +29,8 @@ class Expectations:
     operator_files: tuple[Path, ...] = ()
     disabled: frozenset[str] = frozenset()
     strict: bool = False
+    promised_backups: Mapping[str, float] = field(default_factory=dict[str, float], hash=False)
+    former_backups: Mapping[str, str] = field(default_factory=dict[str, str], hash=False)
 
     def is_disabled(self, reason: str, rule: Rule | None = None) -> bool:
         """Whether findings with this reason are switched off, by their reason or by their rule's."""

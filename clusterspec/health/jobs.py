@@ -104,7 +104,12 @@ def _is_backup(snapshot: Snapshot, ref: Ref, log: Log) -> bool:
         for container in containers(snapshot.get(log.pod))
         if container["name"] == log.container
     )
-    return any(map(_BACKUP.search, (ref.name, log.container, log.text.lower(), *programs)))
+    return names_a_backup(ref.name, log.container, log.text.lower(), *programs)
+
+
+def names_a_backup(*names: str) -> bool:
+    """Whether one of these names, images or commands is that of a backup."""
+    return any(map(_BACKUP.search, names))
 
 
 def _end(job: JsonObject) -> JsonObject:

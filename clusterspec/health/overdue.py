@@ -24,12 +24,23 @@ _MISSED_STARTS = 2
 
 
 @dataclass(frozen=True, slots=True)
-class _Timetable:
-    """last: "" if it has never run. of_success: `last` is that of a success, and not merely of a start."""
+class Timetable:
+    """When something should run, and when it last did.
+
+    Attributes:
+        schedules: cron expressions.
+        last: "" if it has never run.
+        of_success: `last` is that of a success, and not merely of a start.
+        not_before: the schedule is known to hold only since this time.
+        late_seconds: by which a run may be late, beyond the rule's grace.
+
+    """
 
     schedules: list[str]
     last: str
     of_success: bool
+    not_before: str = ""
+    late_seconds: float = 0
 
 
 def schedules_of(item: JsonObject) -> list[str]:
@@ -37,20 +48,31 @@ def schedules_of(item: JsonObject) -> list[str]:
     return _texts(item, *_SCHEDULE_PATHS)
 
 
+def declared_schedules(snapshot: Snapshot, item: JsonObject) -> list[str]:
+    """Return the cron expressions of an object, also where only an entry about its operator finds them."""
+    paths = [entry.schedule for entry in knowledge.entries_for(snapshot, item) if entry.schedule]
+    return _texts(item, paths[0]) if paths else schedules_of(item)
+
+
+def last_duration_seconds(item: JsonObject) -> float:
+    """Return how long the last run of an object took; 0 if it does not say."""
+    return max((duration(time).total_seconds() for time in _texts(item, "status.last*Duration")), default=0)
+
+
 def _texts(item: JsonObject, *paths: str) -> list[str]:
     values = (value for path in paths for value in knowledge.values_at(item, path))
     return [value for value in values if isinstance(value, str) and value]
 
 
-def _timetable(snapshot: Snapshot, item: JsonObject) -> _Timetable | None:
+def _timetable(snapshot: Snapshot, item: JsonObject) -> Timetable | None:
     for entry in knowledge.entries_for(snapshot, item):
         if entry.schedule:
             last = max(_texts(item, entry.last_success), default="")
-            return _Timetable(_texts(item, entry.schedule), last, of_success=True)
+            return Timetable(_texts(item, entry.schedule), last, of_success=True)
     status = table(item, "status")
     for pattern in (_LAST_SUCCESS, _LAST_RUN):
         if times := [str(time) for key, time in status.items() if pattern.fullmatch(key) and moment(time)]:
-            return _Timetable(schedules_of(item), max(times), of_success=pattern is _LAST_SUCCESS)
+            return Timetable(schedules_of(item), max(times), of_success=pattern is _LAST_SUCCESS)
     return None
 
 
@@ -60,10 +82,15 @@ def finding(snapshot: Snapshot, ref: Ref) -> Defect | None:
     timetable = _timetable(snapshot, item) if table(item, "status") else None
     if timetable is None or any(True in knowledge.values_at(item, path) for path in _OFF_PATHS):
         return None
+    return of_timetable(snapshot, ref, timetable)
+
+
+def of_timetable(snapshot: Snapshot, ref: Ref, timetable: Timetable) -> Defect | None:
+    """Likewise, where the schedule or the last success stands in other objects."""
+    item = snapshot.get(ref)
     # It may have been resumed, or given another schedule, since it last ran.
-    start = max(timetable.last or created(item), reconciling.last_edit(item))
-    took = (duration(time) for time in _texts(item, "status.last*Duration"))
-    late_seconds = max((OVERDUE.grace, *(2 * time.total_seconds() for time in took)))
+    start = max(timetable.last or created(item), reconciling.last_edit(item), timetable.not_before)
+    late_seconds = max(OVERDUE.grace, 2 * last_duration_seconds(item)) + timetable.late_seconds
     zone = next(iter(_texts(item, *_ZONE_PATHS)), "")
     for schedule in timetable.schedules:
         if due := schedules.missed(

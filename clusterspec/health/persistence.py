@@ -47,6 +47,11 @@ def _mounts(item: JsonObject) -> list[tuple[JsonObject, JsonObject]]:
     ]
 
 
+def keeps_a_database(item: JsonObject) -> bool:
+    """Whether a workload mounts a volume where the usual images keep a database."""
+    return any(_DATABASE_FOLDER.fullmatch(mount.get("mountPath", "")) for mount, _ in _mounts(item))
+
+
 def _claim_templates(item: JsonObject) -> list[str]:
     claims = tables(table(item, "spec").get("volumeClaimTemplates"))
     return [table(claim, "metadata").get("name", "") for claim in claims]

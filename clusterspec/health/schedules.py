@@ -100,4 +100,10 @@ def _starts_after(expression: str, since: datetime, count: int) -> list[datetime
         amounts = re.findall(r"([\d.]+)([hms])", interval[1])
         seconds = max(1, sum(float(amount) * _UNIT_SECONDS[unit] for amount, unit in amounts))
         return [since + timedelta(seconds=seconds * (number + 1)) for number in range(count)]
-    return [*islice(CronSim(_MACROS.get(expression, expression).replace("?", "*"), since), count)]
+    cron = _MACROS.get(expression.removesuffix("-random"), expression).replace("?", "*")
+    return [*islice(CronSim(_without_hashes(cron), since), count)]
+
+
+def _without_hashes(cron: str) -> str:
+    """An H, like K8up's "@daily-random", is a value of the controller's choice. Any value has the same period."""
+    return " ".join("1" if field == "H" else field for field in cron.split())

@@ -16,6 +16,7 @@ from typing import Any, cast
 
 from clusterspec.health import data_paths, ports, signatures, tokens
 from clusterspec.health.addresses import addresses, bare_addresses, listening, names_an_address
+from clusterspec.health.backups import tools as backup_tools
 from clusterspec.health.certificate_facts import public_facts
 from clusterspec.health.reading import containers, template
 from clusterspec.health.references import NAMES_A_SECRET
@@ -43,6 +44,7 @@ _PASSWORD_IN_URL = re.compile(r"://[^\s:/@]*:(\S+)@")
 _HARMLESS = re.compile(r"(?i)\d{0,5}|true|false|\[redacted\](?: //[a-z0-9.:-]+| :\d+)*")
 _OPTION = re.compile(r"--[a-z][a-z.-]{0,60}(?:=|$)|--[a-z]+(?:\.[a-z][a-zA-Z]{0,40}){1,6}(?:=|$)|-[a-zA-Z]$")
 _OBJECT = re.compile(r"(?:[a-z0-9-]+/)?[a-z0-9.-]+")
+_NAMES = re.compile(r"[a-z0-9, -]+")
 _PROGRAM = re.compile(r"[\w./+-]{1,80}")
 _KEPT_ANNOTATION = re.compile(
     r"(?:[\w.-]+\.)?(?:kubernetes\.io|k8s\.io|cert-manager\.io|fluxcd\.io|helm\.sh|metallb\.(?:io|universe\.tf)|"
@@ -156,6 +158,7 @@ class Scrubber:
                 container[data_paths.FIELD] = settings
         self._public.update(str(container.get("image")) for container in containers(template(item)))
         foreign = not _BUILT_IN.fullmatch(version)
+        of_backups = backup_tools.kept_values(item)
         self._walk(metadata, free=False, prose=False)
         rest = {key: item[key] for key in item.keys() - {"apiVersion", "kind", "metadata", "status"}}
         if item["kind"] == "Event":
@@ -165,6 +168,7 @@ class Scrubber:
             item.update(rest)
             for key in _DROPPED & item.keys():
                 del item[key]
+        backup_tools.put_back(item, of_backups)
         if isinstance(item.get("status"), dict):
             self._walk(item["status"], free=False, prose=foreign)
         elif "status" in item:
@@ -271,7 +275,12 @@ class Scrubber:
             value.pop("kubectl.kubernetes.io/last-applied-configuration", None)
             for name, text in value.items():
                 plain = _KEPT_ANNOTATION.match(name) and not _SECRET_NAME.search(name)
-                if plain or (NAMES_A_SECRET.fullmatch(name) and _OBJECT.fullmatch(str(text))):
+                names_volumes = name in backup_tools.VOLUME_LISTS and _NAMES.fullmatch(str(text))
+                if (
+                    plain
+                    or names_volumes
+                    or (NAMES_A_SECRET.fullmatch(name) and _OBJECT.fullmatch(str(text)))
+                ):
                     value[name] = str(text)
                     self._texts.append((value, name))
                 else:

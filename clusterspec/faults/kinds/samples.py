@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Any
 
 from clusterspec.faults.kinds import kubernetes
@@ -26,6 +27,27 @@ def added(
     return kubernetes.ObjectAdded(
         collection, {"apiVersion": version, "kind": kind, "metadata": {"name": name}, **more}
     )
+
+
+def custom_resource(version: str, kind: str, name: str, **more: Any) -> tuple[kubernetes.ObjectAdded, ...]:
+    """Return the definition of a kind whose controller the lab does not run, and an object of it."""
+    group, _, number = version.partition("/")
+    plural = f"{kind.lower()}s"
+    anything = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
+    spec = {
+        "group": group,
+        "scope": "Namespaced",
+        "names": {"kind": kind, "plural": plural},
+        "versions": [{"name": number, "served": True, "storage": True, "schema": anything}],
+    }
+    definition = added(
+        "apiextensions.k8s.io/v1",
+        "CustomResourceDefinition",
+        f"{plural}.{group}",
+        namespaced=False,
+        spec=spec,
+    )
+    return definition, replace(added(version, kind, name, **more), new_kind=True)
 
 
 def rare_job(name: str, container: dict[str, Any], **pod: Any) -> kubernetes.ObjectAdded:

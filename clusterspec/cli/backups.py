@@ -1,0 +1,222 @@
+"""``clusterspec backups``: each claim and database, and what backs it up."""
+
+from __future__ import annotations
+
+import argparse
+from collections.abc import Iterator, Sequence
+from dataclasses import asdict
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from clusterspec.cli import check, parsing
+from clusterspec.cli.answer import Answer, Failure, Status
+
+if TYPE_CHECKING:
+    from datetime import datetime
+
+    from clusterspec.health.acceptance import Sorted
+    from clusterspec.health.backups.table import Copy, Row
+    from clusterspec.health.expectations import Expectations
+    from clusterspec.health.snapshot import Snapshot
+    from clusterspec.probes.findings import Finding
+
+_MORE = """\
+It reads VolSync, Kopiur, Velero, K8up, CloudNativePG, Longhorn, VolumeSnapshots and CronJobs, and changes nothing.
+It is red if a backup fails, is overdue or is gone. Data that never had one is listed, and red only if
+[[cluster.promised_backups]] names it. A success is the tool's own word: nothing is restored."""
+_HEADINGS = ("DATA", "APPLICATION", "SIZE", "REPLICAS", "STATE", "BACKUP", "SCHEDULE", "LAST SUCCESS")
+_HOUR_SECONDS, _DAY_SECONDS = 3600, 86400
+
+
+def add(commands: parsing.Commands) -> None:
+    """Declare the command."""
+    parser = parsing.command(
+        commands,
+        "backups",
+        "list each claim and database with what backs it up; needs no inventory",
+        _backups,
+        *("--kubeconfig", "--context", "--run-dir"),
+        more=_MORE,
+    )
+    check.add_scope(parser, secrets="names")
+    parser.add_argument(
+        "--snapshot",
+        type=parsing.path,
+        metavar="FILE",
+        help="read a file instead, as `clusterspec check` does",
+    )
+    parser.add_argument(
+        "--accepted",
+        type=parsing.path,
+        metavar="FILE",
+        help="a TOML file, such as an inventory, with [[accepted]] findings and promised backups",
+    )
+    parser.add_argument(
+        "--forget",
+        action="append",
+        default=[],
+        metavar="NAMESPACE/NAME",
+        help="this data had a backup, and needs none any longer (repeatable)",
+    )
+    check.add_levels(parser)
+    parser.set_defaults(optional_node=[], operators=[])
+
+
+def _backups(given: argparse.Namespace) -> Answer:
+    from datetime import UTC, datetime
+
+    from clusterspec import health
+    from clusterspec.cli import checked, owner
+    from clusterspec.health.backups import table
+    from clusterspec.text import clean, counted
+
+    live_only = ("kubeconfig", "context", "run_dir", "secrets", "no_logs", "forget")
+    if given.snapshot and (options := [name for name in live_only if getattr(given, name)]):
+        raise Failure(f"--snapshot reads a file: leave out --{options[0].replace('_', '-')}")
+    stated = owner.of(given)
+    with checked.without_garbage_collection():
+        name, snapshot, notes = (_of_file if given.snapshot else _of_cluster)(given, stated.expectations)
+        try:
+            found = health.judge(snapshot, "backups", stated.accepted, datetime.now(UTC).date())
+            rows = table.rows(snapshot)
+        except (AttributeError, KeyError, TypeError) as error:
+            if not given.snapshot:
+                raise
+            raise Failure(
+                f"{given.snapshot} cannot be read: an object in it is not as the API has it"
+            ) from error
+    unseen = _unseen(snapshot, rows)
+    output = [
+        f"{name}: {table.summary(rows)}; {counted(len(found.open), 'problem')}",
+        *lines(rows, snapshot.taken),
+        *_findings(found),
+        *(f"note: {note}" for note in (*notes, *unseen)),
+    ]
+    document = {
+        "cluster": name,
+        "taken": snapshot.taken.isoformat(),
+        "namespace": snapshot.namespace or None,
+        "data": [asdict(row) for row in rows],
+        "problems": [asdict(finding) for finding in found.open],
+        "warnings": [asdict(finding) for finding in found.warnings],
+        "accepted": [f"{finding.object}: {finding.reason} ({why})" for finding, why in found.accepted],
+        "remarks": [*notes, *unseen],
+    }
+    status = Status.RED if found.open else Status.UNKNOWN if unseen else Status.OK
+    return Answer("\n".join(map(clean, output)), document, status)
+
+
+def _of_file(given: argparse.Namespace, expectations: Expectations) -> tuple[str, Snapshot, Sequence[str]]:
+    from clusterspec import health
+
+    file: Path = given.snapshot
+    try:
+        snapshot = health.load(file).expecting(expectations)
+    except health.Unreadable as error:
+        raise Failure(f"{file} cannot be read: {error}") from None
+    if given.namespace and all(ref.namespace != given.namespace for ref in snapshot.objects):
+        raise Failure(f"{file} has no object in the namespace {given.namespace}")
+    snapshot.namespace = given.namespace or snapshot.namespace
+    notes = ["a backup whose objects the file lacks is not shown"] if snapshot.clock_inferred else []
+    return "standard input" if str(file) == "-" else file.name, snapshot, notes
+
+
+def _of_cluster(given: argparse.Namespace, expectations: Expectations) -> tuple[str, Snapshot, Sequence[str]]:
+    from clusterspec import health, paths
+    from clusterspec.discovery.scope import visible
+    from clusterspec.health.backups import memory
+    from clusterspec.probes.cluster.kubeapi import Api
+    from clusterspec.probes.vantage import LocalVantage
+    from clusterspec.provisioning import kubeconfig, vantages
+
+    access = kubeconfig.find(given.kubeconfig, given.context)
+    api = Api(access.path, LocalVantage(vantages.SPOKEN["workstation"]))
+    # Velero and Longhorn declare the backups of every namespace in their own, so all that is visible is read.
+    namespace, notes = visible(api, access.path, "")
+    if given.namespace and namespace:
+        namespace, notes = visible(api, access.path, given.namespace)
+    taken = health.take(api, namespace, secrets=given.secrets or "names", logs=not given.no_logs)
+    if given.namespace and taken.lacks(health.Ref("Namespace", "", given.namespace)):
+        raise Failure(f"there is no namespace {given.namespace}")
+    taken.namespace = given.namespace or namespace
+    out = given.run_dir or paths.runs(Path.cwd())
+    return access.cluster_name, memory.recall(taken.expecting(expectations), out, given.forget), notes
+
+
+def _unseen(snapshot: Snapshot, rows: Sequence[Row]) -> list[str]:
+    """Return why the table is no whole answer."""
+    from clusterspec.text import counted
+
+    if why := snapshot.unread.get("PersistentVolumeClaim"):
+        return [f"the claims could not be listed: {why}"]
+    if not rows and snapshot.clock_inferred:
+        return ["the file has no claim and no database"]
+    unknown = sum(row.state == "unknown" for row in rows)
+    return [f"the backup of {counted(unknown, 'row')} is not known"] if unknown else []
+
+
+def lines(rows: Sequence[Row], now: datetime) -> list[str]:
+    """Return the table as text; what does not fit a column stands below its row."""
+    cells = [[*_cells(row, now)] for row in rows]
+    widths = [
+        max(map(len, column))
+        for column in zip(_HEADINGS, *(line for own in cells for line in own), strict=True)
+    ]
+
+    def aligned(line: Sequence[str]) -> str:
+        return "  ".join(cell.ljust(width) for cell, width in zip(line, widths, strict=True)).rstrip()
+
+    output = ["", aligned(_HEADINGS)] if rows else []
+    for row, own in zip(rows, cells, strict=True):
+        beside = (f"the copy by {copy.tool} is on {copy.beside}" for copy in row.backups if copy.beside)
+        output += (*map(aligned, own), *(f"  {note}" for note in (*row.findings, *beside, *row.notes)))
+    return output
+
+
+def _cells(row: Row, now: datetime) -> Iterator[tuple[str, ...]]:
+    """Yield a line for each backup of a row."""
+    from clusterspec.text import listed
+
+    name = f"{row.namespace}/{row.name}" if row.namespace else row.name
+    own = (
+        name if row.kind == "PersistentVolumeClaim" else f"{name} (database)",
+        listed([application.partition(" ")[2] for application in row.applications], 2)
+        if row.applications
+        else "-",
+        row.size or "-",
+        str(row.replicas or "?"),
+        row.state,
+    )
+    first, *further = [_of_copy(copy, now) for copy in row.backups] or [("-", "-", "-")]
+    yield (*own, *first)
+    yield from ((*[""] * len(own), *cells) for cells in further)
+
+
+def _of_copy(copy: Copy, now: datetime) -> tuple[str, str, str]:
+    from clusterspec.text import moment
+
+    name = copy.object.rpartition("/")[2]
+    schedule = "suspended" if copy.suspended else copy.schedule or "none"
+    last = moment(copy.last_success or "")
+    if last is None:
+        return f"{copy.tool} {name}", schedule, "?" if copy.last_success is None else "never"
+    seconds = max(0, (now - last).total_seconds())
+    if seconds < 2 * _HOUR_SECONDS:
+        age = f"{seconds // 60:.0f} min"
+    else:
+        age = (
+            f"{seconds // _HOUR_SECONDS:.0f} h"
+            if seconds < 2 * _DAY_SECONDS
+            else f"{seconds // _DAY_SECONDS:.0f} days"
+        )
+    return f"{copy.tool} {name}", schedule, f"{age} ago"
+
+
+def _findings(found: Sorted[Finding]) -> Iterator[str]:
+    for word, findings in (("problem", found.open), ("warning", found.warnings)):
+        for finding in findings:
+            yield from ("", f"{word}: {finding.object}  {finding.reason}", f"  {finding.message}")
+            if finding.remediation:
+                yield f"  Next: {finding.remediation}"
+    for finding, why in found.accepted:
+        yield f"accepted: {finding.object}  {finding.reason} ({why})"

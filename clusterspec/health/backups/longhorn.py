@@ -1,0 +1,108 @@
+"""Longhorn's recurring jobs, which select volumes by their labels: app/recurringjob/volume.go."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from clusterspec.health import overdue
+from clusterspec.health.backups.model import CLAIM, Backup
+from clusterspec.health.backups.reading import (
+    backup_of,
+    by_plan,
+    is_redacted,
+    last_success,
+    named,
+    needing,
+    of_kind,
+    runs_of,
+    text_at,
+    texts_at,
+)
+from clusterspec.health.model import Ref
+from clusterspec.health.node_fit import volume_of
+from clusterspec.health.reading import labels, table
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject
+
+_GROUP = "longhorn.io"
+_BACKUP, _TARGET = (_GROUP, "Backup"), (_GROUP, "BackupTarget")
+_BACKUP_TASKS = ("backup", "backup-force-create")
+_SNAPSHOT_TASKS = ("snapshot", "snapshot-force-create")
+
+
+def volumes(snapshot: Snapshot) -> Mapping[Ref, Ref]:
+    """Return the Volume of Longhorn behind each claim that has one."""
+    return snapshot.derived(_volumes)
+
+
+def _volumes(snapshot: Snapshot) -> dict[Ref, Ref]:
+    found: dict[Ref, Ref] = {}
+    for ref, item in of_kind(snapshot, (_GROUP, "Volume")).items():
+        said = table(item, "status", "kubernetesStatus")
+        claim = Ref(CLAIM, text_at(said, "namespace"), text_at(said, "pvcName"))
+        # A released volume keeps the name of its former claim.
+        if claim.name and volume_of(snapshot, claim).name in {"", text_at(said, "pvName") or ref.name}:
+            found[claim] = ref
+    return found
+
+
+def backups(snapshot: Snapshot) -> Iterator[Backup]:
+    """Yield a backup for each volume of each job: one volume can fail while the job succeeds."""
+    runs = by_plan(snapshot, _BACKUP)
+    snapshots = defaultdict[str, list[Ref]](list)
+    for ref, item in of_kind(snapshot, (_GROUP, "Snapshot")).items():
+        snapshots[text_at(item, "spec.volume")].append(ref)
+    jobs = of_kind(snapshot, (_GROUP, "RecurringJob"))
+    for ref, job in jobs.items():
+        if is_redacted(text_at(job, "spec.task")):
+            yield Backup("Longhorn", ref, (), is_unreadable=True)
+    for claim, volume in volumes(snapshot).items():
+        item = snapshot.get(volume)
+        own = {ref: text_at(job, "spec.task") for ref, job in jobs.items() if _selects(ref, job, item)}
+        copied = backup_of(snapshot, volume, [claim], _BACKUP, runs.get((volume.namespace, volume.name), ()))
+        for job, task in own.items():
+            if task in _BACKUP_TASKS:
+                yield _by_job(snapshot, job, _with_target(snapshot, job, copied))
+            elif task in _SNAPSHOT_TASKS:
+                yield _by_job(snapshot, job, _of_snapshots(snapshot, copied, snapshots[volume.name]))
+        if copied.last_success and not any(task in _BACKUP_TASKS for task in own.values()):
+            yield replace(copied, is_one_run=True, is_named=True)
+
+
+def _selects(job: Ref, job_item: JsonObject, volume: JsonObject) -> bool:
+    """Longhorn itself labels a volume without any job with the group "default"."""
+    groups = (f"recurring-job-group.longhorn.io/{group}" for group in texts_at(job_item, "spec.groups"))
+    return any(
+        labels(volume).get(key) == "enabled" for key in (f"recurring-job.longhorn.io/{job.name}", *groups)
+    )
+
+
+def _by_job(snapshot: Snapshot, job: Ref, of_volume: Backup) -> Backup:
+    return replace(
+        of_volume,
+        plan=job,
+        subject=of_volume.plan,
+        is_named=True,
+        schedules=tuple(overdue.schedules_of(snapshot.get(job))),
+        is_idle=text_at(snapshot.get(of_volume.plan), "status.state") == "detached",
+        helpers=(Ref("CronJob", job.namespace, job.name),),
+    )
+
+
+def _with_target(snapshot: Snapshot, job: Ref, backup: Backup) -> Backup:
+    name = text_at(snapshot.get(backup.plan), "spec.backupTargetName") or "default"
+    target = named(snapshot, _TARGET, job.namespace, name)
+    is_empty = target in snapshot.objects and not text_at(snapshot.get(target), "spec.backupTargetURL")
+    return replace(
+        backup,
+        needs=tuple(needing(snapshot, job, target)),
+        no_destination=f"{target} has no URL" if is_empty else "",
+    )
+
+
+def _of_snapshots(snapshot: Snapshot, backup: Backup, refs: Sequence[Ref]) -> Backup:
+    is_known = snapshot.knows("Snapshot", backup.plan.namespace)
+    last = last_success(runs_of(snapshot, refs)) if is_known else None
+    return replace(backup, runs=(), last_success=last, is_snapshot=True)

@@ -1,0 +1,59 @@
+"""Which data had a backup: a file for each cluster beside the saved runs. No object shows a backup that was deleted."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Collection
+from contextlib import suppress
+from dataclasses import replace
+from fnmatch import fnmatchcase
+from pathlib import Path
+
+from clusterspec import formats, text
+from clusterspec.health.backups import data
+from clusterspec.health.model import Ref
+from clusterspec.health.reading import table
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.reports import store
+
+FOLDER = "backups"
+_SCHEMA = 1
+
+
+def recall(snapshot: Snapshot, out: Path, forget: Collection[str] = ()) -> Snapshot:
+    """Return the snapshot with the backups that its cluster had, and note those that it has.
+
+    out: the folder of saved runs. forget: patterns of "namespace/name" that need no backup any longer.
+    """
+    identity = table(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid")
+    if not identity:
+        return snapshot
+    file = out / FOLDER / f"{text.slug(str(identity))}.json"
+    before = _read(file)
+    former = {
+        name: plan
+        for name, plan in (before or {}).items()
+        if not snapshot.lacks(Ref.parse(name))
+        and not any(fnmatchcase(data.place(Ref.parse(name)), pattern) for pattern in forget)
+    }
+    recalled = snapshot.expecting(replace(snapshot.expectations, former_backups=former))
+    now = former | {
+        str(stored.ref): str(stored.plans[0].plan) for stored in data.every(recalled) if stored.plans
+    }
+    if before is not None and now != before:
+        # The run itself reports a folder that cannot be written.
+        with suppress(OSError):
+            store.write_unchecked(file, json.dumps({formats.KEY: _SCHEMA, "backups": now}, indent=1).encode())
+    return recalled
+
+
+def _read(file: Path) -> dict[str, str] | None:
+    """Return None for the file of a later release, which must stay as it is. A damaged one begins anew."""
+    try:
+        document = table(json.loads(file.read_bytes()))
+        formats.require(document, _SCHEMA)
+        return {str(Ref.parse(name)): str(plan) for name, plan in table(document, "backups").items()}
+    except formats.Unknown:
+        return None
+    except (OSError, ValueError):
+        return {}

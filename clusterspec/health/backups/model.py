@@ -1,0 +1,91 @@
+"""A backup and its runs, whichever tool makes it."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Literal
+
+from clusterspec.health.model import Ref
+
+CLAIM = "PersistentVolumeClaim"
+ETCD = Ref("Database", "", "etcd")
+"""The cluster's own store, which is no object."""
+
+
+@dataclass(frozen=True, slots=True)
+class Run:
+    """One attempt. Times are in UTC, as Kubernetes writes them; ended: "" if it does not say."""
+
+    object: Ref
+    state: Literal["succeeded", "failed", "running"]
+    started: str
+    ended: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Needed:
+    """An object without which a backup cannot be stored. what: "destination" or "credential". by: what names it."""
+
+    target: Ref
+    what: str
+    by: Ref
+    is_absent: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Backup:
+    """What one object of a tool copies, and how that has gone.
+
+    Attributes:
+        tool: the product.
+        plan: the object that declares it; for a copy without a schedule, the run itself.
+        data: the claims and databases.
+        is_one_run: it was made once, and nothing plans another.
+        is_named: the plan names its data. Otherwise it selects them, and an earlier run has no newer claim.
+        schedules: cron expressions.
+        zone: of these; "" if the objects do not say.
+        is_suspended: no further run starts.
+        last_success: "" if there is none; None if the snapshot lacks the objects that would tell.
+        runs: those that still exist, the oldest first.
+        usual_seconds: how long a run takes; 0 if that is not known.
+        jitter_seconds: by which a start may be delayed.
+        needs: its destinations and credentials.
+        no_destination: why it has none; "" if it has.
+        is_snapshot: the copy stays in the storage system of its source.
+        writes_to_node: the copy is in a folder of the node on which the run takes place.
+        only_objects: it copies the objects of the claims, and not their files.
+        is_unreadable: the snapshot does not show what it copies.
+        is_idle: the tool leaves out this data for now, as it does a volume that no pod uses.
+        subject: the object that has its last success, if that is not the plan.
+        helpers: further objects that take part, such as its schedules.
+
+    """
+
+    tool: str
+    plan: Ref
+    data: tuple[Ref, ...]
+    is_one_run: bool = False
+    is_named: bool = False
+    schedules: tuple[str, ...] = ()
+    zone: str = ""
+    is_suspended: bool = False
+    last_success: str | None = ""
+    runs: tuple[Run, ...] = ()
+    usual_seconds: float = 0
+    jitter_seconds: float = 0
+    needs: tuple[Needed, ...] = ()
+    no_destination: str = ""
+    is_snapshot: bool = False
+    writes_to_node: bool = False
+    only_objects: bool = False
+    is_unreadable: bool = False
+    is_idle: bool = False
+    subject: Ref | None = None
+    helpers: tuple[Ref, ...] = ()
+
+    @property
+    def objects(self) -> tuple[Ref, ...]:
+        """Those whose findings are findings of this backup."""
+        last_run = [run.object for run in self.runs if run.state != "running"][-1:]
+        targets = (need.target for need in self.needs)
+        return (self.plan, *filter(None, [self.subject]), *self.helpers, *last_run, *targets)

@@ -1,0 +1,177 @@
+"""All backups of a snapshot. The tools with few rules of selection are here; the others have a module each."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from clusterspec.health.backups import cron_jobs, longhorn, postgres, velero
+from clusterspec.health.backups.model import CLAIM, Backup
+from clusterspec.health.backups.reading import (
+    backup_of,
+    by_plan,
+    is_made_by_a_tool,
+    is_redacted,
+    named,
+    needing,
+    of_kind,
+    text_at,
+    texts_at,
+)
+from clusterspec.health.knowledge import values_at
+from clusterspec.health.model import Ref
+from clusterspec.health.reading import containers, labels, selects, table, tables, template
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, duration
+
+_KOPIUR = "kopiur.home-operations.com"
+_K8UP_BACKUP = ("k8up.io", "Backup")
+_GO_TRUE = frozenset({"1", "t", "T", "true", "TRUE", "True"})
+"""What ``strconv.ParseBool`` takes for true."""
+
+
+def backups(snapshot: Snapshot) -> Sequence[Backup]:
+    """Return the backups of all tools."""
+    return snapshot.derived(_backups)
+
+
+def _backups(snapshot: Snapshot) -> list[Backup]:
+    readers = (
+        _volsync,
+        _kopiur,
+        velero.backups,
+        _k8up,
+        postgres.backups,
+        longhorn.backups,
+        _volume_snapshots,
+        cron_jobs.backups,
+    )
+    return [backup for reader in readers for backup in reader(snapshot)]
+
+
+def declares_a_backup(snapshot: Snapshot, ref: Ref) -> bool:
+    """Whether an object is the plan of a backup."""
+    return ref in snapshot.derived(_plans)
+
+
+def _plans(snapshot: Snapshot) -> set[Ref]:
+    return {backup.plan for backup in backups(snapshot)}
+
+
+def _volsync(snapshot: Snapshot) -> Iterator[Backup]:
+    for ref, item in of_kind(snapshot, ("volsync.backube", "ReplicationSource")).items():
+        # Syncthing passes on every deletion at once, and never ends.
+        if "syncthing" in table(item, "spec"):
+            continue
+        name = text_at(item, "spec.sourcePVC")
+        data = [Ref(CLAIM, ref.namespace, name)] if name and not is_redacted(name) else []
+        backup = backup_of(snapshot, ref, data, runs=[ref])
+        # Without any trigger, one sync follows the other.
+        schedules = backup.schedules if texts_at(item, "spec.trigger.*") else ("continuously",)
+        yield replace(backup, is_named=True, schedules=schedules, is_unreadable=is_redacted(name))
+
+
+def _kopiur(snapshot: Snapshot) -> Iterator[Backup]:
+    runs = defaultdict[tuple[str, str], list[Ref]](list)
+    for ref, item in of_kind(snapshot, (_KOPIUR, "Snapshot")).items():
+        runs[_policy_named_by(ref, item)].append(ref)
+    schedules = of_kind(snapshot, (_KOPIUR, "SnapshotSchedule"))
+    for ref, policy in of_kind(snapshot, (_KOPIUR, "SnapshotPolicy")).items():
+        sources = tables(table(policy, "spec").get("sources"))
+        data = [claim for source in sources for claim in _kopiur_claims(snapshot, ref, source)]
+        backup = backup_of(snapshot, ref, data, (_KOPIUR, "Snapshot"), runs[ref.namespace, ref.name])
+        own = {other: item for other, item in schedules.items() if _starts(other, item, ref, policy)}
+        active = [item for item in own.values() if not table(item, "spec", "schedule").get("suspend")]
+        timing = [table(item, "spec", "schedule") for item in active or own.values()]
+        kind, name = (
+            text_at(policy, "spec.repository.kind") or "Repository",
+            text_at(policy, "spec.repository.name"),
+        )
+        place = (
+            ""
+            if kind == "ClusterRepository"
+            else text_at(policy, "spec.repository.namespace") or ref.namespace
+        )
+        yield replace(
+            backup,
+            is_named=not any("pvcSelector" in source for source in sources),
+            schedules=tuple(cron for schedule in timing for cron in texts_at(schedule, "cron")),
+            is_suspended=backup.is_suspended or bool(own and not active),
+            jitter_seconds=max(
+                (duration(schedule.get("jitter")).total_seconds() for schedule in timing), default=0
+            ),
+            needs=tuple(needing(snapshot, ref, named(snapshot, (_KOPIUR, kind), place, name)))
+            if name
+            else (),
+            helpers=tuple(own),
+        )
+
+
+def _policy_named_by(ref: Ref, item: JsonObject) -> tuple[str, str]:
+    return text_at(item, "spec.policyRef.namespace") or ref.namespace, text_at(item, "spec.policyRef.name")
+
+
+def _starts(schedule: Ref, item: JsonObject, policy: Ref, policy_item: JsonObject) -> bool:
+    if isinstance(table(item, "spec").get("policySelector"), dict):
+        selector = table(item, "spec", "policySelector")
+        return schedule.namespace == policy.namespace and selects(selector, labels(policy_item))
+    return _policy_named_by(schedule, item) == (policy.namespace, policy.name)
+
+
+def _kopiur_claims(snapshot: Snapshot, policy: Ref, source: JsonObject) -> list[Ref]:
+    if name := text_at(source, "pvc.name"):
+        return [Ref(CLAIM, policy.namespace, name)]
+    namespaces = texts_at(source, "pvcSelector.namespaceSelector.matchNames") or [policy.namespace]
+    return [
+        ref
+        for namespace in (namespaces if "pvcSelector" in source else ())
+        for ref, claim in snapshot.of(CLAIM, namespace).items()
+        if selects(table(source, "pvcSelector", "labelSelector"), labels(claim))
+    ]
+
+
+def _k8up(snapshot: Snapshot) -> Iterator[Backup]:
+    runs = dict(by_plan(snapshot, _K8UP_BACKUP))
+    for ref, item in of_kind(snapshot, ("k8up.io", "Schedule")).items():
+        if spec := table(item, "spec", "backup"):
+            data = _k8up_claims(snapshot, ref.namespace, spec)
+            yield backup_of(snapshot, ref, data, _K8UP_BACKUP, runs.pop((ref.namespace, ref.name), ()))
+    for ref in (ref for refs in runs.values() for ref in refs):
+        data = _k8up_claims(snapshot, ref.namespace, table(snapshot.get(ref), "spec"))
+        yield backup_of(snapshot, ref, data, runs=[ref])
+
+
+def _k8up_claims(snapshot: Snapshot, namespace: str, spec: JsonObject) -> Iterator[Ref]:
+    """The rules of ``listAndFilterPVCs`` in operator/backupcontroller/executor.go."""
+    selectors = tables(spec.get("labelSelectors")) or [{}]
+    for ref, claim in snapshot.of(CLAIM, namespace).items():
+        wish = table(claim, "metadata", "annotations").get("k8up.io/backup")
+        if wish is None:
+            modes = values_at(claim, "spec.accessModes")
+            is_wanted = not snapshot.derived(_k8up_needs_annotation) and (
+                not modes or "ReadWriteOnce" in modes or "ReadWriteMany" in modes
+            )
+        else:
+            is_wanted = wish in _GO_TRUE
+        is_bound = table(claim, "status").get("phase") == "Bound"
+        if is_wanted and is_bound and any(selects(selector, labels(claim)) for selector in selectors):
+            yield ref
+
+
+def _k8up_needs_annotation(snapshot: Snapshot) -> bool:
+    return any(
+        variable.get("name") == "BACKUP_SKIP_WITHOUT_ANNOTATION" and variable.get("value") in _GO_TRUE
+        for deployment in snapshot.of("Deployment").values()
+        for container in containers(template(deployment))
+        for variable in tables(container.get("env"))
+    )
+
+
+def _volume_snapshots(snapshot: Snapshot) -> Iterator[Backup]:
+    for ref, item in of_kind(snapshot, ("snapshot.storage.k8s.io", "VolumeSnapshot")).items():
+        name = text_at(item, "spec.source.persistentVolumeClaimName")
+        is_part_of_another = is_made_by_a_tool(snapshot, ref) or "velero.io/backup-name" in labels(item)
+        if name and not is_part_of_another:
+            backup = backup_of(snapshot, ref, [Ref(CLAIM, ref.namespace, name)], runs=[ref])
+            yield replace(backup, is_snapshot=True)

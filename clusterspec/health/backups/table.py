@@ -1,0 +1,205 @@
+"""The table of `clusterspec backups` and of the report: a row for each claim and database."""
+
+from __future__ import annotations
+
+import json
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import asdict, dataclass
+from typing import Literal
+
+from clusterspec.health.backups import data, longhorn
+from clusterspec.health.backups.cron_jobs import called_by
+from clusterspec.health.backups.data import Data
+from clusterspec.health.backups.model import CLAIM, Backup
+from clusterspec.health.backups.reading import Users, text_at
+from clusterspec.health.checks import Check
+from clusterspec.health.knowledge import values_at
+from clusterspec.health.model import Defect, Ref
+from clusterspec.health.node_fit import homes, volume_of
+from clusterspec.health.reading import table
+from clusterspec.health.reported import of_scenario
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.reports.backups import OBSERVATION
+from clusterspec.reports.model import Observation
+from clusterspec.text import listed
+
+State = Literal[
+    "backed up", "failing", "not yet", "suspended", "only once", "no backup", "holds copies", "unknown"
+]
+
+
+@dataclass(frozen=True, slots=True)
+class Copy:
+    """One backup of a row.
+
+    last_success: "" if there is none, None if that is not known. beside: "the same node, worker-1" if the loss of
+    the source takes the copy along; "" if it does not, or if the objects do not say.
+    """
+
+    tool: str
+    object: str
+    schedule: str
+    last_success: str | None
+    suspended: bool
+    beside: str
+
+
+@dataclass(frozen=True, slots=True)
+class Row:
+    """replicas: None if the objects do not say. findings: each as its object and its reason."""
+
+    kind: str
+    namespace: str
+    name: str
+    applications: tuple[str, ...]
+    size: str
+    replicas: int | None
+    state: State
+    backups: tuple[Copy, ...]
+    findings: tuple[str, ...]
+    notes: tuple[str, ...]
+
+
+def rows(snapshot: Snapshot) -> list[Row]:
+    """Return the rows, by namespace and name."""
+    return [_row(snapshot, stored) for stored in data.every(snapshot)]
+
+
+def overviews(snapshot: Snapshot, check: Check) -> list[Observation]:
+    """Return what a scenario records beside its findings: that about backups has the rows, for the report."""
+    if check != "backups":
+        return []
+    found = rows(snapshot)
+    return [Observation(OBSERVATION, summary(found), fact=json.loads(json.dumps([*map(asdict, found)])))]
+
+
+def summary(found: Sequence[Row]) -> str:
+    """Return how many rows are in each state: "4 backed up, 1 no backup"."""
+    states = Counter(row.state for row in found)
+    return ", ".join(f"{count} {state}" for state, count in states.most_common()) or "no claim or database"
+
+
+def _row(snapshot: Snapshot, stored: Data) -> Row:
+    item = snapshot.get(stored.ref)
+    copies = tuple(_copy(snapshot, stored, backup) for backup in _worth_showing(stored))
+    involved = {ref for backup in stored.backups if not backup.is_one_run for ref in backup.objects}
+    own = [
+        defect
+        for defect in snapshot.derived(_findings)
+        if (defect.check == "backups" and stored.ref in {defect.object, *defect.related})
+        or not involved.isdisjoint((defect.object, *defect.needed_by))
+        or (defect.check == "backups" and not involved.isdisjoint(defect.related))
+    ]
+    users = snapshot.derived(Users).workloads.get(stored.ref, {})
+    copiers = {*stored.destination_of, *(backup.plan for backup in stored.backups)}
+    return Row(
+        stored.ref.kind,
+        stored.ref.namespace,
+        stored.ref.name,
+        tuple(f"{user.kind} {user.name}" for user in users if user not in copiers),
+        text_at(item, "status.capacity.storage", "spec.resources.requests.storage", "spec.storage.size"),
+        _replicas(snapshot, stored),
+        "failing" if any(defect.level == "problem" for defect in own) and copies else _state(stored, copies),
+        copies,
+        tuple(f"{defect.object}: {defect.reason}" for defect in own),
+        tuple(_notes(stored)),
+    )
+
+
+def _findings(snapshot: Snapshot) -> list[Defect]:
+    return of_scenario(snapshot, "backups")
+
+
+def _worth_showing(stored: Data) -> list[Backup]:
+    """Return the plans, and of each tool's single runs the last that has succeeded."""
+    single = (backup for backup in stored.backups if backup.is_one_run and backup.last_success)
+    newest = {backup.tool: backup for backup in sorted(single, key=lambda backup: backup.last_success or "")}
+    return [*(backup for backup in stored.backups if not backup.is_one_run), *newest.values()]
+
+
+def _copy(snapshot: Snapshot, stored: Data, backup: Backup) -> Copy:
+    return Copy(
+        backup.tool,
+        str(backup.plan),
+        ", ".join(backup.schedules),
+        data.last_copy(snapshot, stored, backup),
+        backup.is_suspended,
+        _beside(snapshot, stored, backup),
+    )
+
+
+def _state(stored: Data, copies: Sequence[Copy]) -> State:
+    if active := [copy for copy in copies if copy.schedule and not copy.suspended]:
+        successes = [copy.last_success for copy in active]
+        return "backed up" if any(successes) else "unknown" if None in successes else "not yet"
+    if stored.doubt:
+        return "unknown"
+    if any(copy.suspended for copy in copies):
+        return "suspended"
+    if any(copy.last_success for copy in copies):
+        return "only once"
+    return "holds copies" if stored.destination_of else "no backup"
+
+
+def _notes(stored: Data) -> Iterator[str]:
+    if stored.destination_of:
+        yield f"it holds the copies of {listed([*map(str, stored.destination_of)])}"
+    if stored.doubt and not stored.plans:
+        yield stored.doubt
+    if stored.objects_only and not stored.plans:
+        yield f"Velero's {stored.objects_only[0].plan} has its object, but not its files"
+
+
+def _only_node(snapshot: Snapshot, claims: Sequence[Ref]) -> str:
+    """Return the one node that has all these claims on its own disks; "" if there is none."""
+    nodes = set[str]()
+    for claim in claims:
+        volume = volume_of(snapshot, claim)
+        spec = table(snapshot.get(volume), "spec")
+        if not spec.get("nodeAffinity") and "hostPath" not in spec:
+            return ""
+        nodes.update(node.name for node in homes(snapshot, volume))
+    return nodes.pop() if len(nodes) == 1 else ""
+
+
+def _beside(snapshot: Snapshot, stored: Data, backup: Backup) -> str:
+    if backup.is_snapshot:
+        return "the same storage"
+    targets = [need.target for need in backup.needs]
+    # An object store may run in the cluster itself.
+    naming_a_store = [*targets, *(ref for ref in backup.data if ref.kind != CLAIM)]
+    if backup.plan.kind != "CronJob":
+        naming_a_store.append(backup.plan)
+    servers = (server for ref in naming_a_store for server in called_by(snapshot, ref))
+    destinations = [
+        *(target for target in targets if target.kind == CLAIM),
+        *(claim for server in servers for claim in snapshot.derived(Users).claims(server)),
+    ]
+    if destinations and set(destinations) <= set(stored.claims):
+        return "the same volume"
+    node = _only_node(snapshot, stored.claims)
+    if node and (_only_node(snapshot, destinations) == node or (backup.writes_to_node and not destinations)):
+        return f"the same node, {node}"
+    return ""
+
+
+def _replicas(snapshot: Snapshot, stored: Data) -> int | None:
+    if stored.ref.kind != CLAIM:
+        counts = values_at(snapshot.get(stored.ref), "spec.instances")
+    elif volume := longhorn.volumes(snapshot).get(stored.ref):
+        counts = values_at(snapshot.get(volume), "spec.numberOfReplicas")
+    elif text_at(snapshot.get(volume_of(snapshot, stored.ref)), "spec.csi.driver").endswith(
+        "rbd.csi.ceph.com"
+    ):
+        # A snapshot does not say in which pool a volume is, so all pools must agree.
+        counts = [
+            table(pool, "spec", "replicated").get("size") for pool in snapshot.of("CephBlockPool").values()
+        ]
+    else:
+        counts = [1] if _only_node(snapshot, stored.claims) else []
+    return (
+        counts[0]
+        if counts and isinstance(counts[0], int) and counts.count(counts[0]) == len(counts)
+        else None
+    )

@@ -1,0 +1,107 @@
+"""The entries of ``tools.toml``, and the values of a tool's objects that a snapshot keeps."""
+
+from __future__ import annotations
+
+import copy
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from fnmatch import fnmatchcase
+from functools import cache
+from pathlib import Path
+from typing import Any, cast
+
+from clusterspec import userfiles
+from clusterspec.health.knowledge import Patterns
+from clusterspec.probes.jsonobjects import JsonObject, table
+
+SHIPPED = Path(__file__).with_name("tools.toml")
+VOLUME_LISTS = ("backup.velero.io/backup-volumes", "backup.velero.io/backup-volumes-excludes")
+"""The annotations of a pod that name the volumes whose files Velero copies, and those that it leaves out."""
+# photos-backup, backup-force-create, volumeSnapshot, persistentvolumeclaims, *
+_NAME_OR_WORD = re.compile(r"[a-z0-9*][a-z0-9.*-]{0,252}|[A-Za-z]{1,40}")
+
+GroupKind = tuple[str, str]
+
+
+@dataclass(frozen=True, slots=True)
+class Need:
+    """One of the ``needs`` of a kind."""
+
+    path: str
+    what: str
+    group: str = ""
+    kind: str = "Secret"
+
+
+@dataclass(frozen=True, slots=True)
+class Kind:
+    """One ``[[kind]]``. The head of ``tools.toml`` explains the keys."""
+
+    tool: str
+    source: str
+    group: str
+    kind: str
+    schedule: str = ""
+    last_success: str = ""
+    kept: Sequence[str] = ()
+    succeeded: Patterns = field(default_factory=dict[str, tuple[str, ...]])
+    failed: Patterns = field(default_factory=dict[str, tuple[str, ...]])
+    running: Patterns = field(default_factory=dict[str, tuple[str, ...]])
+    started: Sequence[str] = ()
+    ended: Sequence[str] = ()
+    plan_label: str = ""
+    needs: Sequence[Need] = ()
+
+
+@cache
+def kinds() -> Mapping[GroupKind, Kind]:
+    """Return the entries by group and kind."""
+    entries = cast("list[JsonObject]", userfiles.toml(SHIPPED)["kind"])
+    with_needs: list[JsonObject] = [
+        {**entry, "needs": [Need(**need) for need in entry.get("needs", ())]} for entry in entries
+    ]
+    return {(entry["group"], entry["kind"]): Kind(**entry) for entry in with_needs}
+
+
+def group_kind(item: JsonObject) -> GroupKind:
+    """Return both; several tools have a kind called Backup."""
+    return str(item.get("apiVersion") or "").rpartition("/")[0], str(item.get("kind"))
+
+
+def kept_values(item: JsonObject) -> list[tuple[tuple[str | int, ...], object]]:
+    """Return the places and values that say what an object backs up and where to. Call it before the scrubbing."""
+    entry = kinds().get(group_kind(item))
+    paths = (*entry.kept, *(need.path for need in entry.needs)) if entry else ()
+    return [found for path in paths for found in _names_at(item, path.split("."), ())]
+
+
+def _names_at(
+    node: object, keys: Sequence[str], place: tuple[str | int, ...]
+) -> list[tuple[tuple[str | int, ...], object]]:
+    members = cast("list[Any]", node) if isinstance(node, list) else None
+    if not keys:
+        texts = [node] if members is None else members
+        only_names = all(isinstance(text, str) and _NAME_OR_WORD.fullmatch(text) for text in texts)
+        return [(place, copy.copy(cast("object", node)))] if only_names else []
+    if members is not None:
+        return [
+            found
+            for index, member in enumerate(members)
+            for found in _names_at(member, keys, (*place, index))
+        ]
+    return [
+        found
+        for key, value in table(cast("object", node)).items()
+        if fnmatchcase(key, keys[0])
+        for found in _names_at(value, keys[1:], (*place, key))
+    ]
+
+
+def put_back(item: JsonObject, kept: Sequence[tuple[tuple[str | int, ...], object]]) -> None:
+    """Write what `kept_values` has returned into the scrubbed object."""
+    for (*parents, last), value in kept:
+        node: Any = item
+        for key in parents:
+            node = node[key] if isinstance(key, int) else node.setdefault(key, {})
+        node[last] = value

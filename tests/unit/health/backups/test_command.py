@@ -1,0 +1,103 @@
+"""`clusterspec backups` on a file, the memory of former backups, and the section of the report."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from clusterspec import cli, health
+from clusterspec.cli import checked
+from clusterspec.health.backups import memory
+from clusterspec.reports import check_page
+from clusterspec.reports.judge import judge
+from clusterspec.reports.model import Run
+from tests.apiserver.site import Site
+from tests.unit.health.backups import objects
+from tests.unit.health.backups.objects import DAY, taken
+
+
+@pytest.fixture
+def shop(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    site = Site("shop")
+    site.add("Namespace", "kube-system", metadata={"uid": "the-cluster"})
+    objects.stored(site)
+    return site
+
+
+def command(site, capsys, *options):
+    health.save(taken(site), path := Path("snapshot.json"))
+    status = cli.main(["backups", "--snapshot", str(path), *options])
+    printed = capsys.readouterr()
+    return status, printed.out + printed.err
+
+
+def test_the_table_as_text_and_as_json(shop, capsys):
+    objects.claim(shop, "cache")
+    objects.volsync(shop, last=10 * DAY)
+    status, text = command(shop, capsys)
+    lines = [" ".join(line.split()) for line in text.splitlines()]
+    assert status == 1
+    assert lines[0] == "snapshot.json: 1 no backup, 1 failing; 1 problem"
+    assert "shop/data web 5Gi ? failing VolSync web 0 3 * * * 10 days ago" in lines
+    document = json.loads(command(shop, capsys, "--output", "json")[1])
+    assert [(row["name"], row["state"]) for row in document["data"]] == [
+        ("cache", "no backup"),
+        ("data", "failing"),
+    ]
+    assert [problem["reason"] for problem in document["problems"]] == ["Overdue"]
+
+
+@pytest.mark.parametrize(
+    ("promise", "expected", "words"),
+    [
+        ('data = "shop/*"\nmax_age = "26h"', 1, "it has no backup, but one of the last 26 h is promised"),
+        ('data = "shop/*"\nmax_age = "daily"', 4, "promised_backups"),
+        ('data = "photos"\nmax_age = "26h"', 4, "promised_backups"),
+    ],
+)
+def test_a_promise_in_a_file(shop, capsys, tmp_path, promise, expected, words):
+    assert command(shop, capsys)[0] == 0
+    (tmp_path / "promises.toml").write_text(f"[[cluster.promised_backups]]\n{promise}\n")
+    status, text = command(shop, capsys, "--accepted", "promises.toml")
+    assert (status, words in text) == (expected, True), text
+
+
+def reasons(site, out, *forget):
+    return [finding.reason for finding in health.findings(memory.recall(taken(site), out, forget))]
+
+
+def test_a_deleted_backup_is_missed_until_it_is_forgotten(shop, tmp_path):
+    source = objects.volsync(shop)
+    assert reasons(shop, tmp_path) == []
+    shop.items.remove(source)
+    assert reasons(shop, tmp_path) == reasons(shop, tmp_path) == ["BackupRemoved"]
+    assert reasons(shop, tmp_path, "shop/data") == reasons(shop, tmp_path) == []
+
+
+def test_another_cluster_has_its_own_memory(shop, tmp_path):
+    source = objects.volsync(shop)
+    reasons(shop, tmp_path)
+    shop.items.remove(source)
+    shop.item("Namespace")["metadata"]["uid"] = "another"
+    assert reasons(shop, tmp_path) == []
+
+
+@pytest.mark.parametrize(("content", "is_kept"), [("{", False), ('{"schema": 2}', True)])
+def test_a_damaged_memory_begins_anew_and_a_later_one_stays(shop, tmp_path, content, is_kept):
+    objects.volsync(shop)
+    reasons(shop, tmp_path)
+    (file,) = (tmp_path / memory.FOLDER).iterdir()
+    file.write_text(content)
+    assert reasons(shop, tmp_path) == []
+    assert (file.read_text() == content) is is_kept
+
+
+def test_the_page_of_a_check_has_the_table(shop):
+    objects.volsync(shop, trigger={"schedule": "<b>"})
+    run = checked.record(taken(shop), (), Run("id", "home", "", "2030-01-01T00:00:00Z"))
+    section = (
+        check_page.render(run, judge(run)).partition('<section id="backups"')[2].partition("</section>")[0]
+    )
+    assert "shop/data" in section
+    assert "VolSync: ReplicationSource shop/web, <code>&lt;b&gt;</code>" in section

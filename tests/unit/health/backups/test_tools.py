@@ -1,0 +1,406 @@
+"""What each tool is found to back up, and what is wrong with it."""
+
+from datetime import UTC, datetime
+from fnmatch import fnmatchcase
+
+import pytest
+
+from clusterspec import health
+from clusterspec.health import coverage, knowledge
+from clusterspec.health.backups import table, tools
+from tests.apiserver.site import Site, ago
+from tests.unit.health.backups import definitions, objects
+from tests.unit.health.backups.objects import DAY, HOUR, of_tool, taken
+
+
+@pytest.fixture
+def site():
+    return Site("shop")
+
+
+@pytest.fixture
+def shop(site):
+    objects.stored(site)
+    return site
+
+
+def problems(site, **expectations):
+    snapshot = site if isinstance(site, health.Snapshot) else taken(site, **expectations)
+    found = health.judge(snapshot, "backups", (), datetime.now(UTC).date())
+    return [f"{finding.object}: {finding.reason}" for finding in found.open]
+
+
+def row(site, name="data"):
+    (found,) = (row for row in table.rows(taken(site)) if row.name == name)
+    return found
+
+
+def states(site):
+    return {row.name: row.state for row in table.rows(taken(site))}
+
+
+def test_every_path_of_the_entries_is_in_the_definition_of_its_kind():
+    for (group, kind), entry in tools.kinds().items():
+        known = {path: fact for (*of, path), fact in definitions.facts().items() if of == [group, kind]}
+        states = {**entry.succeeded, **entry.failed, **entry.running}
+        paths = [*entry.kept, *entry.started, *entry.ended, *states, *(need.path for need in entry.needs)]
+        for path in filter(None, (*paths, entry.schedule, entry.last_success)):
+            plain = ".".join(key for key, _ in knowledge.steps(path))
+            assert any(fnmatchcase(field, plain) for field in known), (kind, path)
+        for path, values in (*entry.succeeded.items(), *entry.failed.items(), *entry.running.items()):
+            if allowed := known.get(path, ("", ""))[1]:
+                for value in filter(None, values):
+                    assert any(fnmatchcase(word, value) for word in allowed.split(",")), (kind, value)
+
+
+def test_data_without_a_backup_is_listed_and_neither_red_nor_green(shop):
+    assert (row(shop).state, row(shop).applications, row(shop).size) == (
+        "no backup",
+        ("Deployment web",),
+        "5Gi",
+    )
+    assert problems(shop) == []
+    assert coverage.of(taken(shop), "backups").extent == "none"
+
+
+def velero_with_files(site, last):
+    objects.velero(site, defaultVolumesToFsBackup=True)
+    objects.velero_run(site, last)
+
+
+def k8up_with_a_run(site, last):
+    objects.k8up(site)
+    objects.k8up_run(site, last)
+
+
+TOOLS = {
+    "VolSync": (objects.volsync, "ReplicationSource shop/web"),
+    "Kopiur": (objects.kopiur, "SnapshotPolicy shop/web"),
+    "Velero": (velero_with_files, "Schedule velero/nightly"),
+    "K8up": (k8up_with_a_run, "Schedule shop/nightly"),
+    "Longhorn": (objects.longhorn, "Volume longhorn-system/pv-data"),
+}
+
+
+@pytest.mark.parametrize("tool", TOOLS)
+@pytest.mark.parametrize("hours", [1, 30])
+def test_one_start_may_be_lost(shop, tool, hours):
+    TOOLS[tool][0](shop, last=hours * HOUR)
+    (copy,) = row(shop).backups
+    assert (row(shop).state, copy.tool, copy.beside, problems(shop)) == ("backed up", tool, "", [])
+    assert taken(shop).age(copy.last_success) == pytest.approx(hours * HOUR, abs=400)
+    assert coverage.of(taken(shop), "backups").judged == 1
+
+
+@pytest.mark.parametrize("tool", TOOLS)
+def test_a_success_of_ten_days_ago_is_overdue(shop, tool):
+    build, subject = TOOLS[tool]
+    build(shop, last=10 * DAY)
+    assert problems(shop) == [f"{subject}: Overdue"]
+    assert row(shop).state == "failing"
+
+
+def test_a_failed_mover_of_volsync(shop):
+    objects.volsync(shop, status={"latestMoverStatus": {"result": "Failed", "logs": "wrong password"}})
+    assert problems(shop) == ["ReplicationSource shop/web: Failed"]
+
+
+def test_a_manual_trigger_is_no_schedule_and_no_trigger_is_one(shop):
+    source = objects.volsync(shop, last=10 * DAY, trigger={"schedule": objects.NIGHTLY, "manual": "once"})
+    assert (row(shop).state, problems(shop)) == ("only once", [])
+    del source["spec"]["trigger"]
+    assert row(shop).backups[0].schedule == "continuously"
+
+
+def test_the_cache_of_a_tool_is_no_data(shop):
+    owner = {"apiVersion": objects.VERSIONS["volsync"], "kind": "ReplicationSource", "name": "web"}
+    objects.volsync(shop)
+    objects.claim(shop, "volsync-src-web-cache", ownerReferences=[owner])
+    assert states(shop) == {"data": "backed up"}
+
+
+def test_a_secret_that_is_not_written_leads_to_its_maker(shop):
+    objects.volsync(shop, restic={"repository": "restic"})
+    failed = {
+        "type": "Ready",
+        "status": "False",
+        "reason": "SecretSyncedError",
+        "lastTransitionTime": ago(DAY),
+    }
+    shop.add("ExternalSecret", "restic", {"conditions": [failed]}, spec={})
+    assert problems(shop) == ["ExternalSecret shop/restic: SecretSyncedError"]
+
+
+def test_a_snapshot_keeps_a_name_but_no_address_in_its_place(shop):
+    objects.volsync(shop, restic={"repository": "rest:https://me:hunter2-hunter2@nas/shop"})
+    assert "hunter2" not in str(health.to_json(taken(shop)))
+    assert problems(shop) == []
+
+
+def test_a_snapshot_of_an_earlier_release_does_not_say_no_backup(shop):
+    objects.volsync(shop, "[redacted]", restic={"repository": "[redacted]"})
+    assert row(shop).state == "unknown"
+    assert problems(shop, promised_backups={"shop/*": DAY}) == []
+
+
+def test_a_kind_that_may_not_be_listed_does_not_say_no_backup(shop):
+    snapshot = taken(shop, former_backups={"PersistentVolumeClaim shop/data": "ReplicationSource shop/web"})
+    snapshot.unread["ReplicationSource"] = "forbidden"
+    assert ([row.state for row in table.rows(snapshot)], problems(snapshot)) == (["unknown"], [])
+
+
+def test_kopiur_selects_by_labels_and_needs_its_repository(shop):
+    objects.claim(shop, "chosen", labels={"backup": "yes"})
+    selector = {
+        "labelSelector": {"matchLabels": {"backup": "yes"}},
+        "namespaceSelector": {"matchNames": ["shop"]},
+    }
+    objects.kopiur(shop, sources=[{"pvcSelector": selector}], repository="other")
+    assert states(shop) == {"chosen": "failing", "data": "no backup"}
+    assert problems(shop) == ["SnapshotPolicy shop/web: BackupDestinationMissing"]
+
+
+def test_kopiur_with_a_suspended_schedule(shop):
+    objects.kopiur(shop, last=10 * DAY, suspend=True)
+    assert (row(shop).state, problems(shop)) == ("suspended", [])
+    assert problems(shop, promised_backups={"shop/data": DAY}) == [
+        "PersistentVolumeClaim shop/data: BackupPromiseBroken"
+    ]
+
+
+def test_a_failed_snapshot_of_kopiur(shop):
+    objects.kopiur(shop, last=DAY)
+    of_tool(shop, "kopiur", "Snapshot", "web-1", {"policyRef": {"name": "web"}}, {"phase": "Failed"}, HOUR)
+    assert problems(shop) == ["Snapshot shop/web-1: Failed"]
+
+
+@pytest.mark.parametrize(("node", "beside"), [("a", "the same node, a"), ("b", "")])
+def test_a_repository_on_the_node_of_its_source(site, node, beside):
+    objects.stored(site, node="a")
+    objects.claim(site, "repository", node=node)
+    objects.kopiur(site, backend={"filesystem": {"volume": {"pvc": {"name": "repository"}}}})
+    assert row(site).backups[0].beside == beside
+    assert row(site, "repository").state == "holds copies"
+
+
+def test_an_object_store_on_the_node_of_its_source(site):
+    objects.stored(site, node="a")
+    objects.claim(site, "buckets", node="a")
+    objects.application(site, "minio", "buckets")
+    site.service("minio")
+    objects.kopiur(site, backend={"s3": {"endpoint": "http://minio.shop.svc:80"}})
+    assert row(site).backups[0].beside == "the same node, a"
+
+
+FILES = {"defaultVolumesToFsBackup": True}
+
+
+@pytest.mark.parametrize(
+    ("template", "state"),
+    [
+        ({**FILES, "includedNamespaces": ["sho*"]}, "backed up"),
+        ({**FILES, "includedNamespaces": ["other"]}, "no backup"),
+        ({**FILES, "includedNamespaces": ["*"], "excludedNamespaces": ["shop"]}, "no backup"),
+        ({**FILES, "excludedResources": ["persistentvolumeclaims"]}, "no backup"),
+        ({**FILES, "includedResources": ["secrets"]}, "no backup"),
+        ({**FILES, "labelSelector": {"matchLabels": {"app": "web"}}}, "backed up"),
+        ({**FILES, "orLabelSelectors": [{"matchLabels": {"app": "wiki"}}]}, "no backup"),
+        ({"snapshotVolumes": False}, "no backup"),
+        ({}, "no backup"),
+        ({"resourcePolicy": {"kind": "configmap", "name": "policy"}}, "unknown"),
+    ],
+)
+def test_what_velero_selects(shop, template, state):
+    objects.velero(shop, **template)
+    objects.velero_run(shop, HOUR)
+    assert row(shop).state == state
+
+
+@pytest.mark.parametrize(
+    ("annotation", "server", "state"),
+    [
+        ("backup-volumes", {}, "backed up"),
+        ("backup-volumes-excludes", FILES, "no backup"),
+        ("other", FILES, "backed up"),
+    ],
+)
+def test_the_annotations_of_a_pod_and_the_default_of_velero_s_server(shop, annotation, server, state):
+    shop.item("Pod")["metadata"]["annotations"] = {f"backup.velero.io/{annotation}": "logs,data"}
+    objects.velero(shop)
+    objects.velero_run(shop, HOUR, spec=server)
+    assert row(shop).state == state
+
+
+def test_velero_completes_without_the_files_of_a_host_path(site):
+    objects.stored(site, node="a")
+    velero_with_files(site, HOUR)
+    assert row(site).state == "no backup"
+    assert row(site).notes == ("Velero's Schedule velero/nightly has its object, but not its files",)
+
+
+@pytest.mark.parametrize(("moves", "beside"), [(False, "the same storage"), (True, "")])
+def test_a_snapshot_of_velero_stays_unless_it_is_moved(shop, moves, beside):
+    objects.velero(shop, snapshotMoveData=moves)
+    objects.velero_run(shop, HOUR, backupItemOperationsCompleted=1)
+    assert row(shop).backups[0].beside == beside
+
+
+def test_an_upload_shows_what_a_policy_of_velero_has_chosen(shop):
+    objects.velero(shop, resourcePolicy={"kind": "configmap", "name": "policy"})
+    labels = {"velero.io/backup-name": objects.velero_run(shop, HOUR)}
+    spec = {"sourceNamespace": "shop", "sourcePVC": "data"}
+    of_tool(
+        shop, "mover", "DataUpload", "up", spec, {"phase": "Completed"}, namespace="velero", labels=labels
+    )
+    assert row(shop).state == "backed up"
+
+
+def test_a_claim_that_is_newer_than_the_last_run_is_not_in_it(site):
+    objects.stored(site, age=600)
+    velero_with_files(site, HOUR)
+    assert (row(site).state, problems(site, promised_backups={"*": DAY})) == ("not yet", [])
+
+
+def test_a_failed_run_of_velero_is_one_problem(shop):
+    velero_with_files(shop, 10 * DAY)
+    name = objects.velero_run(shop, HOUR, "PartiallyFailed")
+    assert problems(shop) == [f"Backup velero/{name}: PartiallyFailed"]
+
+
+def test_velero_without_its_location(shop):
+    objects.velero(shop, storageLocation="offsite")
+    assert problems(shop) == ["Schedule velero/nightly: BackupDestinationMissing"]
+
+
+def test_what_k8up_selects(shop):
+    objects.claim(shop, "cache", annotations={"k8up.io/backup": "false"})
+    objects.claim(shop, "wanted", annotations={"k8up.io/backup": "true"})
+    k8up_with_a_run(shop, HOUR)
+    assert states(shop) == {"cache": "no backup", "data": "backed up", "wanted": "backed up"}
+    shop.workload("k8up", app={"env": [{"name": "BACKUP_SKIP_WITHOUT_ANNOTATION", "value": "true"}]})
+    assert states(shop) == {"cache": "no backup", "data": "no backup", "wanted": "backed up"}
+
+
+def test_k8up_is_completed_after_a_failure_too(shop):
+    k8up_with_a_run(shop, DAY)
+    objects.k8up_run(shop, HOUR, "Failed")
+    assert [problem.partition(":")[0] for problem in problems(shop)] == ["Backup shop/nightly-backup-3600"]
+
+
+STORE = {"barmanObjectStore": {"s3Credentials": {"accessKeyId": {"name": "s3", "key": "id"}}}}
+PLUGIN = [{"name": "barman-cloud.cloudnative-pg.io", "parameters": {"barmanObjectName": "nas"}}]
+
+
+@pytest.mark.parametrize(("days", "expected"), [(1, []), (10, ["ScheduledBackup shop/nightly: Overdue"])])
+def test_a_database_is_judged_by_its_last_success_and_not_by_its_last_start(site, days, expected):
+    site.add("Secret", "s3", data={"id": "eA=="})
+    objects.postgres(site, status={"lastSuccessfulBackup": ago(days * DAY)}, backup=STORE)
+    assert problems(site) == expected
+    assert [(row.name, row.size, row.replicas) for row in table.rows(taken(site))] == [("db", "20Gi", 2)]
+
+
+def test_a_backup_by_a_plugin_is_known_by_its_runs_and_needs_its_store(site):
+    objects.postgres(site, "plugin", {"lastSuccessfulBackup": ago(90 * DAY)}, plugins=PLUGIN)
+    objects.postgres_run(site, HOUR)
+    assert problems(site) == ["Cluster shop/db: BackupDestinationMissing"]
+    of_tool(site, "barman", "ObjectStore", "nas", {"configuration": STORE["barmanObjectStore"]})
+    assert (row(site, "db").state, problems(site)) == ("backed up", [])
+    site.add("Secret", "other", data={})
+    assert problems(site) == ["ObjectStore shop/nas: BackupDestinationMissing"]
+
+
+def test_a_database_without_settings_for_its_schedule(site):
+    objects.postgres(site)
+    assert problems(site) == ["ScheduledBackup shop/nightly: BackupDestinationMissing"]
+
+
+def test_two_tools_have_a_backup_of_one_name(site):
+    objects.k8up_run(site, HOUR)
+    objects.postgres(site, "plugin", plugins=[{"name": "barman"}])
+    objects.postgres_run(site, HOUR)
+    site.item("Backup")["metadata"]["name"] = "nightly-backup-3600"
+    assert {copy.tool for copy in row(site, "db").backups} == {"K8up", "CloudNativePG"}
+
+
+@pytest.mark.parametrize(
+    ("settings", "state", "expected"),
+    [
+        ({"group": "other", "last": 0}, "no backup", []),
+        ({"group": "other"}, "only once", []),
+        ({"task": "filesystem-trim", "last": 0}, "no backup", []),
+        ({"state": "detached", "last": 10 * DAY}, "backed up", []),
+        ({"url": ""}, "failing", ["RecurringJob longhorn-system/nightly: BackupDestinationMissing"]),
+    ],
+)
+def test_the_jobs_of_longhorn(shop, settings, state, expected):
+    objects.longhorn(shop, **settings)
+    assert (row(shop).state, row(shop).replicas, problems(shop)) == (state, 3, expected)
+
+
+def test_a_snapshot_of_longhorn_is_on_its_own_disks(shop):
+    objects.longhorn(shop, task="snapshot", last=0)
+    status = {"readyToUse": True, "userCreated": True, "creationTime": ago(HOUR)}
+    of_tool(shop, "longhorn", "Snapshot", "one", {"volume": "pv-data"}, status, namespace="longhorn-system")
+    assert (row(shop).state, row(shop).backups[0].beside) == ("backed up", "the same storage")
+
+
+def test_of_volume_snapshots_the_newest_is_shown(shop):
+    for days in (30, 3):
+        spec, status = {"source": {"persistentVolumeClaimName": "data"}}, {"readyToUse": True}
+        of_tool(shop, "csi", "VolumeSnapshot", f"of-{days}", spec, status, days * DAY)
+    (copy,) = row(shop).backups
+    assert (row(shop).state, copy.object, copy.beside) == (
+        "only once",
+        "VolumeSnapshot shop/of-3",
+        "the same storage",
+    )
+
+
+def test_a_cron_job_that_reads_a_claim_and_writes_to_another(site):
+    objects.stored(site, node="a")
+    objects.claim(site, "second", node="a")
+    objects.cron_job(
+        site, "nightly", objects.mounting("data", readOnly=True), objects.mounting("second", "/to")
+    )
+    assert states(site) == {"data": "backed up", "second": "holds copies"}
+    assert (row(site).applications, row(site).backups[0].beside) == (("Deployment web",), "the same node, a")
+
+
+@pytest.mark.parametrize(
+    ("image", "state"), [("nextcloud:30", "no backup"), ("restic/restic:0.18", "backed up")]
+)
+def test_a_cron_job_that_shares_a_claim_is_a_backup_only_if_it_says_so(shop, image, state):
+    objects.cron_job(shop, "nightly", objects.mounting("data"), image=image)
+    assert row(shop).state == state
+
+
+def test_a_dump_backs_up_the_database_and_not_the_store_that_it_calls(site):
+    for name, folder in (("db", "/var/lib/postgresql/data"), ("minio", "/data")):
+        objects.claim(site, name)
+        objects.application(site, name, name, folder, f"{name}:1")
+        site.service(name)
+    hosts = [{"name": f"{name}_URL", "value": f"http://{name}.shop.svc:80"} for name in ("db", "minio")]
+    objects.cron_job(site, "db-backup", env=hosts, last=10 * DAY)
+    assert states(site) == {"db": "failing", "minio": "no backup"}
+    assert problems(site) == ["CronJob shop/db-backup: ScheduleMissed"]
+
+
+def test_an_earlier_revision_shows_that_a_claim_was_exchanged(site):
+    objects.claim(site, "former")
+    objects.claim(site)
+    objects.application(site, "wiki")
+    pod = {"spec": {"containers": [{"name": "app"}], "volumes": [objects.mounting("former")[0]]}}
+    objects.volsync(site, "former")
+    assert problems(site) == []
+    site.add(
+        "ReplicaSet", "wiki-1", None, site.owned("Deployment", "wiki"), spec={"template": pod, "replicas": 0}
+    )
+    assert problems(site) == ["ReplicationSource shop/web: BackupSourceReplaced"]
+
+
+def test_the_shortest_promise_counts_and_a_misspelt_one_is_a_problem(shop):
+    objects.volsync(shop, last=5 * HOUR)
+    assert problems(shop, promised_backups={"shop/*": DAY, "*/data": HOUR, "shopp/*": DAY}) == [
+        "PersistentVolumeClaim shop/data: BackupPromiseBroken",
+        "PersistentVolumeClaim shopp/*: BackupPromiseBroken",
+    ]

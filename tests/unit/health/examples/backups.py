@@ -1,0 +1,90 @@
+from clusterspec.health.rules import backups as rules
+from tests.unit.health.backups import objects
+from tests.unit.health.backups.objects import DAY, HOUR, taken
+from tests.unit.health.examples import failing, harmless
+
+
+def in_progress(site, hours):
+    objects.velero(site)
+    objects.velero_run(site, DAY + hours * HOUR)
+    objects.velero_run(site, hours * HOUR, "InProgress")
+
+
+@failing(rules.BACKUP_HANGS)
+def after_twenty_hours(site):
+    in_progress(site, 20)
+
+
+@harmless(rules.BACKUP_HANGS)
+def after_two_hours(site):
+    in_progress(site, 2)
+
+
+@failing(rules.BACKUP_SOURCE_MISSING)
+def source_renamed(site):
+    objects.stored(site)
+    objects.volsync(site, "former")
+
+
+@harmless(rules.BACKUP_SOURCE_MISSING)
+def paused_without_source(site):
+    objects.stored(site)
+    objects.volsync(site, "former", paused=True)
+
+
+@failing(rules.BACKUP_SOURCE_REPLACED)
+def moved_to_a_new_claim(site):
+    objects.claim(site)
+    objects.claim(site, "data-v2", age=DAY)
+    objects.application(site, claim_name="data-v2")
+    objects.volsync(site)
+
+
+@harmless(rules.BACKUP_SOURCE_REPLACED)
+def scaled_to_zero(site):
+    objects.claim(site)
+    objects.claim(site, "cache", age=DAY)
+    site.workload("web", replicas=0, volumes=[objects.mounting(name)[0] for name in ("data", "cache")])
+    objects.volsync(site)
+
+
+@failing(rules.BACKUP_DESTINATION_MISSING)
+def secret_deleted(site):
+    objects.stored(site)
+    objects.volsync(site, restic={"repository": "deleted"})
+
+
+@harmless(rules.BACKUP_DESTINATION_MISSING)
+def secrets_not_listed(site):
+    secret_deleted(site)
+    site.items.remove(site.item("Secret"))
+
+
+FORMER = {"PersistentVolumeClaim shop/data": "ReplicationSource shop/web"}
+
+
+@failing(rules.BACKUP_REMOVED)
+def source_pruned(site):
+    objects.stored(site)
+    return taken(site, former_backups=FORMER)
+
+
+@harmless(rules.BACKUP_REMOVED)
+def moved_to_another_tool(site):
+    objects.stored(site)
+    objects.k8up(site)
+    return taken(site, former_backups=FORMER)
+
+
+@failing(rules.BACKUP_PROMISE_BROKEN)
+def promised_and_absent(site):
+    objects.stored(site)
+    return taken(site, promised_backups={"shop/*": 26 * HOUR})
+
+
+@harmless(rules.BACKUP_PROMISE_BROKEN)
+def promised_elsewhere(site):
+    objects.stored(site)
+    objects.volsync(site)
+    objects.claim(site, "cache", namespace="scratch")
+    return taken(site, promised_backups={"shop/*": 26 * HOUR})
