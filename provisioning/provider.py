@@ -12,6 +12,7 @@ from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import Problem
 from clusterspec.provisioning.consent import Consent
 from clusterspec.provisioning.events import Listener, Silence
+from clusterspec.provisioning.lab import variants
 from clusterspec.provisioning.target import Target
 
 __all__ = ["Options", "Problem", "Provider", "Residue", "provider_for"]
@@ -88,7 +89,17 @@ _PROVIDERS: Mapping[str, str] = {
 
 
 def provider_for(inventory: Inventory, options: Options) -> Provider:
-    """Return the provider that the inventory names; nothing is checked yet."""
+    """Return the provider that the inventory names; nothing is checked yet.
+
+    Raises:
+        Problem: the inventory only says how another platform of the lab is built.
+
+    """
+    if other := variants.standalone(inventory.cluster.variants):
+        raise Problem(
+            f"the variant {other.name} has no inventory for a run: `clusterspec init` drafts one",
+            f"build it by `clusterspec lab up --variant={other.name}`, which prints the next commands",
+        )
     chosen = "terraform" if options.rebuild else inventory.cluster.provider
     module, _, name = _PROVIDERS[chosen].partition(":")
     provider: Provider = getattr(importlib.import_module(module), name)(inventory, options)

@@ -332,13 +332,14 @@ class LabProvider:
         self._recorded.write_text(json.dumps(asdict(lab.artifacts), default=str))
         (self.state / "identity").write_text(identity)
         (self.state / "variants").write_text(" ".join(self.variants))
-        attached = as_existing(
-            self.inventory,
-            kubeconfig=lab.kubeconfig,
-            identity=identity,
-            namespaces={name: network.namespace(self.name, name) for name in self.inventory.vantages},
-        )
-        self.attached_inventory.write_text(write(attached))
+        if not variants.standalone(self.variants):
+            attached = as_existing(
+                self.inventory,
+                kubeconfig=lab.kubeconfig,
+                identity=identity,
+                namespaces={name: network.namespace(self.name, name) for name in self.inventory.vantages},
+            )
+            self.attached_inventory.write_text(write(attached))
         self._remember(lab, time.monotonic() - begun)
         if not self.generation():
             (self.state / "generation").write_text(uuid.uuid4().hex)

@@ -5,4 +5,6 @@ spec:
   parentRefs: [{name: internal, namespace: edge, sectionName: https}]
   hostnames: [metrics.orchard.example.net]
   rules:
-    - backendRefs: [{name: prometheus-server, port: 9090}]
+    # This build of Prometheus has no user interface.
+    - matches: [{path: {type: PathPrefix, value: /api}}, {path: {type: Exact, value: /-/healthy}}]
+      backendRefs: [{name: prometheus-server, port: 9090}]
