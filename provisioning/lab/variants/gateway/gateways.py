@@ -5,6 +5,8 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING
 
+import yaml
+
 from clusterspec.probes.web.http import Response
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
@@ -12,7 +14,8 @@ from clusterspec.provisioning.lab.units import publishing
 from clusterspec.provisioning.lab.variants.gateway import layout
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable, Iterable, Mapping
+    from pathlib import Path
 
     from clusterspec.provisioning.lab.lab import Lab
 
@@ -32,9 +35,31 @@ def forward_ports(lab: Lab) -> None:
 
 def define(lab: Lab) -> None:
     """Apply the definitions."""
-    files = sorted((lab.artifacts.manifests / "gateway-api").glob("*.yaml"))
-    of_traefik = lab.render("traefik_definitions.yaml", kinds=_TRAEFIK_KINDS)
-    lab.apply("\n---\n".join((*(file.read_text() for file in files), of_traefik)))
+    lab.apply(definitions((lab.artifacts.manifests / "gateway-api").glob("*.yaml")))
+
+
+def definitions(of_gateway_api: Iterable[Path]) -> str:
+    """Return the manifests in these files, and a definition of each of Traefik's kinds: it needs all to start."""
+    texts = [file.read_text() for file in sorted(of_gateway_api)]
+    return "\n---\n".join((*texts, *map(_without_schema, _TRAEFIK_KINDS)))
+
+
+def _without_schema(kind: str) -> str:
+    plural = f"{kind.lower()}s"
+    schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
+    return yaml.safe_dump(
+        {
+            "apiVersion": "apiextensions.k8s.io/v1",
+            "kind": "CustomResourceDefinition",
+            "metadata": {"name": f"{plural}.traefik.io"},
+            "spec": {
+                "group": "traefik.io",
+                "scope": "Namespaced",
+                "names": {"kind": kind, "plural": plural},
+                "versions": [{"name": "v1alpha1", "served": True, "storage": True, "schema": schema}],
+            },
+        }
+    )
 
 
 def served(lab: Lab) -> bool:
