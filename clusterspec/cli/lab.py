@@ -92,13 +92,22 @@ def up(given: argparse.Namespace) -> Answer:
     """Build the lab, or converge the running one."""
     extras.require("lab")
     provider, begun = _provider(given), time.monotonic()
-    from clusterspec.provisioning.lab import watching
+    from clusterspec.provisioning.lab import variants, watching
     from clusterspec.resources import baseline
     from clusterspec.runner.options import find_own_tools
 
     provider.check()
     with watching.shown(provider) as details:
         target = provider.build()
+    if variants.standalone(provider.variants):
+        seconds, workstation = time.monotonic() - begun, provider.state / "workstation"
+        return Answer(
+            f"the lab {provider.name} is up after {seconds:.1f} s\n"
+            f"  draft its inventory:  {workstation} clusterspec init FOLDER\n"
+            f"  run the scenarios:    {workstation} clusterspec run --inventory=FOLDER/inventory.toml\n"
+            f"  details:              {details}",
+            {"lab": provider.name, "seconds": seconds, "workstation": workstation},
+        )
     find_own_tools()
     baseline.accept_first(target, provider.attached_inventory)
     seconds = time.monotonic() - begun

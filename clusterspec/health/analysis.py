@@ -31,6 +31,7 @@ from clusterspec.health import (
     values,
     workloads,
 )
+from clusterspec.health.backups import findings as backups
 from clusterspec.health.model import Defect, Ref
 from clusterspec.health.snapshot import Snapshot
 
@@ -54,7 +55,7 @@ _ANALYZERS = (
     ports,
     kubelets,
 )
-_OF_THE_REST = (errors, events, peers)
+_OF_THE_REST = (errors, events, peers, backups)
 """These are given the findings of the others, and add only what those leave unexplained."""
 _MOST_QUOTES = 6
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 
+from clusterspec.health.backups.findings import concerns_a_backup
 from clusterspec.health.checks import Check, subject_of
 from clusterspec.health.listing import pod_templates
 from clusterspec.health.model import Defect
@@ -92,6 +93,7 @@ _SHARED: Mapping[Check, Callable[[Snapshot, Defect], bool]] = {
     "memory": lambda _, defect: defect.rule is OOM_KILLED,
     "next-pods": _lacked_by_template(*_IN_TEMPLATES),
     "next-secrets": _lacked_by_template("Secret"),
+    "backups": concerns_a_backup,
     "renewal": lambda _, defect: defect.rule is NOT_RENEWED,
 }
 _ON_REQUEST: Mapping[Check, Callable[[Snapshot], Iterable[Defect]]] = {

@@ -13,6 +13,7 @@ from gherkin.parser import Parser
 from clusterspec import paths
 from clusterspec.health import coverage
 from clusterspec.health.acceptance import Acceptance
+from clusterspec.health.backups import table
 from clusterspec.health.checks import SUBJECTS, Check
 from clusterspec.health.judging import cause_of, judge
 from clusterspec.health.snapshot import Snapshot
@@ -44,12 +45,13 @@ def _decided(snapshot: Snapshot, check: Check, acceptances: Sequence[Acceptance]
     verdict = Verdict.FAIL if found.open else _WITHOUT_PROBLEMS[seen.extent]
     error = "\n".join(map(str, found.open)) or seen.why
     count = Observation(f"how many were judged, each a {subject.noun}", str(seen.judged), fact=seen.judged)
+    observations = (count, *table.overviews(snapshot, check))
     first, *further = (replace(step, verdict=verdict) for step in scenario.steps)
     return replace(
         scenario,
         verdict=verdict,
         reason=first_line(error),
-        steps=(replace(first, error=error, observed=first_line(error), observations=(count,)), *further),
+        steps=(replace(first, error=error, observed=first_line(error), observations=observations), *further),
         diagnosis=tuple(map(cause_of, found.open)),
         causes=tuple(dict.fromkeys(finding.reason for finding in found.open)),
         root=found.open[0].reason if found.open else "",
