@@ -14,8 +14,9 @@ if TYPE_CHECKING:
     from clusterspec.cli.owner import Owner
 
 _LIVE = ("kubeconfig", "context", "run_dir", "network", "secrets", "no_logs")
+_WEBSITES, _ALL = "websites", "all"
 _MORE = """\
-It changes nothing, reads no value of a Secret, and connects only to the API server.
+It changes nothing, reads no value of a Secret, and without --network connects only to the API server.
 It needs only the rights to get and list, and says what it may not see.
 A problem is red. A warning rests on a log or a heuristic alone, and is red only with --strict."""
 
@@ -63,9 +64,17 @@ def add(commands: parsing.Commands) -> None:
     add_forms(parser)
     parser.add_argument(
         "--network",
-        action="store_true",
-        help="run all read-only scenarios that apply: they also connect to nodes, name servers and websites, "
-        "and expect the conventions of this platform",
+        nargs="?",
+        const=_WEBSITES,
+        choices=(_WEBSITES, _ALL),
+        help="also ask the hosts that the cluster publishes, and read the firing alerts; "
+        f"{_ALL}: run every read-only scenario that applies, which also connect to nodes and name servers",
+    )
+    parser.add_argument(
+        "--ca-file",
+        type=parsing.path,
+        metavar="FILE",
+        help="with --network: a PEM file of authorities that websites may have, beside those of this machine",
     )
 
 
@@ -105,8 +114,10 @@ def _namespace(text: str) -> str:
 
 
 def _check(given: argparse.Namespace) -> Answer:
-    if given.network and given.namespace:
-        raise Failure("--network is about the whole cluster: leave out it or --namespace")
+    if given.network == _ALL and given.namespace:
+        raise Failure(f"--network={_ALL} is about the whole cluster: leave out it or --namespace")
+    if given.ca_file and given.network != _WEBSITES:
+        raise Failure(f"--ca-file is for the websites that --network asks, without ={_ALL}")
     if given.snapshot and (options := [name for name in _LIVE if getattr(given, name)]):
         raise Failure(f"--snapshot judges a file: leave out --{options[0].replace('_', '-')}")
     from clusterspec.cli import owner
@@ -118,7 +129,7 @@ def _check(given: argparse.Namespace) -> Answer:
         return rules.listed(stated.expectations)
     from clusterspec.cli import checked
 
-    if given.network:
+    if given.network == _ALL:
         from clusterspec.cli import live
 
         return live.with_network(given, stated)

@@ -23,6 +23,10 @@ from clusterspec.reports.model import CHECK, HEALTH, Run, Scenario
 
 _STATUS = {"green": Status.OK, "red": Status.RED, "unknown": Status.UNKNOWN}
 _LIMITS = ("Only objects, Events and logs were read: no website was requested, and no node was asked.",)
+_LIMITS_WITH_NETWORK = (
+    "The websites were asked from this machine, which stands in for the internet, and without an account.",
+    "Only GET was sent: an upload was announced, and none of its bytes followed. No node was asked.",
+)
 
 
 @contextlib.contextmanager
@@ -37,18 +41,23 @@ def without_garbage_collection() -> Generator[None]:
             gc.enable()
 
 
-def record(snapshot: Snapshot, accepted: Sequence[Acceptance], run: Run) -> Run:
-    """Return a run, of which only id, cluster and start are known, with the verdicts on a snapshot."""
+def record(
+    snapshot: Snapshot, accepted: Sequence[Acceptance], run: Run, asked: Sequence[Scenario] = ()
+) -> Run:
+    """Return a run, of which only id, cluster and start are known, with the verdicts on a snapshot.
+
+    asked: the scenarios that ``--network`` has decided.
+    """
     now = datetime.now(UTC)
     scenarios = tuple(
         replace(_with_slugs(scenario), started=run.started)
-        for scenario in verdicts.scenarios(snapshot, accepted, now.date())
+        for scenario in (*verdicts.scenarios(snapshot, accepted, now.date()), *asked)
     )
     return replace(
         run,
         kind=CHECK,
         # A check is compared with earlier ones of the same target.
-        target="-".join(filter(None, (CHECK, snapshot.namespace))),
+        target="-".join(filter(None, (CHECK, "network" if asked else "", snapshot.namespace))),
         provider="existing",
         selection=HEALTH,
         namespace=snapshot.namespace,
@@ -56,14 +65,19 @@ def record(snapshot: Snapshot, accepted: Sequence[Acceptance], run: Run) -> Run:
         scenarios=scenarios,
         acceptances=tuple(map(label, accepted)),
         notes=(*run.notes, *snapshot.expectations.notes),
-        limits=_LIMITS,
+        limits=_LIMITS_WITH_NETWORK if asked else _LIMITS,
         versions={**run.versions, "specification": paths.version()},
     )
 
 
 def with_applications(run: Run, snapshot: Snapshot) -> Run:
     """Return the run with what only its page needs."""
-    return replace(run, applications=overview.applications(snapshot, run.scenarios))
+    applications = overview.applications(snapshot, run.scenarios)
+    if any(scenario.id not in verdicts.written() for scenario in run.scenarios):
+        from clusterspec.websites.checking import with_answers
+
+        applications = tuple(with_answers(applications, run.scenarios))
+    return replace(run, applications=applications)
 
 
 def _with_slugs(scenario: Scenario) -> Scenario:

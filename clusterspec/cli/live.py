@@ -1,4 +1,4 @@
-"""``clusterspec check`` of a running cluster: from one snapshot, or with ``--network`` by the specification."""
+"""``clusterspec check`` of a running cluster: from one snapshot, or with ``--network=all`` by the specification."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from clusterspec.probes.vantage import LocalVantage
 from clusterspec.provisioning import kubeconfig
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import store
-from clusterspec.reports.model import Run
+from clusterspec.reports.model import Run, Scenario
 from clusterspec.reports.publish import PAGE
 from clusterspec.reports.recorder import Recorder
 
@@ -40,14 +40,15 @@ _WORKSTATION = "the operator's workstation"
 def answer(given: argparse.Namespace, owner: Owner) -> Answer:
     """Judge the objects of the cluster of the kubeconfig, and write the report."""
     began, started = time.monotonic(), text.timestamp(datetime.now(UTC))
-    with _redactor() as redactor:
+    with _redactor() as redactor, _authorities(getattr(given, "ca_file", None)) as roots:
         access = kubeconfig.find(given.kubeconfig, given.context)
         api = Api(access.path, LocalVantage(_WORKSTATION))
         with _progress(f"checking {access.cluster_name}"):
             namespace, notes = visible(api, access.path, given.namespace or "")
             version = (api.get("the version", "/version", optional=True) or {}).get("gitVersion")
             taken = health.take(api, namespace, secrets=given.secrets or "names", logs=not given.no_logs)
-    snapshot = taken.expecting(owner.expectations)
+            snapshot = taken.expecting(owner.expectations)
+            asked = _on_the_network(api, snapshot, roots, owner) if given.network else ()
     run = Run(
         store.new_run_id(),
         access.cluster_name,
@@ -60,11 +61,36 @@ def answer(given: argparse.Namespace, owner: Owner) -> Answer:
         versions={"kubernetes": str(version)} if version else {},
         notes=tuple(map(text.sentence, notes)),
     )
-    run = checked.with_applications(checked.record(snapshot, owner.accepted, run), snapshot)
+    run = checked.with_applications(checked.record(snapshot, owner.accepted, run, asked), snapshot)
     recorder = Recorder((given.run_dir or paths.runs(Path.cwd())).absolute(), redactor)
     judged, saved = recorder.whole_run(replace(run, seconds=time.monotonic() - began))
     more = {"namespace": namespace or None, "remarks": notes, "unavailable": _unavailable(given, snapshot)}
     return checked.answer(given, recorder.run, judged, more, recorder.folder / PAGE if saved else None)
+
+
+def _on_the_network(
+    api: Api, snapshot: health.Snapshot, roots: Path | None, owner: Owner
+) -> tuple[Scenario, ...]:
+    from clusterspec.websites import asking, checking
+
+    survey = asking.Survey(snapshot, asking.Visitor.of(api, roots))
+    return (*checking.of_websites(survey, owner.accepted), checking.of_alerts(api, snapshot, owner.accepted))
+
+
+@contextlib.contextmanager
+def _authorities(named: Path | None) -> Generator[Path | None]:
+    """Yield a file with the authorities of --ca-file and those of this machine; None without the option."""
+    if named is None:
+        yield None
+        return
+    from clusterspec.probes.pki import bundles
+
+    with contextlib.ExitStack() as held:
+        try:
+            roots = held.enter_context(bundles.beside_the_system(named))
+        except (OSError, ValueError) as error:
+            raise Failure(f"--ca-file {named}: {getattr(error, 'strerror', None) or error}") from None
+        yield roots
 
 
 def _unavailable(given: argparse.Namespace, snapshot: health.Snapshot) -> list[dict[str, object]]:

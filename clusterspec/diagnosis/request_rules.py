@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from clusterspec.diagnosis import website_rules
 from clusterspec.health.rule import Rule
 
 NAME_NOT_RESOLVED = Rule(
@@ -112,5 +113,12 @@ OF_HOPS = (
 """The ways in which a request ends before it reaches the ingress controller."""
 BY_REASON = {
     rule.reason: rule
-    for rule in (*OF_HOPS, HOST_OUTSIDE_ZONE, TARGET_PORT_CLOSED, ERROR_ANSWER, LOGIN_REFUSED)
+    for rule in (
+        *OF_HOPS,
+        HOST_OUTSIDE_ZONE,
+        TARGET_PORT_CLOSED,
+        ERROR_ANSWER,
+        LOGIN_REFUSED,
+        *website_rules.ALL,
+    )
 }

@@ -26,7 +26,7 @@ from clusterspec.health.services import Service
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
-__all__ = ["Edge", "Request", "backends", "edges", "entrances", "hosts", "routes"]
+__all__ = ["Edge", "Request", "backends", "edges", "endpoints", "entrances", "hosts", "routes"]
 _HOSTNAME_ANNOTATION = "external-dns.alpha.kubernetes.io/hostname"
 
 
@@ -212,12 +212,13 @@ def backends(snapshot: Snapshot, host: str) -> tuple[tuple[Ref, str, int], ...]:
             for route in routes(snapshot, request.host)
             for edge in _of_route(snapshot, route, request)
             if edge.port and edge.firm
-            for endpoint in _endpoints(Service(snapshot, edge.target), edge.port)
+            for endpoint in endpoints(Service(snapshot, edge.target), edge.port)
         )
     )
 
 
-def _endpoints(service: Service, service_port: int | str) -> Iterator[tuple[Ref, str, int]]:
+def endpoints(service: Service, service_port: int | str) -> Iterator[tuple[Ref, str, int]]:
+    """Yield each ready pod of a Service, with its address and the port behind one of the Service's."""
     targets = [
         port.get("targetPort") or port["port"]
         for port in parts(service.spec, "ports")

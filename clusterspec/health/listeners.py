@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from clusterspec.health.model import Ref
 from clusterspec.health.reading import containers, labels, selects
@@ -38,6 +38,7 @@ class Listener:
         addresses: of its load balancer, or their host names.
         internal: its name, that of its class or an annotation says that it is for the private network.
         public: likewise, for the internet.
+        certificate: the first Secret that a Gateway's listener or an IngressRoute names.
 
     """
 
@@ -48,6 +49,7 @@ class Listener:
     addresses: tuple[str, ...] = ()
     internal: bool = False
     public: bool = False
+    certificate: Ref | None = None
 
     def __str__(self) -> str:
         gateway = str(self.gateway or "the ingress controller")
@@ -81,7 +83,9 @@ def of_ingress_route(snapshot: Snapshot, route: Ref) -> Listener:
         if labels(service).get("app.kubernetes.io/name") == "traefik" and published(service)
     }
     addresses = found.pop() if len(found) == 1 else ()
-    return _of_controller(snapshot, item, addresses, tls=table(item, "spec").get("tls") is not None)
+    listener = _of_controller(snapshot, item, addresses, tls=table(item, "spec").get("tls") is not None)
+    secret = table(item, "spec", "tls").get("secretName")
+    return replace(listener, certificate=Ref("Secret", route.namespace, str(secret)) if secret else None)
 
 
 def _of_controller(snapshot: Snapshot, item: JsonObject, addresses: Iterable[str], *, tls: bool) -> Listener:
@@ -182,6 +186,10 @@ def _listener(snapshot: Snapshot, parent: Ref, declared: JsonObject) -> Listener
     addresses = published(item) or [str(entry.get("value")) for entry in tables(spec.get("addresses"))]
     annotations = {**table(item, "metadata", "annotations"), **table(spec, "infrastructure", "annotations")}
     internal = _is_internal(names, annotations)
+    secrets = (
+        Ref("Secret", str(reference.get("namespace") or parent.namespace), str(reference.get("name")))
+        for reference in tables(table(declared, "tls").get("certificateRefs"))
+    )
     return Listener(
         gateway,
         name,
@@ -190,6 +198,7 @@ def _listener(snapshot: Snapshot, parent: Ref, declared: JsonObject) -> Listener
         addresses=tuple(addresses),
         internal=internal,
         public=not internal and any(map(_PUBLIC_NAME.search, names)),
+        certificate=next(secrets, None),
     )
 
 

@@ -39,12 +39,12 @@ class Guard:
     """A demand of the proxy.
 
     object: the policy, the Middleware, or the route that has the annotation or filter. setting: its field.
-    demands: a login or another credential, or a client address from a list.
+    demands: a login or a token, a client address from a list, or a client certificate.
     """
 
     object: Ref
     setting: str
-    demands: Literal["login", "address"] = "login"
+    demands: Literal["login", "address", "certificate"] = "login"
 
     def __str__(self) -> str:
         return f"{self.setting} of {self.object}"
@@ -58,6 +58,8 @@ def of_annotations(ingress: Ref, annotations: JsonObject) -> Iterator[Guard]:
             yield Guard(ingress, name)
         elif name in _ADDRESS_ANNOTATIONS:
             yield Guard(ingress, name, "address")
+        elif name == "auth-tls-secret":
+            yield Guard(ingress, name, "certificate")
 
 
 def middlewares_of_ingress(snapshot: Snapshot, ingress: Ref) -> Middlewares:
@@ -123,19 +125,14 @@ def of_filters(route: Ref, filters: Iterable[JsonObject]) -> Iterator[Guard]:
             )
 
 
-def of_policies(snapshot: Snapshot, route: Ref, rule: str, listeners: Sequence[Listener]) -> Iterator[Guard]:
-    """Yield the guards of the policies for a rule of a route, if each of its listeners has any.
+def of_policies(snapshot: Snapshot, route: Ref, rule: str, listener: Listener | None) -> Iterator[Guard]:
+    """Yield the guards of the policies for a rule of a route at one listener.
 
     The most specific policy replaces the others, unless it merges with them: rule, route, listener, Gateway.
     """
-    for kind in _LOGIN_POLICIES:
-        if not snapshot.of(kind):
-            continue
-        own = [(route, rule), (route, "")]
-        above = [[(listener.gateway, listener.name), (listener.gateway, "")] for listener in listeners]
-        found = [list(_most_specific(snapshot, kind, [*own, *targets])) for targets in above or [[]]]
-        if all(found):
-            yield from dict.fromkeys(guard for guards in found for guard in guards)
+    above = [(listener.gateway, listener.name), (listener.gateway, "")] if listener else []
+    for kind in filter(snapshot.of, _LOGIN_POLICIES):
+        yield from _most_specific(snapshot, kind, [(route, rule), (route, ""), *above])
 
 
 def _most_specific(
@@ -166,12 +163,6 @@ def _is_attached(snapshot: Snapshot, policy: Ref, target: Ref, section: str) -> 
         selectable and selector.get("kind") == target.kind and selects(selector, labels(snapshot.get(target)))
         for selector in tables(spec.get("targetSelectors"))
     )
-
-
-def demands_login(policy: Ref, item: JsonObject) -> bool:
-    """Whether an object is a policy that asks for a login."""
-    guards = _of_policy(policy, table(item, "spec")) if policy.kind in _LOGIN_POLICIES else ()
-    return any(guard.demands == "login" for guard in guards)
 
 
 def _of_policy(policy: Ref, spec: JsonObject) -> Iterator[Guard]:

@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from typing import Literal
 
@@ -29,6 +29,7 @@ _NGINX = "nginx.ingress.kubernetes.io/"
 _HOST_NAME = re.compile(r"(?:\*\.)?[a-z0-9_-]+(?:\.[a-z0-9_-]+)+")
 _SPECIAL_IN_PATTERN = re.compile(r"[(*?+$|\[{\\]|\.[*+]")
 _MATCHES: Mapping[str, Match] = {"Exact": "exact", "RegularExpression": "pattern"}
+_PROTOCOLS: Mapping[str, Protocol] = {"TLSRoute": "tls", "GRPCRoute": "grpc"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,6 +52,7 @@ class Path:
         backends: empty if the proxy itself answers, or the backend is no Service.
         listeners: those that accept the route for this host; empty if none does.
         guards: what the proxy demands before it passes a request on.
+        middlewares: Traefik's, also those within a chain.
         conditional: it also asks for a header, a method, a query or a client address.
         redirects: the proxy answers with a redirect.
         rewrites: the backend may get another path than the one requested.
@@ -64,6 +66,7 @@ class Path:
     backends: tuple[Backend, ...] = ()
     listeners: tuple[Listener, ...] = ()
     guards: tuple[Guard, ...] = ()
+    middlewares: tuple[Ref, ...] = ()
     conditional: bool = False
     redirects: bool = False
     rewrites: bool = False
@@ -225,6 +228,7 @@ def _of_ingress(snapshot: Snapshot, ingress: Ref) -> Iterator[tuple[str, Path]]:
                 backends=(backend,) if service and port != "use-annotation" else (),
                 listeners=(listeners.of_ingress(snapshot, ingress, host),),
                 guards=guards,
+                middlewares=tuple(middlewares),
                 conditional=annotations.get(f"{_NGINX}canary") == "true",
                 redirects=any(f"{_NGINX}{how}-redirect" in annotations for how in ("permanent", "temporal")),
                 rewrites=rewrites or protection.change_paths(middlewares),
@@ -233,35 +237,36 @@ def _of_ingress(snapshot: Snapshot, ingress: Ref) -> Iterator[tuple[str, Path]]:
 
 
 def _of_gateway_api(snapshot: Snapshot, route: Ref) -> Iterator[tuple[str, Path]]:
-    spec = table(snapshot.get(route), "spec")
-    protocol: Protocol = (
-        "tls" if route.kind == "TLSRoute" else "grpc" if route.kind == "GRPCRoute" else "http"
-    )
     for host, accepting in listeners.of_route(snapshot, route).items():
-        for rule in tables(spec.get("rules")) or [{}]:
-            references = [entry for entry in tables(rule.get("backendRefs")) if entry.get("weight") != 0]
-            filters = [entry for holder in (rule, *references) for entry in tables(holder.get("filters"))]
-            types = {entry.get("type") for entry in filters}
-            middlewares = protection.middlewares_of_filters(snapshot, route, filters)
-            guards = (
-                *protection.of_filters(route, filters),
-                *protection.of_middlewares(middlewares),
-                *protection.of_policies(snapshot, route, str(rule.get("name") or ""), accepting),
-            )
-            for match in tables(rule.get("matches")) or [{}]:
-                path = Path(
-                    route,
-                    str(table(match, "path").get("value") or "/"),
-                    _MATCHES.get(str(table(match, "path").get("type")), "prefix"),
-                    protocol,
-                    backends=_backends(route, references),
-                    listeners=accepting,
-                    guards=guards,
-                    conditional=any(match.get(key) for key in ("headers", "queryParams", "method")),
-                    redirects="RequestRedirect" in types,
-                    rewrites="URLRewrite" in types or protection.change_paths(middlewares),
-                )
-                yield host, path
+        for rule in tables(table(snapshot.get(route), "spec").get("rules")) or [{}]:
+            # A policy may be attached to only one of the listeners.
+            by_guards = defaultdict[tuple[Guard, ...], list[Listener]](list)
+            for listener in accepting or [None]:
+                guards = protection.of_policies(snapshot, route, str(rule.get("name") or ""), listener)
+                by_guards[tuple(guards)] += filter(None, [listener])
+            for path in _of_rule(snapshot, route, rule):
+                for guards, alike in by_guards.items():
+                    yield host, replace(path, listeners=tuple(alike), guards=(*path.guards, *guards))
+
+
+def _of_rule(snapshot: Snapshot, route: Ref, rule: JsonObject) -> Iterator[Path]:
+    references = [entry for entry in tables(rule.get("backendRefs")) if entry.get("weight") != 0]
+    filters = [entry for holder in (rule, *references) for entry in tables(holder.get("filters"))]
+    types = {entry.get("type") for entry in filters}
+    middlewares = protection.middlewares_of_filters(snapshot, route, filters)
+    for match in tables(rule.get("matches")) or [{}]:
+        yield Path(
+            route,
+            str(table(match, "path").get("value") or "/"),
+            _MATCHES.get(str(table(match, "path").get("type")), "prefix"),
+            _PROTOCOLS.get(route.kind, "http"),
+            backends=_backends(route, references),
+            guards=(*protection.of_filters(route, filters), *protection.of_middlewares(middlewares)),
+            middlewares=tuple(middlewares),
+            conditional=any(match.get(key) for key in ("headers", "queryParams", "method")),
+            redirects="RequestRedirect" in types,
+            rewrites="URLRewrite" in types or protection.change_paths(middlewares),
+        )
 
 
 def _of_traefik(snapshot: Snapshot, route: Ref) -> Iterator[tuple[str, Path]]:
@@ -276,6 +281,7 @@ def _of_traefik(snapshot: Snapshot, route: Ref) -> Iterator[tuple[str, Path]]:
                 backends=_backends(route, tables(rule.get("services"))),
                 listeners=(listener,),
                 guards=tuple(protection.of_middlewares(middlewares)),
+                middlewares=tuple(middlewares),
                 conditional=match.conditional,
                 redirects=any("redirectRegex" in spec for spec in middlewares.values()),
                 rewrites=protection.change_paths(middlewares),

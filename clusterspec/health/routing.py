@@ -2,18 +2,16 @@
 
 from __future__ import annotations
 
-import re
 from collections import defaultdict
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 
+from clusterspec.health import traefik_rules
 from clusterspec.health.model import Ref
 from clusterspec.health.reading import labels
 from clusterspec.health.references import ROUTES, published
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject, part, parts, table, tables
 
-# Host(`wiki.example.org`) && PathPrefix(`/api`)
-_HOST_IN_TRAEFIK_RULE = re.compile(r"`([^`/]+)`")
 _WEB_PORTS = {80, 443}
 _CHART_LABELS = ("app.kubernetes.io/name", "app.kubernetes.io/instance")
 
@@ -25,7 +23,7 @@ def hosts(item: JsonObject) -> list[str]:
     return [
         *(rule["host"] for rule in tables(spec.get("rules")) if rule.get("host")),
         *(spec.get("hostnames") or ()),
-        *(host for match in matches for host in _HOST_IN_TRAEFIK_RULE.findall(match)),
+        *(way.host for match in matches for way in traefik_rules.alternatives(match)),
     ]
 
 
@@ -38,9 +36,18 @@ def routes(snapshot: Snapshot, host: str) -> list[Ref]:
 def _routes_by_host(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
     by_host = defaultdict[str, list[Ref]](list)
     for route, item in (entry for kind in ROUTES for entry in snapshot.of(kind).items()):
-        for host in dict.fromkeys(hosts(item)):
+        for host in dict.fromkeys(hosts(item) or _of_listeners(snapshot, route, item)):
             by_host[host].append(route)
     return by_host
+
+
+def _of_listeners(snapshot: Snapshot, route: Ref, item: JsonObject) -> Iterator[str]:
+    """A route of Gateway API without host names has those of its listeners."""
+    for parent in tables(table(item, "spec").get("parentRefs")):
+        gateway = Ref("Gateway", str(parent.get("namespace") or route.namespace), str(parent.get("name")))
+        for listener in tables(table(snapshot.get(gateway), "spec").get("listeners")):
+            if listener.get("hostname") and parent.get("sectionName") in (None, listener.get("name")):
+                yield str(listener["hostname"])
 
 
 def entrances(snapshot: Snapshot, route: Ref) -> list[Ref]:

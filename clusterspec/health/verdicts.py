@@ -12,11 +12,12 @@ from gherkin.parser import Parser
 
 from clusterspec import paths
 from clusterspec.health import coverage
-from clusterspec.health.acceptance import Acceptance
+from clusterspec.health.acceptance import Acceptance, Sorted
 from clusterspec.health.backups import table
 from clusterspec.health.checks import SUBJECTS, Check
 from clusterspec.health.judging import cause_of, judge
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.findings import Finding
 from clusterspec.reports.model import Observation, Scenario, Step, Verdict
 from clusterspec.text import first_line
 
@@ -47,18 +48,21 @@ def _decided(snapshot: Snapshot, check: Check, acceptances: Sequence[Acceptance]
     count = Observation(f"how many were judged, each a {subject.noun}", str(seen.judged), fact=seen.judged)
     observations = (count, *table.overviews(snapshot, check))
     first, *further = (replace(step, verdict=verdict) for step in scenario.steps)
+    steps = (replace(first, error=error, observed=first_line(error), observations=observations), *further)
+    decided = replace(scenario, verdict=verdict, reason=first_line(error), steps=steps, not_judged=seen.gaps)
+    return with_findings(decided, found)
+
+
+def with_findings(scenario: Scenario, found: Sorted[Finding]) -> Scenario:
+    """Return the record of a scenario with its problems, its warnings, and what is accepted."""
     return replace(
         scenario,
-        verdict=verdict,
-        reason=first_line(error),
-        steps=(replace(first, error=error, observed=first_line(error), observations=observations), *further),
         diagnosis=tuple(map(cause_of, found.open)),
         causes=tuple(dict.fromkeys(finding.reason for finding in found.open)),
         root=found.open[0].reason if found.open else "",
         warnings=tuple(map(cause_of, found.warnings)),
         accepted=tuple(cause_of(finding, why) for finding, why in found.accepted),
         matched=tuple(sorted(found.matched)),
-        not_judged=seen.gaps,
     )
 
 
@@ -67,23 +71,26 @@ def written() -> Mapping[str, Scenario]:
     """Return the scenarios with the tag as their feature files have them, by id."""
     found: dict[str, Scenario] = {}
     for file in sorted(paths.FEATURES.glob("*/*.feature")):
-        content = file.read_text(encoding="utf-8")
-        if f"@{_TAG}" in content:
-            feature: Any = Parser().parse(content).get("feature")
-            place = file.relative_to(paths.ROOT).as_posix()
-            of_feature = Scenario(
-                "",
-                feature["name"],
-                "",
-                chapter=file.parent.name,
-                feature_file=place,
-                feature_description=_dedented(feature["description"]),
-                tags=_tags(feature),
-            )
-            found |= {
-                scenario.id: scenario for scenario in _within(feature, of_feature) if _TAG in scenario.tags
-            }
+        if f"@{_TAG}" in file.read_text(encoding="utf-8"):
+            every = of_feature(file.relative_to(paths.FEATURES).as_posix()).values()
+            found |= {scenario.id: scenario for scenario in every if _TAG in scenario.tags}
     return found
+
+
+def of_feature(name: str) -> Mapping[str, Scenario]:
+    """Return the scenarios of a feature file, such as "platform/health.feature", by id."""
+    file = paths.FEATURES / name
+    feature: Any = Parser().parse(file.read_text(encoding="utf-8")).get("feature")
+    inherited = Scenario(
+        "",
+        feature["name"],
+        "",
+        chapter=file.parent.name,
+        feature_file=file.relative_to(paths.ROOT).as_posix(),
+        feature_description=_dedented(feature["description"]),
+        tags=_tags(feature),
+    )
+    return {scenario.id: scenario for scenario in _within(feature, inherited)}
 
 
 def _within(parent: Any, inherited: Scenario) -> Iterator[Scenario]:

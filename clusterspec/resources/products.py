@@ -18,7 +18,7 @@ from clusterspec.probes.nameservers import powerdns
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.secret_stores.vault_reader import Reader, reading
 from clusterspec.probes.settings import platform, providers
-from clusterspec.probes.settings.holdings import HOLDINGS, held
+from clusterspec.probes.settings.holdings import HOLDINGS
 from clusterspec.probes.settings.recorded import Settings, of_the_platform
 from clusterspec.probes.vantage import Vantage
 from clusterspec.provisioning import credential_files, vantages
@@ -29,6 +29,7 @@ from clusterspec.provisioning.secret import Secret
 from clusterspec.provisioning.target import Target
 from clusterspec.resources import people, vault
 from clusterspec.resources.accounts import UNEXPECTED, Accounts
+from clusterspec.websites.holdings import held
 
 VAULT, IDENTITY, APPLICATION, ZONE, RBAC = SOURCES = (
     "Vault",

@@ -17,10 +17,10 @@ from urllib.parse import urlsplit
 from clusterspec.diagnosis import facts
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.analysis import by_object
+from clusterspec.health.published import ROUTE_KINDS, paths_of
 from clusterspec.probes.browser.outcomes import Refused
 from clusterspec.probes.describe import describe
 from clusterspec.probes.findings import Finding
-from clusterspec.probes.jsonobjects import part, parts
 from clusterspec.probes.oidc.relying_party import Refusal
 from clusterspec.probes.oidc.signin import Denied
 from clusterspec.reports.model import Observation, Scenario, Step
@@ -154,10 +154,9 @@ def names_the_platform(failure: Failure) -> bool:
 
 
 def _routed_hosts(snapshot: Snapshot) -> Iterator[str]:
-    for kind in ("Ingress", "HTTPRoute"):
-        for route in snapshot.of(kind).values():
-            spec = part(route, "spec")
-            yield from spec.get("hostnames") or (rule.get("host", "") for rule in parts(spec, "rules"))
+    return (
+        host for kind in ROUTE_KINDS for route in snapshot.of(kind) for host, _ in paths_of(snapshot, route)
+    )
 
 
 def objects(failure: Failure, snapshot: Snapshot) -> list[Ref]:

@@ -10,7 +10,7 @@ from urllib.parse import urlsplit
 from clusterspec import health
 from clusterspec.diagnosis import request_rules
 from clusterspec.diagnosis.candidate import WORKLOADS, Candidate
-from clusterspec.diagnosis.request_rules import LOGIN_REFUSED
+from clusterspec.diagnosis.request_rules import ERROR_ANSWER, LOGIN_REFUSED
 from clusterspec.health import Defect, Ref, Snapshot
 from clusterspec.health.acceptance import Acceptance
 from clusterspec.health.rules.conditions import NOT_RECONCILED
@@ -20,7 +20,7 @@ from clusterspec.tracing import objects, starts, websites
 from clusterspec.tracing.starts import Failure
 from clusterspec.tracing.websites import Network
 
-__all__ = ["SHALLOW", "WORKLOADS", "Network", "apart", "causes", "for_good", "located"]
+__all__ = ["SHALLOW", "WORKLOADS", "Network", "apart", "causes", "for_good", "located", "with_ways"]
 
 SHALLOW = frozenset(reason for reason, rule in request_rules.BY_REASON.items() if rule.shallow)
 """The reasons that say where a request ends, but not why."""
@@ -62,6 +62,35 @@ def located(handed: Iterable[Cause], snapshot: Snapshot) -> tuple[Cause, ...]:
         return replace(finding, path=root.path, change=root.change, evidence=evidence).written()
 
     return tuple(locate(Candidate.read(cause)) for cause in handed)
+
+
+def with_ways(
+    found: Sequence[Cause],
+    asked: Sequence[Cause],
+    failure: Failure,
+    snapshot: Snapshot | None,
+    network: Network | None,
+) -> tuple[Cause, ...]:
+    """Return the findings about published hosts with their paths. asked: the same, as the visitor has traced them.
+
+    A visitor sees only where its request ends. With an inventory, more of the way is known: the VPS, the tunnel, the
+    name servers, and the pods from their nodes.
+    """
+    ways = {(cause.object, cause.reason): cause for cause in asked}
+    failure = replace(failure, step=replace(failure.step, observed="", error="", fact=None))
+    traced: list[Candidate] = []
+    for cause in found:
+        way = ways.get((cause.object, cause.reason))
+        own = Candidate.read(replace(cause, path=way.path, change=way.change) if way else cause)
+        hosts = own.affects if way and own.shallow else ()
+        deeper = [
+            other
+            for host in hosts
+            for other in (websites.causes(f"https://{host}/", failure, snapshot, network) if network else ())
+            if other.affects and not other.suspect and (other.conclusive or other.rule is not ERROR_ANSWER)
+        ]
+        traced += deeper or [own]
+    return tuple(cause.written() for cause in _distinct(traced))
 
 
 def apart(

@@ -19,10 +19,11 @@ from clusterspec.diagnosis.request_rules import (
 )
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.graph import routes
+from clusterspec.health.published import host_named, published_hosts
 from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, Refused
-from clusterspec.tracing import answers, objects
+from clusterspec.tracing import answers, gateways, objects
 from clusterspec.tracing.hops import AFFECTED, BROKEN, Trace
 from clusterspec.tracing.starts import Failure
 
@@ -106,6 +107,8 @@ def _in_the_cluster(request: _Request, snapshot: Snapshot) -> tuple[list[Candida
     walked = health.trace(snapshot, request.url, trace.symptom)
     path = objects.path_of(snapshot, walked, request.hops)
     found = [objects.candidate(snapshot, cause, request.hops) for cause in objects.flattened(walked)]
+    if request.down and _only_suspects(found) and (unaccepted := _unaccepted(request, snapshot)):
+        return unaccepted, path
     if broken_hop and trace.symptom != "dns":
         # The request has not got as far as the application.
         found = [cause for cause in found if not _is_behind_controller(cause, snapshot)]
@@ -119,6 +122,14 @@ def _in_the_cluster(request: _Request, snapshot: Snapshot) -> tuple[list[Candida
         if _only_suspects(found):
             found = _by_asking_a_pod(request, snapshot, found, walked.path)
     return found, path
+
+
+def _unaccepted(request: _Request, snapshot: Snapshot) -> list[Candidate]:
+    """Return the route that would get the request, if no listener accepts it."""
+    host = host_named(published_hosts(snapshot), request.host)
+    rule = host.path_for(urlsplit(request.url).path or "/") if host else None
+    finding = gateways.unaccepted(snapshot, host, rule.route) if host and rule else None
+    return [objects.candidate(snapshot, health.explain(snapshot, finding), request.hops)] if finding else []
 
 
 def _only_suspects(found: list[Candidate]) -> bool:

@@ -4,12 +4,12 @@ Feature: One ingress controller serves every website
   Not covered: Ingress annotations, rate limits.
 
   @id:ingress-replicas-spread
-  @needs:services.ingress @needs:worker-per-ingress-replica
+  @needs:conventions @needs:services.ingress @needs:worker-per-ingress-replica
   Scenario: Ingress pods run on different nodes
     Then the ingress controller has all planned pods, each on another node
 
   @id:ingress-class-default
-  @needs:ingress @needs:product=ingress
+  @needs:conventions @needs:ingress @needs:product=ingress
   Scenario: IngressClasses are as planned
     Then only the planned IngressClass is a default
     And every Ingress has an existing IngressClass
@@ -26,7 +26,7 @@ Feature: One ingress controller serves every website
       | the VPS                    |
 
   @id:ingress-unknown-host
-  @needs:cluster.domain @needs:product=ingress @needs:vips.ingress
+  @needs:conventions @needs:cluster.domain @needs:product=ingress @needs:vips.ingress
   Scenario: An unknown host is answered 404
     Given the websites of the cluster
     When a client requests an unknown host
@@ -34,13 +34,13 @@ Feature: One ingress controller serves every website
     But every website's host receives its own certificate
 
   @id:ingress-for-every-website
-  @needs:product=ingress
+  @needs:conventions @needs:product=ingress
   Scenario: Every website has an Ingress with TLS
     Given the websites of the cluster
     Then every website has an Ingress with TLS
 
   @id:ingress-http-redirect
-  @needs:product=ingress @needs:vips.ingress
+  @needs:conventions @needs:product=ingress @needs:vips.ingress
   Scenario: HTTP is redirected
     Given the websites of the cluster
     Then the ingress VIP redirects every website from HTTP to HTTPS
@@ -51,6 +51,6 @@ Feature: One ingress controller serves every website
     Then every host and path belongs to one Ingress
 
   @id:ingress-without-address-filter
-  @needs:product=ingress
+  @needs:conventions @needs:product=ingress
   Scenario: No Ingress filters clients by address
     Then no Ingress has a list of client addresses, which the VPS replaces by its own

@@ -1,7 +1,7 @@
 @conformance
 Feature: Nothing is lost
   When this fails, a website, its login, an address, a nightly job or a volume is gone, by hand or by a commit, and all that is left looks healthy.
-  Not covered: the files in a volume; custom resources; what was added after the last acceptance.
+  Not covered: the files in a volume; custom resources other than routes and the schedules of backups; what was added after the last acceptance.
 
   @id:nothing-lost @readonly
   Scenario: The cluster still has what it had

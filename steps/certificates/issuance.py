@@ -131,7 +131,7 @@ def websites_have_certificates(
     resources: tuple[CertificateResource, ...], websites: Websites, acme: Acme
 ) -> None:
     by_secret = {(one.namespace, one.secret): one.issuer for one in resources}
-    secrets = {(one.namespace, secret) for one in websites.ingresses for secret in one.tls.values()}
+    secrets = {secret for route in websites.ingresses for secret in route.secrets}
     assert {by_secret.get(secret, f"no Certificate for {secret}") for secret in secrets} == {
         f"ClusterIssuer/{acme.issuer}"
     }

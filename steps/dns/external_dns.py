@@ -8,7 +8,6 @@ from dataclasses import dataclass
 from pytest_bdd import given, scenarios, then, when
 
 from clusterspec.inventory import Planned
-from clusterspec.probes.cluster.kubeapi import NOT_OURS
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nameservers import published, zone
 from clusterspec.probes.nameservers.published import Host, OwnershipRecord
@@ -27,6 +26,7 @@ from clusterspec.steps.vocabulary.names import (
 )
 from clusterspec.steps.vocabulary.record import Recorder, existing
 from clusterspec.steps.wiring import Scratch, Wait
+from clusterspec.websites import routes
 
 scenarios("dns/external_dns.feature")
 
@@ -129,10 +129,13 @@ def second_keeps_record(names: Names, pair: Pair, record: Recorder) -> None:
 def every_host_has_records(
     eventually: Wait, api: Api, zone_records: ZoneRecords, names: Names, inventory: Planned
 ) -> None:
-    assert published.hosts(api, names.domain, NOT_OURS), "no Ingress has a host of the domain"
+    assert published.hosts_of(routes.every(api), names.domain), "no Ingress has a host of the domain"
     eventually(
         lambda: _unpublished(
-            published.hosts(api, names.domain, NOT_OURS), zone_records(), names.vps, inventory.dns.owner_id
+            published.hosts_of(routes.every(api), names.domain),
+            zone_records(),
+            names.vps,
+            inventory.dns.owner_id,
         ),
         lambda found: not found,
         expected="every Ingress host has the VPS' address and an ownership TXT record",
@@ -162,7 +165,7 @@ def _apex(records: frozenset[Record]) -> str:
 
 @then("within the refresh interval the VPS serves every Ingress host")
 def vps_serves_every_host(eventually: Wait, api: Api, names: Names, within_refresh: Timeouts) -> None:
-    hosts = sorted({one.name for one in published.hosts(api, names.domain, NOT_OURS)})
+    hosts = sorted({one.name for one in published.hosts_of(routes.every(api), names.domain)})
     assert hosts, "no Ingress has a host of the domain"
     assert await_at_vps(eventually, names, hosts, within_refresh) == {}
 
@@ -176,7 +179,7 @@ def no_orphans(
         # The zone first: an Ingress deleted in between still existed when the zone was read.
         lambda: _orphans(
             published.ownership_records(zone_records()),
-            published.hosts(api, names.domain),
+            published.hosts_of(routes.every(api, selector=""), names.domain),
             inventory.dns.owner_id,
         ),
         lambda found: not found,

@@ -21,9 +21,10 @@ from clusterspec.probes.web import ingresses
 from clusterspec.probes.web.http import Response
 from clusterspec.steps.vocabulary.certificates import PORT, shown_at
 from clusterspec.steps.vocabulary.ingress import controller_pods, spread_as_planned
-from clusterspec.steps.vocabulary.record import Recorder, existing
+from clusterspec.steps.vocabulary.record import Recorder, Some, existing
 from clusterspec.steps.vocabulary.websites import Websites, request_at
 from clusterspec.steps.wiring import Target, Wait
+from clusterspec.websites import routes
 
 scenarios("networking/ingress.feature")
 
@@ -134,13 +135,13 @@ def redirected(host: str, answer: Response | NetworkFailure) -> bool:
 
 
 @then("every host and path belongs to one Ingress")
-def paths_are_unique(api: Api, record: Recorder) -> None:
+def paths_are_unique(api: Api, record: Recorder, some: Some) -> None:
     found = record("the Ingresses of the cluster", ingresses.ingresses(api, selector=NOT_OURS))
-    paths = Counter(path for one in existing("Ingress", found) for path in one.paths)
+    paths = Counter(path for ingress in some("Ingress", found) for path in ingress.paths)
     assert [path for path, number in paths.items() if number > 1] == []
 
 
 @then("no Ingress has a list of client addresses, which the VPS replaces by its own")
 def clients_are_not_filtered(api: Api, record: Recorder) -> None:
-    found = record("the Ingresses of the cluster", ingresses.ingresses(api, selector=NOT_OURS))
-    assert [str(one) for one in existing("Ingress", found) if one.filtered] == []
+    found = record("the Ingresses of the cluster", routes.every(api))
+    assert [str(one) for one in existing("Ingress or route", found) if one.filtered] == []

@@ -4,15 +4,16 @@ from __future__ import annotations
 
 import re
 import secrets
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import Protocol
 
 import pytest
 from pytest_bdd import given
 
 from clusterspec.inventory import Acme, Planned
-from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.findings import Finding
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nameservers import dns
 from clusterspec.probes.nameservers.dns import Answer
@@ -23,12 +24,13 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.together import at_once
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import SYSTEM
-from clusterspec.probes.web import http, ingresses
+from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.ingresses import Ingress
 from clusterspec.steps.vocabulary.pods import Greeters, StartGreeters
-from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.record import Recorder, Some
 from clusterspec.steps.wiring import Scratch
+from clusterspec.websites import routes
 
 CLIENT_ERRORS, UNAUTHORIZED, SERVER_ERRORS = 400, 401, 500
 UP = "up"
@@ -36,9 +38,15 @@ _WITHOUT_PAGES = frozenset({"matrix"})
 """Relying parties that are only an API. The others are broken for a person without "/"."""
 
 
+class AskHosts(Protocol):
+    """Asks the published hosts for one of `websites.asking.PROMISES`. may_write: it may send an upload."""
+
+    def __call__(self, promise: str, *, may_write: bool = False) -> Sequence[Finding]: ...
+
+
 @dataclass(frozen=True, slots=True)
 class Websites:
-    """The websites that the inventory plans, and those of the cluster's Ingresses, without those of scenarios.
+    """The websites that the inventory plans, and those of its Ingresses and routes, without those of scenarios.
 
     planned: the hosts in the inventory. texts: what the answers of some of them must contain, by host.
     pages: where some of them must answer, by host.
@@ -269,7 +277,6 @@ def resolves_to(answer: Answer | NetworkFailure, address: str) -> bool:
 
 
 @given("the websites of the cluster", target_fixture="websites")
-def websites_of_the_cluster(api: Api, inventory: Planned, record: Recorder) -> Websites:
-    found = record("the Ingresses of the cluster", ingresses.ingresses(api, selector=NOT_OURS))
-    assert found, "the cluster has no Ingress"
-    return Websites.of(found, inventory)
+def websites_of_the_cluster(api: Api, inventory: Planned, record: Recorder, some: Some) -> Websites:
+    found = record("the Ingresses of the cluster", routes.every(api))
+    return Websites.of(some("Ingress or route", found), inventory)

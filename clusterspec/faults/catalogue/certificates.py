@@ -65,7 +65,7 @@ TLS_SECRET_MISSING = Fault(
     says="the Ingress of a website names a TLS Secret that does not exist",
     cause="tls-secret-missing",
     object="Secret {services.test-app.namespace}/does-not-exist",
-    must_fail=(_CHAIN, "certificate-names-website", _VISITED),
+    must_fail=(_CHAIN, "certificate-names-website", _VISITED, "hosts-have-certificates"),
     may_fail=OTHERWISE,
 )
 ISSUER_UNKNOWN = Fault(

@@ -18,7 +18,7 @@ _INGRESSES = kubernetes.beside("test-app", "networking.k8s.io/v1 ingresses/*")
 _NGINX = "nginx.ingress.kubernetes.io"
 
 
-def _ingress(name: str, host: str, path: str = "/", **annotations: str) -> kubernetes.ObjectAdded:
+def further_ingress(name: str, host: str, path: str = "/", **annotations: str) -> kubernetes.ObjectAdded:
     """Return a further Ingress with TLS for the Service of the test website."""
     service = {"name": "{website service}", "port": {"number": 80}}
     rule = {"path": path, "pathType": "Prefix", "backend": {"service": service}}
@@ -197,7 +197,7 @@ LAYERS_LIMITED = Fault(
 )
 SAME_PATH_TWICE = Fault(
     slug="same_path_twice",
-    kind=_ingress("the-same-again", "{services.test-app.host}"),
+    kind=further_ingress("the-same-again", "{services.test-app.host}"),
     says="two Ingresses have the same host and path",
     cause="ingress-path-twice",
     object="Ingress {services.test-app.namespace}/the-same-again",
@@ -206,7 +206,9 @@ SAME_PATH_TWICE = Fault(
 )
 UNPLANNED_HOST_PUBLIC = Fault(
     slug="unplanned_host_public",
-    kind=_ingress("inside", "inside.{cluster.domain}", **{"cert-manager.io/cluster-issuer": "{acme.issuer}"}),
+    kind=further_ingress(
+        "inside", "inside.{cluster.domain}", **{"cert-manager.io/cluster-issuer": "{acme.issuer}"}
+    ),
     says="an Ingress makes a host public that the inventory does not plan",
     cause="host-unplanned",
     object="Domain {cluster.domain}",
@@ -226,7 +228,7 @@ LOGIN_MISSING = Fault(
 )
 PUBLIC_PATH_TOO_WIDE = Fault(
     slug="public_path_too_wide",
-    kind=_ingress("reports", "{services.test-app.host}", "{login path}/reports"),
+    kind=further_ingress("reports", "{services.test-app.host}", "{login path}/reports"),
     says="an Ingress without forward authentication has a path below one that needs a login",
     cause="public-path-too-wide",
     object="Ingress of {services.test-app.host}",

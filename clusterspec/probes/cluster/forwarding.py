@@ -33,12 +33,16 @@ _PIECE = 65536
 
 @dataclass(frozen=True, slots=True)
 class Forwarded:
-    """The vantage point on a pod's loopback. errors: what the container runtime said of failed connections."""
+    """The vantage point on a pod's loopback.
+
+    errors: what the container runtime said of failed connections. recorded: the scenario needs the right to forward.
+    """
 
     api: Api
     namespace: str
     pod: str
     errors: list[str] = field(default_factory=list[str], compare=False)
+    recorded: bool = True
 
     @property
     def name(self) -> str:
@@ -58,8 +62,8 @@ class Forwarded:
         """
         del host
         what = f"port {port} of the pod {self.namespace}/{self.pod}"
-        # An API server may check a WebSocket for either verb.
-        rights.need(*(rights.Right(verb, "pods/portforward", self.namespace) for verb in ("create", "get")))
+        if self.recorded:
+            rights.need(*rights_in(self.namespace))
         path = f"/api/v1/namespaces/{self.namespace}/pods/{self.pod}/portforward?ports={port}"
         try:
             tunnel = self._upgraded(what, path, timeout)
@@ -116,6 +120,11 @@ class Forwarded:
                     return
                 else:
                     local.sendall(data)
+
+
+def rights_in(namespace: str) -> list[rights.Right]:
+    """Return the rights to forward a port. An API server may check a WebSocket for either verb."""
+    return [rights.Right(verb, "pods/portforward", namespace) for verb in ("create", "get")]
 
 
 def _refusal(error: Exception) -> str:

@@ -6,7 +6,7 @@ import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec.probes.web.ingresses import ingresses
+from clusterspec.probes.web.ingresses import Route, ingresses
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -22,23 +22,24 @@ _TYPES = ("", "a-", "aaaa-", "cname-")
 
 @dataclass(frozen=True, slots=True, order=True)
 class Host:
-    """A host of an Ingress."""
+    """A host of an Ingress or a route."""
 
     name: str
     namespace: str
     ingress: str
+    kind: str = "Ingress"
 
     @property
     def resource(self) -> str:
         """The Ingress as in an ownership TXT record."""
-        return f"ingress/{self.namespace}/{self.ingress}"
+        return f"{self.kind.lower()}/{self.namespace}/{self.ingress}"
 
     def owned_by(self, record: OwnershipRecord) -> bool:
         """Tell whether a record names this Ingress as the owner of this host."""
         return record.is_for(self.name) and record.resource == self.resource
 
     def __str__(self) -> str:
-        return f"{self.name} of Ingress {self.namespace}/{self.ingress}"
+        return f"{self.name} of {self.kind} {self.namespace}/{self.ingress}"
 
 
 @dataclass(frozen=True, slots=True, order=True)
@@ -62,10 +63,15 @@ class OwnershipRecord:
 
 def hosts(api: Api, domain: str, selector: str = "") -> tuple[Host, ...]:
     """Return the hosts of all Ingresses in the domain, sorted. Raises CannotObserve."""
+    return hosts_of(ingresses(api, selector=selector), domain)
+
+
+def hosts_of(routes: Iterable[Ingress], domain: str) -> tuple[Host, ...]:
+    """Return the hosts of Ingresses and routes in the domain, sorted."""
     found = {
-        Host(host.lower(), one.namespace, one.name)
-        for one in ingresses(api, selector=selector)
-        for host in _hosts(one)
+        Host(host.lower(), route.namespace, route.name, route.kind if isinstance(route, Route) else "Ingress")
+        for route in routes
+        for host in _hosts(route)
         if f".{host.lower()}".endswith(f".{domain}")
     }
     return tuple(sorted(found))

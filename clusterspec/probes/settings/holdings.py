@@ -7,11 +7,16 @@ from collections.abc import Mapping
 from clusterspec.probes.cluster.listing import Listing, called
 from clusterspec.probes.findings import Finding
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.recovery.templates import claims_of
 from clusterspec.probes.settings.recorded import Settings, flat
 
 HOLDINGS = "the objects"
 """Their name among the sources of accepted settings."""
+GUARDED, GUARDED_BY = "guarded", "guarded by"
+"""Keys of an Ingress or a route: what a visitor needs at each path, as "login at HOST/PATH"; and what demands it."""
+NOT_LISTED = "(not listed)"
+"""In place of an object: its key "kinds" has those that the user may not list."""
 _KINDS = ("PersistentVolumeClaim", "CronJob", "Ingress", "Deployment", "StatefulSet", "DaemonSet", "Service")
 _GUARDS = {"auth-url", "auth-type", "auth-tls-secret", "whitelist-source-range", "allowlist-source-range"}
 """Annotations by which an Ingress keeps strangers out."""
@@ -21,7 +26,7 @@ _PARTS = {
         "VolumeReplaced",
         "the claim was recreated with a new volume; its data were in the former one",
     ),
-    "routes": ("RouteLost", "no Ingress has the route {} any longer"),
+    "routes": ("RouteLost", "no Ingress or route has {} any longer"),
     "guards": ("GuardLost", "its annotation {} is gone, which kept strangers out"),
     "claims": ("ClaimLeft", "it no longer mounts the claim {}, which has its data"),
     "tolerated": ("TolerationLost", "it no longer tolerates the taint {}, so such nodes get no pod of it"),
@@ -73,18 +78,48 @@ def _each(kept: Mapping[str, str], key: str) -> list[str]:
     return [*filter(None, kept.get(key, "").split(", "))]
 
 
+def _opened(old: Mapping[str, str], routed: set[str], guarded: set[str]) -> str:
+    """Return what a visitor no longer needs, at paths that are still published."""
+    lost = (guard for guard in _each(old, GUARDED) if guard not in guarded)
+    return ", ".join(guard for guard in lost if guard.partition(" at ")[2] in routed)
+
+
+def _has_moved(old: Mapping[str, str], routed: set[str], guarded: set[str]) -> bool:
+    """Whether other objects publish all its paths, as after a move from Ingress to HTTPRoute."""
+    routes = _each(old, "routes")
+    # An earlier release has recorded only the annotations.
+    places = {guard.partition(" at ")[2] for guard in guarded}
+    is_guarded = GUARDED in old or "guards" not in old or places.issuperset(routes)
+    return bool(routes) and routed.issuperset(routes) and is_guarded
+
+
 def losses(accepted: Settings, present: Settings) -> list[Finding]:
-    """Return the objects that are gone or have lost a part. A rebuilt cluster has new volumes and addresses."""
+    """Return the objects that are gone or have lost a part. A rebuilt cluster has new volumes and addresses.
+
+    Raises CannotObserve if the kind of an accepted object could not be listed.
+    """
+    hidden = {name.partition(" ")[0] for name in accepted} & {*_each(present.get(NOT_LISTED, {}), "kinds")}
+    if hidden:
+        raise CannotObserve(
+            f"every {min(hidden)}", "the operator's workstation", "the user may not list them"
+        )
+    guarded = {guard for values in present.values() for guard in _each(values, GUARDED)}
     found: list[Finding] = []
     routed = {route for each in present.values() for route in _each(each, "routes")}
     for name, old in sorted(accepted.items()):
         accept = f"If this is wanted: clusterspec drift --accept '{name}'"
         advice = f"Restore it. {accept}"
         new = present.get(name)
-        if new is None:
+        opened = _opened(old, routed, guarded)
+        if name == NOT_LISTED or (new is None and not opened and _has_moved(old, routed, guarded)):
+            continue
+        if opened and not (new and {*_each(old, "guards")} - {*_each(new, "guards")}):
+            had = (f"it was guarded by: {old[GUARDED_BY]}",) if GUARDED_BY in old else ()
+            found.append(Finding(name, "GuardLost", f"nothing demands the {opened} any longer", advice, had))
+        elif new is None:
             had = tuple(f"its {key}: {value}" for key, value in old.items() if key != "cluster")
             found.append(Finding(name, "Deleted", "it no longer exists", advice, had))
-        elif old.get("cluster") == new.get("cluster"):
+        if new is not None and old.get("cluster") == new.get("cluster"):
             for key, (reason, said) in _PARTS.items():
                 # A route may move to another Ingress.
                 left = routed if key == "routes" else _each(new, key)

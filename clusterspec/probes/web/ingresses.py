@@ -50,8 +50,21 @@ class Ingress:
         """Return whether one of its rules has this path of a host, or a path above it."""
         return any(f"{host}{path}/".startswith(f"{one.rstrip('/')}/") for one in self.paths)
 
+    @property
+    def secrets(self) -> frozenset[tuple[str, str]]:
+        """The Secrets of its certificates, by namespace and name."""
+        named = (secret.rpartition("/") for secret in self.tls.values())
+        return frozenset((namespace or self.namespace, name) for namespace, _, name in named)
+
     def __str__(self) -> str:
         return f"{self.namespace}/{self.name} for {', '.join(self.hosts) or 'no host'}"
+
+
+@dataclass(frozen=True, slots=True)
+class Route(Ingress):
+    """An HTTPRoute or an IngressRoute, in the terms of an Ingress. tls: its Secrets as "NAMESPACE/NAME"."""
+
+    kind: str = "HTTPRoute"
 
 
 @dataclass(frozen=True, slots=True)

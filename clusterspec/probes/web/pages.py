@@ -27,11 +27,15 @@ _SIGN_IN = ({"client_id", "response_type"}, {"SAMLRequest"})
 
 @dataclass(frozen=True, slots=True)
 class Page:
-    """The last answer, and its URL. redirects: all locations on the way, also one that was not followed."""
+    """The last answer, and its URL.
+
+    redirects: all locations on the way, also one that was not followed. repeats: they were seen to go round.
+    """
 
     url: str
     response: Response
     redirects: tuple[str, ...] = ()
+    repeats: bool = False
 
     @property
     def served(self) -> bool:
@@ -41,7 +45,7 @@ class Page:
     @property
     def loops(self) -> bool:
         """Whether its redirects do not end."""
-        return len(self.redirects) > _HOPS
+        return self.repeats or len(self.redirects) > _HOPS
 
     @property
     def dead_end(self) -> bool:

@@ -1,0 +1,85 @@
+"""Faults that a visitor of a published host notices."""
+
+from __future__ import annotations
+
+from clusterspec.faults.catalogue.names import OTHERWISE
+from clusterspec.faults.catalogue.public_path import further_ingress
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds import kubernetes
+from clusterspec.faults.kinds.patches import EACH, Also
+
+_NGINX = "nginx.ingress.kubernetes.io"
+_HOST = "{services.test-app.host}"
+_AGAIN = "bootstrap/second_run"
+_REFUSES_SLASH = "--entrypoints.websecure.http.encodedcharacters.allowencodedslash=false"
+
+
+def _annotated(service: str, annotations: dict[str, str]) -> kubernetes.ObjectChanged:
+    ingresses = kubernetes.beside(service, "networking.k8s.io/v1 ingresses/*")
+    return kubernetes.ObjectChanged(ingresses, {"metadata": {"annotations": annotations}})
+
+
+HOST_WITHOUT_RECORD = Fault(
+    slug="host_without_record",
+    kind=further_ingress("forgotten", "forgotten.example"),
+    says="an Ingress has a host of a zone in which nothing writes its record",
+    cause="HostOutsideZone",
+    object="Ingress {services.test-app.namespace}/forgotten",
+    must_fail=("hosts-resolve",),
+    may_fail=OTHERWISE,
+)
+BACKEND_ASKED_BY_TLS = Fault(
+    slug="backend_asked_by_tls",
+    kind=further_ingress("archive", _HOST, "/archive", **{f"{_NGINX}/backend-protocol": "HTTPS"}),
+    says="an Ingress speaks TLS to a pod that speaks plain HTTP",
+    cause="ErrorAnswer",
+    object="Ingress {services.test-app.namespace}/archive",
+    must_fail=("hosts-answer",),
+    may_fail=OTHERWISE,
+)
+ENCODED_SLASH_REFUSED = Fault(
+    slug="encoded_slash_refused",
+    kind=kubernetes.ObjectChanged(
+        kubernetes.workload("ingress"),
+        {"spec": {"template": {"spec": {"containers": {EACH: {"args": Also((_REFUSES_SLASH,))}}}}}},
+        settles=True,
+    ),
+    says="the ingress controller refuses %2F in a path",
+    cause="EncodedPathRefused",
+    object="Deployment {services.ingress.namespace}/{services.ingress.workload}",
+    must_fail=("proxy-passes-encoded-paths",),
+    may_fail=(_AGAIN, "room-message-and-file", "repository-served"),
+)
+PHOTOS_REFUSED = Fault(
+    slug="photos_refused",
+    # Traefik, the lab's ingress controller, has a limit only where it buffers requests.
+    kind=_annotated("vault", {f"{_NGINX}/proxy-body-size": "1m", f"{_NGINX}/proxy-request-buffering": "on"}),
+    says="an Ingress limits requests to 1 MB, for a website without a planned size of uploads",
+    cause="UploadRefused",
+    object="Ingress {services.vault.namespace}/*",
+    must_fail=("proxy-passes-uploads",),
+    may_fail=(_AGAIN,),
+)
+LOGIN_CHECK_ADMITS_ALL = Fault(
+    slug="login_check_admits_all",
+    kind=further_ingress(
+        "staff",
+        _HOST,
+        "/index.html",
+        **{f"{_NGINX}/auth-url": "http://{website service}.{services.test-app.namespace}.svc.cluster.local/"},
+    ),
+    says="an Ingress has each request checked at a page that answers 200 to everybody",
+    cause="LoginNotAsked",
+    object="Ingress {services.test-app.namespace}/staff",
+    must_fail=("protected-paths-ask-for-login",),
+    may_fail=OTHERWISE,
+)
+PRIVATE_LIST_ADMITS_INTERNET = Fault(
+    slug="private_list_admits_internet",
+    kind=_annotated("flux-receiver", {f"{_NGINX}/whitelist-source-range": "10.0.0.0/8,100.64.0.0/10"}),
+    says="a website admits only private addresses, and every client of the VPS has one",
+    cause="InternalHostPublic",
+    object="Ingress {services.flux-receiver.namespace}/*",
+    must_fail=("internal-hosts-not-public",),
+    may_fail=(_AGAIN, "ingress-without-address-filter"),
+)

@@ -1,0 +1,27 @@
+"""Files of trusted authorities."""
+
+from __future__ import annotations
+
+import contextlib
+import ssl
+from collections.abc import Generator
+from pathlib import Path
+from tempfile import NamedTemporaryFile
+
+from cryptography import x509
+from cryptography.hazmat.primitives.serialization import Encoding
+
+
+@contextlib.contextmanager
+def beside_the_system(file: Path) -> Generator[Path]:
+    """Yield a PEM file with the certificates of a file and the machine's. Raises OSError or ValueError."""
+    try:
+        named = x509.load_pem_x509_certificates(file.read_bytes())
+    except ValueError:
+        raise ValueError("it has no certificate in PEM format") from None
+    system = ssl.get_default_verify_paths().cafile
+    with NamedTemporaryFile(prefix="clusterspec-authorities-", suffix=".pem") as bundle:
+        bundle.writelines(certificate.public_bytes(Encoding.PEM) for certificate in named)
+        bundle.write(Path(system).read_bytes() if system else b"")
+        bundle.flush()
+        yield Path(bundle.name)

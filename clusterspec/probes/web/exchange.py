@@ -1,0 +1,136 @@
+"""One request to one address, exactly as it is written, and the beginning of its answer.
+
+No certificate is verified, so a request must contain no secret. Unlike `http`, it neither normalises a path nor reads
+an endless or large answer to its end.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import http.client
+import re
+import socket
+import ssl
+import string
+from collections.abc import Mapping
+from dataclasses import dataclass
+from functools import cache
+from typing import TYPE_CHECKING
+from urllib.parse import quote
+
+from clusterspec.probes.network.pools import Bounded
+from clusterspec.probes.outcomes import Malformed, NetworkFailure, TimedOut, classify
+from clusterspec.probes.web.http import Response
+
+if TYPE_CHECKING:
+    from clusterspec.probes.vantage import Vantage
+
+TIMEOUT_SECONDS = 8.0
+_MOST_BODY_BYTES = 65_536
+_BODY_SECONDS = 1.0
+"""The longest pause within a body: a stream of events has no end."""
+_STATUS_LINE = re.compile(rb"HTTP/1\.\d (\d{3})\b")
+# Without text/html, proxies for logins answer 401 where a browser is sent to the login.
+_HEADERS = {"User-Agent": "clusterspec", "Accept": "text/html,*/*;q=0.8", "Connection": "close"}
+_NO_HEADERS: Mapping[str, str] = {}
+
+
+@dataclass(frozen=True, slots=True)
+class Endpoint:
+    """Where a host is asked. name: its host name, for SNI and the header Host."""
+
+    vantage: Vantage
+    name: str
+    address: str
+    port: int
+    tls: bool
+
+    @property
+    def authority(self) -> str:
+        """The name, with the port unless that is the usual one."""
+        return self.name if self.port == (443 if self.tls else 80) else f"{self.name}:{self.port}"
+
+    def url(self, path: str) -> str:
+        """Return the URL of a path."""
+        return f"{'https' if self.tls else 'http'}://{self.authority}{path}"
+
+    def __str__(self) -> str:
+        return f"[{self.address}]:{self.port}" if ":" in self.address else f"{self.address}:{self.port}"
+
+
+def ask(
+    endpoint: Endpoint,
+    path: str,
+    headers: Mapping[str, str] = _NO_HEADERS,
+    *,
+    body: bytes | None = None,
+    timeout: float = TIMEOUT_SECONDS,
+) -> Response | NetworkFailure:
+    """Send a GET, or with a body a POST, within `timeout` seconds. Raises CannotObserve as `Vantage.dial`."""
+    if body is not None:
+        headers = {**headers, "Content-Type": "application/octet-stream", "Content-Length": str(len(body))}
+    with Bounded(endpoint.vantage, timeout) as bounded:
+        try:
+            with _connected(bounded, endpoint) as connection:
+                connection.sendall(_head("GET" if body is None else "POST", endpoint, path, headers))
+                # A server may answer, and close the connection, before it has the whole body.
+                with contextlib.suppress(OSError):
+                    connection.sendall(body or b"")
+                return _response(connection, endpoint)
+        except (OSError, EOFError, http.client.HTTPException) as error:
+            return _failure(error, bounded)
+
+
+def announce(endpoint: Endpoint, path: str, size: int, timeout: float) -> Response | NetworkFailure:
+    """Announce a GET with a body of so many bytes, send none of them, and return the first status, which may be 100."""
+    headers = {"Content-Length": str(size), "Expect": "100-continue"}
+    with Bounded(endpoint.vantage, timeout) as bounded:
+        try:
+            with _connected(bounded, endpoint) as connection, connection.makefile("rb") as answer:
+                connection.sendall(_head("GET", endpoint, path, headers))
+                status = _STATUS_LINE.match(answer.readline(1000))
+        except OSError as error:
+            return _failure(error, bounded)
+        if status is None:
+            return TimedOut(timeout) if bounded.expired else Malformed("no status line")
+        return Response(int(status[1]), peer=str(endpoint))
+
+
+@cache
+def _unverified() -> ssl.SSLContext:
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname = False
+    context.verify_mode = ssl.CERT_NONE
+    return context
+
+
+def _connected(bounded: Bounded, endpoint: Endpoint) -> socket.socket:
+    plain = bounded.dial(endpoint.address, endpoint.port, timeout=bounded.seconds)
+    if not endpoint.tls:
+        return plain
+    with plain:
+        return _unverified().wrap_socket(plain, server_hostname=endpoint.name)
+
+
+def _head(method: str, endpoint: Endpoint, path: str, headers: Mapping[str, str]) -> bytes:
+    fields = {"Host": endpoint.authority, **_HEADERS, **headers}
+    start = f"{method} {quote(path, safe=string.punctuation)} HTTP/1.1"
+    return "\r\n".join([start, *(f"{name}: {value}" for name, value in fields.items()), "", ""]).encode()
+
+
+def _response(connection: socket.socket, endpoint: Endpoint) -> Response:
+    with http.client.HTTPResponse(connection) as reply:
+        reply.begin()
+        connection.settimeout(_BODY_SECONDS)
+        body = b""
+        with contextlib.suppress(OSError, http.client.HTTPException):
+            while len(body) < _MOST_BODY_BYTES and (more := reply.read1(_MOST_BODY_BYTES)):
+                body += more
+        headers = {name.lower(): "\n".join(reply.headers.get_all(name, [])) for name in reply.headers}
+        return Response(reply.status, headers, body, peer=str(endpoint))
+
+
+def _failure(error: Exception, bounded: Bounded) -> NetworkFailure:
+    if bounded.expired:
+        return TimedOut(bounded.seconds)
+    return classify(error, after=bounded.seconds) or Malformed(str(error))

@@ -1,0 +1,80 @@
+"""The objects by which a cluster publishes hosts, of those kinds that it has."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.cluster import rights
+from clusterspec.probes.cluster.kubeapi import NOT_OURS, is_forbidden
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.outcomes import CannotObserve
+
+if TYPE_CHECKING:
+    from clusterspec.probes.cluster.kubeapi import Api
+
+PLURALS: Mapping[str, Mapping[str, str]] = {
+    "networking.k8s.io": {"Ingress": "ingresses", "IngressClass": "ingressclasses"},
+    "gateway.networking.k8s.io": {
+        "Gateway": "gateways",
+        "GRPCRoute": "grpcroutes",
+        "HTTPRoute": "httproutes",
+        "ListenerSet": "listenersets",
+        "TLSRoute": "tlsroutes",
+    },
+    "traefik.io": {"IngressRoute": "ingressroutes", "Middleware": "middlewares"},
+    "gateway.envoyproxy.io": {"SecurityPolicy": "securitypolicies"},
+    "gateway.kgateway.dev": {"TrafficPolicy": "trafficpolicies"},
+}
+"""By API group and kind."""
+
+
+@dataclass(frozen=True, slots=True)
+class Routing:
+    """items: the objects, each with its kind, without those of scenarios. forbidden: kinds that may not be listed."""
+
+    items: tuple[JsonObject, ...]
+    forbidden: tuple[str, ...] = ()
+
+
+def need_rights(groups: Mapping[str, Mapping[str, str]] = PLURALS) -> None:
+    """Record the rights for all these kinds: a role from a cluster without one must also serve a cluster with it."""
+    names = (f"{plural}.{group}" for group, plurals in groups.items() for plural in plurals.values())
+    rights.need(*(rights.Right("list", name) for name in names))
+
+
+def routing(api: Api, groups: Mapping[str, Mapping[str, str]] = PLURALS) -> Routing:
+    """List the routes, Gateways, middlewares and policies, or other kinds. Raises CannotObserve."""
+    need_rights(groups)
+    items: list[JsonObject] = []
+    forbidden: list[str] = []
+    for group, plurals in groups.items():
+        for kind, version in _served(api, group, plurals).items():
+            path = f"/apis/{version}/{plurals[kind]}"
+            try:
+                found = api.list(f"the {plurals[kind]}", path, labelSelector=NOT_OURS)
+            except CannotObserve as error:
+                if kind == "Ingress" or not is_forbidden(error):
+                    raise
+                forbidden.append(kind)
+            else:
+                items += ({**item, "kind": kind, "apiVersion": version} for item in found)
+    return Routing(tuple(items), tuple(forbidden))
+
+
+def listed(api: Api) -> list[JsonObject]:
+    """Return the objects of `routing`."""
+    return list(routing(api).items)
+
+
+def _served(api: Api, group: str, plurals: Mapping[str, str]) -> dict[str, str]:
+    """Return the version in which each kind is served. A role forbids a list even of a kind that is absent."""
+    described = api.get(f"the API group {group}", f"/apis/{group}", optional=True) or {}
+    entries = [part(described, "preferredVersion"), *parts(described, "versions")] if described else []
+    served: dict[str, str] = {}
+    for version in dict.fromkeys(entry["groupVersion"] for entry in entries):
+        for resource in parts(api.get(f"the kinds of {version}", f"/apis/{version}") or {}, "resources"):
+            if plurals.get(resource.get("kind", "")) == resource["name"]:
+                served.setdefault(resource["kind"], version)
+    return served

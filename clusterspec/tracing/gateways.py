@@ -1,0 +1,37 @@
+"""Why no listener accepts a route. Not every controller says so in the route's status."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterspec.diagnosis.website_rules import NO_LISTENER
+from clusterspec.health import Defect, Ref, Snapshot, listeners
+from clusterspec.health.published import PublishedHost
+from clusterspec.probes.jsonobjects import table, tables
+from clusterspec.text import listed
+
+
+def unaccepted(snapshot: Snapshot, host: PublishedHost, route: Ref) -> Defect | None:
+    """Return the finding of a route of Gateway API, if it is known that no listener accepts it for a host."""
+    parents = [parent for parent, _ in listeners.parents(route, snapshot.get(route))]
+    is_known = all(parent in snapshot.objects or snapshot.lacks(parent) for parent in parents)
+    if not (parents and is_known) or any(path.listeners for path in host.paths if path.route == route):
+        return None
+    reasons = dict.fromkeys(_reasons(snapshot, host.name, route))
+    return Defect.of(NO_LISTENER, route, "; ".join(reasons), related=parents)
+
+
+def _reasons(snapshot: Snapshot, host: str, route: Ref) -> Iterator[str]:
+    for parent, reference in listeners.parents(route, snapshot.get(route)):
+        declared = tables(table(snapshot.get(parent), "spec").get("listeners"))
+        meant = [listener for listener in declared if listeners.is_named_by(reference, listener)]
+        if parent not in snapshot.objects:
+            yield f"{parent} does not exist"
+        elif not meant:
+            wanted = reference.get("sectionName") or f"on port {reference.get('port')}"
+            names = listed([str(listener.get("name")) for listener in declared])
+            yield f"{parent} has no listener {wanted}, only {names}"
+        for listener in meant:
+            refusal = listeners.refusal(snapshot, route, parent, listener)
+            why = refusal or f"is for {listener.get('hostname')}, not for {host}"
+            yield f"the listener {listener.get('name')} of {parent} {why}"

@@ -1,0 +1,271 @@
+"""It is the application that answers for every published host, at every address."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from http import HTTPStatus
+from urllib.parse import urlsplit
+
+from clusterspec.diagnosis.request_rules import ERROR_ANSWER, NO_CONNECTION, TARGET_PORT_CLOSED
+from clusterspec.diagnosis.website_rules import DEFAULT_PAGE, FAILS_SOMETIMES, REDIRECT_LOOP
+from clusterspec.health import errors
+from clusterspec.health.published import Path, PublishedHost
+from clusterspec.health.reading import Pods
+from clusterspec.health.rules.workloads import SCALED_TO_ZERO
+from clusterspec.probes.network import tcp
+from clusterspec.probes.network.tcp import Connected
+from clusterspec.probes.outcomes import TimedOut, TlsFailed
+from clusterspec.probes.web.exchange import Endpoint
+from clusterspec.probes.web.http import REDIRECTS, Response
+from clusterspec.probes.web.pages import Page
+from clusterspec.reports.model import Cause
+from clusterspec.tracing import gateways
+from clusterspec.websites import causes
+from clusterspec.websites.browsing import Answer, alike, described, fails, leads_inside, looks_like_a_proxy
+from clusterspec.websites.causes import Failure, located
+from clusterspec.websites.outcome import Kept, Result, Undecided, cause_of
+from clusterspec.websites.pods import NOT_ASKED, Pod
+from clusterspec.websites.survey import Survey
+from clusterspec.websites.visitor import is_private
+from clusterspec.websites.visits import CONNECT_SECONDS, Visit, front_page, has_route
+
+_MOST_FURTHER_PATHS = 8
+_REFUSALS = {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.TOO_MANY_REQUESTS}
+
+
+def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
+    """Yield the results of each address of a host, and of its paths that lead to other Services."""
+    name, visits = survey.names[host.name], survey.visits[host.name]
+    if not name.addresses:
+        yield Undecided(host.name, "their names do not resolve", blocked=True)
+    for address in (address for address in name.addresses if address not in visits):
+        version = "IPv6" if ":" in address else "IPv4"
+        yield Undecided(
+            host.name, f"{name.vantage.name} has no route to their {version} address", blocked=True
+        )
+    by_address = {address: list(_of_visit(survey, host, visit)) for address, visit in visits.items()}
+    working = [address for address, results in by_address.items() if not any(map(_is_problem, results))]
+    for address, results in by_address.items():
+        for result in results:
+            if not (isinstance(result, Cause) and _is_problem(result)):
+                yield result
+            elif working:
+                yield _of_one_address(host, visits[address], result, working)
+            else:
+                yield replace(result, affects=(host.name,))
+    for endpoint in [endpoint for endpoint in survey.answering(host) if endpoint.address in working][:1]:
+        for path in _further_paths(host):
+            yield from _of_answer(survey, host, endpoint, path, survey.page(endpoint, path.sample))
+
+
+def _is_problem(result: Result) -> bool:
+    return isinstance(result, Cause) and not result.warning
+
+
+def _of_one_address(host: PublishedHost, visit: Visit, cause: Cause, working: Sequence[str]) -> Cause:
+    """While another address serves the host, its route and pods are not to blame."""
+    endpoint = visit.endpoint
+    seen = described(visit.failure or visit.answer or TimedOut())
+    rule = NO_CONNECTION if visit.no_connection else ERROR_ANSWER if visit.failure else DEFAULT_PAGE
+    message = f"{host.name} works at {', '.join(working)}, and not at {endpoint}: {seen}"
+    found = cause_of(rule, f"Address {endpoint.address}", message, *cause.evidence[-1:])
+    found = located(found, Failure(host, endpoint, host.served[0], seen))
+    advice = "Serve the host at this address too, or take the address out of its DNS records."
+    return replace(found, remediation=advice, evidence=tuple(dict.fromkeys(found.evidence)))
+
+
+def _further_paths(host: PublishedHost) -> list[Path]:
+    """Return one path for each other route, and each other set of backends and guards in it."""
+    front = front_page(host)[0]
+    distinct = {(front.route, front.backends, front.guards): front} if front else {}
+    for path in sorted(host.served, key=lambda path: len(path.value)):
+        if path.backends and path.protocol == "http" and path.sample and host.path_for(path.sample) == path:
+            distinct.setdefault((path.route, path.backends, path.guards), path)
+    return [path for path in distinct.values() if path != front][:_MOST_FURTHER_PATHS]
+
+
+def _of_visit(survey: Survey, host: PublishedHost, visit: Visit) -> Iterator[Result]:
+    endpoint, path = visit.endpoint, front_page(host)[0] or host.served[0]
+    if visit.no_connection:
+        yield from _without_connection(
+            survey, Failure(host, endpoint, path, str(visit.no_connection), "timeout")
+        )
+    elif visit.answer is not None:
+        yield from _of_answer(survey, host, endpoint, path, visit.answer)
+    elif visit.failure is not None:
+        yield from _of_answer(survey, host, endpoint, path, visit.failure)
+    else:
+        yield Kept(host.name, f"{endpoint} accepts a connection")
+        yield Undecided(
+            host.name, "no plain GET reaches their applications, so only the connection was tried"
+        )
+    if visit.earlier is not None and visit.failure is None:
+        message = f"the first of two requests to {endpoint} failed: {described(visit.earlier)}"
+        yield cause_of(FAILS_SOMETIMES, f"Host {host.name}", message)
+
+
+def _without_connection(survey: Survey, failure: Failure) -> Iterator[Result]:
+    host, endpoint = failure.host, failure.endpoint
+    if found := causes.at_the_entrance(survey.snapshot, failure):
+        yield from found
+        return
+    if (
+        is_private(endpoint.address)
+        and endpoint.vantage is survey.visitor.workstation
+        and not survey.is_at_home
+    ):
+        why = f"their addresses are private, and {endpoint.vantage.name} reaches no such address"
+        yield Undecided(host.name, why, blocked=True)
+        return
+    message = f"port {endpoint.port}, from {endpoint.vantage.name}: {failure.seen}"
+    cause = cause_of(NO_CONNECTION, f"Address {endpoint.address}", message)
+    if own := _accepting_address(survey, failure):
+        advice = f"Point the record of {host.name} to {own}, or make {endpoint.address} forward to it."
+        cause = replace(cause, message=f"{message}; the cluster itself accepts at {own}", remediation=advice)
+    yield located(cause, failure, connected=False)
+
+
+def _accepting_address(survey: Survey, failure: Failure) -> str:
+    """Return the load balancer of a host, if that accepts a connection and its name leads elsewhere."""
+    workstation = survey.visitor.workstation
+    for address in failure.host.addresses[:1]:
+        if address not in survey.names[failure.host.name].addresses and has_route(workstation, address):
+            reached = tcp.connect(workstation, address, failure.endpoint.port, CONNECT_SECONDS)
+            return address if isinstance(reached, Connected) else ""
+    return ""
+
+
+def _of_answer(
+    survey: Survey, host: PublishedHost, endpoint: Endpoint, path: Path, answer: Answer
+) -> Iterator[Result]:
+    status = answer.response.status if isinstance(answer, Page) else 0
+    if isinstance(answer, Page) and answer.redirects and (last := urlsplit(answer.url)).hostname == host.name:
+        # A redirect may have led to another rule, and so to another application.
+        path = host.path_for(last.path) or path
+    is_silent = isinstance(answer, TimedOut) or status == HTTPStatus.GATEWAY_TIMEOUT
+    symptom = "tls" if isinstance(answer, TlsFailed) else "timeout" if is_silent else "http"
+    failure = Failure(host, endpoint, path, described(answer), symptom)
+    kept = Kept(host.name, str(failure))
+    wants_certificate = isinstance(answer, TlsFailed) and "CERTIFICATE_REQUIRED" in answer.reason
+    demands = {guard.demands for guard in path.guards}
+    if wants_certificate or (
+        demands - {"login"} and HTTPStatus.BAD_REQUEST <= status <= HTTPStatus.FORBIDDEN
+    ):
+        yield Undecided(host.name, "they admit only certain addresses or client certificates")
+    elif isinstance(answer, Page) and urlsplit(answer.url).hostname != host.name and not answer.loops:
+        # What the other host answers is judged there.
+        yield kept
+    elif not isinstance(answer, Page) or fails(answer):
+        yield from _of_error(survey, failure, answer)
+    elif path.logins and (answer.asks or status in REDIRECTS):
+        # The login hides the application, so only its objects can tell that it is down.
+        yield from _unless_idle(survey, host, causes.in_the_objects(survey.snapshot, failure)) or [kept]
+    else:
+        yield from list(_of_another_server(survey, failure, answer)) or [kept]
+
+
+def _unless_idle(survey: Survey, host: PublishedHost, found: Sequence[Cause]) -> Sequence[Result]:
+    idle = survey.snapshot.expectations.idle_workloads
+    if any(
+        cause.reason == SCALED_TO_ZERO.reason and cause.object.partition(" ")[2] in idle for cause in found
+    ):
+        return [Undecided(host.name, "their workloads are idle on purpose")]
+    return found
+
+
+def _of_error(survey: Survey, failure: Failure, answer: Answer) -> Iterator[Result]:
+    snapshot, path = survey.snapshot, failure.path
+    if found := causes.in_the_objects(snapshot, failure):
+        yield from _unless_idle(survey, failure.host, found)
+        return
+    pod = survey.pod(failure.endpoint, path) if path.protocol == "http" and failure.symptom != "tls" else None
+    misleads = isinstance(answer, Page) and (answer.loops or leads_inside(answer))
+    direct = _directly(pod, answer) if pod else None
+    evidence = [f"{pod}, asked directly: {described(direct or pod.front)}"] if pod else []
+    rule = REDIRECT_LOOP if misleads else ERROR_ANSWER
+    if pod and direct and (direct.status in REDIRECTS if misleads else _has_status(answer, direct.status)):
+        workload = snapshot.derived(Pods).top(pod.ref)
+        logged = errors.last_logged(snapshot, pod.ref)
+        evidence += map(str, logged.evidence if logged else ())
+        cause = cause_of(rule, workload, f"its ready pod itself answers {failure.seen}", *evidence)
+        advice = cause.remediation if misleads else f"Read its log: `{pod.ref.kubectl('logs')}`"
+        # Only at its front page must an application answer a plain GET.
+        cause = replace(cause, remediation=advice, warning=path.sample != "/")
+        yield located(cause, failure, pod.service, pod.ref)
+    elif pod and not direct and _has_status(answer, HTTPStatus.BAD_GATEWAY):
+        message = f"its ready pods do not answer by HTTP at its targetPort {pod.endpoint.port}"
+        yield located(cause_of(TARGET_PORT_CLOSED, pod.service, message, *evidence), failure)
+    elif doubtful := causes.suspects(snapshot, failure):
+        is_filtered = direct is not None and failure.symptom == "timeout"
+        for cause in doubtful:
+            suspect = not (is_filtered and cause.object.startswith("NetworkPolicy "))
+            yield located(replace(cause, suspect=suspect, evidence=(*cause.evidence, *evidence)), failure)
+    else:
+        although = f", although its pod answers {described(direct)}" if direct else ""
+        cause = cause_of(rule, path.route, f"{failure.url} gives {failure.seen}{although}", *evidence)
+        advice = "Check its filters and annotations, and read the log of its controller."
+        yield located(
+            replace(cause, remediation=advice if direct else cause.remediation, suspect=not direct), failure
+        )
+
+
+def _has_status(answer: Answer, status: int) -> bool:
+    return isinstance(answer, Page) and answer.response.status == status
+
+
+def _of_another_server(survey: Survey, failure: Failure, page: Page) -> Iterator[Result]:
+    """Yield why an answer that is no error is not the application's; nothing if it is."""
+    snapshot, host, path, response = survey.snapshot, failure.host, failure.path, page.response
+    is_refusal = response.status >= HTTPStatus.BAD_REQUEST
+    if gateways.unaccepted(snapshot, host, path.route):
+        yield from causes.in_the_objects(snapshot, failure)
+        return
+    if not path.backends or (page.redirects and not is_refusal):
+        return
+    pod = survey.pod(failure.endpoint, path)
+    direct = _directly(pod, page) if pod and not path.rewrites else None
+    if direct and alike(direct, response):
+        return
+    is_suspicious = looks_like_a_proxy(response) or _is_shared(survey, host, response)
+    if (is_refusal or is_suspicious) and (found := causes.in_the_objects(snapshot, failure)):
+        yield from _unless_idle(survey, host, found)
+    elif pod is None or direct is None:
+        if is_suspicious and not path.rewrites and path.sample == "/":
+            message = f"{failure.url} gives {failure.seen}, with what looks like the proxy's own page"
+            yield located(cause_of(DEFAULT_PAGE, path.route, message, warning=True), failure)
+            yield Undecided(host.name, NOT_ASKED)
+    elif response.status in _REFUSALS:
+        yield Undecided(host.name, "something in front of their applications refuses this visitor")
+    elif is_suspicious or (is_refusal and direct.status < HTTPStatus.BAD_REQUEST) or _is_static(pod, direct):
+        other = "another page" if direct.status == response.status else described(direct)
+        message = f"{failure.url} gives {failure.seen}, and its pod answers {other}"
+        rule = DEFAULT_PAGE if response.status in {HTTPStatus.OK, HTTPStatus.NOT_FOUND} else ERROR_ANSWER
+        is_sure = is_suspicious or (is_refusal and direct.status < HTTPStatus.BAD_REQUEST)
+        yield located(
+            cause_of(rule, path.route, message, f"{pod} was asked directly", warning=not is_sure), failure
+        )
+
+
+def _directly(pod: Pod, page: Answer) -> Response | None:
+    """Return the pod's own answer to the last request of a page."""
+    if isinstance(page, Page) and page.redirects:
+        return pod.ask(urlsplit(page.url)._replace(scheme="", netloc="").geturl())
+    return pod.front if isinstance(pod.front, Response) else None
+
+
+def _is_static(pod: Pod, direct: Response) -> bool:
+    again = pod.ask("/") if direct.status == HTTPStatus.OK else None
+    return again is not None and again.body == direct.body
+
+
+def _is_shared(survey: Survey, host: PublishedHost, response: Response) -> bool:
+    """Whether a host with other Services has the very same page, as a default backend gives it."""
+    others = (other for other in survey.hosts.values() if {*other.services}.isdisjoint(host.services))
+    answers = (
+        visit.answer for other in others if other is not host for visit in survey.visits[other.name].values()
+    )
+    return bool(response.body) and any(
+        isinstance(answer, Page) and not answer.asks and answer.response.body == response.body
+        for answer in answers
+    )

@@ -1,0 +1,78 @@
+"""The promises of a published host, and the way to ask for them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass
+
+from clusterspec.health import Snapshot
+from clusterspec.health.published import ROUTE_KINDS, PublishedHost
+from clusterspec.probes.findings import Finding
+from clusterspec.reports.model import NotJudged
+from clusterspec.text import counted, listed
+from clusterspec.websites import answers, certificates, internal, logins, names, passing
+from clusterspec.websites.outcome import Outcome, Result, Undecided
+from clusterspec.websites.survey import Survey
+from clusterspec.websites.visitor import Visitor
+
+__all__ = ["PROMISES", "Promise", "Survey", "Visitor", "findings", "outcome", "stand_in", "why_unsupported"]
+_ANY_HOST = "published host"
+
+
+@dataclass(frozen=True, slots=True)
+class Promise:
+    """judge: yields the results of one host. noun: for the hosts to which it applies."""
+
+    judge: Callable[[Survey, PublishedHost], Iterable[Result]]
+    noun: str = _ANY_HOST
+
+
+PROMISES: Mapping[str, Promise] = {
+    "hosts-resolve": Promise(names.judge),
+    "hosts-answer": Promise(answers.judge),
+    "hosts-have-certificates": Promise(certificates.judge, "host with TLS"),
+    "proxy-passes-encoded-paths": Promise(passing.encoded_paths, "website"),
+    "proxy-passes-uploads": Promise(passing.uploads, "website without a login"),
+    "proxy-passes-websockets": Promise(passing.websockets, "website that opens a WebSocket for a stranger"),
+    "protected-paths-ask-for-login": Promise(logins.judge, "route with a login at the proxy"),
+    "internal-hosts-not-public": Promise(internal.judge, "internal host beside a public address"),
+}
+"""By the ids of their scenarios in ``features/networking/websites.feature``."""
+
+
+def outcome(survey: Survey, scenario: str) -> Outcome:
+    """Decide one of `PROMISES`. Raises CannotObserve if a vantage point is lost."""
+    # The hosts are judged in threads, which share these.
+    _ = survey.names if PROMISES[scenario].judge is names.judge else survey.visits
+    results = survey.of_each(PROMISES[scenario].judge)
+    results += (Undecided(name, "no name is made up for a wildcard") for name in survey.wildcards)
+    unread = [kind for kind in ROUTE_KINDS if kind in survey.snapshot.unread]
+    results += (
+        Undecided(f"those of each {kind}", f"{listed(unread)} could not be listed", blocked=True)
+        for kind in unread
+    )
+    return Outcome.of(results)
+
+
+def findings(snapshot: Snapshot, hosts: Iterable[str] | None, visitor: Visitor) -> tuple[Finding, ...]:
+    """Ask some of the published hosts (None: all) for every promise; return the problems and warnings, each once."""
+    survey = Survey(snapshot, visitor, hosts)
+    return Outcome.of(cause for scenario in PROMISES for cause in outcome(survey, scenario).causes).findings
+
+
+def why_unsupported(survey: Survey, scenario: str, undecided: Outcome) -> str:
+    """Return why a promise applies to no host."""
+    noun = PROMISES[scenario].noun if survey.hosts else _ANY_HOST
+    return "; ".join((f"there is no {noun}", *(f"of {gap.what}, {gap.why}" for gap in undecided.gaps)))
+
+
+def stand_in(survey: Survey) -> tuple[NotJudged, ...]:
+    """Return which hosts that may be public were asked only from the workstation."""
+    asked = [
+        name
+        for name, found in survey.names.items()
+        if found.vantage is not survey.visitor.internet and not survey.hosts[name].internal
+    ]
+    why = f"{survey.visitor.workstation.name} stands in for the internet"
+    what = f"the way from the internet to {counted(len(asked), 'host')}"
+    return (NotJudged(len(asked), what, why, tuple(asked)),) if asked else ()

@@ -1,0 +1,105 @@
+"""At every address, a host presents a certificate that is valid for it and will last."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from datetime import UTC, datetime, timedelta
+
+from clusterspec.diagnosis.website_rules import (
+    CERTIFICATE_REJECTED,
+    PRIVATE_AUTHORITY,
+    SERVED_CERTIFICATE_ENDING,
+)
+from clusterspec.health import Ref, Snapshot
+from clusterspec.health.published import PublishedHost
+from clusterspec.health.references import References, covers
+from clusterspec.health.snapshot import moment
+from clusterspec.probes.jsonobjects import JsonObject, table
+from clusterspec.probes.pki.tls import Handshake
+from clusterspec.probes.web.exchange import Endpoint
+from clusterspec.websites import causes
+from clusterspec.websites.causes import Failure, located
+from clusterspec.websites.outcome import NO_ANSWER, Kept, Result, Undecided, cause_of
+from clusterspec.websites.survey import Survey
+from clusterspec.websites.visits import front_page
+
+_LEAST_TIME_LEFT = timedelta(days=10)
+
+
+def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
+    """Yield the result of each address of a host."""
+    visits = survey.visits[host.name].values()
+    shown = {visit.endpoint: visit.handshake for visit in visits if isinstance(visit.handshake, Handshake)}
+    if not shown and (host.tls or not survey.answering(host)):
+        yield Undecided(host.name, NO_ANSWER, blocked=True)
+    elif not shown:
+        yield Undecided(host.name, "they have no TLS, and so no certificate")
+    for endpoint, handshake in shown.items():
+        is_alone = any(other.verified and other.not_after > handshake.not_after for other in shown.values())
+        is_alone |= not handshake.verified and any(other.verified for other in shown.values())
+        yield from _of_handshake(survey, host, endpoint, handshake, is_alone=is_alone)
+
+
+def _of_handshake(
+    survey: Survey, host: PublishedHost, endpoint: Endpoint, shown: Handshake, *, is_alone: bool
+) -> Iterator[Result]:
+    """is_alone: another address of the host has a better certificate."""
+    snapshot, now = survey.snapshot, datetime.now(UTC)
+    failure = Failure(host, endpoint, front_page(host)[0] or host.served[0], str(shown), "tls")
+    declared = _certificates(snapshot, host.name)
+    is_current = shown.covers(host.name) and shown.not_before <= now < shown.not_after
+    # What passes the proxy unopened is often for clients that know its authority.
+    is_private = failure.path.protocol == "tls" or any(_is_private(snapshot, ref) for ref in declared)
+    is_usable = shown.verified or (is_current and is_private and not is_alone)
+    subject = f"Address {endpoint.address}" if is_alone else f"Host {host.name}"
+    if not is_usable:
+        why = (
+            shown.why_not
+            if shown.covers(host.name)
+            else f"it is for {', '.join(shown.sans) or shown.subject}"
+        )
+        cause = cause_of(
+            CERTIFICATE_REJECTED, subject, f"the certificate of {host.name} at {endpoint}: {why}"
+        )
+        if is_current:
+            advice = "Serve the whole chain of a public authority; if yours is private, name it by --ca-file."
+            cause = replace(cause, remediation=advice)
+        found = [] if is_alone else causes.in_the_objects(snapshot, failure)
+        affects = () if is_alone else (host.name,)
+        yield from (replace(cause, affects=affects) for cause in found or [located(cause, failure)])
+        return
+    if not shown.verified:
+        yield cause_of(PRIVATE_AUTHORITY, f"Authority {shown.issuer}", f"it has signed for {host.name}")
+    if shown.not_after - now > _LEAST_TIME_LEFT or any(
+        _renews(item, shown, now) for item in declared.values()
+    ):
+        yield Kept(host.name, f"{endpoint}: {shown}")
+    else:
+        message = (
+            f"the certificate of {host.name} at {endpoint} expires at {shown.not_after:%Y-%m-%d %H:%M} UTC"
+        )
+        yield replace(located(cause_of(SERVED_CERTIFICATE_ENDING, subject, message), failure), latent=True)
+
+
+def _certificates(snapshot: Snapshot, host: str) -> dict[Ref, JsonObject]:
+    return {
+        certificate: item
+        for certificate, item in snapshot.of("Certificate").items()
+        if any(covers(str(name), host) for name in table(item, "spec").get("dnsNames") or ())
+    }
+
+
+def _is_private(snapshot: Snapshot, certificate: Ref) -> bool:
+    references = snapshot.derived(References).of.get(certificate, ())
+    issuers = (
+        snapshot.get(reference.target) for reference in references if "Issuer" in reference.target.kind
+    )
+    return any(issuer and "acme" not in table(issuer, "spec") for issuer in issuers)
+
+
+def _renews(certificate: JsonObject, shown: Handshake, now: datetime) -> bool:
+    """Whether it is the present certificate of cert-manager, which plans to renew it."""
+    status = table(certificate, "status")
+    renewal = moment(status.get("renewalTime"))
+    return moment(status.get("notAfter")) == shown.not_after and renewal is not None and renewal > now

@@ -1,0 +1,98 @@
+"""The scenarios of ``clusterspec check --network``, decided without pytest: the published hosts, and firing alerts."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from datetime import UTC, datetime
+
+from clusterspec.health import Snapshot, judging, verdicts
+from clusterspec.health.acceptance import Acceptance
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.observability import firing
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.reports.model import Application, Observation, Scenario, Step, Verdict
+from clusterspec.text import first_line
+from clusterspec.websites import asking
+from clusterspec.websites.survey import Survey
+
+_ALERTS = "no-critical-alert"
+
+
+def of_websites(survey: Survey, accepted: Sequence[Acceptance]) -> Iterator[Scenario]:
+    """Yield the record of each promise."""
+    written = verdicts.of_feature("networking/websites.feature")
+    for promise in asking.PROMISES:
+        outcome = asking.outcome(survey, promise)
+        if not outcome.is_decided:
+            verdict = Verdict.UNKNOWN if outcome.obstacle else Verdict.UNSUPPORTED
+            why = outcome.obstacle or asking.why_unsupported(survey, promise, outcome)
+            yield _with_verdict(written[promise], verdict, why)
+            continue
+        seen = [Observation(kept.host, kept.seen) for kept in outcome.kept]
+        scenario = _judged(written[promise], outcome.findings, seen, survey.snapshot, accepted)
+        traced = {(cause.object, cause.reason): cause for cause in outcome.causes}
+        diagnosis = tuple(
+            replace(cause, path=(way := traced[cause.object, cause.reason]).path, change=way.change)
+            for cause in scenario.diagnosis
+        )
+        yield replace(scenario, diagnosis=diagnosis, not_judged=(*outcome.gaps, *asking.stand_in(survey)))
+
+
+def of_alerts(api: Api, snapshot: Snapshot, accepted: Sequence[Acceptance]) -> Scenario:
+    """Return the record of the scenario about the alerts that fire now."""
+    step = Step("Then", "no critical alert fires", Verdict.NOT_RUN)
+    written = replace(verdicts.of_feature("observability/alerts.feature")[_ALERTS], steps=(step,))
+    if snapshot.namespace:
+        return _with_verdict(
+            written, Verdict.UNSUPPORTED, f"it looks beyond the namespace {snapshot.namespace}"
+        )
+    try:
+        found = firing.firing(api)
+    except firing.Refused as error:
+        return _with_verdict(
+            written, Verdict.UNSUPPORTED, f"the user may not read the alerts: {error.because}"
+        )
+    except CannotObserve as error:
+        return _with_verdict(written, Verdict.UNKNOWN, str(error))
+    if found is None:
+        return _with_verdict(written, Verdict.UNSUPPORTED, "there is no Alertmanager or Prometheus")
+    seen = [Observation("where the alerts were read", ", ".join(found.sources))]
+    return _judged(written, found.findings, seen, snapshot, accepted)
+
+
+def _with_verdict(
+    scenario: Scenario, verdict: Verdict, error: str, seen: Sequence[Observation] = ()
+) -> Scenario:
+    *before, last = (replace(step, verdict=verdict) for step in scenario.steps)
+    last = replace(last, error=error, observed=first_line(error), observations=tuple(seen))
+    return replace(scenario, verdict=verdict, reason=first_line(error), steps=(*before, last))
+
+
+def _judged(
+    scenario: Scenario,
+    findings: Sequence[Finding],
+    seen: Sequence[Observation],
+    snapshot: Snapshot,
+    accepted: Sequence[Acceptance],
+) -> Scenario:
+    found = judging.sort(findings, snapshot.expectations, accepted, datetime.now(UTC).date())
+    verdict = Verdict.FAIL if found.open else Verdict.PASS
+    return verdicts.with_findings(
+        _with_verdict(scenario, verdict, "\n".join(map(str, found.open)), seen), found
+    )
+
+
+def with_answers(applications: Sequence[Application], scenarios: Sequence[Scenario]) -> Iterator[Application]:
+    """Yield the websites and workloads of a check's page. A website that the objects show as healthy may be down."""
+    causes = (
+        cause for scenario in scenarios if scenario.id in asking.PROMISES for cause in scenario.diagnosis
+    )
+    down = {host: cause for cause in causes for host in cause.affects}
+    for application in applications:
+        if application.kind == "Website" and (cause := down.get(application.name)):
+            named = {"object": cause.object, "reason": cause.reason}
+            yield replace(application, state="down", detail="", path=cause.path, **named)
+        else:
+            yield application

@@ -1,0 +1,42 @@
+"""What `nothing-lost` keeps of the published hosts: their routes, what guards each path, and which are internal."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+
+from clusterspec.health import published
+from clusterspec.probes.cluster.listing import Listing, called
+from clusterspec.probes.jsonobjects import parts
+from clusterspec.probes.settings import holdings
+from clusterspec.probes.settings.recorded import Settings, flat
+from clusterspec.probes.web import routes
+
+_BACKUPS = {
+    "volsync.backube": {"ReplicationSource": "replicationsources"},
+    "postgresql.cnpg.io": {"ScheduledBackup": "scheduledbackups"},
+    "velero.io": {"Schedule": "schedules"},
+    "k8up.io": {"Schedule": "schedules"},
+}
+"""Like a CronJob, these are missed by nothing when they are gone."""
+
+
+def held(listing: Listing) -> Settings:
+    """Return `holdings.held`, with the routes and the schedules of backups. Raises CannotObserve."""
+    found = routes.routing(listing.api, {**routes.PLURALS, **_BACKUPS})
+    kept = {name: dict(values) for name, values in holdings.held(listing).items()}
+    watched = {*published.ROUTE_KINDS, *(kind for kinds in _BACKUPS.values() for kind in kinds)} - {"Ingress"}
+    for item in found.items:
+        if item["kind"] in watched and not parts(item, "metadata", "ownerReferences"):
+            kept[called(item)] = {}
+    by_route = defaultdict[str, defaultdict[str, set[str]]](lambda: defaultdict(set))
+    for host in published.of_objects(found.items).values():
+        for path in host.served:
+            own, place = by_route[str(path.route)], f"{host.name}{path.value.rstrip('/') or '/'}"
+            if path.route.kind != "Ingress":
+                own["routes"].add(place)
+            own[holdings.GUARDED].update(f"{guard.demands} at {place}" for guard in path.guards)
+            own[holdings.GUARDED].update([f"private network at {place}"] if host.internal else [])
+            own[holdings.GUARDED_BY].update(map(str, path.guards))
+    for route in by_route.keys() & kept.keys():
+        kept[route] |= flat({key: list(values) for key, values in by_route[route].items()})
+    return {**kept, holdings.NOT_LISTED: flat({"kinds": list(found.forbidden)})} if found.forbidden else kept

@@ -1,0 +1,86 @@
+"""What is meant for the private network is not served at a public address.
+
+A proxy chooses a route by the name in the request, whatever DNS says. So an internal host is asked at the addresses of
+the public ones.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from http import HTTPStatus
+from typing import TypeGuard
+
+from clusterspec.diagnosis.website_rules import INTERNAL_HOST_PUBLIC
+from clusterspec.health.published import PublishedHost
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.web import exchange
+from clusterspec.probes.web.exchange import Endpoint
+from clusterspec.probes.web.http import REDIRECTS, Response
+from clusterspec.websites.browsing import alike, described, looks_like_a_proxy
+from clusterspec.websites.causes import Failure, located
+from clusterspec.websites.outcome import NO_ANSWER, Kept, Result, Undecided, cause_of
+from clusterspec.websites.survey import Survey
+from clusterspec.websites.visitor import is_private
+from clusterspec.websites.visits import front_page, is_for_the_inside
+
+_MOST_ADDRESSES = 6
+
+
+def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
+    """Yield the result of each public entrance for one host, if that is internal."""
+    rule, path = front_page(host)
+    if rule is None or not is_for_the_inside(host):
+        return
+    if not host.internal and survey.visitor.internet is None:
+        why = "they admit only certain addresses, which only a vantage point on the internet could try"
+        yield Undecided(host.name, why)
+        return
+    answers = (exchange.ask(endpoint, path) for endpoint in survey.answering(host)[:1])
+    inside = next((answer for answer in answers if _is_of_the_application(answer)), None)
+    entrances = _public_entrances(survey, host)
+    if not entrances:
+        yield Undecided(host.name, "they are internal, and no public address of the cluster answers")
+    for entrance, is_sure in list(entrances.items())[:_MOST_ADDRESSES]:
+        answer = exchange.ask(entrance, path)
+        failure = Failure(host, entrance, rule, described(answer))
+        if inside and _is_of_the_application(answer) and _is_the_same(answer, inside):
+            meant = f"only {host.listeners[0]} should serve it" if host.internal else "it lists its clients"
+            message = f"{host.name} is served at {entrance} to {entrance.vantage.name}, although {meant}"
+            yield located(cause_of(INTERNAL_HOST_PUBLIC, rule.route, message, warning=not is_sure), failure)
+        elif inside:
+            yield Kept(host.name, str(failure))
+        else:
+            # A host that is down is served nowhere.
+            yield Undecided(host.name, NO_ANSWER, blocked=True)
+
+
+def _public_entrances(survey: Survey, host: PublishedHost) -> dict[Endpoint, bool]:
+    """Return where public hosts are served, each with whether the internet is known to get there."""
+    visitor = survey.visitor
+    entrances: dict[Endpoint, bool] = {}
+    for other in (other for other in survey.hosts.values() if not is_for_the_inside(other)):
+        for endpoint in survey.answering(other):
+            is_public = any(listener.public for listener in other.listeners)
+            # A firewall may stand before an IPv6 address that the workstation reaches in its own network.
+            is_routed = not is_private(endpoint.address) and (
+                ":" not in endpoint.address or bool(visitor.internet)
+            )
+            if is_routed or (is_public and host.internal):
+                entrances[replace(endpoint, name=host.name)] = True
+    for endpoint in survey.answering(host):
+        if not is_private(endpoint.address):
+            from_outside = replace(endpoint, vantage=visitor.internet or visitor.workstation)
+            entrances.setdefault(from_outside, bool(visitor.internet))
+    return entrances
+
+
+def _is_of_the_application(answer: Response | NetworkFailure) -> TypeGuard[Response]:
+    if not isinstance(answer, Response) or looks_like_a_proxy(answer):
+        return False
+    return answer.status != HTTPStatus.FORBIDDEN and answer.status < HTTPStatus.INTERNAL_SERVER_ERROR
+
+
+def _is_the_same(answer: Response, inside: Response) -> bool:
+    """A default backend may answer every name with a page of its own."""
+    return described(answer) == described(inside) if answer.status in REDIRECTS else alike(answer, inside)

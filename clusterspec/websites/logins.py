@@ -1,0 +1,99 @@
+"""What a policy, middleware or annotation protects asks a stranger for a login, on every path of its route."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from http import HTTPStatus
+from urllib.parse import urlsplit
+
+from clusterspec.diagnosis.website_rules import LOGIN_NOT_ASKED, PATH_WITHOUT_LOGIN
+from clusterspec.health.published import Path, PublishedHost
+from clusterspec.probes.web.exchange import Endpoint
+from clusterspec.probes.web.http import REDIRECTS, Response
+from clusterspec.probes.web.pages import Page
+from clusterspec.websites.browsing import described, fails, looks_like_a_proxy
+from clusterspec.websites.causes import Failure, located
+from clusterspec.websites.outcome import NO_ANSWER, Kept, Result, Undecided, cause_of
+from clusterspec.websites.survey import Survey
+
+_MOST_PATHS = 20
+
+
+def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
+    """Yield the result of each protected path of a host, and of each rule that leads around one."""
+    public = [Path(host.routes[0], path) for path in survey.visitor.public_paths.get(host.name, ())]
+    paths = [
+        path
+        for path in host.paths
+        if (path.logins or _bypassed(host, path))
+        and not path.redirects
+        and not any(meant.matches(path.sample) and len(meant.value) >= len(path.sample) for meant in public)
+    ]
+    askable = [path for path in paths if path.sample and path.protocol == "http"][:_MOST_PATHS]
+    if len(askable) < len(paths):
+        yield Undecided(
+            host.name, "some of their protected paths were not asked: patterns, headers, or too many"
+        )
+    if askable and not survey.answering(host):
+        yield Undecided(host.name, NO_ANSWER, blocked=True)
+    for path in askable:
+        for endpoint in _endpoints(survey, host, path):
+            yield from _of_path(survey, host, endpoint, path)
+
+
+def _bypassed(host: PublishedHost, path: Path) -> Path | None:
+    """Return the protected rule that would get the requests of an unprotected one with the same Service."""
+    above = (
+        protected
+        for protected in host.protected
+        if protected.matches(path.sample or path.value) and {*protected.backends} & {*path.backends}
+    )
+    return None if path.guards else next(above, None)
+
+
+def _endpoints(survey: Survey, host: PublishedHost, path: Path) -> Iterator[Endpoint]:
+    """A route of a listener without TLS is asked there: it may serve what the one with TLS protects."""
+    for endpoint in survey.answering(host):
+        if path in host.served:
+            yield endpoint
+        else:
+            yield from (replace(endpoint, port=listener.port, tls=False) for listener in path.listeners[:1])
+
+
+def _of_path(survey: Survey, host: PublishedHost, endpoint: Endpoint, path: Path) -> Iterator[Result]:
+    page = survey.page(endpoint, path.sample)
+    failure = Failure(host, endpoint, path, described(page))
+    bypassed = _bypassed(host, path)
+    if isinstance(page, Page) and (how := _login(page, host.name)):
+        yield Kept(host.name, f"{failure.url} at {endpoint}: {how}")
+    elif not isinstance(page, Page) or fails(page) or not _is_served(survey, endpoint, path, page.response):
+        yield from () if bypassed else [Undecided(host.name, NO_ANSWER, blocked=True)]
+    elif bypassed:
+        message = f"{failure.url} is served without a login, although {bypassed.logins[0]} protects {bypassed.value}"
+        # A route of its own for a path is how an exception is made on purpose.
+        is_meant = bypassed.route != path.route and path.sample != bypassed.sample
+        yield located(cause_of(PATH_WITHOUT_LOGIN, path.route, message, warning=is_meant), failure)
+    elif endpoint.vantage is not survey.visitor.internet and len(path.logins) < len(path.guards):
+        yield Undecided(
+            host.name, "they may spare the workstation the login because of its address", blocked=True
+        )
+    else:
+        guard = path.logins[0]
+        message = f"{failure.url} gives a stranger {failure.seen}, in spite of its {guard.setting}"
+        yield located(cause_of(LOGIN_NOT_ASKED, guard.object, message), failure)
+
+
+def _login(page: Page, host: str) -> str:
+    """Return how a page asks for a login. What leads to another host shows nothing of the application."""
+    last = urlsplit(page.redirects[-1] if page.response.status in REDIRECTS and page.redirects else page.url)
+    return page.asks or ("" if last.hostname == host else f"a redirect to {last.hostname}")
+
+
+def _is_served(survey: Survey, endpoint: Endpoint, path: Path, response: Response) -> bool:
+    """The application's own 404 also shows that the proxy has let a stranger through."""
+    if response.status < HTTPStatus.BAD_REQUEST:
+        return not looks_like_a_proxy(response)
+    pod = survey.pod(endpoint, path) if path.logins and not looks_like_a_proxy(response) else None
+    direct = pod.front if pod else None
+    return isinstance(direct, Response) and (direct.status, direct.body) == (response.status, response.body)

@@ -1,0 +1,48 @@
+"""The name of every published host resolves."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from clusterspec import health
+from clusterspec.diagnosis.request_rules import NAME_NOT_RESOLVED
+from clusterspec.health.published import PublishedHost
+from clusterspec.reports.model import Hop
+from clusterspec.tracing import answers, gateways, objects
+from clusterspec.tracing.hops import BROKEN
+from clusterspec.websites.outcome import Kept, Result, Undecided, cause_of
+from clusterspec.websites.survey import Survey
+from clusterspec.websites.visits import is_for_the_inside
+
+
+def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
+    """Yield the result of one host."""
+    name = survey.names[host.name]
+    asker = name.vantage.name
+    resolving = [survey.hosts[other] for other, found in survey.names.items() if found.addresses]
+    if name.addresses:
+        yield Kept(host.name, f"{', '.join(name.addresses)} for {asker}")
+    elif not (name.denied or resolving):
+        yield Undecided(host.name, f"the resolver of {asker} does not answer", blocked=True)
+    elif is_for_the_inside(host) and not (survey.visitor.at_home or any(map(is_for_the_inside, resolving))):
+        yield Undecided(host.name, f"they are internal, and {asker} resolves no internal name", blocked=True)
+    else:
+        yield from _causes(survey.snapshot, host, f"{host.name} has no address for {asker}")
+
+
+def _causes(snapshot: health.Snapshot, host: PublishedHost, seen: str) -> Iterator[Result]:
+    """Records are made from the address in the status of a route, which one that is not served lacks."""
+    unaccepted = filter(None, (gateways.unaccepted(snapshot, host, route) for route in host.routes))
+    defects = [*answers.ingress_class_findings(snapshot, host.name), *(() if host.listeners else unaccepted)]
+    for defect in defects:
+        cause = objects.candidate(snapshot, health.explain(snapshot, defect)).written()
+        yield replace(cause, affects=(host.name,), evidence=(*cause.evidence, seen))
+    if not defects:
+        cause = cause_of(NAME_NOT_RESOLVED, f"Name {host.name}", seen, f"{host.routes[0]} publishes it")
+        yield replace(
+            cause,
+            remediation="Add its record to the zone, or read the log of what writes the records.",
+            affects=(host.name,),
+            path=(Hop(cause.object, BROKEN, seen),),
+        )

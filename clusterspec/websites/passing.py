@@ -1,0 +1,263 @@
+"""What an application takes directly also passes its proxy: an encoded character, a large upload, a WebSocket.
+
+Each request is compared with a plain one through the proxy, and with the same one at a pod. A path that no application
+has is used, so that nothing is changed.
+"""
+
+from __future__ import annotations
+
+import base64
+import secrets
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from http import HTTPStatus
+
+from clusterspec.diagnosis.website_rules import ENCODED_PATH_REFUSED, UPLOAD_REFUSED, WEBSOCKET_REFUSED
+from clusterspec.health import Ref, Snapshot
+from clusterspec.health.published import Path, PublishedHost
+from clusterspec.health.reading import table
+from clusterspec.health.routing import entrances
+from clusterspec.health.services import Service
+from clusterspec.probes.outcomes import NetworkFailure, TimedOut
+from clusterspec.probes.web import exchange
+from clusterspec.probes.web.exchange import Endpoint
+from clusterspec.probes.web.http import REDIRECTS, Response
+from clusterspec.probes.web.pages import Page
+from clusterspec.text import listed
+from clusterspec.websites.browsing import described, fails
+from clusterspec.websites.causes import Failure, located
+from clusterspec.websites.outcome import NO_ANSWER, Kept, Result, Undecided, cause_of
+from clusterspec.websites.pods import NOT_ASKED
+from clusterspec.websites.survey import Survey
+
+UPLOAD_BYTES = 5_000_000
+"""A photo."""
+_UNUSED_NAME = "clusterspec-probe"
+_ENCODED = ("%23", "%2F", "%3F", "%25", "%3B")
+"""Of room aliases, project paths and file names. To refuse NUL or a backslash is ordinary hardening."""
+_ANNOUNCE_SECONDS = 2.0
+_UPLOAD_SECONDS = 30.0
+_USUAL_SOCKETS = ("/ws", "/websocket", "/api/websocket", "/socket.io/?EIO=4&transport=websocket")
+_MOST_SOCKET_PATHS = 10
+_BEHIND_A_LOGIN = "a login stands before their applications, so no upload or WebSocket was tried"
+
+
+@dataclass(frozen=True, slots=True)
+class _Way:
+    """A rule of a host that takes any path below its own, and an address at which it answers."""
+
+    host: PublishedHost
+    endpoint: Endpoint
+    path: Path
+
+    @property
+    def unused(self) -> str:
+        return f"{self.path.sample.rstrip('/')}/{_UNUSED_NAME}"
+
+    def failure(self, seen: str) -> Failure:
+        return Failure(self.host, self.endpoint, self.path, seen)
+
+
+def _way(survey: Survey, host: PublishedHost) -> _Way | Undecided:
+    paths = [
+        path
+        for path in host.served
+        if path.protocol == "http" and path.backends and path.sample and path.match != "exact"
+    ]
+    if not paths:
+        return Undecided(host.name, "they pass no plain HTTP request on")
+    path = min(paths, key=lambda path: (bool(path.guards), len(path.value)))
+    for endpoint in survey.answering(host):
+        if not fails(survey.page(endpoint, path.sample)):
+            return _Way(host, endpoint, path)
+    return Undecided(host.name, NO_ANSWER, blocked=True)
+
+
+def _status(answer: Response | NetworkFailure | None) -> int:
+    return answer.status if isinstance(answer, Response) else 0
+
+
+def encoded_paths(survey: Survey, host: PublishedHost) -> Iterator[Result]:
+    """Yield whether the proxy passes encoded characters. They are tried one by one only if it refuses them together."""
+    if isinstance(way := _way(survey, host), Undecided):
+        yield way
+        return
+    plain = exchange.ask(way.endpoint, f"{way.unused}-a")
+
+    def refusal(code: str) -> Response | NetworkFailure | None:
+        answer = exchange.ask(way.endpoint, f"{way.unused}{code}a")
+        is_usual = _status(answer) in {_status(plain), HTTPStatus.OK, HTTPStatus.TOO_MANY_REQUESTS}
+        return None if is_usual else answer
+
+    if not isinstance(plain, Response):
+        yield Undecided(host.name, NO_ANSWER, blocked=True)
+        return
+    answers = {code: refusal(code) for code in _ENCODED} if refusal("a".join(_ENCODED)) else {}
+    refused = {code: answer for code, answer in answers.items() if answer}
+    pod = survey.pod(way.endpoint, way.path) if refused else None
+    direct = {code: pod.ask(f"{way.unused}{code}a") for code in refused} if pod else {}
+    refused = {
+        code: answer
+        for code, answer in refused.items()
+        if not direct.get(code) or _status(direct[code]) != _status(answer)
+    }
+    if refused:
+        yield _encoded_refused(
+            survey.snapshot, way, plain, refused, is_witnessed=any(map(direct.get, refused))
+        )
+    else:
+        yield Kept(host.name, f"{listed(list(_ENCODED))} pass the proxy at {way.endpoint}")
+
+
+def _encoded_refused(
+    snapshot: Snapshot,
+    way: _Way,
+    plain: Response,
+    refused: Mapping[str, Response | NetworkFailure],
+    *,
+    is_witnessed: bool,
+) -> Result:
+    seen = described(next(iter(refused.values())))
+    # Envoy Gateway redirects %2F to / by default, which few applications notice.
+    only_redirects = all(_status(answer) in REDIRECTS for answer in refused.values())
+    # Servers of applications refuse %2F, %25 or %3B at times, but none refuses %23.
+    is_sure = (is_witnessed or _status(refused.get("%23")) == HTTPStatus.BAD_REQUEST) and not only_redirects
+    codes = listed(list(refused))
+    message = f"a path of {way.host.name} with {codes} gets {seen}, and one without gets HTTP {plain.status}"
+    witness = "its pod takes the same path" if is_witnessed else "its pod could not be asked"
+    subject = _proxy(snapshot, way.path, "encodedCharacters")
+    cause = cause_of(ENCODED_PATH_REFUSED, subject, message, witness, warning=not is_sure)
+    return located(cause, way.failure(seen))
+
+
+def _proxy(snapshot: Snapshot, path: Path, setting: str) -> Ref:
+    """Return the Middleware with a setting, or else the nearest object that stands for the proxy."""
+    for middleware in path.middlewares:
+        if setting in table(snapshot.get(middleware), "spec"):
+            return middleware
+    gateways = [listener.gateway for listener in path.listeners if listener.gateway]
+    services = (service for gate in (path.route, *gateways) for service in entrances(snapshot, gate))
+    workloads = (workload for service in services for workload in Service(snapshot, service).workloads())
+    return next(workloads, next(iter(gateways), path.route))
+
+
+def uploads(survey: Survey, host: PublishedHost) -> Iterator[Result]:
+    """Yield whether the proxy passes a large request. A visitor that may not write only announces one."""
+    if isinstance(way := _way(survey, host), Undecided):
+        yield way
+        return
+
+    def announce(endpoint: Endpoint) -> Response | NetworkFailure:
+        return exchange.announce(endpoint, way.unused, UPLOAD_BYTES, _ANNOUNCE_SECONDS)
+
+    def send(endpoint: Endpoint) -> Response | NetworkFailure:
+        return exchange.ask(endpoint, way.unused, body=bytes(UPLOAD_BYTES), timeout=_UPLOAD_SECONDS)
+
+    upload = send if survey.visitor.may_write else announce
+    answer = upload(way.endpoint)
+    # An application may close the connection as soon as it sees the path, before the body is through.
+    if (
+        upload is send
+        and not isinstance(answer, TimedOut)
+        and not 0 < _status(answer) < HTTPStatus.BAD_GATEWAY
+    ):
+        upload = announce
+        answer = upload(way.endpoint)
+    if _status(answer) != HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
+        yield _upload_not_refused(way, answer, is_sent=upload is send)
+        return
+    pod = survey.pod(way.endpoint, way.path)
+    direct = pod.attempt(lambda: upload(pod.endpoint)) if pod else None
+    if _status(direct) == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
+        yield Kept(host.name, "the application itself refuses a large request")
+        return
+    limit = _limit(survey.snapshot, way.path)
+    message = f"{host.name} answers HTTP 413 to a request of {UPLOAD_BYTES // 10**6} MB"
+    witness = f"{pod} does not refuse it" if pod else "its pod could not be asked"
+    # The default of ingress-nginx is 1 MB, which does no harm to an application that takes no uploads.
+    subject = limit or _proxy(survey.snapshot, way.path, "buffering")
+    yield located(
+        cause_of(UPLOAD_REFUSED, subject, message, witness, warning=not limit), way.failure("HTTP 413")
+    )
+
+
+def _upload_not_refused(way: _Way, answer: Response | NetworkFailure, *, is_sent: bool) -> Result:
+    if way.path.guards:
+        return Undecided(way.host.name, _BEHIND_A_LOGIN)
+    # A server that does not know "100 Continue" waits for the body.
+    is_waiting = not is_sent and isinstance(answer, TimedOut)
+    if is_waiting or 0 < _status(answer) < HTTPStatus.BAD_GATEWAY:
+        return Kept(
+            way.host.name, f"{UPLOAD_BYTES:,} bytes {'sent' if is_sent else 'announced'}: {described(answer)}"
+        )
+    return Undecided(
+        way.host.name, "an upload to them got no answer in time, or was broken off", blocked=True
+    )
+
+
+def _limit(snapshot: Snapshot, path: Path) -> Ref | None:
+    """Return the object that limits the requests of a path to less than the upload."""
+    for middleware in path.middlewares:
+        most = table(snapshot.get(middleware), "spec", "buffering").get("maxRequestBodyBytes")
+        if isinstance(most, int) and 0 < most < UPLOAD_BYTES:
+            return middleware
+    for key, value in table(snapshot.get(path.route), "metadata", "annotations").items():
+        size = str(value).lower()
+        if key.endswith("body-size") and size.rstrip("km").isdigit():
+            most = int(size.rstrip("km")) * {"k": 2**10, "m": 2**20}.get(size[-1], 1)
+            return path.route if 0 < most < UPLOAD_BYTES else None
+    return None
+
+
+def websockets(survey: Survey, host: PublishedHost) -> Iterator[Result]:
+    """Yield whether the proxy passes a WebSocket, at a path at which the application accepts one."""
+    endpoints = survey.answering(host)
+    rules = [path for path in host.served if path.protocol == "http" and path.backends and path.sample]
+    if rules and not endpoints:
+        yield Undecided(host.name, NO_ANSWER, blocked=True)
+        return
+    candidates = dict.fromkeys((*(path.sample for path in rules), *_USUAL_SOCKETS))
+    by_path = {path: rule for path in candidates if (rule := host.path_for(path.partition("?")[0])) in rules}
+    unguarded = [(path, rule) for path, rule in by_path.items() if rule and not rule.guards]
+    if by_path and not unguarded:
+        yield Undecided(host.name, _BEHIND_A_LOGIN)
+    for path, rule in unguarded[:_MOST_SOCKET_PATHS]:
+        if result := _websocket_at(survey, _Way(host, endpoints[0], rule), path):
+            yield result
+            return
+    if unguarded and not any(survey.pod(endpoints[0], rule) for _, rule in unguarded):
+        yield Undecided(host.name, NOT_ASKED)
+
+
+def _websocket_at(survey: Survey, way: _Way, path: str) -> Result | None:
+    """Without a pod, only a path of the route itself is tried, and only its success says anything."""
+    upgrade = {
+        "Connection": "Upgrade",
+        "Upgrade": "websocket",
+        "Sec-WebSocket-Version": "13",
+        "Sec-WebSocket-Key": base64.b64encode(secrets.token_bytes(16)).decode(),
+        "Origin": way.endpoint.url(""),
+    }
+    pod = None if way.path.rewrites else survey.pod(way.endpoint, way.path)
+    if (
+        (_status(pod.ask(path, upgrade)) != HTTPStatus.SWITCHING_PROTOCOLS)
+        if pod
+        else path != way.path.sample
+    ):
+        return None
+    answer = exchange.ask(way.endpoint, path, upgrade)
+    if _status(answer) == HTTPStatus.SWITCHING_PROTOCOLS:
+        return Kept(way.host.name, f"{way.endpoint.url(path)} opens a WebSocket")
+    if pod is None:
+        return None
+    front = survey.page(way.endpoint, way.path.sample)
+    if not isinstance(front, Page) or fails(front):
+        return Undecided(way.host.name, NO_ANSWER, blocked=True)
+    if (
+        front.asks
+        and _status(pod.front) != front.response.status
+        and _status(answer) != HTTPStatus.BAD_REQUEST
+    ):
+        return Undecided(way.host.name, _BEHIND_A_LOGIN)
+    message = f"a WebSocket at {way.endpoint.url(path)} gets {described(answer)}, and {pod} opens it"
+    return located(cause_of(WEBSOCKET_REFUSED, way.path.route, message), way.failure(described(answer)))

@@ -1,0 +1,74 @@
+"""What an application answers without the proxy, at one of its ready pods."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, replace
+from http import HTTPStatus
+
+from clusterspec.health import Ref, Snapshot
+from clusterspec.health.graph import endpoints
+from clusterspec.health.published import Path
+from clusterspec.health.services import Service
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.web import exchange
+from clusterspec.probes.web.exchange import Endpoint
+from clusterspec.probes.web.http import Response
+from clusterspec.websites.visitor import Visitor
+
+NOT_ASKED = "their pods could not be asked for comparison, which needs the right to forward ports"
+
+
+@dataclass(frozen=True, slots=True)
+class Pod:
+    """A ready pod behind a path.
+
+    headers: those that a proxy would add. front: its answer at the path itself.
+    """
+
+    ref: Ref
+    service: Ref
+    endpoint: Endpoint
+    headers: Mapping[str, str]
+    front: Response | NetworkFailure
+
+    def ask(self, path: str, headers: Mapping[str, str] | None = None) -> Response | None:
+        """Return its answer to a GET; None if there is none."""
+        return self.attempt(lambda: exchange.ask(self.endpoint, path, {**self.headers, **(headers or {})}))
+
+    @staticmethod
+    def attempt(request: Callable[[], Response | NetworkFailure]) -> Response | None:
+        """Return the response to a request to a pod; None if there is none."""
+        try:
+            answer = request()
+        except CannotObserve:
+            return None
+        return answer if isinstance(answer, Response) else None
+
+    def __str__(self) -> str:
+        return f"{self.ref} at port {self.endpoint.port}"
+
+
+def behind(snapshot: Snapshot, visitor: Visitor, front: Endpoint, path: Path) -> Pod | None:
+    """Ask a pod for the sample of a path. Return None if none is ready, or the user may not reach it."""
+    ready = (
+        (pod, backend.service, port)
+        for backend in path.backends
+        for pod, _, port in endpoints(Service(snapshot, backend.service), backend.port)
+    )
+    if visitor.in_pod is None or (first := next(ready, None)) is None:
+        return None
+    pod, service, port = first
+    scheme = "https" if front.tls else "http"
+    headers = {"Host": front.authority, "X-Forwarded-Host": front.authority, "X-Forwarded-Proto": scheme}
+    endpoint = Endpoint(visitor.in_pod(pod), front.name, "127.0.0.1", port, tls=False)
+    try:
+        answer = exchange.ask(endpoint, path.sample, headers)
+        # A server of TLS closes the connection, or answers 400.
+        if not isinstance(answer, Response) or answer.status == HTTPStatus.BAD_REQUEST:
+            secure = replace(endpoint, tls=True)
+            if isinstance(by_tls := exchange.ask(secure, path.sample, headers), Response):
+                endpoint, answer = secure, by_tls
+    except CannotObserve:
+        return None
+    return Pod(pod, service, endpoint, headers, answer)

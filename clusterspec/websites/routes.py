@@ -1,0 +1,54 @@
+"""The routes of a running cluster, for the scenarios that compare its websites with an inventory."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable
+
+from clusterspec.health import Ref, published
+from clusterspec.health.published import Path, PublishedHost
+from clusterspec.probes.cluster.kubeapi import NOT_OURS, Api
+from clusterspec.probes.web import ingresses, routes
+from clusterspec.probes.web.ingresses import Ingress, Route
+
+
+def every(api: Api, selector: str = NOT_OURS) -> tuple[Ingress, ...]:
+    """Return the Ingresses with these labels, then the routes that serve HTTP. Raises CannotObserve."""
+    hosts = published.of_objects(routes.listed(api)).values()
+    return (*ingresses.ingresses(api, selector=selector), *of_hosts(hosts))
+
+
+def of_hosts(hosts: Iterable[PublishedHost]) -> list[Route]:
+    """Return the HTTPRoutes and IngressRoutes of these hosts, without those that only lead from HTTP to HTTPS."""
+    by_route = defaultdict[Ref, list[tuple[str, Path]]](list)
+    for host in hosts:
+        for path in host.served:
+            is_catch_all = host.is_wildcard and not path.backends
+            if path.route.kind != "Ingress" and path.protocol == "http" and not is_catch_all:
+                by_route[path.route].append((host.name, path))
+    return [_route(route, by_route[route]) for route in sorted(by_route)]
+
+
+def _route(route: Ref, paths: list[tuple[str, Path]]) -> Route:
+    hosts = tuple(dict.fromkeys(host for host, _ in paths))
+    listeners = [(host, listener) for host, path in paths for listener in path.listeners]
+    return Route(
+        route.namespace,
+        route.name,
+        hosts,
+        tls={
+            host: f"{listener.certificate.namespace}/{listener.certificate.name}"
+            if listener.certificate
+            else ""
+            for host, listener in listeners
+            if listener.tls
+        },
+        addresses=tuple(sorted({address for _, listener in listeners for address in listener.addresses})),
+        rootless=tuple(
+            host for host in hosts if not any(path.matches("/") for own, path in paths if own == host)
+        ),
+        paths=tuple(dict.fromkeys(f"{host}{path.sample or path.value}" for host, path in paths)),
+        filtered=any(guard.demands == "address" for _, path in paths for guard in path.guards),
+        authenticated=any(path.logins for _, path in paths),
+        kind=route.kind,
+    )

@@ -1,0 +1,105 @@
+"""The published hosts of a snapshot, and their answers, each of which is asked for only once."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+from functools import cached_property
+
+from clusterspec.health import Snapshot
+from clusterspec.health.published import Path, PublishedHost, published_hosts
+from clusterspec.probes.together import at_once
+from clusterspec.probes.web.exchange import Endpoint
+from clusterspec.probes.web.pages import Page
+from clusterspec.websites import browsing, pods, visits
+from clusterspec.websites.browsing import Answer
+from clusterspec.websites.outcome import Result
+from clusterspec.websites.pods import Pod
+from clusterspec.websites.visitor import Visitor, is_private
+from clusterspec.websites.visits import Name, Visit
+
+_HOSTS_AT_ONCE = 16
+
+
+class Survey:
+    """Its methods raise CannotObserve if a vantage point is lost.
+
+    Attributes:
+        hosts: those that are asked, by name. No name is made up for a wildcard.
+        wildcards: the names of the others.
+
+    """
+
+    def __init__(self, snapshot: Snapshot, visitor: Visitor, only: Iterable[str] | None = None) -> None:
+        """only: the names of the hosts to ask; those that the cluster does not publish are left out."""
+        self.snapshot, self.visitor = snapshot, visitor
+        self._published = published_hosts(snapshot)
+        wanted = self._published.keys() if only is None else {*only}
+        chosen = [host for name, host in self._published.items() if name in wanted]
+        self.hosts = {host.name: host for host in chosen if not host.is_wildcard}
+        self.wildcards = [host.name for host in chosen if host.is_wildcard and host.services]
+        self._pages: dict[tuple[Endpoint, str], Answer] = {}
+        self._pods: dict[tuple[str, Path], Pod | None] = {}
+
+    def of_each(self, judge: Callable[[Survey, PublishedHost], Iterable[Result]]) -> list[Result]:
+        """Return the results of all hosts, which are judged at the same time."""
+        found = at_once(lambda name: list(judge(self, self.hosts[name])), self.hosts, most=_HOSTS_AT_ONCE)
+        return [result for results in found.values() for result in results]
+
+    @cached_property
+    def names(self) -> Mapping[str, Name]:
+        """The addresses of each host."""
+        return at_once(
+            lambda name: visits.resolve(self.hosts[name], self.visitor), self.hosts, most=_HOSTS_AT_ONCE
+        )
+
+    @cached_property
+    def visits(self) -> Mapping[str, Mapping[str, Visit]]:
+        """By host and address, without the addresses to which its vantage point has no route."""
+        names = self.names
+        return at_once(
+            lambda name: visits.visit_all(self.hosts[name], names[name], self.visitor, self.address_of),
+            self.hosts,
+            most=_HOSTS_AT_ONCE,
+        )
+
+    @cached_property
+    def is_at_home(self) -> bool:
+        """Whether a private address that does not answer the workstation is broken, and not merely elsewhere."""
+        every = (visit for by_address in self.visits.values() for visit in by_address.values())
+        return self.visitor.at_home or any(
+            is_private(visit.endpoint.address) and not visit.no_connection for visit in every
+        )
+
+    def address_of(self, name: str) -> str:
+        """Return an address of a host that is asked; "" for any other name."""
+        found = self.names.get(name)
+        usable = (
+            (address for address in found.addresses if visits.has_route(found.vantage, address))
+            if found
+            else ()
+        )
+        return next(iter(usable), "")
+
+    def answering(self, host: PublishedHost) -> list[Endpoint]:
+        """Return the endpoints at which a host has answered by HTTP, with whatever status."""
+        return [visit.endpoint for visit in self.visits[host.name].values() if isinstance(visit.answer, Page)]
+
+    def page(self, endpoint: Endpoint, path: str) -> Answer:
+        """Return the answer at a path, after its redirects; one that fails is asked for a second time."""
+        first = self.visits.get(endpoint.name, {}).get(endpoint.address)
+        is_front = (
+            first and first.endpoint == endpoint and visits.front_page(self.hosts[endpoint.name])[1] == path
+        )
+        if first and first.answer and is_front:
+            return first.answer
+        if (endpoint, path) not in self._pages:
+            answer = browsing.browse(endpoint, path, self.address_of)
+            again = browsing.browse(endpoint, path, self.address_of) if browsing.fails(answer) else answer
+            self._pages[endpoint, path] = again
+        return self._pages[endpoint, path]
+
+    def pod(self, endpoint: Endpoint, path: Path) -> Pod | None:
+        """Return a ready pod behind a path, with its own answer; None if none can be asked."""
+        if (endpoint.name, path) not in self._pods:
+            self._pods[endpoint.name, path] = pods.behind(self.snapshot, self.visitor, endpoint, path)
+        return self._pods[endpoint.name, path]

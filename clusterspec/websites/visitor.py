@@ -1,0 +1,64 @@
+"""Who asks the websites, from where, and what it knows of them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
+from ipaddress import ip_address, ip_network
+from pathlib import Path
+from urllib.parse import urlsplit
+
+from clusterspec.health import Ref
+from clusterspec.probes.cluster.forwarding import Forwarded
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.nameservers import lookup
+from clusterspec.probes.vantage import Vantage
+
+_SHARED = ip_network("100.64.0.0/10")
+"""Of carriers, and of tailnets."""
+_PRIVATE = (
+    *map(ip_network, ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "127.0.0.0/8", "169.254.0.0/16")),
+    *map(ip_network, ("fc00::/7", "fe80::/10", "::1/128")),
+    _SHARED,
+)
+"""Unlike Python's, without the ranges for documentation, which stand for the internet in a lab."""
+
+
+@dataclass(frozen=True, slots=True)
+class Visitor:
+    """A client without an account.
+
+    Attributes:
+        workstation: asks the internal hosts, and all others if there is no `internet`.
+        roots: PEM file of the trusted authorities; None for those of this machine.
+        internet: a vantage point outside the private network.
+        in_pod: returns the vantage point within a pod, to compare its own answer with the proxy's.
+        at_home: the workstation is known to be in the cluster's private network.
+        may_write: it may send an upload; otherwise it sends only GET.
+        public_paths: by host, where the owner says that no login is needed.
+
+    """
+
+    workstation: Vantage
+    roots: Path | None = None
+    internet: Vantage | None = None
+    in_pod: Callable[[Ref], Vantage] | None = None
+    at_home: bool = True
+    may_write: bool = False
+    public_paths: Mapping[str, tuple[str, ...]] = field(default_factory=dict[str, tuple[str, ...]])
+
+    @classmethod
+    def of(cls, api: Api, roots: Path | None = None) -> Visitor:
+        """Return the visitor at the place of an API's client. It forwards ports to pods if the user may."""
+        servers = lookup.addresses(api.vantage, urlsplit(api.server).hostname or "")
+        return cls(
+            api.vantage,
+            roots,
+            in_pod=lambda pod: Forwarded(api, pod.namespace, pod.name, recorded=False),
+            at_home=any(is_private(server) and ip_address(server) not in _SHARED for server in servers),
+        )
+
+
+def is_private(address: str) -> bool:
+    """Whether an address is not routed on the internet."""
+    return any(ip_address(address) in network for network in _PRIVATE)

@@ -1,0 +1,179 @@
+"""The first requests to a host: its name, and at each of its addresses a handshake and one page."""
+
+from __future__ import annotations
+
+import socket
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
+from http import HTTPStatus
+from urllib.parse import urlsplit
+
+from clusterspec.health.listeners import HTTP_PORT, HTTPS_PORT
+from clusterspec.health.published import Path, PublishedHost
+from clusterspec.probes.nameservers import lookup
+from clusterspec.probes.network import namespaces, tcp
+from clusterspec.probes.network.tcp import Connected
+from clusterspec.probes.outcomes import CannotResolve, NetworkFailure
+from clusterspec.probes.pki import tls
+from clusterspec.probes.pki.tls import Handshake
+from clusterspec.probes.together import at_once
+from clusterspec.probes.vantage import DatagramVantage, LocalVantage, Vantage
+from clusterspec.probes.waiting import pause
+from clusterspec.probes.web.exchange import Endpoint
+from clusterspec.probes.web.pages import Page
+from clusterspec.websites.browsing import AddressOf, Answer, browse, fails
+from clusterspec.websites.visitor import Visitor, is_private
+
+CONNECT_SECONDS = 4.0
+_RETRY_SECONDS = 1.0
+
+
+@dataclass(frozen=True, slots=True)
+class Name:
+    """The addresses of a host for the vantage point that asks it. denied: the resolver says that it has none."""
+
+    vantage: Vantage
+    addresses: tuple[str, ...]
+    denied: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Visit:
+    """What one address of a host has answered.
+
+    Attributes:
+        endpoint: with the port at which a browser ends up.
+        no_connection: why no port accepted a connection.
+        handshake: None without TLS.
+        answer: None if the host speaks no HTTP, or no path of it is known.
+        earlier: the answer to a first request, which failed.
+
+    """
+
+    endpoint: Endpoint
+    no_connection: NetworkFailure | None = None
+    handshake: Handshake | NetworkFailure | None = None
+    answer: Answer | None = None
+    earlier: Answer | None = None
+
+    @property
+    def failure(self) -> Answer | None:
+        """What makes it useless for a visitor, whoever has answered."""
+        if self.answer is None:
+            return self.no_connection or (
+                self.handshake if isinstance(self.handshake, NetworkFailure) else None
+            )
+        return self.answer if fails(self.answer) else None
+
+
+def is_for_the_inside(host: PublishedHost) -> bool:
+    """Whether a host is internal, or admits only certain addresses at every path."""
+    by_address = (any(guard.demands == "address" for guard in path.guards) for path in host.served)
+    return host.internal or all(by_address)
+
+
+def resolve(host: PublishedHost, visitor: Visitor) -> Name:
+    """Resolve a host on the internet; at the workstation if it is not meant to be public, and is not."""
+    if visitor.internet and not is_for_the_inside(host):
+        name = _resolved(visitor.internet, host.name)
+        if any(listener.public for listener in host.listeners) or not all(map(is_private, name.addresses)):
+            return name
+    return _resolved(visitor.workstation, host.name)
+
+
+def _resolved(vantage: Vantage, name: str) -> Name:
+    if not isinstance(vantage, LocalVantage):
+        addresses = lookup.addresses(vantage, name) or lookup.addresses(vantage, name)
+        return Name(vantage, addresses, denied=not addresses)
+    try:
+        return Name(vantage, tuple(sorted(namespaces.addresses(None, name, 3 * CONNECT_SECONDS, ()))))
+    except CannotResolve as error:
+        cause = error.__cause__
+        return Name(vantage, (), isinstance(cause, socket.gaierror) and cause.errno != socket.EAI_AGAIN)
+
+
+def has_route(vantage: Vantage, address: str) -> bool:
+    """Whether a vantage point could reach an address at all: many have no IPv6. No packet is sent."""
+    if not isinstance(vantage, DatagramVantage):
+        # Only its own `ip` knows the routes of a machine behind ssh.
+        script = '! command -v ip >/dev/null || ip route get "$1"'
+        return ":" not in address or not vantage.run(("sh", "-c", script, "sh", address)).returncode
+    try:
+        with vantage.dial_udp(address, HTTPS_PORT) as unsent:
+            source = str(unsent.getsockname()[0])
+    except OSError:
+        return False
+    return ":" not in address or is_private(address) or not is_private(source.partition("%")[0])
+
+
+def front_page(host: PublishedHost) -> tuple[Path | None, str]:
+    """Return the rule and the path at which a host is asked first: "/", or else its shortest path."""
+    samples = sorted(
+        (path.sample for path in host.served if path.protocol == "http" and path.sample), key=len
+    )
+    return (host.path_for(samples[0]), samples[0]) if samples else (None, "")
+
+
+def visit_all(
+    host: PublishedHost, name: Name, visitor: Visitor, address_of: AddressOf
+) -> Mapping[str, Visit]:
+    """Ask each address to which there is a route; one that fails is asked once more."""
+
+    def twice(address: str) -> Visit:
+        first = visit(host, Endpoint(name.vantage, host.name, address, 0, tls=False), visitor, address_of)
+        if first.failure is None:
+            return first
+        pause(_RETRY_SECONDS)
+        return replace(visit(host, first.endpoint, visitor, address_of), earlier=first.failure)
+
+    return at_once(twice, (address for address in name.addresses if has_route(name.vantage, address)))
+
+
+def visit(host: PublishedHost, at: Endpoint, visitor: Visitor, address_of: AddressOf) -> Visit:
+    """Ask a host at the address of an endpoint, by the first of its ports that accepts a connection."""
+    endpoints = [replace(at, port=port, tls=secure) for port, secure in _ports(host)]
+    refusals: list[NetworkFailure] = []
+    untrusted: Visit | None = None
+    for endpoint in endpoints:
+        if not isinstance(
+            reached := tcp.connect(at.vantage, at.address, endpoint.port, CONNECT_SECONDS), Connected
+        ):
+            refusals.append(reached)
+            continue
+        found = _visit_at(host, endpoint, visitor, address_of)
+        is_trusted = isinstance(found.handshake, Handshake) and found.handshake.verified
+        if host.tls or is_trusted:
+            return found
+        if endpoint.tls:
+            # A proxy shows its default certificate for a host that is meant to be plain HTTP.
+            untrusted = found
+        else:
+            return untrusted if untrusted and _is_served(untrusted) and not _is_served(found) else found
+    return untrusted or Visit(endpoints[0], refusals[0])
+
+
+def _is_served(found: Visit) -> bool:
+    return isinstance(found.answer, Page) and found.answer.response.status != HTTPStatus.NOT_FOUND
+
+
+def _ports(host: PublishedHost) -> list[tuple[int, bool]]:
+    """A proxy in front of the cluster has the usual port, and may give TLS to a host that declares none."""
+    declared = sorted({listener.port for listener in host.listeners if listener.tls == host.tls})
+    if host.tls:
+        ports = [HTTPS_PORT] if HTTPS_PORT in declared else [*declared, HTTPS_PORT]
+        return [(port, True) for port in ports]
+    plain = [(port, False) for port in declared if port != HTTP_PORT]
+    return [*plain, (HTTPS_PORT, True), (HTTP_PORT, False)]
+
+
+def _visit_at(host: PublishedHost, endpoint: Endpoint, visitor: Visitor, address_of: AddressOf) -> Visit:
+    rule, path = front_page(host)
+    answer = browse(endpoint, path, address_of) if rule else None
+    if isinstance(answer, Page) and not endpoint.tls:
+        last = urlsplit(answer.url)
+        if last.scheme == "https" and last.hostname == host.name:
+            endpoint = replace(endpoint, port=last.port or HTTPS_PORT, tls=True)
+    handshake = None
+    if endpoint.tls:
+        handshake = tls.handshake(endpoint.vantage, endpoint.address, endpoint.port, host.name, visitor.roots)
+    return Visit(endpoint, None, handshake, answer)
