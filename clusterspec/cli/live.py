@@ -20,6 +20,7 @@ from clusterspec.cli import checked
 from clusterspec.cli.answer import Answer, Failure, Status
 from clusterspec.cli.owner import Owner
 from clusterspec.discovery.scope import visible
+from clusterspec.health.backups import memory
 from clusterspec.probes import sent
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.cluster.kubeconfig import Kubeconfig
@@ -47,7 +48,9 @@ def answer(given: argparse.Namespace, owner: Owner) -> Answer:
             namespace, notes = visible(api, access.path, given.namespace or "")
             version = (api.get("the version", "/version", optional=True) or {}).get("gitVersion")
             taken = health.take(api, namespace, secrets=given.secrets or "names", logs=not given.no_logs)
-            snapshot = taken.expecting(owner.expectations)
+            snapshot = memory.recall(
+                taken.expecting(owner.expectations), given.run_dir or paths.runs(Path.cwd())
+            )
             asked = _on_the_network(api, snapshot, roots, owner) if given.network else ()
     run = Run(
         store.new_run_id(),

@@ -42,8 +42,10 @@ def _routes_by_host(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
 
 
 def _of_listeners(snapshot: Snapshot, route: Ref, item: JsonObject) -> Iterator[str]:
-    """A route of Gateway API without host names has those of its listeners."""
-    for parent in tables(table(item, "spec").get("parentRefs")):
+    """A route of Gateway API without host names has those of its listeners. One that only redirects serves none."""
+    spec = table(item, "spec")
+    serves = any(rule.get("backendRefs") for rule in tables(spec.get("rules")))
+    for parent in tables(spec.get("parentRefs")) if serves else ():
         gateway = Ref("Gateway", str(parent.get("namespace") or route.namespace), str(parent.get("name")))
         for listener in tables(table(snapshot.get(gateway), "spec").get("listeners")):
             if listener.get("hostname") and parent.get("sectionName") in (None, listener.get("name")):

@@ -6,11 +6,13 @@ import difflib
 from collections.abc import Iterator
 
 from clusterspec.health.model import Defect, Ref
-from clusterspec.health.reading import created, table, tables
+from clusterspec.health.reading import created, labels, selects, table, tables
 from clusterspec.health.rules.conditions import TARGET_NOT_FOUND
 from clusterspec.health.snapshot import Snapshot, kind_of
 from clusterspec.probes.jsonobjects import JsonObject
 from clusterspec.text import listed
+
+_SECTIONS = {"Gateway": "listeners", "HTTPRoute": "rules", "GRPCRoute": "rules", "Service": "ports"}
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Defect]:
@@ -20,8 +22,46 @@ def analyze(snapshot: Snapshot) -> Iterator[Defect]:
         written = tables([spec.get("targetRef"), *tables(spec.get("targetRefs"))])
         targets = [target for named in written if (target := _target(snapshot, ref, named))]
         absent = [target for target in targets if snapshot.lacks(target)]
-        if absent and "deletionTimestamp" not in item["metadata"]:
+        if "deletionTimestamp" in item["metadata"]:
+            continue
+        if absent:
             yield _without_target(snapshot, ref, absent, has_other=len(targets) > len(absent))
+        elif missed := next(_absent_sections(snapshot, ref, written), ""):
+            yield _defect(snapshot, ref, missed, "Correct the sectionName in its targetRef.")
+        elif not written and (
+            missed := _nothing_selected(snapshot, ref, tables(spec.get("targetSelectors")))
+        ):
+            yield _defect(snapshot, ref, missed, "Correct the selector, or label what it is meant for.")
+
+
+def _absent_sections(snapshot: Snapshot, policy: Ref, written: list[JsonObject]) -> Iterator[str]:
+    """A section is a listener of a Gateway, a rule of a route, or a port of a Service."""
+    for named in written:
+        target, section = _target(snapshot, policy, named), named.get("sectionName")
+        if target and target in snapshot.objects and section and (field := _SECTIONS.get(target.kind)):
+            names = [
+                str(entry.get("name")) for entry in tables(table(snapshot.get(target), "spec").get(field))
+            ]
+            if section not in names:
+                yield f"it has no effect on {target}, which lacks its section {section}"
+
+
+def _nothing_selected(snapshot: Snapshot, policy: Ref, selectors: list[JsonObject]) -> str:
+    kinds = list(dict.fromkeys(str(selector.get("kind")) for selector in selectors))
+    is_known = bool(kinds) and all(snapshot.knows(kind, policy.namespace) for kind in kinds)
+    selected = (
+        selects(selector, labels(item))
+        for selector in selectors
+        for item in snapshot.of(
+            str(selector.get("kind")), None if "namespaces" in selector else policy.namespace
+        ).values()
+    )
+    return f"its targetSelectors match no {listed(kinds)}" if is_known and not any(selected) else ""
+
+
+def _defect(snapshot: Snapshot, policy: Ref, message: str, remediation: str) -> Defect:
+    young = snapshot.age(created(snapshot.get(policy))) < TARGET_NOT_FOUND.grace
+    return Defect.of(TARGET_NOT_FOUND, policy, message, remediation=remediation, young=young, aside=True)
 
 
 def _target(snapshot: Snapshot, policy: Ref, named: JsonObject) -> Ref | None:

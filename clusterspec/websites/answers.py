@@ -9,10 +9,10 @@ from urllib.parse import urlsplit
 
 from clusterspec.diagnosis.request_rules import ERROR_ANSWER, NO_CONNECTION, TARGET_PORT_CLOSED
 from clusterspec.diagnosis.website_rules import DEFAULT_PAGE, FAILS_SOMETIMES, REDIRECT_LOOP
-from clusterspec.health import errors
+from clusterspec.health import Snapshot, errors, idle
 from clusterspec.health.published import Path, PublishedHost
-from clusterspec.health.reading import Pods
-from clusterspec.health.rules.workloads import SCALED_TO_ZERO
+from clusterspec.health.reading import Pods, desired
+from clusterspec.health.services import Service
 from clusterspec.probes.network import tcp
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import TimedOut, TlsFailed
@@ -153,6 +153,8 @@ def _of_answer(
         demands - {"login"} and HTTPStatus.BAD_REQUEST <= status <= HTTPStatus.FORBIDDEN
     ):
         yield Undecided(host.name, "they admit only certain addresses or client certificates")
+    elif _is_idle(survey.snapshot, path):
+        yield Undecided(host.name, "their workloads are idle on purpose")
     elif isinstance(answer, Page) and urlsplit(answer.url).hostname != host.name and not answer.loops:
         # What the other host answers is judged there.
         yield kept
@@ -160,24 +162,23 @@ def _of_answer(
         yield from _of_error(survey, failure, answer)
     elif path.logins and (answer.asks or status in REDIRECTS):
         # The login hides the application, so only its objects can tell that it is down.
-        yield from _unless_idle(survey, host, causes.in_the_objects(survey.snapshot, failure)) or [kept]
+        yield from causes.in_the_objects(survey.snapshot, failure) or [kept]
     else:
         yield from list(_of_another_server(survey, failure, answer)) or [kept]
 
 
-def _unless_idle(survey: Survey, host: PublishedHost, found: Sequence[Cause]) -> Sequence[Result]:
-    idle = survey.snapshot.expectations.idle_workloads
-    if any(
-        cause.reason == SCALED_TO_ZERO.reason and cause.object.partition(" ")[2] in idle for cause in found
-    ):
-        return [Undecided(host.name, "their workloads are idle on purpose")]
-    return found
+def _is_idle(snapshot: Snapshot, path: Path) -> bool:
+    workloads = [ref for backend in path.backends for ref in Service(snapshot, backend.service).workloads()]
+    return bool(workloads) and all(
+        not desired(workload, snapshot.get(workload)) and idle.zero_is_meant(snapshot, workload)
+        for workload in workloads
+    )
 
 
 def _of_error(survey: Survey, failure: Failure, answer: Answer) -> Iterator[Result]:
     snapshot, path = survey.snapshot, failure.path
     if found := causes.in_the_objects(snapshot, failure):
-        yield from _unless_idle(survey, failure.host, found)
+        yield from found
         return
     pod = survey.pod(failure.endpoint, path) if path.protocol == "http" and failure.symptom != "tls" else None
     misleads = isinstance(answer, Page) and (answer.loops or leads_inside(answer))
@@ -229,7 +230,7 @@ def _of_another_server(survey: Survey, failure: Failure, page: Page) -> Iterator
         return
     is_suspicious = looks_like_a_proxy(response) or _is_shared(survey, host, response)
     if (is_refusal or is_suspicious) and (found := causes.in_the_objects(snapshot, failure)):
-        yield from _unless_idle(survey, host, found)
+        yield from found
     elif pod is None or direct is None:
         if is_suspicious and not path.rewrites and path.sample == "/":
             message = f"{failure.url} gives {failure.seen}, with what looks like the proxy's own page"

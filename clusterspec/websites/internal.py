@@ -12,7 +12,7 @@ from http import HTTPStatus
 from typing import TypeGuard
 
 from clusterspec.diagnosis.website_rules import INTERNAL_HOST_PUBLIC
-from clusterspec.health.published import PublishedHost
+from clusterspec.health.published import Path, PublishedHost
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import exchange
 from clusterspec.probes.web.exchange import Endpoint
@@ -25,24 +25,24 @@ from clusterspec.websites.visitor import is_private
 from clusterspec.websites.visits import front_page, is_for_the_inside
 
 _MOST_ADDRESSES = 6
+_MOST_PATHS = 3
 
 
 def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     """Yield the result of each public entrance for one host, if that is internal."""
-    rule, path = front_page(host)
+    rule = front_page(host)[0]
     if rule is None or not is_for_the_inside(host):
         return
     if not host.internal and survey.visitor.internet is None:
         why = "they admit only certain addresses, which only a vantage point on the internet could try"
         yield Undecided(host.name, why)
         return
-    answers = (exchange.ask(endpoint, path) for endpoint in survey.answering(host)[:1])
-    inside = next((answer for answer in answers if _is_of_the_application(answer)), None)
+    rule, inside = _witness(survey, host) or (rule, None)
     entrances = _public_entrances(survey, host)
     if not entrances:
         yield Undecided(host.name, "they are internal, and no public address of the cluster answers")
     for entrance, is_sure in list(entrances.items())[:_MOST_ADDRESSES]:
-        answer = exchange.ask(entrance, path)
+        answer = exchange.ask(entrance, rule.sample)
         failure = Failure(host, entrance, rule, described(answer))
         if inside and _is_of_the_application(answer) and _is_the_same(answer, inside):
             meant = f"only {host.listeners[0]} should serve it" if host.internal else "it lists its clients"
@@ -53,6 +53,16 @@ def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
         else:
             # A host that is down is served nowhere.
             yield Undecided(host.name, NO_ANSWER, blocked=True)
+
+
+def _witness(survey: Survey, host: PublishedHost) -> tuple[Path, Response] | None:
+    """Return a rule at which the application is seen to answer inside, and that answer."""
+    rules = [path for path in host.served if path.protocol == "http" and path.sample]
+    for endpoint in survey.answering(host)[:1]:
+        for rule in sorted(rules, key=lambda path: len(path.sample))[:_MOST_PATHS]:
+            if _is_of_the_application(answer := exchange.ask(endpoint, rule.sample)):
+                return rule, answer
+    return None
 
 
 def _public_entrances(survey: Survey, host: PublishedHost) -> dict[Endpoint, bool]:

@@ -12,6 +12,7 @@ _NGINX = "nginx.ingress.kubernetes.io"
 _HOST = "{services.test-app.host}"
 _AGAIN = "bootstrap/second_run"
 _REFUSES_SLASH = "--entrypoints.websecure.http.encodedcharacters.allowencodedslash=false"
+_WITHOUT_UPGRADE = {"type": "RequestHeaderModifier", "requestHeaderModifier": {"remove": ["Upgrade"]}}
 
 
 def _annotated(service: str, annotations: dict[str, str]) -> kubernetes.ObjectChanged:
@@ -82,4 +83,16 @@ PRIVATE_LIST_ADMITS_INTERNET = Fault(
     object="Ingress {services.flux-receiver.namespace}/*",
     must_fail=("internal-hosts-not-public",),
     may_fail=(_AGAIN, "ingress-without-address-filter"),
+)
+UPGRADE_HEADER_REMOVED = Fault(
+    slug="upgrade_header_removed",
+    kind=kubernetes.ObjectChanged(
+        "/apis/gateway.networking.k8s.io/v1/namespaces/home/httproutes/homepage",
+        {"spec": {"rules": {EACH: {"filters": [_WITHOUT_UPGRADE]}}}},
+    ),
+    says="a filter of an HTTPRoute removes the header Upgrade",
+    cause="WebSocketRefused",
+    object="HTTPRoute home/homepage",
+    must_fail=("proxy-passes-websockets",),
+    variant="gateway",
 )

@@ -7,6 +7,7 @@ from clusterspec.health.snapshot import EVERYWHERE
 
 GATEWAY_API = "gateway.networking.k8s.io/v1"
 LONG_AGO = "2020-01-01T00:00:00Z"
+ACCEPTED = {"type": "Accepted", "status": "True"}
 
 
 def item(version, kind, place, *, annotations=None, labels=None, status=None, **spec):
@@ -60,6 +61,11 @@ def route(
         kind,
         f"shop/{name}",
         labels=labels,
+        status={
+            "parents": [
+                {"parentRef": {"name": parent, "namespace": "network", **reference}, "conditions": [ACCEPTED]}
+            ]
+        },
         parentRefs=[{"name": parent, "namespace": "network", **reference}],
         hostnames=list(hosts),
         rules=list(rules) or [rule()],

@@ -1,0 +1,264 @@
+"""Names, addresses, answers and certificates of published hosts, on real sockets."""
+
+import itertools
+
+import pytest
+
+from clusterspec.health.expectations import Expectations
+from clusterspec.websites import asking
+from tests.unit.probes.servers import Authority
+from tests.unit.websites.routes import (
+    gateway,
+    ingress,
+    item,
+    listener,
+    middleware,
+    route,
+    rule,
+    snapshot,
+    through,
+)
+from tests.unit.websites.world import NO_ROUTE, PAGE, PUBLIC, WIKI, Place, always, backend, said, wiki
+
+SITE = (gateway(), route(), *backend())
+IPV6 = "2001:db8::1"
+ANSWER, CERTIFICATES = "hosts-answer", "hosts-have-certificates"
+
+
+def test_healthy_website_is_asked_a_few_times_by_get_and_no_other_host_is(world):
+    world.proxy(wiki)
+    world.pod(wiki)
+    wildcard = route("all", hosts=["*.example.org"])
+    assert asking.findings(snapshot(*SITE, wildcard), None, world.visitor()) == ()
+    assert {(method, host) for method, host, _ in world.requests} == {("GET", WIKI)}
+    assert len(world.requests) == 5
+
+
+def test_only_the_chosen_published_hosts_are_asked(world):
+    objects = snapshot(*SITE, route("shop", hosts=["shop.example.org"]))
+    found = asking.findings(objects, ["shop.example.org", "foreign.example.org"], world.visitor())
+    assert [(finding.object, finding.reason) for finding in found] == [
+        ("Name shop.example.org", "NameNotResolved")
+    ]
+
+
+def test_nothing_is_green_of_a_host_without_a_name(world):
+    world.workstation.names.clear()
+    assert said(world.outcome("hosts-resolve", *SITE)) == [f"Name {WIKI}: NameNotResolved"]
+    for promise in (ANSWER, CERTIFICATES, "proxy-passes-encoded-paths", "proxy-passes-uploads"):
+        outcome = world.outcome(promise, *SITE)
+        assert not outcome.is_decided
+        assert WIKI in outcome.obstacle
+
+
+def test_internal_name_is_no_problem_for_a_workstation_elsewhere(world):
+    world.workstation.names.clear()
+    internal = (gateway("internal"), route(parent="internal"), *backend())
+    assert not world.outcome("hosts-resolve", *internal, at_home=False).is_decided
+    assert said(world.outcome("hosts-resolve", *internal)) == [f"Name {WIKI}: NameNotResolved"]
+
+
+def test_private_address_is_no_problem_for_a_workstation_elsewhere(world):
+    world.workstation.names[WIKI] = ["192.168.1.9"]
+    assert not world.outcome(ANSWER, *SITE, at_home=False).is_decided
+    assert said(world.outcome(ANSWER, *SITE)) == ["Address 192.168.1.9: NoConnection"]
+
+
+def test_one_dead_address_is_a_problem_unless_there_is_no_route_to_it(world):
+    world.proxy(wiki)
+    world.workstation.names[WIKI] = [PUBLIC, IPV6]
+    outcome = world.outcome(ANSWER, *SITE)
+    assert said(outcome) == [f"Address {IPV6}: NoConnection"]
+    assert outcome.causes[0].affects == ()
+    world.workstation.has_ipv6 = False
+    outcome = world.outcome(ANSWER, *SITE)
+    assert said(outcome) == []
+    assert [gap.why for gap in outcome.gaps] == ["the workstation has no route to their IPv6 address"]
+
+
+def test_address_of_another_server_is_named(world):
+    world.proxy(wiki)
+    world.proxy(NO_ROUTE, IPV6)
+    world.pod(wiki)
+    world.workstation.names[WIKI] = [PUBLIC, IPV6]
+    assert said(world.outcome(ANSWER, *SITE)) == [f"Address {IPV6}: DefaultPage"]
+
+
+def test_record_that_leads_past_the_load_balancer_gets_its_address(world):
+    world.proxy(wiki)
+    world.workstation.names[WIKI] = ["192.0.2.7"]
+    (cause,) = world.outcome(ANSWER, *SITE).causes
+    assert cause.remediation.startswith(f"Point the record of {WIKI} to {PUBLIC}")
+
+
+LOOP = always(302, Location="/")
+
+
+@pytest.mark.parametrize(
+    ("proxy", "pod", "expected"),
+    [
+        (NO_ROUTE, wiki, ["HTTPRoute shop/wiki: DefaultPage"]),
+        (always(404, b"a page of errors"), wiki, ["HTTPRoute shop/wiki: DefaultPage"]),
+        (always(200, b"<title>Welcome to nginx!</title>"), wiki, ["HTTPRoute shop/wiki: DefaultPage"]),
+        (always(200, b"It works"), wiki, ["HTTPRoute shop/wiki: DefaultPage (warning)"]),
+        (NO_ROUTE, None, ["HTTPRoute shop/wiki: DefaultPage (warning)"]),
+        (NO_ROUTE, NO_ROUTE, []),
+        (always(200, PAGE + b"<script src=cdn>"), wiki, []),
+        (always(401), always(401), []),
+        (always(403), wiki, []),
+        (always(302, Location="https://docs.example.com/"), wiki, []),
+        (always(502), wiki, ["HTTPRoute shop/wiki: ErrorAnswer"]),
+        (always(400), wiki, ["HTTPRoute shop/wiki: ErrorAnswer"]),
+        (always(500), always(500), ["Deployment shop/wiki: ErrorAnswer"]),
+        (LOOP, LOOP, ["Deployment shop/wiki: RedirectLoop"]),
+        (LOOP, wiki, ["HTTPRoute shop/wiki: RedirectLoop"]),
+        (always(302, Location="http://wiki.shop.svc/"), wiki, ["HTTPRoute shop/wiki: RedirectLoop"]),
+        (always(301, Location=f"http://{WIKI}:8080/"), wiki, ["HTTPRoute shop/wiki: ErrorAnswer"]),
+    ],
+)
+def test_who_answers(world, proxy, pod, expected):
+    world.proxy(proxy)
+    if pod:
+        world.pod(pod)
+    assert said(world.outcome(ANSWER, *SITE)) == expected
+
+
+def test_redirect_that_sets_a_cookie_is_no_loop(world):
+    world.proxy(
+        lambda request: (
+            wiki(request) if request.headers["Cookie"] else (302, {"Location": "/", "Set-Cookie": "a=b"}, b"")
+        )
+    )
+    outcome = world.outcome(ANSWER, *SITE)
+    assert (said(outcome), len(outcome.kept)) == ([], 1)
+
+
+def test_error_after_a_redirect_is_compared_at_its_own_path(world):
+    def broken(request):
+        return (302, {"Location": "/ui?code=s3cr3t"}, b"") if request.path == "/" else (500, {}, b"private")
+
+    world.proxy(broken)
+    world.pod(broken)
+    outcome = world.outcome(ANSWER, *SITE)
+    assert said(outcome) == ["Deployment shop/wiki: ErrorAnswer"]
+    assert "s3cr3t" not in repr(outcome)
+
+
+def test_single_failure_is_a_warning(world):
+    answers = itertools.chain([always(503)], itertools.repeat(wiki))
+    world.proxy(lambda request: next(answers)(request))  # noqa: PLW0108 - each request takes the next
+    assert said(world.outcome(ANSWER, *SITE)) == [f"Host {WIKI}: FailsSometimes (warning)"]
+
+
+def test_failure_is_traced_to_the_workload(world):
+    world.proxy(always(503))
+    objects = (gateway(), route(), *backend(replicas=0))
+    (cause,) = world.outcome(ANSWER, *objects).causes
+    assert cause.affects == (WIKI,)
+    assert [hop.name for hop in cause.path] == [
+        *(f"Name {WIKI}", f"Address {PUBLIC}", "Gateway network/edge", "Listener https"),
+        *("HTTPRoute shop/wiki", "Service shop/wiki", "Deployment shop/wiki"),
+    ]
+    idle = snapshot(*objects).expecting(Expectations(idle_workloads=("shop/wiki",)))
+    assert asking.outcome(asking.Survey(idle, world.visitor()), ANSWER).causes == ()
+
+
+def test_closed_target_port_is_named(world):
+    world.proxy(always(502))
+    world.pod(wiki, "other")
+    assert said(world.outcome(ANSWER, *SITE)) == ["Service shop/wiki: TargetPortClosed"]
+
+
+def test_login_server_without_pods_is_named(world):
+    world.proxy(always(500))
+    login = middleware("door", forwardAuth={"address": "http://door.shop.svc/"})
+    objects = (
+        gateway(),
+        route("wiki", rule(filters=through("door"))),
+        login,
+        *backend(),
+        *backend("door", replicas=0),
+    )
+    assert [cause.object for cause in world.outcome(ANSWER, *objects).causes] == ["Deployment shop/door"]
+
+
+@pytest.mark.parametrize(
+    ("edge", "reference", "why"),
+    [
+        (listener(), {"sectionName": "secure"}, "has no listener secure, only https"),
+        (listener(hostname="*.example.com"), {}, f"is for *.example.com, not for {WIKI}"),
+        (listener(allowedRoutes={}), {}, "takes only routes of the namespace network"),
+    ],
+)
+def test_route_that_no_listener_accepts_is_named(world, edge, reference, why):
+    world.proxy(NO_ROUTE)
+    outcome = world.outcome(ANSWER, gateway("edge", edge), route(**reference), *backend())
+    assert said(outcome) == ["HTTPRoute shop/wiki: NoListener"]
+    assert outcome.causes[0].message.endswith(why)
+
+
+def test_broken_second_backend_takes_no_host_down(world):
+    world.proxy(lambda request: (503, {}, b"") if request.path == "/api" else wiki(request))
+    objects = (gateway(), route("wiki", rule(), rule("/api", "api")), *backend(), *backend("api", replicas=0))
+    (cause,) = world.outcome(ANSWER, *objects).causes
+    assert (cause.object, cause.affects) == ("Deployment shop/api", ())
+
+
+def test_host_without_tls_is_asked_by_http(world):
+    world.proxy(NO_ROUTE, names=["default"])
+    world.proxy(wiki, port=80)
+    assert [kept.seen.partition(" ")[0] for kept in world.outcome(ANSWER, ingress(), *backend()).kept] == [
+        f"http://{WIKI}/"
+    ]
+    outcome = world.outcome(CERTIFICATES, ingress(), *backend())
+    assert (outcome.is_decided, outcome.obstacle) == (False, "")
+    world.proxy(always(308, Location=f"https://{WIKI}/"), port=80)
+    assert said(world.outcome(CERTIFICATES, ingress(), *backend())) == [f"Host {WIKI}: CertificateRejected"]
+
+
+def test_public_host_is_asked_from_the_internet_and_a_private_one_from_the_workstation(world):
+    world.proxy(wiki)
+    internet = Place("the internet", {WIKI: ["192.0.2.7"]})
+    assert said(world.outcome(ANSWER, *SITE, internet=internet)) == ["Address 192.0.2.7: NoConnection"]
+    survey = asking.Survey(snapshot(*SITE), world.visitor(internet=Place("the internet")))
+    assert asking.outcome(survey, ANSWER).kept
+    assert [gap.why for gap in asking.stand_in(survey)] == ["the workstation stands in for the internet"]
+
+
+@pytest.mark.parametrize(
+    ("certificate", "expected"),
+    [
+        ({}, []),
+        ({"names": ["other.example.com"]}, [f"Host {WIKI}: CertificateRejected"]),
+        ({"days": -1}, [f"Host {WIKI}: CertificateRejected"]),
+        ({"days": 3}, [f"Host {WIKI}: ServedCertificateEnding"]),
+    ],
+)
+def test_certificate(world, certificate, expected):
+    world.proxy(wiki, **certificate)
+    assert said(world.outcome(CERTIFICATES, *SITE)) == expected
+    assert said(world.outcome(ANSWER, *SITE)) == []
+
+
+def test_old_certificate_at_one_address_is_named_by_it(world):
+    world.proxy(wiki)
+    world.proxy(wiki, IPV6, days=-1)
+    world.workstation.names[WIKI] = [PUBLIC, IPV6]
+    assert said(world.outcome(CERTIFICATES, *SITE)) == [f"Address {IPV6}: CertificateRejected"]
+
+
+@pytest.mark.parametrize(
+    ("issuer", "expected"),
+    [
+        ({"selfSigned": {}}, "Authority CN=own authority: PrivateAuthority (warning)"),
+        ({"acme": {"server": "https://staging.example"}}, f"Host {WIKI}: CertificateRejected"),
+    ],
+)
+def test_unknown_authority_is_a_problem_unless_the_cluster_means_a_private_one(
+    world, tmp_path, issuer, expected
+):
+    world.proxy(wiki, by=Authority.made(tmp_path, "own"))
+    named = {"kind": "ClusterIssuer", "name": "main"}
+    certificate = item("cert-manager.io/v1", "Certificate", "shop/wiki", dnsNames=[WIKI], issuerRef=named)
+    objects = (*SITE, certificate, item("cert-manager.io/v1", "ClusterIssuer", "main", **issuer))
+    assert said(world.outcome(CERTIFICATES, *objects)) == [expected]

@@ -1,0 +1,110 @@
+"""Routes in the scenarios that were written for Ingresses, in `nothing-lost`, and as targets of policies."""
+
+import pytest
+
+from clusterspec.health import published, targets
+from clusterspec.probes.cluster.listing import Listing
+from clusterspec.probes.nameservers.published import hosts_of
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.settings.holdings import losses
+from clusterspec.probes.web import routes as listing_routes
+from clusterspec.websites import holdings, routes
+from tests.unit.websites.routes import (
+    gateway,
+    ingress,
+    item,
+    listener,
+    middleware,
+    policy,
+    route,
+    rule,
+    snapshot,
+    through,
+)
+from tests.unit.websites.world import WIKI
+
+OIDC = policy("shop/login", "HTTPRoute", "wiki", oidc={"clientID": "wiki"})
+ANNOTATED = ingress(annotations={"nginx.ingress.kubernetes.io/auth-url": "https://id.example.org/"})
+BACKUP = item("volsync.backube/v1alpha1", "ReplicationSource", "shop/wiki")
+
+
+def test_route_has_what_an_ingress_has():
+    edge = gateway("edge", listener(tls={"certificateRefs": [{"name": "all"}]}), listener("http", "HTTP", 80))
+    redirect = route("redirect", rule(service=""), sectionName="http")
+    (found,) = routes.of_hosts(
+        published.of_objects([edge, redirect, route(sectionName="https"), OIDC]).values()
+    )
+    assert (found.covers(WIKI), found.secrets, found.paths) == (True, {("network", "all")}, (f"{WIKI}/",))
+    assert (found.authenticated, found.rootless) == (True, ())
+    assert [host.resource for host in hosts_of([found], "example.org")] == ["httproute/shop/wiki"]
+
+
+@pytest.fixture
+def held(monkeypatch):
+    def of(*items, forbidden=()):
+        monkeypatch.setattr(listing_routes, "routing", lambda *_: listing_routes.Routing(items, forbidden))
+        monkeypatch.setattr(
+            Listing, "_listed", lambda _, kind: [entry for entry in items if entry["kind"] == kind]
+        )
+        return holdings.held(Listing(None))
+
+    return of
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "lost"),
+    [
+        ([route()], [], ["HTTPRoute shop/wiki: Deleted"]),
+        ([route("wiki", rule(), rule("/api"))], [route()], ["HTTPRoute shop/wiki: RouteLost"]),
+        ([route(), OIDC], [route()], ["HTTPRoute shop/wiki: GuardLost"]),
+        ([route(parent="internal")], [route()], ["HTTPRoute shop/wiki: GuardLost"]),
+        ([BACKUP], [], ["ReplicationSource shop/wiki: Deleted"]),
+        ([ingress()], [route()], []),
+        ([ANNOTATED], [route(), OIDC], []),
+        ([ANNOTATED], [route()], ["Ingress shop/wiki: GuardLost"]),
+        ([ANNOTATED], [ingress()], ["Ingress shop/wiki: GuardLost"]),
+        (
+            [route(), OIDC],
+            [route("wiki", rule(filters=through("door"))), middleware("door", basicAuth={})],
+            [],
+        ),
+    ],
+)
+def test_what_is_lost(held, before, after, lost):
+    gateways = (gateway(), gateway("internal"))
+    found = losses(held(*gateways, *before), held(*gateways, *after))
+    assert [f"{finding.object}: {finding.reason}" for finding in found] == lost
+
+
+def test_ingress_of_an_earlier_release_may_move_only_with_its_guard(held):
+    accepted = {"Ingress shop/wiki": {"routes": f"{WIKI}/", "guards": "auth-url"}}
+    assert losses(accepted, held(gateway(), route(), OIDC)) == []
+    assert [finding.reason for finding in losses(accepted, held(gateway(), route()))] == ["Deleted"]
+
+
+def test_routes_that_may_not_be_listed_are_not_called_deleted(held):
+    assert losses(held(ingress()), held(ingress(), forbidden=("HTTPRoute",))) == []
+    with pytest.raises(CannotObserve, match="every HTTPRoute"):
+        losses(held(gateway(), route()), held(forbidden=("HTTPRoute",)))
+
+
+def selecting(**labels):
+    selectors = [{"kind": "HTTPRoute", "matchLabels": labels}]
+    return item("gateway.envoyproxy.io/v1alpha1", "SecurityPolicy", "shop/login", targetSelectors=selectors)
+
+
+@pytest.mark.parametrize(
+    ("attached", "message"),
+    [
+        (policy("shop/login", "HTTPRoute", "wiki", section="admin"), None),
+        (policy("shop/login", "HTTPRoute", "wiki", section="admn"), "its section admn"),
+        (policy("network/login", "Gateway", "edge", section="https"), None),
+        (policy("network/login", "Gateway", "edge", section="secure"), "its section secure"),
+        (selecting(login="yes"), None),
+        (selecting(login="true"), "its targetSelectors match no HTTPRoute"),
+    ],
+)
+def test_policy_without_a_target(attached, message):
+    wiki = route("wiki", rule(name="admin"), labels={"login": "yes"})
+    found = list(targets.analyze(snapshot(gateway(), wiki, attached)))
+    assert [message in defect.message for defect in found] == ([True] if message else [])
