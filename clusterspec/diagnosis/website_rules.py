@@ -35,8 +35,8 @@ FAILS_SOMETIMES = Rule(
     harmless="Both requests are answered.",
     level="warning",
 )
-CERTIFICATE_REJECTED = Rule(
-    "CertificateRejected",
+SERVED_CERTIFICATE_INVALID = Rule(
+    "ServedCertificateInvalid",
     summary="A browser would reject the certificate that a host presents at one of its addresses.",
     remediation="Give its listener or Ingress a valid certificate for this host.",
     failing="The proxy presents its default certificate, which names another host.",

@@ -7,9 +7,9 @@ from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
 from clusterspec.diagnosis.website_rules import (
-    CERTIFICATE_REJECTED,
     PRIVATE_AUTHORITY,
     SERVED_CERTIFICATE_ENDING,
+    SERVED_CERTIFICATE_INVALID,
 )
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.published import PublishedHost
@@ -60,7 +60,7 @@ def _of_handshake(
             else f"it is for {', '.join(shown.sans) or shown.subject}"
         )
         cause = cause_of(
-            CERTIFICATE_REJECTED, subject, f"the certificate of {host.name} at {endpoint}: {why}"
+            SERVED_CERTIFICATE_INVALID, subject, f"the certificate of {host.name} at {endpoint}: {why}"
         )
         if is_current:
             advice = "Serve the whole chain of a public authority; if yours is private, name it by --ca-file."

@@ -214,7 +214,8 @@ def websockets(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     endpoints = survey.answering(host)
     rules = [path for path in host.served if path.protocol == "http" and path.backends and path.sample]
     if rules and not endpoints:
-        yield Undecided(host.name, NO_ANSWER, blocked=True)
+        # Few websites have a WebSocket, so one that is down does not leave the promise open.
+        yield Undecided(host.name, NO_ANSWER)
         return
     candidates = dict.fromkeys((*(path.sample for path in rules), *_USUAL_SOCKETS))
     by_path = {path: rule for path in candidates if (rule := host.path_for(path.partition("?")[0])) in rules}

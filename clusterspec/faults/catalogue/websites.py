@@ -49,7 +49,7 @@ ENCODED_SLASH_REFUSED = Fault(
     cause="EncodedPathRefused",
     object="Deployment {services.ingress.namespace}/{services.ingress.workload}",
     must_fail=("proxy-passes-encoded-paths",),
-    may_fail=(_AGAIN, "room-message-and-file", "repository-served"),
+    may_fail=(_AGAIN, "identity/*", "platform/*"),
 )
 PHOTOS_REFUSED = Fault(
     slug="photos_refused",

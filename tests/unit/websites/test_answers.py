@@ -213,7 +213,9 @@ def test_host_without_tls_is_asked_by_http(world):
     outcome = world.outcome(CERTIFICATES, ingress(), *backend())
     assert (outcome.is_decided, outcome.obstacle) == (False, "")
     world.proxy(always(308, Location=f"https://{WIKI}/"), port=80)
-    assert said(world.outcome(CERTIFICATES, ingress(), *backend())) == [f"Host {WIKI}: CertificateRejected"]
+    assert said(world.outcome(CERTIFICATES, ingress(), *backend())) == [
+        f"Host {WIKI}: ServedCertificateInvalid"
+    ]
 
 
 def test_public_host_is_asked_from_the_internet_and_a_private_one_from_the_workstation(world):
@@ -229,8 +231,8 @@ def test_public_host_is_asked_from_the_internet_and_a_private_one_from_the_works
     ("certificate", "expected"),
     [
         ({}, []),
-        ({"names": ["other.example.com"]}, [f"Host {WIKI}: CertificateRejected"]),
-        ({"days": -1}, [f"Host {WIKI}: CertificateRejected"]),
+        ({"names": ["other.example.com"]}, [f"Host {WIKI}: ServedCertificateInvalid"]),
+        ({"days": -1}, [f"Host {WIKI}: ServedCertificateInvalid"]),
         ({"days": 3}, [f"Host {WIKI}: ServedCertificateEnding"]),
     ],
 )
@@ -244,14 +246,14 @@ def test_old_certificate_at_one_address_is_named_by_it(world):
     world.proxy(wiki)
     world.proxy(wiki, IPV6, days=-1)
     world.workstation.names[WIKI] = [PUBLIC, IPV6]
-    assert said(world.outcome(CERTIFICATES, *SITE)) == [f"Address {IPV6}: CertificateRejected"]
+    assert said(world.outcome(CERTIFICATES, *SITE)) == [f"Address {IPV6}: ServedCertificateInvalid"]
 
 
 @pytest.mark.parametrize(
     ("issuer", "expected"),
     [
         ({"selfSigned": {}}, "Authority CN=own authority: PrivateAuthority (warning)"),
-        ({"acme": {"server": "https://staging.example"}}, f"Host {WIKI}: CertificateRejected"),
+        ({"acme": {"server": "https://staging.example"}}, f"Host {WIKI}: ServedCertificateInvalid"),
     ],
 )
 def test_unknown_authority_is_a_problem_unless_the_cluster_means_a_private_one(
