@@ -77,7 +77,6 @@ def with_ways(
     name servers, and the pods from their nodes.
     """
     ways = {(cause.object, cause.reason): cause for cause in asked}
-    failure = replace(failure, step=replace(failure.step, observed="", error="", fact=None))
     traced: list[Candidate] = []
     for cause in found:
         way = ways.get((cause.object, cause.reason))
