@@ -22,6 +22,26 @@ class Table:
     __pydantic_config__: ClassVar[dict[str, Any]] = {"extra": "forbid", "hide_input_in_errors": True}
 
 
+DataPattern = Annotated[
+    str,
+    Field(
+        strict=True,
+        pattern=r"^([a-z0-9*-]+/[a-z0-9.*-]+|etcd|\*)$",
+        description='a pattern such as "media/*"',
+    ),
+]
+
+
+@dataclass(frozen=True, slots=True)
+class PromisedBackup(Table):
+    """Data that must have a recent backup."""
+
+    data: DataPattern
+    """claims and databases by `"namespace/name"`, in which `*` stands for any text; or `"etcd"`"""
+    max_age: kinds.LongDuration
+    """the greatest age of their last backup"""
+
+
 @dataclass(frozen=True, slots=True)
 class Cluster(Table):
     """The cluster as a whole."""
@@ -74,6 +94,8 @@ class Cluster(Table):
     conventions: kinds.Flag | None = None
     """`true`: the cluster is the roadmap's platform, so its [conventions](../docs/layers.md) apply and its products
     must exist. Default: `true` with `node.services`, otherwise `false`"""
+    promised_backups: tuple[PromisedBackup, ...] = ()
+    """the claims and databases that must have a [backup](../docs/backups.md)"""
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,15 +5,17 @@ from __future__ import annotations
 from clusterspec.health.expectations import Expectations
 from clusterspec.inventory.cluster import Cluster
 
-KEYS = ("optional_nodes", "idle_workloads", "operators", "disabled_rules")
+KEYS = ("optional_nodes", "idle_workloads", "operators", "disabled_rules", "promised_backups")
 """Those that `clusterspec check` takes from a file."""
 
 
 def expectations_of(cluster: Cluster) -> Expectations:
     """Return them as a snapshot takes them."""
+    longest_first = sorted(cluster.promised_backups, key=lambda promise: -promise.max_age)
     return Expectations(
         optional_nodes=cluster.optional_nodes,
         idle_workloads=cluster.idle_workloads,
         operator_files=cluster.operators,
         disabled=frozenset(cluster.disabled_rules),
+        promised_backups={promise.data: promise.max_age for promise in longest_first},
     )
