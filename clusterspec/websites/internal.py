@@ -31,9 +31,10 @@ _MOST_PATHS = 3
 def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     """Yield the result of each public entrance for one host, if that is internal."""
     rule = front_page(host)[0]
-    if rule is None or not is_for_the_inside(host):
+    is_on_both = not is_for_the_inside(host) and _has_only_an_internal_name(survey, host)
+    if rule is None or not (is_for_the_inside(host) or is_on_both):
         return
-    if not host.internal and survey.visitor.internet is None:
+    if not (host.internal or is_on_both) and survey.visitor.internet is None:
         why = "they admit only certain addresses, which only a vantage point on the internet could try"
         yield Undecided(host.name, why)
         return
@@ -45,14 +46,25 @@ def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
         answer = exchange.ask(entrance, rule.sample)
         failure = Failure(host, entrance, rule, described(answer))
         if inside and _is_of_the_application(answer) and _is_the_same(answer, inside):
-            meant = f"only {host.listeners[0]} should serve it" if host.internal else "it lists its clients"
+            internal = next((listener for listener in host.listeners if listener.internal), None)
+            meant = f"it is meant for {internal}" if internal else "it admits only certain addresses"
             message = f"{host.name} is served at {entrance} to {entrance.vantage.name}, although {meant}"
-            yield located(cause_of(INTERNAL_HOST_PUBLIC, rule.route, message, warning=not is_sure), failure)
+            # With split DNS, the workstation does not see that such a host has a public name too.
+            is_doubtful = not is_sure or (is_on_both and survey.visitor.internet is None)
+            cause = cause_of(INTERNAL_HOST_PUBLIC, rule.route, message, warning=is_doubtful)
+            advice = "Take the public Gateway out of its parentRefs, unless it is meant to be public."
+            yield located(replace(cause, remediation=advice) if is_on_both else cause, failure)
         elif inside:
             yield Kept(host.name, str(failure))
         else:
             # A host that is down is served nowhere.
             yield Undecided(host.name, NO_ANSWER, blocked=True)
+
+
+def _has_only_an_internal_name(survey: Survey, host: PublishedHost) -> bool:
+    """Whether a host of an internal listener and of another one resolves to no public address."""
+    addresses = survey.names[host.name].addresses
+    return any(listener.internal for listener in host.listeners) and all(map(is_private, addresses))
 
 
 def _witness(survey: Survey, host: PublishedHost) -> tuple[Path, Response] | None:

@@ -76,7 +76,8 @@ def resolve(host: PublishedHost, visitor: Visitor) -> Name:
     """Resolve a host on the internet; at the workstation if it is not meant to be public, and is not."""
     if visitor.internet and not is_for_the_inside(host):
         name = _resolved(visitor.internet, host.name)
-        if any(listener.public for listener in host.listeners) or not all(map(is_private, name.addresses)):
+        is_public = bool(host.listeners) and all(listener.public for listener in host.listeners)
+        if is_public or not all(map(is_private, name.addresses)):
             return name
     return _resolved(visitor.workstation, host.name)
 

@@ -172,3 +172,20 @@ def test_list_of_addresses_is_tried_only_from_the_internet(world):
     internet.ports[PUBLIC, 443] = world.workstation.ports["192.0.2.2", 443]
     outcome = world.outcome(INTERNAL, *objects, internet=internet)
     assert (said(outcome), outcome.is_decided) == ([], True)
+
+
+def test_host_with_a_private_name_on_a_public_gateway_too(world):
+    world.workstation.names = {WIKI: ["10.0.0.8"], "shop.example.org": [PUBLIC]}
+    world.proxy(wiki)
+    world.proxy(wiki, "10.0.0.8")
+    both = route(parent="internal")
+    both["spec"]["parentRefs"].append({"name": "public", "namespace": "network"})
+    shop = route("shop", hosts=["shop.example.org"], parent="public")
+    objects = (gateway("public"), gateway("internal"), both, shop, *backend())
+    assert said(world.outcome(INTERNAL, *objects)) == ["HTTPRoute shop/wiki: InternalHostPublic (warning)"]
+    internet = Place("the internet", {"shop.example.org": [PUBLIC]}, world.workstation.ports)
+    assert said(world.outcome(INTERNAL, *objects, internet=internet)) == [
+        "HTTPRoute shop/wiki: InternalHostPublic"
+    ]
+    internet.names[WIKI] = [PUBLIC]
+    assert said(world.outcome(INTERNAL, *objects, internet=internet)) == []
