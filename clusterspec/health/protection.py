@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from ipaddress import ip_network
 from typing import Literal
 
 from clusterspec.health.listeners import Listener
@@ -40,14 +41,23 @@ class Guard:
 
     object: the policy, the Middleware, or the route that has the annotation or filter. setting: its field.
     demands: a login or a token, a client address from a list, or a client certificate.
+    ranges: that list; empty if it is not known.
     """
 
     object: Ref
     setting: str
     demands: Literal["login", "address", "certificate"] = "login"
+    ranges: tuple[str, ...] = ()
 
     def __str__(self) -> str:
         return f"{self.setting} of {self.object}"
+
+
+def _ranges(written: Iterable[object]) -> tuple[str, ...]:
+    try:
+        return tuple(str(ip_network(str(text).strip(), strict=False)) for text in written)
+    except ValueError:
+        return ()
 
 
 def of_annotations(ingress: Ref, annotations: JsonObject) -> Iterator[Guard]:
@@ -57,7 +67,7 @@ def of_annotations(ingress: Ref, annotations: JsonObject) -> Iterator[Guard]:
         if name in _LOGIN_ANNOTATIONS and value not in ("", "none") and not _BOT_FILTER.search(str(value)):
             yield Guard(ingress, name)
         elif name in _ADDRESS_ANNOTATIONS:
-            yield Guard(ingress, name, "address")
+            yield Guard(ingress, name, "address", _ranges(str(value).split(",")))
         elif name == "auth-tls-secret":
             yield Guard(ingress, name, "certificate")
 
@@ -106,7 +116,11 @@ def of_middlewares(middlewares: Middlewares) -> Iterator[Guard]:
         if not _BOT_FILTER.search(f"{middleware.name} {table(spec, 'forwardAuth').get('address')}"):
             yield from (Guard(middleware, field) for field in _LOGIN_MIDDLEWARES if field in spec)
         yield from (Guard(middleware, name) for name in table(spec, "plugin") if _LOGIN_PLUGIN.search(name))
-        yield from (Guard(middleware, field, "address") for field in _ADDRESS_MIDDLEWARES if field in spec)
+        yield from (
+            Guard(middleware, field, "address", _ranges(table(spec, field).get("sourceRange") or ()))
+            for field in _ADDRESS_MIDDLEWARES
+            if field in spec
+        )
 
 
 def change_paths(middlewares: Middlewares) -> bool:
@@ -172,6 +186,7 @@ def _of_policy(policy: Ref, spec: JsonObject) -> Iterator[Guard]:
         if setting and not is_off and not (field == "extAuth" and _BOT_FILTER.search(str(setting))):
             yield Guard(policy, field)
     authorization = table(spec, "authorization")
-    by_address = any("clientCIDRs" in table(rule, "principal") for rule in tables(authorization.get("rules")))
-    if by_address and authorization.get("defaultAction") != "Allow":
-        yield Guard(policy, "authorization", "address")
+    principals = (table(rule, "principal") for rule in tables(authorization.get("rules")))
+    written = [text for principal in principals for text in principal.get("clientCIDRs") or ()]
+    if written and authorization.get("defaultAction") != "Allow":
+        yield Guard(policy, "authorization", "address", _ranges(written))

@@ -26,7 +26,7 @@ Protocol = Literal["http", "grpc", "tls"]
 
 _ACME_SOLVER_LABEL = "acme.cert-manager.io/http01-solver"
 _NGINX = "nginx.ingress.kubernetes.io/"
-_HOST_NAME = re.compile(r"(?:\*\.)?[a-z0-9_-]+(?:\.[a-z0-9_-]+)+")
+_HOST_NAME = re.compile(r"(?:\*\.)?[a-z0-9_-]{1,63}(?:\.[a-z0-9_-]{1,63})+")
 _SPECIAL_IN_PATTERN = re.compile(r"[(*?+$|\[{\\]|\.[*+]")
 _MATCHES: Mapping[str, Match] = {"Exact": "exact", "RegularExpression": "pattern"}
 _PROTOCOLS: Mapping[str, Protocol] = {"TLSRoute": "tls", "GRPCRoute": "grpc"}
@@ -79,7 +79,7 @@ class Path:
     @property
     def sample(self) -> str:
         """A path that a plain GET can request to reach this rule; "" if none is known."""
-        if self.conditional:
+        if self.conditional or not self.value.removeprefix("^").startswith("/"):
             return ""
         if self.match != "pattern":
             return self.value
@@ -91,7 +91,7 @@ class Path:
         if self.match == "pattern":
             try:
                 return path.startswith("/") and re.match(self.value, path) is not None
-            except re.error:
+            except (re.error, FutureWarning):  # Go's syntax has more
                 return False
         if self.match == "exact":
             return path == self.value

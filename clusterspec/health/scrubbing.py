@@ -54,7 +54,7 @@ _KEPT_FIELD = re.compile(
     r"(?i:.*(?:name|names|namespace|namespaces|ref|kind|class|policy|interval|timeout|version|hosts?|port|mode|"
     r"schedule|selector|labels|time|timestamp))|key|property|group|apiGroup|type|path|chart|branch|tag|semver|"
     r"operator|from|image|protocol|provider|duration|renewBefore|addresses|ipAddressPools|match|storage|size|role|"
-    r"podCIDRs|time[zZ]one|cron|schedules|entryPoints|defaultAction|mergeType"
+    r"podCIDRs|time[zZ]one|cron|schedules|defaultAction|mergeType|sourceRange|clientCIDRs"
 )
 _DROPPED = frozenset(
     {

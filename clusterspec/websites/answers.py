@@ -232,7 +232,11 @@ def _of_another_server(survey: Survey, failure: Failure, page: Page) -> Iterator
     if (is_refusal or is_suspicious) and (found := causes.in_the_objects(snapshot, failure)):
         yield from found
     elif pod is None or direct is None:
-        if is_suspicious and not path.rewrites and path.sample == "/":
+        # Two instances of one application have the same page too.
+        is_default = looks_like_a_proxy(response) or (
+            is_suspicious and response.status == HTTPStatus.NOT_FOUND
+        )
+        if is_default and not path.rewrites and path.sample == "/":
             message = f"{failure.url} gives {failure.seen}, with what looks like the proxy's own page"
             yield located(cause_of(DEFAULT_PAGE, path.route, message, warning=True), failure)
             yield Undecided(host.name, NOT_ASKED)

@@ -15,7 +15,17 @@ from clusterspec.websites.outcome import Outcome, Result, Undecided
 from clusterspec.websites.survey import Survey
 from clusterspec.websites.visitor import Visitor
 
-__all__ = ["PROMISES", "Promise", "Survey", "Visitor", "findings", "outcome", "stand_in", "why_unsupported"]
+__all__ = [
+    "PROMISES",
+    "Promise",
+    "Survey",
+    "Visitor",
+    "findings",
+    "of_all_promises",
+    "outcome",
+    "stand_in",
+    "why_unsupported",
+]
 _ANY_HOST = "published host"
 
 
@@ -56,7 +66,11 @@ def outcome(survey: Survey, scenario: str) -> Outcome:
 
 def findings(snapshot: Snapshot, hosts: Iterable[str] | None, visitor: Visitor) -> tuple[Finding, ...]:
     """Ask some of the published hosts (None: all) for every promise; return the problems and warnings, each once."""
-    survey = Survey(snapshot, visitor, hosts)
+    return of_all_promises(Survey(snapshot, visitor, hosts))
+
+
+def of_all_promises(survey: Survey) -> tuple[Finding, ...]:
+    """Return the problems and warnings of the hosts of a survey, each once."""
     return Outcome.of(cause for scenario in PROMISES for cause in outcome(survey, scenario).causes).findings
 
 

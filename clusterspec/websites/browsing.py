@@ -36,6 +36,7 @@ def browse(endpoint: Endpoint, path: str, address_of: AddressOf) -> Answer:
     cookies: dict[str, dict[str, str]] = {}
     requests = set[tuple[str, str]]()
     redirects: tuple[str, ...] = ()
+    page: Page | None = None
     while True:
         url, own = endpoint.url(path), cookies.setdefault(endpoint.name, {})
         sent = "; ".join(f"{name}={value}" for name, value in own.items())
@@ -43,6 +44,9 @@ def browse(endpoint: Endpoint, path: str, address_of: AddressOf) -> Answer:
         requests.add((url, sent))
         response = exchange.ask(endpoint, path, {"Cookie": sent} if sent else {})
         if not isinstance(response, Response):
+            # Another host that does not answer is judged by itself.
+            if page and urlsplit(page.url).hostname != endpoint.name:
+                return page
             return Malformed(f"it redirects to {bare(url)}: {response}") if redirects else response
         if response.status not in REDIRECTS or "location" not in response.headers:
             return Page(url, response, redirects)

@@ -22,6 +22,7 @@ from clusterspec.websites import causes
 from clusterspec.websites.causes import Failure, located
 from clusterspec.websites.outcome import NO_ANSWER, Kept, Result, Undecided, cause_of
 from clusterspec.websites.survey import Survey
+from clusterspec.websites.visitor import is_private
 from clusterspec.websites.visits import front_page
 
 _LEAST_TIME_LEFT = timedelta(days=10)
@@ -50,8 +51,10 @@ def _of_handshake(
     declared = _certificates(snapshot, host.name)
     is_current = shown.covers(host.name) and shown.not_before <= now < shown.not_after
     # What passes the proxy unopened is often for clients that know its authority.
-    is_private = failure.path.protocol == "tls" or any(_is_private(snapshot, ref) for ref in declared)
-    is_usable = shown.verified or (is_current and is_private and not is_alone)
+    is_for_own_clients = failure.path.protocol == "tls" or (
+        is_private(endpoint.address) and any(_has_private_issuer(snapshot, ref) for ref in declared)
+    )
+    is_usable = shown.verified or (is_current and is_for_own_clients and not is_alone)
     subject = f"Address {endpoint.address}" if is_alone else f"Host {host.name}"
     if not is_usable:
         why = (
@@ -90,7 +93,7 @@ def _certificates(snapshot: Snapshot, host: str) -> dict[Ref, JsonObject]:
     }
 
 
-def _is_private(snapshot: Snapshot, certificate: Ref) -> bool:
+def _has_private_issuer(snapshot: Snapshot, certificate: Ref) -> bool:
     references = snapshot.derived(References).of.get(certificate, ())
     issuers = (
         snapshot.get(reference.target) for reference in references if "Issuer" in reference.target.kind

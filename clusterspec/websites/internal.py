@@ -35,7 +35,7 @@ def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     if rule is None or not (is_for_the_inside(host) or is_on_both):
         return
     if not (host.internal or is_on_both) and survey.visitor.internet is None:
-        why = "they admit only certain addresses, which only a vantage point on the internet could try"
+        why = "they admit only private addresses, which only a vantage point on the internet could try"
         yield Undecided(host.name, why)
         return
     rule, inside = _witness(survey, host) or (rule, None)
@@ -47,7 +47,7 @@ def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
         failure = Failure(host, entrance, rule, described(answer))
         if inside and _is_of_the_application(answer) and _is_the_same(answer, inside):
             internal = next((listener for listener in host.listeners if listener.internal), None)
-            meant = f"it is meant for {internal}" if internal else "it admits only certain addresses"
+            meant = f"it is meant for {internal}" if internal else "it admits only private addresses"
             message = f"{host.name} is served at {entrance} to {entrance.vantage.name}, although {meant}"
             # With split DNS, the workstation does not see that such a host has a public name too.
             is_doubtful = not is_sure or (is_on_both and survey.visitor.internet is None)

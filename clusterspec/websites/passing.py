@@ -35,6 +35,7 @@ UPLOAD_BYTES = 5_000_000
 _UNUSED_NAME = "clusterspec-probe"
 _ENCODED = ("%23", "%2F", "%3F", "%25", "%3B")
 """Of room aliases, project paths and file names. To refuse NUL or a backslash is ordinary hardening."""
+_RATE_LIMITS = (HTTPStatus.TOO_MANY_REQUESTS, HTTPStatus.SERVICE_UNAVAILABLE)
 _ANNOUNCE_SECONDS = 2.0
 _UPLOAD_SECONDS = 30.0
 _USUAL_SOCKETS = ("/ws", "/websocket", "/api/websocket", "/socket.io/?EIO=4&transport=websocket")
@@ -86,7 +87,7 @@ def encoded_paths(survey: Survey, host: PublishedHost) -> Iterator[Result]:
 
     def refusal(code: str) -> Response | NetworkFailure | None:
         answer = exchange.ask(way.endpoint, f"{way.unused}{code}a")
-        is_usual = _status(answer) in {_status(plain), HTTPStatus.OK, HTTPStatus.TOO_MANY_REQUESTS}
+        is_usual = _status(answer) in {_status(plain), HTTPStatus.OK, *_RATE_LIMITS}
         return None if is_usual else answer
 
     if not isinstance(plain, Response):

@@ -6,9 +6,11 @@ import socket
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from http import HTTPStatus
+from ipaddress import ip_network
 from urllib.parse import urlsplit
 
 from clusterspec.health.listeners import HTTP_PORT, HTTPS_PORT
+from clusterspec.health.protection import Guard
 from clusterspec.health.published import Path, PublishedHost
 from clusterspec.probes.nameservers import lookup
 from clusterspec.probes.network import namespaces, tcp
@@ -67,9 +69,16 @@ class Visit:
 
 
 def is_for_the_inside(host: PublishedHost) -> bool:
-    """Whether a host is internal, or admits only certain addresses at every path."""
-    by_address = (any(guard.demands == "address" for guard in path.guards) for path in host.served)
-    return host.internal or all(by_address)
+    """Whether a host is internal, or admits only private addresses at every path."""
+    return host.internal or all(any(map(_admits_only_private, path.guards)) for path in host.served)
+
+
+def _admits_only_private(guard: Guard) -> bool:
+    """A list may as well have the public addresses of a CDN or an office."""
+    networks = map(ip_network, guard.ranges)
+    return bool(guard.ranges) and all(
+        is_private(str(network[end])) for network in networks for end in (0, -1)
+    )
 
 
 def resolve(host: PublishedHost, visitor: Visitor) -> Name:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from ipaddress import ip_address
 from pathlib import Path
@@ -10,7 +11,7 @@ from urllib.parse import urlsplit
 from pytest_bdd import given, parsers, then
 
 from clusterspec.probes.nameservers import dns, lookup
-from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.pki import tls
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
@@ -18,8 +19,11 @@ from clusterspec.probes.web import http, pages
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.pages import Page
 from clusterspec.steps.vocabulary.certificates import PORT
+from clusterspec.steps.vocabulary.record import no_findings
 from clusterspec.steps.vocabulary.sentences import FROM, Sentence, quoted
-from clusterspec.steps.wiring import Wait
+from clusterspec.steps.wiring import JudgedObjects, Wait
+from clusterspec.websites import asking
+from clusterspec.websites.visitor import Visitor
 
 _USUAL = "website_answers"
 _URL = quoted("url")
@@ -34,6 +38,7 @@ _RESOLVES = parsers.re(
 _CERTIFICATE = parsers.re(
     rf"the certificate of {quoted('host')} is valid(?: for (?P<days>\d+) more days?)?{FROM}"
 )
+_WORKS = parsers.re(rf"the host {quoted('host')} works for a visitor")
 
 
 def _redirects(page: Page | NetworkFailure, location: str) -> bool:
@@ -213,3 +218,20 @@ def certificate_is_valid(
         timeouts=sentence.timeouts(within, _USUAL),
         vantage=vantage.name,
     )
+
+
+@then(_WORKS)
+def host_works(
+    sentence: Sentence,
+    judged_objects: JudgedObjects,
+    website_visitor: Visitor,
+    trusted_roots: Path | None,
+    host: str,
+) -> None:
+    """Then the host "wiki.example.org" works for a visitor."""
+    name = sentence.text(host)
+    survey = asking.Survey(judged_objects(), replace(website_visitor, roots=trusted_roots), [name])
+    assert survey.hosts, f"no Ingress and no route publishes {name}"
+    no_findings(asking.of_all_promises(survey))
+    if not (answered := asking.outcome(survey, "hosts-answer")).is_decided:
+        raise CannotObserve(name, survey.names[name].vantage.name, answered.undecided[0].why)

@@ -8,7 +8,7 @@ from urllib.parse import quote
 
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeobjects import Condition
-from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.jsonobjects import JsonObject, part, parts, tables
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import at_once
 
@@ -37,9 +37,9 @@ class Resource:
     outdated: frozenset[str] = frozenset()
 
     def meets(self, condition: str) -> bool:
-        """Whether a condition is true of its present specification."""
-        true = any(each.type == condition and each.status == "True" for each in self.conditions)
-        return true and condition not in self.outdated
+        """Whether a condition is true of its present specification; of a route, for each of its parents."""
+        statuses = {stated.status for stated in self.conditions if stated.type == condition}
+        return statuses == {"True"} and condition not in self.outdated
 
     def __str__(self) -> str:
         shown = (
@@ -102,18 +102,18 @@ def every(api: Api, name: str) -> tuple[Resource, ...]:
 
 def _resource(kind: Served, whole: str, item: JsonObject) -> Resource:
     generation, status = part(item, "metadata").get("generation", 0), part(item, "status")
-    listed = parts(status, "conditions")
+    # A route has its conditions for each Gateway, and a policy for each ancestor.
+    holders = [status, *tables(status.get("parents")), *tables(status.get("ancestors"))]
+    listed = [condition for holder in holders for condition in parts(holder, "conditions")]
     conditions = tuple(
         Condition(
             str(one.get("type")), str(one.get("status")), one.get("reason") or "", one.get("message") or ""
         )
         for one in listed
     )
-    seen = {
-        str(one.get("type")): one.get("observedGeneration", status.get("observedGeneration"))
-        for one in listed
-    }
-    outdated = frozenset(
-        name for name, number in seen.items() if isinstance(number, int) and number < generation
-    )
+    seen = [
+        (str(entry.get("type")), entry.get("observedGeneration", status.get("observedGeneration")))
+        for entry in listed
+    ]
+    outdated = frozenset(name for name, number in seen if isinstance(number, int) and number < generation)
     return Resource(kind.kind, whole, conditions, outdated)

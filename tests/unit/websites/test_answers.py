@@ -259,8 +259,20 @@ def test_old_certificate_at_one_address_is_named_by_it(world):
 def test_unknown_authority_is_a_problem_unless_the_cluster_means_a_private_one(
     world, tmp_path, issuer, expected
 ):
-    world.proxy(wiki, by=Authority.made(tmp_path, "own"))
+    own = Authority.made(tmp_path, "own")
+    world.proxy(wiki, "10.0.0.8", by=own)
+    world.workstation.names[WIKI] = ["10.0.0.8"]
     named = {"kind": "ClusterIssuer", "name": "main"}
     certificate = item("cert-manager.io/v1", "Certificate", "shop/wiki", dnsNames=[WIKI], issuerRef=named)
     objects = (*SITE, certificate, item("cert-manager.io/v1", "ClusterIssuer", "main", **issuer))
     assert said(world.outcome(CERTIFICATES, *objects)) == [expected]
+    world.proxy(wiki, by=own)
+    world.workstation.names[WIKI] = [PUBLIC]
+    assert said(world.outcome(CERTIFICATES, *objects)) == [f"Host {WIKI}: ServedCertificateInvalid"]
+
+
+def test_host_is_not_blamed_for_another_to_which_it_redirects(world):
+    world.proxy(always(302, Location="https://shop.example.org/"))
+    world.workstation.names["shop.example.org"] = ["192.0.2.7"]
+    outcome = world.outcome(ANSWER, *SITE, route("shop", hosts=["shop.example.org"]))
+    assert [cause.affects for cause in outcome.causes] == [("shop.example.org",)]

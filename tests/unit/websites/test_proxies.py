@@ -2,7 +2,19 @@
 
 import pytest
 
-from tests.unit.websites.routes import gateway, ingress, listener, middleware, policy, route, rule, through
+from clusterspec.health.published import published_hosts
+from clusterspec.websites.visits import is_for_the_inside
+from tests.unit.websites.routes import (
+    gateway,
+    ingress,
+    listener,
+    middleware,
+    policy,
+    route,
+    rule,
+    snapshot,
+    through,
+)
 from tests.unit.websites.world import NO_ROUTE, PUBLIC, WIKI, Place, always, backend, said, wiki
 
 SITE = (gateway(), route(), *backend())
@@ -189,3 +201,13 @@ def test_host_with_a_private_name_on_a_public_gateway_too(world):
     ]
     internet.names[WIKI] = [PUBLIC]
     assert said(world.outcome(INTERNAL, *objects, internet=internet)) == []
+
+
+@pytest.mark.parametrize(
+    ("ranges", "is_internal"),
+    [(["10.0.0.0/8", "fd00::/8"], True), (["10.0.0.0/8", "198.51.100.0/24"], False), (["10.0.0.0/7"], False)],
+)
+def test_only_a_list_of_private_addresses_makes_a_host_internal(ranges, is_internal):
+    listed = middleware("listed", ipAllowList={"sourceRange": ranges})
+    objects = snapshot(gateway(), route("wiki", rule(filters=through("listed"))), listed)
+    assert is_for_the_inside(published_hosts(objects)[WIKI]) == is_internal

@@ -1,8 +1,11 @@
 """Routes in the scenarios that were written for Ingresses, in `nothing-lost`, and as targets of policies."""
 
+from types import SimpleNamespace
+
 import pytest
 
 from clusterspec.health import published, targets
+from clusterspec.probes.cluster import resources
 from clusterspec.probes.cluster.listing import Listing
 from clusterspec.probes.nameservers.published import hosts_of
 from clusterspec.probes.outcomes import CannotObserve
@@ -108,3 +111,11 @@ def test_policy_without_a_target(attached, message):
     wiki = route("wiki", rule(name="admin"), labels={"login": "yes"})
     found = list(targets.analyze(snapshot(gateway(), wiki, attached)))
     assert [message in defect.message for defect in found] == ([True] if message else [])
+
+
+@pytest.mark.parametrize(("statuses", "is_met"), [(["True"], True), (["True", "False"], False), ([], False)])
+def test_route_has_a_condition_if_it_has_it_for_each_parent(statuses, is_met):
+    parents = [{"conditions": [{"type": "Accepted", "status": status}]} for status in statuses]
+    kind = resources.Served("HTTPRoute", "gateway.networking.k8s.io", "", "httproutes", namespaced=True)
+    api = SimpleNamespace(get=lambda *_words, **_how: {**route(), "status": {"parents": parents}})
+    assert resources.resource(api, kind, "shop", "wiki").meets("Accepted") == is_met
