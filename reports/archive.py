@@ -1,7 +1,8 @@
 """How long runs are kept, and runs that were recorded elsewhere.
 
 Of each target the last 400 runs keep their ``results.json``. The record, the evidence and the pages stay for the last
-20, and for every run in which a scenario turned red, together with the run in which it was last green.
+20, and for every run in which a scenario turned red, together with the run in which it was last green. The
+fingerprint stays with these, and for the last 100.
 """
 
 from __future__ import annotations
@@ -16,22 +17,20 @@ from clusterspec.reports import history, store
 from clusterspec.reports.model import Verdict
 from clusterspec.reports.past import Past
 
-VERDICTS, EVIDENCE = 400, 20
+VERDICTS, FINGERPRINTS, EVIDENCE = 400, 100, 20
 _OBSERVED = frozenset({Verdict.PASS, Verdict.FAIL, Verdict.UNKNOWN})
 
 
 def thin_out(out: Path, *, verdicts: int = VERDICTS, evidence: int = EVIDENCE) -> None:
     """Remove what is no longer kept. What cannot be removed is left for the next time."""
-
-    def plan(index: history.History) -> list[tuple[list[str], list[str]]]:
-        return [_outdated(index.runs(*place), verdicts, evidence) for place in index.places()]
-
-    for gone, thin in history.consult(out, plan):
+    for runs in history.consult(out, lambda index: [index.runs(*place) for place in index.places()]):
+        gone, thin = _outdated(runs, verdicts, evidence)
+        recent = {run.id for run in runs[:FINGERPRINTS]}
         for name in gone:
             shutil.rmtree(out / "runs" / name, ignore_errors=True)
         for name in thin:
             with contextlib.suppress(OSError, store.UnreadableRun):
-                _keep_verdicts(out / "runs" / name)
+                _keep_verdicts(out / "runs" / name, also=[store.FINGERPRINT_FILE] if name in recent else [])
 
 
 def _outdated(runs: Sequence[Past], verdicts: int, evidence: int) -> tuple[list[str], list[str]]:
@@ -64,8 +63,8 @@ def turning_points(runs: Iterable[Past]) -> set[str]:
     return found
 
 
-def _keep_verdicts(folder: Path) -> None:
-    if not (others := [each for each in folder.iterdir() if each.name != store.RESULTS_FILE]):
+def _keep_verdicts(folder: Path, also: Sequence[str]) -> None:
+    if not (others := [each for each in folder.iterdir() if each.name not in {store.RESULTS_FILE, *also}]):
         return
     if not history.is_judged(folder):
         results = json.dumps(history.document(folder), indent=1, ensure_ascii=False)

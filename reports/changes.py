@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
+from clusterspec.reports.findings import Compared, Seen, compare_runs
 from clusterspec.reports.model import RED, Run, Verdict
 from clusterspec.reports.past import Past
 
@@ -15,7 +16,7 @@ class Changes:
 
     ``settings`` are changed keys of the inventory, ``objects`` changed objects of the cluster. ``recovered`` compares
     with the previous run: red then, green now. ``since`` is None, and the rest empty, if there was no green run.
-    ``runs`` is the history, oldest first.
+    ``runs`` is the history, oldest first. ``findings`` compares with the previous run that finished.
     """
 
     since: Past | None = None
@@ -27,6 +28,7 @@ class Changes:
     settings: tuple[str, ...] = ()
     objects: tuple[str, ...] = ()
     runs: tuple[Past, ...] = field(default=())
+    findings: Compared[Seen] = field(default_factory=Compared[Seen])
 
     @property
     def any(self) -> bool:
@@ -35,13 +37,19 @@ class Changes:
         return bool(scenarios or self.versions or self.settings or self.objects)
 
 
-def compare(run: Run, verdicts: Mapping[str, Verdict], history: Sequence[Past]) -> Changes:
-    """Compare a run's verdicts (by scenario id) with its history, newest first."""
+def compare(
+    run: Run, verdicts: Mapping[str, Verdict], history: Sequence[Past], found: Sequence[Seen] = ()
+) -> Changes:
+    """Compare a run's verdicts (by scenario id) and findings with its history, newest first."""
     runs = tuple(reversed(history))
     recovered = turned(history[0].verdicts, verdicts, green=True) if history else ()
     since = last_green(history)
+    previous = next((past for past in history if past.finished), None)
+    findings = (
+        compare_runs(previous.findings, found, previous.verdicts, verdicts) if previous else Compared[Seen]()
+    )
     if since is None:
-        return Changes(recovered=recovered, runs=runs)
+        return Changes(recovered=recovered, runs=runs, findings=findings)
     return Changes(
         since=since,
         broke=turned(since.verdicts, verdicts, green=False),
@@ -55,7 +63,13 @@ def compare(run: Run, verdicts: Mapping[str, Verdict], history: Sequence[Past]) 
         settings=differing(since.settings, run.settings) if since.settings else (),
         objects=edited(since.objects, run.objects),
         runs=runs,
+        findings=findings,
     )
+
+
+def of_findings(then: Past, now: Past) -> Compared[Seen]:
+    """The findings of two runs: new, mended, and still there."""
+    return compare_runs(then.findings, now.findings, then.verdicts, now.verdicts)
 
 
 def last_green(history: Sequence[Past]) -> Past | None:

@@ -6,7 +6,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
-from clusterspec.reports import pages
+from clusterspec.reports import backups, pages
 from clusterspec.reports.digest import Digest, digest
 from clusterspec.reports.judge import Judged
 from clusterspec.reports.model import Application, Run
@@ -46,6 +46,7 @@ def render(run: Run, judged: Judged) -> str:
         looks=defaultdict(lambda: "unsupported", _LOOKS),
         states=_states(run.applications),
         groups=_namespaces(run.applications),
+        data=backups.rows(run),
         style=pages.style("shared", "style", "causes", "digest"),
     )
 

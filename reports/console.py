@@ -13,6 +13,7 @@ from typing import TextIO
 
 from clusterspec import text
 from clusterspec.reports.digest import Digest, Entry
+from clusterspec.reports.findings import CHANGED
 from clusterspec.reports.model import NotJudged
 
 _STYLES = {
@@ -147,6 +148,7 @@ class _Writer:
             yield from style.paragraph(title or text.counted(len(entry.scenarios), "scenario"), colour, mark)
             return
         remarks = [
+            *(["new"] if entry.is_new else ()),
             *(["warning"] if kind == "warning" or cause.warning else ()),
             *(["suspect"] if cause.suspect else ()),
             *(["no harm yet"] if cause.latent and not cause.affects else ()),
@@ -165,7 +167,8 @@ class _Writer:
         if places := entry.places:
             yield from self._places(places)
         elif cause.message:
-            yield from style.paragraph(cause.message if style.verbose else shortened(cause.message))
+            is_whole = style.verbose or cause.reason == CHANGED
+            yield from style.paragraph(cause.message if is_whole else shortened(cause.message))
         if style.verbose and not places:
             yield from self._evidence(entry)
         elif cause.effects:
@@ -173,7 +176,9 @@ class _Writer:
                 f"It causes: {text.listed(list(cause.effects), _NAMES_SHOWN + 1)}", "dim"
             )
         if cause.change:
-            yield from style.paragraph(f"Changed before: {cause.change}", "dim")
+            yield from style.paragraph(f"Changed before: {cause.change}", "" if cause.revert else "dim")
+        if cause.revert:
+            yield f"  To revert it: {style.painted(cause.revert, 'cyan')}"
         if self.scenarios and entry.scenarios:
             limit = len(entry.scenarios) if style.verbose else _NAMES_SHOWN + 1
             yield from style.paragraph(f"Scenarios: {text.listed(list(entry.scenarios), limit)}", "dim")

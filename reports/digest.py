@@ -12,6 +12,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from clusterspec import text
+from clusterspec.reports.findings import identity
 from clusterspec.reports.judge import NOTHING_PASSED, Judged
 from clusterspec.reports.model import CHECK, Cause, NotJudged, Run, Verdict
 from clusterspec.reports.roots import Root, also_broken, own_reasons, roots
@@ -47,11 +48,13 @@ class Entry:
 
     cause: without an object if none is known; its message is then what was observed.
     scenarios: the ids of those that it concerns. root: how they show it, unless it is a warning.
+    is_new: the previous run had other findings that are still there, but not this one.
     """
 
     cause: Cause
     scenarios: tuple[str, ...]
     root: Root | None = None
+    is_new: bool = False
 
     @property
     def reason(self) -> str:
@@ -141,7 +144,9 @@ class Digest:
 def digest(run: Run, judged: Judged) -> Digest:
     """Return the digest of a judged run."""
     found = roots(run, judged)
-    entries = [_entry(root) for root in found]
+    compared = judged.changes.findings
+    new = {identity(finding) for finding in compared.new if compared.still_there}
+    entries = [replace(entry, is_new=identity(entry.cause) in new) for entry in map(_entry, found)]
     problems = [entry for entry in entries if _has_failed(entry)]
     return Digest(
         place=_place(run),

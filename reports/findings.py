@@ -5,12 +5,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
-from typing import Generic, Protocol, TypeVar
+from typing import Any, Generic, Protocol, TypeVar
 
-from clusterspec.reports.model import Verdict
+from clusterspec.reports.judged import Result
+from clusterspec.reports.model import Cause, Verdict
 
 CHANGED = "Changed"
-"""The reason of a suspect that is only known to have changed. It is a guess at a cause, and no finding."""
+"""The reason of a suspect that is only known to have changed."""
 # What a scenario makes has the id of its run in its name.
 _OF_ONE_RUN = re.compile(r"clusterspec-[0-9a-f]{8}(?:-[\w-]+)?")
 _DECIDED = frozenset({Verdict.PASS, Verdict.FAIL})
@@ -72,13 +73,35 @@ def compare_findings(before: Iterable[T], after: Iterable[T]) -> Compared[T]:
     )
 
 
-def of_scenarios(causes: Mapping[str, Iterable[Named]]) -> tuple[Seen, ...]:
-    """Return each finding once. causes: by the id of each scenario that has failed."""
+def of_results(results: Iterable[Result]) -> tuple[Seen, ...]:
+    """Return the findings of a judged run: the confirmed causes of its failures that the owner does not accept."""
+    failed = (result.scenario for result in results if result.verdict is Verdict.FAIL)
+    return _each_once((scenario.id, cause) for scenario in failed for cause in scenario.diagnosis)
+
+
+def of_document(scenarios: Iterable[Mapping[str, Any]]) -> tuple[Seen, ...]:
+    """Return the same of the scenarios in a ``results.json``; one of an early release has none."""
+    return _each_once(
+        (
+            str(scenario["id"]),
+            Cause(
+                str(cause["object"]),
+                str(cause["reason"]),
+                suspect=bool(cause.get("suspect")),
+                accepted=str(cause.get("accepted", "")),
+            ),
+        )
+        for scenario in scenarios
+        if Verdict(scenario["verdict"]) is Verdict.FAIL
+        for cause in scenario.get("diagnosis", ())
+    )
+
+
+def _each_once(causes: Iterable[tuple[str, Cause]]) -> tuple[Seen, ...]:
     scenarios: dict[tuple[str, str], dict[str, None]] = {}
-    for scenario, own in causes.items():
-        for cause in own:
-            if cause.reason != CHANGED:
-                scenarios.setdefault(identity(cause), {})[scenario] = None
+    for scenario, cause in causes:
+        if not (cause.suspect or cause.accepted):
+            scenarios.setdefault(identity(cause), {})[scenario] = None
     return tuple(Seen(*key, tuple(ids)) for key, ids in scenarios.items())
 
 
@@ -88,16 +111,27 @@ def compare_runs(
     """Sort the findings of two runs with these verdicts. One is new or mended only if both runs have looked for it."""
     before, after = tuple(before), tuple(after)
     found = compare_findings(before, after)
-    new = [finding for finding in found.new if _would_have_shown(finding, before, then)]
-    mended = [finding for finding in found.mended if _would_have_shown(finding, after, now)]
+    new = [finding for finding in found.new if would_have_shown(finding, before, then)]
+    mended = [finding for finding in found.mended if would_have_shown(finding, after, now)]
     unknown = (finding for finding in (*found.new, *found.mended) if finding not in (*new, *mended))
     return Compared(tuple(new), tuple(mended), found.still_there, tuple(unknown))
 
 
-def _would_have_shown(finding: Seen, others: Iterable[Seen], verdicts: Mapping[str, Verdict]) -> bool:
-    """A scenario that has failed without a known cause may have failed by this one."""
+def would_have_shown(finding: Seen, others: Iterable[Seen], verdicts: Mapping[str, Verdict]) -> bool:
+    """Whether a run with these findings and verdicts has looked for it. A failure without a known cause may hide it."""
     explained = {scenario for other in others for scenario in other.scenarios}
     return any(
         verdicts.get(scenario) in _DECIDED and (verdicts[scenario] is Verdict.PASS or scenario in explained)
         for scenario in finding.scenarios
     )
+
+
+def document(found: Compared[Seen]) -> dict[str, list[dict[str, object]]]:
+    """Return them as JSON values."""
+    return {
+        name: [
+            {"object": finding.object, "reason": finding.reason, "scenarios": list(finding.scenarios)}
+            for finding in getattr(found, name)
+        ]
+        for name in ("new", "mended", "still_there", "unknown")
+    }

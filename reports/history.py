@@ -10,20 +10,21 @@ import contextlib
 import json
 import sqlite3
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass
+from dataclasses import astuple, dataclass
 from functools import cache
 from pathlib import Path
 from typing import Any, TypeVar, cast
 
 from clusterspec import formats, text
 from clusterspec.reports import former, results, store
+from clusterspec.reports.findings import Seen
 from clusterspec.reports.judge import judge
 from clusterspec.reports.model import Verdict
 from clusterspec.reports.past import Past, past
 
 T = TypeVar("T")
 FILE = "history.sqlite"
-_VERSION = 2
+_VERSION = 3
 _LAST = "~"
 """Sorts after every id of a run."""
 _BUSY = 10.0
@@ -34,7 +35,7 @@ create table runs (
     id text primary key, stamp integer, cluster text, target text, started text, seconds real, verdict text,
     sentence text, selection text, finished integer, faults text, verdicts text, durations text, causes text,
     measured text, specification integer references texts, surroundings integer references texts,
-    measures integer references texts
+    measures integer references texts, findings integer references texts
 );
 create index places on runs (cluster, target, id);
 """
@@ -125,6 +126,7 @@ class History:
             "measures": self._key(_json(list(run.measured))),
             "specification": self._key(_json([[each, run.chapters[each], run.names[each]] for each in ids])),
             "surroundings": self._key(_json([run.versions, run.settings])),
+            "findings": self._key(_json([astuple(finding) for finding in run.findings])),
         }
         row = {name: text.clean(value) if isinstance(value, str) else value for name, value in row.items()}
         places = ", ".join(f":{name}" for name in row)
@@ -182,6 +184,9 @@ class History:
             measured=dict(zip(self._text(row["measures"]), json.loads(row["measured"]), strict=True)),
             versions=versions,
             settings=settings,
+            findings=tuple(
+                Seen(name, reason, tuple(ids)) for name, reason, ids in self._text(row["findings"])
+            ),
         )
 
     def _write_text(self, content: str) -> int:

@@ -8,6 +8,7 @@ from pathlib import Path
 
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import (
+    backups,
     charts,
     check_page,
     graphs,
@@ -68,6 +69,7 @@ def render(run: Run, judged: Judged, folder: Path, redactor: Redactor) -> str:
         builds=timeline.builds(run.phases),
         drawings=tuple(map(graphs.draw, run.graphs)),
         facts=view.facts(run),
+        data=backups.rows(run),
         not_covered=view.not_covered(shown),
         scenario_of=names,
         pytest_page=PYTEST_PAGE if (folder / PYTEST_PAGE).is_file() else "",

@@ -23,7 +23,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from clusterspec import text
-from clusterspec.reports import changes, pins, requested, trends
+from clusterspec.reports import changes, findings, pins, requested, trends
 from clusterspec.reports.changes import Changes
 from clusterspec.reports.judged import Result
 from clusterspec.reports.model import CHECK, RED, Incident, Pin, Run, Scenario, Step, Verdict
@@ -124,7 +124,9 @@ def judge(run: Run, history: Sequence[Past] = ()) -> Judged:
         planned_passing=passing,
         known=known,
         unsupported=_unsupported(results),
-        changes=changes.compare(run, {each.scenario.id: each.verdict for each in results}, history),
+        changes=changes.compare(
+            run, {each.scenario.id: each.verdict for each in results}, history, findings.of_results(results)
+        ),
     )
 
 

@@ -35,6 +35,8 @@ def merge(out: Path, parts: Mapping[Path, str], selection: str, *, broken_off: I
     into = store.run_folder(out, merged.id)
     for folder, scenario in kept.values():
         _copy_evidence(scenario, folder, into)
+    for fingerprint in [file for folder in runs if (file := folder / store.FINGERPRINT_FILE).is_file()][:1]:
+        store.write_unchecked(into / store.FINGERPRINT_FILE, fingerprint.read_bytes())
     record = json.dumps(codec.to_json(merged), ensure_ascii=False).encode("utf-8", "backslashreplace")
     # Each part has been redacted and scanned when it was written.
     store.write_unchecked(into / store.RUN_FILE, record)

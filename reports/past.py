@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from clusterspec import text
+from clusterspec.reports.findings import Seen, of_document
 from clusterspec.reports.model import Verdict
 
 
@@ -37,6 +38,7 @@ class Past:
     versions: Mapping[str, str]
     settings: Mapping[str, str]
     objects: Mapping[str, str] = field(default_factory=dict[str, str])
+    findings: tuple[Seen, ...] = ()
 
     @property
     def green(self) -> bool:
@@ -81,6 +83,7 @@ def past(results: Mapping[str, Any]) -> Past:
         versions={str(name): str(version) for name, version in results["versions"].items()},
         settings={str(name): str(value) for name, value in results.get("settings", {}).items()},
         objects={str(name): str(edit) for name, edit in results.get("objects", {}).items()},
+        findings=of_document(scenarios.values()),
     )
 
 

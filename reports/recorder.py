@@ -125,6 +125,12 @@ class Recorder:
             self._save()
             self._refresh()
 
+    def scenarios_explained(self, scenarios: Iterable[Scenario]) -> None:
+        """Replace the records of scenarios that have finished by ones with more of their causes."""
+        with self._lock:
+            self._keep([scenario for scenario in scenarios if scenario != self._scenarios.get(scenario.id)])
+            self._save()
+
     def phase(self, phase: Phase) -> None:
         """Record one phase of provisioning."""
         with self._lock:

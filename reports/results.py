@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import brief, codec, roadmap, roots
+from clusterspec.reports import brief, codec, findings, roadmap, roots
 from clusterspec.reports.digest import digest
 from clusterspec.reports.judge import Judged, Result, profiles
 from clusterspec.reports.model import Run, Scenario, Verdict
@@ -98,6 +98,7 @@ def results(run: Run, judged: Judged) -> dict[str, Any]:
             "versions": list(judged.changes.versions),
             "settings": list(judged.changes.settings),
             "objects": list(judged.changes.objects),
+            "findings": findings.document(judged.changes.findings),
         },
     }
 

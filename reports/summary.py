@@ -31,7 +31,10 @@ def sentence(root: Root) -> str:
     change = root.cause.change and f"Changed before: {text.sentence(root.cause.change)}"
     advice = root.incident.cure if root.incident else ""
     cure = advice and f"{root.advice_label}: {text.sentence(advice)}"
-    return " ".join(filter(None, (down([root]), text.sentence(f"{_cut(root.title)}{many}"), change, cure)))
+    revert = root.cause.revert and f"To revert it: `{root.cause.revert}`."
+    return " ".join(
+        filter(None, (down([root]), text.sentence(f"{_cut(root.title)}{many}"), change, revert, cure))
+    )
 
 
 def remarks(found: Digest) -> Iterator[str]:
@@ -74,6 +77,7 @@ def _details(root: Root) -> Iterator[tuple[str, str]]:
             first, *rest = each.splitlines() or [""]
             yield from (("evidence", line) for line in (first, *rest[-_QUOTED:]))
         yield "changed", cause.change
+        yield "revert", cause.revert
     yield root.advice_label.lower(), root.incident.cure if root.incident else ""
     yield "red", text.listed([each.scenario.id for each in root.results])
 

@@ -25,29 +25,39 @@ _OF_A_CAUSE = 5
 """Scenarios that are named under one cause."""
 
 
-def compared(then: Past, now: Past, incidents: Mapping[str, Incident]) -> str:
-    """The differences between two runs."""
+def compared(
+    then: Past, now: Past, incidents: Mapping[str, Incident], objects: Sequence[str] | None = None
+) -> str:
+    """The differences between two runs. objects: those of their fingerprints, if both have one."""
     names = {**then.names, **now.names}
 
     def named(ids: Iterable[str]) -> list[str]:
         return [f"{names[each]}  [{each}]" for each in ids]
 
     broke = changes.turned(then.verdicts, now.verdicts, green=False)
+    findings = changes.of_findings(then, now)
     parts = {
+        "New findings": [*map(str, findings.new)],
+        "Mended findings": [*map(str, findings.mended)],
+        "Findings that only one run has looked for": [*map(str, findings.unknown)],
         "Broke": [*_by_cause({each: now.causes.get(each, "") for each in broke}, names, incidents)],
         "Recovered": named(changes.turned(then.verdicts, now.verdicts, green=True)),
         "New scenarios": named(each for each in now.verdicts if each not in then.verdicts),
         "Removed scenarios": named(each for each in then.verdicts if each not in now.verdicts),
         "Versions": changes.differing(then.versions, now.versions),
         "Inventory": changes.differing(then.settings, now.settings),
-        "Cluster": changes.edited(then.objects, now.objects),
+        "Cluster": changes.edited(then.objects, now.objects) if objects is None else objects,
         "Much slower": [
             *_slower(then.measured, now.measured, {}),
             *_slower(then.durations, now.durations, names),
         ],
     }
     found = ["\n".join([title, *(f"  {each}" for each in lines)]) for title, lines in parts.items() if lines]
-    return "\n\n".join([f"{_headed('then', then)}\n{_headed('now', now)}", *(found or ["Nothing differs."])])
+    still_there = (
+        ["\n  ".join(["Still there", *map(str, findings.still_there)])] if findings.still_there else []
+    )
+    heading = f"{_headed('then', then)}\n{_headed('now', now)}"
+    return "\n\n".join([heading, *(found or ["Nothing differs."]), *still_there])
 
 
 def _by_cause(
@@ -79,6 +89,7 @@ def explained(
         _state(scenario, runs),
         "\n".join(_history(scenario, runs)),
         "\n".join(_last_red(scenario, results, incidents)),
+        "\n".join(_findings(scenario, runs)),
         "\n".join(_causes(scenario, runs)),
     ]
     return "\n\n".join(filter(None, parts))
@@ -139,9 +150,22 @@ def _last_red(scenario: str, results: Mapping[str, Any], incidents: Mapping[str,
         "From": found["vantage"],
         "Suspect" if suspect else "Cause": title,
         "To check" if suspect else "Cure": cause.get("remediation") or ("" if suspect else known.cure),
+        "Changed": cause.get("change"),
+        "Revert": cause.get("revert"),
         "Reproduce": root["reproduce"],
     }
     yield from (f"{name + ':':<11} {value}" for name, value in said.items() if value)
+
+
+def _findings(scenario: str, runs: Sequence[Past]) -> Iterator[str]:
+    """Since when each finding of its latest run has been there, if it has several."""
+    seen = [run for run in runs if run.verdicts.get(scenario) in {Verdict.PASS, Verdict.FAIL}]
+    own = [[str(finding) for finding in run.findings if scenario in finding.scenarios] for run in seen]
+    if own and len(own[0]) > 1:
+        yield "Findings"
+        for finding in own[0]:
+            count = next((number for number, found in enumerate(own) if finding not in found), len(own))
+            yield f"  {finding}: {text.counted(count, 'run')}, since {text.shown_time(seen[count - 1].started)}"
 
 
 def _causes(scenario: str, runs: Sequence[Past]) -> Iterator[str]:

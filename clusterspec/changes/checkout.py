@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import re
 import subprocess
+from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, cast
@@ -47,6 +48,16 @@ class Checkout:
         self._answers: dict[tuple[str, ...], bytes] = {}
         self._manifests: dict[str, list[JsonObject] | None] = {}
         self._trees: dict[str, dict[str, str]] = {}
+
+    def has(self, revisions: Sequence[str] | None) -> bool:
+        """Return whether it has these commits. Raises nothing."""
+        if not revisions or not all(map(_COMMIT.fullmatch, revisions)):
+            return False
+        try:
+            self._git("rev-list", "--no-walk", *revisions, "--")
+        except GitFailed:
+            return False
+        return True
 
     def commits(self, after: str, until: str) -> list[Commit]:
         """Return the commits that lead from one to the other, the newest first; none if they are not in one line."""

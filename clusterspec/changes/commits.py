@@ -76,7 +76,25 @@ def _in_checkout(checkout: Checkout, commits: list[Commit], changed: Difference,
     is_known = len(commits) == 1 or (len(certain) == 1 and not _has_rivals(touches, changed))
     if not is_known:
         candidates = tuple(commit for commit in commits if touches[commit])
-    return Blame(changed.range, candidates, candidates[0] if is_known else None, _revert(candidates))
+    return Blame(changed.range, candidates, candidates[0] if is_known else None, revert(candidates))
+
+
+def of_folder(failed: Difference, checkout: Checkout | None) -> Blame:
+    """Return the commits that have changed a file of an applier's folder, for a revision that it cannot apply."""
+    whole = blame(failed)
+    if checkout is None or failed.range is None or failed.revisions is None:
+        return whole
+    try:
+        commits = checkout.commits(*failed.range)
+        inputs = Inputs(checkout, failed.revisions[1].path, failed.range)
+    except GitFailed:
+        return whole
+    candidates = tuple(commit for commit in commits if not inputs.files.isdisjoint(commit.files))
+    if not candidates:
+        return Blame(failed.range)
+    return Blame(
+        failed.range, candidates, candidates[0] if len(candidates) == 1 else None, revert(candidates)
+    )
 
 
 def _touches(
@@ -92,7 +110,8 @@ def _has_rivals(touches: dict[Commit, Touch], changed: Difference) -> bool:
     return Touch.PERHAPS in touches.values() and changed.action == "changed" and len(changed.fields) != 1
 
 
-def _revert(commits: tuple[Commit, ...]) -> str:
+def revert(commits: tuple[Commit, ...]) -> str:
+    """Return the command that reverts commits, given the newest first."""
     mainline = ["-m", "1"] if any(len(commit.parents) > 1 for commit in commits) else []
     return shlex.join(["git", "revert", "--no-edit", *mainline, *(_short(commit.id) for commit in commits)])
 

@@ -3,15 +3,24 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 
 from clusterspec.changes import fields
-from clusterspec.changes.model import HIDDEN, PRESENT, Action, Difference, Field, Fingerprint, Revision, State
+from clusterspec.changes.model import (
+    HIDDEN,
+    PRESENT,
+    Action,
+    Difference,
+    Field,
+    Fingerprint,
+    Revision,
+    State,
+    generated_name,
+)
 from clusterspec.health.model import Ref
 
 _LONGEST_CHAIN = 6
 """Of appliers and owners, which may be a cycle."""
-_BY_HAND = ("kubectl", "k9s", "headlamp", "node-fetch", "Mozilla")
-"""How the field managers of people's tools begin."""
 _VALUES_OF_A_RELEASE = frozenset({"ConfigMap", "Secret", "OCIRepository", "HelmRepository", "GitRepository"})
 
 
@@ -24,6 +33,10 @@ def differences(before: Fingerprint, after: Fingerprint) -> tuple[Difference, ..
 def difference(before: Fingerprint, after: Fingerprint, ref: Ref) -> Difference | None:
     """Return how one object differs; None if it does not, or if that is not known."""
     old, new = before.objects.get(ref), after.objects.get(ref)
+    if not (old and new) and generated_name(ref.name) != ref.name:
+        if old and _other_generation(after, ref):
+            return None
+        old = old or _other_generation(before, ref)
     changed: tuple[Field, ...] = ()
     action: Action = "changed"
     if old and new:
@@ -42,8 +55,7 @@ def difference(before: Fingerprint, after: Fingerprint, ref: Ref) -> Difference 
     # The removal of a field, or a change of a label, may leave the time of the last write as it was.
     at, by = (new.written, new.by) if new and (not old or new.written > old.written) else ("", "")
     declared_by, applier = _origin(after if new else before, ref)
-    is_applied = applier is not None and not by.startswith(_BY_HAND)
-    return Difference(
+    found = Difference(
         ref,
         action,
         changed,
@@ -52,9 +64,23 @@ def difference(before: Fingerprint, after: Fingerprint, ref: Ref) -> Difference 
         by=by,
         applier=applier,
         declared_by=declared_by,
-        revisions=_moved(before, after, applier) if applier and is_applied else None,
         rollout=old.rollout if old else "",
     )
+    return (
+        replace(found, revisions=moved(before, after, applier)) if applier and not found.is_by_hand else found
+    )
+
+
+def _other_generation(fingerprint: Fingerprint, ref: Ref) -> State | None:
+    """A generated ConfigMap gets a new name with each change. Return the latest of its other names."""
+    name = generated_name(ref.name)
+    others = (
+        state
+        for other, state in fingerprint.objects.items()
+        if (other.kind, other.namespace) == (ref.kind, ref.namespace)
+        and name == generated_name(other.name) != other.name
+    )
+    return max(others, key=lambda state: state.written, default=None)
 
 
 def _fields(
@@ -98,7 +124,7 @@ def _origin(fingerprint: Fingerprint, ref: Ref) -> tuple[tuple[Ref, ...], Ref | 
     return tuple(dict.fromkeys(declared_by)), None
 
 
-def _moved(before: Fingerprint, after: Fingerprint, applier: Ref) -> tuple[Revision, Revision] | None:
+def moved(before: Fingerprint, after: Fingerprint, applier: Ref) -> tuple[Revision, Revision] | None:
     """Return the only source of an applier that has a new revision."""
     old, new = ([found for found in side.revisions if found.applier == applier] for side in (before, after))
     for now in new[len(old) :]:

@@ -14,7 +14,7 @@ from functools import lru_cache
 from typing import Any, cast
 
 from clusterspec.changes.key import Key
-from clusterspec.changes.model import HIDDEN, PRESENT
+from clusterspec.changes.model import HIDDEN, PRESENT, generated_name
 from clusterspec.health.model import Ref
 from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
@@ -149,7 +149,7 @@ class _Flattener:
     """`names` are the keys from the object down to a value; that of an entry of a list stands in brackets."""
 
     def __init__(self, ref: Ref, key: Key, depth: int) -> None:
-        self._object, self._key, self._depth = str(ref), key, depth
+        self._object, self._key, self._depth = generated_name(str(ref)), key, depth
 
     def mapping(self, names: tuple[str, ...], mapping: JsonObject) -> Iterator[tuple[str, str]]:
         unnamed = {str(name): value for name, value in mapping.items() if not is_name(str(name))}

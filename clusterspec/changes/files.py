@@ -13,8 +13,7 @@ from typing import Any
 from pydantic import TypeAdapter
 
 from clusterspec import formats
-from clusterspec.changes.model import Fingerprint, State
-from clusterspec.health.model import Ref
+from clusterspec.changes.model import Fingerprint, State, read_ref
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import store
 
@@ -33,6 +32,7 @@ def save(fingerprint: Fingerprint, file: Path, redactor: Redactor | None = None)
     document = {
         formats.KEY: SCHEMA,
         "taken": fingerprint.taken,
+        "cluster": fingerprint.cluster,
         "key": fingerprint.key,
         "scrubbed": fingerprint.scrubbed,
         "complete": fingerprint.complete,
@@ -98,23 +98,16 @@ def _adapter() -> TypeAdapter[Fingerprint]:
 
 def _with_refs(document: dict[str, Any]) -> dict[str, Any]:
     def state(stored: dict[str, Any]) -> dict[str, Any]:
-        edges = {name: [*map(_ref, stored.get(name, ()))] for name in ("uses", "calls")}
+        edges = {name: [*map(read_ref, stored.get(name, ()))] for name in ("uses", "calls")}
         return {
             **stored,
             **edges,
-            **{name: _ref(stored[name]) for name in ("applier", "owner") if name in stored},
+            **{name: read_ref(stored[name]) for name in ("applier", "owner") if name in stored},
         }
 
     return {
         **document,
-        "objects": {_ref(name): state(stored) for name, stored in document["objects"].items()},
-        "revisions": [{**stored, "applier": _ref(stored["applier"])} for stored in document["revisions"]],
-        "controllers": {group: [*map(_ref, names)] for group, names in document["controllers"].items()},
+        "objects": {read_ref(name): state(stored) for name, stored in document["objects"].items()},
+        "revisions": [{**stored, "applier": read_ref(stored["applier"])} for stored in document["revisions"]],
+        "controllers": {group: [*map(read_ref, names)] for group, names in document["controllers"].items()},
     }
-
-
-def _ref(name: str) -> Ref:
-    """Unlike `Ref.parse` it takes any name that a manifest has given to what it refers to."""
-    kind, _, place = name.partition(" ")
-    namespace, slash, own = place.partition("/")
-    return Ref(kind, namespace, own) if slash else Ref(kind, "", place)

@@ -9,7 +9,7 @@ from enum import IntEnum
 from typing import Any, cast
 
 from clusterspec.changes.checkout import Checkout, Commit
-from clusterspec.changes.model import Difference
+from clusterspec.changes.model import Difference, generated_name
 from clusterspec.health.model import Ref
 from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
@@ -17,8 +17,6 @@ _KUSTOMIZATIONS = ("kustomization.yaml", "kustomization.yml", "Kustomization")
 _LISTS_OF_FILES = ("resources", "bases", "components")
 _GENERATORS = ("configMapGenerator", "secretGenerator")
 _ONLY_FOR_READERS = (".md", ".rst", ".adoc")
-# What kustomize appends to the name of a generated ConfigMap or Secret.
-_HASH_SUFFIX = re.compile(r"-[2456789bcdfghkmt]{10}$")
 
 
 class Touch(IntEnum):
@@ -169,5 +167,5 @@ def _of_entry(field: str, entry: object, changed: Difference) -> Touch:
 
 def _names(changed: Difference) -> set[str]:
     """The names under which an object, or a ConfigMap whose new name it has got, stands in a kustomization."""
-    generated = (found.after for found in changed.fields if _HASH_SUFFIX.search(found.after))
-    return {_HASH_SUFFIX.sub("", name) for name in (*(ref.name for ref in changed.declared_by), *generated)}
+    generated = (found.after for found in changed.fields if generated_name(found.after) != found.after)
+    return {generated_name(name) for name in (*(ref.name for ref in changed.declared_by), *generated)}

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Literal
@@ -17,6 +18,21 @@ PRESENT = "+"
 SHORT_COMMIT = 10
 _FIELDS_SHOWN = 4
 Action = Literal["added", "removed", "changed"]
+_BY_HAND = ("kubectl", "k9s", "headlamp", "node-fetch", "Mozilla")
+"""How the field managers of people's tools begin."""
+_HASH_SUFFIX = re.compile(r"-[2456789bcdfghkmt]{10}$")
+
+
+def generated_name(name: str) -> str:
+    """Return the name of a ConfigMap or a Secret without the hash that kustomize appends to it."""
+    return _HASH_SUFFIX.sub("", name)
+
+
+def read_ref(name: str) -> Ref:
+    """Return the object of this text. Unlike `Ref.parse` it takes any name that a manifest or a cause has given."""
+    kind, _, place = name.partition(" ")
+    namespace, slash, own = place.partition("/")
+    return Ref(kind, namespace, own) if slash else Ref(kind, "", place)
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,6 +92,7 @@ class Fingerprint:
         complete: for each kind, the namespaces in which it has all its objects.
         controllers: the workloads that act on the custom resources of each API group.
         scrubbed: it was made from a snapshot, which lacks most values.
+        cluster: the UID of the namespace kube-system; "" if the user cannot read it.
 
     """
 
@@ -86,6 +103,7 @@ class Fingerprint:
     revisions: tuple[Revision, ...] = ()
     controllers: Mapping[str, tuple[Ref, ...]] = field(default_factory=dict[str, tuple[Ref, ...]])
     scrubbed: bool = False
+    cluster: str = ""
 
     def lacks(self, ref: Ref) -> bool:
         """Whether an object is known not to exist."""
@@ -148,6 +166,11 @@ class Difference:
             return None
         before, after = self.revisions
         return before.applied, after.attempted or after.applied
+
+    @property
+    def is_by_hand(self) -> bool:
+        """Whether a person's tool has written it."""
+        return self.by.startswith(_BY_HAND)
 
     @property
     def what(self) -> str:

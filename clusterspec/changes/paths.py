@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
 
 from clusterspec.changes.comparing import difference
 from clusterspec.changes.dependencies import CONTROLLING
@@ -16,28 +17,57 @@ _MOST_CALLS = 2
 _APPLIERS = frozenset({"Application", "HelmRelease", "Kustomization"})
 
 
-def path(fingerprint: Fingerprint, *starts: Ref) -> dict[Ref, int]:
-    """Return the objects that serve these, each with its distance from the nearest start, the nearest first.
+@dataclass(frozen=True, slots=True)
+class Start:
+    """Where a path begins.
 
-    A start is an object, which need not exist, or a host: ``Ref("Host", "", "wiki.example.org")``.
+    Attributes:
+        ref: an object, which need not exist, or a host: ``Ref("Host", "", "wiki.example.org")``.
+        distance: how far from the failure it is itself.
+        alone: nothing behind it is on the path, but for the routes of a host.
+        is_subject: the scenario is about it. It then matters also beside a cause that lies elsewhere.
+
     """
-    distances = dict.fromkeys(starts, 0)
-    waiting = deque((start, 0) for start in distances)
+
+    ref: Ref
+    distance: int = 0
+    alone: bool = False
+    is_subject: bool = False
+
+
+def path(fingerprint: Fingerprint, *starts: Ref) -> dict[Ref, int]:
+    """Return the objects that serve these objects or hosts, each with its distance, the nearest first."""
+    return distances(fingerprint, [*map(Start, starts)])
+
+
+def distances(fingerprint: Fingerprint, starts: Sequence[Start]) -> dict[Ref, int]:
+    """Return the same for starts that differ in kind."""
+    found = _nearest(_from(fingerprint, start) for start in starts)
+    return dict(sorted(found.items(), key=lambda entry: entry[1]))
+
+
+def _from(fingerprint: Fingerprint, start: Start) -> dict[Ref, int]:
+    found = {start.ref: start.distance}
+    waiting = deque([(start.ref, 0)] if start.ref.kind == "Host" or not start.alone else [])
     while waiting:
         ref, calls = waiting.popleft()
         state = fingerprint.objects.get(ref, State())
         onward = [(used, calls) for used in state.uses]
-        if ref in starts:
+        if ref == start.ref:
             onward += ((behind, calls) for behind in _behind_start(fingerprint, ref, state))
         if calls < _MOST_CALLS:
             onward += ((service, calls + 1) for service in state.calls)
         for other, made in onward:
-            if other not in distances:
-                distances[other] = distances[ref] + 1
+            if other not in found:
+                found[other] = found[ref] + 1
                 # Whatever goes wrong behind the maker of a Secret shows in that Secret, or as a finding of the maker.
-                if ref.kind != "Secret" or ref in starts:
+                if not start.alone and (ref.kind != "Secret" or ref == start.ref):
                     waiting.append((other, made))
-    return distances
+    # What does not exist, or a port that a Service lacks, may have been asked for by a wrong name.
+    if not start.alone and (start.ref.kind == "Service" or fingerprint.lacks(start.ref)):
+        users = (ref for ref, state in fingerprint.objects.items() if start.ref in state.uses)
+        return dict.fromkeys(users, start.distance + 1) | found
+    return found
 
 
 def _behind_start(fingerprint: Fingerprint, ref: Ref, state: State) -> Iterator[Ref]:
@@ -64,20 +94,20 @@ def _behind_start(fingerprint: Fingerprint, ref: Ref, state: State) -> Iterator[
 
 def changed_on_path(before: Fingerprint, after: Fingerprint, starts: Sequence[Ref]) -> tuple[Difference, ...]:
     """Return what has changed on the path of these starts, as it was or as it is; the nearest first."""
-    return tuple(found for found, _ in with_distances(before, after, starts))
+    return tuple(found for found, _ in with_distances(before, after, [*map(Start, starts)]))
 
 
 def with_distances(
-    before: Fingerprint, after: Fingerprint, starts: Sequence[Ref]
+    before: Fingerprint, after: Fingerprint, starts: Sequence[Start]
 ) -> list[tuple[Difference, int]]:
     """Return the same, each with its distance."""
-    distances = _nearest((path(after, *starts), path(before, *starts)))
-    found = ((difference(before, after, ref), distance) for ref, distance in distances.items())
+    on_path = _nearest((distances(after, starts), distances(before, starts)))
+    found = ((difference(before, after, ref), distance) for ref, distance in on_path.items())
     return sorted(((changed, distance) for changed, distance in found if changed), key=lambda pair: pair[1])
 
 
 def _nearest(paths: Iterable[Mapping[Ref, int]]) -> dict[Ref, int]:
     nearest: dict[Ref, int] = {}
-    for ref, distance in (entry for distances in paths for entry in distances.items()):
+    for ref, distance in (entry for found in paths for entry in found.items()):
         nearest[ref] = min(distance, nearest.get(ref, distance))
     return nearest

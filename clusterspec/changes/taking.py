@@ -115,6 +115,7 @@ class _Declared:
             revisions=self._revisions,
             controllers=edges.controllers,
             scrubbed=scrubbed,
+            cluster=str(table(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", "")),
         )
 
 

@@ -41,7 +41,9 @@ def add(commands: parsing.Commands) -> None:
     add_judging(judging)
 
     comparing = parsing.command(below, "compare", "show what changed between two runs", _compare, "--run-dir")
-    comparing.add_argument("then", nargs="?", metavar="A", help="id or date of a run (the last green one)")
+    comparing.add_argument(
+        "then", nargs="?", metavar="A", help="id or date of a run (the last green one, or else the previous)"
+    )
     comparing.add_argument("now", nargs="?", metavar="B", help="id or date of a later run (the newest)")
     asking = parsing.command(below, "why", "show since when a scenario is red, and why", _why, "--run-dir")
     asking.add_argument("scenario", metavar="SCENARIO", help="its id, or words of its name")
@@ -183,8 +185,9 @@ def _compare(given: argparse.Namespace) -> Answer:
 
     with _asking():
         then, now = commands.two_runs(_out(given), given.cluster, given.then, given.now)
-    text = terminal.compared(then, now, {each.slug: each for each in known_causes()})
-    return Answer(text, commands.differences(then, now))
+    objects = commands.changed_objects(_out(given), then, now)
+    text = terminal.compared(then, now, {each.slug: each for each in known_causes()}, objects)
+    return Answer(text, commands.differences(then, now, objects))
 
 
 def _why(given: argparse.Namespace) -> Answer:

@@ -9,10 +9,11 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from clusterspec import changes as fingerprints
 from clusterspec import rbac as rights
 from clusterspec import text
 from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import archive, changes, fleet, history, store, terminal
+from clusterspec.reports import archive, changes, findings, fleet, history, store, terminal
 from clusterspec.reports.model import RED, Incident
 from clusterspec.reports.past import Past
 
@@ -70,22 +71,37 @@ def imported(out: Path, places: Sequence[Path]) -> tuple[str, list[str], list[st
 
 
 def _compare(chosen: argparse.Namespace) -> str:
-    return terminal.compared(*two_runs(chosen.out, chosen.cluster, chosen.then, chosen.now), _known(chosen))
+    then, now = two_runs(chosen.out, chosen.cluster, chosen.then, chosen.now)
+    return terminal.compared(then, now, _known(chosen), changed_objects(chosen.out, then, now))
+
+
+def changed_objects(out: Path, then: Past, now: Past) -> list[str] | None:
+    """The objects that differ, with their fields and commits; None unless both runs have a fingerprint."""
+    before, after = (fingerprints.of_run(store.run_folder(out, run.id)) for run in (then, now))
+    if before is None or after is None or before.cluster != after.cluster:
+        return None
+    checkout = fingerprints.Checkout(Path())
+    blamed = (
+        (changed, fingerprints.blame(changed, checkout))
+        for changed in fingerprints.differences(before, after)
+    )
+    return [text.clean(f"{changed}; {blame}" if blame.range else str(changed)) for changed, blame in blamed]
 
 
 def two_runs(out: Path, cluster: str | None, earlier: str | None, later: str | None) -> tuple[Past, Past]:
-    """Two runs by id or date; without them, the last green one and the newest. Raises ``NoAnswer``."""
+    """Two runs by id or date; by default the last green or else the previous one, and the newest. Raises NoAnswer."""
     runs = _newest_target(out, cluster)
     now = _named(later, runs) if later else runs[0]
-    green = next((each for each in runs if each.id < now.id and each.green and each.comparable("")), None)
-    then = _named(earlier, runs) if earlier else green
+    before = [run for run in runs if run.id < now.id and run.finished and run.comparable(now.selection)]
+    green = [run for run in before if run.green]
+    then = _named(earlier, runs) if earlier else next(iter((*green, *before)), None)
     if then is None:
-        raise NoAnswer(f"No run before {now.id} was green: name the run to compare with.")
+        raise NoAnswer(f"No run before {now.id} is like it: name the run to compare with.")
     return history.whole(out, then), history.whole(out, now)
 
 
-def differences(then: Past, now: Past) -> dict[str, object]:
-    """What changed between two runs, as JSON values."""
+def differences(then: Past, now: Past, objects: Sequence[str] | None = None) -> dict[str, object]:
+    """What changed between two runs, as JSON values. objects: as `changed_objects` returns them."""
     broke = changes.turned(then.verdicts, now.verdicts, green=False)
     return {
         "then": then.id,
@@ -96,7 +112,8 @@ def differences(then: Past, now: Past) -> dict[str, object]:
         "removed": [each for each in then.verdicts if each not in now.verdicts],
         "versions": list(changes.differing(then.versions, now.versions)),
         "inventory": list(changes.differing(then.settings, now.settings)),
-        "cluster": list(changes.edited(then.objects, now.objects)),
+        "cluster": list(changes.edited(then.objects, now.objects) if objects is None else objects),
+        "findings": findings.document(changes.of_findings(then, now)),
     }
 
 

@@ -13,7 +13,8 @@ from clusterspec.text import listed
 
 _APPLIERS = {"HelmRelease": "helm.toolkit.fluxcd.io", "Kustomization": "kustomize.toolkit.fluxcd.io"}
 """Each with the prefix of the labels that it puts on what it applies."""
-_JUST_BEFORE_SECONDS = 3600
+_JUST_BEFORE_SECONDS = 900
+"""A Deployment reports a failed rollout after ten minutes. What has worked for longer is no lead."""
 _SLACK_SECONDS = 30
 """The steps of one change may be so far apart, so the last of them may come after the failure."""
 _PARTS_OF_AN_ID = 4
@@ -58,7 +59,10 @@ def applied(snapshot: Snapshot, ref: Ref, item: JsonObject) -> list[Ref]:
 
 
 def last_change(snapshot: Snapshot, refs: Iterable[Ref], since: str) -> Change | None:
-    """Return the last change of these objects before a time; "": within the last hour."""
+    """Return the last change of these objects shortly before a time; "": before now.
+
+    It has no revision: Flux tells only its newest one, whichever has changed an object. `clusterspec.changes` finds it.
+    """
     age = snapshot.age(since) if since else 0
     changes = (
         change for ref in dict.fromkeys(refs) if ref.kind != "Pod" for change in _changes(snapshot, ref)
@@ -87,13 +91,11 @@ def _changes(snapshot: Snapshot, ref: Ref) -> Iterator[Change]:
             if time == created(item)
             else _rollout(snapshot, ref, time) or f"written ({listed(fields)})"
         )
-        yield Change(
-            ref, time, what, manager, _revision(snapshot, ref) if manager.endswith("-controller") else ""
-        )
+        yield Change(ref, time, what, manager)
     if ref.kind in _APPLIERS:
         for latest in tables(table(item, "status").get("history"))[:1]:
             if time := latest.get("firstReconciled") or latest.get("lastDeployed"):
-                yield Change(ref, str(time), "reconciled", revision=_revision(snapshot, ref))
+                yield Change(ref, str(time), "reconciled")
 
 
 def _rollout(snapshot: Snapshot, ref: Ref, time: str) -> str:
@@ -123,12 +125,3 @@ def _rollout(snapshot: Snapshot, ref: Ref, time: str) -> str:
 
 def _differing(before: JsonObject, after: JsonObject) -> list[str]:
     return [key for key in sorted({*before, *after}) if before.get(key) != after.get(key)]
-
-
-def _revision(snapshot: Snapshot, ref: Ref) -> str:
-    """Return the commit of the Kustomization that applied an object, or that applied its HelmRelease."""
-    for _ in _APPLIERS:
-        if ref.kind != "Kustomization":
-            ref = applier(snapshot.get(ref)) or ref
-    status = table(snapshot.get(ref), "status") if ref.kind == "Kustomization" else {}
-    return str(status.get("lastAttemptedRevision") or status.get("lastAppliedRevision") or "")

@@ -9,7 +9,7 @@ from clusterspec.nightly import memory
 from clusterspec.nightly.judgement import Judgement, specification
 from clusterspec.nightly.order import Order
 from clusterspec.nightly.outcome import Outcome
-from clusterspec.reports import history, store
+from clusterspec.reports import changes, history, store
 from clusterspec.reports.model import Verdict
 from clusterspec.reports.past import Past
 
@@ -42,20 +42,41 @@ def after(order: Order) -> tuple[Outcome, str]:
 
 
 def compared(then: Past, now: Past) -> tuple[Outcome, str]:
-    """Judge what passed before: it must pass now."""
+    """Judge what passed before: it must pass now. What was red may stay so, but must have no further finding."""
     passed = [name for name, verdict in then.verdicts.items() if verdict is Verdict.PASS]
     changed = {name: now.verdicts.get(name) for name in passed if now.verdicts.get(name) is not Verdict.PASS}
     # A scenario that was left out, or is no longer supported, has not seen anything break.
     broken = [name for name, verdict in changed.items() if verdict in {Verdict.FAIL, Verdict.PLANNED}]
-    if not passed:
+    findings = changes.of_findings(then, now)
+    further = [str(finding) for finding in findings.new if not {*finding.scenarios} & {*broken}]
+    if not passed and not further:
         return Outcome.UNKNOWN, f"no scenario passed before the upgrade, in the run {then.id}"
     if broken:
         causes = dict.fromkeys(now.causes[name] for name in broken if name in now.causes)
         why = f" ({text.listed(list(causes))})" if causes else ""
-        return Outcome.RED, f"undo the upgrade: it broke {_titles(broken, then)}{why}"
-    if changed:
-        return Outcome.UNKNOWN, f"nothing is known about {_titles(list(changed), then)}"
-    return Outcome.GREEN, f"the upgrade may stay: all {len(passed)} scenarios that passed before it pass"
+        also = f"; also new: {text.listed(further)}" if further else ""
+        return Outcome.RED, f"undo the upgrade: it broke {_titles(broken, then)}{why}{also}"
+    if further:
+        return Outcome.RED, f"undo the upgrade: it brought {text.listed(further)}"
+    # A scenario that was red and is now undecided may hide a new finding as well.
+    unseen = [
+        *changed,
+        *(name for name, verdict in then.verdicts.items() if _is_lost(verdict, now.verdicts.get(name))),
+    ]
+    if unseen:
+        return Outcome.UNKNOWN, f"nothing is known about {_titles(unseen, then)}"
+    if doubtful := [str(finding) for finding in findings.unknown if finding in now.findings]:
+        return Outcome.UNKNOWN, f"it is not known whether the upgrade brought {text.listed(doubtful)}"
+    rest = {"mended": findings.mended, "still there": findings.still_there}
+    remarks = "".join(f"; {word}: {text.listed([*map(str, found)])}" for word, found in rest.items() if found)
+    return (
+        Outcome.GREEN,
+        f"the upgrade may stay: all {len(passed)} scenarios that passed before it pass{remarks}",
+    )
+
+
+def _is_lost(then: Verdict, now: Verdict | None) -> bool:
+    return then is Verdict.FAIL and now in {Verdict.UNKNOWN, Verdict.NOT_RUN}
 
 
 def _titles(names: list[str], run: Past) -> str:

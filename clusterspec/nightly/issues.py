@@ -20,19 +20,34 @@ _PAGES = 200
 """The most pages of 50 open issues that are read."""
 
 
-def update(issues: Issues, token: Secret, night: Night) -> None:
+def update(issues: Issues, token: Secret, night: Night, news: Night | None = None) -> None:
     """Open an issue for a red night if none is open, and close it after a green one. Raises ``NotDelivered``.
 
     A night without a verdict changes nothing. A green one also closes the issues of the profiles that it covers.
+    news: the night as it is told in a comment to an issue that is open already.
     """
+    title = _title(night.cluster, night.tier)
     body = messages.fenced(messages.fitted(night.text, _BODY_BYTES)) if night.reasons else night.text
     if night.outcome is Outcome.RED:
-        # Each attempt looks first: the answer to the one before may have been lost, and not its request.
-        retried(lambda: _open(issues, token, _title(night.cluster, night.tier), body))
+        if news and (numbers := opened(issues, token, title)):
+            comment = {"body": messages.fenced(messages.fitted(news.text, _BODY_BYTES))}
+            _created(retried(lambda: _ask(issues, token, "POST", f"/{numbers[0]}/comments", comment)))
+        else:
+            keep_open(issues, token, title, body)
     if night.outcome is Outcome.GREEN:
-        titles = [_title(night.cluster, each) for each in covered(night.tier)]
-        for number in retried(lambda: [*_numbers(issues, token, titles)]):
-            _close(issues, token, number, body)
+        close(issues, token, [_title(night.cluster, profile) for profile in covered(night.tier)], body)
+
+
+def keep_open(issues: Issues, token: Secret, title: str, body: str) -> None:
+    """Open an issue unless one with this title is open. Raises ``NotDelivered``."""
+    # Each attempt looks first: the answer to the one before may have been lost, and not its request.
+    retried(lambda: _open(issues, token, title, body))
+
+
+def close(issues: Issues, token: Secret, titles: Collection[str], comment: str) -> None:
+    """Close the open issues with these titles. Raises ``NotDelivered``."""
+    for number in retried(lambda: [*_numbers(issues, token, titles)]):
+        _close(issues, token, number, comment)
 
 
 def opened(issues: Issues, token: Secret, title: str) -> list[int]:

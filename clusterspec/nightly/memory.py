@@ -10,6 +10,7 @@ from pathlib import Path
 from clusterspec.inventory.problem import Problem
 from clusterspec.nightly.outcome import Night, Outcome
 from clusterspec.reports import codec, store
+from clusterspec.reports.findings import Seen
 
 SCHEMA = 2
 """The version of the file. One without a version is of the first, which lacks ``told`` and ``alarmed``."""
@@ -24,7 +25,7 @@ class Memory:
     ended: the end of the last night with each outcome. delivered: when each channel last had nothing left to send.
     announced: the last outcome that every address was notified of. gate: the run before an upgrade.
     told: the last outcome that each address was notified of, by its fingerprint. alarmed: the last heartbeat was
-    a failure.
+    a failure. findings: those that each address, and the issue, were told of and that are not known to be mended.
     """
 
     started: float = 0.0
@@ -35,6 +36,7 @@ class Memory:
     gate: str = ""
     told: Mapping[str, str] = field(default_factory=dict[str, str])
     alarmed: bool = False
+    findings: Mapping[str, tuple[Seen, ...]] = field(default_factory=dict[str, tuple[Seen, ...]])
 
     def begun(self, at: float) -> Memory:
         """The same while a night runs. Before the first one has ended, its beginning counts as the last green end."""

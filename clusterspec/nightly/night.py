@@ -11,7 +11,7 @@ from datetime import date
 from clusterspec import text
 from clusterspec.faults.fault import discover
 from clusterspec.inventory.problem import Problem
-from clusterspec.nightly import bucket, planting, session, shards
+from clusterspec.nightly import bucket, news, planting, session, shards
 from clusterspec.nightly.judgement import Judgement, Shelf, specification
 from clusterspec.nightly.order import Order, Refused
 from clusterspec.nightly.outcome import Night, Outcome
@@ -94,6 +94,10 @@ def run(order: Order, started: float | None = None) -> Night:
         fault=fault,
         maintenance=_maintenance(order, watch),
         remarks=found.remarks,
+        findings=news.findings_of(found.judged) if found.judged else (),
+        verdicts={result.scenario.id: result.verdict for result in found.judged.results}
+        if found.judged
+        else {},
     )
 
 

@@ -7,6 +7,8 @@ from dataclasses import dataclass, field
 from enum import IntEnum
 
 from clusterspec import text
+from clusterspec.reports.findings import Seen
+from clusterspec.reports.model import Verdict
 
 
 class Outcome(IntEnum):
@@ -33,7 +35,7 @@ class Night:
 
     reasons: sentences about what is wrong, the most important first. counts: scenarios by verdict. fault: the planted
     fault, "" without one. maintenance: the window in which it ran, in words; "" outside of one. remarks:
-    warnings, and what was not judged.
+    warnings, and what was not judged. findings: of its run, whose ``verdicts`` are by scenario.
     """
 
     cluster: str
@@ -48,6 +50,8 @@ class Night:
     fault: str = ""
     maintenance: str = ""
     remarks: tuple[str, ...] = ()
+    findings: tuple[Seen, ...] = ()
+    verdicts: Mapping[str, Verdict] = field(default_factory=dict[str, Verdict])
 
     @property
     def title(self) -> str:

@@ -9,14 +9,19 @@ from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
-from clusterspec.nightly import bucket, heartbeat, issues, memory, metrics, notifications, session
+from clusterspec.inventory import Issues
+from clusterspec.nightly import bucket, heartbeat, issues, memory, metrics, news, notifications, session
 from clusterspec.nightly.memory import Memory
 from clusterspec.nightly.order import Order
-from clusterspec.nightly.outcome import Night
+from clusterspec.nightly.outcome import Night, Outcome
 from clusterspec.nightly.sending import tried
+from clusterspec.provisioning.secret import Secret
+from clusterspec.reports.findings import Compared, Seen
 
 WORKS = "works"
 _CHANNELS = ("notifications", "issues", "heartbeat")
+_ISSUE = "issue"
+"""Among the readers of findings, beside the fingerprints of addresses."""
 
 
 @dataclass
@@ -52,14 +57,44 @@ class _Books:
         return problems
 
     def notify(self, name: str, night: Night) -> None:
-        """Notify each address that does not have this outcome yet. Raises ``NotDelivered`` or ``Problem``."""
+        """Notify each address that lacks this outcome or these findings. Raises ``NotDelivered`` or ``Problem``."""
         addresses, word = notifications.listed(self.order.key(name)), night.outcome.word
-        told = {each.fingerprint: self.known.last_told(each.fingerprint) for each in addresses}
-        failed = notifications.announce([each for each in addresses if told[each.fingerprint] != word], night)
-        waiting = {each.fingerprint for each in failed}
-        told = {each: before if each in waiting else word for each, before in told.items()}
-        self.known = replace(self.known, told=told, announced=self.known.announced if failed else word)
+        told = {address.fingerprint: self.known.last_told(address.fingerprint) for address in addresses}
+        unheard = {reader: self._news(reader, night) for reader in told}
+        due: dict[Compared[Seen], list[Secret]] = {}
+        for address in addresses:
+            found = unheard[address.fingerprint]
+            if told[address.fingerprint] != word:
+                due.setdefault(Compared[Seen](), []).append(address)
+            elif found.new or found.mended:
+                due.setdefault(found, []).append(address)
+        failed: dict[Secret, str] = {}
+        for found, readers in due.items():
+            failed |= notifications.announce(readers, news.told(night, found))
+        waiting = {address.fingerprint for address in failed}
+        kept = {
+            reader: found for reader, found in self.known.findings.items() if reader in {*waiting, _ISSUE}
+        }
+        self.known = replace(
+            self.known,
+            told={reader: before if reader in waiting else word for reader, before in told.items()},
+            announced=self.known.announced if failed else word,
+            findings=kept
+            | {reader: news.still_open(unheard[reader]) for reader in told if reader not in waiting},
+        )
         notifications.raise_for(failed)
+
+    def track(self, tracker: Issues, night: Night) -> None:
+        """Open, continue or close the issue. Raises ``NotDelivered`` or ``Problem``."""
+        found = self._news(_ISSUE, night)
+        comment = news.told(night, found) if found.new or found.mended else None
+        issues.update(tracker, self.order.key(tracker.credential), night, comment)
+        if night.outcome in {Outcome.RED, Outcome.GREEN}:
+            self.known = replace(self.known, findings={**self.known.findings, _ISSUE: news.still_open(found)})
+
+    def _news(self, reader: str, night: Night) -> Compared[Seen]:
+        """A memory of an earlier release has no findings: its readers know those of this night."""
+        return news.since(self.known.findings.get(reader, night.findings), night)
 
 
 def begin(order: Order, started: float | None = None) -> Iterator[str]:
@@ -88,7 +123,7 @@ def end(order: Order, night: Night) -> Iterator[str]:
     if name := settings.notifications:
         senders["notifications"] = lambda: books.notify(name, night)
     if tracker := settings.issues:
-        senders["issues"] = lambda: issues.update(tracker, order.key(tracker.credential), night)
+        senders["issues"] = lambda: books.track(tracker, night)
     for channel, send in senders.items():
         if not night.maintenance:
             problems += books.sent(channel, night, send)

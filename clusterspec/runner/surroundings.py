@@ -5,6 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from functools import partial
 
+from clusterspec import changes
+from clusterspec.diagnosis.snapshot import tried, value_or
+from clusterspec.health.collecting import Secrets
 from clusterspec.probes.cluster import edits
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve
@@ -12,6 +15,8 @@ from clusterspec.probes.workloads import workload_images
 from clusterspec.provisioning.target import Target
 
 _SECONDS = 3.0
+_LIST_SECONDS = 10.0
+"""For a list of whole objects."""
 
 
 def of(target: Target, *, secrets: bool, objects: bool) -> tuple[Mapping[str, str], Mapping[str, str]]:
@@ -23,6 +28,16 @@ def of(target: Target, *, secrets: bool, objects: bool) -> tuple[Mapping[str, st
     images = {f"image {name}": version for name, version in _read(workload_images.running, target).items()}
     found = _read(partial(edits.edits, secrets=secrets), target) if objects else {}
     return images, dict.fromkeys(found, "") if target.inventory.cluster.provider == "lab" else found
+
+
+def fingerprint(target: Target, namespace: str, secrets: Secrets) -> changes.Fingerprint | None:
+    """Return the desired state of the cluster; None if it cannot be read."""
+
+    def take() -> changes.Fingerprint:
+        api = Api(target.kubeconfig, target.vantages["workstation"], timeout=_LIST_SECONDS, recorded=False)
+        return changes.take(api, namespace, secrets=secrets)[1]
+
+    return value_or(tried(take), None)
 
 
 def _read(look: Callable[[Api], Mapping[str, str]], target: Target) -> Mapping[str, str]:

@@ -168,7 +168,7 @@ def test_a_finding_is_accepted_by_the_inventory_of_the_folder(
     assert said in "".join(capsys.readouterr())
 
 
-def test_the_change_just_before_is_named_with_its_commit():
+def test_the_change_just_before_is_not_laid_on_the_newest_revision():
     site = Site("shop")
     site.web(READY)
     site.add("Kustomization", "apps", {"lastAppliedRevision": "main@sha1:abc"})
@@ -185,7 +185,7 @@ def test_the_change_just_before_is_named_with_its_commit():
     assert (change.object.kind, change.what, change.revision) == (
         "Service",
         "written (spec.ports)",
-        "main@sha1:abc",
+        "",
     )
 
 

@@ -1,0 +1,94 @@
+"""The fingerprints of earlier runs, and between which two of them a failure began."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+from clusterspec import text
+from clusterspec.changes import files
+from clusterspec.changes.comparing import difference
+from clusterspec.changes.model import Difference, Fingerprint
+from clusterspec.reports import history, store
+from clusterspec.reports.model import Run, Verdict
+from clusterspec.reports.past import Past
+
+_MOST_RUNS_BETWEEN = 50
+
+
+@dataclass(frozen=True, slots=True)
+class Onset:
+    """The last run without a failure, with its fingerprint; and the first run with it, unless that is the present."""
+
+    good: Past
+    before: Fingerprint
+    bad: Past | None = None
+
+
+class Earlier:
+    """The runs in a folder that came before a run. now: its own fingerprint."""
+
+    def __init__(self, out: Path, run: Run, now: Fingerprint) -> None:
+        self._out, self._run, self.now = out, run, now
+        self._fingerprints: dict[str, Fingerprint | None] = {}
+        found = history.consult(
+            out, lambda index: index.runs(run.cluster, run.target, before=run.id), before=run.id
+        )
+        self._runs: Sequence[Past] = [past for past in found if not past.faults]
+
+    def onset(
+        self, scenario: str, was_absent: Callable[[Past], bool], was_there: Callable[[Past], bool]
+    ) -> Onset | None:
+        """Return when a failure of a scenario began; None if no run without it has a fingerprint."""
+        bad: Past | None = None
+        unbroken = True
+        for past in self._runs:
+            if past.verdicts.get(scenario) not in {Verdict.PASS, Verdict.FAIL}:
+                continue
+            if was_absent(past):
+                if before := self._fingerprint(past.id):
+                    return Onset(past, before, bad)
+                unbroken = False
+            elif was_there(past) and unbroken:
+                bad = past
+            else:
+                unbroken = False
+        return None
+
+    def as_it_came(self, changed: Difference, onset: Onset) -> Difference | None:
+        """Return a change as the nearest runs before and after it saw it; None if it came after the failure.
+
+        Runs of any kind count here, so that checks after each commit narrow the range of a night.
+        """
+        ref, last = changed.object, self.now
+        until = self._run.id
+        if onset.bad and (first_red := self._fingerprint(onset.bad.id)):
+            if difference(onset.before, first_red, ref):
+                last, until = first_red, onset.bad.id
+            elif not _is_during(changed.at, onset.bad):
+                return None
+        between = [folder.name for folder in store.saved(self._out) if onset.good.id < folder.name < until]
+        first = onset.before
+        for seen in filter(None, map(self._fingerprint, between[:_MOST_RUNS_BETWEEN])):  # the newest first
+            if ref not in seen.objects and not seen.lacks(ref):
+                continue
+            if not difference(onset.before, seen, ref):
+                first = seen if seen.key == onset.before.key else first
+                break
+            if not difference(seen, last, ref) and seen.key == last.key:
+                last = seen
+        return difference(first, last, ref) or changed
+
+    def _fingerprint(self, run_id: str) -> Fingerprint | None:
+        """In a cluster that was built anew everything has changed."""
+        if run_id not in self._fingerprints:
+            found = files.of_run(store.run_folder(self._out, run_id))
+            self._fingerprints[run_id] = found if found and found.cluster == self.now.cluster else None
+        return self._fingerprints[run_id]
+
+
+def _is_during(stamp: str, run: Past) -> bool:
+    """A run takes its fingerprint when it begins, and may fail by what is changed later."""
+    then, began = text.moment(stamp), text.moment(run.started)
+    return then is not None and began is not None and (then - began).total_seconds() <= run.seconds

@@ -1,0 +1,183 @@
+"""Names what has changed on the path of each failure: beside its cause, or as the suspect if it has none."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+from clusterspec import text
+from clusterspec.changes import commits, paths
+from clusterspec.changes.checkout import Checkout
+from clusterspec.changes.history import Earlier, Onset
+from clusterspec.changes.model import Difference, Field, generated_name, read_ref
+from clusterspec.changes.paths import Start
+from clusterspec.health.model import Ref
+from clusterspec.reports import findings
+from clusterspec.reports.judge import is_planned
+from clusterspec.reports.model import Cause, Scenario, Verdict
+from clusterspec.reports.past import Past
+
+Starts = Callable[[Scenario], Sequence[Start]]
+"""Returns where the path of a scenario begins."""
+_OTHERS_SHOWN = 3
+_REMOTE = 100
+"""The distance that is added for a change that hardly does anything by itself."""
+
+
+@dataclass(frozen=True, slots=True)
+class _Lead:
+    """One edit. changes: the object that was edited, then those that a chart or an operator has made of it."""
+
+    changes: tuple[Difference, ...]
+    distance: int
+
+    @property
+    def edited(self) -> Difference:
+        return self.changes[0]
+
+    @property
+    def effects(self) -> str:
+        return "".join(f" With it, {changed.object}: {changed.what}." for changed in self.changes[1:2])
+
+
+def explained(
+    scenarios: Sequence[Scenario], earlier: Earlier, starts_of: Starts, checkouts: Sequence[Path] = ()
+) -> tuple[Scenario, ...]:
+    """Return the scenarios with these causes. checkouts: folders that may have the commits that are applied."""
+    finder = _Finder(earlier, [Checkout(folder) for folder in checkouts])
+    beside: dict[str, Scenario] = {}
+    unexplained: dict[str, list[_Lead]] = {}
+    for scenario in filter(_has_failed, scenarios):
+        starts = starts_of(scenario)
+        causes = [finder.with_change(scenario.id, cause, starts) for cause in scenario.diagnosis]
+        beside[scenario.id] = replace(scenario, diagnosis=tuple(causes))
+        is_consequence = scenario.root and not causes
+        if not is_consequence and all(cause.suspect and not cause.change for cause in causes):
+            unexplained[scenario.id] = finder.suspects(scenario.id, starts)
+    # Of changes that are equally near, that on the most paths explains most.
+    shared = Counter(lead.edited.object for leads in unexplained.values() for lead in leads)
+    for name, leads in unexplained.items():
+        if leads:
+            leads.sort(key=lambda lead: (lead.distance, -shared[lead.edited.object], lead.edited.object))
+            beside[name] = _with_suspect(beside[name], finder.suspect(beside[name], leads))
+    return tuple(beside.get(scenario.id, scenario) for scenario in scenarios)
+
+
+def _has_failed(scenario: Scenario) -> bool:
+    """A violation in the repository has no path in the cluster."""
+    is_observed = scenario.verdict in {Verdict.FAIL, Verdict.UNKNOWN} and not scenario.broken
+    return is_observed and not scenario.findings and not is_planned(scenario.tags)
+
+
+def _with_suspect(scenario: Scenario, suspect: Cause) -> Scenario:
+    causes = (suspect.reason, *scenario.causes)
+    return replace(scenario, diagnosis=(suspect, *scenario.diagnosis), causes=causes, root=suspect.reason)
+
+
+class _Finder:
+    def __init__(self, earlier: Earlier, checkouts: Sequence[Checkout]) -> None:
+        self._earlier, self._checkouts = earlier, checkouts
+
+    def with_change(self, scenario: str, cause: Cause, starts: Sequence[Start]) -> Cause:
+        """Return a cause with what has changed since it was last absent. That replaces a guess by time alone."""
+        key = findings.identity(cause)
+
+        def has_it(past: Past) -> bool:
+            return any(findings.identity(finding) == key for finding in past.findings)
+
+        def lacks_it(past: Past) -> bool:
+            is_told_apart = _is_explained(past, scenario) and not cause.suspect and not has_it(past)
+            return past.verdicts[scenario] is Verdict.PASS or is_told_apart
+
+        onset = None if cause.accepted else self._earlier.onset(scenario, lacks_it, has_it)
+        if onset is None:
+            return cause
+        around = (*cause.effects, *(hop.name for hop in cause.path))
+        own = [Start(read_ref(cause.object)), *(Start(read_ref(name), 1, alone=True) for name in around)]
+        leads = self._leads(onset, [*own, *(start for start in starts if start.is_subject)])
+        if not leads:
+            return replace(cause, change="")
+        first, blame = leads[0], self._blame(leads[0].edited)
+        change = f"{first.edited}{f'; {blame}' if blame.range else ''}.{first.effects}{_others(leads)}"
+        return replace(
+            cause, change=change, commit=blame.commit.id if blame.commit else "", revert=blame.revert
+        )
+
+    def suspects(self, scenario: str, starts: Sequence[Start]) -> list[_Lead]:
+        """Return what has changed on the path of a scenario since it last passed."""
+        onset = self._earlier.onset(
+            scenario,
+            lambda past: past.verdicts[scenario] is Verdict.PASS,
+            lambda past: not _is_explained(past, scenario),
+        )
+        return self._leads(onset, starts) if onset else []
+
+    def suspect(self, scenario: Scenario, leads: Sequence[_Lead]) -> Cause:
+        """Return the first of them as a cause."""
+        first, blame = leads[0], self._blame(leads[0].edited)
+        edited = first.edited
+        message = f"{edited.what}; {edited.when}{f'; {blame}' if blame.range else ''}.{first.effects}{_others(leads)}"
+        looking = "" if edited.action == "removed" else f"Look at it: `{edited.object.kubectl('describe')}`"
+        return Cause(
+            str(edited.object),
+            findings.CHANGED,
+            message,
+            looking,
+            evidence=(
+                f"“{scenario.name}” passed before it, and now: {text.first_line(scenario.reason)}",
+                *(
+                    f"changed on its path: {changed}"
+                    for lead in leads[: 1 + _OTHERS_SHOWN]
+                    for changed in lead.changes
+                ),
+            ),
+            suspect=True,
+            since=edited.at,
+            commit=blame.commit.id if blame.commit else "",
+            revert=blame.revert,
+        )
+
+    def _leads(self, onset: Onset, starts: Sequence[Start]) -> list[_Lead]:
+        near: dict[Ref, tuple[Difference, int]] = {}
+        for changed, distance in paths.with_distances(onset.before, self._earlier.now, starts):
+            if came := self._earlier.as_it_came(changed, onset):
+                near[came.object] = came, distance + (_REMOTE if _is_slight(came) else 0)
+        return sorted(_by_edit(near), key=lambda lead: lead.distance)
+
+    def _blame(self, changed: Difference) -> commits.Blame:
+        return commits.blame(
+            changed, next((found for found in self._checkouts if found.has(changed.range)), None)
+        )
+
+
+def _is_explained(past: Past, scenario: str) -> bool:
+    return any(scenario in finding.scenarios for finding in past.findings)
+
+
+def _by_edit(near: Mapping[Ref, tuple[Difference, int]]) -> Iterator[_Lead]:
+    """A changed HelmRelease and the Deployment that it renders are one edit."""
+    made_of: dict[Ref, list[Ref]] = {}
+    for ref, (changed, _) in near.items():
+        sources = (source for source in reversed(changed.declared_by) if source in near)
+        edited = next((source for source in sources if not _is_slight(near[source][0])), ref)
+        made_of.setdefault(ref if changed.is_by_hand else edited, []).append(ref)
+    for edited, refs in made_of.items():
+        changes = (near[ref][0] for ref in dict.fromkeys((edited, *refs)))
+        yield _Lead(tuple(changes), min(near[ref][1] for ref in refs))
+
+
+def _is_slight(changed: Difference) -> bool:
+    """Whether it has only new labels of its own, or only follows a ConfigMap by its name or checksum."""
+    return bool(changed.fields) and all(map(_is_slight_field, changed.fields))
+
+
+def _is_slight_field(field: Field) -> bool:
+    is_renamed = field.before != field.after and generated_name(field.before) == generated_name(field.after)
+    return is_renamed or field.path.startswith(("metadata.labels.", "spec.template.metadata.annotations."))
+
+
+def _others(leads: Sequence[_Lead]) -> str:
+    others = [str(lead.edited.object) for lead in leads[1:] if lead.distance < _REMOTE]
+    return f" Also changed on this path: {text.listed(others, _OTHERS_SHOWN)}." if others else ""

@@ -1,0 +1,62 @@
+"""What a night has to tell a reader who knows the findings of an earlier one."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+
+from clusterspec import text
+from clusterspec.nightly.outcome import Night
+from clusterspec.reports import findings
+from clusterspec.reports.findings import Compared, Seen
+from clusterspec.reports.judge import Judged
+from clusterspec.reports.model import Verdict
+
+_UNEXPLAINED = "fails without a known cause"
+
+
+def findings_of(judged: Judged) -> tuple[Seen, ...]:
+    """Return the findings of a run. A scenario that fails without one is itself a finding."""
+    found = findings.of_results(judged.results)
+    explained = {scenario for finding in found for scenario in finding.scenarios}
+    failed = (
+        result.scenario.id for result in judged.results if result.red and result.verdict is Verdict.FAIL
+    )
+    return (
+        *found,
+        *(Seen(f"Scenario {name}", _UNEXPLAINED, (name,)) for name in failed if name not in explained),
+    )
+
+
+def since(known: Sequence[Seen], night: Night) -> Compared[Seen]:
+    """Sort the findings of a night. A known one is mended only if the night has looked for it."""
+    found = findings.compare_findings(known, night.findings)
+    causes = [finding for finding in night.findings if finding.reason != _UNEXPLAINED]
+    mended = tuple(
+        finding
+        for finding in found.mended
+        if findings.would_have_shown(
+            finding, () if finding.reason == _UNEXPLAINED else causes, night.verdicts
+        )
+    )
+    return replace(
+        found, mended=mended, unknown=tuple(finding for finding in found.mended if finding not in mended)
+    )
+
+
+def still_open(news: Compared[Seen]) -> tuple[Seen, ...]:
+    """Return what the reader knows to be wrong afterwards."""
+    return (*news.new, *news.still_there, *news.unknown)
+
+
+def told(night: Night, news: Compared[Seen]) -> Night:
+    """Return the night with its news before its reasons, so that the title has them."""
+    if not (news.new or news.mended):
+        return night
+    parts = {"New": news.new, "Mended": news.mended, "Still there": news.still_there}
+    lines = (f"{word}: {_listed(found)}." for word, found in parts.items() if found)
+    return replace(night, reasons=(*lines, *night.reasons))
+
+
+def _listed(found: Iterable[Seen]) -> str:
+    return text.listed([str(finding) for finding in found])

@@ -1,0 +1,187 @@
+"""Where the path of a scenario begins: the objects that serve its promise.
+
+No list has them. They follow from what a scenario has anyway, the most telling first:
+
+1. the hosts and objects in the words of its steps, and in those of its failure,
+2. the services that its titles name, and the tables of the inventory that it needs,
+3. the controllers of the custom resources that it asks the API for,
+4. the objects of the faults that are proven to turn it red.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from fnmatch import fnmatchcase
+from functools import cache
+
+from clusterspec import rbac
+from clusterspec.changes import paths
+from clusterspec.changes.dependencies import CONTROLLING
+from clusterspec.changes.model import Fingerprint
+from clusterspec.changes.paths import Start
+from clusterspec.diagnosis import causes
+from clusterspec.diagnosis.known_issue import filled
+from clusterspec.faults import fault
+from clusterspec.health.model import Ref
+from clusterspec.inventory import needs
+from clusterspec.reports.model import Scenario
+from clusterspec.tracing.starts import Failure
+
+_NAMED, _NEEDED, _ASKED_FOR, _PROVEN = 0, 1, 2, 3
+"""The distance at which a path begins, by the source of its start."""
+_TOOLS = frozenset({"credentials", "nodes", "probe", "vantages"})
+"""Tables with which a scenario observes; they serve no promise."""
+_OF_A_CHECK = "health"
+_HOST = re.compile(r"(?<![\w.-])(?:[a-z0-9-]+\.)+[a-z]{2,}(?![\w-])")
+# monitoring/logs
+_PLACE = re.compile(r"(?<![\w./-])([a-z0-9][a-z0-9-]*)/([a-z0-9](?:[a-z0-9.-]*[a-z0-9])?)(?![\w/])")
+_NAMED_BY_A_KEY = ("IngressClass", "StorageClass", "ClusterIssuer", "GatewayClass")
+_MOST_NAMED = 20
+
+
+class Promises:
+    """The starts of scenarios in one cluster. settings: the keys of its inventory with their values.
+
+    before: an earlier fingerprint, whose objects may be gone by now.
+    """
+
+    def __init__(
+        self, fingerprint: Fingerprint, settings: Mapping[str, str], before: Fingerprint | None = None
+    ) -> None:
+        self._fingerprints = (fingerprint, *([before] if before else ()))
+        self._settings = settings
+        objects = {ref: state for seen in self._fingerprints for ref, state in seen.objects.items()}
+        self._objects = {str(ref): ref for ref in objects}
+        self._hosts = {host for state in objects.values() for host in state.hosts}
+        self._workloads = [ref for ref in objects if ref.kind in CONTROLLING]
+        self._by_place: dict[tuple[str, str], list[Ref]] = {}
+        for ref in objects:
+            self._by_place.setdefault((ref.namespace, ref.name), []).append(ref)
+        self._services = {key.split(".")[1] for key in settings if key.startswith("services.")}
+
+    def starts(self, scenario: Scenario) -> list[Start]:
+        """Return where the path of a scenario begins. One about all objects has none but that of its findings."""
+        if _OF_A_CHECK in scenario.tags:
+            return []
+        found = (
+            *self._in_steps(scenario),
+            *(Start(ref, _NAMED, is_subject=True) for ref in self._in_titles(scenario)),
+            *(Start(ref, _NEEDED, is_subject=True) for ref in self._needed(scenario)),
+            *(Start(ref, _ASKED_FOR) for ref in self._controllers(scenario)),
+            *(Start(ref, _PROVEN) for ref in self._proven(scenario)),
+        )
+        return list(dict.fromkeys(found))
+
+    def touched(self, scenarios: Iterable[Scenario], changed: Iterable[Ref]) -> list[Scenario]:
+        """Return the scenarios that have one of these objects on their paths."""
+        refs = set(changed)
+
+        @cache
+        def reaches(start: Start) -> bool:
+            return any(not refs.isdisjoint(paths.distances(seen, [start])) for seen in self._fingerprints)
+
+        return [scenario for scenario in scenarios if any(map(reaches, self.starts(scenario)))]
+
+    def _in_steps(self, scenario: Scenario) -> Iterator[Start]:
+        written = [scenario.name]
+        for step in scenario.steps:
+            written += (step.text, step.docstring, *(cell for row in step.table for cell in row))
+        failed = next((step for step in scenario.steps if step.error), None)
+        failure = Failure(scenario, failed, None, self._settings) if failed else None
+        # What stands behind a name has no part in its resolution.
+        only_names = failure is not None and failure.asked == "name"
+        for ref in self._named_in(" ".join(written)):
+            yield Start(ref, _NAMED, alone=only_names, is_subject=True)
+        for ref in self._named_in(failure.words if failure else "")[:_MOST_NAMED]:
+            yield Start(ref, _NAMED, alone=only_names)
+
+    def _named_in(self, words: str) -> list[Ref]:
+        hosts = [Ref("Host", "", host) for host in _HOST.findall(words) if host in self._hosts]
+        namesakes = [ref for place in _PLACE.findall(words) for ref in self._by_place.get(place, ())]
+        of_named_kind = [ref for ref in namesakes if re.search(rf"\b{re.escape(ref.kind)}s?\b", words)]
+        quoted = re.findall(r'\b([A-Z]\w+) "?([a-z0-9][\w.-]*\w)', words)
+        of_cluster = filter(None, (self._objects.get(f"{kind} {name}") for kind, name in quoted))
+        return list(dict.fromkeys((*hosts, *(of_named_kind or namesakes), *of_cluster)))
+
+    def _in_titles(self, scenario: Scenario) -> Iterator[Ref]:
+        """The words "External Secrets" and the file external_secrets.feature name the service external-secrets."""
+        titles = (
+            scenario.feature_file,
+            scenario.feature,
+            scenario.name,
+            *(step.text for step in scenario.steps),
+        )
+        words = f"-{re.sub(r'[^a-z0-9]+', '-', ' '.join(titles).lower())}-"
+        for service in sorted(self._services):
+            # Such a table is named after a role, and the word means more than its controller.
+            if f"-{service}-" in words and not self._has_table(service):
+                yield from self._of_service(service)
+
+    def _needed(self, scenario: Scenario) -> Iterator[Ref]:
+        for need in (tag.removeprefix(needs.TAG) for tag in scenario.tags if tag.startswith(needs.TAG)):
+            path, _, argument = need.partition("=")
+            table, _, key = path.partition(".")
+            if table not in _TOOLS:
+                service = argument or (key.partition(".")[0] if table == "services" else table)
+                if service in self._services:
+                    yield from self._of_service(service)
+                if table != "services":
+                    yield from self._of_table(table)
+
+    def _has_table(self, name: str) -> bool:
+        return any(key.startswith(f"{name}.") for key in self._settings)
+
+    def _of_service(self, name: str) -> Iterator[Ref]:
+        """Its workload, or else all workloads of its namespace unless other services live there too."""
+        own = f"services.{name}."
+        namespace, host = self._settings.get(f"{own}namespace", ""), self._settings.get(f"{own}host")
+        inside = [ref for ref in self._workloads if ref.namespace == namespace]
+        named = [ref for ref in inside if ref.name == self._settings.get(f"{own}workload", name)]
+        is_shared = (
+            sum(self._settings.get(f"services.{other}.namespace") == namespace for other in self._services)
+            > 1
+        )
+        yield from named if is_shared else (*named, *inside)
+        if host:
+            yield Ref("Host", "", host)
+
+    def _of_table(self, table: str) -> Iterator[Ref]:
+        """The objects that its values name: ``collector = "monitoring/vector"``, ``class_name = "nginx"``."""
+        for value in (value for key, value in self._settings.items() if key.startswith(f"{table}.")):
+            yield from self._named_in(value)
+            yield from (ref for ref in self._by_place.get(("", value), ()) if ref.kind in _NAMED_BY_A_KEY)
+
+    def _controllers(self, scenario: Scenario) -> Iterator[Ref]:
+        rights = scenario.rights or _recorded_rights().get(scenario.id.partition("[")[0], ())
+        # list externalsecrets.external-secrets.io in *
+        groups = {right.split()[1].partition("/")[0].partition(".")[2] for right in rights if " " in right}
+        for group in sorted(groups):
+            yield from self._fingerprints[0].controllers.get(group, ())
+
+    def _proven(self, scenario: Scenario) -> Iterator[Ref]:
+        name = causes.name_of(scenario)
+        patterns = {filled(pattern, self._settings) for outage, pattern in _outages() if outage.turns(name)}
+        for pattern in sorted(patterns):
+            if pattern in self._objects:
+                yield self._objects[pattern]
+            elif re.fullmatch(
+                r"\w+ [\w.-]+/.*\*.*", pattern
+            ):  # not any object of a kind, but of one namespace
+                yield from (ref for written, ref in self._objects.items() if fnmatchcase(written, pattern))
+
+
+@cache
+def _outages() -> Sequence[tuple[fault.Fault, str]]:
+    """Each fault with the pattern of the object that it breaks."""
+    issues = causes.discover()
+    return [
+        (outage, outage.object or (issues[outage.cause].object if outage.cause in issues else ""))
+        for outage in fault.discover().values()
+    ]
+
+
+@cache
+def _recorded_rights() -> Mapping[str, Iterable[str]]:
+    """What the shipped scenarios ask the API for, by id."""
+    return {name: rights for of_phase in rbac.committed().values() for name, rights in of_phase.items()}
