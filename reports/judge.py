@@ -33,7 +33,7 @@ from clusterspec.reports.pins import PLANNED
 NOTHING_PASSED = "No scenario passed."
 REQUIRES = "requires:"
 PROFILES = ("bootstrap", "conformance", "disruptive", "decision", PLANNED)
-TIERS = ("smoke", "readonly")
+TIERS = ("smoke", "readonly", "next-node")
 """Tags that select a part of the profiles."""
 
 
