@@ -96,7 +96,7 @@ def two_runs(out: Path, cluster: str | None, earlier: str | None, later: str | N
     green = [run for run in before if run.green]
     then = _named(earlier, runs) if earlier else next(iter((*green, *before)), None)
     if then is None:
-        raise NoAnswer(f"No run before {now.id} is like it: name the run to compare with.")
+        raise NoAnswer(f"No run before {now.id} was green: name the run to compare with.")
     return history.whole(out, then), history.whole(out, now)
 
 

@@ -339,7 +339,7 @@ def narrowed(config: pytest.Config) -> str:
     words = [
         f"{flag} {value}" for flag, name in valued.items() if (value := config.getoption(name, default=None))
     ]
-    flags = ("lf", "stepwise", "without-refresh")
+    flags = ("lf", "stepwise", "without-refresh", "touched")
     words += [f"--{flag}" for flag in flags if config.getoption(flag.replace("-", "_"), default=False)]
     words += [f"--scenario={each}" for each in config.getoption("scenario") or ()]
     words += [f"--ignore={each}" for each in config.getoption("ignore") or ()]

@@ -17,6 +17,8 @@ from clusterspec.nightly import command, memory, notifications, reporting
 from clusterspec.nightly.judgement import Judgement
 from clusterspec.nightly.order import Order
 from clusterspec.nightly.outcome import Night, Outcome
+from clusterspec.reports.findings import Seen
+from clusterspec.reports.model import Verdict
 from tests.unit.nightly.services import CHECK, READER, TOKEN, Reply, Services, services
 from tests.unit.nightly.test_channels import GREEN, RED
 
@@ -223,6 +225,7 @@ def test_the_memory_without_a_version_opens_whole(order: Order, watchers: Servic
     order.memory.parent.mkdir(parents=True)
     order.memory.write_text(stored)
     assert dataclasses.asdict(memory.read(order.memory)) == {
+        "findings": {},
         **json.loads(stored),
         "told": {},
         "alarmed": True,
@@ -259,3 +262,33 @@ def test_to_install_again_ends_no_alarm(order: Order, watchers: Services) -> Non
     before = figures(order)
     assert reporting.first_heartbeat(order)["heartbeat"] == "works"
     assert (watchers.pings[-1][0], figures(order)) == ("fail", before)
+
+
+def red_by(*names: str, verdict: Verdict = Verdict.FAIL) -> Night:
+    found = tuple(Seen(f"Deployment {name}/web", "CrashLoopBackOff", ("workloads",)) for name in names)
+    return dataclasses.replace(RED, findings=found, verdicts={"workloads": verdict})
+
+
+def test_a_new_or_mended_finding_is_notified_of_while_the_nights_stay_red(
+    order: Order, watchers: Services
+) -> None:
+    unseen = red_by(verdict=Verdict.UNKNOWN)
+    for night in (
+        red_by("wiki"),
+        red_by("wiki"),
+        red_by("wiki", "shop"),
+        unseen,
+        red_by("wiki", "shop"),
+        red_by("shop"),
+    ):
+        assert [*reporting.end(order, night)] == []
+    assert [hook["title"] for hook in watchers.hooks] == [
+        RED.title,
+        "core is red: New: Deployment shop/web: CrashLoopBackOff.",
+        "core is red: Mended: Deployment wiki/web: CrashLoopBackOff.",
+    ]
+    assert "Still there: Deployment wiki/web" in watchers.hooks[1]["message"]
+    (issue,) = watchers.issues
+    assert [comment.splitlines()[1] for comment in issue["comments"]] == [
+        hook["title"] for hook in watchers.hooks[1:]
+    ]

@@ -1,0 +1,94 @@
+"""The gate, comparisons and the history go by findings: a red scenario does not hide a further one."""
+
+from __future__ import annotations
+
+import sqlite3
+from dataclasses import replace
+
+import pytest
+
+from clusterspec.cli import saved_runs
+from clusterspec.nightly import gate
+from clusterspec.nightly.outcome import Outcome
+from clusterspec.reports import history, terminal
+from clusterspec.reports.model import Cause, Verdict
+from clusterspec.reports.recorder import Recorder
+from tests.unit.reports.made import earlier, run, scenario
+
+WIKI, SHOP = (Cause(f"Deployment {name}/web", "CrashLoopBackOff") for name in ("wiki", "shop"))
+
+
+def crashing(*causes, verdict=Verdict.FAIL, day=1):
+    workloads = scenario("workloads", verdict, diagnosis=causes)
+    return run(scenario("nodes"), workloads, id=f"2030010{day}T000000Z-0000")
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "outcome", "words"),
+    [
+        (
+            crashing(WIKI),
+            crashing(WIKI, SHOP),
+            Outcome.RED,
+            "it brought Deployment shop/web: CrashLoopBackOff",
+        ),
+        (crashing(WIKI), crashing(replace(WIKI, reason="OOMKilled")), Outcome.RED, "wiki/web: OOMKilled"),
+        (
+            crashing(WIKI),
+            crashing(replace(WIKI, message="again")),
+            Outcome.GREEN,
+            "still there: Deployment wiki/web",
+        ),
+        (crashing(WIKI, SHOP), crashing(WIKI), Outcome.GREEN, "mended: Deployment shop/web"),
+        (crashing(WIKI), crashing(WIKI, replace(SHOP, accepted="until May")), Outcome.GREEN, "may stay"),
+        (crashing(WIKI), crashing(WIKI, replace(SHOP, suspect=True)), Outcome.GREEN, "may stay"),
+        (
+            crashing(WIKI),
+            crashing(verdict=Verdict.UNKNOWN),
+            Outcome.UNKNOWN,
+            "nothing is known about “workloads”",
+        ),
+        (
+            crashing(verdict=Verdict.UNKNOWN),
+            crashing(SHOP),
+            Outcome.UNKNOWN,
+            "not known whether the upgrade brought",
+        ),
+        (
+            crashing(Cause("Pod clusterspec-0a1b2c3d-a/x", "Evicted")),
+            crashing(Cause("Pod clusterspec-9f8e7d6c-b/x", "Evicted")),
+            Outcome.GREEN,
+            "still there",
+        ),
+    ],
+)
+def test_the_gate_is_red_for_a_new_finding_and_only_for_that(before, after, outcome, words):
+    found, said = gate.compared(earlier(before), earlier(after))
+    assert (found, words in said) == (outcome, True), said
+
+
+def test_runs_of_a_cluster_that_was_never_green_are_compared_by_their_findings(tmp_path):
+    blog = replace(WIKI, object="Deployment blog/web")
+    for record in (crashing(WIKI, blog), crashing(WIKI, SHOP, day=2)):
+        Recorder(tmp_path).whole_run(record)
+    then, now = saved_runs.two_runs(tmp_path, None, None, None)
+    assert terminal.compared(then, now, {}).split("\n\n")[1:] == [
+        "New findings\n  Deployment shop/web: CrashLoopBackOff",
+        "Mended findings\n  Deployment blog/web: CrashLoopBackOff",
+        "Still there\n  Deployment wiki/web: CrashLoopBackOff",
+    ]
+    new = history.document(tmp_path / "runs" / now.id)["changes"]["findings"]["new"]
+    assert new == saved_runs.differences(then, now)["findings"]["new"]
+    assert [finding["object"] for finding in new] == [SHOP.object]
+    story = terminal.explained(*saved_runs.story(tmp_path, None, "workloads"), {})
+    assert "wiki/web: CrashLoopBackOff: 2 runs" in story
+    assert "shop/web: CrashLoopBackOff: 1 run," in story
+
+
+def test_an_index_of_version_2_is_made_anew_with_the_findings(tmp_path):
+    Recorder(tmp_path).whole_run(crashing(WIKI))
+    index = sqlite3.connect(tmp_path / history.FILE)
+    index.executescript("alter table runs drop column findings; pragma user_version = 2")
+    index.close()
+    (past,) = history.consult(tmp_path, history.History.latest)
+    assert [str(finding) for finding in past.findings] == ["Deployment wiki/web: CrashLoopBackOff"]

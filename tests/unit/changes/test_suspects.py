@@ -1,0 +1,184 @@
+"""What a run says of the changes on the path of a failure, by the runs before it."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+
+from clusterspec import changes
+from clusterspec.changes import runs
+from clusterspec.changes.paths import Start
+from clusterspec.health import Ref
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import archive, console, store
+from clusterspec.reports.digest import digest
+from clusterspec.reports.model import Cause, Verdict
+from clusterspec.reports.recorder import Recorder
+from tests.unit.changes.objects import WEB, at_commit, by_name, container, fingerprint, made, shop, write
+from tests.unit.changes.test_commits import Repository, deployment
+from tests.unit.reports.made import run, scenario
+
+SHOP = [Start(Ref("Host", "", "shop.example.org"), is_subject=True)]
+PASSES, FAILS = scenario("answers"), scenario("answers", Verdict.FAIL)
+CRASH = Cause(str(WEB), "CrashLoopBackOff", "it ends", "Read its log.", change="a guess by time")
+BLOG_CRASH = Cause("Deployment shop/blog", "CrashLoopBackOff")
+
+
+class Nights:
+    def __init__(self, out):
+        self.out, self.day, self.checkouts = out, 1, []
+
+    def __call__(self, cluster, *scenarios, target="lab", starts=SHOP, built="once"):
+        """Record the run of the next day, and return its digest."""
+        self.day += 1
+        began = f"2030-01-{self.day:02}T00:00:00Z"
+        record = run(*scenarios, id=f"203001{self.day:02}T000000Z-0000", started=began, target=target)
+        if cluster is not None:
+            taken = replace(fingerprint(cluster, self.day), cluster=built)
+            runs.keep(taken, store.run_folder(self.out, record.id), Redactor())
+            record = runs.with_changes(record, taken, self.out, self.checkouts, lambda _: starts)
+        return digest(record, Recorder(self.out).whole_run(record)[0])
+
+
+@pytest.fixture
+def night(tmp_path):
+    return Nights(tmp_path / "out")
+
+
+def failing_by(*causes):
+    return replace(FAILS, diagnosis=causes, causes=(causes[0].reason,), root=causes[0].reason)
+
+
+def edited(cluster, name, commit, day=2, **fields):
+    cluster = at_commit(cluster, commit * 40 if len(commit) == 1 else commit)
+    container(write(cluster[name], at=f"2030-01-{day:02}T12:00:00Z")).update(fields)
+    return cluster
+
+
+def test_scenarios_without_a_cause_share_the_change_as_their_suspect(night):
+    night(shop(), PASSES, scenario("sells"))
+    after = edited(edited(shop(), "Deployment shop/blog", "b", image="blog:2"), str(WEB), "b", args=[])
+    found = night(after, FAILS, scenario("sells", Verdict.FAIL))
+    (problem,) = found.problems
+    assert len(problem.scenarios) == 2
+    assert [line for line in console.of_problem(problem) if "since" not in line] == [
+        (
+            "  containers[main].args[--policy]=sync removed; at 2030-01-02 12:00:00 UTC by kustomize-controller; "
+            "within aaaaaaaaaa..bbbbbbbbbb."
+        ),
+        "  To revert it: git revert --no-edit aaaaaaaaaa..bbbbbbbbbb",
+        "  Next: Look at it:",
+        "    kubectl -n shop describe deployment/web",
+    ]
+    assert (problem.cause.object, problem.cause.suspect, problem.cause.commit) == (str(WEB), True, "")
+
+
+def test_a_change_beside_the_path_is_no_suspect(night):
+    night(shop(), PASSES)
+    assert (
+        night(edited(shop(), "Deployment shop/blog", "b", image="blog:2"), FAILS).problems[0].cause.object
+        == ""
+    )
+
+
+@pytest.mark.parametrize("earlier", [None, shop()])
+def test_a_run_without_a_fingerprint_or_of_a_former_cluster_is_not_compared(night, earlier):
+    night(earlier, PASSES, built="before")
+    assert night(edited(shop(), str(WEB), "b", args=[]), FAILS).problems[0].cause.object == ""
+
+
+def test_what_came_after_the_failure_is_neither_its_suspect_nor_its_revision(night):
+    night(shop(), PASSES)
+    broken = edited(shop(), "Deployment shop/db", "b", image="db:2")
+    night(broken, FAILS)
+    cause = night(edited(broken, str(WEB), "c", day=3, args=[]), FAILS).problems[0].cause
+    assert (cause.object, cause.revert) == (
+        "Deployment shop/db",
+        "git revert --no-edit aaaaaaaaaa..bbbbbbbbbb",
+    )
+    assert "web" not in cause.message
+
+
+def test_checks_between_two_nights_narrow_the_range(night):
+    night(shop(), PASSES)
+    night(shop("b" * 40), PASSES, target="check")
+    broken = edited(shop(), str(WEB), "c", day=3, args=[])
+    night(broken, PASSES, target="check")
+    assert (
+        night(at_commit(broken, "d" * 40), FAILS).problems[0].cause.revert.endswith("bbbbbbbbbb..cccccccccc")
+    )
+
+
+def test_a_cause_keeps_its_place_and_gets_the_change_with_its_commit(night, tmp_path):
+    (tmp_path / "git").mkdir()
+    repository = Repository(tmp_path / "git")
+    night.checkouts = [tmp_path, repository.folder]
+    night(shop(repository.first), PASSES)
+    bad = repository.commit("Update the shop", {"base/web.yaml": deployment("web", "app:2")})
+    repository.harmless(1)
+    after = edited(shop(), str(WEB), repository.git("rev-parse", "HEAD"), image="app:2")
+    (problem,) = night(after, failing_by(CRASH), starts=[]).problems
+    assert (problem.cause.reason, problem.cause.commit) == ("CrashLoopBackOff", bad)
+    assert problem.cause.change == (
+        "Deployment shop/web: containers[main].image: registry.example/app:1.0 → app:2; "
+        f"at 2030-01-02 12:00:00 UTC by kustomize-controller; commit {bad[:10]} “Update the shop”."
+    )
+
+
+def test_an_edit_from_before_the_last_pass_is_not_named(night):
+    changed = edited(shop(), str(WEB), "b", day=1, image="app:2")
+    night(changed, PASSES)
+    assert night(changed, failing_by(CRASH)).problems[0].cause.change == ""
+
+
+def test_a_further_finding_of_a_red_scenario_is_new_and_has_its_own_change(night):
+    night(shop(), failing_by(BLOG_CRASH), starts=[])
+    found = night(edited(shop(), str(WEB), "b", image="app:2"), failing_by(BLOG_CRASH, CRASH), starts=[])
+    assert [(entry.is_new, bool(entry.cause.revert)) for entry in found.problems] == [
+        (False, False),
+        (True, True),
+    ]
+
+
+def test_a_cause_elsewhere_gets_the_change_of_what_the_scenario_is_about(night):
+    night(shop(), PASSES)
+    found = night(edited(shop(), str(WEB), "b", args=["--log-level=debug"]), failing_by(BLOG_CRASH))
+    assert "args[--log-level]=debug added" in found.problems[0].cause.change
+
+
+def test_a_release_and_what_it_renders_are_one_suspect(night):
+    before = shop() | by_name([made("HelmRelease shop/web", spec={"values": {"policy": "sync"}})])
+    own = {"helm.toolkit.fluxcd.io/name": "web", "helm.toolkit.fluxcd.io/namespace": "shop"}
+    before[str(WEB)]["metadata"]["labels"] = own
+    night(before, PASSES)
+    after = edited(before, str(WEB), "b", args=["--policy=upsert-only"])
+    write(after["HelmRelease shop/web"])["spec"]["values"] = {"a": True}
+    (problem,) = night(after, FAILS).problems
+    assert problem.cause.object == "HelmRelease shop/web"
+    assert "spec.values.policy=sync removed" in problem.cause.message
+    assert (
+        "With it, Deployment shop/web: containers[main].args[--policy]: sync → upsert-only."
+        in problem.cause.message
+    )
+
+
+def test_a_generated_configmap_is_the_suspect_with_its_key_and_not_its_new_name(night):
+    def generated(suffix, level):
+        cluster = shop() | by_name([made(f"ConfigMap shop/app-{suffix}", data={"LEVEL": level, "a": "b"})])
+        container(cluster[str(WEB)])["envFrom"] = [{"configMapRef": {"name": f"app-{suffix}"}}]
+        return cluster
+
+    night(generated("2456789bcd", "info"), PASSES)
+    cause = night(generated("fghkmt2456", "debug"), FAILS).problems[0].cause
+    assert (cause.object, cause.message.partition(";")[0]) == (
+        "ConfigMap shop/app-fghkmt2456",
+        "data.LEVEL: info → debug",
+    )
+
+
+def test_a_fingerprint_outlives_the_evidence_of_its_run(night):
+    for _ in range(3):
+        night(shop(), PASSES)
+    archive.thin_out(night.out, evidence=1)
+    assert {file.name for file in store.saved(night.out)[-1].iterdir()} == {store.RESULTS_FILE, changes.FILE}
