@@ -82,7 +82,7 @@ def findings(alerts: Iterable[JsonObject]) -> Iterator[Finding]:
         says = next(filter(None, map(annotations.get, ("description", "message", "summary"))), "")
         alert = rules.Alert(item["labels"], " ".join(says.split()))
         severity = alert.labels.get("severity", "").lower()
-        expressions = parse_qs(urlsplit(item.get("generatorURL", "")).query).get("g0.expr", ())
+        expressions = parse_qs(urlsplit(str(item.get("generatorURL", ""))).query).get("g0.expr", ())
         is_heartbeat = alert.name.lower() in _HEARTBEATS or any(map(rules.is_constant, expressions))
         if is_heartbeat or severity in _IDLE or SCENARIOS.fullmatch(alert.labels.get("namespace", "")):
             continue
@@ -106,7 +106,8 @@ def _pods_of(program: str, pods: Iterable[JsonObject]) -> list[_Pod]:
             flags = _flags(container)
             # An agent evaluates no rule.
             is_agent = "agent" in flags or "agent" in flags.get("enable-feature", "").split(",")
-            if program in {image, image.rpartition("-")[2]} and "config.file" in flags and not is_agent:
+            is_program = image == program or (image.endswith(f"-{program}") and "config.file" in flags)
+            if is_program and not is_agent:
                 port = flags.get("web.listen-address", "").rpartition(":")[2]
                 prefix = flags.get("web.route-prefix", urlsplit(flags.get("web.external-url", "")).path)
                 own = _Pod(
@@ -121,9 +122,8 @@ def _pods_of(program: str, pods: Iterable[JsonObject]) -> list[_Pod]:
 
 
 def _flags(container: JsonObject) -> dict[str, str]:
-    """Return the value of each flag. Without any argument, the image's own name the configuration."""
     words = [str(word) for key in ("command", "args") for word in container.get(key) or ()]
-    flags = {} if words else {"config.file": ""}
+    flags = dict[str, str]()
     for word, following in zip(words, [*words[1:], ""], strict=False):
         if word.startswith("--"):
             name, is_joined, value = word[2:].partition("=")

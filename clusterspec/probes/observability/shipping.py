@@ -151,7 +151,7 @@ class Pipeline:
         """The store refuses them, or the collector does not send them."""
         server = self.store.server
         usage = (
-            retention.ofcontainer_logs(self.store, None, printed.since)
+            retention.of_logs(self.store, None, printed.since)
             if isinstance(self.store, VictoriaLogs)
             else None
         )
