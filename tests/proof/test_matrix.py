@@ -37,7 +37,11 @@ BOOTSTRAP, CONFORMANCE, DISRUPTIVE = (
 )
 NAMES = {str(name): name for name in SCENARIOS}
 PINS = pins.parse(INVENTORY.with_suffix(pins.SUFFIX).read_text(encoding="utf-8"))
-BATCHES = batches(fault for fault in FAULTS.values() if any(map(fault.turns, CONFORMANCE)))
+BY_NEXT_NODE = ("backup_running",)
+"""It counts only in the profile next-node: `test_next_node.py` proves it."""
+BATCHES = batches(
+    fault for slug, fault in FAULTS.items() if slug not in BY_NEXT_NODE and any(map(fault.turns, CONFORMANCE))
+)
 SUPPORTED = [name for name in CONFORMANCE if PINS[str(name)].expected != UNSUPPORTED]
 OBSERVERS = observers([*FAULTS.values()], SUPPORTED)
 ALL = os.environ.get("CLUSTERSPEC_PROOF") == "all"
@@ -97,7 +101,7 @@ def _called(batch: Batch) -> str:
 
 
 def test_no_fault_is_left_out() -> None:
-    runs = (*BATCHES, *map(_batch, (*BY_DISRUPTION, BY_BOOTSTRAP, *BY_COLD_START)))
+    runs = (*BATCHES, *map(_batch, (*BY_DISRUPTION, BY_BOOTSTRAP, *BY_COLD_START, *BY_NEXT_NODE)))
     assert {fault.slug for batch in runs for fault in batch} == set(FAULTS)
 
 
