@@ -46,7 +46,7 @@ class State:
         applier: the Kustomization, HelmRelease or Application that applies it. owner: the object that has made it.
         uses: the objects that it needs or that configure it.
         calls: the Services that its settings name.
-        hosts: those that it serves, if it is a route.
+        hosts: those that it serves, if it is a route; the addresses of a Service's load balancer.
         group: that of its API, if it is a custom resource.
         rollout: the revision of a Deployment, as ``kubectl rollout undo`` takes it.
 

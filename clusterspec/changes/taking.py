@@ -14,7 +14,7 @@ from clusterspec.health import collecting, files, routing
 from clusterspec.health.collecting import Secrets
 from clusterspec.health.model import Ref
 from clusterspec.health.reading import is_scratch, owner
-from clusterspec.health.references import ROUTES, References
+from clusterspec.health.references import ROUTES, References, published
 from clusterspec.health.snapshot import Snapshot, ref_of
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.jsonobjects import JsonObject, table, tables
@@ -103,7 +103,7 @@ class _Declared:
                 owner=owner(snapshot, ref),
                 uses=tuple(other for other in uses if other != ref and other.kind not in _NEVER_DECLARED),
                 calls=tuple(dict.fromkeys(edges.calls(ref))),
-                hosts=tuple(dict.fromkeys(map(str, routing.hosts(item)))) if ref.kind in ROUTES else (),
+                hosts=tuple(dict.fromkeys(map(str, _hosts(ref, item)))),
                 group=group_of(item),
                 rollout=str(table(metadata, "annotations").get("deployment.kubernetes.io/revision", "")),
             )
@@ -126,6 +126,12 @@ def _is_declared(item: JsonObject) -> bool:
         return False
     is_static_pod = kind == "Pod" and owners == {"Node"}
     return not owners or is_static_pod or kind in _DECLARED_BY_AN_OPERATOR
+
+
+def _hosts(ref: Ref, item: JsonObject) -> list[str]:
+    if ref.kind == "Service":
+        return published(item)
+    return routing.hosts(item) if ref.kind in ROUTES else []
 
 
 def _without_scaling(snapshot: Snapshot, ref: Ref, declared: Mapping[str, str]) -> Mapping[str, str]:

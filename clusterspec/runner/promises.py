@@ -4,8 +4,9 @@ No list has them. They follow from what a scenario has anyway, the most telling 
 
 1. the hosts and objects in the words of its steps, and in those of its failure,
 2. the services that its titles name, and the tables of the inventory that it needs,
-3. the controllers of the custom resources that it asks the API for,
-4. the objects of the faults that are proven to turn it red.
+3. the workloads that it is named after, and the controllers of the custom resources that it asks the API for,
+4. the objects of the faults that are proven to turn it red,
+5. the nodes and the pods' network, if its steps speak of them.
 """
 
 from __future__ import annotations
@@ -28,7 +29,7 @@ from clusterspec.inventory import needs
 from clusterspec.reports.model import Scenario
 from clusterspec.tracing.starts import Failure
 
-_NAMED, _NEEDED, _ASKED_FOR, _PROVEN = 0, 1, 2, 3
+_NAMED, _NEEDED, _ASKED_FOR, _PROVEN, _BENEATH = 0, 1, 2, 3, 4
 """The distance at which a path begins, by the source of its start."""
 _TOOLS = frozenset({"credentials", "nodes", "probe", "vantages"})
 """Tables with which a scenario observes; they serve no promise."""
@@ -38,6 +39,9 @@ _HOST = re.compile(r"(?<![\w.-])(?:[a-z0-9-]+\.)+[a-z]{2,}(?![\w-])")
 _PLACE = re.compile(r"(?<![\w./-])([a-z0-9][a-z0-9-]*)/([a-z0-9](?:[a-z0-9.-]*[a-z0-9])?)(?![\w/])")
 _NAMED_BY_A_KEY = ("IngressClass", "StorageClass", "ClusterIssuer", "GatewayClass")
 _MOST_NAMED = 20
+_ALL_WEBSITES = re.compile(
+    r"(?i)\b(?:every|each|all|the) (?:\w+ )?(?:websites|hosts)\b|\bevery (?:\w+ )?(?:website|host)\b"
+)
 
 
 class Promises:
@@ -55,6 +59,14 @@ class Promises:
         self._objects = {str(ref): ref for ref in objects}
         self._hosts = {host for state in objects.values() for host in state.hosts}
         self._workloads = [ref for ref in objects if ref.kind in CONTROLLING]
+        self._static_pods = [
+            ref for ref, state in objects.items() if state.owner and state.owner.kind == "Node"
+        ]
+        self._node_agents = [
+            ref
+            for ref, state in objects.items()
+            if ref.kind == "DaemonSet" and state.fields.get("spec.template.spec.hostNetwork") == "true"
+        ]
         self._by_place: dict[tuple[str, str], list[Ref]] = {}
         for ref in objects:
             self._by_place.setdefault((ref.namespace, ref.name), []).append(ref)
@@ -68,8 +80,9 @@ class Promises:
             *self._in_steps(scenario),
             *(Start(ref, _NAMED, is_subject=True) for ref in self._in_titles(scenario)),
             *(Start(ref, _NEEDED, is_subject=True) for ref in self._needed(scenario)),
-            *(Start(ref, _ASKED_FOR) for ref in self._controllers(scenario)),
+            *(Start(ref, _ASKED_FOR) for ref in (*self._namesakes(scenario), *self._controllers(scenario))),
             *(Start(ref, _PROVEN) for ref in self._proven(scenario)),
+            *(Start(ref, _BENEATH) for ref in self._beneath(scenario)),
         )
         return list(dict.fromkeys(found))
 
@@ -81,7 +94,16 @@ class Promises:
         def reaches(start: Start) -> bool:
             return any(not refs.isdisjoint(paths.distances(seen, [start])) for seen in self._fingerprints)
 
-        return [scenario for scenario in scenarios if any(map(reaches, self.starts(scenario)))]
+        # When such a scenario fails it names the host, and only that one is then on the path.
+        any_website = any(
+            reaches(Start(Ref("Host", "", host))) for host in self._hosts if _HOST.fullmatch(host)
+        )
+        return [
+            scenario
+            for scenario in scenarios
+            if any(map(reaches, self.starts(scenario)))
+            or (any_website and any(_ALL_WEBSITES.search(step.text) for step in scenario.steps))
+        ]
 
     def _in_steps(self, scenario: Scenario) -> Iterator[Start]:
         written = [scenario.name]
@@ -112,11 +134,28 @@ class Promises:
             scenario.name,
             *(step.text for step in scenario.steps),
         )
-        words = f"-{re.sub(r'[^a-z0-9]+', '-', ' '.join(titles).lower())}-"
+        words = _as_name(*titles)
         for service in sorted(self._services):
             # Such a table is named after a role, and the word means more than its controller.
             if f"-{service}-" in words and not self._has_table(service):
                 yield from self._of_service(service)
+
+    def _namesakes(self, scenario: Scenario) -> Iterator[Ref]:
+        """A workload that no inventory has, such as cilium; and for the chapter dns the service powerdns."""
+        words = _as_name(scenario.feature_file, scenario.feature, scenario.name)
+        yield from (ref for ref in self._workloads if f"-{ref.name}-" in words)
+        for service in sorted(self._services) if scenario.chapter else ():
+            if service.endswith(scenario.chapter):
+                yield from self._of_service(service)
+
+    def _beneath(self, scenario: Scenario) -> Iterator[Ref]:
+        words = _as_name(*(step.text for step in scenario.steps))
+        if scenario.chapter == "nodes" or re.search(r"-(?:node|worker)s?-", words):
+            yield from (ref for ref in self._objects.values() if ref.kind == "Node")
+        if scenario.chapter == "nodes":
+            yield from self._static_pods
+        if scenario.chapter == "networking" and re.search(r"-pods?-", words):
+            yield from self._node_agents
 
     def _needed(self, scenario: Scenario) -> Iterator[Ref]:
         for need in (tag.removeprefix(needs.TAG) for tag in scenario.tags if tag.startswith(needs.TAG)):
@@ -127,7 +166,7 @@ class Promises:
                 if service in self._services:
                     yield from self._of_service(service)
                 if table != "services":
-                    yield from self._of_table(table)
+                    yield from self._of_table(path if table == "vips" else table)
 
     def _has_table(self, name: str) -> bool:
         return any(key.startswith(f"{name}.") for key in self._settings)
@@ -148,8 +187,12 @@ class Promises:
 
     def _of_table(self, table: str) -> Iterator[Ref]:
         """The objects that its values name: ``collector = "monitoring/vector"``, ``class_name = "nginx"``."""
-        for value in (value for key, value in self._settings.items() if key.startswith(f"{table}.")):
-            yield from self._named_in(value)
+        for key, value in self._settings.items():
+            if not f"{key}.".startswith(f"{table}."):
+                continue
+            if key == f"{table}.namespace":
+                yield from (ref for ref in self._workloads if ref.namespace == value)
+            yield from [Ref("Host", "", value)] if value in self._hosts else self._named_in(value)
             yield from (ref for ref in self._by_place.get(("", value), ()) if ref.kind in _NAMED_BY_A_KEY)
 
     def _controllers(self, scenario: Scenario) -> Iterator[Ref]:
@@ -169,6 +212,11 @@ class Promises:
                 r"\w+ [\w.-]+/.*\*.*", pattern
             ):  # not any object of a kind, but of one namespace
                 yield from (ref for written, ref in self._objects.items() if fnmatchcase(written, pattern))
+
+
+def _as_name(*texts: str) -> str:
+    """Return "-external-secrets-copies-values-", in which names are found."""
+    return f"-{re.sub(r'[^a-z0-9]+', '-', ' '.join(texts).lower())}-"
 
 
 @cache

@@ -1,0 +1,88 @@
+"""The path of a scenario follows from its words, its needs, its requests and its faults."""
+
+from __future__ import annotations
+
+import pytest
+
+from clusterspec.health import Ref
+from clusterspec.reports.model import Verdict
+from clusterspec.runner.promises import Promises
+from tests.unit.changes.objects import by_name, fingerprint, made, service, shop, workload
+from tests.unit.reports.made import scenario, step
+
+SETTINGS = {
+    "services.external-dns.namespace": "names",
+    "logs.service": "watch/store",
+    "logs.collector": "watch/vector",
+    "alerts.service": "watch/alertmanager",
+    "vips.dns": "192.0.2.53",
+}
+CONFIGURED = [{"name": "settings", "configMap": {"name": "routes"}}]
+CLUSTER = shop() | by_name(
+    [
+        workload("Deployment names/external-dns"),
+        service("Service names/bind") | {"status": {"loadBalancer": {"ingress": [{"ip": "192.0.2.53"}]}}},
+        workload("Deployment names/bind"),
+        service("Service watch/store"),
+        workload("Deployment watch/store"),
+        workload("DaemonSet watch/vector"),
+        service("Service watch/alertmanager"),
+        workload("Deployment watch/alertmanager", volumes=CONFIGURED),
+        made("ConfigMap watch/routes"),
+        made("Node worker-1", {}),
+    ]
+)
+
+
+def written(name, text="Then it holds", **more):
+    return scenario(
+        name, **{"id": name, "steps": (step(text),), "chapter": "own", "feature_file": "own.feature", **more}
+    )
+
+
+SCENARIOS = [
+    written("records", feature="external-dns publishes hosts"),
+    written("zone", tags=("needs:vips.dns",)),
+    written("lines", tags=("needs:logs",)),
+    written("pages", tags=("needs:alerts",)),
+    written("values", rights=("create externalsecrets.external-secrets.io in *",)),
+    written("cart", 'When a visitor requests "https://shop.example.org/cart"'),
+    written("posts", 'Then the Deployment "shop/blog" has 2 pods'),
+    written("everything", "Then every website answers"),
+    written("clocks", "Then every node has the time"),
+    written("workloads", "Then every node is Ready", tags=("health",)),
+]
+
+
+@pytest.mark.parametrize(
+    ("changed", "touched"),
+    [
+        ("Deployment names/external-dns", ["records"]),
+        ("Deployment names/bind", ["records", "zone"]),
+        ("DaemonSet watch/vector", ["lines"]),
+        ("Deployment watch/store", ["lines"]),
+        ("ConfigMap watch/routes", ["pages"]),
+        ("ClusterSecretStore vault", ["values"]),
+        ("Deployment shop/db", ["cart", "everything"]),
+        ("Deployment shop/blog", ["posts"]),
+        ("Node worker-1", ["clocks"]),
+        ("GitRepository flux-system/main", []),
+    ],
+)
+def test_a_change_touches_the_scenarios_that_it_serves_and_no_others(changed, touched):
+    found = Promises(fingerprint(CLUSTER), SETTINGS).touched(SCENARIOS, [Ref.parse(changed)])
+    assert [record.id for record in found] == touched
+
+
+def test_a_removed_route_touches_the_scenarios_of_its_host():
+    after = {name: item for name, item in CLUSTER.items() if name != "Ingress shop/web"}
+    found = Promises(fingerprint(after), SETTINGS, fingerprint(CLUSTER)).touched(
+        SCENARIOS, [Ref.parse("Ingress shop/web")]
+    )
+    assert [record.id for record in found] == ["cart", "everything"]
+
+
+def test_what_stands_behind_a_name_is_not_on_the_path_of_its_resolution():
+    failed = step("Then every name resolves", Verdict.FAIL, error="shop.example.org: NXDOMAIN")
+    (start,) = Promises(fingerprint(CLUSTER), SETTINGS).starts(written("names", steps=(failed,)))
+    assert (str(start.ref), start.alone) == ("Host shop.example.org", True)
