@@ -10,22 +10,26 @@ from urllib.parse import urlsplit
 
 from pytest_bdd import given, parsers, then
 
+from clusterspec.probes.findings import Finding
 from clusterspec.probes.nameservers import dns, lookup
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.pki import tls
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.waiting import Timeouts
 from clusterspec.probes.web import http, pages
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.pages import Page
 from clusterspec.steps.vocabulary.certificates import PORT
-from clusterspec.steps.vocabulary.record import no_findings
-from clusterspec.steps.vocabulary.sentences import FROM, Sentence, quoted
+from clusterspec.steps.vocabulary.names import Table
+from clusterspec.steps.vocabulary.sentences import FROM, WITHIN, Sentence, quoted
 from clusterspec.steps.wiring import JudgedObjects, Wait
 from clusterspec.websites import asking
 from clusterspec.websites.visitor import Visitor
 
 _USUAL = "website_answers"
+_EVERY_SECONDS = 10.0
+"""Between two rounds of all requests to a host."""
 _URL = quoted("url")
 _ANSWERS = parsers.re(rf'{_URL} answers(?: with "(?P<text>.+)")?{FROM}')
 _STATUS = parsers.re(rf"{_URL} answers with the status (?P<status>\d\d\d){FROM}")
@@ -38,7 +42,7 @@ _RESOLVES = parsers.re(
 _CERTIFICATE = parsers.re(
     rf"the certificate of {quoted('host')} is valid(?: for (?P<days>\d+) more days?)?{FROM}"
 )
-_WORKS = parsers.re(rf"the host {quoted('host')} works for a visitor")
+_WORKS = parsers.re(rf"the host {quoted('host')} works for a visitor{WITHIN}")
 
 
 def _redirects(page: Page | NetworkFailure, location: str) -> bool:
@@ -220,18 +224,32 @@ def certificate_is_valid(
     )
 
 
+def _findings(survey: asking.Survey, name: str) -> tuple[Finding, ...] | str:
+    if not survey.hosts:
+        return f"no Ingress and no route publishes {name}"
+    found = asking.of_all_promises(survey)
+    if not found and not (answered := asking.outcome(survey, "hosts-answer")).is_decided:
+        raise CannotObserve(name, survey.names[name].vantage.name, answered.undecided[0].why)
+    return found
+
+
 @then(_WORKS)
 def host_works(
+    eventually: Wait,
     sentence: Sentence,
+    timeouts: Table,
     judged_objects: JudgedObjects,
     website_visitor: Visitor,
     trusted_roots: Path | None,
     host: str,
+    within: str | None,
 ) -> None:
     """Then the host "wiki.example.org" works for a visitor."""
-    name = sentence.text(host)
-    survey = asking.Survey(judged_objects(), replace(website_visitor, roots=trusted_roots), [name])
-    assert survey.hosts, f"no Ingress and no route publishes {name}"
-    no_findings(asking.of_all_promises(survey))
-    if not (answered := asking.outcome(survey, "hosts-answer")).is_decided:
-        raise CannotObserve(name, survey.names[name].vantage.name, answered.undecided[0].why)
+    name, visitor = sentence.text(host), replace(website_visitor, roots=trusted_roots)
+    limit = sentence.timeouts(within, _USUAL)
+    eventually(
+        lambda: _findings(asking.Survey(judged_objects(), visitor, [name]), name),
+        lambda found: found == (),
+        expected=f"{name} keeps every promise of a website",
+        timeouts=Timeouts((timeouts[limit] if isinstance(limit, str) else limit).within, _EVERY_SECONDS),
+    )

@@ -57,6 +57,7 @@ SENTENCES = {
     f'"{URL}/admin" requires a login at "localhost"': "fail: a sign-in at 127.0.0.1",
     f'"{URL}/away" requires a login': "fail: HTTP 200",
     f'"{URL}/broken" requires a login': "fail: HTTP 503",
+    'the host "wiki.example.org" works for a visitor': "fail: no Ingress and no route publishes",
     'the name "localhost" resolves to "127.0.0.1"': "pass",
     f'the name "wiki.test" resolves to "127.0.0.8, 127.0.0.7" {SERVER}': "pass",
     f'the name "wiki.test" resolves to "127.0.0.7" {SERVER}': "fail: 127.0.0.8",
