@@ -39,13 +39,11 @@ def alternatives(rule: str) -> Iterator[Alternative]:
         return
     for terms in found:
         hosts = {value for matcher, value in terms if matcher in {"Host", "HostHeader"}}
-        paths = [(value, _PATH_MATCHERS[matcher]) for matcher, value in terms if matcher in _PATH_MATCHERS]
+        paths = [(value, matcher) for matcher, value in terms if matcher in _PATH_MATCHERS]
         others = {matcher for matcher, _ in terms} - {"Host", "HostHeader", _NEGATED, *_PATH_MATCHERS}
         if len(hosts) == 1:
-            path, how = max(
-                paths, key=lambda entry: len(entry[0]), default=("/", _PATH_MATCHERS["PathPrefix"])
-            )
-            yield Alternative(hosts.pop(), path, how, conditional=bool(others))
+            path, matcher = max(paths, key=lambda entry: len(entry[0]), default=("/", "PathPrefix"))
+            yield Alternative(hosts.pop(), path, _PATH_MATCHERS[matcher], conditional=bool(others))
 
 
 def _either(tokens: deque[str]) -> list[_Terms]:

@@ -199,16 +199,20 @@ def _of_error(survey: Survey, failure: Failure, answer: Answer) -> Iterator[Resu
         yield located(cause_of(TARGET_PORT_CLOSED, pod.service, message, *evidence), failure)
     elif doubtful := causes.suspects(snapshot, failure):
         is_filtered = direct is not None and failure.symptom == "timeout"
+        guards = {str(guard.object) for guard in path.logins if guard.object != path.route}
         for cause in doubtful:
-            suspect = not (is_filtered and cause.object.startswith("NetworkPolicy "))
+            is_policy = cause.object.startswith("NetworkPolicy ")
+            is_of_login = direct is not None and not guards.isdisjoint(hop.name for hop in cause.path[:-1])
+            suspect = not (is_filtered if is_policy else is_of_login)
             yield located(replace(cause, suspect=suspect, evidence=(*cause.evidence, *evidence)), failure)
     else:
         although = f", although its pod answers {described(direct)}" if direct else ""
         cause = cause_of(rule, path.route, f"{failure.url} gives {failure.seen}{although}", *evidence)
-        advice = "Check its filters and annotations, and read the log of its controller."
-        yield located(
-            replace(cause, remediation=advice if direct else cause.remediation, suspect=not direct), failure
-        )
+        if direct or not path.backends:
+            advice = "Check its filters and annotations, and read the log of its controller."
+            yield located(replace(cause, remediation=advice), failure)
+        else:
+            yield located(replace(cause, suspect=True), failure)
 
 
 def _has_status(answer: Answer, status: int) -> bool:

@@ -38,14 +38,14 @@ class Failure:
 
 def in_the_objects(snapshot: Snapshot, failure: Failure) -> list[Cause]:
     """Return what the objects on the way of a request show to be broken, as the scenarios about objects name it."""
-    own = {backend.service for backend in failure.path.backends}
+    unaccepted = gateways.unaccepted(snapshot, failure.host, failure.path.route)
+    reached = () if unaccepted else [backend.service for backend in failure.path.backends]
     # The walk follows every backend of a route of Gateway API, whatever the path.
-    elsewhere = {str(service) for service in failure.host.services if service not in own}
+    elsewhere = {str(service) for service in failure.host.services if service not in reached}
     walked = _confirmed(snapshot, failure.url, failure.symptom)
     found = [cause for cause in walked if elsewhere.isdisjoint(hop.name for hop in cause.path)]
-    if not found and (unaccepted := gateways.unaccepted(snapshot, failure.host, failure.path.route)):
-        walked = health.Cause(unaccepted.object, "cause", unaccepted, (unaccepted.object,))
-        found = [objects.candidate(snapshot, walked).written()]
+    if not found and unaccepted:
+        found = [objects.candidate(snapshot, health.explain(snapshot, unaccepted)).written()]
     if not found and failure.symptom in {"http", "timeout"}:
         found = [
             cause for needed in _needed(snapshot, failure.path) for cause in _confirmed(snapshot, needed)

@@ -69,9 +69,20 @@ def _way(survey: Survey, host: PublishedHost) -> _Way | Undecided:
         return Undecided(host.name, "they pass no plain HTTP request on")
     path = min(paths, key=lambda path: (bool(path.guards), len(path.value)))
     for endpoint in survey.answering(host):
-        if not fails(survey.page(endpoint, path.sample)):
+        if _is_served(survey, endpoint, path):
             return _Way(host, endpoint, path)
     return Undecided(host.name, NO_ANSWER, blocked=True)
+
+
+def _is_served(survey: Survey, endpoint: Endpoint, path: Path) -> bool:
+    """That a proxy's default page takes a request says nothing of the way to the application."""
+    page = survey.page(endpoint, path.sample)
+    if not isinstance(page, Page) or fails(page):
+        return False
+    if page.response.status != HTTPStatus.NOT_FOUND or page.redirects or path.rewrites:
+        return True
+    pod = survey.pod(endpoint, path)
+    return _status(pod.front) == HTTPStatus.NOT_FOUND if pod else bool(path.listeners)
 
 
 def _status(answer: Response | NetworkFailure | None) -> int:
@@ -253,8 +264,8 @@ def _websocket_at(survey: Survey, way: _Way, path: str) -> Result | None:
     if pod is None:
         return None
     front = survey.page(way.endpoint, way.path.sample)
-    if not isinstance(front, Page) or fails(front):
-        return Undecided(way.host.name, NO_ANSWER, blocked=True)
+    if not (isinstance(front, Page) and _is_served(survey, way.endpoint, way.path)):
+        return Undecided(way.host.name, NO_ANSWER)
     if (
         front.asks
         and _status(pod.front) != front.response.status

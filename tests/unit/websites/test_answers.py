@@ -276,3 +276,13 @@ def test_host_is_not_blamed_for_another_to_which_it_redirects(world):
     world.workstation.names["shop.example.org"] = ["192.0.2.7"]
     outcome = world.outcome(ANSWER, *SITE, route("shop", hosts=["shop.example.org"]))
     assert [cause.affects for cause in outcome.causes] == [("shop.example.org",)]
+
+
+def test_absent_login_server_is_confirmed_by_a_pod_that_answers(world):
+    world.proxy(always(500))
+    world.pod(wiki)
+    login = middleware("door", forwardAuth={"address": "http://gone.shop.svc.cluster.local/"})
+    (cause,) = world.outcome(
+        ANSWER, gateway(), route("wiki", rule(filters=through("door"))), login, *backend()
+    ).causes
+    assert (cause.object, cause.reason, cause.suspect) == ("Service shop/gone", "NotFound", False)

@@ -83,6 +83,7 @@ def test_uploads(world, may_write):
         (without_upgrade, wiki, ["HTTPRoute shop/wiki: WebSocketRefused"], True),
         (without_upgrade, without_upgrade, [], False),
         (SIGN_IN, wiki, [], False),
+        (NO_ROUTE, wiki, [], False),
     ],
 )
 def test_websockets(world, proxy, pod, expected, is_decided):
