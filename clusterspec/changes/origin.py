@@ -1,0 +1,198 @@
+"""Which of the changes on its path can have brought a finding about, and by which commit they came."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+
+from clusterspec.changes import commits, comparing, fields, paths
+from clusterspec.changes.checkout import Checkout, Commit, GitFailed
+from clusterspec.changes.commits import Blame
+from clusterspec.changes.key import Key
+from clusterspec.changes.model import Difference, Field, Fingerprint
+from clusterspec.health import catalogue
+from clusterspec.health.model import Ref
+from clusterspec.health.rules.containers import IMAGE_PULL_BACK_OFF, INVALID_IMAGE_NAME
+from clusterspec.health.rules.scheduling import UNSCHEDULABLE
+from clusterspec.probes.jsonobjects import JsonObject, table
+from clusterspec.reports.model import Cause
+
+_OF_PULLS = re.compile(r"\.image$|imagePull|serviceAccount|^data")
+_OF_SCHEDULING = re.compile(
+    r"nodeSelector|nodeName|affinity|tolerations|topologySpread|resources|replicas|volumes|hostPort|priority|taints"
+    r"|unschedulable"
+)
+_OF_REFERENCES = re.compile(r"Ref|[sS]ecret|[cC]onfigMap|volumes|[sS]ervice|[cC]lassName|[pP]ort|^data")
+_OF_SERVICES = re.compile(r"selector|[pP]ort|template\.metadata\.labels|^spec\.type")
+_PASSIVE_KINDS = frozenset(
+    {"ConfigMap", "CronJob", "DaemonSet", "Deployment", "Job", "Service", "StatefulSet"}
+)
+# What only starts pods again, and the labels by which tools mark a release.
+_MARKS = re.compile(
+    r"annotations\..*(?i:restartedAt|checksum|reloader)|labels\.(?:helm\.sh/chart|.*/version)$"
+)
+_APPLIERS = frozenset({"Application", "Kustomization"})
+_OF_MANIFESTS = Key(b"these digests are compared, and not kept")
+
+
+@dataclass(frozen=True, slots=True)
+class Origin:
+    """changes: each with only the fields that matter. blame: of all of them together."""
+
+    changes: tuple[Difference, ...] = ()
+    blame: Blame = Blame()  # noqa: RUF009 - it is frozen
+
+    def __bool__(self) -> bool:
+        return bool(self.changes or self.blame.range)
+
+
+def is_inert(changed: Difference, field: Field) -> bool:
+    """Whether no program behaves differently by a field, such as the label of a Deployment, which its pods lack."""
+    is_passive = changed.object.kind in _PASSIVE_KINDS
+    is_own_label = field.path.startswith("metadata.labels")
+    # Load balancers and DNS are configured by the annotations of a Service.
+    is_own_note = field.path.startswith("metadata.annotations") and changed.object.kind != "Service"
+    return (is_passive and (is_own_label or is_own_note)) or _MARKS.search(field.path) is not None
+
+
+def changed_for(before: Fingerprint, after: Fingerprint, cause: Cause) -> list[Difference]:
+    """Return all that has changed on the path of a finding. For a reference, that includes who makes it."""
+    if not cause.object:
+        return []
+    subject = as_ref(cause.object)
+    found = [*paths.changed_on_path(before, after, [subject])]
+    rule = catalogue.rule_of(cause.reason)
+    if rule and rule.check == "references":
+        users = (ref for ref, state in after.objects.items() if subject in state.uses)
+        found += filter(None, (comparing.difference(before, after, user) for user in users))
+    return list({changed.object: changed for changed in found}.values())
+
+
+def as_ref(name: str) -> Ref:
+    """Return the object of a finding, which may also be a host or some words."""
+    try:
+        return Ref.parse(name)
+    except ValueError:
+        return Ref("Host", "", name)
+
+
+def origin(before: Fingerprint, after: Fingerprint, cause: Cause, checkout: Checkout | None = None) -> Origin:
+    """Return where a finding may come from. A commit is named only if all the changes that matter came by it."""
+    if cause.object and (failed := _of_failed_applier(before, after, cause, checkout)):
+        return failed
+    every = changed_for(before, after, cause)
+    active = _narrowed(every, None)
+    pattern = _fields_of(cause.reason)
+    changes = (_narrowed(active, pattern) if pattern else []) or active or every
+    return Origin(tuple(changes), _together([_blame(changed, checkout) for changed in changes]))
+
+
+def _fields_of(reason: str) -> re.Pattern[str] | None:
+    """Return the fields by which Kubernetes itself decides about such a failure; None if any field may."""
+    rule = catalogue.rule_of(reason)
+    if rule in {IMAGE_PULL_BACK_OFF, INVALID_IMAGE_NAME}:
+        return _OF_PULLS
+    if rule is UNSCHEDULABLE:
+        return _OF_SCHEDULING
+    return {"references": _OF_REFERENCES, "services": _OF_SERVICES}.get(rule.check) if rule else None
+
+
+def _narrowed(changes: Sequence[Difference], pattern: re.Pattern[str] | None) -> list[Difference]:
+    """Return the changes without inert fields, and without those that the pattern lacks."""
+    kept: list[Difference] = []
+    for changed in changes:
+        own = tuple(
+            field
+            for field in changed.fields
+            if not is_inert(changed, field) and (pattern is None or _matches(pattern, changed, field))
+        )
+        if own or not changed.fields:
+            kept.append(replace(changed, fields=own))
+    return kept
+
+
+def _matches(pattern: re.Pattern[str], changed: Difference, field: Field) -> bool:
+    if field.path.startswith("data"):
+        # A pull needs the value of a Secret, and a reference only that a key is there.
+        needs_value = pattern is _OF_PULLS and changed.object.kind == "Secret"
+        return needs_value or (pattern is _OF_REFERENCES and field.action == "removed")
+    return changed.object.kind == "Node" or pattern.search(field.path) is not None
+
+
+def _of_failed_applier(
+    before: Fingerprint, after: Fingerprint, cause: Cause, checkout: Checkout | None
+) -> Origin | None:
+    """A revision that could not be applied has changed no object. The error may name the one that was refused."""
+    applier = as_ref(cause.object)
+    revisions = comparing.moved(before, after, applier) if applier.kind in _APPLIERS else None
+    if revisions is None or any(now.applied == now.attempted for now in revisions[1:]):
+        return None
+    known = (ref for ref, state in after.objects.items() if state.applier == applier)
+    named = [ref for ref in known if f"{ref.kind}/{ref.namespace}/{ref.name} " in cause.message]
+    refused = [Difference(ref, "changed", declared_by=(ref,), revisions=revisions) for ref in named]
+    if refused:
+        return Origin(blame=_together([commits.blame(changed, checkout) for changed in refused]))
+    return Origin(blame=commits.of_folder(Difference(applier, "changed", revisions=revisions), checkout))
+
+
+def _blame(changed: Difference, checkout: Checkout | None) -> Blame:
+    """Of several commits that have changed one manifest, those count that were the last to write these fields."""
+    found = commits.blame(changed, checkout)
+    if found.commit or not (checkout and found.candidates and changed.fields):
+        return found
+    try:
+        written = [(commit, _written(checkout, commit, changed.object)) for commit in found.candidates]
+    except GitFailed:
+        return found
+    if not all(own for _, own in written):
+        return found
+    last = (next((commit for commit, own in written if field.path in own), None) for field in changed.fields)
+    # A field that no commit has written is a default of the API.
+    writers = tuple(dict.fromkeys(filter(None, last)))
+    return _of_commits(found.range, writers, is_known=len(writers) == 1) if writers else found
+
+
+def _written(checkout: Checkout, commit: Commit, ref: Ref) -> set[str]:
+    """Return the fields that a commit changes in the manifest of an object; none if it has no plain one."""
+    old, new = (
+        {
+            path: value
+            for manifest in _manifests(checkout, side, commit, ref)
+            for path, value in manifest.items()
+        }
+        for side in (commit.parents[0], commit.id)
+    )
+    return {path for path in {*old, *new} if old.get(path) != new.get(path)}
+
+
+def _manifests(checkout: Checkout, side: str, commit: Commit, ref: Ref) -> Iterator[dict[str, str]]:
+    for manifest in (manifest for file in commit.files for manifest in checkout.manifests(side, file) or ()):
+        if (manifest.get("kind"), table(manifest, "metadata").get("name")) == (ref.kind, ref.name):
+            yield (
+                _of_secret(manifest)
+                if ref.kind == "Secret"
+                else fields.of_object(ref, manifest, _OF_MANIFESTS)
+            )
+
+
+def _of_secret(manifest: JsonObject) -> dict[str, str]:
+    values = {**table(manifest, "data"), **table(manifest, "stringData")}
+    return {**{f"data.{name}": "" for name in values}, "data": _OF_MANIFESTS.digest(str(values))}
+
+
+def _together(blames: Sequence[Blame]) -> Blame:
+    if len(blames) <= 1:
+        return next(iter(blames), Blame())
+    ranges = {found.range for found in blames if found.range}
+    if len(ranges) != 1:
+        return Blame()
+    candidates = tuple(dict.fromkeys(commit for found in blames for commit in found.candidates))
+    if not candidates:
+        return next(found for found in blames if found.range)
+    is_known = len(candidates) == 1 and all(found.commit for found in blames)
+    return _of_commits(ranges.pop(), candidates, is_known=is_known)
+
+
+def _of_commits(within: tuple[str, str] | None, candidates: tuple[Commit, ...], *, is_known: bool) -> Blame:
+    return Blame(within, candidates, candidates[0] if is_known else None, commits.revert(candidates))
