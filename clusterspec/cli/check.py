@@ -38,6 +38,23 @@ def add(commands: parsing.Commands) -> None:
         metavar="FILE",
         help="judge a file instead: of `clusterspec snapshot`, of `kubectl get -o json` or yaml, or a support bundle",
     )
+    add_expectations(parser)
+    parser.add_argument("--rules", action="store_true", help="list the rules, and check nothing")
+    add_levels(parser)
+    add_forms(parser)
+    parser.add_argument(
+        "--network",
+        nargs="?",
+        const=_WEBSITES,
+        choices=(_WEBSITES, _ALL),
+        help="also ask the hosts that the cluster publishes, and read the firing alerts; "
+        f"{_ALL}: run every read-only scenario that applies, which also connect to nodes and name servers",
+    )
+    add_authorities(parser)
+
+
+def add_expectations(parser: argparse.ArgumentParser) -> None:
+    """Declare the options by which the owner says what is meant."""
     parser.add_argument(
         "--accepted",
         type=parsing.path,
@@ -59,17 +76,10 @@ def add(commands: parsing.Commands) -> None:
         metavar="FILE",
         help="your own entries about where an operator says its health (repeatable)",
     )
-    parser.add_argument("--rules", action="store_true", help="list the rules, and check nothing")
-    add_levels(parser)
-    add_forms(parser)
-    parser.add_argument(
-        "--network",
-        nargs="?",
-        const=_WEBSITES,
-        choices=(_WEBSITES, _ALL),
-        help="also ask the hosts that the cluster publishes, and read the firing alerts; "
-        f"{_ALL}: run every read-only scenario that applies, which also connect to nodes and name servers",
-    )
+
+
+def add_authorities(parser: argparse.ArgumentParser) -> None:
+    """Declare ``--ca-file``."""
     parser.add_argument(
         "--ca-file",
         type=parsing.path,

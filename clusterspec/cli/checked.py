@@ -110,7 +110,11 @@ def answer(
     style = console.Style.of(sys.stdout, verbose=bool(given and given.verbose))
     lines = console.lines(found, style, text.moment(run.started))
     if page:
-        near = page.relative_to(Path.cwd()) if page.is_relative_to(Path.cwd()) else page
-        lines.append(text.clean(f"report: {near}"))
+        lines.append(line_of_report(page))
     whole = {**results.results(run, judged), **report, **more} if not given or given.output == "json" else {}
     return Answer("\n".join(lines), whole, status)
+
+
+def line_of_report(page: Path) -> str:
+    """Return the last line of an answer."""
+    return text.clean(f"report: {page.relative_to(Path.cwd()) if page.is_relative_to(Path.cwd()) else page}")

@@ -26,9 +26,12 @@ class Owner:
     expectations: Expectations = Expectations()  # noqa: RUF009 - it is frozen
 
 
-def of(given: argparse.Namespace) -> Owner:
-    """Return both, checked. Raises ``Failure``, or the errors of the file."""
-    from_file = _of_file(given.accepted)
+def of(given: argparse.Namespace, inventory: Path = Path(INVENTORY)) -> Owner:
+    """Return both, checked. inventory: read if it exists, and no file is named.
+
+    Raises ``Failure``, or the errors of the file.
+    """
+    from_file = _of_file(given.accepted, inventory)
     stated = from_file.expectations
     try:
         expectations = replace(
@@ -56,8 +59,8 @@ def known_reasons(options: Iterable[str]) -> frozenset[str]:
     return frozenset(reasons)
 
 
-def _of_file(named: Path | None) -> Owner:
-    file = named or Path(INVENTORY)
+def _of_file(named: Path | None, inventory_file: Path) -> Owner:
+    file = named or inventory_file
     if named is None and not file.is_file():
         return Owner()
     from clusterspec.inventory.expectations import KEYS, expectations_of

@@ -77,7 +77,7 @@ def test_a_plain_cluster_is_green_until_an_application_breaks(plain, tmp_path):
     let_read(plain, "alice", ["*"])
     done, _ = check(plain, "alice", tmp_path)
     assert done.returncode == 0, done.stdout + done.stderr
-    assert "green: 13 of 13 scenarios passed; 6 unsupported" in done.stdout
+    assert "green: 13 of 13 scenarios passed; 7 unsupported" in done.stdout
 
     shop.workload("wiki", crashing())
     shop.workload(

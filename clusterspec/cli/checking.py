@@ -1,0 +1,169 @@
+"""What ``check`` and ``verify`` share: take the objects of a running cluster, ask its websites, save the run."""
+
+from __future__ import annotations
+
+import argparse
+import contextlib
+import shlex
+import time
+from collections.abc import Generator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import UTC, datetime
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from clusterspec import changes, paths, text
+from clusterspec.changes import Fingerprint, runs
+from clusterspec.cli import checked
+from clusterspec.cli.answer import Failure
+from clusterspec.cli.owner import Owner
+from clusterspec.discovery.scope import visible
+from clusterspec.health import Ref, Snapshot
+from clusterspec.health.backups import memory
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.cluster.kubeconfig import Kubeconfig
+from clusterspec.probes.jsonobjects import part
+from clusterspec.probes.vantage import LocalVantage
+from clusterspec.provisioning.secret import heard_by
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import store
+from clusterspec.reports.judge import Judged
+from clusterspec.reports.model import Fact, Run, Scenario
+from clusterspec.reports.publish import PAGE
+from clusterspec.reports.recorder import Recorder
+
+if TYPE_CHECKING:
+    from clusterspec.websites.visitor import Visitor
+
+WORKSTATION = "the operator's workstation"
+
+
+@dataclass(frozen=True, slots=True)
+class Recorded:
+    """A check that has been judged. folder: of its run; None if that could not be written."""
+
+    run: Run
+    judged: Judged
+    folder: Path | None
+
+    @property
+    def page(self) -> Path | None:
+        """Its report."""
+        return self.folder and self.folder / PAGE
+
+
+class Check:
+    """The cluster of a kubeconfig, as far as the user may see it. Methods raise CannotObserve.
+
+    Attributes:
+        namespace: the only one that is looked at; "" for all. remarks: what the user must know of that.
+        out: the folder of the saved runs.
+
+    """
+
+    def __init__(
+        self,
+        given: argparse.Namespace,
+        owner: Owner,
+        access: Kubeconfig,
+        redactor: Redactor,
+        roots: Path | None,
+    ) -> None:
+        self._began, self._started = time.monotonic(), text.timestamp(datetime.now(UTC))
+        self._given, self._redactor, self._roots = given, redactor, roots
+        self.owner, self.access = owner, access
+        self.api = Api(access.path, LocalVantage(WORKSTATION))
+        self.out = (given.run_dir or paths.runs(Path.cwd())).absolute()
+        self.namespace, self.remarks = visible(self.api, access.path, given.namespace or "")
+
+    def take(self) -> tuple[Snapshot, Fingerprint]:
+        """Read all objects."""
+        given = self._given
+        taken, fingerprint = changes.take(
+            self.api, self.namespace, secrets=given.secrets or "names", logs=not given.no_logs
+        )
+        return memory.recall(taken.expecting(self.owner.expectations), self.out), fingerprint
+
+    def version(self) -> str:
+        """Return that of the API server; "" if it does not say."""
+        return str((self.api.get("the version", "/version", optional=True) or {}).get("gitVersion") or "")
+
+    def visitor(self) -> Visitor:
+        """Return the client that asks websites."""
+        from clusterspec.websites.visitor import Visitor
+
+        return Visitor.of(self.api, self._roots)
+
+    def websites(self, snapshot: Snapshot) -> tuple[Scenario, ...]:
+        """Ask every published host."""
+        from clusterspec.websites import checking, survey
+
+        return tuple(checking.of_websites(survey.Survey(snapshot, self.visitor()), self.owner.accepted))
+
+    def alerts(self, snapshot: Snapshot) -> Scenario:
+        """Read the alerts that fire."""
+        from clusterspec.websites import checking
+
+        return checking.of_alerts(self.api, snapshot, self.owner.accepted)
+
+    def record(
+        self,
+        snapshot: Snapshot,
+        fingerprint: Fingerprint,
+        asked: Sequence[Scenario] = (),
+        *,
+        version: str = "",
+        facts: Mapping[str, Fact] | None = None,
+    ) -> Recorded:
+        """Judge the objects, and write the run with its report. asked: what was decided on the network."""
+        run = Run(
+            store.new_run_id(),
+            self.access.cluster_name,
+            "",
+            self._started,
+            identity=str(part(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", "")),
+            command=_command_line(self._given),
+            facts=facts or {},
+            versions={"kubernetes": version} if version else {},
+            notes=tuple(map(text.sentence, self.remarks)),
+        )
+        run = checked.with_applications(checked.record(snapshot, self.owner.accepted, run, asked), snapshot)
+        checkout = getattr(self._given, "repository", None) or Path()
+        run = runs.with_changes(run, fingerprint, self.out, [checkout])
+        recorder = Recorder(self.out, self._redactor)
+        judged, saved = recorder.whole_run(replace(run, seconds=time.monotonic() - self._began))
+        if saved:
+            runs.keep(fingerprint, recorder.folder, self._redactor)
+        self._began, self._started = time.monotonic(), text.timestamp(datetime.now(UTC))
+        return Recorded(recorder.run, judged, recorder.folder if saved else None)
+
+
+@contextlib.contextmanager
+def prepared(given: argparse.Namespace) -> Generator[tuple[Redactor, Path | None]]:
+    """Yield a redactor that learns all credentials of this process, and the authorities that websites may have."""
+    redactor = Redactor()
+    with heard_by(redactor.know), _authorities(getattr(given, "ca_file", None)) as roots:
+        yield redactor, roots
+
+
+@contextlib.contextmanager
+def _authorities(named: Path | None) -> Generator[Path | None]:
+    """Yield a file with the authorities of --ca-file and those of this machine; None without the option."""
+    if named is None:
+        yield None
+        return
+    from clusterspec.probes.pki import bundles
+
+    with contextlib.ExitStack() as held:
+        try:
+            roots = held.enter_context(bundles.beside_the_system(named))
+        except (OSError, ValueError) as error:
+            raise Failure(f"--ca-file {named}: {getattr(error, 'strerror', None) or error}") from None
+        yield roots
+
+
+def _command_line(given: argparse.Namespace) -> str:
+    """Of a command after -- only the program is kept: its arguments may have a password."""
+    passed = getattr(given, "passed", ())
+    own = given.typed[: len(given.typed) - len(passed)]
+    return shlex.join(["clusterspec", *own, *(Path(word).name for word in passed[:1])])
