@@ -17,6 +17,7 @@ from clusterspec.cli import answer, parsing
 
 COMMANDS = (
     "check",
+    "verify",
     "backups",
     "snapshot",
     "init",

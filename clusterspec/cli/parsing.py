@@ -49,6 +49,7 @@ class Parser(argparse.ArgumentParser):
         subcommands: the parsers below this one, by name and alias.
         implied: for the remaining words, the subcommand that is meant if they name none.
         passes: whether words after ``--`` are kept, as ``passed``, for another program.
+        passed_for: says so after an unknown option.
 
     """
 
@@ -60,6 +61,7 @@ class Parser(argparse.ArgumentParser):
         self.subcommands: Mapping[str, Parser] = {}
         self.implied: Callable[[Sequence[str]], str | None] = lambda _: None
         self.passes = False
+        self.passed_for = "options of pytest follow after --"
         self._as_json = False
 
     def read(self, arguments: Sequence[str]) -> argparse.Namespace:
@@ -102,11 +104,11 @@ class Parser(argparse.ArgumentParser):
         return given
 
     def _unknown(self, word: str) -> NoReturn:
+        other = f"; {self.passed_for}" if self.passes else ""
         if not word.startswith("-"):
-            self.error(f"{word} is one argument too many")
+            self.error(f"{word} is one argument too many{other}")
         name = word.partition("=")[0]
         shown = [text for text, each in self._option_string_actions.items() if each.help != argparse.SUPPRESS]
-        other = "; options of pytest follow after --" if self.passes else ""
         self.error(f"there is no option {name}{meant(name, shown) or other}")
 
     def _check_value(self, action: argparse.Action, value: Any) -> None:

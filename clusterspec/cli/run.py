@@ -93,13 +93,14 @@ def selection(given: argparse.Namespace) -> list[str]:
         *(f"--fault={each}" for each in given.fault),
         *(["--without-refresh"] if given.without_refresh else []),
         *(["--no-report"] if given.no_report else []),
-        *_levels(given),
+        *levels(given),
         *_chosen(given.scenarios),
         *given.passed,
     ]
 
 
-def _levels(given: argparse.Namespace) -> list[str]:
+def levels(given: argparse.Namespace) -> list[str]:
+    """The options that say which findings count, as those of pytest."""
     disabled = frozenset[str]()
     if getattr(given, "disable", None):
         from clusterspec.cli.owner import known_reasons

@@ -29,6 +29,8 @@ class Ended:
     folder: Path | None = None
     results: dict[str, Any] = field(default_factory=dict[str, Any])
     pinned: dict[str, Any] = field(default_factory=dict[str, Any])
+    is_empty: bool = False
+    """No scenario was selected."""
 
     @property
     def answer(self) -> Answer:
@@ -61,9 +63,9 @@ def run(arguments: Sequence[str], *, cache: Path | None = None) -> Ended:
     watcher = _Watcher()
     caching = ("-o", f"cache_dir={cache}") if cache else suites.NO_CACHE
     code = pytest.main([*suites.pytest_options(), *caching, *arguments], plugins=[watcher])
-    return Ended(
-        watcher.status or _status(code, watcher.results), watcher.folder, watcher.results, watcher.pinned
-    )
+    status = watcher.status or _status(code, watcher.results)
+    is_empty = code == pytest.ExitCode.NO_TESTS_COLLECTED
+    return Ended(status, watcher.folder, watcher.results, watcher.pinned, is_empty)
 
 
 def _status(code: int, results: dict[str, Any]) -> Status:

@@ -1,4 +1,4 @@
-"""The tests of issues against a real Gitea, and what its Markdown makes of text from the cluster."""
+"""Issues and commit statuses on a real Gitea, and what its Markdown makes of text from the cluster."""
 
 import os
 import secrets
@@ -9,9 +9,10 @@ import pytest
 import requests
 
 from clusterspec.inventory import Issues
-from clusterspec.nightly.sending import NotDelivered
+from clusterspec.nightly.sending import NotDelivered, Rejected
 from clusterspec.provisioning.lab.artifacts import conda
 from clusterspec.provisioning.secret import Secret
+from clusterspec.verify import statuses
 from tests.products.conftest import await_page, free_port, running
 from tests.unit.nightly.test_channels import GREEN, RED
 from tests.unit.nightly.test_issues import (
@@ -115,3 +116,19 @@ def test_a_repository_that_was_renamed_swallows_no_issue(forge, url):
     with pytest.raises(NotDelivered, match="a redirect"):
         forge.hears(RED)
     assert replace(forge, tracker=replace(forge.tracker, repository=name)).states() == []
+
+
+def test_a_verification_sets_the_status_of_its_commit(url, tokens):
+    made = as_ops("POST", f"{url}/api/v1/user/repos", name=secrets.token_hex(4), auto_init=True)
+    commit = as_ops("GET", f"{made['url']}/branches/main")["commit"]["id"]
+    token = as_ops("POST", f"{url}/api/v1/users/ops/tokens", name="statuses", scopes=["write:repository"])
+    forge = statuses.Forge.of(made["html_url"], {statuses.TOKEN_VARIABLE: token["sha1"]})
+    forge.set(commit, "home", "pending", "waiting")
+    forge.set(commit, "home", "failure", "1 new problem: " + "x" * 300)
+    (status,) = as_ops("GET", f"{made['url']}/commits/{commit}/status")["statuses"]
+    assert (status["context"], status["status"]) == ("clusterspec/verify (home)", "failure")
+    assert len(status["description"]) <= 140
+    with pytest.raises(Rejected, match="the token needs the right to write statuses"):
+        replace(forge, token=tokens[0]).set(commit, "home", "success", "")
+    with pytest.raises(NotDelivered):
+        forge.set("0" * 39 + "1", "home", "success", "")

@@ -1,0 +1,97 @@
+"""``clusterspec verify``: the verdict on one commit, or on what one command has changed."""
+
+from __future__ import annotations
+
+import argparse
+import re
+import shutil
+
+from clusterspec.cli import check, parsing, run
+from clusterspec.cli.answer import Answer, Failure
+
+_SECONDS = {"": 1, "s": 1, "m": 60, "h": 3600}
+_LONGEST_SECONDS = 6 * 3600
+_MORE = """\
+It waits until Flux or Argo CD has applied the revision and the rollouts have ended, and then checks the cluster.
+It is red only for what is new since the last saved run, and unknown if the cluster has not settled.
+
+examples:
+  git push && clusterspec verify --revision HEAD
+  clusterspec verify --network -- helm upgrade wiki ./wiki"""
+
+
+def add(commands: parsing.Commands) -> None:
+    """Declare the command."""
+    parser = parsing.command(
+        commands,
+        "verify",
+        "say whether a commit or a command has broken anything; needs no inventory",
+        _verify,
+        *("--inventory", "--kubeconfig", "--context", "--run-dir"),
+        more=_MORE,
+    )
+    parser.passes = True
+    parser.passed_for = "the command to verify follows after --"
+    parser.usage = "%(prog)s [options] [-- COMMAND ...]"
+    parser.add_argument(
+        "--revision",
+        metavar="COMMIT",
+        help="wait for this one: its id, or in a checkout any name (what the checkout has pushed)",
+    )
+    parser.add_argument(
+        "--repository",
+        type=parsing.path,
+        metavar="FOLDER",
+        help="the checkout that names commits (this folder)",
+    )
+    parser.add_argument(
+        "--timeout", type=_seconds, default="10m", metavar="TIME", help="for the cluster to settle (10m)"
+    )
+    parser.add_argument(
+        "--network", action="store_true", help="also ask the websites that the change affects"
+    )
+    check.add_authorities(parser)
+    parser.add_argument(
+        "--profile",
+        choices=("none", "smoke", "readonly", "conformance"),
+        help="with an inventory: the kind of scenarios, of which those run that the change touches (conformance)",
+    )
+    run.add_suite(parser)
+    parser.add_argument(
+        "--commit-status",
+        nargs="?",
+        const="",
+        metavar="URL",
+        help="set the status of the commit in this repository on Gitea, Forgejo or GitHub (that of the workflow); "
+        "the token is $CLUSTERSPEC_FORGE_TOKEN",
+    )
+    parser.add_argument("--notify", action="store_true", help="use the inventory's notifications and issues")
+    check.add_scope(parser, secrets="names")
+    check.add_expectations(parser)
+    check.add_levels(parser)
+    check.add_forms(parser)
+
+
+def _seconds(words: str) -> float:
+    found = re.fullmatch(r"(\d{1,6})([smh]?)", words.strip())
+    seconds = int(found[1]) * _SECONDS[found[2]] if found else -1
+    if not 0 <= seconds <= _LONGEST_SECONDS:
+        raise argparse.ArgumentTypeError(f"{words!r} is not a time up to 6h, such as 90s or 10m")
+    return seconds
+
+
+def _verify(given: argparse.Namespace) -> Answer:
+    given.inventory = parsing.inventory_file(given)
+    if given.passed and not shutil.which(given.passed[0]):
+        raise Failure(f"there is no program {given.passed[0]}")
+    if given.commit_status is not None and not given.revision:
+        raise Failure("--commit-status needs the commit: name it by --revision")
+    if given.ca_file and not given.network:
+        raise Failure("--ca-file is for the websites that --network asks")
+    needing = [name for name in ("notify", "suite") if getattr(given, name)]
+    needing += ["profile"] if given.profile not in {None, "none"} else []
+    if needing and given.inventory is None:
+        raise Failure(f"--{needing[0]} needs an inventory: name one by --inventory")
+    from clusterspec.cli import verifying
+
+    return verifying.answer(given)

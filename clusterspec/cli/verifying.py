@@ -1,0 +1,226 @@
+"""The course of ``clusterspec verify``: the run before, the wait, the check, the scenarios, and who is told."""
+
+from __future__ import annotations
+
+import argparse
+import contextlib
+import io
+import os
+import subprocess
+import sys
+import tempfile
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from functools import partial
+from pathlib import Path
+
+from clusterspec import changes, extras, text
+from clusterspec.cli import checked, checking, cluster, owner, run
+from clusterspec.cli.answer import Answer, Failure, Status
+from clusterspec.cli.checking import Check
+from clusterspec.inventory import Inventory
+from clusterspec.nightly.sending import NotDelivered, Rejected
+from clusterspec.probes.waiting import Progress
+from clusterspec.provisioning import credentials, kubeconfig
+from clusterspec.reports import console, store
+from clusterspec.reports.digest import digest
+from clusterspec.reports.judge import judge
+from clusterspec.reports.model import Run, Scenario
+from clusterspec.reports.publish import PAGE
+from clusterspec.suites import INVENTORY
+from clusterspec.verify import delivery, verdict
+from clusterspec.verify.baseline import Baseline
+from clusterspec.verify.earlier import COMPARED_WITH, NO_RUN, Earlier
+from clusterspec.verify.glance import Glance
+from clusterspec.verify.revision import History, Target
+from clusterspec.verify.statuses import Forge, State
+from clusterspec.verify.verdict import Verification
+from clusterspec.verify.watch import Cluster, Look, Watch
+
+_STATUS = {"green": Status.OK, "red": Status.RED, "unknown": Status.UNKNOWN}
+_STATES: dict[str, State] = {"green": "success", "red": "failure", "unknown": "error"}
+
+
+@dataclass(frozen=True, slots=True)
+class _Order:
+    """What the command line asks for, checked."""
+
+    given: argparse.Namespace
+    inventory: Inventory | None
+    history: History
+    target: Target | None
+    forge: Forge | None
+
+    @classmethod
+    def of(cls, given: argparse.Namespace) -> _Order:
+        if given.repository and not given.repository.is_dir():
+            raise Failure(f"--repository {given.repository} is no folder")
+        history = History(given.repository or Path.cwd())
+        if given.repository and not history.resolved("HEAD"):
+            raise Failure(f"--repository {given.repository} is no checkout of Git")
+        target = Target.named(given.revision, history) if given.revision is not None else None
+        forge = None if given.commit_status is None else Forge.of(given.commit_status, os.environ)
+        if forge and target and not target.is_whole:
+            raise Failure("--commit-status needs all digits of the commit, or a checkout that has it")
+        inventory = cluster.described(given, given.inventory) if given.inventory else None
+        if given.notify and inventory:
+            extras.require("nightly")
+            if not (inventory.nightly.notifications or inventory.nightly.issues):
+                raise Failure(
+                    f"--notify needs nightly.notifications or [nightly.issues] in {given.inventory}"
+                )
+        return cls(given, inventory, history, target, forge)
+
+    def set_status(self, cluster_name: str, state: State, description: str) -> Iterator[str]:
+        """Yield why the status was not set. A token that is refused at the start ends all, before anything changes."""
+        try:
+            if self.forge and self.target:
+                self.forge.set(self.target.commit, cluster_name, state, description)
+        except NotDelivered as why:
+            if state == "pending" and isinstance(why, Rejected):
+                raise Failure(f"the commit status cannot be set: {why}") from None
+            yield f"The commit status was not set to {state}: {why}."
+
+
+def answer(given: argparse.Namespace) -> Answer:
+    """Verify, print, and tell."""
+    order = _Order.of(given)
+    stated, inventory = owner.of(given, given.inventory or Path(INVENTORY)), order.inventory
+    with checking.prepared(given) as (redactor, roots):
+        access = (
+            credentials.access(inventory) if inventory else kubeconfig.find(given.kubeconfig, given.context)
+        )
+        if not all(file.is_file() for file in access.files):
+            given.kubeconfig = access.path  # a pipe was read to its end, and the scenarios need it too
+        name = inventory.cluster.name if inventory else access.cluster_name
+        notes = [*order.set_status(name, "pending", "waiting for the cluster to settle")]
+        try:
+            check = Check(given, stated, access, redactor, roots)
+            found, page = _verified(order, check)
+        except BaseException as error:
+            # The text of an error may name addresses of the cluster, and a repository may be public.
+            why = (
+                "interrupted"
+                if isinstance(error, KeyboardInterrupt)
+                else "no verdict: see the log of the job"
+            )
+            for note in order.set_status(name, "error", why):
+                print(note, file=sys.stderr)
+            raise
+    notes += order.set_status(name, _STATES[found.colour], found.summary)
+    if given.notify and inventory:
+        from clusterspec.verify.announcing import announce
+
+        key = partial(credentials.secret, inventory, read_secret=partial(credentials.read_secret, check.api))
+        notes += announce(inventory, found, "\n".join(_lines(found, console.Style())), key)
+    found = replace(found, notes=(*found.notes, *notes))
+    lines = _lines(found, console.Style.of(sys.stdout, verbose=given.verbose))
+    lines += [checked.line_of_report(page)] if page else []
+    data = {**found.document(), **({"report": str(page)} if page else {})}
+    return Answer("\n".join(lines), data, _STATUS[found.colour], compact=given.short)
+
+
+def _lines(found: Verification, style: console.Style) -> list[str]:
+    *before, last = console.lines(found, style)
+    remarks = [line for remark in found.remarks() for line in style.paragraph(remark, "", "")]
+    return [*before, *remarks, *([""] if remarks else ()), last]
+
+
+def _verified(order: _Order, check: Check) -> tuple[Verification, Path | None]:
+    """Return the verdict, and the report of the last run that it rests on."""
+    given = order.given
+    glance = Glance(check.api, check.namespace)
+    _require_gitops(order, glance)
+    before, failed = _around_command(order, check) if given.passed else (None, "")
+    target = order.target or (None if before else Target.pushed(delivery.sources(glance()), order.history))
+    baseline = Baseline(check.out, check.access.cluster_name, target, before)
+    watch = Watch(
+        Cluster(glance, check.take), target, baseline.compare, check.owner.accepted, any_start=bool(before)
+    )
+    look = watch.settle(given.timeout, _progress())
+    asked = _websites(check, look) if given.network and look.is_final else ()
+    earlier = look.novelty.earlier
+    facts = {COMPARED_WITH: earlier.run.id if earlier else NO_RUN}
+    recorded = check.record(look.snapshot, look.novelty.now, asked, version=check.version(), facts=facts)
+    digests, scenarios = [digest(recorded.run, recorded.judged)], recorded.run.scenarios
+    evidence = verdict.Evidence(look, digests, scenarios, order.history, target, failed)
+    found = verdict.decide(evidence)
+    # After a red check the scenarios would only wait for their timeouts.
+    ran = _scenarios(order, look) if found.colour == "green" else None
+    if ran is None:
+        return found, recorded.page
+    of_scenarios = digest(ran, judge(ran))
+    found = verdict.decide(
+        replace(evidence, digests=[*digests, of_scenarios], scenarios=(*scenarios, *ran.scenarios))
+    )
+    passes = f"{found.passes}; on its paths {of_scenarios.passes.partition(';')[0]}"
+    return replace(found, passes=passes), store.run_folder(check.out, ran.id) / PAGE
+
+
+def _require_gitops(order: _Order, glance: Glance) -> None:
+    if order.target is None or order.given.passed or delivery.sources(glance()):
+        return
+    why = f"; the user may not list {text.listed(sorted(glance.forbidden))}" if glance.forbidden else ""
+    raise Failure(
+        f"--revision needs a Kustomization of Flux or an Application of Argo CD, and there is none to be seen{why}\n"
+        "  to do: leave it out, or verify a command: clusterspec verify -- kubectl apply …"
+    )
+
+
+def _around_command(order: _Order, check: Check) -> tuple[Earlier, str]:
+    """Check the cluster, and run the command; return that run, and how the command has failed."""
+    snapshot, fingerprint = check.take()
+    asked = check.websites(snapshot) if order.given.network else ()
+    recorded = check.record(snapshot, fingerprint, asked, version=check.version())
+    earlier = Earlier(recorded.run, fingerprint, tuple(store.folders(check.out)))
+    sys.stdout.flush()
+    status = subprocess.run(order.given.passed, check=False).returncode
+    ended = f"was killed by signal {-status}" if status < 0 else f"has failed with status {status}"
+    return earlier, f"{Path(order.given.passed[0]).name} {ended}" if status else ""
+
+
+def _websites(check: Check, look: Look) -> tuple[Scenario, ...]:
+    from clusterspec.verify import affected
+
+    return affected.websites(look, check.visitor(), check.owner.accepted, _progress())
+
+
+def _scenarios(order: _Order, look: Look) -> Run | None:
+    """Run those of the inventory whose path the change touches, or all if that is not known; None if there is none."""
+    given, novelty = order.given, look.novelty
+    if order.inventory is None or given.profile == "none" or (novelty.before and not novelty.differences):
+        return None
+    from clusterspec.cli import session
+
+    run.locate(given)
+    options = [
+        "-m",
+        f"{given.profile or 'conformance'} and not health",
+        "--without-refresh",
+        *run.levels(given),
+    ]
+    print("running the scenarios that the change touches", file=sys.stderr)
+    with tempfile.TemporaryDirectory(prefix="clusterspec-verify-") as folder:
+        for name, fingerprint in (("before", novelty.before), ("now", novelty.now)) if novelty.before else ():
+            changes.save(fingerprint, Path(folder, name))
+            options.append(f"--touched={Path(folder, name)}")
+        with contextlib.redirect_stdout(io.StringIO()) as said:
+            ended = session.run(["-q", "--no-header", "--tb=no", *session.options_of(given), *options])
+    if ended.is_empty:
+        return None
+    if ended.folder is None or not ended.results.get("scenarios"):
+        raise Failure(f"no scenario was run:\n{said.getvalue().strip()}", ended.status or Status.UNKNOWN)
+    return store.load(ended.folder)
+
+
+def _progress() -> Progress:
+    """A line for each new reason to wait, so that the log of a job shows where the time went."""
+    printed = set[str]()
+
+    def progress(expected: str, observed: object, elapsed: float, within: float) -> None:  # noqa: ARG001
+        line = text.clean(text.first_line(str(observed)))
+        if line not in printed:
+            printed.add(line)
+            print(f"{elapsed:4.0f} s  {line}", file=sys.stderr)
+
+    return progress

@@ -1,0 +1,87 @@
+"""Chooses the run that a change is compared with, so that the same question gets the same answer twice."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import takewhile
+from pathlib import Path
+
+from clusterspec import changes
+from clusterspec.changes import Fingerprint
+from clusterspec.health.checks import SUBJECTS
+from clusterspec.health.model import Ref
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import part
+from clusterspec.reports import store
+from clusterspec.reports.model import Run
+from clusterspec.verify.earlier import COMPARED_WITH, DECIDED, NO_RUN, Earlier, of_cluster
+from clusterspec.verify.novelty import Novelty
+from clusterspec.verify.revision import Target
+
+_MOST_RUNS = 60
+
+
+class Baseline:
+    """The last run from before the target was tried.
+
+    Without a target it is the last run of all. If that is a verification, and no object has changed since, it is the
+    run that this was compared with.
+
+    before: the run from just before a command; then nothing is chosen.
+    """
+
+    def __init__(self, out: Path, cluster: str, target: Target | None, before: Earlier | None = None) -> None:
+        self._out, self._cluster, self._target = out, cluster, target
+        self._earlier, self._is_chosen = before, before is not None
+
+    def compare(self, snapshot: Snapshot, now: Fingerprint) -> Novelty:
+        """Return the comparison of a look with it."""
+        if not self._is_chosen:
+            self._earlier, self._is_chosen = self._chosen(snapshot, now), True
+        return Novelty(self._earlier, now, is_of_a_commit=self._target is not None)
+
+    def _chosen(self, snapshot: Snapshot, now: Fingerprint) -> Earlier | None:
+        candidates = self._candidates(snapshot)
+        if target := self._target:
+            return next((found for found in candidates if not _has_tried(found.fingerprint, target)), None)
+        last = next(candidates, None)
+        if last is None or COMPARED_WITH not in last.run.facts or not _is_same(last.fingerprint, now):
+            return last
+        named = str(last.run.facts[COMPARED_WITH])
+        return (
+            None if named == NO_RUN else next((found for found in candidates if found.run.id <= named), None)
+        )
+
+    def _candidates(self, snapshot: Snapshot) -> Iterator[Earlier]:
+        """Yield the runs that have judged the objects, the newest first."""
+        uid = str(part(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", ""))
+        folders = store.folders(self._out)[:_MOST_RUNS]
+        for place, folder in enumerate(folders):
+            run = of_cluster(folder, uid, self._cluster)
+            if run and run.namespace in {"", snapshot.namespace} and _has_judged_objects(run):
+                fingerprint = changes.of_run(folder)
+                yield Earlier(
+                    run, fingerprint, (*_of_same_state(folders[:place], fingerprint), *folders[place:])
+                )
+
+
+def _has_judged_objects(run: Run) -> bool:
+    results = (result for result in run.scenarios if result.id == SUBJECTS["workloads"].id)
+    return any(result.verdict in DECIDED or result.not_judged for result in results)
+
+
+def _of_same_state(later: Sequence[Path], fingerprint: Fingerprint | None) -> list[Path]:
+    """Return the runs that follow one and have seen the same objects, such as the scenarios of a verification."""
+    return [*takewhile(lambda folder: _is_same(changes.of_run(folder), fingerprint), reversed(later))][::-1]
+
+
+def _is_same(one: Fingerprint | None, other: Fingerprint | None) -> bool:
+    return bool(one and other and one.revisions == other.revisions and not changes.differences(one, other))
+
+
+def _has_tried(fingerprint: Fingerprint | None, target: Target) -> bool:
+    revisions = fingerprint.revisions if fingerprint else ()
+    commits = {
+        changes.commit_of(word) for revision in revisions for word in (revision.applied, revision.attempted)
+    }
+    return any(map(target.is_in, commits))

@@ -1,0 +1,62 @@
+"""Lists the few kinds that show whether anything is under way."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import UTC, datetime
+
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.cluster import objects
+from clusterspec.probes.cluster.kubeapi import Api, is_forbidden
+from clusterspec.probes.jsonobjects import JsonObject, parts
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.together import at_once
+
+_KINDS = {
+    "apps": ("Deployment", "StatefulSet", "DaemonSet"),
+    "argoproj.io": ("Application",),
+    "helm.toolkit.fluxcd.io": ("HelmRelease",),
+    "kustomize.toolkit.fluxcd.io": ("Kustomization",),
+    "source.toolkit.fluxcd.io": ("GitRepository", "OCIRepository", "Bucket", "ExternalArtifact"),
+}
+
+
+class Glance:
+    """Call it for a snapshot that is not scrubbed: only names, stages and revisions may be taken from it.
+
+    Attributes:
+        forbidden: the kinds that the user may not list.
+
+    """
+
+    def __init__(self, api: Api, namespace: str = "") -> None:
+        """Find the kinds. Raises CannotObserve."""
+        self._api, self._within = api, f"/namespaces/{namespace}" if namespace else ""
+        self._kinds = list({kind.name: kind for kind in reversed([*_served(api)])}.values())
+        self.forbidden: set[str] = set()
+
+    def __call__(self) -> Snapshot:
+        """Raises CannotObserve."""
+        listed = at_once(self._listed, self._kinds, most=objects.AT_ONCE)
+        return Snapshot((item for items in listed.values() for item in items), datetime.now(UTC), {})
+
+    def _listed(self, kind: objects.Kind) -> list[JsonObject]:
+        try:
+            items = self._api.list(f"the {kind.plural}", f"{kind.group}{self._within}/{kind.plural}")
+        except CannotObserve as error:
+            if not is_forbidden(error):
+                raise
+            self.forbidden.add(kind.name)
+            return []
+        return [
+            {**item, "kind": kind.name, "apiVersion": kind.group.removeprefix("/apis/")} for item in items
+        ]
+
+
+def _served(api: Api) -> Iterator[objects.Kind]:
+    """Yield the preferred version of a kind first."""
+    for group, paths in objects.versions(api).items():
+        for path in paths if group in _KINDS else ():
+            for resource in parts(api.get(f"the kinds of {path}", path) or {}, "resources"):
+                if resource.get("kind") in _KINDS[group] and "/" not in resource["name"]:
+                    yield objects.Kind(path, resource["name"], resource["kind"])

@@ -1,0 +1,105 @@
+"""Sets the status of a commit on Gitea, Forgejo or GitHub, whose APIs agree in this request."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+from http import HTTPStatus
+from typing import Literal
+from urllib.parse import urlsplit
+
+from clusterspec import text
+from clusterspec.inventory.problem import Problem
+from clusterspec.nightly import sending
+from clusterspec.nightly.sending import NotDelivered, Rejected
+from clusterspec.provisioning.secret import Secret
+
+State = Literal["pending", "success", "failure", "error"]
+CONTEXT = "clusterspec/verify"
+TOKEN_VARIABLE = "CLUSTERSPEC_FORGE_TOKEN"  # noqa: S105 - the name of a variable
+_DESCRIPTION_CHARACTERS = 140
+"""GitHub refuses a longer one."""
+_SLUG = re.compile(r"[\w.-]+/[\w.-]+")
+_HINTS = {
+    HTTPStatus.UNAUTHORIZED: "the token is not valid",
+    HTTPStatus.FORBIDDEN: "the token needs the right to write statuses (write:repository on Gitea and Forgejo)",
+    HTTPStatus.NOT_FOUND: "the repository or the commit does not exist, or the token may not see it",
+    HTTPStatus.UNPROCESSABLE_ENTITY: "the repository does not have this commit",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Forge:
+    """api: the address below which ``/repos`` is. repository: "owner/name". link: where a status leads."""
+
+    api: str
+    repository: str
+    token: Secret
+    link: str = ""
+
+    @classmethod
+    def of(cls, address: str, environment: Mapping[str, str]) -> Forge:
+        """Return the forge of a repository's web address; for "" that of the workflow which runs this.
+
+        Raises:
+            Problem: the address or the token is missing or malformed.
+
+        """
+        own = "/".join(environment.get(name, "") for name in ("GITHUB_SERVER_URL", "GITHUB_REPOSITORY"))
+        if not address and not environment.get("GITHUB_REPOSITORY"):
+            raise Problem(
+                "no workflow names the repository for the commit status",
+                "name it: --commit-status=https://git.example.org/ops/cluster",
+            )
+        server, repository = _split(address or own)
+        token = environment.get(TOKEN_VARIABLE, "").strip()
+        if not token:
+            raise Problem(f"the commit status needs a token in ${TOKEN_VARIABLE}", "set this variable")
+        in_own_workflow = f"{server}/{repository}" == own
+        api = (in_own_workflow and environment.get("GITHUB_API_URL")) or _api(server)
+        # Gitea and Forgejo have the number of a run in its address, where GitHub has the id.
+        run = environment.get("GITHUB_RUN_NUMBER" if api.endswith("/api/v1") else "GITHUB_RUN_ID")
+        link = f"{own}/actions/runs/{run}" if in_own_workflow and run else ""
+        return cls(api.rstrip("/"), repository, Secret(TOKEN_VARIABLE, token), link)
+
+    def set(self, commit: str, cluster: str, state: State, description: str) -> None:
+        """Set the status; each cluster has its own. Raises ``NotDelivered``."""
+        status = {
+            "state": state,
+            "context": f"{CONTEXT} ({cluster})",
+            "description": text.first_line(description, _DESCRIPTION_CHARACTERS - 1),
+            **({"target_url": self.link} if self.link else {}),
+        }
+        url = f"{self.api}/repos/{self.repository}/statuses/{commit}"
+        headers = {"Authorization": f"token {self.token.reveal()}"}
+        try:
+            answer = sending.request("POST", url, headers=headers, json=status)
+        except Rejected as rejected:
+            hint = next((words for code, words in _HINTS.items() if code == rejected.status), "")
+            raise Rejected(": ".join(filter(None, (str(rejected), hint))), rejected.status) from None
+        if answer.status_code != HTTPStatus.CREATED:
+            raise NotDelivered(f"the answer is {answer.status_code}, and not that of a forge")
+
+
+def _split(address: str) -> tuple[str, str]:
+    """Return the server, which may have a path, and the repository."""
+    try:
+        parts = urlsplit(address)
+    except ValueError:
+        parts = urlsplit("")
+    if "@" in parts.netloc:
+        raise Problem(
+            "the address for the commit status has a login", f"put the token into ${TOKEN_VARIABLE}"
+        )
+    *above, owner, name = ["", *parts.path.strip("/").removesuffix(".git").split("/")]
+    if parts.scheme not in {"http", "https"} or not parts.netloc or not _SLUG.fullmatch(f"{owner}/{name}"):
+        raise Problem(
+            "the address for the commit status is not that of a repository",
+            "write it like https://git.example.org/ops/cluster",
+        )
+    return f"{parts.scheme}://{parts.netloc}{'/'.join(above)}", f"{owner}/{name}"
+
+
+def _api(server: str) -> str:
+    return "https://api.github.com" if urlsplit(server).hostname == "github.com" else f"{server}/api/v1"

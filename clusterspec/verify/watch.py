@@ -1,0 +1,236 @@
+"""Waits until a cluster has settled after a change, or until the change cannot succeed."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from datetime import UTC, datetime
+
+from clusterspec import text
+from clusterspec.changes import Fingerprint, revisions
+from clusterspec.changes.origin import as_ref
+from clusterspec.health import analysis, catalogue, restarts, verdicts, walk
+from clusterspec.health.acceptance import Acceptance
+from clusterspec.health.model import Defect, Ref
+from clusterspec.health.reading import Pods
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.waiting import SILENT, SYSTEM, Clock, NeverHappened, Progress, Timeouts, eventually
+from clusterspec.reports.model import Cause, Scenario
+from clusterspec.verify import delivery, rollouts
+from clusterspec.verify.delivery import Delivery
+from clusterspec.verify.novelty import Novelty
+from clusterspec.verify.revision import Target
+
+HOLD_SECONDS = 5.0
+"""A verdict must stand for so long: a controller that restarts pods after a change of their settings needs a moment."""
+_LOOK_SECONDS = 10.0
+"""While something is under way, all objects are read at most so often."""
+_RETRY_SECONDS = 20.0
+"""The kubelet starts a container twice more in this time."""
+_LASTING_SECONDS = 60.0
+_RESTART_SECONDS = 30.0
+_LONGEST_GRACE_SECONDS = 300.0
+"""A rule with a longer one is about schedules, and not about a start."""
+_MOVING = frozenset({"under way", "waiting", "syncing"})
+_APPLIERS = frozenset({"Kustomization", "Application", "Application.argoproj.io"})
+
+Pending = Mapping[str, str]
+"""By the name of an object, why the wait goes on."""
+
+
+@dataclass(frozen=True, slots=True)
+class Cluster:
+    """The two ways to read it. glance: only the sources, the appliers and the workloads. take: all objects."""
+
+    glance: Callable[[], Snapshot]
+    take: Callable[[], tuple[Snapshot, Fingerprint]]
+
+
+@dataclass(frozen=True, slots=True)
+class Look:
+    """All objects at one moment, judged.
+
+    pending: what is still under way. stuck: the objects that are not, because they have failed.
+    is_final: nothing is pending, or a new problem has appeared that no wait mends.
+    """
+
+    snapshot: Snapshot
+    novelty: Novelty
+    scenarios: tuple[Scenario, ...]
+    pending: Pending = field(default_factory=dict[str, str])
+    stuck: frozenset[Ref] = frozenset()
+    deliveries: tuple[Delivery, ...] = ()
+    is_final: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class _State:
+    pending: Pending
+    is_final: bool = False
+
+    def __str__(self) -> str:
+        shown = [f"{name}: {why}" for name, why in self.pending.items()]
+        more = f" (and {len(shown) - 1} more)" if len(shown) > 1 else ""
+        return "it has settled" if self.is_final or not shown else f"{shown[0]}{more}"
+
+
+class Watch:
+    """One wait. compare: with the earlier run. any_start: every start counts, not only those on a changed path."""
+
+    def __init__(
+        self,
+        cluster: Cluster,
+        target: Target | None,
+        compare: Callable[[Snapshot, Fingerprint], Novelty],
+        accepted: Sequence[Acceptance] = (),
+        *,
+        any_start: bool = False,
+        clock: Clock = SYSTEM,
+    ) -> None:
+        self._cluster, self._target, self._compare, self._accepted = cluster, target, compare, accepted
+        self._any_start, self._clock = any_start, clock
+        self._look: Look | None = None
+        self._looked_at = 0.0
+        self._glanced: object = None
+        self._fetched_at: float | None = None
+        self._moved_at: dict[str, float] = {}
+        self._failed_at: dict[str, float] = {}
+
+    def settle(self, seconds: float, progress: Progress = SILENT) -> Look:
+        """Return the last look, which is not final if the time has run out. Raises CannotObserve."""
+        timeouts = Timeouts(within=seconds, every=1.0, hold=HOLD_SECONDS)
+        with suppress(NeverHappened):
+            eventually(
+                self._observe,
+                lambda state: state.is_final,
+                expected="the cluster has settled",
+                timeouts=timeouts,
+                clock=self._clock,
+                progress=progress,
+            )
+        if self._look and self._look.is_final:
+            return self._look
+        return self._looked(self._unfetched(self._cluster.glance()))
+
+    def _observe(self) -> _State:
+        glance, look = self._cluster.glance(), self._look
+        if unfetched := self._unfetched(glance):
+            self._look = None
+            return _State(unfetched)
+        now = self._clock.now()
+        self._fetched_at = now if self._fetched_at is None else self._fetched_at
+        moving = self._moving(glance, look.stuck if look else ())
+        self._moved_at.update(dict.fromkeys(moving, now))
+        glanced = moving, {ref: item["metadata"].get("generation") for ref, item in glance.objects.items()}
+        age = now - (self._looked_at if look else self._fetched_at)
+        if moving and age < _LOOK_SECONDS and not (look and look.is_final):
+            return _State(moving)
+        if look is None or age >= HOLD_SECONDS or glanced != self._glanced:
+            self._look = look = self._looked({})
+            self._looked_at, self._glanced = self._clock.now(), glanced
+        return _State(look.pending, look.is_final)
+
+    def _unfetched(self, glance: Snapshot) -> Pending:
+        """Several sources may follow one branch, each at its own interval."""
+        if self._target is None:
+            return {}
+        sources, wanted = delivery.sources(glance), delivery.short(self._target.commit)
+        reached = [source for source in sources if any(map(self._target.is_in, source.commits))]
+        branches = {source.address for source in reached}
+        behind = [source for source in sources if source not in reached and source.address in branches]
+        return {
+            source.name: f"it has {source.revision}, and not {wanted} yet"
+            for source in (behind if reached else sources)
+            if not (reached and source.is_suspended)
+        }
+
+    def _deliveries(self, snapshot: Snapshot, stuck: Collection[Ref]) -> list[Delivery]:
+        return delivery.deliveries(snapshot, self._target.is_in if self._target else None, stuck)
+
+    def _moving(self, snapshot: Snapshot, stuck: Collection[Ref]) -> dict[str, str]:
+        stages = (found for found in self._deliveries(snapshot, stuck) if found.stage in _MOVING)
+        return {
+            **{
+                str(found.object): found.why
+                for found in stages
+                if found.stage != "syncing" or found.object not in stuck
+            },
+            **{str(ref): why for ref, why in rollouts.unfinished(snapshot) if ref not in stuck},
+        }
+
+    def _looked(self, unfetched: Pending) -> Look:
+        snapshot, fingerprint = self._cluster.take()
+        novelty = self._compare(snapshot, fingerprint)
+        scenarios = verdicts.scenarios(snapshot, self._accepted, datetime.now(UTC).date())
+        stuck = _stuck(snapshot)
+        starting = ((ref, why) for ref, why in _starting(snapshot) if ref not in stuck)
+        pending = {
+            **unfetched,
+            **{str(ref): why for ref, why in starting if self._any_start or novelty.touches(ref)},
+            **self._moving(snapshot, stuck),
+        }
+        self._moved_at.update(dict.fromkeys(pending, self._clock.now()))
+        deliveries = self._deliveries(snapshot, stuck)
+        look = Look(snapshot, novelty, scenarios, pending, stuck, tuple(deliveries))
+        problems = [cause for cause in novelty.new(scenarios) if cause.object not in pending]
+        # The next Kustomization may bring what is missing.
+        is_delivered = not unfetched and all(str(found.object) not in pending for found in deliveries)
+        if is_delivered and any(_is_permanent(snapshot, cause) for cause in problems):
+            return replace(look, is_final=True)
+        retried = {
+            cause.object: "it has failed, and is tried again"
+            for cause in problems
+            if self._may_mend(look, cause)
+        }
+        return replace(look, pending={**pending, **retried}, is_final=not (pending or retried))
+
+    def _may_mend(self, look: Look, cause: Cause) -> bool:
+        """Whether a failure may yet pass. One that waited for something else is tried again after as long a pause."""
+        now, own = self._clock.now(), {cause.object, *cause.effects}
+        others_ended = max((at for name, at in self._moved_at.items() if name not in own), default=None)
+        if others_ended is not None and now < 2 * others_ended - (self._fetched_at or others_ended):
+            return True
+        seen = now - self._failed_at.setdefault(cause.object, now)
+        lasted = look.snapshot.age(cause.since) if text.moment(cause.since) else 0
+        return seen < _RETRY_SECONDS and lasted < _LASTING_SECONDS
+
+
+def _stuck(snapshot: Snapshot) -> frozenset[Ref]:
+    """Return the objects that have failed as they are now declared, and the releases that wait for them."""
+    failed = {defect.object for defect in walk.findings(snapshot) if _ends_a_rollout(snapshot, defect)}
+    appliers = revisions.appliers(snapshot)
+    releases = {appliers[ref] for ref in failed if ref in appliers}
+    # Only a Kustomization's or an Application's own stage says whether it has failed at this revision.
+    own = {ref for ref in failed if ref.kind not in _APPLIERS}
+    return frozenset({*own, *releases, *(appliers[ref] for ref in releases if ref in appliers)})
+
+
+def _ends_a_rollout(snapshot: Snapshot, defect: Defect) -> bool:
+    is_failure = defect.level == "problem" and not (defect.aside or defect.suspect)
+    of_itself = defect.check in {"workloads", "jobs", "conditions"} and defect.object.kind not in _APPLIERS
+    return is_failure and of_itself and not rollouts.is_of_former_pods(snapshot, defect)
+
+
+def _starting(snapshot: Snapshot) -> Iterator[tuple[Ref, str]]:
+    """Yield what is not ready and still in time, and the workloads of containers that have just ended."""
+    for defect in walk.within_grace(snapshot):
+        is_brief = defect.rule is None or defect.rule.grace <= _LONGEST_GRACE_SECONDS
+        if is_brief and defect.level == "problem" and defect.object.kind not in _APPLIERS:
+            yield defect.object, text.first_line(defect.message or defect.reason, 160)
+    for pod, workload in snapshot.derived(Pods).workload.items():
+        ends = (
+            restarts.last_end(status)
+            for status in restarts.statuses(snapshot.get(pod))
+            if status.get("restartCount")
+        )
+        if workload.kind in rollouts.WORKLOADS and any(
+            snapshot.age(end.get("finishedAt")) < _RESTART_SECONDS for end in ends
+        ):
+            yield workload, f"a container of pod {pod.name} has just been restarted"
+
+
+def _is_permanent(snapshot: Snapshot, cause: Cause) -> bool:
+    rule = catalogue.rule_of(cause.reason)
+    own = snapshot.derived(analysis.by_object).get(as_ref(cause.object), ())
+    return any(defect.rule is rule and (defect.permanent or analysis.settled(defect)) for defect in own)

@@ -1,0 +1,152 @@
+"""`clusterspec verify` around kubectl, on a real API server that is red from the start."""
+
+import json
+import os
+import subprocess
+import sys
+from contextlib import contextmanager
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from threading import Thread
+
+import pytest
+import yaml
+
+from clusterspec.cli import main
+from clusterspec.provisioning.lab.artifacts import conda
+from clusterspec.verify import watch
+from tests.apiserver.objects import READY, Namespace, crashing, k3s_node
+from tests.apiserver.server import started
+from tests.architecture.code import ROOT
+
+CANARY = "canary-of-the-command"
+OLD = "Deployment shop/legacy: CrashLoopBackOff"
+
+
+@pytest.fixture(scope="module")
+def server(tmp_path_factory):
+    with started(tmp_path_factory.mktemp("verify")) as server:
+        k3s_node(server)
+        shop = Namespace(server, "shop")
+        shop.workload("web", READY, observedGeneration=1)
+        shop.workload("legacy", crashing(), observedGeneration=1)
+        yield server
+
+
+@pytest.fixture
+def verify(server, tmp_path, monkeypatch, capfd):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("KUBECONFIG", str(server.kubeconfig))
+    monkeypatch.setattr(watch, "HOLD_SECONDS", 0)
+    monkeypatch.setattr(watch, "_RETRY_SECONDS", 0)
+
+    def run(*options):
+        status = main(["verify", "--short", *map(str, options)])
+        answer = json.loads(capfd.readouterr().out)
+        assert answer["exit_status"] == status
+        return answer
+
+    return run
+
+
+def kubectl(*words):
+    return "--", conda.programs("kubernetes") / "kubectl", "-n", "shop", *words
+
+
+def test_a_harmless_command_is_green_and_its_arguments_are_not_recorded(verify, tmp_path):
+    answer = verify(*kubectl("create", "secret", "generic", "login", f"--from-literal=password={CANARY}"))
+    assert (answer["verdict"], answer["problems"], answer["still_there"]) == ("green", [], [OLD])
+    saved = [file for file in tmp_path.rglob("*") if file.is_file()]
+    assert any(b"-- kubectl" in file.read_bytes() for file in saved)
+    assert not any(CANARY.encode() in file.read_bytes() for file in saved)
+
+
+def test_a_new_problem_stays_red_until_something_changes_and_is_then_mended(verify, server):
+    bad = verify(*kubectl("create", "ingress", "web", "--rule=shop.example.org/=wbe:80"))
+    (problem,) = [found for found in bad["problems"] if found["object"] == "Service shop/wbe"]
+    assert (bad["exit_status"], problem["reason"]) == (1, "NotFound")
+    assert problem["change"].startswith("Ingress shop/web: created; at ")
+    again = verify()
+    assert (again["verdict"], again["compared_with"]) == ("red", bad["compared_with"])
+    server.kubectl("-n", "shop", "delete", "ingress", "web")
+    mended = verify()
+    assert (mended["verdict"], mended["still_there"]) == ("green", [OLD])
+    assert "Service shop/wbe: NotFound" in mended["mended"]
+
+
+def test_without_an_earlier_run_it_says_so_and_judges_everything(verify):
+    answer = verify()
+    assert (answer["verdict"], answer["problems"][0]["object"]) == ("red", "Deployment shop/legacy")
+    assert answer["passes"] == "there is no run from before the change, so everything was judged"
+
+
+def test_a_rollout_that_has_not_ended_is_unknown(verify, server):
+    answer = verify("--timeout=1s", *kubectl("set", "image", "deployment/web", "app=app:2"))
+    path = "/apis/apps/v1/namespaces/shop/deployments/web"
+    server.set_status(path, {**server.request("GET", path)["status"], "observedGeneration": 2})
+    assert (answer["exit_status"], answer["headline"]) == (2, "the cluster has not settled")
+    assert answer["pending"] == ["Deployment shop/web: its controller has not seen the change yet"]
+
+
+def test_a_command_that_fails_is_red(verify):
+    answer = verify(*kubectl("get", "deployment", "absent"))
+    assert (answer["exit_status"], answer["headline"]) == (1, "kubectl has failed with status 1")
+
+
+@pytest.mark.parametrize(
+    ("options", "error"),
+    [
+        (["--", "no-such-program"], "there is no program no-such-program"),
+        (["--revision=abcdef12"], "--revision needs a Kustomization of Flux or an Application of Argo CD"),
+        (["--revision=main"], "--revision 'main' is no commit"),
+        (["--commit-status"], "--commit-status needs the commit"),
+        (["--notify"], "--notify needs an inventory"),
+        (["--repository=absent"], "--repository absent is no folder"),
+    ],
+)
+def test_a_wrong_call_is_refused_before_anything_is_saved(options, error, verify, tmp_path):
+    answer = verify(*options)
+    assert (answer["exit_status"], answer["error"][: len(error)]) == (4, error)
+    assert not [*tmp_path.iterdir()]
+
+
+def test_the_workflow_has_options_that_exist_and_passes_its_kubeconfig_by_a_pipe(server, tmp_path):
+    steps = yaml.safe_load((ROOT / "deploy/ci/verify.yaml").read_text())["jobs"]["verify"]["steps"]
+    (script,) = (step["run"] for step in steps if step.get("name") == "Verify the commit")
+    program = tmp_path / "clusterspec/bin/clusterspec"
+    program.parent.mkdir(parents=True)
+    program.write_text(f'#!/bin/sh\ncd {ROOT} && exec {sys.executable} -m clusterspec "$@"\n')
+    program.chmod(0o755)
+    with forge() as (address, statuses):
+        environment = {
+            "PATH": os.environ["PATH"],
+            "RUNNER_TEMP": str(tmp_path),
+            "GITHUB_SHA": "a" * 40,
+            "GITHUB_SERVER_URL": address,
+            "GITHUB_REPOSITORY": "ops/cluster",
+            "CLUSTERSPEC_FORGE_TOKEN": CANARY,
+            "KUBECONFIG_CONTENT": server.kubeconfig.read_text(),
+        }
+        done = subprocess.run(
+            ["bash", "-ec", script], env=environment, capture_output=True, text=True, check=False
+        )
+    assert "there is none to be seen" in done.stderr, "it has reached the cluster, which has no Flux"
+    path = f"/api/v1/repos/ops/cluster/statuses/{'a' * 40}"
+    assert statuses == [(path, "pending"), (path, "error")]
+
+
+@contextmanager
+def forge():
+    statuses = []
+
+    class Handler(BaseHTTPRequestHandler):
+        def do_POST(self):
+            statuses.append(
+                (self.path, json.loads(self.rfile.read(int(self.headers["Content-Length"])))["state"])
+            )
+            self.send_response(201)
+            self.end_headers()
+
+    with HTTPServer(("127.0.0.1", 0), Handler) as listening:
+        Thread(target=listening.serve_forever, daemon=True).start()
+        yield f"http://127.0.0.1:{listening.server_port}", statuses
+        listening.shutdown()

@@ -1,0 +1,51 @@
+"""Where the status of a commit goes. `tests/products/test_nightly_issues.py` sets it on a real Gitea."""
+
+import pytest
+
+from clusterspec.inventory.problem import Problem
+from clusterspec.verify.statuses import TOKEN_VARIABLE, Forge
+
+TOKEN = {TOKEN_VARIABLE: "canary\n"}
+JOB = {"GITHUB_REPOSITORY": "ops/cluster", "GITHUB_RUN_ID": "9001", "GITHUB_RUN_NUMBER": "7", **TOKEN}
+GITHUB = {**JOB, "GITHUB_SERVER_URL": "https://github.com", "GITHUB_API_URL": "https://api.github.com"}
+FORGEJO = {
+    **JOB,
+    "GITHUB_SERVER_URL": "https://example.org/git",
+    "GITHUB_API_URL": "https://example.org/git/api/v1",
+}
+
+
+@pytest.mark.parametrize(
+    ("address", "environment", "api", "link"),
+    [
+        ("", GITHUB, "https://api.github.com", "https://github.com/ops/cluster/actions/runs/9001"),
+        ("", FORGEJO, "https://example.org/git/api/v1", "https://example.org/git/ops/cluster/actions/runs/7"),
+        ("https://github.com/ops/cluster.git", TOKEN, "https://api.github.com", ""),
+        ("https://git.example.org:3000/ops/cluster/", GITHUB, "https://git.example.org:3000/api/v1", ""),
+    ],
+)
+def test_the_api_of_a_repository(address, environment, api, link):
+    forge = Forge.of(address, environment)
+    assert (forge.api, forge.repository, forge.link, forge.token.reveal()) == (
+        api,
+        "ops/cluster",
+        link,
+        "canary",
+    )
+
+
+@pytest.mark.parametrize(
+    ("address", "environment", "words"),
+    [
+        ("", TOKEN, "no workflow names the repository"),
+        ("https://git.example.org/ops/cluster", {}, f"needs a token in \\${TOKEN_VARIABLE}"),
+        ("https://ops:canary@git.example.org/ops/cluster", TOKEN, "has a login"),
+        ("git@git.example.org:ops/cluster.git", TOKEN, "is not that of a repository"),
+        ("https://git.example.org/cluster", TOKEN, "is not that of a repository"),
+        ("https://[git/ops/cluster", TOKEN, "is not that of a repository"),
+    ],
+)
+def test_a_bad_address_is_refused_without_being_quoted(address, environment, words):
+    with pytest.raises(Problem, match=words) as raised:
+        Forge.of(address, environment)
+    assert "canary" not in str(raised.value)

@@ -1,0 +1,140 @@
+"""A verification waits for the cluster, is red only for what is new, and is never green before it has settled."""
+
+import pytest
+
+from tests.apiserver.objects import READY, container, waiting
+from tests.apiserver.site import ago, ended, running
+from tests.unit.verify.story import NEW, OLD, Repository, flux, named, shop, verified
+
+NEXT = "example.org/app:2"
+LEGACY = "Deployment shop/legacy: CrashLoopBackOff"
+NOT_FOUND = waiting("ErrImagePull", f"failed to resolve reference {NEXT}: not found")
+BLOCKED = [("Ready", "False", "DependencyNotReady", "dependency 'shop/base' is not ready")]
+BROKEN = [("Ready", "False", "BuildFailed", "kustomize build failed: yaml: line 3")]
+
+
+def rolling(pod):
+    return shop(READY, pod, revision=NEW, image=NEXT, outdated=1)
+
+
+def test_a_harmless_rollout_on_a_red_cluster_is_green_once_it_has_ended(tmp_path):
+    moments = {
+        0: shop(),
+        7: shop(revision=NEW, applied=OLD),
+        9: rolling(running(1)),
+        30: shop(revision=NEW, image=NEXT),
+    }
+    found, seconds = verified(shop(), moments, tmp_path)
+    assert (found.colour, found.headline, named(found.still_there)) == ("green", "no new problem", [LEGACY])
+    assert 35 <= seconds <= 37
+    assert found.passes.startswith("1 object changed since the run of")
+
+
+def test_a_further_crash_is_red_although_its_scenario_was_red_already(tmp_path):
+    found, seconds = verified(shop(), {0: rolling(running(1)), 12: rolling(ended())}, tmp_path)
+    assert (found.colour, named(found.problems)) == ("red", ["Deployment shop/web: CrashLoopBackOff"])
+    assert named(found.still_there) == [LEGACY]
+    assert seconds < 60, "it has not waited for the end of the rollout"
+    cause = found.problems[0].cause
+    assert f"image: example.org/app:1 → {NEXT}" in cause.change
+    assert (cause.commit, cause.revert) == ("", f"git revert --no-edit {OLD[:10]}..{NEW[:10]}")
+
+
+def test_an_image_that_does_not_exist_ends_the_wait_at_once(tmp_path):
+    found, seconds = verified(shop(), {0: rolling(NOT_FOUND)}, tmp_path)
+    assert named(found.problems) == ["Deployment shop/web: ImagePullBackOff"]
+    assert seconds <= 16
+
+
+def test_a_crash_that_the_next_start_mends_is_not_red(tmp_path):
+    found, _ = verified(shop(), {0: rolling(ended()), 22: shop(revision=NEW, image=NEXT)}, tmp_path)
+    assert found.colour == "green"
+
+
+def test_a_pod_that_is_ready_between_two_crashes_has_not_settled(tmp_path):
+    last = {"reason": "Error", "exitCode": 3, "startedAt": ago(4), "finishedAt": ago(2)}
+    restarted = {**READY, "containerStatuses": [container(ready=True, restarts=1, last=last)]}
+    moments = {0: shop(restarted, revision=NEW, image=NEXT), 15: shop(ended(), revision=NEW, image=NEXT)}
+    assert verified(shop(), moments, tmp_path)[0].colour == "red"
+
+
+@pytest.mark.parametrize(
+    ("site", "pending"),
+    [
+        (shop(), "GitRepository shop/git: it has aaaaaaaaaa, and not bbbbbbbbbb yet"),
+        (
+            shop(revision=NEW, applied=OLD),
+            "Kustomization shop/apps: it has not applied the revision of its source yet",
+        ),
+        (rolling(running(20)), "Deployment shop/web: 1 pod still to be replaced"),
+    ],
+)
+def test_a_cluster_that_has_not_settled_is_unknown(site, pending, tmp_path):
+    found, seconds = verified(shop(), {0: site}, tmp_path, timeout=40)
+    assert (found.colour, found.headline, found.pending) == (
+        "unknown",
+        "the cluster has not settled",
+        (pending,),
+    )
+    assert seconds == 40
+
+
+def test_without_an_earlier_run_everything_is_judged(tmp_path):
+    found, _ = verified(None, {0: shop(revision=NEW)}, tmp_path)
+    assert (found.colour, found.headline, named(found.problems)) == ("red", "1 problem", [LEGACY])
+    assert found.passes == "there is no run from before the change, so everything was judged"
+
+
+def test_the_failure_that_a_commit_mends_is_not_held_against_it(tmp_path):
+    moments = {0: shop(NOT_FOUND, image=NEXT), 40: shop(revision=NEW, legacy=READY)}
+    found, _ = verified(shop(), moments, tmp_path)
+    assert (found.colour, named(found.mended)) == ("green", [LEGACY])
+
+
+def test_an_old_failure_with_another_reason_is_not_new(tmp_path):
+    found, _ = verified(shop(), {0: shop(revision=NEW, legacy=ended(137, "OOMKilled"))}, tmp_path)
+    assert (found.colour, named(found.still_there), found.mended) == (
+        "green",
+        ["Deployment shop/legacy: OOMKilled"],
+        (),
+    )
+
+
+@pytest.mark.parametrize(("revision", "colour"), [(NEW, "green"), (None, "red")])
+def test_what_broke_by_itself_since_the_last_run_is_not_laid_on_a_commit(revision, colour, tmp_path):
+    moments = {0: shop(revision=NEW, legacy=running(3600))}
+    found, _ = verified(shop(legacy=READY), moments, tmp_path, revision=revision)
+    assert found.colour == colour
+    assert named((*found.problems, *found.still_there)) == ["Deployment shop/legacy: NotReady"]
+
+
+def test_a_revision_that_cannot_be_built_is_red(tmp_path):
+    found, _ = verified(shop(), {0: shop(revision=NEW, applied=OLD, attempted=NEW, said=BROKEN)}, tmp_path)
+    assert named(found.problems) == ["Kustomization shop/apps: BuildFailed"]
+    assert found.problems[0].cause.change == f"within {OLD[:10]}..{NEW[:10]}"
+
+
+def test_health_checks_that_wait_for_an_old_failure_are_not_waited_for(tmp_path):
+    checking = [("Ready", "Unknown", "Progressing"), ("Healthy", "Unknown", "Progressing")]
+    found, seconds = verified(
+        shop(), {0: shop(revision=NEW, applied=OLD, attempted=NEW, said=checking)}, tmp_path
+    )
+    assert (found.colour, seconds) == ("green", 5)
+
+
+@pytest.mark.parametrize(("file", "colour"), [("apps/web.yaml", "green"), ("late/job.yaml", "unknown")])
+def test_a_commit_for_a_blocked_kustomization_is_not_verified(file, colour, tmp_path):
+    repository = Repository(tmp_path)
+    old, new = repository.commit({"README": ""}), repository.commit({file: "kind: Nothing"})
+
+    def with_blocked(revision):
+        site = shop(revision=revision)
+        flux(site, revision, OLD, name="base", attempted=revision, said=BROKEN)
+        flux(site, revision, OLD, name="late", said=BLOCKED, dependsOn=[{"name": "base"}])
+        return site
+
+    found, _ = verified(with_blocked(old), {0: with_blocked(new)}, tmp_path, revision=new)
+    why = "it depends on Kustomization shop/base, which is not ready"
+    assert found.colour == colour
+    assert (found.pending == (f"Kustomization shop/late has not applied it: {why}",)) == (colour == "unknown")
+    assert (f"Kustomization shop/late: {why}" in map(str, found.gaps)) == (colour == "green")
