@@ -26,7 +26,9 @@ _KINDS_BY_FIELD = (
     (re.compile(r"providerRef"), "Provider"),
 )
 """The kind of a reference that names none."""
-_NEEDED_BY_EACH_REQUEST = frozenset({"backendRefs", "parentRefs", "certificateRefs", "middlewares"})
+_NEEDED_BY_EACH_REQUEST = frozenset(
+    {"backendRefs", "parentRefs", "certificateRefs", "middlewares", "extensionRef"}
+)
 # writeConnectionSecretToRef, privateKeySecretRef
 _OUTPUT_FIELD = re.compile(
     r"(?i)privateKeySecretRef|write|publish|output|destination|toRef$|claimRef|^target"

@@ -278,6 +278,17 @@ def test_host_is_not_blamed_for_another_to_which_it_redirects(world):
     assert [cause.affects for cause in outcome.causes] == [("shop.example.org",)]
 
 
+def test_absent_middleware_is_named(world):
+    world.proxy(NO_ROUTE)
+    objects = (
+        gateway(),
+        route("wiki", rule(filters=through("dor"))),
+        middleware("door", basicAuth={}),
+        *backend(),
+    )
+    assert said(world.outcome(ANSWER, *objects)) == ["Middleware shop/dor: NotFound"]
+
+
 def test_absent_login_server_is_confirmed_by_a_pod_that_answers(world):
     world.proxy(always(500))
     world.pod(wiki)
