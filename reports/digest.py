@@ -79,7 +79,7 @@ class Entry:
                     None,
                     (
                         f"{finding.file}:{finding.line}",
-                        finding.object != finding.file and finding.object,
+                        "" if finding.object == finding.file else finding.object,
                         finding.found,
                     ),
                 )

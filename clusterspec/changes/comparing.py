@@ -21,6 +21,7 @@ from clusterspec.health.model import Ref
 
 _LONGEST_CHAIN = 6
 """Of appliers and owners, which may be a cycle."""
+_APPLIERS_AS_MANAGERS = ("kustomize-controller", "argocd")
 _VALUES_OF_A_RELEASE = frozenset({"ConfigMap", "Secret", "OCIRepository", "HelmRepository", "GitRepository"})
 
 
@@ -66,9 +67,24 @@ def difference(before: Fingerprint, after: Fingerprint, ref: Ref) -> Difference 
         declared_by=declared_by,
         rollout=old.rollout if old else "",
     )
-    return (
-        replace(found, revisions=moved(before, after, applier)) if applier and not found.is_by_hand else found
-    )
+    if applier and _came_from_git(found, before, after):
+        return replace(found, revisions=moved(before, after, applier))
+    return found
+
+
+def _came_from_git(changed: Difference, before: Fingerprint, after: Fingerprint) -> bool:
+    """That its applier has a new revision says nothing of a change that somebody else has made."""
+    if sources := changed.declared_by[1:]:
+        # A chart or an operator may also change by itself; a chart in a GitRepository comes with a commit.
+        old, new = (
+            [side.objects.get(source, State()).fields for source in sources] for side in (before, after)
+        )
+        return not changed.is_by_hand and (old != new or any(ref.kind == "GitRepository" for ref in sources))
+    if changed.by:
+        return changed.by.startswith(_APPLIERS_AS_MANAGERS)
+    # Flux applies on the server, which notes the time of each of its changes.
+    is_of_flux = changed.applier is not None and changed.applier.kind == "Kustomization"
+    return not (is_of_flux and after.objects.get(changed.object, State()).written)
 
 
 def _other_generation(fingerprint: Fingerprint, ref: Ref) -> State | None:

@@ -61,7 +61,7 @@ _SWITCH = re.compile(
 )
 _COUNT = re.compile(r"\d{1,5}(?:m|[KMGT]i?|ms|s|h)?")
 _CHOICE_FIELD = re.compile(
-    r"(?i).*(?:policy|mode|level|format|strategy|interval|timeout|replicas|count|memory|cpu)\]?"
+    r"(?i).*(?:policy|mode|level|format|strategy|interval|timeout|replicas|(?<!ac)count|memory|cpu)\]?"
 )
 _CHOICE = re.compile(rf"[a-zA-Z]{{1,12}}(?:-[a-z]{{1,12}})?|{_COUNT.pattern}")
 # --policy=sync, and in Go also -remoteWrite.url=…; but -pWORD gives a database's client its password.

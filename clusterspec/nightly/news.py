@@ -17,7 +17,7 @@ _UNEXPLAINED = "fails without a known cause"
 
 def findings_of(judged: Judged) -> tuple[Seen, ...]:
     """Return the findings of a run. A scenario that fails without one is itself a finding."""
-    found = findings.of_results(judged.results)
+    found = findings.of_results(result for result in judged.results if result.red)
     explained = {scenario for finding in found for scenario in finding.scenarios}
     failed = (
         result.scenario.id for result in judged.results if result.red and result.verdict is Verdict.FAIL

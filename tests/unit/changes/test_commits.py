@@ -117,6 +117,8 @@ def test_what_a_chart_renders_is_laid_on_the_commit_of_its_release(repository):
     repository.commit("Other", {"base/web.yaml": deployment("web", "a")})
     after = cluster(repository.git("rev-parse", "HEAD"))
     container(write(after["Deployment shop/db"], "helm-controller"))["image"] = "db:2"
+    assert differences(cluster(repository.first), after)[0].range is None  # a new version of the chart
+    write(after["HelmRelease shop/store"])["spec"]["values"] = {"tag": "2.0"}
     assert changes.blame(differences(cluster(repository.first), after)[0], repository.folder).commit.id == bad
 
 

@@ -272,3 +272,10 @@ def test_what_has_left_a_path_has_changed_on_it():
         fingerprint(shop()), fingerprint(after), [Ref("Host", "", "shop.example.org")]
     )
     assert [(str(changed.object), changed.action) for changed in found] == [("Ingress shop/web", "removed")]
+
+
+@pytest.mark.parametrize("writer", ["Reloader", None])
+def test_a_new_revision_is_not_blamed_for_what_another_client_has_written(writer):
+    after = shop("b" * 40)
+    container(write(after[str(WEB)], writer) if writer else after[str(WEB)])["args"] = []
+    assert differences(shop(), after)[0].range is None
