@@ -56,6 +56,10 @@ class Earlier:
                 unbroken = False
         return None
 
+    def first_with(self, onset: Onset) -> Fingerprint:
+        """Return the fingerprint of the first run with a failure; if it has none, the present one."""
+        return (self._fingerprint(onset.bad.id) if onset.bad else None) or self.now
+
     def as_it_came(self, changed: Difference, onset: Onset) -> Difference | None:
         """Return a change as the nearest runs before and after it saw it; None if it came after the failure.
 

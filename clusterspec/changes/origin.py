@@ -79,13 +79,23 @@ def as_ref(name: str) -> Ref:
 
 def origin(before: Fingerprint, after: Fingerprint, cause: Cause, checkout: Checkout | None = None) -> Origin:
     """Return where a finding may come from. A commit is named only if all the changes that matter came by it."""
-    if cause.object and (failed := _of_failed_applier(before, after, cause, checkout)):
+    if cause.object and (failed := of_failed_applier(before, after, cause, checkout)):
         return failed
     every = changed_for(before, after, cause)
-    active = _narrowed(every, None)
-    pattern = _fields_of(cause.reason)
-    changes = (_narrowed(active, pattern) if pattern else []) or active or every
-    return Origin(tuple(changes), _together([_blame(changed, checkout) for changed in changes]))
+    changes = relevant(every, cause.reason) or every
+    return Origin(tuple(changes), blame_of(changes, checkout))
+
+
+def relevant(changes: Sequence[Difference], reason: str) -> list[Difference]:
+    """Return the changes that can bring a finding of this reason about, each with only such fields."""
+    active = _narrowed(changes, None)
+    pattern = _fields_of(reason)
+    return (_narrowed(active, pattern) if pattern else []) or active
+
+
+def blame_of(changes: Sequence[Difference], checkout: Checkout | None) -> Blame:
+    """Return where these changes came from. It has a commit only if all came by that one."""
+    return _together([_blame(changed, checkout) for changed in changes])
 
 
 def _fields_of(reason: str) -> re.Pattern[str] | None:
@@ -120,10 +130,13 @@ def _matches(pattern: re.Pattern[str], changed: Difference, field: Field) -> boo
     return changed.object.kind == "Node" or pattern.search(field.path) is not None
 
 
-def _of_failed_applier(
+def of_failed_applier(
     before: Fingerprint, after: Fingerprint, cause: Cause, checkout: Checkout | None
 ) -> Origin | None:
-    """A revision that could not be applied has changed no object. The error may name the one that was refused."""
+    """Return the origin of a revision that could not be applied, and so has changed no object; None for other causes.
+
+    The error may name the object that was refused.
+    """
     applier = as_ref(cause.object)
     revisions = comparing.moved(before, after, applier) if applier.kind in _APPLIERS else None
     if revisions is None or any(now.applied == now.attempted for now in revisions[1:]):

@@ -8,8 +8,9 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from clusterspec import text
-from clusterspec.changes import commits, paths
+from clusterspec.changes import comparing, origin, paths
 from clusterspec.changes.checkout import Checkout
+from clusterspec.changes.commits import Blame
 from clusterspec.changes.history import Earlier, Onset
 from clusterspec.changes.model import Difference, Field, generated_name, read_ref
 from clusterspec.changes.paths import Start
@@ -94,16 +95,24 @@ class _Finder:
         onset = None if cause.accepted else self._earlier.onset(scenario, lacks_it, has_it)
         if onset is None:
             return cause
+        if refused := self._refused(cause, onset):
+            return _blamed(replace(cause, change=f"the revision of {cause.object}; {refused}."), refused)
         around = (*cause.effects, *(hop.name for hop in cause.path))
         own = [Start(read_ref(cause.object)), *(Start(read_ref(name), 1, alone=True) for name in around)]
-        leads = self._leads(onset, [*own, *(start for start in starts if start.is_subject)])
+        leads = self._leads(onset, [*own, *(start for start in starts if start.is_subject)], cause.reason)
         if not leads:
             return replace(cause, change="")
-        first, blame = leads[0], self._blame(leads[0].edited)
-        change = f"{first.edited}{f'; {blame}' if blame.range else ''}.{first.effects}{_others(leads)}"
-        return replace(
-            cause, change=change, commit=blame.commit.id if blame.commit else "", revert=blame.revert
-        )
+        first, blame = leads[0], self._blame([lead.edited for lead in leads])
+        change = f"{first.edited}.{first.effects}{_others(leads)}"
+        return _blamed(replace(cause, change=f"{change} {_from(blame)}".strip()), blame)
+
+    def _refused(self, cause: Cause, onset: Onset) -> Blame | None:
+        """Return the commits of a revision that a Kustomization or an Application cannot apply."""
+        after = self._earlier.first_with(onset)
+        revisions = comparing.moved(onset.before, after, read_ref(cause.object))
+        checkout = self._checkout([revisions[0].applied, revisions[1].attempted]) if revisions else None
+        found = origin.of_failed_applier(onset.before, after, cause, checkout)
+        return found.blame if found else None
 
     def suspects(self, scenario: str, starts: Sequence[Start]) -> list[_Lead]:
         """Return what has changed on the path of a scenario since it last passed."""
@@ -116,11 +125,15 @@ class _Finder:
 
     def suspect(self, scenario: Scenario, leads: Sequence[_Lead]) -> Cause:
         """Return the first of them as a cause."""
-        first, blame = leads[0], self._blame(leads[0].edited)
+        first, blame = leads[0], self._blame([leads[0].edited])
         edited = first.edited
-        message = f"{edited.what}; {edited.when}{f'; {blame}' if blame.range else ''}.{first.effects}{_others(leads)}"
+        message = (
+            " ".join(filter(None, (f"{edited.what}; {edited.when}.", _from(blame))))
+            + first.effects
+            + _others(leads)
+        )
         looking = "" if edited.action == "removed" else f"Look at it: `{edited.object.kubectl('describe')}`"
-        return Cause(
+        suspect = Cause(
             str(edited.object),
             findings.CHANGED,
             message,
@@ -135,21 +148,38 @@ class _Finder:
             ),
             suspect=True,
             since=edited.at,
-            commit=blame.commit.id if blame.commit else "",
-            revert=blame.revert,
         )
+        return _blamed(suspect, blame)
 
-    def _leads(self, onset: Onset, starts: Sequence[Start]) -> list[_Lead]:
-        near: dict[Ref, tuple[Difference, int]] = {}
-        for changed, distance in paths.with_distances(onset.before, self._earlier.now, starts):
-            if came := self._earlier.as_it_came(changed, onset):
-                near[came.object] = came, distance + (_REMOTE if _is_slight(came) else 0)
+    def _leads(self, onset: Onset, starts: Sequence[Start], reason: str = "") -> list[_Lead]:
+        """reason: only the changes that can bring such a finding about."""
+        on_path = paths.with_distances(onset.before, self._earlier.now, starts)
+        distances = {changed.object: distance for changed, distance in on_path}
+        came = [*filter(None, (self._earlier.as_it_came(changed, onset) for changed, _ in on_path))]
+        if reason:
+            kept = origin.relevant(came, reason)
+            # What a chart has rendered is still laid on the release.
+            sources = {source for changed in kept for source in changed.declared_by[1:]}
+            came = [*(changed for changed in came if changed.object in sources), *kept]
+        near = {
+            changed.object: (changed, distances[changed.object] + (_REMOTE if _is_slight(changed) else 0))
+            for changed in came
+        }
         return sorted(_by_edit(near), key=lambda lead: lead.distance)
 
-    def _blame(self, changed: Difference) -> commits.Blame:
-        return commits.blame(
-            changed, next((found for found in self._checkouts if found.has(changed.range)), None)
-        )
+    def _blame(self, changes: Sequence[Difference]) -> Blame:
+        return origin.blame_of(changes, self._checkout(changes[0].range))
+
+    def _checkout(self, revisions: Sequence[str] | None) -> Checkout | None:
+        return next((checkout for checkout in self._checkouts if checkout.has(revisions)), None)
+
+
+def _blamed(cause: Cause, blame: Blame) -> Cause:
+    return replace(cause, commit=blame.commit.id if blame.commit else "", revert=blame.revert)
+
+
+def _from(blame: Blame) -> str:
+    return f"It came {'with ' if blame.commit else ''}{blame}." if blame.range else ""
 
 
 def _is_explained(past: Past, scenario: str) -> bool:
@@ -169,13 +199,14 @@ def _by_edit(near: Mapping[Ref, tuple[Difference, int]]) -> Iterator[_Lead]:
 
 
 def _is_slight(changed: Difference) -> bool:
-    """Whether it has only new labels of its own, or only follows a ConfigMap by its name or checksum."""
-    return bool(changed.fields) and all(map(_is_slight_field, changed.fields))
+    """Whether it has only new marks, or only follows a generated ConfigMap to its new name."""
+    return bool(changed.fields) and all(
+        origin.is_inert(changed, field) or _is_renamed(field) for field in changed.fields
+    )
 
 
-def _is_slight_field(field: Field) -> bool:
-    is_renamed = field.before != field.after and generated_name(field.before) == generated_name(field.after)
-    return is_renamed or field.path.startswith(("metadata.labels.", "spec.template.metadata.annotations."))
+def _is_renamed(field: Field) -> bool:
+    return field.before != field.after and generated_name(field.before) == generated_name(field.after)
 
 
 def _others(leads: Sequence[_Lead]) -> str:

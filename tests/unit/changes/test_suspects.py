@@ -15,7 +15,17 @@ from clusterspec.reports import archive, console, store
 from clusterspec.reports.digest import digest
 from clusterspec.reports.model import Cause, Verdict
 from clusterspec.reports.recorder import Recorder
-from tests.unit.changes.objects import WEB, at_commit, by_name, container, fingerprint, made, shop, write
+from tests.unit.changes.objects import (
+    APPS,
+    WEB,
+    at_commit,
+    by_name,
+    container,
+    fingerprint,
+    made,
+    shop,
+    write,
+)
 from tests.unit.changes.test_commits import Repository, deployment
 from tests.unit.reports.made import run, scenario
 
@@ -64,8 +74,8 @@ def test_scenarios_without_a_cause_share_the_change_as_their_suspect(night):
     assert len(problem.scenarios) == 2
     assert [line for line in console.of_problem(problem) if "since" not in line] == [
         (
-            "  containers[main].args[--policy]=sync removed; at 2030-01-02 12:00:00 UTC by kustomize-controller; "
-            "within aaaaaaaaaa..bbbbbbbbbb."
+            "  containers[main].args[--policy]=sync removed; at 2030-01-02 12:00:00 UTC by kustomize-controller. "
+            "It came within aaaaaaaaaa..bbbbbbbbbb."
         ),
         "  To revert it: git revert --no-edit aaaaaaaaaa..bbbbbbbbbb",
         "  Next: Look at it:",
@@ -122,7 +132,7 @@ def test_a_cause_keeps_its_place_and_gets_the_change_with_its_commit(night, tmp_
     assert (problem.cause.reason, problem.cause.commit) == ("CrashLoopBackOff", bad)
     assert problem.cause.change == (
         "Deployment shop/web: containers[main].image: registry.example/app:1.0 → app:2; "
-        f"at 2030-01-02 12:00:00 UTC by kustomize-controller; commit {bad[:10]} “Update the shop”."
+        f"at 2030-01-02 12:00:00 UTC by kustomize-controller. It came with commit {bad[:10]} “Update the shop”."
     )
 
 
@@ -182,3 +192,31 @@ def test_a_fingerprint_outlives_the_evidence_of_its_run(night):
         night(shop(), PASSES)
     archive.thin_out(night.out, evidence=1)
     assert {file.name for file in store.saved(night.out)[-1].iterdir()} == {store.RESULTS_FILE, changes.FILE}
+
+
+def test_a_cause_gets_only_the_changes_that_can_bring_it_about(night):
+    night(shop(), PASSES)
+    after = edited(
+        edited(shop(), "Deployment shop/db", "b", args=["--fast"]), str(WEB), "b", image="app:2", args=[]
+    )
+    change = night(after, failing_by(replace(CRASH, reason="ImagePullBackOff"))).problems[0].cause.change
+    assert ("image" in change, "args" in change, "shop/db" in change) == (True, False, False)
+
+
+def test_a_new_label_is_not_named_beside_a_cause(night):
+    night(shop(), PASSES)
+    after = shop("b" * 40)
+    write(after[str(WEB)])["metadata"]["labels"]["team"] = "sales"
+    assert night(after, failing_by(CRASH)).problems[0].cause.change == ""
+
+
+def test_a_revision_that_cannot_be_applied_is_the_one_of_the_first_red_run(night):
+    def failing_at(commit):
+        cluster = shop()
+        cluster[str(APPS)]["status"]["lastAttemptedRevision"] = f"main@sha1:{commit * 40}"
+        return cluster
+
+    night(shop(), PASSES)
+    night(failing_at("b"), failing_by(Cause(str(APPS), "BuildFailed")))
+    cause = night(failing_at("c"), failing_by(Cause(str(APPS), "BuildFailed"))).problems[0].cause
+    assert cause.revert == "git revert --no-edit aaaaaaaaaa..bbbbbbbbbb"
