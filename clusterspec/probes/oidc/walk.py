@@ -114,16 +114,19 @@ class Walker:
     ) -> Page | NetworkFailure:
         if urlsplit(url).scheme not in {"http", "https"} or not host_of(url):
             return Malformed("the URL is not one of a website")
-        answer = http.request(
-            self.vantage,
-            method,
-            url,
-            verify=self._roots or True,
-            headers=headers,
-            body=body,
-            timeout=self._timeout,
-            jar=self.jar,
-        )
+        try:
+            answer = http.request(
+                self.vantage,
+                method,
+                url,
+                verify=self._roots or True,
+                headers=headers,
+                body=body,
+                timeout=self._timeout,
+                jar=self.jar,
+            )
+        except ValueError:  # requests parses a redirect even if it does not follow it
+            return Malformed("the URL, or that of its redirect, is not one of a website")
         if isinstance(answer, NetworkFailure):
             return answer
         return Page(url, answer.status, answer.headers, answer.text)

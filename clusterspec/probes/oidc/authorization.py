@@ -1,0 +1,177 @@
+"""How any provider answers an authorization request: a client's own, and one with a foreign redirect URI.
+
+Its pages are not known. What counts is the status, OAuth's parameter `error`, and where it sends the browser.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from http import HTTPStatus
+from typing import TYPE_CHECKING
+from urllib.parse import parse_qs, urlsplit
+
+from clusterspec.probes.describe import describe
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.oidc import codes, offers, pages
+from clusterspec.probes.oidc.entrances import AS_A_BROWSER, MOST_REDIRECTS, is_outage, onward
+from clusterspec.probes.oidc.relying_party import start_of
+from clusterspec.probes.oidc.walk import Page, bare, host_of
+from clusterspec.probes.outcomes import CannotObserve, Malformed, NetworkFailure
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from clusterspec.probes.oidc.entrances import Stranger
+    from clusterspec.probes.oidc.relying_party import Start
+
+FOREIGN_HOST = "clusterspec-foreign.invalid"
+"""It never resolves (RFC 6761, 6.4), and is never requested."""
+_LONGEST_WORDS = 200
+_NEEDS_A_PERSON = frozenset({"login_required", "interaction_required", "consent_required"})
+"""The answers to `prompt=none` without a session (OpenID Connect Core, 3.1.2.6)."""
+
+
+@dataclass(frozen=True, slots=True)
+class Reply:
+    """The provider's last answer. error: OAuth's code, if a redirect had one. leaves_to: "" if the browser stays."""
+
+    page: Page | NetworkFailure
+    error: str = ""
+    leaves_to: str = field(default="", repr=False)
+
+    @property
+    def is_outage(self) -> bool:
+        """Whether the provider does not answer, or fails."""
+        return is_outage(self.page)
+
+    @property
+    def refuses(self) -> bool:
+        """Whether it rejects the request. 401 asks for a login, as with Kerberos."""
+        if isinstance(self.page, NetworkFailure) or self.is_outage:
+            return False
+        rejected = self.page.status >= HTTPStatus.BAD_REQUEST and self.page.status != HTTPStatus.UNAUTHORIZED
+        return rejected or self.error not in {"", *_NEEDS_A_PERSON}
+
+    @property
+    def has_form(self) -> bool:
+        """Whether its HTML has a field to type in."""
+        return isinstance(self.page, Page) and offers.outline(self.page.text, self.page.url).has_field
+
+    def __str__(self) -> str:
+        if isinstance(self.page, NetworkFailure):
+            return str(self.page)
+        if self.error:
+            return f"the error {describe(self.error, _LONGEST_WORDS)} from {self.page.host}"
+        if self.leaves_to or not self.refuses:
+            return str(self.page)
+        words = pages.written(self.page.text, "main", "body") or " ".join(self.page.text.split())
+        return f"HTTP {self.page.status} from {bare(self.page.url)}: {describe(words, _LONGEST_WORDS)}"
+
+
+@dataclass(frozen=True, slots=True)
+class ForeignRedirect:
+    """What a provider does with foreign redirect URIs for one client.
+
+    accepted: one to which it sends the browser; "" for none. undecided: why that shows nothing; "" if it refuses all.
+    """
+
+    client_id: str
+    provider: str
+    accepted: str = ""
+    undecided: str = ""
+
+    @property
+    def findings(self) -> tuple[Finding, ...]:
+        """That it accepts one."""
+        advice = "Register exactly the redirect URI that the application sends."
+        return (
+            (Finding(f"Client {self.client_id}", "RedirectUriOpen", str(self), advice),)
+            if self.accepted
+            else ()
+        )
+
+    def __str__(self) -> str:
+        result = f"redirects to {self.accepted}" if self.accepted else self.undecided or "refuses each"
+        return f"for the client {self.client_id!r}, {self.provider} {result}"
+
+
+def reply(stranger: Stranger, login: str, session: Mapping[str, str] | None = None) -> Reply:
+    """Open an authorization request or a portal, and follow the redirects until they leave the provider.
+
+    session: the headers of somebody who is signed in there.
+
+    Raises:
+        CannotObserve: as `Vantage.dial`; or a filter in front of the provider turns programs away.
+
+    """
+    walker, url, error = stranger.walker(), login, ""
+    back = bare(start_of(login).redirect_uri)
+    for _ in range(MOST_REDIRECTS):
+        page = walker.get(url, {**AS_A_BROWSER, **(session or {})})
+        if isinstance(page, NetworkFailure):
+            return Reply(page)
+        if page.status == HTTPStatus.TOO_MANY_REQUESTS or "cf-mitigated" in page.headers:
+            raise CannotObserve(f"a login at {page.host}", stranger.vantage.name, str(page))
+        url = onward(page)
+        parts = urlsplit(url)
+        error = error or parse_qs(f"{parts.query}&{parts.fragment}").get("error", [""])[0]
+        if parts[:2] != urlsplit(page.url)[:2] or bare(url) == back:
+            return Reply(page, error, url)
+    return Reply(Malformed(f"more than {MOST_REDIRECTS} redirects"))
+
+
+def foreign_redirect(
+    stranger: Stranger, login: str, session: Mapping[str, str] | None = None
+) -> ForeignRedirect:
+    """Repeat a client's request with foreign redirect URIs, six times at most.
+
+    The client's own is sent first: a provider may register the first URI that it gets. With `prompt=none`, a provider
+    has to redirect at once to a URI that it accepts. One that ignores this shows its form for the client's own URI,
+    and must show something else for the foreign ones. session: as for `reply`.
+
+    Raises:
+        CannotObserve: as `reply`; or the client's own request fails, so that a refusal would show nothing.
+
+    """
+    request = start_of(login)
+    client, provider = request.client_id, request.host
+    if urlsplit(request.redirect_uri).scheme not in {"http", "https"}:
+        return ForeignRedirect(client, provider, undecided="gets no redirect URI from the browser")
+    for silent in (True, False):
+        asked = {"prompt": "none"} if silent else {}
+        own = reply(stranger, codes.altered(request.location, **asked), session)
+        if not silent and (own.is_outage or own.refuses):
+            raise _unseen(stranger, request, f"its own request gets {own}")
+        replies = {
+            uri: reply(stranger, codes.altered(request.location, redirect_uri=uri, **asked), session)
+            for uri in _foreign_uris(request.redirect_uri)
+        }
+        for uri, foreign in replies.items():
+            if host_of(foreign.leaves_to) == host_of(uri):
+                return ForeignRedirect(client, provider, accepted=uri)
+            if _is_unanswered(foreign):
+                raise _unseen(stranger, request, str(foreign))
+        redirects_to_own = bare(own.leaves_to) == bare(request.redirect_uri)
+        if redirects_to_own or (not silent and all(_differs(foreign, own) for foreign in replies.values())):
+            return ForeignRedirect(client, provider)
+    return ForeignRedirect(client, provider, undecided="checks a redirect URI only after a login, if at all")
+
+
+def _foreign_uris(own: str) -> tuple[str, ...]:
+    """Another host, and one that begins with the client's, which a comparison of prefixes accepts."""
+    parts = urlsplit(own)
+    return tuple(f"https://{host}{parts.path}" for host in (FOREIGN_HOST, f"{parts.hostname}.{FOREIGN_HOST}"))
+
+
+def _is_unanswered(foreign: Reply) -> bool:
+    """Some providers send their own error page with 500; a higher status is a proxy's."""
+    return isinstance(foreign.page, NetworkFailure) or foreign.page.status > HTTPStatus.INTERNAL_SERVER_ERROR
+
+
+def _differs(foreign: Reply, own: Reply) -> bool:
+    return foreign.refuses or foreign.is_outage or (own.has_form and not foreign.has_form)
+
+
+def _unseen(stranger: Stranger, request: Start, why: str) -> CannotObserve:
+    what = f"the redirect URIs of the client {request.client_id!r} at {request.host}"
+    return CannotObserve(what, stranger.vantage.name, why)

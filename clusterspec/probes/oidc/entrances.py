@@ -1,0 +1,226 @@
+"""Where the login of a website leads a visitor without a cookie: by its redirects, or by the links of its pages.
+
+Nothing is known of the website, the proxy or the provider. Only GET is sent.
+"""
+
+from __future__ import annotations
+
+import re
+from base64 import b64encode
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
+from http import HTTPStatus
+from typing import TYPE_CHECKING
+from urllib.parse import parse_qs, unquote, urlsplit
+
+from clusterspec.probes.oidc import offers
+from clusterspec.probes.oidc.offers import Offer, Outline
+from clusterspec.probes.oidc.relying_party import Start, start_of
+from clusterspec.probes.oidc.walk import Page, Walker, bare, host_of
+from clusterspec.probes.outcomes import Malformed, NetworkFailure
+from clusterspec.probes.web import pages
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from clusterspec.probes.vantage import Vantage
+
+AS_A_BROWSER: Mapping[str, str] = {"Accept": "text/html,*/*;q=0.8", "Accept-Language": "en"}
+"""A proxy answers 401 to other clients, where it sends a browser to the login."""
+MOST_REDIRECTS = 10
+_MOST_CLICKS = 2
+"""From a front page to the login page, and from there to the provider."""
+_OFFERS_OF_A_PAGE = 3
+_TIMEOUT_SECONDS = 10.0
+_OF_A_CLUSTER = re.compile(r"[^.]*|.*\.svc(?:\.cluster\.local)?\.?|.*\.localhost|127\.[\d.]+|0\.0\.0\.0")
+
+
+@dataclass(frozen=True, slots=True)
+class Entrance:
+    """What a visitor without a cookie finds at an address.
+
+    answer: the last one of the redirects from there. login: the authorization request, or the address of a proxy's
+    portal, to which they or a link lead; "" if none does. dead_end: the failure at the end of a link to a provider.
+    needs_browser: its login, if it has one, takes a script or a POST. cookies: the names of those set on the way.
+    """
+
+    url: str
+    answer: Page | NetworkFailure
+    login: str = field(default="", repr=False)
+    dead_end: Page | NetworkFailure | None = None
+    needs_browser: bool = False
+    cookies: tuple[str, ...] = ()
+
+    @property
+    def host(self) -> str:
+        """The host of the website."""
+        return host_of(self.url)
+
+    @property
+    def provider(self) -> str:
+        """The host to which its login leads; "" without one."""
+        return host_of(self.login)
+
+    @property
+    def request(self) -> Start | None:
+        """The authorization request; None without a login, and for a portal."""
+        return start_of(self.login) if is_authorization_request(self.login) else None
+
+    @property
+    def outage(self) -> Page | NetworkFailure | None:
+        """The failure that keeps a visitor from finding a login; None if there is none."""
+        return None if self.login else self.answer if is_outage(self.answer) else self.dead_end
+
+    def __str__(self) -> str:
+        if self.login:
+            request = self.request
+            client = f" as the client {request.client_id!r}" if request else ""
+            return f"{bare(self.url)} leads to {bare(self.login)}{client}"
+        if self.dead_end is not None:
+            return f"the login that {bare(self.url)} offers ends with {self.dead_end}"
+        without = " without a browser" if self.needs_browser else ""
+        return f"{bare(self.url)} leads to no provider{without}: {self.answer}"
+
+
+@dataclass(frozen=True, slots=True)
+class Stranger:
+    """A visitor without a cookie. Its methods raise CannotObserve as `Vantage.dial`.
+
+    named_roots: PEM file of the trusted authorities; None for this machine's.
+    hosts: those that the cluster publishes or the inventory names.
+    """
+
+    vantage: Vantage
+    named_roots: Path | None
+    hosts: frozenset[str]
+    timeout: float = _TIMEOUT_SECONDS
+
+    @property
+    def roots(self) -> Path | None:
+        """The file of the authorities that it trusts."""
+        trusted = pages.trusted(self.named_roots)
+        return None if isinstance(trusted, bool) else trusted
+
+    def may_ask(self, host: str) -> bool:
+        """Whether a host is the owner's: one of `hosts`, or beside one, where a misspelt name would be."""
+        domain = host.partition(".")[2]
+        beside = "." in domain and any(known.partition(".")[2] == domain for known in self.hosts)
+        return host in self.hosts or (beside and not is_of_a_cluster(host))
+
+    def walker(self) -> Walker:
+        """Return a client without cookies."""
+        return Walker(self.vantage, self.roots, timeout=self.timeout)
+
+    def page(self, url: str, headers: Mapping[str, str] | None = None) -> Page | NetworkFailure:
+        """Request a URL and follow the redirects within its host, but none to a provider."""
+        return _within_host(self.walker(), url, headers or {})
+
+    def is_served(self, url: str) -> bool:
+        """Whether a visitor without a cookie gets a page of this host, be it the website's own login."""
+        answer = self.page(url)
+        return isinstance(answer, Page) and answer.status < HTTPStatus.MULTIPLE_CHOICES and not onward(answer)
+
+    def entrance(self, url: str) -> Entrance:
+        """Follow the login of a website, by a dozen requests at most for each of its links."""
+        walker = self.walker()
+        found = self._follow(walker, url, _MOST_CLICKS, {bare(url)})
+        cookies = {
+            cookie.name for cookie in walker.jar if f".{host_of(url)}".endswith(cookie.domain.lstrip("."))
+        }
+        return replace(found, cookies=tuple(sorted(cookies)))
+
+    def _follow(self, walker: Walker, url: str, clicks: int, asked: set[str]) -> Entrance:
+        answer, portal = self._redirected(walker, url)
+        if isinstance(answer, NetworkFailure):
+            return Entrance(url, answer, portal)
+        if is_authorization_request(onward(answer)):
+            return Entrance(url, answer, onward(answer))
+        if onward(answer) or is_outage(answer):
+            return Entrance(url, answer, portal)
+        page = offers.outline(answer.text, answer.url)
+        found = Entrance(url, answer, portal, needs_browser=_needs_browser(page, answer.host))
+        asked.add(bare(answer.url))
+        for offer in _links(page, answer.host)[:_OFFERS_OF_A_PAGE] if clicks else ():
+            if is_authorization_request(offer.url):
+                return replace(found, login=offer.url)
+            if bare(offer.url) in asked:
+                continue
+            asked.add(bare(offer.url))
+            further = self._follow(walker, offer.url, clicks - 1, asked)
+            if further.login:
+                return replace(found, login=further.login, dead_end=None)
+            to_provider = offers.rank(offer.label, offer.url) == offers.SINGLE_SIGN_ON
+            found = replace(
+                found,
+                dead_end=found.dead_end or (further.outage if to_provider else further.dead_end),
+                needs_browser=found.needs_browser or further.needs_browser,
+            )
+        return found
+
+    def _redirected(self, walker: Walker, url: str) -> tuple[Page | NetworkFailure, str]:
+        """Return the last answer, and the address of the portal that was on the way; "" for none.
+
+        A redirect to another host that is no login, such as that of a former name, is not followed.
+        """
+        answer = _within_host(walker, url, {})
+        portal = onward(answer) if isinstance(answer, Page) else ""
+        if is_authorization_request(portal) or not is_portal(portal, host_of(url)):
+            return answer, ""
+        return (_within_host(walker, portal, {}) if self.may_ask(host_of(portal)) else answer), portal
+
+
+def onward(page: Page) -> str:
+    """Return where an answer sends a browser at once; "" for nowhere."""
+    if page.location or "http-equiv" not in page.text:
+        return page.location
+    outline = offers.outline(page.text, page.url)
+    # With scripts, the refresh is usually within <noscript>.
+    return outline.refresh if is_authorization_request(outline.refresh) or not outline.has_script else ""
+
+
+def is_authorization_request(url: str) -> bool:
+    """Return whether a URL asks a provider for a login (RFC 6749, 4.1.1), also by reference (RFC 9126, 4)."""
+    names = parse_qs(urlsplit(url).query).keys()
+    return "client_id" in names and not names.isdisjoint({"response_type", "request_uri", "request"})
+
+
+def is_portal(url: str, website: str) -> bool:
+    """Return whether a redirect from a website's host goes to a login: it names the way back, or is called so."""
+    query = unquote(urlsplit(url).query)
+    # Some portals get the address in Base64, whose last group depends on what follows.
+    encoded = b64encode(f"https://{website}/".encode()).decode()[:-4]
+    return f"//{website}" in query or encoded in query or bool(offers.rank("", url))
+
+
+def is_of_a_cluster(host: str) -> bool:
+    """Return whether a name leads to its server only within a cluster or a pod."""
+    return _OF_A_CLUSTER.fullmatch(host) is not None
+
+
+def is_outage(answer: Page | NetworkFailure) -> bool:
+    """Return whether nothing answers, or a server's error does."""
+    return isinstance(answer, NetworkFailure) or answer.status >= HTTPStatus.INTERNAL_SERVER_ERROR
+
+
+def _within_host(walker: Walker, url: str, headers: Mapping[str, str]) -> Page | NetworkFailure:
+    for _ in range(MOST_REDIRECTS):
+        answer = walker.get(url, {**AS_A_BROWSER, **headers})
+        if isinstance(answer, NetworkFailure):
+            return answer
+        url = onward(answer)
+        if host_of(url) != answer.host or is_authorization_request(url):
+            return answer
+    return Malformed(f"more than {MOST_REDIRECTS} redirects")
+
+
+def _links(page: Outline, host: str) -> list[Offer]:
+    """Return the offers that stay at the host or go straight to a provider: any other is another website's."""
+    return [
+        offer for offer in page.logins if host_of(offer.url) == host or is_authorization_request(offer.url)
+    ]
+
+
+def _needs_browser(page: Outline, host: str) -> bool:
+    """A page has a button for a login that no GET can press, or nothing that a script has not drawn."""
+    is_drawn = page.has_field or any(host_of(offer.url) == host for offer in page.controls)
+    return any(not offer.url for offer in page.logins) or (page.has_script and not is_drawn)

@@ -1,0 +1,178 @@
+"""Whether a website opens to a forged identity: a made-up cookie, an unsigned token, or the headers of a proxy.
+
+A forgery opens a page only if the same request without it does not get that page. Only GET is sent, and only to the
+website's own host.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import time
+from base64 import urlsafe_b64encode
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+from http import HTTPStatus
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.oidc import entrances, offers
+from clusterspec.probes.oidc.walk import Page, bare, host_of
+from clusterspec.probes.outcomes import CannotObserve, Malformed, NetworkFailure
+
+if TYPE_CHECKING:
+    from clusterspec.probes.oidc.entrances import Entrance, Stranger
+
+Cookies = Iterable[tuple[str, str]]
+"""Names and values."""
+COOKIE, TOKEN, HEADER = "a made-up session cookie", "an unsigned token", "an identity header"
+_REMEDIATIONS = {
+    COOKIE: "Let whatever asks for the login verify the session, and not only look for its cookie.",
+    TOKEN: "Let whatever asks for the login verify the signature of a token.",
+    HEADER: "Let the proxy remove the identity headers of every request that it receives.",
+}
+_USER_HEADERS = (
+    *("Remote-User", "X-Remote-User", "X-Forwarded-User", "X-Forwarded-Preferred-Username", "X-User"),
+    *("X-Auth-Request-User", "X-Auth-Request-Preferred-Username", "X-Authentik-Username", "X-Webauth-User"),
+)
+_EMAIL_HEADERS = (
+    *("Remote-Email", "X-Forwarded-Email", "X-Auth-Request-Email", "X-Authentik-Email", "X-Webauth-Email"),
+    *("X-Email", "Cf-Access-Authenticated-User-Email"),
+)
+"""By these, proxies tell an application who has signed in."""
+_SESSION_COOKIES = ("_oauth2_proxy", "authelia_session", "_forward_auth", "mod_auth_openidc_session")
+"""Those of common proxies; the others are taken from the cookies that a login sets."""
+_OF_A_LOGIN = re.compile(r"[_-](?:csrf|state|nonce).*", re.IGNORECASE)
+"""The end by which the cookie of a login under way differs from that of the session."""
+_TOKEN_SECONDS = 300
+_NO_ANSWER = frozenset({HTTPStatus.TOO_MANY_REQUESTS, *range(HTTPStatus.NOT_IMPLEMENTED, 600)})
+
+
+@dataclass(frozen=True, slots=True)
+class Tried:
+    """The answer to a request with an identity. opens: it has a page that a stranger does not get."""
+
+    url: str
+    identity: str
+    answer: Page | NetworkFailure
+    opens: bool
+
+    @property
+    def remediation(self) -> str:
+        """What to do if this forgery opens the page."""
+        return _REMEDIATIONS.get(self.identity, "")
+
+    def __str__(self) -> str:
+        return f"{self.identity} {'opens' if self.opens else 'does not open'} {bare(self.url)}: {self.answer}"
+
+
+def is_closed(entrance: Entrance) -> bool:
+    """Return whether a website has shown that it wants a login. A mere 403 may be about the address or the path."""
+    answer = entrance.answer
+    if not isinstance(answer, Page) or entrances.is_outage(answer):
+        return False
+    return bool(entrance.login) or answer.status == HTTPStatus.UNAUTHORIZED or _is_login_page(answer)
+
+
+def forged(entrance: Entrance, username: str) -> Mapping[str, Mapping[str, str]]:
+    """Return the headers of each forgery, by its name. They are sent apart, since a bad token ends a request early."""
+    email = username if "@" in username else f"{username}@{entrance.host.partition('.')[2]}"
+    token = _unsigned_token(entrance, username, email)
+    of_sessions = (_OF_A_LOGIN.sub("", name) for name in entrance.cookies)
+    cookies = sorted({*_SESSION_COOKIES, *entrance.cookies, *of_sessions} - {""})
+    # A header takes only Latin-1, and applications read it as UTF-8.
+    user, email = (text.encode().decode("latin-1") for text in (username, email))
+    return {
+        COOKIE: cookie_header((name, token) for name in cookies),
+        TOKEN: {"Authorization": f"Bearer {token}"},
+        HEADER: dict.fromkeys(_USER_HEADERS, user) | dict.fromkeys(_EMAIL_HEADERS, email),
+    }
+
+
+def altered(cookies: Cookies) -> Cookies:
+    """Return cookies with every fourth letter or digit changed, so that their shape stays."""
+
+    def changed(value: str) -> str:
+        return "".join(
+            ("1" if sign == "0" else "0") if place % 4 == 1 and sign.isalnum() else sign
+            for place, sign in enumerate(value)
+        )
+
+    return [(name, changed(value)) for name, value in cookies]
+
+
+def cookie_header(cookies: Cookies) -> Mapping[str, str]:
+    """Return the header that sends cookies."""
+    return {"Cookie": "; ".join(f"{name}={value}" for name, value in cookies)}
+
+
+def present(stranger: Stranger, url: str, identity: str, headers: Mapping[str, str]) -> Tried:
+    """Request a page with an identity, and again without if that gets one.
+
+    Raises:
+        CannotObserve: a request is not answered, which is no refusal.
+
+    """
+    answer = _answered(stranger, url, headers)
+    if not isinstance(answer, Page) or not _is_served(answer):
+        return Tried(url, identity, answer, opens=False)
+    plain = _answered(stranger, answer.url, {})
+    if not isinstance(plain, Page):
+        return Tried(url, identity, answer, opens=False)
+    # A page for everybody has more for those who are signed in.
+    signed_in = _offers_sign_out(answer) and not _offers_sign_out(plain)
+    return Tried(url, identity, answer, signed_in or _is_withheld(plain))
+
+
+def _is_withheld(answer: Page) -> bool:
+    """Return whether a visitor gets a demand for a login instead of a page."""
+    if onward := entrances.onward(answer):
+        return entrances.is_authorization_request(onward) or entrances.is_portal(onward, answer.host)
+    return answer.status in {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN} or _is_login_page(answer)
+
+
+def _answered(stranger: Stranger, url: str, headers: Mapping[str, str]) -> Page | Malformed:
+    """A loop of redirects, or a 500, is a way to fail at a bad cookie; a higher status is a proxy's."""
+    answer = stranger.page(url, headers)
+    if isinstance(answer, Malformed) and headers:
+        return answer
+    if isinstance(answer, Page) and answer.status not in _NO_ANSWER:
+        return answer
+    raise CannotObserve(f"who may open {bare(url)}", stranger.vantage.name, str(answer))
+
+
+def _is_success(page: Page) -> bool:
+    return HTTPStatus.OK <= page.status < HTTPStatus.MULTIPLE_CHOICES and not entrances.onward(page)
+
+
+def _is_served(page: Page) -> bool:
+    return _is_success(page) and not _is_login_page(page)
+
+
+def _is_login_page(page: Page) -> bool:
+    """It is called so, or has a password field; the settings of somebody who is signed in may have one too."""
+    if not _is_success(page) or _offers_sign_out(page):
+        return False
+    return bool(offers.rank("", page.url)) or offers.outline(page.text, page.url).has_password
+
+
+def _offers_sign_out(page: Page) -> bool:
+    return offers.outline(page.text, page.url).offers_sign_out
+
+
+def _unsigned_token(entrance: Entrance, username: str, email: str) -> str:
+    """Return an ID token with the algorithm "none" (RFC 7519, 6)."""
+    request, now = entrance.request, int(time.time())
+    claims = {
+        "iss": f"https://{entrance.provider or host_of(entrance.url)}",
+        "aud": request.client_id if request else entrance.host,
+        "sub": username,
+        "preferred_username": username,
+        "email": email,
+        "email_verified": True,
+        "iat": now,
+        "exp": now + _TOKEN_SECONDS,
+    }
+    encoded = (
+        urlsafe_b64encode(json.dumps(part).encode()) for part in ({"alg": "none", "typ": "JWT"}, claims)
+    )
+    return "".join(f"{part.decode().rstrip('=')}." for part in encoded)

@@ -1,0 +1,191 @@
+"""The discovery document of any provider, found from an authorization request, and the keys that it names."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from http import HTTPStatus
+from typing import TYPE_CHECKING, Any, cast
+from urllib.parse import quote, urlsplit
+
+from joserfc import jwk
+from joserfc.errors import JoseError
+
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import JsonObject, parts
+from clusterspec.probes.oidc import discovery, keys, offers
+from clusterspec.probes.oidc.discovery import Discovery
+from clusterspec.probes.oidc.entrances import is_of_a_cluster
+from clusterspec.probes.oidc.keys import Keys
+from clusterspec.probes.oidc.walk import host_of
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.web.http import Response
+
+if TYPE_CHECKING:
+    from clusterspec.probes.oidc.entrances import Entrance, Stranger
+
+CLIENT = "{client}"
+"""In an issuer, it stands for the client ID."""
+_OF_EACH_CLIENT = ("/application/o/{client}/", "/oauth2/openid/{client}")
+"""Issuers that are not above the authorization endpoint: authentik's and Kanidm's."""
+_SECRET_MEMBERS = frozenset({"d", "k"})
+"""Of a private key, and of a symmetric one (RFC 7518, 6)."""
+
+
+@dataclass(frozen=True, slots=True)
+class Provider:
+    """The answers at an issuer, from a vantage point.
+
+    named: the inventory names it. keys: the answer at its `jwks_uri`; None if it has none that can be asked.
+    """
+
+    issuer: str
+    vantage: str
+    document: Discovery | Response | NetworkFailure
+    named: bool = False
+    keys: Keys | Response | NetworkFailure | None = None
+
+    @property
+    def object(self) -> str:
+        """The provider as findings name it."""
+        return f"IdentityProvider {host_of(self.issuer)}"
+
+    @property
+    def outage(self) -> str:
+        """What does not answer, or fails; "" for nothing."""
+        if _is_outage(self.document):
+            return f"{discovery.address_of(self.issuer)}: {self.document}"
+        if isinstance(self.document, Discovery) and _is_outage(self.keys):
+            return f"{self.document.url('jwks_uri')}: {self.keys}"
+        return ""
+
+    def serves(self, entrance: Entrance) -> bool:
+        """Whether its document names the endpoint to which a login leads; for a portal, whether it has its host."""
+        if not isinstance(self.document, Discovery) or entrance.request is None:
+            return entrance.provider == host_of(self.issuer)
+        # A provider with a wrong address of its own is still this one.
+        endpoint = self.document.url("authorization_endpoint")
+        same_path = offers.path_of(endpoint).rstrip("/") == offers.path_of(entrance.login).rstrip("/")
+        return same_path and entrance.provider in {host_of(self.issuer), _host(endpoint)}
+
+    def __str__(self) -> str:
+        return f"{self.document}; its keys: {'not requested' if self.keys is None else self.keys}"
+
+
+def of_client(issuer: str, client_id: str) -> str:
+    """Return an issuer with the client ID in place of `CLIENT`."""
+    return issuer.replace(CLIENT, quote(client_id, safe=""))
+
+
+def above(url: str) -> list[str]:
+    """Return a URL and each shorter one, down to its origin."""
+    parsed = urlsplit(url)
+    names = [name for name in parsed.path.partition("/.well-known/")[0].split("/") if name]
+    origin = f"{parsed.scheme}://{parsed.netloc}"
+    return ["/".join((origin, *names[:length])) for length in range(len(names), -1, -1)]
+
+
+def named(stranger: Stranger, issuer: str) -> Provider:
+    """Request the document of an issuer that the inventory names, and its keys."""
+    return _with_keys(stranger, replace(described(stranger, issuer), named=True))
+
+
+def described(stranger: Stranger, issuer: str) -> Provider:
+    """Request the document of an issuer."""
+    answer = discovery.discover(stranger.vantage, issuer, stranger.roots, timeout=stranger.timeout)
+    return Provider(issuer, stranger.vantage.name, answer)
+
+
+def search(stranger: Stranger, entrance: Entrance, likely: str = "") -> Provider | None:
+    """Return the provider to which a login leads, with its keys; None if no document is where they usually are.
+
+    likely: an issuer to try first. A host that does not answer ends the search, and is returned.
+    """
+    for issuer in _candidates(entrance, likely):
+        provider = described(stranger, issuer)
+        answer = provider.document
+        if isinstance(answer, Discovery) and answer.issuer and provider.serves(entrance):
+            return _with_keys(stranger, provider)
+        # Some providers answer 500 at a path that they do not have.
+        if _is_outage(answer) and getattr(answer, "status", 0) != HTTPStatus.INTERNAL_SERVER_ERROR:
+            return provider
+    return None
+
+
+def document_findings(provider: Provider) -> Iterator[Finding]:
+    """Yield what keeps a client or a browser from using a document."""
+    document, evidence = provider.document, (discovery.address_of(provider.issuer),)
+    if not isinstance(document, Discovery):
+        message = f"it serves no discovery document for the inventory's issuer: {document}"
+        yield Finding(provider.object, "DiscoveryNotServed", message, evidence=evidence)
+        return
+    if document.missing:
+        message = f"its discovery document lacks {', '.join(document.missing)}"
+        yield Finding(provider.object, "DiscoveryIncomplete", message, evidence=evidence)
+    endpoint = document.url("authorization_endpoint")
+    if endpoint and (not endpoint.startswith("https://") or is_of_a_cluster(_host(endpoint))):
+        message = f"it sends browsers to {endpoint!r}, which is no public HTTPS address"
+        advice = "Set the provider's own address to its public one."
+        yield Finding(provider.object, "ProviderAddressInternal", message, advice, evidence)
+    # A document that was searched for may be a copy, or be shared by many issuers.
+    elif provider.named and document.issuer.rstrip("/") != provider.issuer.rstrip("/"):
+        message = f"it calls itself {document.issuer!r}, and the inventory calls it {provider.issuer!r}"
+        yield Finding(provider.object, "IssuerDiffers", message, evidence=evidence)
+
+
+def key_findings(provider: Provider) -> Iterator[Finding]:
+    """Yield that no client can verify the provider's tokens, or that anybody can sign them."""
+    document = provider.document
+    if not isinstance(document, Discovery) or provider.keys is None:
+        return
+    evidence = (document.url("jwks_uri"),)
+    published = parts(provider.keys.document, "keys") if isinstance(provider.keys, Keys) else []
+    # With HMAC, a client verifies a token by its own secret.
+    algorithms = document.listed("id_token_signing_alg_values_supported")
+    needs_key = any(algorithm != "none" and not algorithm.startswith("HS") for algorithm in algorithms)
+    if any(not _SECRET_MEMBERS.isdisjoint(key) for key in published):
+        message = "it publishes a secret key, with which anybody can sign a token"
+        yield Finding(provider.object, "SecretKeyPublished", message, "Replace the key.", evidence)
+    elif needs_key and not any(map(_verifies, published)):
+        message = f"it serves no key by which a client can verify its tokens: {provider.keys}"
+        yield Finding(provider.object, "KeysNotServed", message, evidence=evidence)
+
+
+def _candidates(entrance: Entrance, likely: str) -> list[str]:
+    shorter, request = above(entrance.login), entrance.request
+    if request is None:
+        return shorter[-1:]
+    # A client ID may be random, while its issuer is called as the website.
+    names = (request.client_id, entrance.host.partition(".")[0])
+    patterns = [f"{shorter[-1]}{path}" for path in _OF_EACH_CLIENT]
+    first = [of_client(likely, request.client_id)] if host_of(likely) == entrance.provider else []
+    of_clients = (of_client(pattern, name) for name in names for pattern in patterns)
+    return list(dict.fromkeys((*first, *shorter[1:], *of_clients)))
+
+
+def _with_keys(stranger: Stranger, provider: Provider) -> Provider:
+    """Keys that only pods can reach are not requested."""
+    uri = provider.document.url("jwks_uri") if isinstance(provider.document, Discovery) else ""
+    if not uri.startswith(("https://", "http://")) or is_of_a_cluster(_host(uri)):
+        return provider
+    return replace(provider, keys=keys.keys(stranger.vantage, uri, stranger.roots, timeout=stranger.timeout))
+
+
+def _is_outage(answer: object) -> bool:
+    failed = isinstance(answer, Response) and answer.status >= HTTPStatus.INTERNAL_SERVER_ERROR
+    return failed or isinstance(answer, NetworkFailure)
+
+
+def _verifies(key: JsonObject) -> bool:
+    members = {name: key[name] for name in ("kty", "n", "e", "crv", "x", "y") if name in key}
+    with suppress(JoseError, ValueError, TypeError, KeyError):
+        jwk.import_key(cast("Any", members))
+        return key.get("use") in {None, "", "sig"}
+    return False
+
+
+def _host(url: str) -> str:
+    with suppress(ValueError):
+        return host_of(url)
+    return ""

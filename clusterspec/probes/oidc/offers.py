@@ -1,0 +1,163 @@
+"""The links and buttons by which a page offers a login, read from its HTML as a person reads the page."""
+
+from __future__ import annotations
+
+import re
+from contextlib import suppress
+from dataclasses import dataclass, field
+from html.parser import HTMLParser
+from urllib.parse import urlencode, urljoin, urlsplit
+
+SIGN_IN = re.compile(r"(?:sign|log)[ -]?(?:in|on)(?: (?:with|via|using|through) .+)?", re.IGNORECASE)
+"""The whole label of a control that only a visitor without a session gets."""
+SINGLE_SIGN_ON, ANY_LOGIN = 2, 1
+"""The ranks of an offer."""
+
+_BY_PROVIDER = re.compile(
+    r"(?:(?:sign|log)[ -]?(?:in|on)|continue|authenticate) (?:with|via|using|through)\b|\bsingle sign.on\b",
+    re.IGNORECASE,
+)
+_PROTOCOL = re.compile(r"(?<![a-z])(?:o(?:auth2?|idc|penid)|sso)(?![a-z])", re.IGNORECASE)
+_LOGIN_PATH = re.compile(r"/(?:(?:sign|log)[-_]?(?:in|on)|auth(?:enticate)?)(?:[/.]|$)", re.IGNORECASE)
+_SIGN_OUT = re.compile(r"(?<![a-z])(?:sign|log)[ _-]?(?:out|off)(?![a-z])", re.IGNORECASE)
+_SIGN_UP = re.compile(r"(?<![a-z])(?:sign[ _-]?up|register|forgot|reset)", re.IGNORECASE)
+_REFRESH = re.compile(r"url\s*=\s*['\"]?([^'\"]+)", re.IGNORECASE)
+_MOST_CHARACTERS = 500_000
+_LONGEST_LABEL = 60
+
+
+@dataclass(frozen=True, slots=True)
+class Offer:
+    """A link or a button. url: what it requests by GET; "" if it needs a script or a POST."""
+
+    label: str
+    url: str = field(repr=False)
+
+
+@dataclass(slots=True)
+class Outline:
+    """What a page has without its scripts. refresh: where its `<meta>` sends a browser; "" for nowhere."""
+
+    controls: list[Offer] = field(default_factory=list[Offer])
+    refresh: str = field(default="", repr=False)
+    has_field: bool = False
+    has_password: bool = False
+    has_script: bool = False
+
+    @property
+    def logins(self) -> list[Offer]:
+        """The controls that may start a login, those of a provider first."""
+        offers = (offer for offer in dict.fromkeys(self.controls) if rank(offer.label, offer.url))
+        return sorted(offers, key=lambda offer: -rank(offer.label, offer.url))
+
+    @property
+    def offers_sign_out(self) -> bool:
+        """Whether it is the page of somebody who is signed in."""
+        return any(is_sign_out(offer.label, offer.url) for offer in self.controls)
+
+
+def rank(label: str, url: str) -> int:
+    """Return `SINGLE_SIGN_ON`, `ANY_LOGIN`, or 0 for a control that starts no login. The path tells in any language."""
+    path = path_of(url)
+    if len(label) > _LONGEST_LABEL or is_sign_out(label, url) or _SIGN_UP.search(f"{label} {path}"):
+        return 0
+    if _BY_PROVIDER.search(label) or _PROTOCOL.search(f"{label} {path}"):
+        return SINGLE_SIGN_ON
+    return ANY_LOGIN if SIGN_IN.fullmatch(label) or _LOGIN_PATH.search(path) else 0
+
+
+def is_sign_out(label: str, url: str) -> bool:
+    """Return whether a control ends a session."""
+    return _SIGN_OUT.search(f"{label} {path_of(url)}") is not None
+
+
+def path_of(url: str) -> str:
+    """Return the path of a URL; "" if it is none."""
+    with suppress(ValueError):
+        return urlsplit(url).path
+    return ""
+
+
+def outline(html: str, url: str) -> Outline:
+    """Read a page; broken HTML is read as far as possible. url: of the page."""
+    reader = _Reader(url)
+    # The parser of Python 3.11 raises an error at a marked section that it does not know.
+    reader.feed(html[:_MOST_CHARACTERS].replace("<![", "<! ["))
+    reader.close()
+    return reader.outline
+
+
+@dataclass(slots=True)
+class _Form:
+    """action: "" unless it is sent by GET. has_field: a person has to type something."""
+
+    action: str
+    hidden: dict[str, str] = field(default_factory=dict[str, str])
+    labels: list[str] = field(default_factory=list[str])
+    has_field: bool = False
+
+
+class _Reader(HTMLParser):
+    def __init__(self, url: str) -> None:
+        super().__init__(convert_charrefs=True)
+        self.outline = Outline()
+        self._url = url
+        self._form: _Form | None = None
+        self._control: tuple[str, dict[str, str]] | None = None
+        self._words: list[str] = []
+
+    def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
+        attributes = {name: value or "" for name, value in attrs}
+        if tag in {"a", "button"} and self._control is None:
+            self._control, self._words = (tag, attributes), []
+        elif tag == "form":
+            by_get = attributes.get("method", "get").lower() == "get"
+            self._form = _Form(self._absolute(attributes.get("action", "")) if by_get else "")
+        elif tag == "input":
+            self._input(attributes)
+        elif tag == "script":
+            self.outline.has_script = True
+        elif tag == "base" and attributes.get("href"):
+            self._url = self._absolute(attributes["href"]) or self._url
+        elif tag == "meta" and attributes.get("http-equiv", "").lower() == "refresh":
+            target = _REFRESH.search(attributes.get("content", ""))
+            self.outline.refresh = self._absolute(target[1]) if target else ""
+
+    def handle_data(self, data: str) -> None:
+        if self._control is not None:
+            self._words.append(data)
+
+    def handle_endtag(self, tag: str) -> None:
+        if self._control is not None and tag == self._control[0]:
+            attributes, self._control = self._control[1], None
+            label = " ".join("".join(self._words).split()) or attributes.get("aria-label", "")
+            if tag == "button" and self._form is not None:
+                self._form.labels.append(label)
+            else:
+                link = attributes.get("href", "#")
+                url = "" if link.startswith("#") else self._absolute(link)
+                self.outline.controls.append(Offer(label, url))
+        elif tag == "form" and self._form is not None:
+            form, self._form = self._form, None
+            query = f"?{urlencode(form.hidden)}" if form.hidden else ""
+            url = f"{form.action.partition('?')[0]}{query}" if form.action else ""
+            # The button below a name and a password is the website's own login.
+            self.outline.controls += [Offer(label, url) for label in form.labels if not form.has_field]
+
+    def _input(self, attributes: dict[str, str]) -> None:
+        kind, form = attributes.get("type", "text").lower(), self._form or _Form("")
+        if kind == "hidden" and attributes.get("name"):
+            form.hidden[attributes["name"]] = attributes.get("value", "")
+        elif kind == "submit":
+            form.labels.append(attributes.get("value", ""))
+        elif kind in {"text", "email", "password"}:
+            form.has_field = self.outline.has_field = True
+            self.outline.has_password |= kind == "password"
+
+    def _absolute(self, link: str) -> str:
+        """Return "" for what is no address of a website, such as `javascript:`."""
+        with suppress(ValueError):
+            url = urljoin(self._url, link.strip())
+            if urlsplit(url).scheme in {"http", "https"}:
+                return url
+        return ""
