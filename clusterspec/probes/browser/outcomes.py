@@ -64,3 +64,27 @@ class Landed:
         role = "an administrator" if self.administrator else "not an administrator"
         how = "with the password" if self.asked else "without a request for the password"
         return f"signed in as {self.username!r}, {role}, {how}, after {self.seconds:.1f} s"
+
+
+@dataclass(frozen=True, slots=True)
+class Arrived:
+    """A website shows a page to the signed-in user. url: without its query."""
+
+    url: str
+    title: str = field(default="", compare=False)
+
+    def __str__(self) -> str:
+        return f"signed in, at {self.url} ({self.title!r})"
+
+
+@dataclass(frozen=True, slots=True)
+class NeedsPerson:
+    """The provider asks for what a name and a password cannot give. wants: such as "a passkey"."""
+
+    url: str
+    wants: str
+    after_password: bool = False
+
+    def __str__(self) -> str:
+        when = "after the password" if self.after_password else "before it takes any password"
+        return f"{self.url} asks for {self.wants} {when}"

@@ -178,7 +178,7 @@ class Browser:
     """One Chromium. Nothing starts before the first visitor; `close` ends it and all its relays."""
 
     def __init__(self, folder: Path, roots: Path | None) -> None:
-        """folder: empty, its own; roots: PEM of the only authorities to trust, None for those of the public web."""
+        """folder: empty, its own; roots: PEM of the only authorities to trust, None for those of this machine."""
         self.folder, self.roots = folder, roots
         self._playwright: Playwright | None = None
         self._chromium: Chromium | None = None
@@ -244,7 +244,7 @@ class Browser:
         if program is None:
             raise CannotObserve("anything in a browser", "this machine", "chromium is not installed")
         if self._playwright is None:
-            trust.establish(self.folder, self.roots)
+            trust.establish(self.folder, self.roots or trust.added_to_this_machine(self.folder))
             with _temporary(self.folder), priority.raised():
                 self._playwright = sync_playwright().start()
         try:

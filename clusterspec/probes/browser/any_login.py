@@ -1,0 +1,256 @@
+"""A login in a browser, from any website through any provider's pages and back.
+
+The password is typed once, and only into a page of the named provider that came by HTTPS.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import dataclass, field
+from http import HTTPStatus
+from typing import TYPE_CHECKING
+from urllib.parse import parse_qs, urlsplit
+
+from clusterspec.probes import refusals
+from clusterspec.probes.browser import forms
+from clusterspec.probes.browser.errors import BrowserError
+from clusterspec.probes.browser.outcomes import Arrived, NeedsPerson, Refused, Stuck
+from clusterspec.probes.browser.screens import Control, Screen, Window
+from clusterspec.probes.browser.session import SECONDS, host_of, place
+from clusterspec.probes.oidc.entrances import is_authorization_request
+from clusterspec.probes.oidc.relying_party import start_of
+from clusterspec.probes.outcomes import NetworkFailure
+
+if TYPE_CHECKING:
+    from clusterspec.probes.browser.session import Visitor
+
+Outcome = Arrived | NeedsPerson | Refused | Stuck | NetworkFailure
+THE_PROVIDER = "the identity provider"
+PATIENCE_SECONDS = 5.0
+"""How long a page with nothing to do and nothing on its way may still change by itself."""
+_ARRIVAL_SHARE = 0.2
+"""Of that time, how long the website's page must stay: its script may send a visitor back to the login."""
+_MOST_MOVES = 12
+_ACTION_MILLISECONDS = 15_000
+_LONGEST_WORDS = 300
+
+
+@dataclass(frozen=True, slots=True)
+class Account:
+    """A user at a provider. provider: the host of its login form."""
+
+    provider: str
+    username: str
+    password: str = field(repr=False)
+
+
+def sign_in(
+    visitor: Visitor,
+    url: str,
+    account: Account,
+    is_public: Callable[[str], bool],
+    patience: float = PATIENCE_SECONDS,
+) -> Outcome:
+    """Sign in at a website; about `SECONDS` for each page at most.
+
+    is_public: whether a stranger gets a page too. One that only a session opens is the website, also if that has a
+    login of its own behind the proxy's.
+
+    Raises:
+        CannotObserve: as `Vantage.dial` and `refusals.attempt`.
+
+    """
+    credential = refusals.Credential(account.provider, account.password, account.username)
+    with refusals.attempt(credential) as attempt:
+        if attempt.earlier:
+            return Refused(THE_PROVIDER, refusals.NOT_SENT_AGAIN)
+        login = _Login(Window(visitor), url, account, is_public, patience)
+        try:
+            outcome = login.run()
+        except BrowserError as error:
+            outcome = visitor.failure(error)
+        if isinstance(outcome, Refused) and outcome.by == THE_PROVIDER and login.sent_password:
+            attempt.refusal = refusals.Refusal(HTTPStatus.UNAUTHORIZED)
+        attempt.accepted = isinstance(outcome, Arrived)
+        return outcome
+
+
+class _Login:
+    """One login. Each look at the screen ends in a move, in an outcome, or in the next look."""
+
+    def __init__(
+        self, window: Window, url: str, account: Account, is_public: Callable[[str], bool], patience: float
+    ) -> None:
+        self._window, self._url, self._account = window, url, account
+        self._is_public, self._patience = is_public, patience
+        self.sent_password = self._sent_name = self._reopened = False
+        self._offered: list[str] = []
+        self._pressed: set[str] = set()
+        self._lines_before: tuple[str, ...] = ()
+
+    def run(self) -> Outcome:
+        self._window.page.goto(self._url, wait_until="domcontentloaded")
+        for _ in range(_MOST_MOVES):
+            if outcome := self._next():
+                return outcome
+        return Stuck(place(self._window.page.url), "", f"the login has not ended after {_MOST_MOVES} pages")
+
+    def _next(self) -> Outcome | None:
+        """Watch until a move is made, and return None then."""
+        window, last = self._window, None
+        began = changed = idle = time.monotonic()
+        while (now := time.monotonic()) < began + SECONDS:
+            screen = window.look()
+            if screen is None or screen != last or window.is_changing:
+                last, changed, idle = screen, now, now
+                # A website may never come to rest, and it need not.
+                if screen is None or not self._is_back(screen) or now < began + 2 * self._patience:
+                    continue
+                changed = began
+            if window.is_loading or not screen.lines:
+                idle = now
+            if self._moved(screen):
+                return None
+            if self._is_back(screen) and not self._is_at_callback(screen):
+                if now - changed >= self._patience * _ARRIVAL_SHARE:
+                    return self._at_website(screen)
+            elif now - idle >= self._patience or (window.failure and not window.is_loading):
+                return self._ended(screen)
+        return self._ended(last or Screen(window.page.url))
+
+    @property
+    def _callback(self) -> str:
+        """The redirect URI of the first authorization request; "" before there is one."""
+        requests = [url for url in self._window.visited if is_authorization_request(url)]
+        return place(start_of(requests[0]).redirect_uri) if requests else ""
+
+    def _is_at_provider(self, screen: Screen) -> bool:
+        if screen.host != self._account.provider:
+            return False
+        if screen.host != host_of(self._url):
+            return True
+        # Both have one host, so only the request and its callback tell them apart.
+        return bool(self._callback) and self._callback not in map(place, self._window.visited)
+
+    def _is_back(self, screen: Screen) -> bool:
+        at_website = screen.host == host_of(self._url) and not self._is_at_provider(screen)
+        return at_website and (self.sent_password or self._callback in map(place, self._window.visited))
+
+    def _is_at_callback(self, screen: Screen) -> bool:
+        """A script may still redeem the code, unless the answer was an error."""
+        has_answer = not {"code", "error"}.isdisjoint(parse_qs(urlsplit(screen.url).query))
+        is_root = urlsplit(self._callback).path in {"", "/"}
+        return has_answer and not is_root and self._window.status < HTTPStatus.BAD_REQUEST
+
+    def _moved(self, screen: Screen) -> bool:
+        """Make the move that a screen calls for; return whether there is one."""
+        if self._window.status >= HTTPStatus.INTERNAL_SERVER_ERROR or self._is_back(screen):
+            return False
+        if not self._is_at_provider(screen):
+            is_foreign = bool(self._callback) and screen.host != host_of(self._url)
+            offer = None if self.sent_password or is_foreign else forms.login_offer(screen, self._offered)
+            self._offered += [forms.key_of(offer)] if offer else []
+            return self._clicked(offer)
+        fields = forms.fields_of(screen)
+        if self.sent_password:
+            choice = None if fields.password else forms.way_to_website(screen, self._pressed)
+        elif screen.fields:
+            return self._typed(screen, fields)
+        else:
+            choice = forms.way_to_password(screen, self._pressed)
+        self._pressed |= {forms.key_of(choice)} if choice else set()
+        return self._clicked(choice)
+
+    def _typed(self, screen: Screen, fields: forms.Fields) -> bool:
+        last = fields.password or (None if self._sent_name else fields.name)
+        if last is None or fields.further or fields.new_password or not screen.url.startswith("https://"):
+            return False
+        try:
+            if fields.name and not (self._sent_name and fields.name.filled):
+                self._fill(fields.name, self._account.username)
+            if fields.password:
+                self._fill(fields.password, self._account.password)
+        except BrowserError:
+            return True  # the page was drawn anew, and nothing has been sent
+        self._sent_name, self.sent_password = True, fields.password is not None
+        self._lines_before = screen.lines
+        self._pressed.clear()
+        self._send(screen, last)
+        return True
+
+    def _fill(self, control: Control, text: str) -> None:
+        element = self._window.element(control)
+        element.fill(text, timeout=_ACTION_MILLISECONDS)
+        # Some forms enable their button only after a key.
+        element.press("End", timeout=_ACTION_MILLISECONDS)
+
+    def _send(self, screen: Screen, last: Control) -> None:
+        """Send the fields in one way only, since a second could be another attempt."""
+        typed_in = self._window.element(last)
+        now = self._window.look()
+        button = forms.submit_button(now, last) if now and now.url == screen.url else None
+        if not self._clicked(button):
+            with suppress(BrowserError):  # the next look tells what has happened
+                typed_in.press("Enter", timeout=_ACTION_MILLISECONDS, no_wait_after=True)
+
+    def _clicked(self, button: Control | None) -> bool:
+        if button is not None:
+            # By a script: a banner about cookies may lie over the button.
+            with suppress(BrowserError):  # the next look tells what has happened
+                self._window.element(button).evaluate("button => button.click()")
+        return button is not None
+
+    def _at_website(self, screen: Screen) -> Outcome | None:
+        """Judge the page to which the provider has sent the browser; None after the first page was opened again."""
+        status = self._window.status
+        if status >= HTTPStatus.BAD_REQUEST:
+            return Refused(screen.host, f"HTTP {status} at {place(screen.url)}: {_words(screen.lines)}")
+        if forms.asks_for_login(screen, self._offered) and self._is_public(place(screen.url)):
+            return Refused(screen.host, f"{place(screen.url)} asks for a login again: {_words(screen.lines)}")
+        if self._offered and not self._reopened and place(screen.url) != place(self._url):
+            self._reopened = True
+            self._window.page.goto(self._url, wait_until="domcontentloaded")
+            return None
+        return Arrived(place(screen.url), screen.title)
+
+    def _ended(self, screen: Screen) -> Outcome:
+        """Say why a screen at rest calls for no move."""
+        status, provider = self._window.status, self._account.provider
+        if self._window.failure:
+            return Stuck(place(self._window.visited[-1]), "", self._window.failure)
+        if status >= HTTPStatus.INTERNAL_SERVER_ERROR:
+            why = f"HTTP {status}: {_words(screen.lines)}"
+        elif self._is_at_provider(screen):
+            return self._ended_at_provider(screen)
+        elif self._is_back(screen):
+            why = f"the website does not go on from its callback: {_words(screen.lines)}"
+        elif self.sent_password:
+            why = f"the login does not lead back to {host_of(self._url)}"
+        elif screen.host == host_of(self._url):
+            why = f"it offers no login at {provider} (HTTP {status})"
+        else:
+            why = f"the login goes on at {screen.host}, and the password is typed only at {provider}"
+        return Stuck(place(screen.url), screen.title, why)
+
+    def _ended_at_provider(self, screen: Screen) -> Outcome:
+        fields, url = forms.fields_of(screen), place(screen.url)
+        said = _words(tuple(line for line in screen.lines if line not in self._lines_before))
+        if not screen.url.startswith("https://"):
+            return Stuck(url, screen.title, "the page has no TLS, so no password is typed")
+        if fields.password and self.sent_password and not fields.new_password:
+            return Refused(THE_PROVIDER, said or "it asks for the password again")
+        if wants := forms.beyond_a_password(screen, after_password=self.sent_password):
+            return NeedsPerson(url, wants, self.sent_password)
+        if self._sent_name:
+            return Refused(THE_PROVIDER, said or "it asks for the name again")
+        return Stuck(
+            url,
+            screen.title,
+            f"the provider shows no form for a password (HTTP {self._window.status}): {said}",
+        )
+
+
+def _words(lines: tuple[str, ...]) -> str:
+    return " ".join(lines)[:_LONGEST_WORDS]

@@ -1,0 +1,182 @@
+"""What a person would do on a page of an unknown provider, decided from the screen alone.
+
+Fields are known by their type and by the hints for password managers. Buttons are known by their English labels, which
+the browser asks for; in another language, the only button that sends a form is taken.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.oidc import offers
+
+if TYPE_CHECKING:
+    from clusterspec.probes.browser.screens import Control, Screen
+
+
+def _words(pattern: str) -> re.Pattern[str]:
+    return re.compile(rf"(?<![a-z])(?:{pattern})(?![a-z])", re.IGNORECASE)
+
+
+_NAME = _words(r"user\w*|login\w*|e-?mail|account|identifier|uid\w*")
+_CODE = _words(r"one-time-code|t?otp|2fa|mfa|code|passcode|token|numeric")
+_PASSKEY = _words(r"passkeys?|security keys?|webauthn|fido2?")
+_SECOND_FACTOR = _words(
+    r"(?:two|2|second|multi)[ -](?:factor|step)|2fa|mfa|t?otp|one-time (?:password|code)|authenticator"
+)
+_BY_PASSWORD = _words(r"password|e-?mail|username|ldap|local")
+_LATER = _words(r"skip|not now|later")
+_ONWARD = _words(
+    r"accept|allow|approve|authori[sz]e|grant|agree|confirm|proceed|continue|next|yes|ok|submit|(?:sign|log) ?in"
+)
+_NEVER = _words(
+    r"cancel|deny|decline|reject|no|don.?t|do not|back|return|again|forgot\w*|reset|recover\w*|change|delete|remove"
+    r"|register|create|sign ?up|(?:sign|log) ?out|show|hide|toggle|another|different"
+)
+"""What leaves a login, or changes an account."""
+_LONGEST_LABEL = 60
+
+
+@dataclass(frozen=True, slots=True)
+class Fields:
+    """The fields of a screen by their meaning. further: those that must be filled, and are none of the others."""
+
+    name: Control | None = None
+    password: Control | None = None
+    code: Control | None = None
+    new_password: bool = False
+    further: tuple[Control, ...] = ()
+
+
+def fields_of(screen: Screen) -> Fields:
+    """Sort the fields of a screen."""
+    secret = [control for control in screen.fields if control.type == "password"]
+    codes = [control for control in screen.fields if _is_code(control)]
+    passwords = [control for control in secret if control not in codes]
+    password = passwords[0] if passwords else None
+    texts = [control for control in screen.fields if control not in secret and control not in codes]
+    name = _name_among(texts, password)
+    others = (control for control in screen.fields if control not in (name, *passwords))
+    further = tuple(control for control in others if control.required and not control.filled)
+    # Some login forms say "new-password" only to keep a browser from filling them.
+    repeated = len(passwords) > 1 and any("new" in control.hints.lower() for control in passwords)
+    return Fields(name, password, codes[0] if codes else None, repeated, further)
+
+
+def submit_button(screen: Screen, last: Control) -> Control | None:
+    """Return the button that sends the fields; None if Enter in the last one does."""
+    if last.submits:
+        return None
+    after = [
+        button for button in _harmless(screen) if button.index > last.index and not _is_other_way(button)
+    ]
+    return next((button for button in after if _ONWARD.search(button.label)), None)
+
+
+def login_offer(screen: Screen, pressed: Collection[str]) -> Control | None:
+    """Return the control by which a website offers a login, a provider's first. pressed: labels to leave out."""
+    has_password = fields_of(screen).password is not None
+    least = offers.SINGLE_SIGN_ON if has_password else offers.ANY_LOGIN
+    ranked = [
+        (offers.rank(button.label, button.url), button)
+        for button in screen.buttons
+        if key_of(button) not in pressed
+    ]
+    best = max(ranked, key=lambda entry: entry[0], default=None)
+    return best[1] if best and best[0] >= least else None
+
+
+def asks_for_login(screen: Screen, offered: Collection[str]) -> bool:
+    """Return whether a website's page is for somebody without a session. offered: what it showed to a stranger."""
+    if any(offers.is_sign_out(button.label, button.url) for button in screen.buttons):
+        return False
+    return fields_of(screen).password is not None or any(
+        offers.SIGN_IN.fullmatch(button.label) or key_of(button) in offered for button in screen.buttons
+    )
+
+
+def way_to_password(screen: Screen, pressed: Collection[str]) -> Control | None:
+    """Return the choice that leads to a password, on a page without fields."""
+    buttons = [button for button in _harmless(screen) if key_of(button) not in pressed]
+    plain = [button for button in buttons if not _is_other_way(button)]
+    named = [button for button in plain if _BY_PASSWORD.search(button.label)]
+    return next(iter(named), None) or _onward(plain, buttons)
+
+
+def way_to_website(screen: Screen, pressed: Collection[str]) -> Control | None:
+    """Return the button of a page after the password: one that puts an offer off, or consents."""
+    buttons = [button for button in screen.buttons if key_of(button) not in pressed]
+    if later := next((button for button in buttons if _LATER.search(button.label)), None):
+        return later
+    if screen.fields or _further_factor(screen):
+        return None
+    harmless = [button for button in _harmless(screen) if button in buttons]
+    return _onward([button for button in harmless if not button.url], buttons) or _onward(harmless, [])
+
+
+def beyond_a_password(screen: Screen, *, after_password: bool) -> str:
+    """Return what a page asks for that a name and a password cannot give; "" for nothing."""
+    fields = fields_of(screen)
+    if fields.new_password:
+        return "a new password"
+    unknown = (
+        [control for control in screen.fields if not control.filled] if after_password else fields.further
+    )
+    if unknown and not fields.code:
+        labels = ", ".join(repr(control.label or control.hints) for control in unknown)
+        # A provider that starts again after a wrong password asks for the name.
+        return "" if list(unknown) == [fields.name] else f"more than a name and a password ({labels})"
+    return "" if fields.name and not fields.code else _further_factor(screen)
+
+
+def _further_factor(screen: Screen) -> str:
+    text = " ".join(screen.lines)
+    if screen.passkey:
+        return "a passkey"
+    if fields_of(screen).code or _SECOND_FACTOR.search(text):
+        return "a second factor"
+    return "a passkey" if _PASSKEY.search(text) else ""
+
+
+def key_of(button: Control) -> str:
+    """Return what tells a button from the others, also on a later page."""
+    return f"{button.label} {offers.path_of(button.url)}".strip()
+
+
+def _is_code(control: Control) -> bool:
+    said = f"{control.hints} {control.label}"
+    if control.type == "password":
+        return "one-time-code" in control.hints
+    return bool(_CODE.search(said)) and not _NAME.search(control.hints)
+
+
+def _name_among(texts: Sequence[Control], password: Control | None) -> Control | None:
+    """One that is called so; else the field before the password, or the only one."""
+    for control in texts:
+        if control.type == "email" or _NAME.search(f"{control.hints} {control.label}"):
+            return control
+    if password is None:
+        return texts[0] if len(texts) == 1 else None
+    return next((control for control in reversed(texts) if control.index < password.index), None)
+
+
+def _harmless(screen: Screen) -> list[Control]:
+    return [
+        button
+        for button in screen.buttons
+        if len(button.label) <= _LONGEST_LABEL and not _NEVER.search(button.label)
+    ]
+
+
+def _is_other_way(button: Control) -> bool:
+    return bool(_PASSKEY.search(button.label) or _SECOND_FACTOR.search(button.label))
+
+
+def _onward(candidates: Sequence[Control], buttons: Sequence[Control]) -> Control | None:
+    """Return the first that says "go on", or else the only one of all buttons that sends a form."""
+    sending = [button for button in buttons if button.submits]
+    only = [button for button in sending if len(sending) == 1 and button in candidates]
+    return next(iter([button for button in candidates if _ONWARD.search(button.label)] or only), None)

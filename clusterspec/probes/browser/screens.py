@@ -1,0 +1,210 @@
+"""What a person sees in a window, on a page of any product: its text, its fields and its buttons, also in shadow trees.
+
+Login pages have hidden fields for password managers, so only what is visible counts.
+"""
+
+from __future__ import annotations
+
+import time
+from contextlib import suppress
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any, cast
+
+from clusterspec.probes.browser.errors import BrowserError
+from clusterspec.probes.browser.session import host_of, place
+
+if TYPE_CHECKING:
+    from playwright.sync_api import ElementHandle, JSHandle, Page, Request, Response
+
+    from clusterspec.probes.browser.session import Visitor
+
+_NOTE_PASSKEYS = """(() => {
+    for (const method of navigator.credentials ? ["get", "create"] : []) {
+        const original = navigator.credentials[method].bind(navigator.credentials);
+        navigator.credentials[method] = options => {
+            if (!options?.publicKey) return original(options);
+            // A conditional request only adds passkeys to the suggestions of a field.
+            if (options.mediation !== "conditional") window.clusterspecPasskey = true;
+            return new Promise(() => {});
+        };
+    }
+})()"""
+_READ = """() => {
+    const children = node => node.shadowRoot?.childNodes
+        ?? (node.assignedNodes?.({flatten: true}).length ? node.assignedNodes({flatten: true}) : node.childNodes);
+    const shown = element => {
+        const box = element.getBoundingClientRect();
+        return element.checkVisibility({opacityProperty: true, visibilityProperty: true})
+            && box.width > 2 && box.height > 2 && box.right + scrollX > 0 && box.bottom + scrollY > 0;
+    };
+    const BUTTON = "button, a[href], [role=button], [role=link], input[type=submit], input[type=button]";
+    const TYPED = ["text", "email", "password", "tel", "number"];
+    const tidy = text => (text ?? "").replace(/\\s+/g, " ").trim();
+    const found = [];
+    let left = 20000;
+    const read = node => {
+        if (node.nodeType === Node.TEXT_NODE) return node.data.replace(/\\s+/g, " ");
+        if (node.nodeType !== Node.ELEMENT_NODE || left-- < 0) return "";
+        const style = getComputedStyle(node);
+        if (style.display === "none" || node.matches("[inert], [aria-hidden=true], noscript")) return "";
+        const typed = node.localName === "input" && TYPED.includes(node.type);
+        const usable = (typed || node.matches(BUTTON)) && !node.disabled && !node.readOnly && shown(node);
+        const control = usable ? {node, typed} : null;
+        if (control) found.push(control);
+        const text = [...children(node)].map(read).join("");
+        if (control) control.text = text;
+        return /^(inline|contents)$/.test(style.display) ? text : `\\n${text}\\n`;
+    };
+    const text = document.body ? read(document.body) : "";
+    const controls = found.map(({node, typed, text}) => ({
+        type: typed ? node.type : "button",
+        label: tidy(typed ? node.labels?.[0]?.innerText : text)
+            || tidy(node.ariaLabel || node.placeholder || (!typed && node.value) || node.title),
+        hints: [node.name, node.id, node.getAttribute("autocomplete"), node.inputMode].filter(Boolean).join(" "),
+        url: typeof node.href === "string" ? node.href : "",
+        filled: typed && node.value !== "",
+        required: node.required === true,
+        submits: typed
+            ? [...node.form?.elements ?? []].some(other => other.type === "submit")
+            : node.type === "submit" && !!node.form,
+    }));
+    const lines = text.split("\\n").map(tidy).filter(Boolean).slice(0, 200);
+    const facts = {url: location.href, title: document.title, lines, controls, passkey: !!window.clusterspecPasskey};
+    return {facts, elements: found.map(control => control.node)};
+}"""
+_LOOK_MILLISECONDS = 150
+_LONGEST_REQUEST_SECONDS = 20.0
+"""A request of a script that takes longer is a stream, for which nobody waits."""
+
+
+@dataclass(frozen=True, slots=True)
+class Control:
+    """A visible field, link or button.
+
+    type: "button", or that of the field. hints: its name, id, `autocomplete` and `inputmode`.
+    submits: a button sends its form; a field's form has such a button, so that Enter sends it.
+    """
+
+    index: int
+    type: str
+    label: str = ""
+    hints: str = ""
+    url: str = field(default="", repr=False)
+    filled: bool = False
+    required: bool = False
+    submits: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Screen:
+    """One look at a page. lines: its text. passkey: it has asked the browser for one."""
+
+    url: str = field(repr=False)
+    title: str = field(default="", compare=False)
+    lines: tuple[str, ...] = field(default=(), compare=False)
+    controls: tuple[Control, ...] = ()
+    passkey: bool = False
+
+    @property
+    def host(self) -> str:
+        """The host of the page."""
+        return host_of(self.url)
+
+    @property
+    def fields(self) -> list[Control]:
+        """What can be typed in."""
+        return [control for control in self.controls if control.type != "button"]
+
+    @property
+    def buttons(self) -> list[Control]:
+        """What can be clicked."""
+        return [control for control in self.controls if control.type == "button"]
+
+
+class Window:
+    """Watches a visitor's window, and those that it opens. visited: the URLs of their pages, also of redirects."""
+
+    def __init__(self, visitor: Visitor) -> None:
+        self.visitor = visitor
+        self.visited: list[str] = []
+        self.status = 0
+        self.failure = ""
+        self._pending: dict[Request, float] = {}
+        self._read: JSHandle | None = None
+        context = visitor.context
+        context.add_init_script(_NOTE_PASSKEYS)
+        context.on("request", self._started)
+        context.on("response", self._answered)
+        context.on("requestfinished", self._finished)
+        context.on("requestfailed", self._failed)
+
+    @property
+    def page(self) -> Page:
+        """The newest window that is open."""
+        return next(
+            (page for page in reversed(self.visitor.context.pages) if not page.is_closed()), self.visitor.page
+        )
+
+    @property
+    def is_loading(self) -> bool:
+        """Whether a page, a script or an answer to one is on its way."""
+        return bool(self._awaited())
+
+    @property
+    def is_changing(self) -> bool:
+        """Likewise, but without what a script only reads: pages do that all the time."""
+        return any(
+            request.resource_type in {"document", "script"} or request.method != "GET"
+            for request in self._awaited()
+        )
+
+    def look(self) -> Screen | None:
+        """Return the screen after a moment; None while one page replaces another."""
+        try:
+            self.page.wait_for_timeout(_LOOK_MILLISECONDS)
+            self._read = self.page.evaluate_handle(_READ)
+            facts = cast("dict[str, Any]", self._read.evaluate("read => read.facts"))
+        except BrowserError:
+            if self.visitor.page.is_closed():
+                raise
+            return None
+        controls = tuple(Control(index, **control) for index, control in enumerate(facts["controls"]))
+        return Screen(facts["url"], facts["title"], tuple(facts["lines"]), controls, facts["passkey"])
+
+    def element(self, control: Control) -> ElementHandle:
+        """Return a control of the last look. It is bound to that page, so nothing can be typed into a later one."""
+        read = cast("JSHandle", self._read)
+        return cast("ElementHandle", read.evaluate_handle("(read, at) => read.elements[at]", control.index))
+
+    def _awaited(self) -> list[Request]:
+        oldest = time.monotonic() - _LONGEST_REQUEST_SECONDS
+        return [request for request, began in self._pending.items() if began > oldest or _is_page(request)]
+
+    def _started(self, request: Request) -> None:
+        if _is_page(request):
+            self.visited.append(request.url)
+            # The requests of a page that is left may never end.
+            self._pending.clear()
+        if _is_page(request) or request.resource_type in {"script", "xhr", "fetch"}:
+            self._pending[request] = time.monotonic()
+
+    def _answered(self, response: Response) -> None:
+        if _is_page(response.request):
+            self.status, self.failure = response.status, ""
+
+    def _finished(self, request: Request) -> None:
+        self._pending.pop(request, None)
+
+    def _failed(self, request: Request) -> None:
+        self._finished(request)
+        if _is_page(request) and "ERR_ABORTED" not in (request.failure or ""):
+            self.failure = f"{place(request.url)} does not load: {request.failure}"
+
+
+def _is_page(request: Request) -> bool:
+    """The first request of a new window has no frame yet."""
+    if not request.is_navigation_request():
+        return False
+    with suppress(BrowserError):
+        return request.frame.parent_frame is None
+    return True
