@@ -1,5 +1,5 @@
 @conformance
-@needs:acme @needs:application=<party> @needs:internet
+@needs:acme @needs:application=<party>
 Feature: Applications and the identity provider reject forged logins
   When this fails, a leaked code or token opens an account.
   Not covered: tokens with a false issuer or signature; Grafana, which does not check the audience, and Harbor, whose

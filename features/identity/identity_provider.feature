@@ -1,5 +1,5 @@
 @conformance
-@needs:acme @needs:identity @needs:internet
+@needs:acme @needs:identity @needs:relying_parties
 Feature: The identity provider follows OpenID Connect for every relying party
   When this fails, logins fail everywhere, or applications accept forged identities.
   Not covered: consent, refresh tokens, implicit and hybrid flows, encrypted tokens.
@@ -14,13 +14,14 @@ Feature: The identity provider follows OpenID Connect for every relying party
     And each supports authorization codes, and PKCE with S256
 
   @id:provider-public-host-only @readonly
+  @needs:conventions
   Scenario: All endpoints are on the provider's public host
     When the discovery document of every relying party's issuer is requested
     Then every endpoint has an HTTPS URL on the issuer's host
     And the host has a certificate of the configured ACME environment
 
   @id:id-token-signed-asymmetrically
-  @needs:client-secret=<party> @needs:credentials.identity-admin
+  @needs:client-secret=<party> @needs:conventions @needs:credentials.identity-admin
   Scenario Outline: The ID token for <party> is signed with a published RS256 key
     OpenID Connect Core 1.0, "ID Token Validation"; section 10.1.
 

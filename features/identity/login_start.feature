@@ -1,5 +1,5 @@
 @conformance @readonly
-@needs:acme @needs:application=<party> @needs:internet
+@needs:acme @needs:application=<party>
 Feature: A login starts at the public identity provider
   When this fails, the browser gets an error page, or a host name of the cluster.
   Not covered: the rest of the login.

@@ -1,5 +1,5 @@
 @conformance
-@needs:acme @needs:application=matrix @needs:internet
+@needs:acme @needs:application=matrix
 Feature: Matrix clients sign users in by single sign-on
   When this fails, no Matrix client can sign in.
   Not covered: Element, encryption.

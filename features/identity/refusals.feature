@@ -1,5 +1,5 @@
 @conformance
-@needs:accounts=<party> @needs:acme @needs:credentials.identity-admin @needs:internet
+@needs:accounts=<party> @needs:acme @needs:credentials.identity-admin
 Feature: The identity provider rejects users without permission
   When this fails, users without permission open an application.
   Not covered: rate limits; sessions that were open before; sessions of Vault and Matrix, which are tokens, not cookies.

@@ -1,5 +1,5 @@
 @conformance @browser
-@needs:accounts=<party> @needs:acme @needs:credentials.identity-admin @needs:internet
+@needs:accounts=<party> @needs:acme @needs:credentials.identity-admin
 Feature: Users sign in to every application at the identity provider
   A real browser on the public internet trusts the ACME environment.
 

@@ -24,6 +24,7 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import tls
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.together import at_once
+from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.workloads import restarts
@@ -154,6 +155,10 @@ def _identity(context: Context) -> Identity:
     return context.inventory.identity
 
 
+def _outside(context: Context) -> Vantage:
+    return context.vantages.get("internet") or context.vantages["workstation"]
+
+
 def _host(context: Context) -> str:
     return host_of(_identity(context).issuer)
 
@@ -164,7 +169,7 @@ def _plan(context: Context) -> Plan:
 
 
 def _shown(context: Context) -> Handshake | NetworkFailure:
-    outside, host = context.vantages["internet"], _host(context)
+    outside, host = _outside(context), _host(context)
     return tls.handshake(outside, host, _HTTPS, host, context.inventory.public_roots, timeout=QUICK)
 
 
@@ -176,7 +181,7 @@ def described(context: Context) -> Mapping[str, Described | Response | NetworkFa
 
     def ask(issuer: str) -> Described | Response | NetworkFailure:
         # The request has no secret, so the certificate need not be trusted.
-        address, outside = discovery.address_of(issuer), context.vantages["internet"]
+        address, outside = discovery.address_of(issuer), _outside(context)
         answer = http.get(outside, address, verify=False, timeout=_SLOW)
         if isinstance(answer, NetworkFailure) or answer.status != _OK:
             return answer
@@ -191,7 +196,7 @@ def _logins(context: Context) -> Mapping[str, Login]:
     kind, planned = _identity(context).kind, context.inventory.relying_parties
 
     def ask(name: str) -> Login:
-        walker = Walker(context.vantages["internet"], context.inventory.public_roots, timeout=_SLOW)
+        walker = Walker(_outside(context), context.inventory.public_roots, timeout=_SLOW)
         start = tried(lambda: APPLICATIONS[name].api.begin(walker, planned[name]))
         if not isinstance(start, Start):
             return Login(start)
@@ -214,7 +219,7 @@ class _Kept:
 def _exchanges(context: Context) -> Mapping[str, Tokens | RefusedExchange | NetworkFailure | Unavailable]:
     """Exchange an invalid code: with the right client secret the error is invalid_grant."""
     identity, planned = _identity(context), context.inventory.relying_parties
-    outside, roots = context.vantages["internet"], context.inventory.public_roots
+    outside, roots = _outside(context), context.inventory.public_roots
 
     def ask(name: str) -> Tokens | RefusedExchange | NetworkFailure:
         party = planned[name]
