@@ -9,7 +9,8 @@ from urllib.parse import urlsplit
 from clusterspec import applications
 from clusterspec.inventory.cluster import Cluster
 from clusterspec.inventory.finding import Check, Finding
-from clusterspec.inventory.services import Identity, RelyingParty, Service
+from clusterspec.inventory.services import Credential, Identity, RelyingParty, Service
+from clusterspec.inventory.signin import TEST_ACCOUNT, SignIn, provider_of
 
 LONGEST_CODE = 600.0
 """The maximum lifetime of an authorization code in seconds (RFC 6749, 4.1.2)."""
@@ -59,6 +60,22 @@ def _parties(identity: Identity | None, parties: Mapping[str, RelyingParty]) -> 
             )
 
 
+def _sign_in(
+    sign_in: SignIn | None, identity: Identity | None, credentials: Mapping[str, Credential]
+) -> Iterator[Finding]:
+    if sign_in is None or sign_in.account is None:
+        return
+    if TEST_ACCOUNT not in credentials:
+        yield Finding(
+            f"credentials.{TEST_ACCOUNT}", "nothing", "a table with the password of sign_in.account"
+        )
+    if not provider_of(sign_in, identity):
+        allowed = (
+            "the provider's issuer, or sign_in.provider: the password of sign_in.account is typed only there"
+        )
+        yield Finding("sign_in.issuer", "nothing", allowed)
+
+
 def _lab(cluster: Cluster, identity: Identity | None) -> Iterator[Finding]:
     if cluster.provider != "lab":
         return
@@ -71,5 +88,6 @@ def _lab(cluster: Cluster, identity: Identity | None) -> Iterator[Finding]:
 CHECKS = (
     Check(_provider, ("identity", "services"), whole=("services",)),
     Check(_parties, ("identity", "relying_parties"), whole=("identity",)),
+    Check(_sign_in, ("sign_in", "identity", "credentials"), whole=("sign_in", "identity", "credentials")),
     Check(_lab, ("cluster", "identity"), whole=("identity",)),
 )

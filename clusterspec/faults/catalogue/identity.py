@@ -13,14 +13,20 @@ _GITEA = kubernetes.workload("gitea")
 _INTERNAL = "identity.{services.identity.namespace}.svc.cluster.local"
 _GIVEN = "{credentials.gitea-client.kubernetes_secret.name}"
 _PROVIDER = ("identity/identity_provider", "identity/codes")
+_REACHED, _FOREIGN, _KEYS = "logins-reach-provider", "foreign-redirect-refused", "provider-serves-keys"
+_ARRIVES = "test-account-arrives"
+"""Of the lab's applications, only Gitea offers its login without a script."""
 _OUTSIDERS = "outsider-refused"
 _EVERYWHERE = (
     *_PROVIDER,
     "login-leads-to-provider",
     "identity/refusals",
     "identity/forgeries",
+    _REACHED,
+    _FOREIGN,
+    _KEYS,
 )
-_SIGNED_IN = ("identity/single_sign_on", "matrix-login-token")
+_SIGNED_IN = ("identity/single_sign_on", "matrix-login-token", _ARRIVES)
 _BY_GROUP = ("sso-admin", "sso-promoted", "sso-demoted")
 """Scenarios in which a group makes administrators."""
 _VISITED = "websites-answer-visitor"
@@ -60,7 +66,13 @@ IDENTITY_PROVIDER_503 = Fault(
     cause="authentik-503",
     object="Deployment {services.identity.namespace}/{services.identity.workload}",
     must_fail=(*_EVERYWHERE, *_SIGNED_IN),
-    may_fail=("login-requests-unique", _VISITED, "networking/vps_proxy_resilience", "workloads-have-pods"),
+    may_fail=(
+        "login-requests-unique",
+        "forged-identity-refused",
+        _VISITED,
+        "networking/vps_proxy_resilience",
+        "workloads-have-pods",
+    ),
     shows=symptoms.provider_fails(503),
 )
 CLIENT_SECRET_DIFFERS = Fault(
@@ -71,6 +83,7 @@ CLIENT_SECRET_DIFFERS = Fault(
     object="Client gitea",
     must_fail=(
         "identity/single_sign_on[Gitea]",
+        _ARRIVES,
         "code-needs-client-secret[Gitea]",
         # The login fails before the code or the token is checked.
         "forgery-refused[Gitea, an expired code, the code]",
@@ -87,6 +100,9 @@ REDIRECT_URI_MISSING = Fault(
     object="Client gitea",
     must_fail=(
         "login-leads-to-provider[Gitea]",
+        _REACHED,
+        _FOREIGN,
+        _ARRIVES,
         *_at("Gitea"),
         *_as_client("Gitea"),
     ),
@@ -98,7 +114,7 @@ REDIRECT_URI_OPEN = Fault(
     says="the identity provider accepts any redirect URI for Gitea",
     cause="redirect-uri-open",
     object="Client gitea",
-    must_fail=("redirect-uri-exact[Gitea]",),
+    must_fail=("redirect-uri-exact[Gitea]", _FOREIGN, _ARRIVES),
 )
 CLIENT_PUBLIC = Fault(
     slug="client_public",
@@ -140,9 +156,10 @@ ISSUER_INTERNAL = Fault(
     says="the identity provider names an issuer that only the cluster resolves",
     cause="oidc-internal-authorize-url",
     object="IdentityProvider {services.identity.host}",
-    must_fail=_PROVIDER,
+    must_fail=(*_PROVIDER, _KEYS),
     # Clients that cached the discovery document still have the public URLs; the login pages have the internal ones.
     may_fail=(
+        "identity/any_provider",
         "identity/login_start",
         "identity/refusals",
         "identity/forgeries",
@@ -171,6 +188,8 @@ GITEA_BEFORE_ITS_SECRET = Fault(
     may_fail=(
         _VISITED,
         _NEEDS_VAULT,
+        "identity/any_provider",
+        _ARRIVES,
         _CODE_OF_ANOTHER,
         "code-needs-client-secret[Gitea]",
         "redirect-uri-exact[Gitea]",
@@ -243,6 +262,7 @@ PROVIDER_CERTIFICATE_UNTRUSTED = Fault(
     may_fail=(
         "certificates/*",
         "networking/*",
+        "forged-identity-refused",
         "identity/login_start",
         "dns/external_dns",
         "bootstrap/second_run",

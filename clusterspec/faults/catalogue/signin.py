@@ -1,0 +1,56 @@
+"""Faults of sign-in that no setting of the provider shows."""
+
+from __future__ import annotations
+
+from clusterspec.faults import symptoms
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds import kubernetes
+from clusterspec.faults.kinds.patches import TextReplaced
+
+_GITEA = kubernetes.workload("gitea")
+_TO_THE_TEST_WEBSITE = {
+    "path": "/realms/platform/protocol/openid-connect/certs",
+    "pathType": "Exact",
+    "backend": {"service": {"name": "test-web-server", "port": {"name": "http"}}},
+}
+
+IDENTITY_HEADER_BELIEVED = Fault(
+    slug="identity_header_believed",
+    kind=kubernetes.ObjectChanged(
+        kubernetes.beside("gitea", "v1 configmaps/*"),
+        {
+            "data": {
+                "app.ini": TextReplaced(
+                    ((r"\[service\]\n", "[service]\nENABLE_REVERSE_PROXY_AUTHENTICATION = true\n"),)
+                )
+            }
+        },
+        rolls=_GITEA,
+    ),
+    says="Gitea takes the user from a header of the proxy, which lets a visitor's own header pass",
+    cause="ForgedIdentityAccepted",
+    object="Ingress {services.gitea.namespace}/*",
+    must_fail=("forged-identity-refused",),
+    shows=symptoms.runs(_GITEA, "clusterspec/restarted-for"),
+)
+PROVIDER_KEYS_MISROUTED = Fault(
+    slug="provider_keys_misrouted",
+    kind=kubernetes.ObjectAdded(
+        kubernetes.beside("test-app", "networking.k8s.io/v1 ingresses"),
+        {
+            "apiVersion": "networking.k8s.io/v1",
+            "kind": "Ingress",
+            "metadata": {"name": "certs"},
+            "spec": {
+                "ingressClassName": "{ingress.class_name}",
+                "rules": [{"host": "{services.identity.host}", "http": {"paths": [_TO_THE_TEST_WEBSITE]}}],
+            },
+        },
+    ),
+    says="another Ingress takes the path of the identity provider's keys",
+    cause="KeysNotServed",
+    object="IdentityProvider {services.identity.host}",
+    must_fail=("provider-serves-keys",),
+    # An application that has not kept the keys verifies no token.
+    may_fail=("identity/*", "networking/*", "certificates/*", "gitops/*"),
+)

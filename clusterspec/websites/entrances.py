@@ -1,0 +1,54 @@
+"""The addresses of the published hosts at which a login may start, and those of them that are websites."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+
+from clusterspec.health import Ref
+from clusterspec.health.published import Path, PublishedHost
+from clusterspec.probes.oidc import offers
+from clusterspec.probes.oidc.entrances import Entrance
+from clusterspec.probes.oidc.walk import host_of
+
+_MOST_PATHS = 3
+
+
+def addresses(hosts: Mapping[str, PublishedHost]) -> dict[str, Ref]:
+    """Return the front page of each host and a few protected paths, each with its route."""
+    return {
+        f"https://{host.name}{path}": route
+        for host in hosts.values()
+        if not host.is_wildcard
+        for path, route in _paths(host).items()
+    }
+
+
+def websites(entrances: Collection[Entrance], provider: str) -> list[Entrance]:
+    """Return the first entrance of each host whose login leads to a provider.
+
+    A proxy that takes the callbacks of other hosts is no website: nothing may be behind it.
+    """
+    leading = [entrance for entrance in entrances if entrance.provider == provider]
+    callbacks = ((entrance.host, entrance.request) for entrance in leading)
+    proxies = {
+        host_of(request.redirect_uri)
+        for host, request in callbacks
+        if request and host_of(request.redirect_uri) != host
+    }
+    first: dict[str, Entrance] = {}
+    for entrance in leading:
+        is_page = not offers.rank("", entrance.url)
+        if is_page and entrance.host not in proxies:
+            first.setdefault(entrance.host, entrance)
+    return list(first.values())
+
+
+def _paths(host: PublishedHost) -> dict[str, Ref]:
+    def order(path: Path) -> tuple[bool, int]:
+        return bool(offers.rank("", path.sample)), len(path.sample)
+
+    pages = sorted((path for path in host.served if path.sample and path.protocol != "grpc"), key=order)
+    found: dict[str, Ref] = {}
+    for path in (*pages[:1], *(path for path in pages if path.logins)):
+        found.setdefault(path.sample, path.route)
+    return dict(list(found.items())[:_MOST_PATHS])

@@ -1,0 +1,35 @@
+@conformance @readonly
+Feature: Logins work and cannot be forged, with any provider
+  A visitor without an account follows the login of each published host, by its redirects and links.
+
+  When this fails, nobody can sign in, or anybody can.
+  Not covered: logins that only a script starts; providers of other owners, unless the inventory names them; SAML.
+
+  @id:logins-reach-provider
+  Scenario: Every login leads to a provider that accepts it
+    When a visitor without a cookie follows the login of every website
+    Then every website and every provider answers
+    And each login is at a public HTTPS address, and its provider does not reject it
+
+  @id:provider-serves-keys
+  Scenario: Every provider serves its discovery document and its keys
+    OpenID Connect Discovery 1.0, sections 3 and 4; RFC 7517.
+
+    When the discovery document and the keys of every provider are requested
+    Then every provider answers
+    And each document is complete, and sends browsers to a public HTTPS address
+    And each provider serves a key that verifies its tokens, and no secret one
+
+  @id:foreign-redirect-refused
+  Scenario: No provider sends a login to a foreign address
+    RFC 9700, section 4.1. The witness is the same request with the client's own redirect URI.
+
+    When the request of every login is repeated with foreign redirect URIs
+    Then no provider redirects to one of them
+
+  @id:forged-identity-refused
+  Scenario: A forged cookie, token or identity header opens no website
+    The witness is the demand for a login that the same request gets without the forgery.
+
+    When every website that asks for a login gets a made-up cookie, an unsigned token and identity headers
+    Then none of them opens it

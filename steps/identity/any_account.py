@@ -1,0 +1,167 @@
+"""A person signs in, with any provider."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+
+import pytest
+from pytest_bdd import given, scenarios, then, when
+
+from clusterspec.inventory import Planned, signin
+from clusterspec.inventory.planned import as_written
+from clusterspec.probes.browser import any_login
+from clusterspec.probes.browser.any_login import THE_PROVIDER, Account, Outcome
+from clusterspec.probes.browser.outcomes import Arrived, NeedsPerson, Refused
+from clusterspec.probes.browser.session import Visitor
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.oidc import authorization, forgeries
+from clusterspec.probes.oidc.forgeries import Cookies
+from clusterspec.probes.oidc.walk import bare, host_of
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.steps.vocabulary.entrances import FollowLogins, Logins, Website
+from clusterspec.steps.vocabulary.people import People, Windows
+from clusterspec.steps.vocabulary.record import Recorder, no_findings
+from clusterspec.steps.vocabulary.relying_parties import Kept
+from clusterspec.steps.wiring import CredentialFile
+from clusterspec.websites import entrances
+
+scenarios("identity/any_account.feature")
+
+
+@dataclass(frozen=True, slots=True)
+class Session:
+    """A login at a website. The window then has cookies for it, and for the provider."""
+
+    website: Website
+    outcome: Outcome
+    cookies: Cookies
+    provider_cookies: Cookies
+
+    def __repr__(self) -> str:
+        return f"{bare(self.website.entrance.url)}: {self.outcome}"
+
+
+@given("the test account", target_fixture="account")
+def the_account(inventory: Planned, credential: CredentialFile, request: pytest.FixtureRequest) -> Account:
+    return _account(inventory, credential, request)
+
+
+def _account(inventory: Planned, credential: CredentialFile, request: pytest.FixtureRequest) -> Account:
+    """Without one in the inventory, the provider's administrator creates it."""
+    written = as_written(inventory)
+    provider = signin.provider_of(written.sign_in, written.identity)
+    if written.sign_in and written.sign_in.account:
+        return Account(provider, written.sign_in.account, Kept(credential(signin.TEST_ACCOUNT)).reveal())
+    people: People = request.getfixturevalue("people")
+    person = people.make()
+    return Account(provider, person.username, person.password.reveal())
+
+
+@when("it signs in to every website of its provider, each in a new browser window", target_fixture="sessions")
+def account_signs_in(
+    account: Account, follow_logins: FollowLogins, windows: Windows, record: Recorder
+) -> Sequence[Session]:
+    logins = follow_logins()
+    why = f"no published host leads to {account.provider}; name an address that does in sign_in.websites"
+    return list(_sessions(account, _websites(logins) or logins.none(why), windows, record))
+
+
+def _websites(logins: Logins) -> list[Website]:
+    found = entrances.websites([website.entrance for website in logins.websites], logins.provider)
+    promised = [website for website in logins.websites if website.promised]
+    websites = promised or [website for website in logins.websites if website.entrance in found]
+    if logins.inventory.sign_in and logins.inventory.sign_in.account:
+        return websites
+    # Only these remove the account of a user that the scenario has made.
+    parties = {host_of(party.redirect_uri) for party in logins.inventory.relying_parties.values()}
+    return [website for website in websites if website.entrance.host in parties]
+
+
+def _sessions(
+    account: Account, websites: Sequence[Website], windows: Windows, record: Recorder
+) -> Iterator[Session]:
+    finished: Visitor | None = None
+    for website in websites:
+        if finished is not None:
+            finished.page.close()  # dozens of open applications would fill the memory
+        stranger, url = website.stranger, website.entrance.url
+        visitor = windows.open(stranger.vantage)
+        try:
+            outcome = any_login.sign_in(visitor, url, account, stranger.is_served)
+        finally:
+            windows.learn()
+        record(f"the login to {bare(url)}", outcome, stranger.vantage)
+        yield Session(
+            website, outcome, _cookies(visitor, url), _cookies(visitor, website.entrance.login or url)
+        )
+        if isinstance(outcome, Refused) and outcome.by == THE_PROVIDER:
+            return
+        finished = visitor if isinstance(outcome, Arrived) else None
+
+
+def _cookies(visitor: Visitor, url: str) -> Cookies:
+    return [(cookie.get("name", ""), cookie.get("value", "")) for cookie in visitor.context.cookies(url)]
+
+
+@then("it arrives at each of them")
+def account_arrives(sessions: Sequence[Session], account: Account) -> None:
+    no_findings(_refusals(sessions, account))
+    _all_arrived(sessions)
+
+
+def _refusals(sessions: Sequence[Session], account: Account) -> Iterator[Finding]:
+    for session in sessions:
+        if isinstance(session.outcome, Refused) and session.outcome.by == THE_PROVIDER:
+            yield Finding(
+                f"IdentityProvider {account.provider}",
+                "TestAccountRefused",
+                f"it refuses the test account at the login of {session.website.entrance.host}, which is not tried "
+                f"again in this run: {session.outcome.message!r}",
+                "Sign in by hand with the account's name and password.",
+            )
+
+
+def _all_arrived(sessions: Sequence[Session]) -> None:
+    """A failure on the way is no finding, so that its cause is traced."""
+    failed = [repr(session) for session in sessions if not isinstance(session.outcome, Arrived | NeedsPerson)]
+    assert not failed, "\n".join(failed)
+    for session in sessions:
+        if isinstance(session.outcome, NeedsPerson):
+            why = f"{session.outcome}; name a test account that needs only its password"
+            what = f"a login to {session.website.entrance.host}"
+            raise CannotObserve(what, session.website.stranger.vantage.name, why)
+
+
+@then("the cookies of its sessions open nothing once they are altered")
+def altered_sessions_are_refused(sessions: Sequence[Session], record: Recorder) -> None:
+    no_findings(finding for session in sessions for finding in _altered(session, record))
+
+
+def _altered(session: Session, record: Recorder) -> Iterator[Finding]:
+    """The witness is the real session. One that is kept in no cookie, or only in the browser, has none."""
+    stranger, url = session.website.stranger, session.website.entrance.url
+    real = forgeries.present(stranger, url, "its session", forgeries.cookie_header(session.cookies))
+    record(f"the cookies for {bare(url)}, outside the browser", str(real), stranger.vantage)
+    if real.opens:
+        headers = forgeries.cookie_header(forgeries.altered(session.cookies))
+        altered = forgeries.present(stranger, url, forgeries.COOKIE, headers)
+        record(f"the altered cookies for {bare(url)}", str(altered), stranger.vantage)
+        if altered.opens:
+            yield Finding(session.website.object, "ForgedIdentityAccepted", str(altered), altered.remediation)
+
+
+@then("its provider redirects to no foreign address now that it is signed in")
+def foreign_redirects_are_refused(sessions: Sequence[Session], record: Recorder) -> None:
+    no_findings(finding for session in sessions for finding in _foreign_redirect(session, record))
+
+
+def _foreign_redirect(session: Session, record: Recorder) -> Sequence[Finding]:
+    """Some providers check a redirect URI only after the login."""
+    stranger, entrance = session.website.stranger, session.website.entrance
+    if entrance.request is None:
+        return ()
+    with_session = forgeries.cookie_header(session.provider_cookies)
+    result = authorization.foreign_redirect(stranger, entrance.login, with_session)
+    record(f"foreign redirect URIs in the login of {entrance.host}", str(result), stranger.vantage)
+    return result.findings

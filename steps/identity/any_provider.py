@@ -1,0 +1,275 @@
+"""Logins work and cannot be forged, with any provider."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass
+from typing import TypeVar
+
+from pytest_bdd import scenarios, then, when
+
+from clusterspec.applications.catalogue import APPLICATIONS
+from clusterspec.inventory import Inventory
+from clusterspec.probes import refusals
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.oidc import authorization, forgeries, issuers
+from clusterspec.probes.oidc.authorization import ForeignRedirect, Reply
+from clusterspec.probes.oidc.entrances import Entrance, is_of_a_cluster
+from clusterspec.probes.oidc.forgeries import Tried
+from clusterspec.probes.oidc.issuers import Provider
+from clusterspec.probes.oidc.walk import bare, host_of
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.together import at_once
+from clusterspec.steps.vocabulary.entrances import AT_ONCE, FollowLogins, Logins, Website
+from clusterspec.steps.vocabulary.record import Recorder, no_findings
+
+scenarios("identity/any_provider.feature")
+
+T = TypeVar("T")
+NO_LOGIN = "no published host leads to a login; name an address that does in sign_in.websites"
+USUAL_ADMINISTRATOR = "admin"
+
+
+@dataclass(frozen=True, slots=True)
+class Followed:
+    """The logins, and the provider's reply to each client."""
+
+    logins: Logins
+    replies: Sequence[tuple[Website, Reply]]
+
+
+def _of_each(look: Callable[[Website], T], websites: Sequence[Website]) -> list[tuple[Website, T]]:
+    found = at_once(lambda number: look(websites[number]), range(len(websites)), most=AT_ONCE)
+    return list(zip(websites, found.values(), strict=True))
+
+
+def _or_unseen(look: Callable[[Website], T]) -> Callable[[Website], T | CannotObserve]:
+    """One website that cannot be judged must not hide what is wrong with another."""
+
+    def guarded(website: Website) -> T | CannotObserve:
+        try:
+            return look(website)
+        except CannotObserve as error:
+            return error
+
+    return guarded
+
+
+def _all_seen(results: Sequence[tuple[Website, object]]) -> None:
+    for _, result in results:
+        if isinstance(result, CannotObserve):
+            raise result
+
+
+def _client(entrance: Entrance) -> str:
+    request = entrance.request
+    return f"Client {request.client_id}" if request else f"IdentityProvider {entrance.provider}"
+
+
+@when("a visitor without a cookie follows the login of every website", target_fixture="followed")
+def logins_are_followed(follow_logins: FollowLogins, record: Recorder) -> Followed:
+    logins = follow_logins()
+    replies = _of_each(
+        lambda website: authorization.reply(website.stranger, website.entrance.login), logins.clients
+    )
+    return _recorded(Followed(logins, replies), record)
+
+
+def _recorded(followed: Followed, record: Recorder) -> Followed:
+    if not (followed.replies or any(_outages(followed)) or any(_login_findings(followed))):
+        others = sorted({website.entrance.provider for website in followed.logins.websites} - {""})
+        elsewhere = (
+            f"logins lead only to {', '.join(others)}; name a provider that may be asked in sign_in.issuer"
+        )
+        followed.logins.none(elsewhere if others else NO_LOGIN)
+    for website, reply in followed.replies:
+        record(f"the answer to the login of {website.entrance.host}", str(reply), website.stranger.vantage)
+    return followed
+
+
+@then("every website and every provider answers")
+def logins_are_answered(followed: Followed) -> None:
+    outages = list(_outages(followed))
+    assert not outages, "\n".join(outages)
+
+
+def _outages(followed: Followed) -> Iterator[str]:
+    """They are no findings, so that their cause is traced."""
+    yield from (str(website.entrance) for website in followed.logins.websites if website.is_broken)
+    for website, reply in followed.replies:
+        if reply.is_outage:
+            yield f"a login at {website.entrance.provider} ends with {reply}"
+
+
+@then("each login is at a public HTTPS address, and its provider does not reject it")
+def logins_are_accepted(followed: Followed) -> None:
+    no_findings(_login_findings(followed))
+
+
+def _login_findings(followed: Followed) -> Iterator[Finding]:
+    for website in followed.logins.websites:
+        yield from _of_entrance(website, followed.logins.provider)
+    for website, reply in followed.replies:
+        if reply.refuses:
+            entrance, request = website.entrance, website.entrance.request
+            sent = (
+                (f"redirect_uri={request.redirect_uri} scope={' '.join(request.scopes)}",) if request else ()
+            )
+            message = f"{entrance.provider} rejects the login of {bare(entrance.url)} with {reply}"
+            yield Finding(
+                _client(entrance), "LoginRejected", message, evidence=sent, affects=(entrance.host,)
+            )
+
+
+def _of_entrance(website: Website, provider: str) -> Iterator[Finding]:
+    entrance = website.entrance
+    is_internal = is_of_a_cluster(entrance.provider) or not entrance.login.startswith("https://")
+    if entrance.login and is_internal and (entrance.request or website.promised):
+        advice = "Give the application or its proxy the provider's public address for browsers."
+        yield Finding(
+            website.object, "LoginAddressInternal", f"{entrance}, which is no public HTTPS address", advice
+        )
+    elif not website.promised or entrance.outage is not None:
+        return
+    elif not entrance.login and not entrance.needs_browser:
+        yield Finding(website.object, "LoginMissing", f"{entrance}, although sign_in.websites has it")
+    elif entrance.request and provider and entrance.provider != provider:
+        yield Finding(website.object, "LoginAtOtherProvider", f"{entrance}, and not to {provider}")
+
+
+@when("the discovery document and the keys of every provider are requested", target_fixture="providers")
+def providers_are_described(follow_logins: FollowLogins, record: Recorder) -> Sequence[Provider]:
+    logins = follow_logins()
+    providers = _providers(logins) or logins.none(
+        "no discovery document was found; name its issuer in sign_in.issuer"
+    )
+    return [
+        record(f"the provider at {provider.issuer}", provider, provider.vantage) for provider in providers
+    ]
+
+
+def _providers(logins: Logins) -> list[Provider]:
+    """Those that the inventory names, and that of each client which none of them serves."""
+    if logins.websites and not logins.is_reached:
+        return []
+    clients = [party.client_id for party in logins.inventory.relying_parties.values()]
+    named = {issuers.of_client(logins.issuer, client) for client in clients} | {logins.issuer}
+    at_provider = (
+        website.stranger for website in logins.websites if website.entrance.host == logins.provider
+    )
+    stranger = next(at_provider, logins.stranger)
+    found = {
+        issuer: issuers.named(stranger, issuer)
+        for issuer in sorted(named)
+        if issuer and issuers.CLIENT not in issuer
+    }
+    for website in logins.clients:
+        if not any(provider.serves(website.entrance) for provider in found.values()):
+            provider = issuers.search(website.stranger, website.entrance, logins.issuer)
+            found |= {provider.issuer: provider} if provider and provider.issuer not in found else {}
+    return list(found.values())
+
+
+@then("every provider answers")
+def providers_answer(providers: Sequence[Provider]) -> None:
+    outages = [provider.outage for provider in providers if provider.outage]
+    assert not outages, "\n".join(outages)
+
+
+@then("each document is complete, and sends browsers to a public HTTPS address")
+def documents_are_usable(providers: Sequence[Provider]) -> None:
+    no_findings(finding for provider in providers for finding in issuers.document_findings(provider))
+
+
+@then("each provider serves a key that verifies its tokens, and no secret one")
+def keys_are_served(providers: Sequence[Provider]) -> None:
+    no_findings(finding for provider in providers for finding in issuers.key_findings(provider))
+    if all(provider.keys is None for provider in providers):
+        raise CannotObserve("the keys", providers[0].vantage, "only pods can reach their address")
+
+
+Redirects = Sequence[tuple[Website, ForeignRedirect | CannotObserve]]
+
+
+@when("the request of every login is repeated with foreign redirect URIs", target_fixture="redirects")
+def requests_are_altered(follow_logins: FollowLogins, record: Recorder) -> Redirects:
+    logins = follow_logins()
+    asking = [website for website in logins.clients if website.entrance.request]
+    return _decided(_of_each(_or_unseen(_foreign_redirect), asking), logins, record)
+
+
+def _foreign_redirect(website: Website) -> ForeignRedirect:
+    return authorization.foreign_redirect(website.stranger, website.entrance.login)
+
+
+def _decided(redirects: Redirects, logins: Logins, record: Recorder) -> Redirects:
+    for website, result in redirects:
+        record(
+            f"foreign redirect URIs in the login of {website.entrance.host}",
+            str(result),
+            website.stranger.vantage,
+        )
+    undecided = [
+        str(result) for _, result in redirects if isinstance(result, ForeignRedirect) and result.undecided
+    ]
+    if len(undecided) == len(redirects):
+        logins.none(
+            next(iter(undecided), "no login leads to an authorization request at a provider of the cluster")
+        )
+    return redirects
+
+
+@then("no provider redirects to one of them")
+def foreign_redirects_are_refused(redirects: Redirects) -> None:
+    seen = (result for _, result in redirects if isinstance(result, ForeignRedirect))
+    no_findings(finding for result in seen for finding in result.findings)
+    _all_seen(redirects)
+
+
+Forgeries = Sequence[tuple[Website, Sequence[Tried] | CannotObserve]]
+
+
+@when(
+    "every website that asks for a login gets a made-up cookie, an unsigned token and identity headers",
+    target_fixture="tried",
+)
+def forgeries_are_presented(follow_logins: FollowLogins, record: Recorder) -> Forgeries:
+    logins = follow_logins()
+    closed = [website for website in logins.websites if forgeries.is_closed(website.entrance)]
+    return _presented(closed or logins.none("no published host asks for a login"), logins.inventory, record)
+
+
+def _presented(websites: Sequence[Website], inventory: Inventory, record: Recorder) -> Forgeries:
+    def present(website: Website) -> Sequence[Tried]:
+        entrance = website.entrance
+        forged = forgeries.forged(entrance, _username(inventory, entrance.host))
+        return [forgeries.present(website.stranger, entrance.url, *forgery) for forgery in forged.items()]
+
+    # A forged token is nobody's credential, and its refusal locks no account.
+    with refusals.expected():
+        tried = _of_each(_or_unseen(present), websites)
+    for website, result in tried:
+        answers = str(result) if isinstance(result, CannotObserve) else [str(answer) for answer in result]
+        record(f"forgeries at {bare(website.entrance.url)}", answers, website.stranger.vantage)
+    return tried
+
+
+def _username(inventory: Inventory, host: str) -> str:
+    """Return an account that the website is likely to have: it may believe a header only for those."""
+    for name, party in inventory.relying_parties.items():
+        administrator = party.administrator or APPLICATIONS[name].administrator
+        if administrator and host_of(party.redirect_uri) == host:
+            return administrator
+    return (inventory.sign_in.account if inventory.sign_in else None) or USUAL_ADMINISTRATOR
+
+
+@then("none of them opens it")
+def forgeries_are_refused(tried: Forgeries) -> None:
+    no_findings(
+        Finding(website.object, "ForgedIdentityAccepted", str(answer), answer.remediation)
+        for website, result in tried
+        if not isinstance(result, CannotObserve)
+        for answer in result
+        if answer.opens
+    )
+    _all_seen(tried)

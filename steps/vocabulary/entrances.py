@@ -1,0 +1,136 @@
+"""The websites of a cluster as a visitor without a cookie finds them, each with where its login leads."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import dataclass
+from typing import NoReturn
+from urllib.parse import urlsplit
+
+import pytest
+
+from clusterspec.health import published
+from clusterspec.inventory import Inventory, Planned, signin
+from clusterspec.inventory.planned import as_written
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.oidc.entrances import Entrance, Stranger
+from clusterspec.probes.oidc.walk import host_of
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.together import at_once
+from clusterspec.probes.web import routes
+from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.wiring import SayUnsupported
+from clusterspec.websites.entrances import addresses
+from clusterspec.websites.visitor import Visitor
+
+AT_ONCE = 8
+"""Websites that are asked at the same time; most of them lead to one provider."""
+
+
+@dataclass(frozen=True, slots=True)
+class Website:
+    """An entrance, and who has found it. object: its route. promised: `sign_in.websites` has it."""
+
+    entrance: Entrance
+    stranger: Stranger
+    object: str
+    promised: bool = False
+
+    @property
+    def is_broken(self) -> bool:
+        """Whether a login that it promises or offers fails. Another feature judges any other page that does."""
+        return self.entrance.outage is not None and (self.promised or self.entrance.dead_end is not None)
+
+
+@dataclass(frozen=True, slots=True)
+class Logins:
+    """All entrances, and what the inventory names. stranger: asks what belongs to no website."""
+
+    websites: Sequence[Website]
+    stranger: Stranger
+    inventory: Inventory
+    unsupported: SayUnsupported
+
+    @property
+    def issuer(self) -> str:
+        """The issuer that the inventory names; "" without one."""
+        return signin.issuer_of(self.inventory.sign_in, self.inventory.identity)
+
+    @property
+    def provider(self) -> str:
+        """The host of the login form that the inventory names; "" without one."""
+        return signin.provider_of(self.inventory.sign_in, self.inventory.identity)
+
+    @property
+    def clients(self) -> list[Website]:
+        """One website for each client of a provider that may be asked, and for each portal."""
+        found: dict[tuple[str, ...], Website] = {}
+        for website in self.websites:
+            entrance, request = website.entrance, website.entrance.request
+            if entrance.login and website.stranger.may_ask(entrance.provider):
+                client = (request.client_id, request.redirect_uri) if request else ()
+                found.setdefault((entrance.provider, *client), website)
+        return list(found.values())
+
+    @property
+    def is_reached(self) -> bool:
+        """Whether any website answers. If none does, the visitor may be in another network, or they have no TLS."""
+        return not all(isinstance(website.entrance.answer, NetworkFailure) for website in self.websites)
+
+    def none(self, why: str) -> NoReturn:
+        """End a scenario that has nothing to judge: as unknown if a broken login may hide it, else as unsupported."""
+        for website in self.websites:
+            if website.is_broken:
+                raise CannotObserve("a login", website.stranger.vantage.name, str(website.entrance))
+        self.unsupported(why if self.is_reached else "no published host answers by HTTPS")
+
+
+FollowLogins = Callable[[], Logins]
+
+
+@pytest.fixture
+def follow_logins(
+    inventory: Planned, api: Api, website_visitor: Visitor, record: Recorder, unsupported: SayUnsupported
+) -> FollowLogins:
+    """``follow_logins()``: the logins of the published hosts, and of the addresses that the inventory names."""
+
+    def follow() -> Logins:
+        written = as_written(inventory)
+        hosts = published.of_objects(routes.listed(api))
+        promised = written.sign_in.websites if written.sign_in else ()
+        starts = [party.login_start for party in written.relying_parties.values()]
+        urls = list(dict.fromkeys((*promised, *addresses(hosts), *starts)))
+        named = (signin.provider_of(written.sign_in, written.identity), *map(host_of, urls))
+        outside, inside = _strangers(website_visitor, (*hosts, *named))
+
+        def visit(url: str) -> Website:
+            host = published.host_named(hosts, host_of(url))
+            path = host.path_for(urlsplit(url).path or "/") if host else None
+            stranger = inside if host and host.internal else outside
+            entrance = stranger.entrance(url)
+            # A website need not be public.
+            if isinstance(entrance.answer, NetworkFailure) and not entrance.login and stranger != inside:
+                stranger, entrance = inside, inside.entrance(url)
+            return Website(
+                entrance, stranger, str(path.route) if path else f"Website {host_of(url)}", url in promised
+            )
+
+        websites = list(at_once(visit, urls, most=AT_ONCE).values())
+        for stranger in dict.fromkeys(website.stranger.vantage.name for website in websites):
+            found = [
+                str(website.entrance) for website in websites if website.stranger.vantage.name == stranger
+            ]
+            stands_in = " instead of the public internet" if website_visitor.internet is None else ""
+            record("where each login leads", found, f"{stranger}{stands_in}")
+        return Logins(websites, outside, written, unsupported)
+
+    return follow
+
+
+def _strangers(visitor: Visitor, hosts: Iterable[str]) -> tuple[Stranger, Stranger]:
+    """Return the visitor on the internet, for which the workstation may stand in, and that at the workstation."""
+    own = frozenset(filter(None, hosts))
+    return (
+        Stranger(visitor.internet or visitor.workstation, visitor.roots, own),
+        Stranger(visitor.workstation, visitor.roots, own),
+    )
