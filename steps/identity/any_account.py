@@ -95,7 +95,7 @@ def _sessions(
         yield Session(
             website, outcome, _cookies(visitor, url), _cookies(visitor, website.entrance.login or url)
         )
-        if isinstance(outcome, Refused) and outcome.by == THE_PROVIDER:
+        if account.in_doubt:
             return
         finished = visitor if isinstance(outcome, Arrived) else None
 

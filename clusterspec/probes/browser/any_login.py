@@ -1,6 +1,6 @@
 """A login in a browser, from any website through any provider's pages and back.
 
-The password is typed once, and only into a page of the named provider that came by HTTPS.
+The password is typed only into a page of the named provider that came by HTTPS, and again only after it was accepted.
 """
 
 from __future__ import annotations
@@ -37,13 +37,18 @@ _ACTION_MILLISECONDS = 15_000
 _LONGEST_WORDS = 300
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(slots=True)
 class Account:
-    """A user at a provider. provider: the host of its login form."""
+    """A user at a provider.
+
+    provider: the host of its login form. in_doubt: a login has sent the password without being let through, so that
+    another could count towards a lock.
+    """
 
     provider: str
     username: str
     password: str = field(repr=False)
+    in_doubt: bool = False
 
 
 def sign_in(
@@ -64,16 +69,17 @@ def sign_in(
     """
     credential = refusals.Credential(account.provider, account.password, account.username)
     with refusals.attempt(credential) as attempt:
-        if attempt.earlier:
+        if attempt.earlier or account.in_doubt:
             return Refused(THE_PROVIDER, refusals.NOT_SENT_AGAIN)
         login = _Login(Window(visitor), url, account, is_public, patience)
         try:
             outcome = login.run()
         except BrowserError as error:
             outcome = visitor.failure(error)
-        if isinstance(outcome, Refused) and outcome.by == THE_PROVIDER and login.sent_password:
+        attempt.accepted = login.is_accepted
+        account.in_doubt = login.sent_password and not login.is_accepted
+        if account.in_doubt and not isinstance(outcome, NeedsPerson):
             attempt.refusal = refusals.Refusal(HTTPStatus.UNAUTHORIZED)
-        attempt.accepted = isinstance(outcome, Arrived)
         return outcome
 
 
@@ -85,10 +91,21 @@ class _Login:
     ) -> None:
         self._window, self._url, self._account = window, url, account
         self._is_public, self._patience = is_public, patience
-        self.sent_password = self._sent_name = self._reopened = False
+        self.sent_password = self._sent_name = self._reopened = self._repeated = False
+        self._visits_before_password = 0
         self._offered: list[str] = []
         self._pressed: set[str] = set()
         self._lines_before: tuple[str, ...] = ()
+
+    @property
+    def is_accepted(self) -> bool:
+        """Whether the provider has sent the browser on after the password, and without an error."""
+        later = self._window.visited[self._visits_before_password :] if self.sent_password else []
+        leaving = (
+            url for url in later if host_of(url) != self._account.provider or place(url) == self._callback
+        )
+        first = next(leaving, "")
+        return bool(first) and "error" not in parse_qs(urlsplit(first).query)
 
     def run(self) -> Outcome:
         self._window.page.goto(self._url, wait_until="domcontentloaded")
@@ -114,7 +131,11 @@ class _Login:
             if self._moved(screen):
                 return None
             if self._is_back(screen) and not self._is_at_callback(screen):
-                if now - changed >= self._patience * _ARRIVAL_SHARE:
+                # A script may draw the page of a stranger until it knows of the session.
+                is_clear = screen.lines and not (
+                    window.is_loading or forms.asks_for_login(screen, self._offered)
+                )
+                if now - changed >= self._patience * (_ARRIVAL_SHARE if is_clear else 2):
                     return self._at_website(screen)
             elif now - idle >= self._patience or (window.failure and not window.is_loading):
                 return self._ended(screen)
@@ -154,6 +175,9 @@ class _Login:
             self._offered += [forms.key_of(offer)] if offer else []
             return self._clicked(offer)
         fields = forms.fields_of(screen)
+        if self.is_accepted and (fields.name or fields.password) and not self._repeated:
+            # The website has a login of its own behind the proxy's, and the provider keeps no session.
+            self.sent_password, self._sent_name, self._repeated = False, False, True
         if self.sent_password:
             choice = None if fields.password else forms.way_to_website(screen, self._pressed)
         elif screen.fields:
@@ -175,7 +199,7 @@ class _Login:
         except BrowserError:
             return True  # the page was drawn anew, and nothing has been sent
         self._sent_name, self.sent_password = True, fields.password is not None
-        self._lines_before = screen.lines
+        self._lines_before, self._visits_before_password = screen.lines, len(self._window.visited)
         self._pressed.clear()
         self._send(screen, last)
         return True
@@ -222,6 +246,8 @@ class _Login:
             return Stuck(place(self._window.visited[-1]), "", self._window.failure)
         if status >= HTTPStatus.INTERNAL_SERVER_ERROR:
             why = f"HTTP {status}: {_words(screen.lines)}"
+        elif self._is_at_provider(screen) and self.is_accepted:
+            why = f"the password is accepted, and {host_of(self._url)} sends the browser to the login again"
         elif self._is_at_provider(screen):
             return self._ended_at_provider(screen)
         elif self._is_back(screen):

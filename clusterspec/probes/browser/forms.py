@@ -128,7 +128,7 @@ def beyond_a_password(screen: Screen, *, after_password: bool) -> str:
     if unknown and not fields.code:
         labels = ", ".join(repr(control.label or control.hints) for control in unknown)
         # A provider that starts again after a wrong password asks for the name.
-        return "" if list(unknown) == [fields.name] else f"more than a name and a password ({labels})"
+        return "" if screen.fields == [fields.name] else f"more than a name and a password ({labels})"
     return "" if fields.name and not fields.code else _further_factor(screen)
 
 

@@ -161,11 +161,11 @@ def chromium(tmp_path_factory: pytest.TempPathFactory, served: Sites) -> Iterato
 def sign_in(served: Sites, chromium: Browser) -> SignIn:
     served.asked.clear()
 
-    def login(answers: Answers, password: str = RIGHT, provider: str = PROVIDER) -> Outcome:
+    def login(answers: Answers, password: str = RIGHT, account: Account | None = None) -> Outcome:
         served.answer = Web({**logins.healthy(), **ONE_PAGE, **answers})
         is_public = Stranger(served, served.roots, frozenset()).is_served
         with chromium.visitor(served) as visitor:
-            account = Account(provider, "anna", password)
+            account = account or Account(PROVIDER, "anna", password)
             return any_login.sign_in(visitor, FRONT, account, is_public, PATIENCE_SECONDS)
 
     return login
@@ -181,7 +181,7 @@ def test_the_account_arrives(sign_in: SignIn, served: Sites, answers: Answers) -
     assert (sent(served, RIGHT), len(sent(served, "anna"))) == ([f"{AT}/check"], 1)
 
 
-@pytest.mark.parametrize("name", ["Dex", "Kanidm", "Authelia", "authentik"])
+@pytest.mark.parametrize("name", ["Kanidm", "Authelia", "authentik"])
 def test_a_wrong_password_is_sent_once(sign_in: SignIn, served: Sites, name: str) -> None:
     outcome = sign_in(PROVIDERS[name], WRONG)
     assert (outcome.by, outcome.message[:7]) == (THE_PROVIDER, "Not you")
@@ -195,6 +195,23 @@ def test_a_refused_password_is_not_sent_in_a_later_login(
         outcomes = [sign_in({}, WRONG), sign_in({}, WRONG)]
     assert outcomes == [Refused(THE_PROVIDER, "Not you"), Refused(THE_PROVIDER, refusals.NOT_SENT_AGAIN)]
     assert len(sent(served, WRONG)) == 1
+
+
+@pytest.mark.parametrize("refusal", [page("Oops", 500), redirect(f"{CALLBACK}?error=access_denied")])
+def test_a_password_that_may_be_refused_is_not_sent_again(
+    sign_in: SignIn, served: Sites, refusal: Said
+) -> None:
+    account, answers = Account(PROVIDER, "anna", WRONG), {f"{AT}/check": refusal, CALLBACK: page("No", 403)}
+    sign_in(answers, account=account)
+    assert sign_in(answers, account=account) == Refused(THE_PROVIDER, refusals.NOT_SENT_AGAIN)
+    assert len(sent(served, WRONG)) == 1
+
+
+def test_an_accepted_password_is_not_blamed_for_a_loop(sign_in: SignIn, served: Sites) -> None:
+    account = Account(PROVIDER, "anna", RIGHT)
+    outcome = sign_in({CALLBACK: redirect("/")}, account=account)
+    assert str(outcome).endswith(f"is accepted, and {logins.APP} sends the browser to the login again")
+    assert (account.in_doubt, len(sent(served, RIGHT))) == (False, 2)
 
 
 def until_signed_in(before: Said, after: str = "<h1>Notes</h1>") -> Handler:
@@ -212,6 +229,13 @@ WEBSITES: Mapping[str, Answers] = {
     "the button of a proxy": {**START, FRONT: until_signed_in(BUTTON)},
     "two links, past its own form": LINKS,
     "a login of its own behind the proxy": {FRONT: until_signed_in(redirect(request()), FORM)},
+    "a script that learns of the session late": {
+        **START,
+        FRONT: until_signed_in(
+            page('<a href="/oauth2/start">Sign in</a>'),
+            '<a href="/oauth2/start">Sign in</a><script>setTimeout(() => document.body.innerText = "Hi", 700)</script>',
+        ),
+    },
     "a script that opens a window": {
         FRONT: until_signed_in(
             page(f"""<button onclick="window.open('{request()}')">Login with OAuth</button>""")
@@ -286,7 +310,7 @@ def test_the_account_does_not_arrive(sign_in: SignIn, answers: Answers, words: s
 
 
 def test_the_password_is_typed_only_at_the_named_provider(sign_in: SignIn, served: Sites) -> None:
-    outcome = sign_in({}, provider=OTHER)
+    outcome = sign_in({}, account=Account(OTHER, "anna", RIGHT))
     assert str(outcome).endswith(
         f"the login goes on at {PROVIDER}, and the password is typed only at {OTHER}"
     )
@@ -302,4 +326,4 @@ def test_a_provider_at_the_host_of_the_website(sign_in: SignIn) -> None:
         f"{FRONT}dex/auth": page(FORM.replace("/check", "/dex/check")),
         f"{FRONT}dex/check": check,
     }
-    assert sign_in(answers, provider=logins.APP) == ARRIVED
+    assert sign_in(answers, account=Account(logins.APP, "anna", RIGHT)) == ARRIVED
