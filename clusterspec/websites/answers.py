@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from http import HTTPStatus
+from ipaddress import ip_address
 from urllib.parse import urlsplit
 
 from clusterspec.diagnosis.request_rules import ERROR_ANSWER, NO_CONNECTION, TARGET_PORT_CLOSED
@@ -110,11 +111,8 @@ def _without_connection(survey: Survey, failure: Failure) -> Iterator[Result]:
     if found := causes.at_the_entrance(survey.snapshot, failure):
         yield from found
         return
-    if (
-        is_private(endpoint.address)
-        and endpoint.vantage is survey.visitor.workstation
-        and not survey.is_at_home
-    ):
+    may_be_elsewhere = is_private(endpoint.address) and not ip_address(endpoint.address).is_loopback
+    if may_be_elsewhere and endpoint.vantage is survey.visitor.workstation and not survey.is_at_home:
         why = f"their addresses are private, and {endpoint.vantage.name} reaches no such address"
         yield Undecided(host.name, why, blocked=True)
         return

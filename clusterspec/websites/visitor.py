@@ -55,10 +55,15 @@ class Visitor:
             api.vantage,
             roots,
             in_pod=lambda pod: Forwarded(api, pod.namespace, pod.name, recorded=False),
-            at_home=any(is_private(server) and ip_address(server) not in _SHARED for server in servers),
+            at_home=any(map(is_of_a_lan, servers)),
         )
 
 
 def is_private(address: str) -> bool:
     """Whether an address is not routed on the internet."""
     return any(ip_address(address) in network for network in _PRIVATE)
+
+
+def is_of_a_lan(address: str) -> bool:
+    """Whether only a machine in its network reaches it. An API server on loopback may be the end of a tunnel."""
+    return is_private(address) and not ip_address(address).is_loopback and ip_address(address) not in _SHARED

@@ -1,10 +1,14 @@
 """Names, addresses, answers and certificates of published hosts, on real sockets."""
 
 import itertools
+import socket
+from datetime import UTC, datetime, timedelta
 
 import pytest
 
 from clusterspec.health.expectations import Expectations
+from clusterspec.probes.pki import tls
+from clusterspec.probes.vantage import LocalVantage
 from clusterspec.websites import asking
 from tests.unit.probes.servers import Authority
 from tests.unit.websites.routes import (
@@ -49,6 +53,17 @@ def test_nothing_is_green_of_a_host_without_a_name(world):
         outcome = world.outcome(promise, *SITE)
         assert not outcome.is_decided
         assert WIKI in outcome.obstacle
+
+
+@pytest.mark.parametrize(("code", "is_decided"), [(socket.EAI_NONAME, True), (socket.EAI_AGAIN, False)])
+def test_silent_resolver_decides_nothing(monkeypatch, code, is_decided):
+    def resolve(*_words, **_how):
+        raise socket.gaierror(code, "no")
+
+    monkeypatch.setattr(socket, "getaddrinfo", resolve)
+    survey = asking.Survey(snapshot(*SITE), asking.Visitor(LocalVantage("here")))
+    outcome = asking.outcome(survey, "hosts-resolve")
+    assert (bool(outcome.causes), bool(outcome.obstacle)) == (is_decided, not is_decided)
 
 
 def test_internal_name_is_no_problem_for_a_workstation_elsewhere(world):
@@ -240,6 +255,17 @@ def test_certificate(world, certificate, expected):
     world.proxy(wiki, **certificate)
     assert said(world.outcome(CERTIFICATES, *SITE)) == expected
     assert said(world.outcome(ANSWER, *SITE)) == []
+
+
+@pytest.mark.parametrize(("hours", "expected"), [(5, []), (-5, [f"Host {WIKI}: ServedCertificateEnding"])])
+def test_short_lived_certificate_lasts_while_its_renewal_is_ahead(world, hours, expected):
+    world.proxy(wiki, days=3)
+    status = {
+        "notAfter": tls.handshake(world.workstation, PUBLIC, 443, WIKI).not_after.isoformat(),
+        "renewalTime": (datetime.now(UTC) + timedelta(hours=hours)).isoformat(),
+    }
+    certificate = item("cert-manager.io/v1", "Certificate", "shop/wiki", dnsNames=[WIKI], status=status)
+    assert said(world.outcome(CERTIFICATES, *SITE, certificate)) == expected
 
 
 def test_old_certificate_at_one_address_is_named_by_it(world):

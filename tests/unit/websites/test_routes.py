@@ -100,7 +100,7 @@ def selecting(**labels):
     ("attached", "message"),
     [
         (policy("shop/login", "HTTPRoute", "wiki", section="admin"), None),
-        (policy("shop/login", "HTTPRoute", "wiki", section="admn"), "its section admn"),
+        (policy("shop/login", "HTTPRoute", "wiki", section="staff"), "its section staff"),
         (policy("network/login", "Gateway", "edge", section="https"), None),
         (policy("network/login", "Gateway", "edge", section="secure"), "its section secure"),
         (selecting(login="yes"), None),
