@@ -29,6 +29,7 @@ PLACES: Mapping[str, str] = {
     "registry.mirrored": "the registry mirrors of the nodes; --talosconfig or --repository finds them",
     "registry.unseen": "small images with BusyBox that the registry has not cached yet",
     "identity.foreign_audience": "an optional scope of the identity provider",
+    "storage": "the cluster has no default StorageClass, or several",
     "probe": "install its DaemonSet: the manifest is in inventories/README.md",
     "repository": "--repository=DIR",
     "vips.api": "the address in the kubeconfig is not a VIP",
@@ -36,7 +37,8 @@ PLACES: Mapping[str, str] = {
 """Where to look for what the cluster does not say; without an entry, the explanation of the key."""
 _LONGEST = 118
 _HEAD = """\
-# Drafted from the running cluster by `clusterspec init`. Nothing proves the values with "check this".
+# Drafted from the running cluster by `clusterspec init`. Nothing proves the values with "check this": they
+# are comments, and count once you remove their "#".
 # inventories/README.md explains every key."""
 
 
@@ -98,6 +100,7 @@ class Document:
                 inner += self._table(path, key.hint, required=False)
             elif path in self._facts:
                 lines += _line(name, self._facts[path])
+                lacking += [path] if self._facts[path].guess and key.default is REQUIRED else []
             elif key.default is REQUIRED:
                 lacking.append(path)
                 lines.append(f"# {name} = …  # not found; {self._where(path, table)}")
@@ -127,9 +130,9 @@ def is_default(key: str, value: object) -> bool:
 
 
 def _line(name: str, fact: Fact) -> list[str]:
-    """Return a key with its value and its source; a long line gets the source above it."""
+    """Return a key with its value and its source; a long line gets the source above it. A guess is a comment."""
     source = f"{'check this: ' if fact.guess else ''}{one_line(fact.source)}"
-    line = f"{name} = {inline(fact.value)}"
+    line = f"{'# ' if fact.guess else ''}{name} = {inline(fact.value)}"
     if not source:
         return [line]
     whole = f"{line}  # {source}"

@@ -24,6 +24,7 @@ from clusterspec.discovery import (
     networks,
     observability,
     platform,
+    reach,
 )
 from clusterspec.discovery.document import Document, is_default
 from clusterspec.discovery.fact import Fact
@@ -49,6 +50,7 @@ _FIXED = (
     names.of_certificates,
     platform.of_ingress,
     platform.of_storage,
+    platform.of_idle_workloads,
     platform.of_vault,
     platform.of_backups,
     platform.of_registry,
@@ -86,6 +88,7 @@ class Draft:
     """A draft. missing: what the way to the cluster lacks; only with that, the loader refuses the file.
 
     found, guessed: how many keys it has, and how many of them to check. notes: sources that did not answer.
+    out_of_reach: the places and programs that the workstation lacks.
     """
 
     text: str
@@ -93,6 +96,7 @@ class Draft:
     found: int = 0
     guessed: int = 0
     notes: tuple[str, ...] = field(default=())
+    out_of_reach: tuple[str, ...] = ()
 
 
 def draft(sources: Sources) -> Draft:
@@ -157,6 +161,9 @@ def _looks(sources: Sources, known: Known) -> Iterator[Look]:
     """What takes time, and is done in parallel."""
     yield partial(names.of_zone, known, sources.workstation)
     yield partial(logins.of_logins, known, sources.workstation)
+    workstation = reach.Workstation(sources.workstation, sources.kubeconfig, sources.talosconfig)
+    yield partial(reach.of_places, known, workstation)
+    yield partial(reach.of_programs, known, workstation)
     addresses = networks.addresses(known)
     if not addresses:
         return
@@ -182,7 +189,7 @@ def _collected(look: Look) -> tuple[list[Fact], list[str]]:
 
 
 def written(facts: Iterable[Fact], path: Path, notes: Iterable[str] = ()) -> Draft:
-    """Write the first fact of each key, guesses last. A value that the loader refuses becomes a comment."""
+    """Write the first fact of each key, guesses last. A guess, and a value that the loader refuses, become comments."""
     chosen = dict[str, Fact]()
     for fact in sorted(facts, key=lambda one: one.guess):
         chosen.setdefault(fact.key, fact)
@@ -199,7 +206,9 @@ def written(facts: Iterable[Fact], path: Path, notes: Iterable[str] = ()) -> Dra
         if not blamed:
             missing = tuple(f"{key}: {why}" for key, why in wrong.items())
             guessed = sum(fact.guess for fact in chosen.values())
-            return Draft(text, missing, len(chosen), guessed, tuple(notes))
+            lacking = (chosen[key].value for key in (reach.PLACES_KEY, reach.PROGRAMS_KEY) if key in chosen)
+            out_of_reach = tuple(name for value in lacking for name in cast("list[str]", value))
+            return Draft(text, missing, len(chosen), guessed, tuple(notes), out_of_reach)
         refused |= blamed
         chosen = {key: fact for key, fact in chosen.items() if not any(_within(key, each) for each in blamed)}
 

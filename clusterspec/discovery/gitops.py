@@ -16,19 +16,30 @@ _LOGIN = {"identity": "git-key", "known_hosts": "git-known-hosts", "password": "
 
 def of_flux(known: Known) -> Iterator[Fact]:
     """The table [gitops], and the credentials for the repository."""
+    for root, repository in _roots(known)[:1]:
+        where = f"the Kustomization {'/'.join(place(root))}, which no other creates"
+        yield Fact("gitops.kustomization", place(root)[1], where)
+        yield from _of_source(known, repository)
+
+
+def url(known: Known) -> str:
+    """Return the address of the platform's repository; "" without Flux."""
+    return next((str(part(repository, "spec").get("url", "")) for _, repository in _roots(known)), "")
+
+
+def _roots(known: Known) -> list[tuple[JsonObject, JsonObject]]:
+    """Return the Kustomizations that no other creates, each with its GitRepository; the most likely one first."""
+    found = list[tuple[JsonObject, JsonObject]]()
     repositories = {place(one): one for one in known.reading.of("gitrepositories")}
     roots = filter(_is_root, known.reading.of("kustomizations"))
     # One that was applied by hand has no owner either, but it does not apply itself.
     for root in sorted(roots, key=lambda one: OWNER not in part(one, "metadata", "labels")):
-        namespace, name = place(root)
+        namespace = place(root)[0]
         reference = part(root, "spec", "sourceRef")
         source = (str(reference.get("namespace") or namespace), str(reference.get("name")))
         if source in repositories and source[0] == namespace:
-            yield Fact(
-                "gitops.kustomization", name, f"the Kustomization {namespace}/{name}, which no other creates"
-            )
-            yield from _of_source(known, repositories[source])
-            return
+            found.append((root, repositories[source]))
+    return found
 
 
 def _is_root(kustomization: JsonObject) -> bool:
@@ -44,8 +55,6 @@ def _of_source(known: Known, repository: JsonObject) -> Iterator[Fact]:
     yield Fact("gitops.source", name, where)
     if followed := branch(spec):
         yield Fact("gitops.branch", followed, where)
-    else:
-        yield Fact("gitops.branch", "main", f"{where} follows no branch", guess=True)
     yield Fact("gitops.helm", bool(known.reading.of("helmreleases")), "the HelmReleases of the cluster")
     yield Fact("gitops.webhook", bool(known.reading.of("receivers")), "the Receivers of the cluster")
     secret = str(part(spec, "secretRef").get("name", ""))

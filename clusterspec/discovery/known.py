@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass
 from ipaddress import IPv4Address
 
@@ -9,6 +10,7 @@ from clusterspec.discovery.products import PROVIDERS, recognised
 from clusterspec.discovery.reading import Reading
 from clusterspec.discovery.settings import Setting, settings, values
 from clusterspec.discovery.workloads import Workload, addresses_of, hosts_of, services_of, workloads
+from clusterspec.health.published import PublishedHost
 from clusterspec.probes.jsonobjects import JsonObject
 
 
@@ -30,6 +32,11 @@ class Known:
     def provider(self) -> str:
         """The identity provider: "keycloak", "authentik", or ""."""
         return next((name for name in PROVIDERS if name in self.products), "")
+
+    @property
+    def published(self) -> Mapping[str, PublishedHost]:
+        """The hosts of Ingresses and of routes, by name."""
+        return self.reading.published
 
     def settings(self, product: str, pattern: str) -> tuple[Setting, ...]:
         """Return the settings of a product whose name, or its end, matches a regular expression."""

@@ -40,13 +40,8 @@ def zone(known: Known) -> str:
 
 
 def _common(known: Known) -> str:
-    """Return the longest name above all hosts of Ingresses; "" without any."""
-    hosts = [
-        str(rule["host"]).split(".")[::-1]
-        for ingress in known.reading.of("ingresses")
-        for rule in parts(ingress, "spec", "rules")
-        if rule.get("host")
-    ]
+    """Return the longest name above all published hosts; "" without any, or if they share only a top-level domain."""
+    hosts = [name.split(".")[::-1] for name in known.published]
     if not hosts:
         return ""
     # All that the first and the last in alphabetical order share, the others between them share too.
@@ -54,7 +49,8 @@ def _common(known: Known) -> str:
         one
         for one, _ in takewhile(lambda pair: pair[0] == pair[1], zip(min(hosts), max(hosts), strict=False))
     ]
-    return ".".join((shared[:-1] if len(hosts) == 1 else shared)[::-1])
+    labels = shared[:-1] if len(hosts) == 1 else shared
+    return ".".join(labels[::-1]) if labels[1:] else ""
 
 
 def of_zone(known: Known, workstation: Vantage) -> Iterator[Fact]:
@@ -62,7 +58,7 @@ def of_zone(known: Known, workstation: Vantage) -> Iterator[Fact]:
     name = zone(known)
     if not name:
         return
-    yield Fact("cluster.domain", name, "external-dns, cert-manager's solvers or the Ingresses")
+    yield Fact("cluster.domain", name, "external-dns, cert-manager's solvers or the published hosts")
     servers = at_once(lambda one: dns.query(workstation, one, name, "SOA", timeout=_TIMEOUT), _servers(known))
     asked = Asked(workstation, tuple(one for one, answer in servers.items() if isinstance(answer, Answer)))
     yield from asked.timers(name)

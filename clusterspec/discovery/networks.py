@@ -47,25 +47,28 @@ _PATTERNS = {
 
 def addresses(known: Known) -> tuple[str, ...]:
     """Return the address of each node, those of the control plane first."""
-    return tuple(filter(None, map(_address, _sorted(known))))
+    return tuple(filter(None, map(address_of, _sorted(known))))
 
 
 def _sorted(known: Known) -> list[JsonObject]:
-    return sorted(known.reading.of("nodes"), key=lambda one: (not _controls(one), place(one)[1]))
+    return sorted(known.reading.of("nodes"), key=lambda one: (not is_control_plane(one), place(one)[1]))
 
 
 def nodes(known: Known) -> Iterator[Fact]:
     """The nodes, their roles and addresses, and what supervises their services."""
     found = _sorted(known)
     tables = [
-        {"name": place(one)[1], "role": CONTROLPLANE if _controls(one) else WORKER, "address": _address(one)}
+        {
+            "name": place(one)[1],
+            "role": CONTROLPLANE if is_control_plane(one) else WORKER,
+            "address": address_of(one),
+        }
         for one in found
     ]
     if tables:
         yield Fact("nodes", tables, "the Node objects")
-    system = str(part(found[0], "status", "nodeInfo").get("osImage", "")) if found else ""
-    if system.startswith("Talos"):
-        yield Fact("node.services", "talos", system)
+    if runs_talos(known):
+        yield Fact("node.services", "talos", _system(found[0]))
     pods = known.reading.of("pods")
     asked = (str(each["name"]) for pod in pods for each in parts(pod, "spec", "securityContext", "sysctls"))
     if unsafe := sorted(set(asked) - _SAFE):
@@ -77,6 +80,16 @@ def nodes(known: Known) -> Iterator[Fact]:
     }
     for name in interfaces if len(interfaces) == 1 else ():
         yield Fact("node.interface", name, "MetalLB's L2Advertisement")
+
+
+def runs_talos(known: Known) -> bool:
+    """Return whether every node does."""
+    found = known.reading.of("nodes")
+    return bool(found) and all(_system(node).startswith("Talos") for node in found)
+
+
+def _system(node: JsonObject) -> str:
+    return str(part(node, "status", "nodeInfo").get("osImage", ""))
 
 
 def pools(known: Known) -> Iterator[Fact]:
@@ -97,7 +110,7 @@ def pools(known: Known) -> Iterator[Fact]:
 
 def vips(known: Known) -> Iterator[Fact]:
     """The virtual IP addresses, and the route that leads to them."""
-    nodes_ = {_address(one) for one in known.reading.of("nodes")}
+    nodes_ = {address_of(one) for one in known.reading.of("nodes")}
     api = urlsplit(known.reading.server).hostname or ""
     joined = known.reading.configmap("kube-system", "kubeadm-config").get("ClusterConfiguration", "")
     endpoint = re.search(r"controlPlaneEndpoint:\s*\"?([\d.]+)", joined)
@@ -125,14 +138,27 @@ def ranges(known: Known) -> Iterator[Fact]:
     The ranges of the nodes do not tell that of the pods, whose capacity would then be judged by a guess.
     """
     reading = known.reading
-    machines = [IPv4Address(_address(one)) for one in reading.of("nodes") if _address(one)]
+    machines = [IPv4Address(address_of(one)) for one in reading.of("nodes") if address_of(one)]
     if machines:
         lan = usual(around([*machines, *_ends(known)]))
         yield Fact("cluster.node_network", str(lan), "a usual network with all nodes and pools", guess=True)
-    yield from _configured(known)
+    yield from (fact for fact in _configured(known) if _has_the_pods(known, fact))
     for item in reading.of("servicecidrs"):
         for each in part(item, "spec").get("cidrs") or ():
             yield from _network("service_network", each, f"the ServiceCIDR {place(item)[1]}")
+
+
+def _has_the_pods(known: Known, fact: Fact) -> bool:
+    """Calico, Cilium and the plugins of clouds may ignore the pod network that the control plane was given."""
+    if fact.key != "cluster.pod_network":
+        return True
+    running = (pod for pod in known.reading.of("pods") if not part(pod, "spec").get("hostNetwork"))
+    addresses = filter(is_ipv4, (str(part(pod, "status").get("podIP")) for pod in running))
+    try:
+        network = IPv4Network(str(fact.value), strict=False)
+    except ValueError:
+        return True  # the loader says what is wrong with it
+    return all(IPv4Address(address) in network for address in addresses)
 
 
 def _configured(known: Known) -> Iterator[Fact]:
@@ -192,10 +218,12 @@ def _ranges(pool: JsonObject) -> list[str]:
     return found
 
 
-def _controls(node: JsonObject) -> bool:
+def is_control_plane(node: JsonObject) -> bool:
+    """Return whether a Node has the role of the control plane."""
     return not part(node, "metadata", "labels").keys().isdisjoint(_CONTROL)
 
 
-def _address(node: JsonObject) -> str:
+def address_of(node: JsonObject) -> str:
+    """Return the first internal IPv4 address of a Node; "" without one."""
     found = (one["address"] for one in parts(node, "status", "addresses") if one.get("type") == "InternalIP")
     return next((str(one) for one in found if is_ipv4(str(one))), "")

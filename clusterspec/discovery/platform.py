@@ -17,6 +17,8 @@ from clusterspec.probes.web import ingresses
 _DEFAULT_PODS = "app.kubernetes.io/name=ingress-nginx,app.kubernetes.io/component!=admission-webhook"
 _SNAPSHOTS: Mapping[str, str] = {"etcd": "etcdctl.*snapshot save", "vault": "raft snapshot save"}
 """The command of the CronJob that takes the snapshots of each store."""
+_METRICS_API = "metrics.k8s.io"
+_DAILY = re.compile(r"@(daily|midnight|hourly)|.*(\s+[*?]){3}")
 _WEBSITES: Mapping[str, str] = {"vectorim/element-web": "element", "firecrawl/firecrawl": "firecrawl"}
 """The name in the inventory, by the image."""
 
@@ -26,7 +28,7 @@ def of_services(known: Known) -> Iterator[Fact]:
     found = {
         "identity" if name in PROVIDERS else name: (name, workload)
         for name, workload in known.products.items()
-        if name not in PROVIDERS or name == known.provider
+        if (name not in PROVIDERS or name == known.provider) and _serves_its_api(known, name)
     }
     for service, (product, workload) in found.items():
         yield Fact(f"services.{service}.namespace", workload.namespace, str(workload))
@@ -40,6 +42,12 @@ def of_services(known: Known) -> Iterator[Fact]:
         yield Fact("services.test-app.namespace", workload.namespace, str(workload))
         yield Fact("services.test-app.host", host)
         yield Fact("services.test-app.workload", workload.name)
+
+
+def _serves_its_api(known: Known, product: str) -> bool:
+    """metrics-server is optional, and is no part of the cluster until its API is registered."""
+    groups = known.reading.groups
+    return groups is None or product != "metrics-server" or _METRICS_API in groups
 
 
 def of_websites(known: Known) -> Iterator[Fact]:
@@ -95,10 +103,23 @@ def of_ingress(known: Known) -> Iterator[Fact]:
 
 
 def of_storage(known: Known) -> Iterator[Fact]:
-    """The default StorageClass."""
-    for one in map(storage.storage_class, known.reading.of("storageclasses")):
-        if one.default:
-            yield Fact("storage.class_name", one.name, "the default StorageClass")
+    """The default StorageClass. Of several, nothing says which one is meant."""
+    classes = map(storage.storage_class, known.reading.of("storageclasses"))
+    defaults = [storage_class.name for storage_class in classes if storage_class.default]
+    for name in defaults:
+        source = f"the default StorageClass{'es are ' + ', '.join(defaults) if defaults[1:] else ''}"
+        yield Fact("storage.class_name", name, source, guess=len(defaults) > 1)
+
+
+def of_idle_workloads(known: Known) -> Iterator[Fact]:
+    """The workloads that their owner, or the provider of the cluster, keeps at zero replicas."""
+    idle = [
+        f"{workload.namespace}/{workload.name}"
+        for workload in known.workloads
+        if part(workload.body, "spec").get("replicas") == 0
+    ]
+    if idle:
+        yield Fact("cluster.idle_workloads", sorted(idle), "scaled to 0 now; remove those that should run")
 
 
 def of_vault(known: Known) -> Iterator[Fact]:
@@ -112,8 +133,10 @@ def of_vault(known: Known) -> Iterator[Fact]:
 
 
 def of_backups(known: Known) -> Iterator[Fact]:
-    """The CronJobs that take snapshots."""
+    """The CronJobs that take snapshots every day."""
     for item in known.reading.of("cronjobs"):
+        if not _DAILY.fullmatch(str(part(item, "spec").get("schedule", "")).strip()):
+            continue
         pod = part(item, "spec", "jobTemplate", "spec", "template", "spec")
         for store, command in _SNAPSHOTS.items():
             if re.search(command, _commands(pod), re.DOTALL):

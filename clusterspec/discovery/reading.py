@@ -4,8 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
-from functools import partial
+from functools import cached_property, partial
 
+from clusterspec.health import published
+from clusterspec.health.published import PublishedHost
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeapi import Api, is_forbidden
@@ -13,6 +15,7 @@ from clusterspec.probes.jsonobjects import JsonObject, part
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.secret_stores import secrets
 from clusterspec.probes.together import at_once
+from clusterspec.probes.web import routes
 
 KINDS: Mapping[str, str] = {
     "configmaps": "",
@@ -23,8 +26,6 @@ KINDS: Mapping[str, str] = {
     "daemonsets": "apps",
     "deployments": "apps",
     "statefulsets": "apps",
-    "ingresses": "networking.k8s.io",
-    "ingressclasses": "networking.k8s.io",
     "servicecidrs": "networking.k8s.io",
     "storageclasses": "storage.k8s.io",
     "bundles": "trust.cert-manager.io",
@@ -37,16 +38,17 @@ KINDS: Mapping[str, str] = {
     "receivers": "notification.toolkit.fluxcd.io",
     "ipaddresspools": "metallb.io",
     "l2advertisements": "metallb.io",
+    **{plural: group for group, plurals in routes.PLURALS.items() for plural in plurals.values()},
 }
 """The kinds of objects that are read, each with its API group."""
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Reading:
     """What was read.
 
     objects: by kind. secrets: the keys of each Secret by namespace and name, without values.
-    unread: why a kind could not be read, by kind.
+    unread: why a kind could not be read, by kind. groups: of the API; None if they are not known.
     """
 
     server: str
@@ -57,11 +59,22 @@ class Reading:
         default_factory=dict[tuple[str, str], frozenset[str]]
     )
     unread: Mapping[str, str] = field(default_factory=dict[str, str])
+    groups: frozenset[str] | None = None
 
     def of(self, kind: str, namespace: str = "") -> tuple[JsonObject, ...]:
         """Return the objects of a kind, of one namespace or of all."""
         found = self.objects.get(kind, ())
         return tuple(one for one in found if not namespace or place(one)[0] == namespace)
+
+    @cached_property
+    def published(self) -> Mapping[str, PublishedHost]:
+        """The hosts of Ingresses and of routes, by name."""
+        return published.of_objects(
+            {"apiVersion": f"{group}/v1", **item, "kind": kind}
+            for group, plurals in routes.PLURALS.items()
+            for kind, plural in plurals.items()
+            for item in self.of(plural)
+        )
 
     def configmap(self, namespace: str, name: str) -> Mapping[str, str]:
         """Return the data of a ConfigMap; empty if it does not exist."""
@@ -88,7 +101,9 @@ def read(api: Api, kinds: Iterable[str] = KINDS, *, secrets: bool = True) -> Rea
     identity = _identity(api)
     groups = objects.versions(api)
     known = [kind for kind in kinds if KINDS[kind] in groups]
-    found = at_once(partial(_objects, api, groups), [*known, "secrets"] if secrets else known)
+    found = at_once(
+        partial(_objects, api, groups), [*known, "secrets"] if secrets else known, most=objects.AT_ONCE
+    )
     unread = {kind: result for kind, result in found.items() if isinstance(result, str)}
     keys = found.pop("secrets", None)
     return Reading(
@@ -98,6 +113,7 @@ def read(api: Api, kinds: Iterable[str] = KINDS, *, secrets: bool = True) -> Rea
         objects={kind: result for kind, result in found.items() if isinstance(result, tuple)},
         secrets=keys if isinstance(keys, Mapping) else {},
         unread=unread,
+        groups=frozenset(groups),
     )
 
 

@@ -58,25 +58,19 @@ def services_of(reading: Reading, workload: Workload) -> Iterator[JsonObject]:
 
 
 def hosts_of(reading: Reading, workload: Workload) -> tuple[str, ...]:
-    """Return the host names that Ingresses route to the workload, in their order."""
-    names = {place(one)[1] for one in services_of(reading, workload)}
-    found = (
-        str(rule["host"])
-        for ingress in reading.of("ingresses", workload.namespace)
-        for rule in parts(ingress, "spec", "rules")
-        if rule.get("host") and names & set(_backends(rule))
+    """Return the host names that Ingresses and routes lead to the workload, without wildcards."""
+    services = {place(service) for service in services_of(reading, workload)}
+    return tuple(
+        name
+        for name, host in reading.published.items()
+        if not host.is_wildcard and any((ref.namespace, ref.name) in services for ref in host.services)
     )
-    return tuple(dict.fromkeys(found))
 
 
 def addresses_of(service: JsonObject) -> tuple[str, ...]:
     """Return the addresses of a Service's load balancer."""
     assigned = parts(service, "status", "loadBalancer", "ingress")
     return tuple(str(one["ip"]) for one in assigned if one.get("ip"))
-
-
-def _backends(rule: JsonObject) -> Iterator[str]:
-    return (str(part(one, "backend", "service").get("name", "")) for one in parts(rule, "http", "paths"))
 
 
 def _workload(kind: str, item: JsonObject) -> Workload:

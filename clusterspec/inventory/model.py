@@ -36,6 +36,7 @@ from clusterspec.inventory.errors import LeftOut
 from clusterspec.inventory.nightly import Nightly
 from clusterspec.inventory.observability import Alerts, Dashboards, Logs, Metrics, Traces
 from clusterspec.inventory.parts import ControlPlane, Paths, Tables, Workers
+from clusterspec.inventory.reach import OutOfReach
 from clusterspec.inventory.rebuild import Rebuild
 from clusterspec.inventory.services import (
     ASSUMED_BACKUPS,
@@ -157,6 +158,8 @@ class Inventory(Table):
     """Tailscale and its control server"""
     sign_in: SignIn | None = None
     """sign-in at any provider, and a test account"""
+    out_of_reach: OutOfReach = field(default_factory=OutOfReach)
+    """what the workstation cannot reach or run"""
 
     def __post_init__(self) -> None:
         if "workstation" not in self.vantages:
@@ -186,6 +189,11 @@ class Inventory(Table):
     def workers(self) -> Workers:
         """The workers, in the file's order. A missing one raises LeftOut."""
         return Workers(node for node in self.nodes if node.role == WORKER)
+
+    @property
+    def pod_nodes(self) -> Workers:
+        """The nodes that run applications: the workers, or else, off the roadmap's platform, the control plane."""
+        return self.workers if self.workers or self.conventions else Workers(self.controlplanes)
 
     @property
     def auto_assigned(self) -> Pool:

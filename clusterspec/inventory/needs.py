@@ -20,13 +20,14 @@ from clusterspec.applications.support import lacking as application_lacks
 from clusterspec.inventory.errors import HAS_NO, LeftOut
 from clusterspec.inventory.grammar import bare, is_list, is_named, is_table, keys, names_at
 from clusterspec.inventory.model import Inventory
+from clusterspec.inventory.reach import PLACES
 from clusterspec.inventory.services import ASSUMED_BACKUPS
 
 TAG = "needs:"
 CONVENTIONS = "conventions"
 """``@needs:conventions``: the scenario is a choice of the roadmap's platform, and no promise of every cluster."""
 PROGRAM = "program"
-"""``@needs:program=tcpdump``: no inventory says whether it is installed, so only `preflight` looks at it."""
+"""``@needs:program=tcpdump``: `preflight` looks for it; the inventory knows only those that the workstation lacks."""
 _COLUMN = re.compile(r"<([^<>]+)>")
 _MOST_NODES = 1000
 _LISTED = 8
@@ -40,6 +41,16 @@ _PRODUCTS = (
     *("cert-manager", "external-secrets", "ingress", "metallb"),
     *("metrics-server", "reloader", "sealed-secrets", "vault"),
 )
+_IMPLIED: Mapping[str, tuple[str, ...]] = {
+    **dict.fromkeys(("alerts", "dashboards", "logs", "metrics", "traces"), ("reach=pods",)),
+    "git-login": ("program=git", "reach=git-server"),
+    "internet": ("reach=websites",),
+    "probe": ("program=kubectl", "reach=pods"),
+    "talos-nodes": ("program=talosctl",),
+    "vips.ingress": ("reach=ingress-vip",),
+}
+"""What a need takes of the workstation, so that no scenario has to repeat it."""
+_BROWSER = "browser"
 _SPOKEN = {"internet": "the public internet", "vps": "the VPS"}
 
 Test = Callable[[Inventory], object]
@@ -62,7 +73,8 @@ def declared(tags: Iterable[str], row: Mapping[str, str] | None = None) -> tuple
 
     """
     values = row or {}
-    written = (tag.removeprefix(TAG) for tag in tags if tag.startswith(TAG))
+    every = [f"{TAG}{PROGRAM}=chromium" if tag == _BROWSER else tag for tag in tags]
+    written = (tag.removeprefix(TAG) for tag in every if tag.startswith(TAG))
     found = {_COLUMN.sub(lambda column: values.get(column[1], column[0]).lower(), each) for each in written}
     for each in sorted(found):
         _test(each)
@@ -71,9 +83,9 @@ def declared(tags: Iterable[str], row: Mapping[str, str] | None = None) -> tuple
 
 def lacking(inventory: Inventory, needs: Iterable[str]) -> str:
     """Return why the inventory does not meet the first of these needs that it does not meet; "" if it meets all."""
+    named = tuple(needs)
     try:
-        for each in needs:
-            _test(each)(inventory)
+        _all(inventory, *named, *(implied for need in named for implied in _IMPLIED.get(need, ())))
     except (LeftOut, _Lacks) as why:
         return str(why)
     return ""
@@ -189,13 +201,13 @@ def _conventions(inventory: Inventory) -> None:
         raise _Lacks("it is a convention of the roadmap's platform (cluster.conventions)")
 
 
-def _etcd(inventory: Inventory) -> object:
+def _etcd(inventory: Inventory) -> None:
     _all(inventory, "control-planes=1")
-    return inventory.etcd_credentials
+    _all(inventory, "reach=etcd" if inventory.etcd_credentials else "program=talosctl")
 
 
 def _git_login(inventory: Inventory) -> None:
-    _all(inventory, "gitops")
+    _all(inventory, "gitops", "gitops.branch")
     public = inventory.gitops is not None and (inventory.gitops.url or "").startswith("http")
     if "git-token" not in inventory.credentials and not public:
         _all(inventory, "credentials.git-key", "credentials.git-known-hosts")
@@ -266,6 +278,7 @@ def _application(name: str, inventory: Inventory, *, client: bool = False, admin
 
 def _accounts(name: str, inventory: Inventory) -> None:
     _application(name, inventory)
+    _all(inventory, f"relying_parties.{name}.username_claim")
     if credential := APPLICATIONS[name].credential:
         _all(inventory, f"credentials.{credential}")
 
@@ -274,6 +287,24 @@ def _product(name: str, inventory: Inventory) -> None:
     """The roadmap's platform must have its products, even if the inventory does not name them."""
     if not inventory.conventions:
         _all(inventory, f"services.{name}")
+
+
+def _program(name: str, inventory: Inventory) -> None:
+    """Chromium gets the roots of a private authority by certutil."""
+    used = {name, "certutil"} if name == "chromium" and _has_private_roots(inventory) else {name}
+    for program in inventory.out_of_reach.programs:
+        if program in used:
+            raise _Lacks(f"the workstation cannot run {program} (out_of_reach.programs)")
+
+
+def _has_private_roots(inventory: Inventory) -> bool:
+    return not lacking(inventory, ["acme"]) and inventory.public_roots is not None
+
+
+def _reach(name: str, inventory: Inventory) -> None:
+    for place in inventory.out_of_reach.places:
+        if place == name:
+            raise _Lacks(f"the workstation does not reach {PLACES[place]} (out_of_reach.places)")
 
 
 def _udp(place: str, inventory: Inventory) -> None:
@@ -298,7 +329,9 @@ WITH_VALUE: Mapping[str, WithValue] = {
     "product": WithValue(_product, _PRODUCTS),
     "udp": WithValue(_udp, tuple(_SPOKEN)),
     "without": WithValue(_without, ("traces",)),
+    "pod-nodes": WithValue(lambda least, inventory: inventory.pod_nodes[int(least) - 1]),
+    "reach": WithValue(_reach, PLACES),
     PROGRAM: WithValue(
-        lambda _name, _inventory: None, ("git", "ip", "kubectl", "tcpdump", "testssl", "zonemaster-cli")
+        _program, ("chromium", "git", "ip", "kubectl", "talosctl", "tcpdump", "testssl", "zonemaster-cli")
     ),
 }

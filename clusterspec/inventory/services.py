@@ -220,8 +220,8 @@ class RelyingParty(Table):
     """the redirect URI, at the same host"""
     scopes: tuple[kinds.Text, ...]
     """the requested scopes; `openid` is one of them"""
-    username_claim: kinds.Text
-    """the claim that becomes the account's name"""
+    username_claim: kinds.Text | None = None
+    """the claim that becomes the account's name; without it, scenarios about accounts are *unsupported*"""
     admin_group: kinds.Text | None = None
     """the group whose members are administrators of the application; without it this is not checked"""
     administrator: kinds.Text | None = None
@@ -244,8 +244,9 @@ class Repository(Table):
 class Gitops(Table):
     """Flux, which applies the platform's Git repository."""
 
-    branch: kinds.Text
-    """the branch with the platform's manifests"""
+    branch: kinds.Text | None = None
+    """the branch with the platform's manifests; without it, as when Flux follows a tag, scenarios that ask the Git
+    server are *unsupported*"""
     namespace: kinds.Label = "flux-system"
     """the namespace of Flux' Deployments"""
     source: kinds.Label = "flux-system"

@@ -62,7 +62,7 @@ def k3s_node(server, name="nuc.home.example.org"):
     spec = {"podCIDR": networks[0], "podCIDRs": networks}
     server.request("POST", "/api/v1/nodes", {"metadata": {"name": name, "labels": labels}, "spec": spec})
     status = {
-        "addresses": [{"type": "InternalIP", "address": one} for one in ("2001:db8::10", "192.0.2.10")],
+        "addresses": [{"type": "InternalIP", "address": one} for one in ("::1", "127.0.0.10")],
         "allocatable": {"cpu": "4", "memory": "16Gi", "pods": "110"},
         "nodeInfo": {"kubeletVersion": "v1.34.3+k3s1", "osImage": "Debian GNU/Linux 12 (bookworm)"},
         "conditions": [

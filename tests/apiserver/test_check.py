@@ -155,6 +155,6 @@ def test_the_draft_of_a_plain_cluster_loads(plain, tmp_path):
     file.write_text(draft(Sources(plain.kubeconfig, LocalVantage("here"), file)).text)
     inventory = load(file)
     assert [(one.name, str(one.address)) for one in inventory.nodes] == [
-        ("nuc.home.example.org", "192.0.2.10")
+        ("nuc.home.example.org", "127.0.0.10")
     ]
     assert (inventory.cluster.pod_network, inventory.node.services) == (None, None)

@@ -10,19 +10,22 @@ from __future__ import annotations
 import sys
 import tomllib
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, get_args
 
+from clusterspec.discovery.draft import Sources, facts_of, written
+from clusterspec.discovery.reading import read
 from clusterspec.inventory import Inventory, load
 from clusterspec.inventory.grammar import REQUIRED, Key, adapter, bare, is_list, is_named, is_table, keys
 from clusterspec.inventory.load import checked
+from clusterspec.probes.cluster.kubeapi import Api
 from tests.architecture.code import ROOT
 
 LAB = ROOT / "inventories/lab.toml"
 CHOSEN = (
     *("cluster.context", "cluster.planned", "gitops.url", "patience", "capabilities", "nightly"),
-    *("alerts.test_receiver", "alerts.inbox"),
+    *("alerts.test_receiver", "alerts.inbox", "cluster.conventions", "out_of_reach"),
 )
 """What the owner chooses, and no cluster shows."""
 
@@ -50,6 +53,13 @@ class Measure:
         lines = [f"{right:.1%} of {self.keys} keys are right, {wrong:.1%} wrong"]
         lines += [f"  wrong: {key} = {drafted}, not {true}" for key, (drafted, true) in self.wrong.items()]
         return "\n".join([*lines, f"  missing: {', '.join(self.missing)}"])
+
+
+def confirmed(sources: Sources) -> Inventory:
+    """Return the draft as it is once its owner has confirmed every guess."""
+    facts = facts_of(sources, read(Api(sources.kubeconfig, sources.workstation)), [])
+    sure = [replace(fact, guess=False) for fact in sorted(facts, key=lambda fact: fact.guess)]
+    return checked(tomllib.loads(written(sure, sources.path).text), sources.path)
 
 
 def measure(draft: Inventory, truth: Inventory) -> Measure:

@@ -317,6 +317,7 @@ def _found(objects: Objects, path: str, *, partial: bool) -> tuple[int, Mapping[
         return 403, {"kind": "Status", "reason": "Forbidden", "message": f"{path} is forbidden"}
     if path == "/apis":
         groups = {tuple(each.split("/")[2:4]) for each, _, _ in objects if each.startswith("/apis/")}
+        groups.add(("metrics.k8s.io", "v1beta1"))
         named = [(group, {"groupVersion": f"{group}/{version}"}) for group, version in groups]
         # As in MetalLB, the preferred version lacks most kinds.
         return 200, {

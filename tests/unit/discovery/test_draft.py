@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import tomllib
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
@@ -15,9 +14,8 @@ from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import Known
 from clusterspec.discovery.reading import Reading
 from clusterspec.inventory import load
-from clusterspec.inventory.load import checked
 from tests.unit.discovery import paper
-from tests.unit.discovery.measure import measure
+from tests.unit.discovery.measure import confirmed, measure
 from tests.unit.discovery.strangers import Stranger, stranger
 from tests.unit.discovery.town import Town
 
@@ -33,7 +31,7 @@ def cluster(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFac
 def test_most_keys_are_right_and_almost_none_is_wrong(cluster: Stranger) -> None:
     made = draft(cluster.sources)
     assert (made.missing, made.notes) == ((), ())
-    found = measure(checked(tomllib.loads(made.text), cluster.sources.path), cluster.truth)
+    found = measure(confirmed(cluster.sources), cluster.truth)
     right, wrong = found.shares
     assert right >= RIGHT, str(found)
     assert wrong <= WRONG, str(found)
@@ -57,7 +55,7 @@ def test_the_api_alone_is_enough_for_a_draft(cluster: Stranger) -> None:
     alone = replace(cluster.sources, workstation=replace(place, ports=api), ssh="", vps=None)
     made = draft(alone)
     assert made.missing == ()
-    found = measure(checked(tomllib.loads(made.text), alone.path), cluster.truth)
+    found = measure(confirmed(alone), cluster.truth)
     right, wrong = found.shares
     assert right >= 0.7, str(found)
     assert wrong <= WRONG, str(found)

@@ -1,0 +1,166 @@
+"""What the workstation cannot reach or run, so that no scenario fails for the place from which it is run.
+
+Each place is asked once, as its scenarios would ask it, and all at the same time.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import partial
+from http import HTTPStatus
+from ipaddress import IPv4Address
+from itertools import product
+from pathlib import Path
+from urllib.parse import urlsplit
+
+from clusterspec import extras
+from clusterspec.discovery import gitops, networks
+from clusterspec.discovery.fact import Fact
+from clusterspec.discovery.known import Known
+from clusterspec.discovery.reading import place
+from clusterspec.inventory.reach import Place, Program
+from clusterspec.probes.cluster.apiserver import HttpStatus, api_health
+from clusterspec.probes.cluster.etcd import ETCD_PORT
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.jsonobjects import JsonObject, parts
+from clusterspec.probes.network import tcp
+from clusterspec.probes.nodes import talos_api
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.together import at_once
+from clusterspec.probes.vantage import Vantage
+
+PLACES_KEY, PROGRAMS_KEY = "out_of_reach.places", "out_of_reach.programs"
+_SECONDS = 3.0
+_MOST_NODES, _MOST_HOSTS = 32, 32
+_KUBELET_PORT, _TALOS_PORT, _HTTPS_PORT, _HTTP_PORT = 10250, 50000, 443, 80
+_DENIED = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN)
+_GIT_PORTS = {"http": 80, "https": 443, "ssh": 22}
+_FIND = 'for name; do command -v "$name" >/dev/null && exit; done; exit 1'
+_SCP_STYLE = re.compile(r"([^/:]+):(?!//)")
+"""The beginning of "git@host:path"."""
+
+
+@dataclass(frozen=True, slots=True)
+class Workstation:
+    """The machine that will run the scenarios, and its credentials."""
+
+    vantage: Vantage
+    kubeconfig: Path
+    talosconfig: Path | None = None
+
+    def connects(self, port: int, host: str) -> bool:
+        """Return whether a port accepts a connection."""
+        return isinstance(tcp.connect(self.vantage, host, port, _SECONDS), tcp.Connected)
+
+    def gets_api(self, address: str) -> bool:
+        """Return whether an API server there accepts the kubeconfig. One that is not ready is reached all the same."""
+        outcome = api_health(self.vantage, self.kubeconfig, address, _SECONDS).outcome
+        return isinstance(outcome, HttpStatus) and outcome.status not in _DENIED
+
+    def kubelet_status(self, node: str) -> int | None:
+        """Return the status of a kubelet's health page through the API server; None without an answer."""
+        api = Api(self.kubeconfig, self.vantage, timeout=_SECONDS)
+        reply = api.request("GET", f"/api/v1/nodes/{node}/proxy/healthz", what=f"the kubelet of {node}")
+        return None if isinstance(reply, NetworkFailure) else reply.status
+
+    def has(self, *names: str) -> bool:
+        """Return whether one of these programs is installed."""
+        return not self.vantage.run(("sh", "-c", _FIND, "sh", *names), timeout=10 * _SECONDS).returncode
+
+    def asks_talos(self, address: str) -> bool:
+        """Return whether talosctl is installed, and gets an answer from a node."""
+        with suppress(CannotObserve):
+            return isinstance(talos_api.version(self.vantage, address, self.talosconfig, 2 * _SECONDS), str)
+        return False
+
+
+def of_places(known: Known, workstation: Workstation) -> Iterator[Fact]:
+    """The places that do not answer. A node that is not Ready is not asked: it is a finding, and hides no port."""
+    tries = dict(_tries(known, workstation))
+    closed: set[Place] = {
+        name for name, works in at_once(lambda name: tries[name](), tries).items() if not works
+    }
+    # On the nodes' network, a silent VIP or website is a failure of the cluster.
+    if "kubelets" not in closed:
+        closed -= {"ingress-vip", "websites"}
+    if closed:
+        yield Fact(PLACES_KEY, sorted(closed), "no answer to this machine; remove what it should reach")
+
+
+def _tries(known: Known, workstation: Workstation) -> Iterator[tuple[Place, Callable[[], bool]]]:
+    nodes = _ready_nodes(known)
+    every = list(filter(None, map(networks.address_of, nodes)))
+    leading = list(filter(None, map(networks.address_of, filter(networks.is_control_plane, nodes))))
+    vips = {fact.key: [str(fact.value)] for fact in networks.vips(known)}
+    direct: dict[Place, tuple[Callable[[str], bool], list[str]]] = {
+        "api-servers": (workstation.gets_api, leading),
+        "api-vip": (workstation.gets_api, vips.get("vips.api", [])),
+        "etcd": (partial(workstation.connects, ETCD_PORT), leading),
+        "ingress-vip": (partial(workstation.connects, _HTTPS_PORT), vips.get("vips.ingress", [])),
+        "kubelets": (partial(workstation.connects, _KUBELET_PORT), every),
+        "talos": (partial(workstation.connects, _TALOS_PORT), every if networks.runs_talos(known) else []),
+    }
+    for name, (ask, addresses) in direct.items():
+        yield name, partial(_all_answer, ask, addresses)
+    if names := [place(node)[1] for node in nodes]:
+        # One silent kubelet among others is a failure of the cluster. The right to nodes/proxy says nothing of exec.
+        yield "node-proxy", partial(_any_status, workstation, names, {HTTPStatus.OK})
+        yield "pods", partial(_any_status, workstation, names, {HTTPStatus.OK, HTTPStatus.FORBIDDEN})
+    if hosts := [name for name, host in known.published.items() if not host.is_wildcard][:_MOST_HOSTS]:
+        yield "websites", partial(_any_website, workstation, hosts)
+    if server := git_server(gitops.url(known)):
+        yield "git-server", partial(workstation.connects, server[1], server[0])
+
+
+def _all_answer(ask: Callable[[str], bool], addresses: Iterable[str]) -> bool:
+    """An address of loopback would lead to the workstation itself."""
+    answers = at_once(lambda address: not IPv4Address(address).is_loopback and ask(address), addresses)
+    return all(answers.values())
+
+
+def _any_website(workstation: Workstation, hosts: Iterable[str]) -> bool:
+    entrances = product((_HTTPS_PORT, _HTTP_PORT), hosts)
+    return any(at_once(lambda entrance: workstation.connects(*entrance), entrances).values())
+
+
+def _any_status(workstation: Workstation, nodes: Iterable[str], wanted: Iterable[int]) -> bool:
+    return not set(wanted).isdisjoint(at_once(workstation.kubelet_status, nodes).values())
+
+
+def _ready_nodes(known: Known) -> list[JsonObject]:
+    def is_ready(node: JsonObject) -> bool:
+        conditions = parts(node, "status", "conditions")
+        return any((said.get("type"), said.get("status")) == ("Ready", "True") for said in conditions)
+
+    ready = filter(is_ready, known.reading.of("nodes"))
+    return sorted(ready, key=lambda node: not networks.is_control_plane(node))[:_MOST_NODES]
+
+
+def git_server(url: str) -> tuple[str, int] | None:
+    """Return the host and the port of a repository's address; None if it names none."""
+    with suppress(ValueError):
+        address = urlsplit(_SCP_STYLE.sub(r"ssh://\1/", url, count=1) if _SCP_STYLE.match(url) else url)
+        if address.hostname and address.scheme in _GIT_PORTS:
+            return address.hostname, address.port or _GIT_PORTS[address.scheme]
+    return None
+
+
+def of_programs(known: Known, workstation: Workstation) -> Iterator[Fact]:
+    """The programs that are not installed; talosctl also if it cannot sign in, and Chromium without its extra."""
+    tries: dict[Program, Callable[[], bool]] = {
+        "certutil": partial(workstation.has, "certutil"),
+        "chromium": lambda: (
+            not extras.lacking("browser") and workstation.has("chromium-headless-shell", "chromium")
+        ),
+        "git": partial(workstation.has, "git"),
+        "kubectl": partial(workstation.has, "kubectl"),
+    }
+    if networks.runs_talos(known):
+        addresses = filter(None, map(networks.address_of, _ready_nodes(known)[:3]))
+        tries["talosctl"] = lambda: any(at_once(workstation.asks_talos, addresses).values())
+    found = at_once(lambda name: tries[name](), tries)
+    if lacking := sorted(name for name, works in found.items() if not works):
+        yield Fact(PROGRAMS_KEY, lacking, "not usable on this machine; remove what you install")

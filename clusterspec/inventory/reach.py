@@ -1,0 +1,47 @@
+"""What the workstation cannot reach or run. The string below a field is its explanation in the reference."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Literal
+
+from clusterspec.inventory.cluster import Table
+
+Place = Literal[
+    "api-servers",
+    "api-vip",
+    "etcd",
+    "git-server",
+    "ingress-vip",
+    "kubelets",
+    "node-proxy",
+    "pods",
+    "talos",
+    "websites",
+]
+Program = Literal["certutil", "chromium", "git", "kubectl", "talosctl"]
+
+PLACES: Mapping[Place, str] = {
+    "api-servers": "the API server at port 6443 of every control-plane node",
+    "api-vip": "the API server at port 6443 of its VIP",
+    "etcd": "etcd at port 2379 of every control-plane node",
+    "git-server": "the Git server of Flux",
+    "ingress-vip": "the ingress VIP",
+    "kubelets": "the kubelet at port 10250 of every node",
+    "node-proxy": "the kubelets through the API server",
+    "pods": "pods through the API server (exec, port-forward)",
+    "talos": "Talos' API at port 50000 of every node",
+    "websites": "any host that the cluster publishes",
+}
+"""Each place as the end of "the workstation does not reach …"."""
+
+
+@dataclass(frozen=True, slots=True)
+class OutOfReach(Table):
+    """What `clusterspec init` found missing on the workstation. Scenarios that need it are *unsupported*."""
+
+    places: tuple[Place, ...] = ()
+    """the [places](../docs/layers.md#out-of-reach) that the workstation does not reach"""
+    programs: tuple[Program, ...] = ()
+    """the programs that the workstation lacks, or cannot use for this cluster"""
