@@ -8,19 +8,23 @@ Feature: The cluster's own certificates do not expire soon
   Scenario Outline: The certificates of <owner> do not expire soon
     Then the certificates of <owner> are valid for the planned days
 
-    @needs:control-planes=1
+    @needs:control-planes=1 @needs:reach=api-servers
     Examples:
       | owner                              |
       | the API servers                    |
 
+    @needs:reach=kubelets
     Examples:
       | owner                              |
       | the kubelets                       |
+
+    Examples:
+      | owner                              |
       | the operator's kubeconfig          |
       | the client and front-proxy authorities |
       | the webhooks' authorities          |
 
-    @needs:control-planes=1 @needs:node.services
+    @needs:control-planes=1 @needs:node.services @needs:reach=etcd
     Examples:
       | owner                              |
       | etcd                               |

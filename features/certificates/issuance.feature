@@ -5,7 +5,7 @@ Feature: Every website has a certificate of the chosen ACME environment
   When this fails, browsers reject the websites, and services that call each other fail with "x509".
   Not covered: rate limits, revocation.
 
-  @needs:acme
+  @needs:acme @needs:conventions
   Rule: Served certificates
 
     Background:
@@ -36,10 +36,9 @@ Feature: Every website has a certificate of the chosen ACME environment
     @id:certificates-issued @readonly
     @needs:acme
     Scenario: Every Certificate is issued
-      Given the websites of the cluster
       Then every issuer is Ready
       And every Certificate is Ready, from an existing issuer of its namespace or the cluster
-      And every website with TLS has a Certificate from the planned issuer
+      And on the roadmap's platform, every website with TLS has a Certificate from the planned issuer
 
     @id:issuer-asks-environment @readonly
     @needs:acme
@@ -53,7 +52,7 @@ Feature: Every website has a certificate of the chosen ACME environment
       And every recent challenge is DNS-01
 
     @id:wildcard-certificate-issued
-    @needs:acme @needs:dns @needs:ingress @needs:probe @needs:vips.ingress
+    @needs:acme @needs:conventions @needs:dns @needs:ingress @needs:probe @needs:vips.ingress
     Scenario: A wildcard certificate serves a website
       When cert-manager issues a certificate for exactly one wildcard name
       And a website has a host name below it

@@ -10,7 +10,7 @@ Feature: cert-manager renews certificates before they expire
     And no renewal is overdue
 
   @id:due-certificate-renewed
-  @needs:acme @needs:dns @needs:ingress @needs:probe @needs:vips.ingress
+  @needs:acme @needs:conventions @needs:dns @needs:ingress @needs:probe @needs:vips.ingress
   Scenario: A due certificate is renewed and served
     Given an ACME environment without rate limits
     And a website whose certificate is due 30 seconds after issuance

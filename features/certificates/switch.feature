@@ -1,5 +1,5 @@
 @conformance
-@needs:acme @needs:product=cert-manager
+@needs:acme @needs:conventions @needs:product=cert-manager
 Feature: The issuer can be switched between staging and production
   A copy of the planned issuer is switched, with the same account key and solvers. The websites keep their certificates.
 

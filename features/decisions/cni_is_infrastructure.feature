@@ -1,4 +1,5 @@
 @conformance
+@needs:conventions
 Feature: Terraform installs the CNI, and GitOps never changes it
   GitOps itself runs on the pod network.
   When this fails, a reconciliation can remove that network and disconnect every worker.

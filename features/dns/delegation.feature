@@ -50,7 +50,7 @@ Feature: The parent zone delegates the domain to the VPS
       | 4096 |
 
   @id:public-names-reachable
-  @needs:services.powerdns
+  @needs:conventions @needs:services.powerdns
   Scenario: No name has a private address
     Then no record of the zone has a private address
 

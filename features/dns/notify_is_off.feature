@@ -1,5 +1,5 @@
 @conformance
-@needs:cluster.domain @needs:services.powerdns @needs:vantages.vps.address @needs:vips.dns
+@needs:cluster.domain @needs:conventions @needs:services.powerdns @needs:vantages.vps.address @needs:vips.dns
 Feature: PowerDNS sends no NOTIFY
   The VPS rejects NOTIFY from other addresses than the DNS VIP.
 

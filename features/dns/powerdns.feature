@@ -39,30 +39,30 @@ Feature: PowerDNS is the domain's primary name server
     Then a pod on the second worker resolves the test website as the primary does
 
   @id:pods-resolve-by-primary
-  @needs:cluster.domain @needs:probe @needs:services.coredns @needs:services.test-app.host @needs:vantages.vps.address
+  @needs:cluster.domain @needs:conventions @needs:probe @needs:services.coredns @needs:services.test-app.host @needs:vantages.vps.address
   @needs:workers=1
   Scenario: Pods resolve the domain without the internet
     Given a copy of the cluster DNS that reaches no public resolver
     Then it resolves the test website, and only the DNS VIP has answered it
 
   @id:dns-vip-on-every-node @readonly
-  @needs:cluster.domain @needs:services.powerdns @needs:vantages.vps.address
+  @needs:cluster.domain @needs:conventions @needs:services.powerdns @needs:vantages.vps.address
   Scenario: The DNS VIP works through every node
     Then its Services have externalTrafficPolicy "Cluster" and port 53 over UDP and TCP
 
   @id:powerdns-mtu-probing
-  @needs:services.powerdns
+  @needs:conventions @needs:services.powerdns
   Scenario: PowerDNS probes the path MTU
     Then PowerDNS' pod has the sysctl "net.ipv4.tcp_mtu_probing=1"
     And its namespace admits privileged pods
 
   @id:powerdns-not-intercepted @readonly
-  @needs:services.powerdns
+  @needs:conventions @needs:services.powerdns
   Scenario: Cilium does not intercept PowerDNS
     Then PowerDNS' pod excludes "53/TCP,53/UDP" from Cilium's proxy
 
   @id:axfr-allowed-networks
-  @needs:dns @needs:services.powerdns
+  @needs:conventions @needs:dns @needs:services.powerdns
   Scenario: AXFR is allowed to planned networks only
     Then PowerDNS allows an AXFR to exactly the planned networks
 

@@ -1,4 +1,4 @@
-@needs:cluster.domain @needs:vantages.vps.address @needs:vips.dns
+@needs:cluster.domain @needs:conventions @needs:vantages.vps.address @needs:vips.dns
 Feature: The VPS serves the zone as a secondary
   It transfers the zone (AXFR) after each refresh interval.
 

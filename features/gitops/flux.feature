@@ -49,6 +49,6 @@ Feature: Flux applies the platform's Git repository
     Then no Alert has failed within the last hour
 
   @id:upgrades-need-commits
-  @needs:gitops.helm
+  @needs:conventions @needs:gitops.helm
   Scenario: HelmReleases are upgraded only by commits
     Then no HelmRelease was upgraded without a commit within 2 days

@@ -9,9 +9,11 @@ Feature: Git has every object, and has it once
     Then no two Kustomizations have applied the same object
 
   @id:no-object-beside-git
+  @needs:conventions
   Scenario: No object exists only in the cluster
     Then every object that a person created or Flux labelled belongs to a Kustomization
 
   @id:no-edit-beside-git
+  @needs:conventions
   Scenario: Objects from Git are not edited in the cluster
     Then no object of a Kustomization was edited by a person

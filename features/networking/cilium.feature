@@ -5,6 +5,7 @@ Feature: Cilium connects every node, pod and Service
   Not covered: Hubble, Envoy, encryption, BGP, IPv6.
 
   @id:cilium-agents-healthy
+  @needs:program=kubectl @needs:reach=pods
   Scenario: Every node has a healthy agent
     Then an agent of Cilium is ready on every node, and reports nothing that fails
 
@@ -22,7 +23,7 @@ Feature: Cilium connects every node, pod and Service
     Then every node reaches Cilium's responders on every other node and among its pods
 
   @id:cilium-replaces-kube-proxy
-  @needs:cni.cilium.replaces_kube_proxy
+  @needs:cni.cilium.replaces_kube_proxy @needs:program=kubectl @needs:reach=pods
   Scenario: Services need no kube-proxy
     Then no kube-proxy runs, and every agent replaces it
     And every agent translates every cluster IP and load balancer address

@@ -33,7 +33,7 @@ Feature: Pods reach each other on every node
       | a pod on the first control-plane node | <nth> control-plane node |
 
   @id:pod-to-service
-  @needs:nodes
+  @needs:nodes @needs:pod-nodes=1
   Scenario Outline: Every node reaches a Service by <how>
     Given echo pods run on all workers
     When a pod on every node repeatedly calls their Service by <how>
@@ -45,7 +45,7 @@ Feature: Pods reach each other on every node
       | DNS name   |
 
   @id:cluster-dns
-  @needs:services.coredns @needs:workers=1
+  @needs:pod-nodes=1 @needs:services.coredns
   Scenario: Cluster DNS resolves Services
     Given an echo pod runs on the first worker
     When a pod on the last worker queries cluster DNS

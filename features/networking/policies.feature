@@ -1,5 +1,5 @@
 @conformance
-@needs:cni.enforces_policies @needs:probe @needs:workers=1
+@needs:cni.enforces_policies @needs:pod-nodes=1 @needs:probe
 Feature: NetworkPolicies are enforced
   When this fails, every pod reaches what a policy is meant to protect, and nothing reports it.
   Not covered: egress, selectors of namespaces and addresses, connections that are already open.

@@ -24,6 +24,6 @@ Feature: Only the VPS reaches the cluster, through the tailnet
     But it does not reach the API VIP
 
   @id:tailnet-mtu
-  @needs:program=ip @needs:vips.api
+  @needs:conventions @needs:program=ip @needs:vips.api
   Scenario: The tailnet MTU is 1280 bytes
     Then the VPS's route to the API VIP has MTU 1280

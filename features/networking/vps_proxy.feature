@@ -44,7 +44,7 @@ Feature: The VPS forwards TLS by SNI without terminating it
     Then the certificates of the VPS' own websites are valid for the planned days
 
   @id:idle-connection-kept @readonly
-  @needs:acme @needs:services.test-app.host
+  @needs:acme @needs:services.test-app.host @needs:vantages.vps.address
   Scenario: The VPS keeps idle connections open
     Given the websites of the cluster
     When a public client keeps a connection to the test website idle for 30 seconds

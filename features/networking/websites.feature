@@ -1,4 +1,5 @@
 @conformance
+@needs:reach=websites
 Feature: Every published host works for a visitor
   A host is published by an Ingress, an HTTPRoute, a GRPCRoute, a TLSRoute or an IngressRoute. Without a vantage point on
   the internet, the workstation stands in.

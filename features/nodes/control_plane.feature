@@ -3,7 +3,7 @@ Feature: The control plane is complete and rejects anonymous requests
   When this fails, kubectl hangs, or anonymous clients read Secrets.
   Not covered: encryption at rest, certificate rotation, audit logs.
 
-  @id:etcd-members-healthy @readonly
+  @id:etcd-members-healthy @readonly @next-node
   @needs:etcd
   Scenario: etcd is healthy
     Then every control-plane node has a healthy voting etcd member, and all name one leader
@@ -12,27 +12,42 @@ Feature: The control plane is complete and rejects anonymous requests
   Scenario Outline: The API is ready at <where>
     Then the API is ready at <where>
 
-    @needs:vips.api
+    @needs:reach=api-vip @needs:vips.api
     Examples:
       | where                    |
       | its VIP                  |
 
-    @needs:control-planes=1
+    @needs:control-planes=1 @needs:reach=api-servers
     Examples:
       | where                    |
       | every control-plane node |
 
   @id:anonymous-request-refused
-  @needs:node.services @needs:nodes @needs:vips.api
+  @needs:node.services @needs:nodes
   Scenario Outline: An anonymous request to <endpoint> for <resource> is answered 401
+    Off the roadmap's platform, 403 is a refusal too: the server knows an anonymous user, who has no rights.
+
     When an anonymous client requests <resource> from <endpoint>
     Then every answer is "401 Unauthorized", but the operator gets "200 OK"
 
+    @needs:reach=api-vip @needs:vips.api
     Examples:
       | endpoint                            | resource              |
       | the API at its VIP                  | the cluster's secrets |
+
+    @needs:control-planes=1 @needs:reach=api-servers
+    Examples:
+      | endpoint                            | resource              |
       | the API at every control-plane node | the cluster's secrets |
+
+    @needs:conventions @needs:reach=api-servers
+    Examples:
+      | endpoint                            | resource              |
       | the API at every control-plane node | its own health        |
+
+    @needs:reach=kubelets @needs:reach=node-proxy
+    Examples:
+      | endpoint                            | resource              |
       | the kubelet of every node           | its pods              |
 
   @id:component-has-leader @readonly
@@ -57,11 +72,12 @@ Feature: The control plane is complete and rejects anonymous requests
     Then the answer is "403 Forbidden", but the operator may list them
 
   @id:kubelet-read-only-port
-  @needs:nodes
+  @needs:nodes @needs:reach=kubelets @needs:reach=node-proxy
   Scenario: Kubelets have no anonymous port
     Then every kubelet refuses connections on port 10255, but answers the API server
 
   @id:bootstrap-tokens-expire
+  @needs:control-planes=1
   Scenario: Every bootstrap token expires
     The one token of Talos' machine configuration cannot expire, and does not count.
 

@@ -13,6 +13,7 @@ Feature: Nodes have the planned sysctls, clocks and services
     And every kubelet allows exactly the planned unsafe sysctls
 
   @id:node-clocks
+  @needs:reach=node-proxy
   Scenario: All clocks agree
     Then every node's clock is within 1 second of the operator's workstation
 
@@ -22,6 +23,6 @@ Feature: Nodes have the planned sysctls, clocks and services
     Then containerd, the kubelet and all other services run on every node
 
   @id:node-single-ipv4
-  @needs:probe @needs:vips.api
+  @needs:conventions @needs:probe @needs:vips.api
   Scenario: No node has a second address
     Then the interface of every node has only its planned IPv4 address, besides the API VIP

@@ -17,10 +17,11 @@ Feature: The cluster consists of the planned nodes
   @id:nodes-have-addresses @readonly
   @needs:nodes
   Scenario: Every node has its planned address
-    Then every node's only IPv4 InternalIP is the planned one
+    Then every node has the planned InternalIP
+    And on the roadmap's platform, no node has a second IPv4 InternalIP
 
   @id:node-card-single-ipv4
-  @needs:nodes @needs:probe @needs:vips.api
+  @needs:conventions @needs:nodes @needs:probe @needs:vips.api
   Scenario: Every network card has one IPv4 address
     Then every network card has only its planned address, and one the API VIP too
 
@@ -32,7 +33,8 @@ Feature: The cluster consists of the planned nodes
   @id:nodes-have-version @readonly
   @needs:cluster.kubernetes_version @needs:nodes
   Scenario: Every node runs the planned Kubernetes version
-    Then every kubelet and the API have the planned version
+    Then the API has the planned version, and every kubelet one that this API supports
+    And on the roadmap's platform, every kubelet has the planned version too
 
   @id:nodes-have-pod-network @readonly
   @needs:cluster.pod_network @needs:nodes
@@ -44,7 +46,7 @@ Feature: The cluster consists of the planned nodes
     Then no node has a condition that reports a problem
 
   @id:workers-announce-addresses @readonly
-  @needs:nodes @needs:product=metallb
+  @needs:conventions @needs:nodes @needs:product=metallb
   Scenario: Every worker may announce load balancer addresses
     Then no worker has a label that excludes it from load balancing
 

@@ -38,6 +38,7 @@ Feature: Talos is healthy, as planned, and closed to strangers
     Then every node has exactly the system extensions that are planned for its role
 
   @id:talos-needs-certificate @conformance @readonly
+  @needs:reach=talos
   Scenario: Talos' API refuses a client without a certificate
     Then every node asks a client without a certificate for one, but answers the operator at the same address
 

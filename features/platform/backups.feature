@@ -14,4 +14,8 @@ Feature: etcd and Vault are backed up every night
     Examples:
       | store |
       | etcd  |
+
+    @needs:product=vault
+    Examples:
+      | store |
       | Vault |

@@ -1,5 +1,5 @@
 @disruptive @touches:registry
-@needs:acme @needs:probe @needs:registry @needs:workers=2
+@needs:acme @needs:conventions @needs:probe @needs:registry @needs:workers=2
 Feature: Nodes pull images without the registry cache
   When this fails, no new pod starts, not even the cache's.
   Not covered: a cache that hangs or serves corrupt images.

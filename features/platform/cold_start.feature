@@ -1,5 +1,5 @@
 @disruptive @requires:power @requires:blackout
-@needs:acme @needs:credentials.identity-admin @needs:git-login @needs:identity @needs:internet @needs:nodes
+@needs:acme @needs:conventions @needs:credentials.identity-admin @needs:git-login @needs:identity @needs:internet @needs:nodes
 @needs:probe
 Feature: The platform starts by itself after a power cut
   When this fails, two services wait for each other.

@@ -1,4 +1,5 @@
 @conformance
+@needs:conventions
 Feature: Nodes pull the images that are pushed to the registry
   When this fails, `docker push` is refused, or pods with an image of the platform stay in ImagePullBackOff.
   Not covered: private projects, robot accounts, scans, garbage collection.

@@ -1,5 +1,5 @@
 @conformance
-@needs:nodes @needs:probe
+@needs:conventions @needs:nodes @needs:probe
 Feature: Nodes pull images through the registry cache
   When this fails, rebuilds are slow, and public registries answer "429 Too Many Requests".
   Not covered: hit rate, retention, push permissions.

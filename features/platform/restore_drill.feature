@@ -18,7 +18,7 @@ Feature: Snapshots of etcd and Vault can be restored
     And it has the original ConfigMap
 
   @id:vault-restore @touches:vault
-  @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
+  @needs:conventions @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
   Scenario: A new Vault server restores a secret from a snapshot
     Given a secret in Vault
     When a snapshot of Vault is taken

@@ -3,7 +3,7 @@ Feature: Nothing is running out
   When this fails, something is nearly full, or will be full or expire within the planned days; the finding has the date.
   Not covered: the hypervisor's storage; disks of the VPS; the domain's registration; tokens whose form hides their end.
 
-  @id:space-left @needs:probe
+  @id:space-left @needs:probe @needs:reach=node-proxy
   Scenario: Nodes, volumes and containers have room
     Then no node, volume or container runs out of space, inodes, processes or memory
 
@@ -24,7 +24,7 @@ Feature: Nothing is running out
     Then every certificate, kubeconfig and JWT in a Secret or ConfigMap lasts for the planned days
 
   @id:vault-tokens-last
-  @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
+  @needs:conventions @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
   Scenario: No token of Vault ends soon, and nothing in Vault
     Then every token of Vault in a Secret is valid, and lasts for the planned days
     And nothing in Vault ends within the planned days

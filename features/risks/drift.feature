@@ -7,6 +7,7 @@ Feature: Nothing has changed outside Git
   Scenario Outline: The settings of <source> are the accepted ones
     Then the settings of <source> equal those that `clusterspec drift --accept` has recorded
 
+    @needs:conventions
     @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
     Examples:
       | source |

@@ -19,11 +19,11 @@ Feature: A stranger can do nothing
   Scenario: RBAC grants nothing of value to everybody
     Then no binding lets an anonymous client see objects, or any pod change objects or read Secrets
 
-  @id:no-pod-administers @readonly @needs:gitops
+  @id:no-pod-administers @readonly @needs:gitops @needs:conventions
   Scenario: No application administers the cluster
     Then only pods of Flux and of kube-system may do everything
 
   @id:vault-roles-bound
-  @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
+  @needs:conventions @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
   Scenario: Vault admits only named accounts
     Then no role of Vault admits every account, and its default policy opens no secret

@@ -19,7 +19,7 @@ Feature: Everything would come back
   Scenario: No admission webhook stands in the way of its own pods
     Then no webhook that fails closed must admit its own pods
 
-  @id:one-node-dispensable @readonly @needs:workers=2
+  @id:one-node-dispensable @readonly @needs:workers=2 @needs:conventions
   Scenario: The loss of one node takes nothing along that has replicas
     Then no node has all replicas or the majority of a workload, and the other nodes have room for its pods
 
@@ -31,20 +31,25 @@ Feature: Everything would come back
   Scenario: Every image can still be pulled
     Then the registry of every image of a pod template serves it, with the workload's pull secrets
 
+  @id:moved-images-pullable @next-node
+  Scenario: The image of every pod that works can be pulled on another node
+    Then the registry of every image of a ready pod that a drain moves serves it
+
   @id:next-start-reads-same @needs:probe
   Scenario: No container would start with values that no start has tried
     Then every container has the present values of its Secrets and ConfigMaps
 
   @id:database-passwords-valid
+  @needs:program=kubectl @needs:reach=pods
   Scenario: The password of every database still opens it
     Then every database accepts the password in its Secret
 
   @id:unseal-keys-valid
-  @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
+  @needs:conventions @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
   Scenario: The stored keys would unseal Vault
     Then the stored unseal keys decrypt what Vault's seal encrypts
 
-  @id:renewals-possible @needs:node.resolvers @needs:probe @needs:services.cert-manager @needs:workers=1
+  @id:renewals-possible @needs:node.resolvers @needs:pod-nodes=1 @needs:probe @needs:services.cert-manager
   Scenario: Every certificate could be renewed now
     Then every issuer has its Secrets, a valid account, a solver that may write, and the consent of CAA
     And every certificate of cert-manager that is in use has one Certificate

@@ -1,6 +1,6 @@
 @conformance
 @needs:product=external-secrets
-Feature: External Secrets copies values from Vault into Secrets
+Feature: External Secrets copies values from their stores into Secrets
   When this fails, pods wait for missing Secrets, or logins fail after a value changes.
   Not covered: restarts after a change (rotation.feature); values that a template changes; excess permissions of the stores.
 
@@ -11,20 +11,22 @@ Feature: External Secrets copies values from Vault into Secrets
   @id:external-secrets-synced
   Scenario: ExternalSecrets are synced
     Then every ExternalSecret is Ready and refreshed on schedule
-    And each of their Secrets exists and has no empty value
+    And each of their Secrets exists
+    And on the roadmap's platform, none of these has an empty value
 
   @id:external-secrets-refreshed @readonly
+  @needs:conventions
   Scenario: Values from Vault are refreshed
     Then every ExternalSecret with values from a store has a refresh interval
 
   @id:cluster-has-vault-value
-  @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
+  @needs:conventions @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
   Scenario: Secrets match their values in Vault
     Then every Secret from Vault has the values that Vault had at its last refresh
     And the comparison includes every relying party with a Secret from Vault
 
   @id:missing-vault-secret-not-invented
-  @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
+  @needs:conventions @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
   Scenario: An ExternalSecret for a missing Vault path creates no Secret
     Given an ExternalSecret for a path that Vault does not have
     Then it is not Ready, with the reason "secret does not exist"
@@ -36,5 +38,6 @@ Feature: External Secrets copies values from Vault into Secrets
     Then every ExternalSecret with a generator has a refresh interval of at least 8760 hours
 
   @id:no-outdated-generated-secret @readonly
+  @needs:conventions
   Scenario: Pods use the current generated secrets
     Then no pod is older than a generated Secret that it uses

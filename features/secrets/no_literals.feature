@@ -4,6 +4,7 @@ Feature: Secret values are stored only in Secrets
   Not covered: values shorter than 12 characters; container logs; command lines; encodings other than base64.
 
   @id:no-object-holds-secret
+  @needs:conventions
   Scenario: Other objects contain no Secret values
     Then no object contains the value of a Secret in plain text or base64
 

@@ -4,14 +4,14 @@ Feature: Pods restart when their Secret changes
   Not covered: Secrets read only at installation; revocation; logins after a client secret changes.
 
   @id:pods-replaced-on-secret-change
-  @needs:probe
+  @needs:probe @needs:product=reloader
   Scenario: Reloader replaces pods when their Secret changes
     Given a Deployment annotated for Reloader
     When its Secret changes
     Then its pods are replaced and have the new value
 
   @id:vault-change-reaches-pods
-  @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
+  @needs:conventions @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
   Scenario: A change in Vault reaches the pods
     Given a Deployment annotated for Reloader, with a Secret from Vault
     When the value changes in Vault
@@ -24,7 +24,7 @@ Feature: Pods restart when their Secret changes
     Then every workload with a Secret from Vault is annotated for Reloader
 
   @id:unchanged-pods-left-alone
-  @needs:probe
+  @needs:probe @needs:product=reloader
   Scenario: Pods with an unchanged Secret keep running
     Given a Deployment annotated for Reloader
     And another such Deployment with its own Secret

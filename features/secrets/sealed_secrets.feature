@@ -17,7 +17,8 @@ Feature: The cluster decrypts SealedSecrets with the layer 00 key pair and no ot
   @needs:product=sealed-secrets
   Scenario: SealedSecrets are decrypted
     Then every SealedSecret is Synced
-    And each of their Secrets has exactly the sealed keys
+    And each of their Secrets has the sealed keys
+    And on the roadmap's platform, none has any other key
 
   @id:sealed-values-kept
   @needs:credentials.sealing_key
@@ -31,7 +32,7 @@ Feature: The cluster decrypts SealedSecrets with the layer 00 key pair and no ot
     Then its Secret contains that value
 
   @id:sealed-for-other-key-refused
-  @needs:product=sealed-secrets
+  @needs:conventions @needs:product=sealed-secrets
   Scenario: A SealedSecret for another key is not decrypted
     When a value is sealed with another certificate
     Then its status is "no key could decrypt secret"

@@ -1,5 +1,5 @@
 @conformance
-@needs:services.vault
+@needs:conventions @needs:services.vault
 Feature: Vault stores secrets on three Raft peers
   When this fails, Vault loses its quorum, or new pods wait for their Secrets.
   Not covered: policies; audit devices; storage of the unseal key.

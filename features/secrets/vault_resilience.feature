@@ -1,5 +1,5 @@
 @disruptive @touches:vault
-@needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
+@needs:conventions @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
 Feature: Vault survives the loss of one server
   When this fails, restarted servers stay sealed until quorum is lost, or Vault loses acknowledged writes.
   Not covered: the loss of two servers, a volume or the unseal key.

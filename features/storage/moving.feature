@@ -4,7 +4,7 @@ Feature: A volume moves with its pod
   Not covered: a node that fails while the volume is attached.
 
   @id:volume-moves
-  @needs:probe @needs:storage @needs:workers=2
+  @needs:pod-nodes=2 @needs:probe @needs:storage
   Scenario: A pod on another worker reads what the previous pod wrote
     Given a pod has written a file to a volume that is not the disk of its node
     When the pod is replaced by one on another worker

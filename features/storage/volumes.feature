@@ -4,22 +4,23 @@ Feature: Data outlives its pod and its PersistentVolumeClaim
   Not covered: speed, snapshots, disk failure, shared volumes.
 
   @id:storage-class-default @readonly
-  @needs:conventions @needs:storage
-  Scenario: The only default StorageClass retains its volumes
+  @needs:storage
+  Scenario: The planned StorageClass is the only default
     Then the planned StorageClass is the only default
-    And its volumes have the reclaim policy Retain
+    And on the roadmap's platform, its volumes have the reclaim policy Retain
 
   @id:claims-bound-and-rwo @readonly
   @needs:storage
-  Scenario: Every PersistentVolumeClaim is Bound, and the default class has only RWO volumes
+  Scenario: Every PersistentVolumeClaim is Bound
     Then every PersistentVolumeClaim is Bound, or waits for its first pod
-    And every PersistentVolume of the planned StorageClass is RWO
+    And on the roadmap's platform, every PersistentVolume of the planned StorageClass is RWO
 
   @id:claims-not-deleted @readonly @health
   Scenario: No PersistentVolumeClaim in use is being deleted
     Then no PersistentVolumeClaim waits for its pod to end, to be deleted
 
   @id:rwo-recreate @readonly
+  @needs:conventions
   Scenario: Single-replica Deployments with an RWO volume use strategy Recreate
     Given the single-replica Deployments with an RWO volume
     Then each of them has the strategy Recreate

@@ -25,8 +25,8 @@ from clusterspec.steps.vocabulary.certificates import (
     shown_at,
     verified,
 )
-from clusterspec.steps.vocabulary.record import Recorder, existing
-from clusterspec.steps.vocabulary.websites import MakeWebsites, Website, Websites
+from clusterspec.steps.vocabulary.record import Recorder, Some, existing
+from clusterspec.steps.vocabulary.websites import MakeWebsites, Website, Websites, websites_of_the_cluster
 from clusterspec.steps.wiring import SayUnsupported, Scratch, Wait
 
 scenarios("certificates/issuance.feature")
@@ -114,8 +114,9 @@ def issuers_are_ready(api: Api, record: Recorder) -> tuple[Issuer, ...]:
     target_fixture="resources",
 )
 def certificates_are_ready(
-    api: Api, issuers: tuple[Issuer, ...], eventually: Wait
+    api: Api, issuers: tuple[Issuer, ...], eventually: Wait, some: Some
 ) -> tuple[CertificateResource, ...]:
+    some("Certificate", cert_manager.certificate_resources(api, selector=NOT_OURS))
     return eventually(
         lambda: existing("Certificate", cert_manager.certificate_resources(api, selector=NOT_OURS)),
         lambda found: all(one.ready and one.names_one_of(issuers) for one in found),
@@ -126,8 +127,15 @@ def certificates_are_ready(
     )
 
 
-@then("every website with TLS has a Certificate from the planned issuer")
+@then("on the roadmap's platform, every website with TLS has a Certificate from the planned issuer")
 def websites_have_certificates(
+    api: Api, inventory: Planned, resources: tuple[CertificateResource, ...], record: Recorder
+) -> None:
+    if inventory.conventions:
+        _require_planned_issuer(resources, websites_of_the_cluster(api, inventory, record), inventory.acme)
+
+
+def _require_planned_issuer(
     resources: tuple[CertificateResource, ...], websites: Websites, acme: Acme
 ) -> None:
     by_secret = {(one.namespace, one.secret): one.issuer for one in resources}

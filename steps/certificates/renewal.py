@@ -18,7 +18,7 @@ from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary.certificates import PORT, verified
-from clusterspec.steps.vocabulary.record import existing
+from clusterspec.steps.vocabulary.record import Some, existing
 from clusterspec.steps.vocabulary.websites import MakeWebsites, Website
 from clusterspec.steps.wiring import SayUnsupported, Scratch, Wait
 
@@ -32,7 +32,8 @@ HOURS = 2160
 
 
 @then("every Certificate has a renewal time before its expiry", target_fixture="resources")
-def renewal_is_before_expiry(api: Api, eventually: Wait) -> tuple[CertificateResource, ...]:
+def renewal_is_before_expiry(api: Api, eventually: Wait, some: Some) -> tuple[CertificateResource, ...]:
+    some("Certificate", cert_manager.certificate_resources(api, selector=NOT_OURS))
     return eventually(
         lambda: existing("Certificate", cert_manager.certificate_resources(api, selector=NOT_OURS)),
         lambda found: not _without_renewal(found),

@@ -18,7 +18,7 @@ from clusterspec.probes.gitops.git import Remote
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary.accepted import Unaccepted
 from clusterspec.steps.vocabulary.flux import KINDS, Flux, called, within
-from clusterspec.steps.vocabulary.record import Recorder, existing, no_findings
+from clusterspec.steps.vocabulary.record import Recorder, Some, existing, no_findings
 from clusterspec.steps.wiring import JudgedObjects, SayUnsupported, Unhealthy, Wait
 
 scenarios("gitops/flux.feature")
@@ -70,7 +70,7 @@ def custom_resources_are_ready(
 
 @given("the latest commit on the Git server", target_fixture="commit")
 def latest_commit(workstation: Vantage, git_remote: Remote, flux: Flux, record: Recorder) -> str:
-    branch = flux.planned.branch
+    branch = flux.branch
     found = record("the branch on the Git server", git.branches(workstation, git_remote, branch))
     return existing(f"branch {branch}", found)[branch]
 
@@ -79,8 +79,8 @@ def latest_commit(workstation: Vantage, git_remote: Remote, flux: Flux, record: 
 def source_is_current(flux: Flux, eventually: Wait, commit: str) -> Source:
     return eventually(
         flux.source,
-        lambda found: (found.branch, found.commit) == (flux.planned.branch, commit),
-        expected=f"the source has the commit {commit} of {flux.planned.branch}",
+        lambda found: (found.branch, found.commit) == (flux.branch, commit),
+        expected=f"the source has the commit {commit} of {flux.branch}",
         timeouts=within(flux.source().interval),
     )
 
@@ -101,7 +101,8 @@ def _has(found: tuple[Kustomization, ...], flux: Flux) -> bool:
 
 
 def _of(source: Source, found: tuple[Kustomization, ...]) -> tuple[Kustomization, ...]:
-    return tuple(one for one in found if one.source == f"{source.kind} {source.key}")
+    """A suspended one stays at its revision; whether it may is the question of another scenario."""
+    return tuple(one for one in found if one.source == f"{source.kind} {source.key}" and not one.suspended)
 
 
 @then(parsers.parse("every commit that Flux has applied within {days:d} days is still on its branch"))
@@ -114,8 +115,8 @@ def history_is_kept(
 
 
 @then("what every source has fetched can be downloaded")
-def artifacts_are_there(flux: Flux, record: Recorder) -> None:
-    fetched = existing("fetched source", [one for one in probe.sources(flux.api) if one.artifact])
+def artifacts_are_there(flux: Flux, record: Recorder, some: Some) -> None:
+    fetched = some("fetched source", [one for one in probe.sources(flux.api) if one.artifact])
     found = record("the downloads", flux.downloads(fetched))
     assert [str(one) for one in found if one.failure] == []
 
@@ -129,7 +130,8 @@ def deployments_are_ready(unhealthy: Unhealthy, judged_objects: JudgedObjects) -
 
 
 @then("no Alert has failed within the last hour")
-def alerts_are_delivered(flux: Flux, record: Recorder, unsupported: SayUnsupported) -> None:
+def alerts_are_delivered(flux: Flux, record: Recorder, some: Some, unsupported: SayUnsupported) -> None:
+    some("notification-controller", probe.serves_alerts(flux.api))
     found = record("the Alerts", probe.alerts(flux.api)) or unsupported("the cluster has no Alert")
     assert [str(one) for one in found if one.failed] == []
 

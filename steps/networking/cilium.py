@@ -11,7 +11,7 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.network import cilium, cilium_mesh
 from clusterspec.probes.network.cilium import Agents
 from clusterspec.steps.vocabulary.monitoring import Settles
-from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.record import Recorder, Some
 from clusterspec.steps.wiring import At, InPod
 
 scenarios("networking/cilium.feature")
@@ -49,10 +49,10 @@ def operator_runs(settles: Settles, api: Api, installed: Cilium) -> None:
 
 
 @then("every running pod has a ready CiliumEndpoint with its address")
-def pods_have_endpoints(settles: Settles, api: Api, record: Recorder) -> None:
-    assert record("the pods in the pod network", len(cilium.networked_pods(api))), (
-        "no pod runs in the pod network"
-    )
+def pods_have_endpoints(settles: Settles, api: Api, inventory: Planned, record: Recorder, some: Some) -> None:
+    some("pod in the pod network", record("the pods in the pod network", len(cilium.networked_pods(api))))
+    if not inventory.conventions:
+        some("CiliumEndpoint", cilium.has_endpoints(api))
     settles(lambda: cilium.unmanaged(api), "every pod has an endpoint", timeouts=SOON)
 
 

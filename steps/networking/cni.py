@@ -31,7 +31,8 @@ HOSTS: Mapping[str, Callable[[Service], str]] = {
     "DNS name": lambda service: f"{service.name}.{service.namespace}",
 }
 DNS_SERVICE = "kube-dns"
-"""The name of the Service of cluster DNS in every distribution, also in front of CoreDNS."""
+"""The name of the Service of cluster DNS in most distributions, also in front of CoreDNS."""
+DNS_PORT = 53
 ZONE = "svc.cluster.local"
 """The default domain of Services."""
 
@@ -62,7 +63,7 @@ class ServiceCalls:
 
 @given(parsers.re("an echo pod runs on (?P<where>the .+)"), target_fixture="greeters")
 def echo_pod_on(start_greeters: StartGreeters, inventory: Planned, where: str) -> Greeters:
-    return start_greeters([places.node(inventory, where).name])
+    return start_greeters([places.pod_node(inventory, where).name])
 
 
 @when(parsers.re("a pod on (?P<where>the .+) sends a request to its IP"), target_fixture="call")
@@ -74,7 +75,7 @@ def pod_sends_request(
 
 
 def _client(start_greeters: StartGreeters, inventory: Planned, where: str) -> Pod:
-    node = places.node(inventory, where).name
+    node = places.pod_node(inventory, where).name
     return start_greeters([node], CLIENT).pods[node]
 
 
@@ -88,7 +89,7 @@ def _call(greeters: Greeters, vantage: Vantage) -> Call:
     target_fixture="call",
 )
 def node_sends_request(greeters: Greeters, inventory: Planned, at_node: At, where: str) -> Call:
-    return _call(greeters, at_node(places.node(inventory, where).name))
+    return _call(greeters, at_node(places.pod_node(inventory, where).name))
 
 
 @when("the API server sends a request to its IP", target_fixture="call")
@@ -110,7 +111,7 @@ def that_pod_answers(eventually: Wait, call: Call, greeters: Greeters) -> None:
 
 @given("echo pods run on all workers", target_fixture="greeters")
 def echo_pods_on_workers(start_greeters: StartGreeters, inventory: Planned) -> Greeters:
-    return start_greeters([node.name for node in inventory.workers])
+    return start_greeters([node.name for node in inventory.pod_nodes])
 
 
 @when(parsers.parse("a pod on every node repeatedly calls their Service by {how}"), target_fixture="calls")
@@ -147,9 +148,16 @@ def pod_queries_dns(start_greeters: StartGreeters, inventory: Planned, api: Api,
 
 
 def _dns_server(api: Api, inventory: Planned) -> str:
-    service = kubernetes.service(api, inventory.services["coredns"].namespace, DNS_SERVICE)
+    namespace = inventory.services["coredns"].namespace
+    service = kubernetes.service(api, namespace, DNS_SERVICE)
+    others = () if service or inventory.conventions else kubernetes.services(api, namespace)
+    service = service or next((other for other in others if _serves_dns(other)), None)
     assert service is not None, f"there is no Service {DNS_SERVICE}"
     return service.cluster_ip
+
+
+def _serves_dns(service: Service) -> bool:
+    return service.cluster_ip not in {"", "None"} and any(port.port == DNS_PORT for port in service.ports)
 
 
 @then("the echo Service resolves to its cluster IP")

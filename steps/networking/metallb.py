@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from ipaddress import IPv4Address
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
@@ -36,8 +37,14 @@ class Announced:
 @then("MetalLB has exactly the planned pools and ranges")
 def pools_are_planned(api: Api, inventory: Planned, record: Recorder) -> None:
     found = record("MetalLB's pools", {pool.name: pool.ranges for pool in kubernetes.address_pools(api)})
+    # The inventory has only the addresses of IPv4.
+    ipv4 = {
+        name: {ends for ends in ranges if isinstance(ends[0], IPv4Address)} for name, ranges in found.items()
+    }
     planned = (AddressPool(pool.name, tuple(map(str, pool.addresses))) for pool in inventory.pools)
-    assert found == {pool.name: pool.ranges for pool in planned}
+    assert {name: ranges for name, ranges in ipv4.items() if ranges or not found[name]} == {
+        pool.name: pool.ranges for pool in planned
+    }
 
 
 @then(parsers.re(rf"(?P<pool>\S+) assigns addresses (?P<how>{'|'.join(AUTO_ASSIGN)})"))
@@ -51,7 +58,7 @@ def pool_assigns(api: Api, record: Recorder, pool: str, how: str) -> None:
 def create_first(
     start_greeters: StartGreeters, load_balancers: LoadBalancers, inventory: Planned
 ) -> Greeters:
-    greeters = start_greeters([node.name for node in inventory.workers])
+    greeters = start_greeters([node.name for node in inventory.pod_nodes])
     load_balancers.create(FIRST, pods=greeters.service)
     return greeters
 

@@ -64,7 +64,7 @@ class Guarded:
 
 
 def _started(start_greeters: StartGreeters, inventory: Planned, in_pod: InPod) -> Guarded:
-    first, last = inventory.workers[0].name, inventory.workers[-1].name
+    first, last = inventory.pod_nodes[0].name, inventory.pod_nodes[-1].name
     server = start_greeters([last], SERVER).pods[last]
     # Both on one node, so that only their labels tell them apart.
     pods = {name: start_greeters([first], name).pods[first] for name in (CLIENT, STRANGER)}

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass
+from http import HTTPStatus
 from pathlib import Path
 
 from pytest_bdd import parsers, scenarios, then, when
@@ -20,12 +21,14 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import anonymous
 from clusterspec.probes.web.http import Response
 from clusterspec.steps.vocabulary import etcd
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.wiring import Scratch, Target, Wait
+from clusterspec.steps.vocabulary.record import Recorder, Some
+from clusterspec.steps.wiring import Target, Wait
 
 scenarios("nodes/control_plane.feature")
 
 API_PORT, KUBELET_PORT = 6443, 10250
+NOBODY = "clusterspec-nobody"
+"""A service account that no binding names; it need not exist to be impersonated."""
 KUBELETS = "the kubelet of every node"
 PATHS = {"the cluster's secrets": "/api/v1/secrets", "its own health": "/readyz", "its pods": "/pods"}
 
@@ -100,7 +103,8 @@ def only_the_operator_is_authorized(
     eventually: Wait, workstation: Vantage, target: Target, requested: Requested, status: int, ok: int
 ) -> None:
     got = {name: one.status if isinstance(one, Response) else one for name, one in requested.answers.items()}
-    assert got == dict.fromkeys(got, status)
+    refusals = {status} if target.inventory.conventions else {status, HTTPStatus.FORBIDDEN}
+    assert got == {name: answer if answer in refusals else status for name, answer in got.items()}
     eventually(
         lambda: at_once(
             lambda name: _operator_requests(workstation, target.kubeconfig, requested, name), got
@@ -125,9 +129,9 @@ def _operator_requests(
 
 
 @then(parsers.parse("a control-plane node renews the lease of the {component}"))
-def component_has_leader(eventually: Wait, api: Api, inventory: Planned, component: str) -> None:
-    first = leadership.of(api, component)
-    assert first is not None, f"the {component} has no lease"
+def component_has_leader(eventually: Wait, api: Api, inventory: Planned, some: Some, component: str) -> None:
+    first = some(f"lease of the {component}", leadership.of(api, component))
+    assert first is not None
     # The lease of a dead leader stays; only a live one renews it.
     eventually(
         lambda: leadership.of(api, component),
@@ -149,14 +153,17 @@ def kubelet_annotates(api: Api, inventory: Planned, record: Recorder) -> Mapping
 
 
 @then(parsers.parse('only its own node is allowed; the others are answered "{status:d} Forbidden"'))
-def only_its_own_node(annotating: Mapping[str, Allowed | Denied], inventory: Planned, status: int) -> None:
+def only_its_own_node(
+    annotating: Mapping[str, Allowed | Denied], inventory: Planned, some: Some, status: int
+) -> None:
     own = inventory.workers[0].name
+    some(f"node that the user system:node:{own} may change", Allowed() in annotating.values())
     assert annotating == {name: Allowed() if name == own else Denied(status) for name in annotating}
 
 
 @when("a service account without rights lists all Secrets", target_fixture="account_answer")
-def account_lists_secrets(api: Api, scratch: Scratch, record: Recorder) -> Allowed | Denied:
-    account = Identity.of_account(scratch.namespace, "default")
+def account_lists_secrets(api: Api, record: Recorder) -> Allowed | Denied:
+    account = Identity.of_account("default", NOBODY)
     return record("the answer to a service account without rights", access.may_read_secrets(api, account))
 
 
@@ -168,10 +175,14 @@ def only_the_operator_may(api: Api, account_answer: Allowed | Denied, status: in
 
 @then(parsers.parse("every kubelet refuses connections on port {port:d}, but answers the API server"))
 def kubelets_have_no_port(
-    api: Api, workstation: Vantage, inventory: Planned, record: Recorder, port: int
+    api: Api, workstation: Vantage, inventory: Planned, record: Recorder, some: Some, port: int
 ) -> None:
     found = {one.name: tcp.connect(workstation, str(one.address), port) for one in inventory.nodes}
     record(f"connections to port {port}", found, workstation)
+    if not any(isinstance(answer, tcp.Connected) for answer in found.values()):
+        # A packet filter hides whether a program listens behind it.
+        refused = all(isinstance(answer, Refused) for answer in found.values())
+        some(f"way to port {port} of every node", refused)
     assert {name: (type(each), _is_healthy(api, name)) for name, each in found.items()} == dict.fromkeys(
         found, (Refused, True)
     )

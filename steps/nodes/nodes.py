@@ -20,18 +20,21 @@ from clusterspec.probes.findings import Finding
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nameservers import resolvers
 from clusterspec.probes.network.pod_ranges import pod_ranges
-from clusterspec.probes.nodes import node, talos
+from clusterspec.probes.nodes import node, skew, talos
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary.nodes import present_nodes
 from clusterspec.steps.vocabulary.pods import Greeters
-from clusterspec.steps.vocabulary.record import Recorder, existing, no_findings
+from clusterspec.steps.vocabulary.record import Recorder, Some, existing, no_findings
 from clusterspec.steps.wiring import At, InPod, JudgedObjects, OnNode, Unhealthy, Wait
 
 scenarios("nodes/nodes.feature")
 
 Resolvers = Mapping[str, tuple[resolvers.Resolver, ...]]
 """By the node's name."""
+Addresses = Mapping[str, tuple[str, ...]]
+"""Likewise."""
+API = "the API"
 CONTROL_PLANE = "control-plane"
 NEUTRAL = node_risks.NEUTRAL
 TAINT = "node-role.kubernetes.io/control-plane=:NoSchedule"
@@ -76,12 +79,18 @@ def pods_say_their_names(greeters: Greeters, in_pod: InPod, record: Recorder) ->
     assert record("the pods' hostnames", hostnames) == {name: name for name in hostnames}
 
 
-@then("every node's only IPv4 InternalIP is the planned one")
-def planned_addresses(api: Api, inventory: Planned, record: Recorder) -> None:
-    addresses = {one.name: one.ipv4 for one in present_nodes(api, inventory)}
-    assert record("the nodes' addresses", addresses) == {
-        one.name: (str(one.address),) for one in inventory.nodes
-    }
+@then("every node has the planned InternalIP", target_fixture="addresses")
+def planned_addresses(api: Api, inventory: Planned, record: Recorder) -> Addresses:
+    found = record("the nodes' addresses", {one.name: one.ipv4 for one in present_nodes(api, inventory)})
+    planned = {one.name: str(one.address) for one in inventory.nodes}
+    assert {name: planned.get(name) in has for name, has in found.items()} == dict.fromkeys(planned, True)
+    return found
+
+
+@then("on the roadmap's platform, no node has a second IPv4 InternalIP")
+def no_second_address(addresses: Addresses, inventory: Planned) -> None:
+    if inventory.conventions:
+        assert {name: has for name, has in addresses.items() if len(has) > 1} == {}
 
 
 @then("every network card has only its planned address, and one the API VIP too")
@@ -127,18 +136,29 @@ def planned_roles(api: Api, inventory: Planned, record: Recorder) -> None:
     }
 
 
-@then("every kubelet and the API have the planned version")
-def planned_versions(api: Api, inventory: Planned, record: Recorder) -> None:
-    server = (api.get("the API's version", "/version") or {}).get("gitVersion")
-    versions = {"the API": server, **{one.name: one.kubelet_version for one in present_nodes(api, inventory)}}
-    assert record("the Kubernetes versions", versions) == dict.fromkeys(
-        ("the API", *(one.name for one in inventory.nodes)), inventory.cluster.kubernetes_version
-    )
+@then(
+    "the API has the planned version, and every kubelet one that this API supports", target_fixture="versions"
+)
+def planned_versions(api: Api, inventory: Planned, record: Recorder) -> Mapping[str, str]:
+    server = str((api.get("the API's version", "/version") or {}).get("gitVersion"))
+    kubelets = {one.name: one.kubelet_version for one in present_nodes(api, inventory)}
+    found = record("the Kubernetes versions", {API: server, **kubelets})
+    assert server == inventory.cluster.kubernetes_version
+    assert {name: version for name, version in kubelets.items() if not skew.supports(server, version)} == {}
+    return found
+
+
+@then("on the roadmap's platform, every kubelet has the planned version too")
+def no_version_skew(versions: Mapping[str, str], inventory: Planned) -> None:
+    if inventory.conventions:
+        names = (API, *(one.name for one in inventory.nodes))
+        assert versions == dict.fromkeys(names, inventory.cluster.kubernetes_version)
 
 
 @then("all pod CIDRs are in the pod network, without overlap")
-def planned_pod_cidrs(api: Api, inventory: Planned, record: Recorder) -> None:
+def planned_pod_cidrs(api: Api, inventory: Planned, record: Recorder, some: Some) -> None:
     cidrs = record("the pod CIDRs", pod_ranges(api))
+    some("node with a pod CIDR", any(cidrs.values()))
     assert {
         node.name: _inside(cidrs.get(node.name, ()), inventory) for node in present_nodes(api, inventory)
     } == {node.name: True for node in inventory.nodes}

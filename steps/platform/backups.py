@@ -31,8 +31,10 @@ class Name(NamedTuple):
 @given(parsers.parse("the CronJob that takes snapshots of {store}"), target_fixture="job")
 def cron_job_of(api: Api, inventory: Planned, store: str) -> Name:
     job = Name(*inventory.backups.job(store.lower()))
-    if inventory.backups is ASSUMED_BACKUPS and backups.cron_job(api, *job) is None:
-        raise LeftOut("[backups]")
+    # On another platform, the name of one CronJob promises nothing about the other.
+    is_usual = job == ASSUMED_BACKUPS.job(store.lower()) and inventory.cluster.conventions is False
+    if (inventory.backups is ASSUMED_BACKUPS or is_usual) and backups.cron_job(api, *job) is None:
+        raise LeftOut("[backups]" if inventory.backups is ASSUMED_BACKUPS else f"backups.{store.lower()}")
     return job
 
 

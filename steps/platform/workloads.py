@@ -12,7 +12,7 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.recovery import admission
 from clusterspec.probes.workloads import rollouts
 from clusterspec.steps.vocabulary.accepted import Unaccepted
-from clusterspec.steps.vocabulary.record import Recorder, existing, no_findings
+from clusterspec.steps.vocabulary.record import Recorder, Some, no_findings
 from clusterspec.steps.wiring import JudgedObjects, Unhealthy, Wait
 
 scenarios("platform/workloads.feature")
@@ -57,8 +57,10 @@ def workloads_have_replicas(unhealthy: Unhealthy) -> None:
 
 
 @then("no quota and no admission webhook rejects the next pod of a workload")
-def next_pods_are_admitted(api: Api, listing: Listing, record: Recorder, unaccepted: Unaccepted) -> None:
-    found = existing("workload", record("the next pods", rollouts.next_pods(api, NOT_OURS)))
+def next_pods_are_admitted(
+    api: Api, listing: Listing, record: Recorder, some: Some, unaccepted: Unaccepted
+) -> None:
+    found = some("workload", record("the next pods", rollouts.next_pods(api, NOT_OURS)))
     no_findings(unaccepted(admission.refusals(listing, found)))
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from functools import cache, partial
 from pathlib import Path
 
@@ -12,6 +13,7 @@ from clusterspec.inventory import Planned
 from clusterspec.inventory.needs import lacking
 from clusterspec.probes.cluster.listing import Listing, values_of
 from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.nameservers import dns
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.recovery import changes, databases, images, renewal, unseal
@@ -27,6 +29,7 @@ from clusterspec.steps.wiring import At, InPod, SayUnsupported, Target, Unhealth
 
 scenarios("risks/restart.feature")
 Templates = tuple[Template, ...]
+JudgedPulls = Callable[[images.Answers], images.Answers]
 
 
 @pytest.fixture
@@ -70,12 +73,30 @@ def pods_have_controllers(unhealthy: Unhealthy) -> None:
 @pytest.fixture
 def registries(target: Target, inventory: Planned, workstation: Vantage, at_node: At) -> images.Registries:
     """Registries are asked from the workstation, and those that do not answer there from a node."""
-    on_node = not lacking(inventory, ["probe", "workers=1"])
-    places = (workstation, *(at_node(each.name) for each in (inventory.workers[:1] if on_node else ())))
+    on_node = not lacking(inventory, ["probe", "pod-nodes=1"])
+    places = (workstation, *(at_node(each.name) for each in (inventory.pod_nodes[:1] if on_node else ())))
     own = f".{target.inventory.cluster.domain}"
     return images.Registries(
         places, lambda host: inventory.public_roots if f".{host}".endswith(own) else None
     )
+
+
+@pytest.fixture
+def judged_pulls(inventory: Planned, remembered: Remembered, record: Recorder, some: Some) -> JudgedPulls:
+    """Off the roadmap's platform, what only a node may get counts once a run has seen its repository served."""
+
+    def judged(answers: images.Answers) -> images.Answers:
+        if inventory.conventions or not answers:
+            return answers
+        known = remembered(bool, lambda before: before | dict.fromkeys(images.served(answers), True))
+        unseen = {pull for pull in images.for_nodes_only(answers) if pull.image.name not in known}
+        record(
+            "not judged, as the workstation has never got them", sorted({pull.image.name for pull in unseen})
+        )
+        counted = {pull: reply for pull, reply in answers.items() if pull not in unseen}
+        return some("registry that serves the workstation", counted)
+
+    return judged
 
 
 @then("the registry of every image of a pod template serves it, with the workload's pull secrets")
@@ -84,11 +105,27 @@ def images_are_pullable(
     next_pods: Templates,
     registries: images.Registries,
     inventory: Planned,
-    unaccepted: Unaccepted,
+    judged_pulls: JudgedPulls,
 ) -> None:
-    no_findings(
-        unaccepted(images.unpullable(listing, next_pods, registries, inventory.cluster.preloaded_images))
-    )
+    preloaded = inventory.cluster.preloaded_images
+    no_findings(images.unpullable(listing, next_pods, registries, preloaded, judged_pulls))
+
+
+@then("the registry of every image of a ready pod that a drain moves serves it")
+def moved_images_are_pullable(
+    listing: Listing,
+    next_pods: Templates,
+    registries: images.Registries,
+    inventory: Planned,
+    judged_pulls: JudgedPulls,
+) -> None:
+    moved, preloaded = filter(_has_ready_pods, next_pods), inventory.cluster.preloaded_images
+    no_findings(images.unpullable(listing, moved, registries, preloaded, judged_pulls))
+
+
+def _has_ready_pods(template: Template) -> bool:
+    """A DaemonSet and a CronJob have no such count, and no pod that moves."""
+    return bool(part(template.item, "status").get("readyReplicas"))
 
 
 @then("every container has the present values of its Secrets and ConfigMaps")
@@ -158,7 +195,7 @@ def surroundings(
             return dns.query(workstation, str(own.vips.dns), name, rdtype)
         return dns.query(outside, str(inventory.node.resolvers[0]), name, rdtype)
 
-    node, namespace = at_node(inventory.workers[0].name), inventory.services["cert-manager"].namespace
+    node, namespace = at_node(inventory.pod_nodes[0].name), inventory.services["cert-manager"].namespace
     return renewal.Surroundings(namespace, outside, node, ask, tmp_path)
 
 

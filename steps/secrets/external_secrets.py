@@ -1,8 +1,8 @@
-"""External Secrets copies values from Vault into Secrets."""
+"""External Secrets copies values from their stores into Secrets."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 
@@ -17,13 +17,15 @@ from clusterspec.probes.secret_stores import external_secrets, secrets, vault
 from clusterspec.probes.secret_stores.external_secrets import ExternalSecret, Source
 from clusterspec.probes.secret_stores.secrets import SecretDigests, SecretUse
 from clusterspec.probes.secret_stores.vault import KvSecret, VaultClient
-from clusterspec.steps.vocabulary.record import Recorder, existing, no_findings
+from clusterspec.steps.vocabulary.record import Recorder, Some, existing, no_findings
 from clusterspec.steps.vocabulary.stores import FromVault
 from clusterspec.steps.vocabulary.vault import VaultServers
 from clusterspec.steps.wiring import Scratch, Unhealthy, Wait
 
 scenarios("secrets/external_secrets.feature")
 
+Targets = Mapping[str, "SecretDigests | None"]
+"""The Secret of each ExternalSecret, by its namespace and name."""
 NAME = "absent"
 LATE = timedelta(minutes=2)
 """The operator works on one ExternalSecret after another and retries: a refresh this late is overdue."""
@@ -39,7 +41,8 @@ def stores_are_ready(unhealthy: Unhealthy) -> None:
 
 
 @then("every ExternalSecret is Ready and refreshed on schedule")
-def external_secrets_are_synced(api: Api, eventually: Wait) -> None:
+def external_secrets_are_synced(api: Api, eventually: Wait, some: Some) -> None:
+    some("ExternalSecret", _of_the_platform(api))
     eventually(
         lambda: _of_the_platform(api),
         lambda found: bool(found) and not any(map(_is_behind, found)),
@@ -53,12 +56,17 @@ def _is_behind(one: ExternalSecret) -> bool:
     return not one.ready or one.overdue(datetime.now(UTC), LATE)
 
 
-@then("each of their Secrets exists and has no empty value")
-def targets_are_complete(api: Api, record: Recorder) -> None:
+@then("each of their Secrets exists", target_fixture="targets")
+def targets_exist(api: Api, record: Recorder) -> Targets:
     targets = {_name(one): _target(api, one) for one in existing("ExternalSecret", _of_the_platform(api))}
-    assert {
-        name: str(one) for name, one in record("the Secrets", targets).items() if not _is_complete(one)
-    } == {}
+    assert [name for name, target in record("the Secrets", targets).items() if target is None] == []
+    return targets
+
+
+@then("on the roadmap's platform, none of these has an empty value")
+def targets_are_complete(targets: Targets, inventory: Planned) -> None:
+    if inventory.conventions:
+        assert {name: str(target) for name, target in targets.items() if not _is_complete(target)} == {}
 
 
 def _name(one: ExternalSecret) -> str:

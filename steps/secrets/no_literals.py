@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from pytest_bdd import scenarios, then
 
+from clusterspec.probes.cluster.listing import Listing
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.secret_stores import literals
-from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.record import Recorder, Some
 
 scenarios("secrets/no_literals.feature")
 
@@ -18,7 +19,8 @@ def no_secret_value_elsewhere(api: Api, record: Recorder) -> None:
 
 
 @then("no environment variable contains a password, token or key as a literal")
-def no_literal_variable(api: Api, record: Recorder) -> None:
+def no_literal_variable(api: Api, listing: Listing, record: Recorder, some: Some) -> None:
+    some("pod", listing.all("Pod"))
     search = record("environment variables with the name of a secret", literals.of_environments(api))
     assert [str(one) for one in search.found] == []
-    assert search.values, "no container has an environment variable with the name of a secret"
+    some("environment variable with the name of a secret", search.values)

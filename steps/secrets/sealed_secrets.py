@@ -16,7 +16,7 @@ from clusterspec.probes.secret_stores import sealed_secrets, secrets
 from clusterspec.probes.secret_stores.sealed_secrets import SealedSecret
 from clusterspec.probes.secret_stores.secrets import SecretDigests
 from clusterspec.steps.vocabulary import sealed
-from clusterspec.steps.vocabulary.record import Recorder, existing
+from clusterspec.steps.vocabulary.record import Recorder, Some, existing
 from clusterspec.steps.wiring import CredentialFile, Scratch, Wait
 
 scenarios("secrets/sealed_secrets.feature")
@@ -67,7 +67,8 @@ def serves_the_certificate(
 
 
 @then("every SealedSecret is Synced")
-def all_are_decrypted(api: Api, eventually: Wait) -> None:
+def all_are_decrypted(api: Api, eventually: Wait, some: Some) -> None:
+    some("SealedSecret", sealed.of_the_platform(api))
     eventually(
         lambda: sealed.of_the_platform(api),
         lambda found: bool(found) and all(one.decrypted for one in found),
@@ -76,13 +77,20 @@ def all_are_decrypted(api: Api, eventually: Wait) -> None:
     )
 
 
-@then("each of their Secrets has exactly the sealed keys")
-def secrets_have_the_keys(api: Api, record: Recorder) -> None:
+@then("each of their Secrets has the sealed keys", target_fixture="further_keys")
+def secrets_have_the_keys(api: Api, record: Recorder) -> Mapping[str, frozenset[str]]:
+    """Return the keys that a template or another writer has added, by Secret."""
     wanted = {f"{one.namespace}/{one.name}": one.keys for one in sealed.of_the_platform(api)}
-    found = record("the Secrets of all SealedSecrets", sealed.opened(api))
-    assert {name: frozenset(one.digests) if one else None for name, one in found.items()} == existing(
-        "SealedSecret", wanted
-    )
+    opened = record("the Secrets of all SealedSecrets", sealed.opened(api))
+    found = {name: frozenset(secret.digests) for name, secret in opened.items() if secret}
+    assert {name: keys & wanted[name] for name, keys in found.items()} == existing("SealedSecret", wanted)
+    return {name: keys - wanted[name] for name, keys in found.items() if keys - wanted[name]}
+
+
+@then("on the roadmap's platform, none has any other key")
+def secrets_have_no_other_key(further_keys: Mapping[str, frozenset[str]], inventory: Planned) -> None:
+    if inventory.conventions:
+        assert further_keys == {}
 
 
 @when("a value is sealed with the layer 00 certificate")

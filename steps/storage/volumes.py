@@ -78,8 +78,15 @@ def default_class_is_planned(api: Api, inventory: Planned, record: Recorder) -> 
     return found[0]
 
 
-@then("its volumes have the reclaim policy Retain")
-def volumes_are_retained(api: Api, default: storage.StorageClass, record: Recorder) -> None:
+@then("on the roadmap's platform, its volumes have the reclaim policy Retain")
+def volumes_are_retained(
+    api: Api, inventory: Planned, default: storage.StorageClass, record: Recorder
+) -> None:
+    if inventory.conventions:
+        _require_retained(api, default, record)
+
+
+def _require_retained(api: Api, default: storage.StorageClass, record: Recorder) -> None:
     own = [one for one in storage.volumes(api, NOT_OURS) if one.class_name == default.name]
     assert default.reclaim_policy == "Retain", str(default)
     assert [
@@ -100,11 +107,12 @@ def claims_are_bound(api: Api, eventually: Wait, record: Recorder, some: Some) -
     )
 
 
-@then("every PersistentVolume of the planned StorageClass is RWO")
+@then("on the roadmap's platform, every PersistentVolume of the planned StorageClass is RWO")
 def volumes_are_rwo(api: Api, inventory: Planned, record: Recorder) -> None:
-    found = record("the volumes", _of_class(api, inventory.storage.class_name))
-    assert found, "the planned StorageClass has no PersistentVolume"
-    assert [str(one) for one in found if not storage.is_rwo(one)] == []
+    if inventory.conventions:
+        found = record("the volumes", _of_class(api, inventory.storage.class_name))
+        assert found, "the planned StorageClass has no PersistentVolume"
+        assert [str(one) for one in found if not storage.is_rwo(one)] == []
 
 
 def _of_class(api: Api, name: str) -> list[Volume]:

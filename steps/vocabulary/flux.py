@@ -65,6 +65,13 @@ class Flux:
     planned: Gitops
     ours: tuple[str, ...] = ()
 
+    @property
+    def branch(self) -> str:
+        """The branch with the platform's manifests. Raises LeftOut."""
+        if self.planned.branch is None:
+            raise LeftOut("gitops.branch")
+        return self.planned.branch
+
     def every(self, kind: str) -> tuple[Reconciled, ...]:
         """Return all objects of a kind ("source", "Kustomization", "HelmRelease")."""
         return KINDS[kind](self.api)
@@ -115,7 +122,11 @@ class OwnFlux:
     def source(self, name: str, branch: str = "", url: str = "", login: str = LOGIN) -> None:
         """Create a GitRepository, by default of the platform's branch. One with another url has no login."""
         planned, known = self.platform.planned, self.platform.source()
-        about = {"url": url or known.url, "branch": branch or planned.branch, "interval": _written(INTERVAL)}
+        about = {
+            "url": url or known.url,
+            "branch": branch or self.platform.branch,
+            "interval": _written(INTERVAL),
+        }
         if url:
             self.scratch.apply("flux_source.yaml", name=name, **about)
         elif login != LOGIN:

@@ -37,3 +37,9 @@ def node(inventory: Planned, words: str) -> Node:
     """Return the node that words such as "the first control-plane node" or "the last worker" mean. Raises LeftOut."""
     nth, role = words.removeprefix("the ").split(" ", 1)
     return (inventory.workers if role == "worker" else inventory.controlplanes).called(nth)
+
+
+def pod_node(inventory: Planned, words: str) -> Node:
+    """As `node`, for a place to start a pod: a control plane that runs the applications stands in for the workers."""
+    nth, role = words.removeprefix("the ").split(" ", 1)
+    return inventory.pod_nodes.called(nth) if role == "worker" else node(inventory, words)

@@ -121,7 +121,6 @@ CONTROLLER_MANAGERS_STOPPED = Fault(
     object="Lease kube-system/kube-controller-manager",
     # A new namespace gets no default service account, without which no pod is created.
     must_fail=("component-has-leader[kube-controller-manager]", _SERVICES, *_NEEDS_NEW_PODS),
-    may_fail=("no-rights-no-secrets",),
     alone=True,
 )
 ANONYMOUS_ACCESS_ALLOWED = Fault(

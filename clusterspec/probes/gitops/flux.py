@@ -186,6 +186,13 @@ def helm_releases(api: Api) -> tuple[HelmRelease, ...]:
     return tuple(sorted(map(_helm_release, _items(api, "helm", ("helmreleases",))), key=str))
 
 
+def serves_alerts(api: Api) -> bool:
+    """Return whether the cluster has the kind Alert, which comes with the optional notification-controller."""
+    paths = objects.versions(api).get(f"notification.{GROUP}", ())
+    kinds = (kind for path in paths for kind in parts(api.get("the alerts of Flux", path) or {}, "resources"))
+    return any(kind["name"] == "alerts" for kind in kinds)
+
+
 def alerts(api: Api) -> tuple[Alert, ...]:
     """Return all Alerts that are not suspended, sorted, by the events that notification-controller writes for them."""
     items = [one for one in _items(api, "notification", ("alerts",)) if not part(one, "spec").get("suspend")]

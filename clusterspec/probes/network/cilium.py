@@ -123,6 +123,14 @@ def networked_pods(api: Api) -> list[JsonObject]:
     ]
 
 
+def has_endpoints(api: Api) -> bool:
+    """Return whether Cilium publishes CiliumEndpoints, which `disable-endpoint-crd` switches off."""
+    served = parts(api.get("the kinds of Cilium", API, optional=True) or {}, "resources")
+    return any(kind.get("name") == "ciliumendpoints" for kind in served) and bool(
+        api.list("Cilium's endpoints", f"{API}/ciliumendpoints", metadata=True)
+    )
+
+
 def unmanaged(api: Api) -> Iterator[Finding]:
     """Yield the running pods without a ready CiliumEndpoint that has their address."""
     # The pods first: an endpoint is older than its running pod.

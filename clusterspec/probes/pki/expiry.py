@@ -62,7 +62,7 @@ def of_the_operator(api: Api) -> tuple[Validity, ...]:
 
 def of_authorities(api: Api) -> tuple[Validity, ...]:
     """Return the authorities that the API server trusts for clients and for its front proxy."""
-    found = part(api.get("the authorities of the API server", _AUTHENTICATION) or {}, "data")
+    found = part(api.get("the authorities of the API server", _AUTHENTICATION, optional=True) or {}, "data")
     return tuple(
         each
         for key, text in sorted(found.items())

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from base64 import b64encode
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from http import HTTPStatus
@@ -34,6 +34,7 @@ _TYPES = (
 )
 _LISTED = 50
 """A kubelet lists so many images at most, by default."""
+_DENIED = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN)
 _REASONS = {401: "ImagePullDenied", 403: "ImagePullDenied", 404: "ImageNotFound"}
 
 
@@ -44,6 +45,11 @@ class Image:
     registry: str
     repository: str
     version: str
+
+    @property
+    def name(self) -> str:
+        """The repository with its registry."""
+        return f"{self.registry}/{self.repository}"
 
     @classmethod
     def of(cls, written: str) -> Image:
@@ -117,10 +123,37 @@ class Registries:
         return send("HEAD", url, bearer, server=f"{host}/{image.repository}")
 
 
+Answers = Mapping[Pull, "http.Response | NetworkFailure"]
+
+
+def served(answers: Answers) -> set[str]:
+    """Return the repositories of which an image is served, each with its registry."""
+    return {
+        pull.image.name
+        for pull, reply in answers.items()
+        if isinstance(reply, http.Response) and reply.status == HTTPStatus.OK
+    }
+
+
+def for_nodes_only(answers: Answers) -> set[Pull]:
+    """Return the pulls that may work for a node, which can have a network and a login that the workstation lacks."""
+    return {
+        pull
+        for pull, reply in answers.items()
+        if isinstance(reply, NetworkFailure) or (reply.status in _DENIED and not pull.logins)
+    }
+
+
 def unpullable(
-    listing: Listing, templates: Iterable[Template], registries: Registries, preloaded: Sequence[str] = ()
+    listing: Listing,
+    templates: Iterable[Template],
+    registries: Registries,
+    preloaded: Sequence[str] = (),
+    judged: Callable[[Answers], Answers] = dict,
 ) -> list[Finding]:
     """Return the images that a next pod would not get. preloaded: patterns of images that no registry has.
+
+    judged: returns those of the answers that count.
 
     Raises:
         CannotObserve: there is no finding, and a registry is busy or limits the rate.
@@ -139,7 +172,7 @@ def unpullable(
                 pull = Pull(image, tuple(_logins(listing, one, image.registry)))
                 users.setdefault(pull, []).append((one, written))
     unclear: list[str] = []
-    for pull, reply in at_once(registries.answer, users, most=8).items():
+    for pull, reply in judged(at_once(registries.answer, users, most=8)).items():
         reason = "RegistryUnreachable" if isinstance(reply, NetworkFailure) else _REASONS.get(reply.status)
         said = (
             f"{pull.image.registry}: {reply if isinstance(reply, NetworkFailure) else f'HTTP {reply.status}'}"
