@@ -41,10 +41,11 @@ class ApiServer:
     folder: Path
     port: int
     tokens: dict = field(default_factory=lambda: {user: secrets.token_hex(16) for user in USERS}, repr=False)
+    host: str = "127.0.0.1"
 
     @property
     def url(self):
-        return f"https://127.0.0.1:{self.port}"
+        return f"https://{self.host}:{self.port}"
 
     @property
     def authority(self):
@@ -144,14 +145,15 @@ def _is_healthy(server):
 
 
 @contextmanager
-def started(folder, *, controllers=(), flags=(), version=None):
+def started(folder, *, controllers=(), flags=(), version=None, host="127.0.0.1", port=None):
     """Provide a new, empty cluster; its start takes about three seconds of processor time.
 
     controllers: those of kube-controller-manager that run, such as "deployment-controller"; flags: of the API server.
     """
     programs = conda.programs("kubernetes", version)
-    etcd, peer, port = free_ports(3)
-    server = ApiServer(folder, port)
+    etcd, peer, free = free_ports(3)
+    port = port or free
+    server = ApiServer(folder, port, host=host)
     (folder / "tokens.csv").write_text(
         "".join(
             f"{token},{user},{user}{',system:masters' * (user == ADMIN)}\n"
@@ -184,8 +186,8 @@ def started(folder, *, controllers=(), flags=(), version=None):
                 folder / "apiserver.log",
                 programs / "kube-apiserver",
                 f"--etcd-servers=http://127.0.0.1:{etcd}",
-                "--bind-address=127.0.0.1",
-                "--advertise-address=127.0.0.1",
+                f"--bind-address={host}",
+                f"--advertise-address={host}",
                 "--endpoint-reconciler-type=none",  # it refuses an address of loopback
                 f"--secure-port={port}",
                 f"--cert-dir={folder}/certificates",
