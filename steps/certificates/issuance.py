@@ -129,10 +129,14 @@ def certificates_are_ready(
 
 @then("on the roadmap's platform, every website with TLS has a Certificate from the planned issuer")
 def websites_have_certificates(
-    api: Api, inventory: Planned, resources: tuple[CertificateResource, ...], record: Recorder
+    api: Api, inventory: Planned, resources: tuple[CertificateResource, ...], record: Recorder, some: Some
 ) -> None:
     if inventory.conventions:
-        _require_planned_issuer(resources, websites_of_the_cluster(api, inventory, record), inventory.acme)
+        _require_planned_issuer(
+            resources,
+            websites_of_the_cluster(api=api, inventory=inventory, record=record, some=some),
+            inventory.acme,
+        )
 
 
 def _require_planned_issuer(
