@@ -18,6 +18,7 @@ from clusterspec.discovery.credentials import client_secret
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import Known
 from clusterspec.discovery.names import trusted
+from clusterspec.discovery.signin import of_sign_in
 from clusterspec.probes import memory
 from clusterspec.probes.network.pinned import Pinned
 from clusterspec.probes.oidc.relying_party import Start
@@ -54,7 +55,8 @@ class Login:
 
 
 def of_logins(known: Known, workstation: Vantage) -> Iterator[Fact]:
-    """The identity provider and the relying parties."""
+    """Sign-in at any provider; and of a known one, its table and its relying parties."""
+    yield from of_sign_in(known, workstation)
     host = known.host(known.provider)
     if not host:
         return
