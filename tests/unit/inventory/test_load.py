@@ -12,7 +12,7 @@ ROOT = HERE.parents[2]
 BAD = sorted((HERE / "bad").glob("*.toml"))
 GOOD = [*sorted((HERE / "good").glob("*.toml")), *sorted((ROOT / "inventories").glob("*.toml"))]
 # Pinned: with an empty glob every test below would pass.
-BAD_FILES, GOOD_FILES = 73, 4
+BAD_FILES, GOOD_FILES = 74, 4
 TOO_DEEP = "tables or lists that are nested too deeply (more than 32 levels)"
 
 
