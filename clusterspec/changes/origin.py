@@ -23,7 +23,7 @@ _OF_SCHEDULING = re.compile(
     r"nodeSelector|nodeName|affinity|tolerations|topologySpread|resources|replicas|volumes|hostPort|priority|taints"
     r"|unschedulable"
 )
-_OF_REFERENCES = re.compile(r"Ref|[sS]ecret|[cC]onfigMap|volumes|[sS]ervice|[cC]lassName|[pP]ort|^data")
+_OF_REFERENCES = re.compile(r"Ref|(?i:secret|configMap|service|className|port)|volumes|^data")
 _OF_SERVICES = re.compile(r"selector|[pP]ort|template\.metadata\.labels|^spec\.type")
 _PASSIVE_KINDS = frozenset(
     {"ConfigMap", "CronJob", "DaemonSet", "Deployment", "Job", "Service", "StatefulSet"}
