@@ -19,6 +19,7 @@ COMMANDS = (
     "check",
     "verify",
     "backups",
+    "next_node",
     "snapshot",
     "init",
     "run",

@@ -21,7 +21,16 @@ from clusterspec.faults import fault
 from clusterspec.runner import feature_files
 from clusterspec.suites import Suite
 
-_PROFILES = ("smoke", "readonly", "conformance", "disruptive", "bootstrap", "decision", "planned")
+_PROFILES = (
+    "smoke",
+    "readonly",
+    "next-node",
+    "conformance",
+    "disruptive",
+    "bootstrap",
+    "decision",
+    "planned",
+)
 _WIDTH, _LABEL = 110, 14
 
 

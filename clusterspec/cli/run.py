@@ -10,7 +10,7 @@ from clusterspec import suites
 from clusterspec.cli import check, parsing
 from clusterspec.cli.answer import Answer, Failure
 
-PROFILES = ("smoke", "readonly", "conformance", "disruptive", "bootstrap", "decision", "all")
+PROFILES = ("smoke", "readonly", "next-node", "conformance", "disruptive", "bootstrap", "decision", "all")
 _AROUND_A_FEATURE = r"^(.*/)?(features|steps)/|\.(feature|py)(::.*)?$"
 _MORE = """\
 examples:

@@ -17,7 +17,7 @@ Check = Literal[
     "nodes", "node-conditions", "flux", "stores", "claims", "apis", "memory", "next-pods", "scheduling", "webhooks",
     "grants", "quotas", "addresses", "backups",
     "next-secrets", "renewal", "spreading", "controllers", "administrators", "replicas", "budgets", "rollouts",
-    "paused", "other",
+    "paused", "in-service", "evictions", "comeback", "admission", "redundancy", "running-backups", "skew", "other",
 ]  # fmt: skip
 """The scenario that reports a finding; "other" for what may be meant, and counts only on the path of a failure."""
 
@@ -37,6 +37,7 @@ class Subject:
         whole_cluster: a snapshot of one namespace cannot answer it.
         may_be_empty: it passes without any such object if their kinds were listed: without a quota none is full.
         selects: which objects of these kinds it judges; None for all.
+        custom_kinds: those of operators that it reads, which a cluster need not have.
 
     """
 
@@ -50,11 +51,16 @@ class Subject:
     whole_cluster: bool = False
     may_be_empty: bool = False
     selects: Callable[[Snapshot, Ref], bool] | None = None
+    custom_kinds: tuple[str, ...] = ()
 
     def judges(self, snapshot: Snapshot, ref: Ref) -> bool:
         """Whether an object is one of those that it judges."""
         of_its_kinds = not self.kinds or ref.kind in self.kinds
         return of_its_kinds and (self.selects is None or self.selects(snapshot, ref))
+
+    def unread_in(self, snapshot: Snapshot) -> list[str]:
+        """Return the kinds that it is about or cannot do without, and that the API has not listed."""
+        return [kind for kind in (*self.kinds, *self.needs, *self.custom_kinds) if kind in snapshot.unread]
 
     def count(self, snapshot: Snapshot) -> int:
         """Return how many of its objects a snapshot has."""
@@ -86,6 +92,12 @@ def _is_a_backup(snapshot: Snapshot, ref: Ref) -> bool:
     from clusterspec.health.backups import plans  # noqa: PLC0415 - every rule imports this module
 
     return plans.declares_a_backup(snapshot, ref)
+
+
+def _is_replicated_storage(snapshot: Snapshot, ref: Ref) -> bool:
+    from clusterspec.health.risks import redundancy  # noqa: PLC0415 - likewise
+
+    return redundancy.is_replicated_storage(snapshot, ref)
 
 
 SUBJECTS: Mapping[Check, Subject] = {
@@ -253,6 +265,58 @@ FURTHER: Mapping[Check, Subject] = {
     ),
     "paused": Subject(
         "rollouts-finished", "No rollout is stuck or paused", "Deployment", ("Deployment",), may_be_empty=True
+    ),
+    "in-service": Subject(
+        "nodes-in-service", "Every node is in service", "node", ("Node",), needs=("Pod",), whole_cluster=True
+    ),
+    "evictions": Subject(
+        "evictions-safe",
+        "Pods can be evicted now",
+        "pod",
+        ("Pod",),
+        needs=("Deployment", "PodDisruptionBudget", "StatefulSet"),
+    ),
+    "comeback": Subject(
+        "moved-pods-start",
+        "Every pod that works would start again",
+        "workload",
+        ("Deployment", "StatefulSet", "DaemonSet"),
+        needs=("Node", "Pod"),
+        reads=(*_FOR_SCHEDULING, "ConfigMap", "PriorityClass", "ServiceAccount"),
+        whole_cluster=True,
+    ),
+    "admission": Subject(
+        "moved-pods-admitted",
+        "No admission webhook would refuse an evicted pod",
+        "admission webhook",
+        ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"),
+        needs=("Namespace", "Pod", "Service"),
+        whole_cluster=True,
+        may_be_empty=True,
+    ),
+    "redundancy": Subject(
+        "storage-not-degraded",
+        "Replicated storage has all its copies",
+        "volume of Longhorn or cluster of Ceph",
+        optional=True,
+        selects=_is_replicated_storage,
+        custom_kinds=("CephCluster", "Volume"),
+    ),
+    "running-backups": Subject(
+        "no-backup-running",
+        "No backup would be broken off",
+        "backup",
+        optional=True,
+        selects=_is_a_backup,
+        custom_kinds=("Backup", "CronJob", "Job", "ReplicationSource", "Snapshot"),
+    ),
+    "skew": Subject(
+        "versions-compatible",
+        "The versions of kubelets and API servers go together",
+        "node",
+        ("Node",),
+        needs=("Pod",),
+        whole_cluster=True,
     ),
 }
 """Scenarios that also need only objects, and are no part of ``clusterspec check``."""

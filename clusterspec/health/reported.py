@@ -10,7 +10,7 @@ from clusterspec.health.checks import Check, subject_of
 from clusterspec.health.listing import pod_templates
 from clusterspec.health.model import Defect
 from clusterspec.health.reading import condition, is_scratch
-from clusterspec.health.risks import grants, next_pods, rescheduling, rollouts
+from clusterspec.health.risks import grants, next_node, next_pods, rescheduling, rollouts
 from clusterspec.health.rules.certificates import NOT_RENEWED, WRITTEN_TWICE
 from clusterspec.health.rules.conditions import NODE_UNHEALTHY
 from clusterspec.health.rules.containers import OOM_KILLED
@@ -106,4 +106,5 @@ _ON_REQUEST: Mapping[Check, Callable[[Snapshot], Iterable[Defect]]] = {
     "budgets": rollouts.strict_budgets,
     "rollouts": rollouts.unfinished,
     "paused": rollouts.paused,
+    **next_node.ANALYZERS,
 }

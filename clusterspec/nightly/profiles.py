@@ -8,11 +8,13 @@ PROFILES: Mapping[str, tuple[str, ...]] = {
     "smoke": ("-m", "smoke"),
     "conformance": ("-m", "conformance"),
     "all": (),
+    "next-node": ("-m", "next-node"),
 }
-"""The options that select the scenarios of each profile. Each has the scenarios of those before it."""
+"""The options that select the scenarios of each profile."""
+_NESTED = ("smoke", "conformance", "all")
+"""Each of these has the scenarios of those before it."""
 
 
 def covered(profile: str) -> tuple[str, ...]:
     """The profile, and those whose scenarios it has."""
-    names = tuple(PROFILES)
-    return names[: names.index(profile) + 1] if profile in names else (profile,)
+    return _NESTED[: _NESTED.index(profile) + 1] if profile in _NESTED else (profile,)

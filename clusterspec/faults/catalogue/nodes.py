@@ -144,7 +144,7 @@ NODE_CORDONED = Fault(
     says="the second worker is cordoned",
     cause="node-cordoned",
     object="Node {name of second worker}",
-    must_fail=("nodes-have-roles",),
+    must_fail=("nodes-have-roles", "nodes-in-service"),
     # Scenarios that start a pod there through the scheduler.
     may_fail=("nodes/kernel", "networking/cni", "networking/metallb", "storage/volumes"),
 )

@@ -125,7 +125,7 @@ BUDGET_TOO_STRICT = Fault(
     says="a PodDisruptionBudget allows no eviction",
     cause="budget-blocks-drain",
     object="PodDisruptionBudget {services.test-app.namespace}/never-any",
-    must_fail=("budgets-allow-eviction",),
+    must_fail=("budgets-allow-eviction", "evictions-safe"),
     may_fail=(_ORDER,),
 )
 AGGREGATED_API_DEAD = Fault(

@@ -9,7 +9,7 @@ from fnmatch import fnmatchcase
 from clusterspec.health import overdue, reconciling
 from clusterspec.health.backups import data, plans
 from clusterspec.health.backups.data import Data
-from clusterspec.health.backups.model import CLAIM, Backup
+from clusterspec.health.backups.model import CLAIM, Backup, Run
 from clusterspec.health.backups.reading import Users
 from clusterspec.health.model import Defect, Ref
 from clusterspec.health.node_fit import claims_of
@@ -119,13 +119,17 @@ def _overdue(snapshot: Snapshot, backup: Backup) -> Iterator[Defect]:
         )
 
 
-def _hanging(snapshot: Snapshot, backup: Backup) -> Iterator[Defect]:
+def hangs(snapshot: Snapshot, backup: Backup, run: Run) -> bool:
+    """Whether a run that is under way takes far too long."""
     usual = backup.usual_seconds
     limit_seconds = max(rules.BACKUP_HANGS.grace, _HANGS_FACTOR * usual) if usual else _UNCOMPARED_SECONDS
-    for run in backup.runs:
-        # A run that a restart of its controller has abandoned does no harm once a later one has succeeded.
-        is_latest = run.started >= (backup.last_success or "")
-        if run.state == "running" and is_latest and snapshot.age(run.started) > limit_seconds:
+    return snapshot.age(run.started) > limit_seconds
+
+
+def _hanging(snapshot: Snapshot, backup: Backup) -> Iterator[Defect]:
+    usual = backup.usual_seconds
+    for run in backup.under_way:
+        if hangs(snapshot, backup, run):
             comparison = f"; earlier ones took {duration(usual)}" if usual else ""
             yield Defect.of(
                 rules.BACKUP_HANGS,

@@ -84,6 +84,13 @@ class Backup:
     helpers: tuple[Ref, ...] = ()
 
     @property
+    def under_way(self) -> list[Run]:
+        """Its runs that have not ended. One that a restart has abandoned is over once a later one has succeeded."""
+        return [
+            run for run in self.runs if run.state == "running" and run.started >= (self.last_success or "")
+        ]
+
+    @property
     def objects(self) -> tuple[Ref, ...]:
         """Those whose findings are findings of this backup."""
         last_run = [run.object for run in self.runs if run.state != "running"][-1:]

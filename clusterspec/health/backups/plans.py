@@ -25,6 +25,8 @@ from clusterspec.health.reading import containers, labels, selects, table, table
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject, duration
 
+CONTINUOUSLY = "continuously"
+"""In place of a schedule: one run follows the other."""
 _KOPIUR = "kopiur.home-operations.com"
 _K8UP_BACKUP = ("k8up.io", "Backup")
 _GO_TRUE = frozenset({"1", "t", "T", "true", "TRUE", "True"})
@@ -68,7 +70,7 @@ def _volsync(snapshot: Snapshot) -> Iterator[Backup]:
         data = [Ref(CLAIM, ref.namespace, name)] if name and not is_redacted(name) else []
         backup = backup_of(snapshot, ref, data, runs=[ref])
         # Without any trigger, one sync follows the other.
-        schedules = backup.schedules if texts_at(item, "spec.trigger.*") else ("continuously",)
+        schedules = backup.schedules if texts_at(item, "spec.trigger.*") else (CONTINUOUSLY,)
         yield replace(backup, is_named=True, schedules=schedules, is_unreadable=is_redacted(name))
 
 

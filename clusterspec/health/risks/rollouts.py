@@ -8,6 +8,7 @@ from clusterspec.health.idle import zero_is_meant
 from clusterspec.health.model import Defect, Ref
 from clusterspec.health.optional_nodes import is_away
 from clusterspec.health.reading import Pods, is_scratch
+from clusterspec.health.risks.evictions import is_lifted_for_a_drain
 from clusterspec.health.rules.conditions import PAUSED
 from clusterspec.health.rules.lifecycle import BLOCKS_EVICTION
 from clusterspec.health.rules.next_pods import ROLLOUT_UNFINISHED
@@ -72,7 +73,7 @@ def without_replicas(snapshot: Snapshot) -> Iterator[Defect]:
 def strict_budgets(snapshot: Snapshot) -> Iterator[Defect]:
     """Yield the PodDisruptionBudgets that allow no eviction even while all their pods are healthy."""
     for ref, item in snapshot.of("PodDisruptionBudget").items():
-        if (budget := budget_of(item)).blocks:
+        if (budget := budget_of(item)).blocks and not is_lifted_for_a_drain(snapshot, ref):
             message = (
                 f"it wants {budget.needed} of {budget.pods} pods healthy, so their nodes cannot be drained"
             )

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterspec.health.model import Defect, Evidence, Ref
-from clusterspec.health.reading import labels, selects
+from clusterspec.health.reading import Pods, is_ready, labels, selects
 from clusterspec.health.references import WEBHOOKS
+from clusterspec.health.rules.next_node import WEBHOOK_STOPS_PODS
 from clusterspec.health.rules.next_pods import WEBHOOK_BLOCKS_ITSELF
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.cluster.listing import occupies_node
@@ -33,6 +34,60 @@ def in_their_own_way(snapshot: Snapshot) -> Iterator[Defect]:
                     )
 
 
+def stopping_moved_pods(snapshot: Snapshot) -> Iterator[Defect]:
+    """Yield the webhooks that refuse new pods now, and those that would for ever once their only node is drained."""
+    in_own_way = {defect.object: defect for defect in in_their_own_way(snapshot)}
+    for kind in WEBHOOKS:
+        for ref, configuration in snapshot.of(kind).items():
+            for webhook in filter(_stops_new_pods, parts(configuration, "webhooks")):
+                service = _service(webhook)
+                nodes = _nodes_with_ready_pods(snapshot, service)
+                if nodes is not None and not nodes and (pod := _admitted_pod(snapshot, webhook)):
+                    message = (
+                        f"{webhook['name']} has no ready pod behind {service}, and must admit the next {pod}"
+                    )
+                    yield Defect.of(WEBHOOK_STOPS_PODS, ref, message, because=(service,))
+                elif (
+                    nodes and len(nodes) == 1 and ref in in_own_way and _own_pods_to_admit(snapshot, webhook)
+                ):
+                    yield in_own_way[ref]
+
+
+def _service(webhook: JsonObject) -> Ref:
+    server = part(webhook, "clientConfig", "service")
+    return Ref("Service", server.get("namespace", ""), server.get("name", ""))
+
+
+def _nodes_with_ready_pods(snapshot: Snapshot, service: Ref) -> set[str] | None:
+    """Return None if the objects do not say: for a URL, or a Service without a selector."""
+    if service.name and snapshot.lacks(service):
+        return set()
+    selector = part(snapshot.get(service), "spec", "selector")
+    if not selector or not snapshot.knows("Pod", service.namespace):
+        return None
+    pods = (
+        snapshot.get(ref)
+        for ref in snapshot.derived(Pods).labelled(service.namespace, selector)
+        if ref.kind == "Pod"
+    )
+    return {part(pod, "spec").get("nodeName", "") for pod in pods if is_ready(pod)}
+
+
+def _admitted_pod(snapshot: Snapshot, webhook: JsonObject) -> str:
+    """Return "pod of Deployment shop/wiki" for a ready pod whose successor the webhook would be asked about."""
+    of_namespaces = part(webhook, "namespaceSelector")
+    for ref, pod in snapshot.of("Pod").items():
+        namespace, workload = (
+            snapshot.get(Ref("Namespace", "", ref.namespace)),
+            snapshot.derived(Pods).top(ref),
+        )
+        in_namespace = not of_namespaces or (namespace and selects(of_namespaces, labels(namespace)))
+        is_moved = is_ready(pod) and workload.kind in {"Deployment", "StatefulSet"}
+        if is_moved and in_namespace and selects(part(webhook, "objectSelector"), labels(pod)):
+            return f"pod of {workload}"
+    return ""
+
+
 def _stops_new_pods(webhook: JsonObject) -> bool:
     """Match conditions are not evaluated, and may well leave its own pods out."""
     if webhook.get("failurePolicy") == "Ignore" or webhook.get("matchConditions"):
@@ -45,8 +100,7 @@ def _stops_new_pods(webhook: JsonObject) -> bool:
 
 
 def _own_pods_to_admit(snapshot: Snapshot, webhook: JsonObject) -> list[Ref]:
-    server = part(webhook, "clientConfig", "service")
-    service = Ref("Service", server.get("namespace", ""), server.get("name", ""))
+    service = _service(webhook)
     selector = part(snapshot.get(service), "spec", "selector")
     namespace, of_namespaces = (
         snapshot.get(Ref("Namespace", "", service.namespace)),

@@ -1,0 +1,163 @@
+"""``clusterspec next-node``: whether it is safe to drain and restart the next node, without an inventory."""
+
+from __future__ import annotations
+
+import argparse
+import re
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from dataclasses import asdict, dataclass
+from typing import TYPE_CHECKING, Literal
+
+from clusterspec.cli import parsing
+from clusterspec.cli.answer import Answer, Status
+
+if TYPE_CHECKING:
+    from clusterspec.cli.owner import Owner
+    from clusterspec.health.checks import Check
+    from clusterspec.health.snapshot import Snapshot
+    from clusterspec.probes.cluster.kubeapi import Api
+    from clusterspec.probes.findings import Finding
+
+_MORE = """\
+It judges only what a drain would break or would stop at, so a cluster that is red for something else can be green.
+It changes nothing, and connects only to the API server. With an inventory, `clusterspec run --profile next-node`
+also asks etcd's members and the registries."""
+_LIMITS = "etcd's members and the registries were not asked; `clusterspec run --profile next-node` does that"
+_PAUSE_SECONDS = 10.0
+
+
+@dataclass(frozen=True, slots=True)
+class _Result:
+    """Of one scenario. why: of the verdicts "unknown" and "unsupported"."""
+
+    id: str
+    name: str
+    verdict: Literal["pass", "fail", "unknown", "unsupported"]
+    why: str
+    problems: Sequence[Finding]
+
+
+def add(commands: parsing.Commands) -> None:
+    """Declare the command."""
+    parser = parsing.command(
+        commands,
+        "next-node",
+        "say whether it is safe to drain and restart the next node; needs no inventory",
+        _next_node,
+        *("--kubeconfig", "--context"),
+        more=_MORE,
+    )
+    parser.add_argument(
+        "--wait",
+        type=_seconds,
+        default=0,
+        metavar="TIME",
+        help="ask again until it is safe, for so long: 90s, 20m",
+    )
+    parser.add_argument(
+        "--accepted",
+        type=parsing.path,
+        metavar="FILE",
+        help="a TOML file with [[accepted]] findings, as for check",
+    )
+    parser.add_argument(
+        "--optional-node",
+        action="append",
+        default=[],
+        metavar="NODE",
+        help="a node that may be away (repeatable)",
+    )
+    parser.add_argument(
+        "--disable", action="append", default=[], metavar="REASON", help="switch off this rule (repeatable)"
+    )
+    parser.set_defaults(operators=[], strict=False)
+
+
+def _seconds(text: str) -> float:
+    from clusterspec.probes.jsonobjects import duration
+
+    if not re.fullmatch(r"(?:\d{1,5}[hms]){1,3}", text):
+        raise argparse.ArgumentTypeError(f"{text!r} is not a time like 90s, 20m or 1h30m")
+    return duration(text).total_seconds()
+
+
+def _next_node(given: argparse.Namespace) -> Answer:
+    from clusterspec.cli import owner
+    from clusterspec.probes.cluster.kubeapi import Api
+    from clusterspec.probes.vantage import LocalVantage
+    from clusterspec.provisioning import kubeconfig, vantages
+    from clusterspec.text import clean
+
+    stated = owner.of(given)
+    access = kubeconfig.find(given.kubeconfig, given.context)
+    results = _awaited(Api(access.path, LocalVantage(vantages.SPOKEN["workstation"])), stated, given.wait)
+    status = _status(results)
+    word = {Status.OK: "safe", Status.RED: "not safe"}.get(status, "not known whether it is safe")
+    lines = [f"{access.cluster_name}: {word} to take the next node", "", *_lines(results), f"note: {_LIMITS}"]
+    document = {"cluster": access.cluster_name, "scenarios": [*map(asdict, results)], "remarks": [_LIMITS]}
+    return Answer("\n".join(map(clean, lines)), document, status)
+
+
+def _awaited(api: Api, stated: Owner, seconds: float) -> list[_Result]:
+    """Return the last look. While a control-plane node restarts, the API may not answer."""
+    from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
+
+    looks: list[list[_Result]] = []
+
+    def look() -> Status:
+        looks.append(_look(api, stated))
+        return _status(looks[-1])
+
+    if seconds:
+        with suppress(NeverHappened):
+            timeouts = Timeouts(seconds, every=min(seconds, _PAUSE_SECONDS))
+            eventually(look, lambda status: status is Status.OK, expected="it is safe", timeouts=timeouts)
+    else:
+        look()
+    return looks[-1]
+
+
+def _look(api: Api, stated: Owner) -> list[_Result]:
+    from dataclasses import replace
+
+    from clusterspec import health
+    from clusterspec.health.risks.next_node import ANALYZERS
+
+    snapshot = health.take(api, secrets="names").expecting(replace(stated.expectations, before_drain=True))
+    return [_result(snapshot, check, stated) for check in ANALYZERS]
+
+
+def _result(snapshot: Snapshot, check: Check, stated: Owner) -> _Result:
+    from datetime import UTC, datetime
+
+    from clusterspec import health
+    from clusterspec.health import coverage
+    from clusterspec.health.checks import subject_of
+
+    subject, seen = subject_of(check), coverage.of(snapshot, check)
+    problems = health.judge(snapshot, check, stated.accepted, datetime.now(UTC).date()).open
+    if problems:
+        return _Result(subject.id, subject.title, "fail", "", problems)
+    # A kind that was refused may hide a budget or a running backup.
+    if unread := subject.unread_in(snapshot):
+        return _Result(subject.id, subject.title, "unknown", f"the kind {unread[0]} could not be listed", ())
+    if seen.extent == "none":
+        return _Result(subject.id, subject.title, "unsupported", seen.why, ())
+    return _Result(subject.id, subject.title, "pass", "", ())
+
+
+def _status(results: Sequence[_Result]) -> Status:
+    verdicts = {result.verdict for result in results}
+    return Status.RED if "fail" in verdicts else Status.UNKNOWN if "unknown" in verdicts else Status.OK
+
+
+def _lines(results: Sequence[_Result]) -> Iterator[str]:
+    for result in results:
+        yield f"{result.verdict:<12}{result.name}{result.why and f': {result.why}'}"
+        for problem in result.problems:
+            yield from (f"  {problem.object}  {problem.reason}", f"    {problem.message}")
+            if problem.effects:
+                yield f"    It causes: {', '.join(problem.effects)}"
+            if problem.remediation:
+                yield f"    Next: {problem.remediation}"

@@ -1,0 +1,127 @@
+"""Faults that make it unsafe to take the next node.
+
+The lab runs neither Longhorn nor Velero, and has one version of Kubernetes: these objects stand in for theirs.
+"""
+
+from __future__ import annotations
+
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds import kubernetes, samples
+from clusterspec.faults.kinds.samples import HERE
+from clusterspec.faults.kinds.together import Together
+
+_ORDER = ("bootstrap/second_run",)
+
+
+def _changed_under_its_pod(name: str, pod: dict[str, object]) -> kubernetes.ObjectAdded:
+    """Return a Deployment whose pod runs, while its next one would have these settings."""
+    deployment = samples.deployment(name, 1)
+    patch = {"spec": {"paused": True, "template": {"spec": pod}}}
+    return kubernetes.ObjectAdded(deployment.collection, deployment.manifest, then=patch)
+
+
+RUNNING_POD_LACKS_CONFIG = Fault(
+    slug="running_pod_lacks_config",
+    kind=_changed_under_its_pod(
+        "lacks-settings",
+        {"containers": [{**samples.WAITS, "envFrom": [{"configMapRef": {"name": "deleted"}}]}]},
+    ),
+    says="the successor of a running pod needs a ConfigMap that does not exist",
+    cause="NotFound",
+    object=f"ConfigMap {HERE}/deleted",
+    must_fail=("moved-pods-start",),
+    may_fail=(*_ORDER, "rollouts-finished"),
+)
+RUNNING_IMAGE_WITHDRAWN = Fault(
+    slug="running_image_withdrawn",
+    kind=_changed_under_its_pod(
+        "lacks-next-image", {"containers": [{**samples.WAITS, "image": "{mirrored registry}/withdrawn:1"}]}
+    ),
+    says="the registry does not have the image for the successor of a running pod",
+    cause="ImageNotFound",
+    object=f"Deployment {HERE}/lacks-next-image",
+    must_fail=("moved-images-pullable",),
+    may_fail=(*_ORDER, "rollouts-finished"),
+)
+VOLUME_DEGRADED = Fault(
+    slug="volume_degraded",
+    kind=Together(
+        samples.custom_resource(
+            "longhorn.io/v1beta2",
+            "Volume",
+            "degraded",
+            status={"state": "attached", "robustness": "degraded"},
+        )
+    ),
+    says="a volume of Longhorn lacks a replica",
+    cause="StorageDegraded",
+    object=f"Volume {HERE}/degraded",
+    must_fail=("storage-not-degraded",),
+    may_fail=(*_ORDER, "custom-resources-ready"),
+)
+BACKUP_RUNNING = Fault(
+    slug="backup_running",
+    kind=Together(
+        samples.custom_resource("velero.io/v1", "Backup", "running", status={"phase": "InProgress"})
+    ),
+    says="a backup of Velero is in progress",
+    cause="BackupRunning",
+    object=f"Backup {HERE}/running",
+    must_fail=("no-backup-running",),
+)
+API_SERVER_BEHIND = Fault(
+    slug="api_server_behind",
+    kind=kubernetes.ObjectAdded(
+        "/api/v1/namespaces/kube-system/pods",
+        {
+            "apiVersion": "v1",
+            "kind": "Pod",
+            "metadata": {"name": "kube-apiserver-behind"},
+            "spec": {
+                "schedulingGates": [{"name": "clusterspec.invalid/never"}],
+                "containers": [
+                    {"name": "kube-apiserver", "image": "clusterspec.invalid/kube-apiserver:v1.20.0"}
+                ],
+            },
+        },
+    ),
+    says="the pod of an API server is older than the kubelets",
+    cause="VersionSkew",
+    object="Node *",
+    must_fail=("versions-compatible",),
+    may_fail=_ORDER,
+)
+WEBHOOK_WITHOUT_POD = Fault(
+    slug="webhook_without_pod",
+    kind=samples.added(
+        "admissionregistration.k8s.io/v1",
+        "ValidatingWebhookConfiguration",
+        "without-pod",
+        namespaced=False,
+        webhooks=[
+            {
+                "name": "without-pod.clusterspec.invalid",
+                "admissionReviewVersions": ["v1"],
+                "sideEffects": "None",
+                "timeoutSeconds": 1,
+                "clientConfig": {"service": {"namespace": HERE, "name": "uninstalled"}},
+                "namespaceSelector": {
+                    "matchLabels": {"kubernetes.io/metadata.name": "{services.matrix.namespace}"}
+                },
+                "rules": [
+                    {
+                        "apiGroups": [""],
+                        "apiVersions": ["v1"],
+                        "resources": ["pods"],
+                        "operations": ["CREATE"],
+                    }
+                ],
+            }
+        ],
+    ),
+    says="the program behind a webhook for Matrix' pods is uninstalled",
+    cause="NotFound",
+    object=f"Service {HERE}/uninstalled",
+    must_fail=("moved-pods-admitted",),
+    may_fail=(*_ORDER, "next-pods-admitted"),
+)

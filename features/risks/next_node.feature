@@ -1,0 +1,33 @@
+@conformance @readonly @next-node
+Feature: The next node can be taken
+  When this fails, draining and restarting a node would stop something that works, or would not end.
+  What is down already does not count. What passes by itself, such as a running backup, counts only in the profile next-node.
+  Not covered: what the new version of a node breaks; workloads with one replica, which every drain interrupts.
+
+  @id:nodes-in-service
+  Scenario: Every node is in service
+    Then every node is Ready and not cordoned, and has its system pods
+
+  @id:evictions-safe
+  Scenario: Pods can be evicted now
+    Then no budget would stop a drain, and no drain would take the last replicas of a workload
+
+  @id:moved-pods-start
+  Scenario: Every pod that works would start again
+    Then every such pod would find a node with room, and the objects that it names
+
+  @id:moved-pods-admitted
+  Scenario: No admission webhook would refuse an evicted pod
+    Then every webhook that fails closed for pods has a ready pod, and would get it back
+
+  @id:storage-not-degraded
+  Scenario: Replicated storage has all its copies
+    Then no volume of Longhorn and no cluster of Ceph is degraded
+
+  @id:no-backup-running
+  Scenario: No backup would be broken off
+    Then no backup is in progress
+
+  @id:versions-compatible
+  Scenario: The versions of kubelets and API servers go together
+    Then no kubelet and no API server is outside the version skew that Kubernetes supports

@@ -1,0 +1,45 @@
+"""The next node can be taken."""
+
+from __future__ import annotations
+
+from pytest_bdd import scenarios, then
+
+from clusterspec.steps.vocabulary.record import no_findings
+from clusterspec.steps.wiring import Unhealthy
+
+scenarios("risks/next_node.feature")
+
+
+@then("every node is Ready and not cordoned, and has its system pods")
+def nodes_are_in_service(unhealthy: Unhealthy) -> None:
+    no_findings(unhealthy("in-service"))
+
+
+@then("no budget would stop a drain, and no drain would take the last replicas of a workload")
+def evictions_are_safe(unhealthy: Unhealthy) -> None:
+    no_findings(unhealthy("evictions"))
+
+
+@then("every such pod would find a node with room, and the objects that it names")
+def moved_pods_start(unhealthy: Unhealthy) -> None:
+    no_findings(unhealthy("comeback"))
+
+
+@then("every webhook that fails closed for pods has a ready pod, and would get it back")
+def moved_pods_are_admitted(unhealthy: Unhealthy) -> None:
+    no_findings(unhealthy("admission"))
+
+
+@then("no volume of Longhorn and no cluster of Ceph is degraded")
+def storage_is_whole(unhealthy: Unhealthy) -> None:
+    no_findings(unhealthy("redundancy"))
+
+
+@then("no backup is in progress")
+def no_backup_runs(unhealthy: Unhealthy) -> None:
+    no_findings(unhealthy("running-backups"))
+
+
+@then("no kubelet and no API server is outside the version skew that Kubernetes supports")
+def versions_are_compatible(unhealthy: Unhealthy) -> None:
+    no_findings(unhealthy("skew"))
