@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any, cast
+from typing import Any
 
 from clusterspec.reports.model import Run
 
@@ -12,12 +12,7 @@ OBSERVATION = "the claims and databases, with their backups"
 
 def rows(run: Run) -> list[dict[str, Any]]:
     """Return the rows of a run, the failing ones first; none if it has not run that scenario."""
-    facts = (
-        observation.fact
-        for scenario in run.scenarios
-        for step in scenario.steps
-        for observation in step.observations
-        if observation.what == OBSERVATION and isinstance(observation.fact, list)
-    )
-    found = cast("list[dict[str, Any]]", next(cast("Any", facts), []))
+    steps = (step for scenario in run.scenarios for step in scenario.steps)
+    facts = (seen.fact for step in steps for seen in step.observations if seen.what == OBSERVATION)
+    found: list[dict[str, Any]] = next(facts, None) or []
     return sorted(found, key=lambda row: row["state"] != "failing")

@@ -20,6 +20,7 @@ COMMANDS = (
     "verify",
     "backups",
     "next_node",
+    "without",
     "snapshot",
     "init",
     "run",

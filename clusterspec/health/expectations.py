@@ -21,6 +21,7 @@ class Expectations:
         strict: warnings count as problems.
         promised_backups: the greatest age of a backup in seconds, by patterns of "namespace/name".
         former_backups: for each claim or database, what has backed it up before (`backups.memory`).
+        failure_domains: labels of nodes; the cluster is meant to survive the loss of any one value of each.
         before_drain: a node is about to be taken, so what would pass by itself counts too.
 
     """
@@ -33,6 +34,7 @@ class Expectations:
     promised_backups: Mapping[str, float] = field(default_factory=dict[str, float], hash=False)
     former_backups: Mapping[str, str] = field(default_factory=dict[str, str], hash=False)
     before_drain: bool = False
+    failure_domains: tuple[str, ...] = ()
 
     def is_disabled(self, reason: str, rule: Rule | None = None) -> bool:
         """Whether findings with this reason are switched off, by their reason or by their rule's."""

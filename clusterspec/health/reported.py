@@ -10,7 +10,7 @@ from clusterspec.health.checks import Check, subject_of
 from clusterspec.health.listing import pod_templates
 from clusterspec.health.model import Defect
 from clusterspec.health.reading import condition, is_scratch
-from clusterspec.health.risks import grants, next_node, next_pods, rescheduling, rollouts
+from clusterspec.health.risks import domains, grants, next_node, next_pods, rescheduling, rollouts
 from clusterspec.health.rules.certificates import NOT_RENEWED, WRITTEN_TWICE
 from clusterspec.health.rules.conditions import NODE_UNHEALTHY
 from clusterspec.health.rules.containers import OOM_KILLED
@@ -99,7 +99,10 @@ _SHARED: Mapping[Check, Callable[[Snapshot, Defect], bool]] = {
 _ON_REQUEST: Mapping[Check, Callable[[Snapshot], Iterable[Defect]]] = {
     "next-pods": next_pods.absent_services,
     "renewal": _several_certificates,
-    "spreading": rescheduling.lost_with_one_node,
+    "spreading": lambda snapshot: (
+        *rescheduling.lost_with_one_node(snapshot),
+        *domains.lost_with_one_domain(snapshot),
+    ),
     "controllers": next_pods.without_controller,
     "administrators": grants.administering_pods,
     "replicas": rollouts.without_replicas,

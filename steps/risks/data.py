@@ -1,11 +1,22 @@
-"""The data could be brought back."""
+"""The data is where it seems, and could be brought back."""
 
 from __future__ import annotations
 
+import time
+from itertools import chain
+
+import pytest
 from pytest_bdd import scenarios, then
 
-from clusterspec.steps.vocabulary.record import no_findings
-from clusterspec.steps.wiring import Unhealthy
+from clusterspec.inventory import Planned
+from clusterspec.probes.capacity import levels
+from clusterspec.probes.capacity.levels import Level
+from clusterspec.probes.cluster.listing import Listing
+from clusterspec.probes.together import at_once
+from clusterspec.probes.volumes import mounts, pools
+from clusterspec.steps.vocabulary.accepted import Unaccepted
+from clusterspec.steps.vocabulary.record import Recorder, Some, no_findings
+from clusterspec.steps.wiring import At, Away, JudgedObjects, SayUnsupported, Unhealthy
 
 scenarios("risks/data.feature")
 
@@ -13,3 +24,40 @@ scenarios("risks/data.feature")
 @then("every backup is recent, has its source and its destination, and none is gone")
 def backups_work(unhealthy: Unhealthy) -> None:
     no_findings(unhealthy("backups"))
+
+
+@then("every container has the volume of its claim, and can write to it unless it asks not to")
+def claims_are_mounted(
+    listing: Listing, at_node: At, away: Away, record: Recorder, some: Some, unaccepted: Unaccepted
+) -> None:
+    found = some("mounted claim", _mounted(listing, at_node, away))
+    record("the number of mounts", len(found))
+    no_findings(unaccepted(mounts.findings(found)))
+
+
+def _mounted(listing: Listing, at_node: At, away: Away) -> list[mounts.Mounted]:
+    declared = mounts.declared(listing)
+    places = {node: at_node(node) for node in declared if node not in away}
+    return [
+        *chain(*at_once(lambda node: mounts.observed(places[node], declared[node]), places, most=4).values())
+    ]
+
+
+@then("no thin pool of LVM and no disk of Longhorn is nearly full")
+def pools_have_room(
+    pool_levels: list[Level], inventory: Planned, record: Recorder, unaccepted: Unaccepted
+) -> None:
+    record("the pools", [*map(str, pool_levels)])
+    no_findings(unaccepted(levels.running_out(pool_levels, {}, time.time(), inventory.cluster.days_left)))
+
+
+@pytest.fixture
+def pool_levels(
+    listing: Listing, at_node: At, away: Away, judged_objects: JudgedObjects, unsupported: SayUnsupported
+) -> list[Level]:
+    """Those of LVM on the nodes that mount a claim, and those of Longhorn."""
+    places = {node: at_node(node) for node in mounts.declared(listing) if node not in away}
+    of_lvm = at_once(lambda node: pools.of_lvm(places[node], node), places, most=4)
+    of_longhorn = map(pools.of_longhorn, judged_objects().of("Node.longhorn.io").values())
+    found = [*chain(*of_lvm.values()), *chain(*of_longhorn)]
+    return found or unsupported("no node has a thin pool of LVM or a disk of Longhorn")

@@ -1,7 +1,8 @@
-"""Faults of backups. The lab does not run VolSync: its object has the status that its controller would write."""
+"""Faults of data and its backups. The lab runs neither VolSync nor Longhorn: these objects stand in for theirs."""
 
 from __future__ import annotations
 
+from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import samples
 from clusterspec.faults.kinds.samples import HERE
@@ -47,5 +48,68 @@ BACKUP_STUCK = Fault(
     cause="BackupHangs",
     object=f"ReplicationSource {HERE}/stuck",
     must_fail=("backups-work",),
+    may_fail=("bootstrap/second_run",),
+)
+_FOLDERS = [
+    {"name": "files", "mountPath": "/all"},
+    {"name": "files", "mountPath": "/data", "subPath": "data"},
+]
+_SMALL = {"accessModes": ["ReadWriteOnce"], "storageClassName": ""}
+VOLUME_FOLDER_DELETED = Fault(
+    slug="volume_folder_deleted",
+    kind=Together(
+        (
+            samples.added(
+                "v1",
+                "PersistentVolume",
+                "emptied",
+                namespaced=False,
+                spec={
+                    **_SMALL,
+                    "capacity": {"storage": "1Mi"},
+                    "hostPath": {"path": "/var/lib/clusterspec-fault", "type": "DirectoryOrCreate"},
+                },
+            ),
+            samples.added(
+                "v1",
+                "PersistentVolumeClaim",
+                "emptied",
+                spec={**_SMALL, "volumeName": "emptied", "resources": {"requests": {"storage": "1Mi"}}},
+            ),
+            samples.deployment(
+                "emptied",
+                1,
+                containers=[
+                    {
+                        **samples.WAITS,
+                        "command": ["sh", "-c", "rmdir /all/data && exec sleep infinity"],
+                        "volumeMounts": _FOLDERS,
+                    }
+                ],
+                volumes=[{"name": "files", "persistentVolumeClaim": {"claimName": "emptied"}}],
+            ),
+        )
+    ),
+    says="the folder that a running container has mounted is deleted",
+    cause="VolumeFolderDeleted",
+    object=f"PersistentVolumeClaim {HERE}/emptied",
+    must_fail=("claims-mounted",),
+    may_fail=("bootstrap/second_run",),
+    shows=symptoms.pods("Deployment", HERE, "emptied", 1),
+)
+POOL_NEARLY_FULL = Fault(
+    slug="pool_nearly_full",
+    kind=Together(
+        samples.custom_resource(
+            "longhorn.io/v1beta2",
+            "Node",
+            "full",
+            status={"diskStatus": {"ssd": {"storageMaximum": 100 * 2**30, "storageAvailable": 2**30}}},
+        )
+    ),
+    says="a disk of Longhorn is nearly full",
+    cause="PoolNearlyFull",
+    object="Node full",
+    must_fail=("pools-left",),
     may_fail=("bootstrap/second_run",),
 )

@@ -7,8 +7,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from clusterspec.health.backups import plans, postgres, tools
+from clusterspec.health.backups.cron_jobs import called_by
 from clusterspec.health.backups.model import CLAIM, ETCD, Backup
-from clusterspec.health.backups.reading import is_made_by_a_tool, of_kind
+from clusterspec.health.backups.reading import Users, is_made_by_a_tool, of_kind
 from clusterspec.health.model import Ref
 from clusterspec.health.reading import created, is_scratch, owner
 from clusterspec.health.snapshot import Snapshot
@@ -121,3 +122,17 @@ def last_copy(snapshot: Snapshot, data: Data, backup: Backup) -> str | None:
 def place(ref: Ref) -> str:
     """Return the name by which an owner means a claim or a database: "media/photos", or "etcd"."""
     return f"{ref.namespace}/{ref.name}" if ref.namespace else ref.name
+
+
+def destination_claims(snapshot: Snapshot, backup: Backup) -> list[Ref]:
+    """Return the claims that hold the copies of a backup, as far as the objects show them."""
+    targets = [need.target for need in backup.needs]
+    # An object store may run in the cluster itself.
+    naming_a_store = [*targets, *(ref for ref in backup.data if ref.kind != CLAIM)]
+    if backup.plan.kind != "CronJob":
+        naming_a_store.append(backup.plan)
+    servers = (server for ref in naming_a_store for server in called_by(snapshot, ref))
+    return [
+        *(target for target in targets if target.kind == CLAIM),
+        *(claim for server in servers for claim in snapshot.derived(Users).claims(server)),
+    ]

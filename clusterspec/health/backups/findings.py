@@ -53,7 +53,8 @@ def _involved(snapshot: Snapshot) -> set[Ref]:
 
 
 def _is_new(snapshot: Snapshot, backup: Backup, seconds: float) -> bool:
-    return snapshot.age(created(snapshot.get(backup.plan))) < seconds
+    """What a new plan needs may still be on its way, unless it has worked already."""
+    return not backup.last_success and snapshot.age(created(snapshot.get(backup.plan))) < seconds
 
 
 def _absent_source(snapshot: Snapshot, backup: Backup) -> Iterator[Defect]:
@@ -96,7 +97,7 @@ def _absent_destination(snapshot: Snapshot, backup: Backup, reported: set[Ref]) 
 def _of_runs(snapshot: Snapshot, backup: Backup, reported: set[Ref]) -> Iterator[Defect]:
     """Yield at most one finding. The general rules report a run that has failed, and that is why it is overdue."""
     last_run = [run.object for run in backup.runs if run.state != "running"][-1:]
-    if reported.isdisjoint((*last_run, backup.subject or backup.plan)):
+    if reported.isdisjoint((*last_run, backup.plan)):
         yield from [*_overdue(snapshot, backup), *_hanging(snapshot, backup)][:1]
 
 
@@ -112,11 +113,12 @@ def _overdue(snapshot: Snapshot, backup: Backup) -> Iterator[Defect]:
         late_seconds=2 * backup.usual_seconds + backup.jitter_seconds,
     )
     if found := overdue.of_timetable(snapshot, backup.subject or backup.plan, timetable):
-        whose = f"the backup of {backup.data[0]} by {backup.plan}: " if backup.subject else ""
         needed = (need.target for need in backup.needs)
-        yield replace(
-            found, message=whose + found.message, because=(*found.because, *backup.helpers, *needed)
-        )
+        found = replace(found, because=(*found.because, *backup.helpers, *needed))
+        if backup.subject:
+            message = f"the backup of {backup.data[0]} by {backup.plan}: {found.message}"
+            found = replace(found, message=message, related=backup.data, check="backups")
+        yield found
 
 
 def hangs(snapshot: Snapshot, backup: Backup, run: Run) -> bool:

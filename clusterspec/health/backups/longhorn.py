@@ -48,6 +48,20 @@ def _volumes(snapshot: Snapshot) -> dict[Ref, Ref]:
     return found
 
 
+def nodes_with_replicas(snapshot: Snapshot, claim: Ref) -> list[Ref]:
+    """Return the nodes that have a replica of a claim which has not failed."""
+    volume = volumes(snapshot).get(claim)
+    return snapshot.derived(_replica_nodes).get(volume.name, []) if volume else []
+
+
+def _replica_nodes(snapshot: Snapshot) -> dict[str, list[Ref]]:
+    found = defaultdict[str, list[Ref]](list)
+    for replica in of_kind(snapshot, (_GROUP, "Replica")).values():
+        if (node := text_at(replica, "spec.nodeID")) and not text_at(replica, "spec.failedAt"):
+            found[text_at(replica, "spec.volumeName")].append(Ref("Node", "", node))
+    return found
+
+
 def backups(snapshot: Snapshot) -> Iterator[Backup]:
     """Yield a backup for each volume of each job: one volume can fail while the job succeeds."""
     runs = by_plan(snapshot, _BACKUP)

@@ -95,4 +95,4 @@ class Backup:
         """Those whose findings are findings of this backup."""
         last_run = [run.object for run in self.runs if run.state != "running"][-1:]
         targets = (need.target for need in self.needs)
-        return (self.plan, *filter(None, [self.subject]), *self.helpers, *last_run, *targets)
+        return (self.plan, *self.helpers, *last_run, *targets)

@@ -9,7 +9,6 @@ from dataclasses import asdict, dataclass
 from typing import Literal
 
 from clusterspec.health.backups import data, longhorn
-from clusterspec.health.backups.cron_jobs import called_by
 from clusterspec.health.backups.data import Data
 from clusterspec.health.backups.model import CLAIM, Backup
 from clusterspec.health.backups.reading import Users, text_at
@@ -166,16 +165,7 @@ def _only_node(snapshot: Snapshot, claims: Sequence[Ref]) -> str:
 def _beside(snapshot: Snapshot, stored: Data, backup: Backup) -> str:
     if backup.is_snapshot:
         return "the same storage"
-    targets = [need.target for need in backup.needs]
-    # An object store may run in the cluster itself.
-    naming_a_store = [*targets, *(ref for ref in backup.data if ref.kind != CLAIM)]
-    if backup.plan.kind != "CronJob":
-        naming_a_store.append(backup.plan)
-    servers = (server for ref in naming_a_store for server in called_by(snapshot, ref))
-    destinations = [
-        *(target for target in targets if target.kind == CLAIM),
-        *(claim for server in servers for claim in snapshot.derived(Users).claims(server)),
-    ]
+    destinations = data.destination_claims(snapshot, backup)
     if destinations and set(destinations) <= set(stored.claims):
         return "the same volume"
     node = _only_node(snapshot, stored.claims)

@@ -81,7 +81,7 @@ def _names_at(
 ) -> list[tuple[tuple[str | int, ...], object]]:
     members = cast("list[Any]", node) if isinstance(node, list) else None
     if not keys:
-        texts = [node] if members is None else members
+        texts = [cast("object", node)] if members is None else members
         only_names = all(isinstance(text, str) and _NAME_OR_WORD.fullmatch(text) for text in texts)
         return [(place, copy.copy(cast("object", node)))] if only_names else []
     if members is not None:

@@ -27,7 +27,7 @@ from clusterspec.health.backups.reading import (
 from clusterspec.health.backups.tools import VOLUME_LISTS
 from clusterspec.health.model import Ref
 from clusterspec.health.node_fit import volume_of
-from clusterspec.health.reading import labels, selects, table, tables
+from clusterspec.health.reading import labels, selects, table, tables, template
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject
 
@@ -114,7 +114,13 @@ def _matches(spec: JsonObject, item: JsonObject) -> bool:
 
 
 def _selected_pods(snapshot: Snapshot, spec: JsonObject, claim: Ref) -> list[JsonObject]:
-    pods = map(snapshot.get, snapshot.derived(Users).pods.get(claim, ()))
+    """While an application restarts, its template stands for its pod."""
+    users = snapshot.derived(Users)
+    pods = [*map(snapshot.get, users.pods.get(claim, ()))] or [
+        template(snapshot.get(workload))
+        for workload in users.workloads.get(claim, ())
+        if workload.kind != "CronJob"
+    ]
     return [pod for pod in pods if _matches(spec, pod)] if _has_resource(spec, _NAMES_OF_PODS) else []
 
 
@@ -158,12 +164,14 @@ def _wants_files(settings: JsonObject, pod: JsonObject, claim: Ref) -> bool | No
     listed = str(table(pod, "metadata", "annotations").get(opt_out if is_default else opt_in) or "")
     if is_redacted(listed):
         return None
-    names = (
+    names = [
         volume.get("name")
         for volume in tables(table(pod, "spec").get("volumes"))
         if text_at(volume, "persistentVolumeClaim.claimName") == claim.name
-    )
-    return any((name in listed.split(",")) != is_default for name in names)
+    ]
+    # The template of a StatefulSet does not list the volume, after which its claim is named.
+    names = names or [name for name in listed.split(",") if claim.name.startswith(f"{name}-")]
+    return any(name in listed.split(",") for name in names) != is_default
 
 
 def _uploaded(snapshot: Snapshot) -> set[tuple[str, Ref]]:

@@ -49,7 +49,8 @@ def _held(snapshot: Snapshot, budget: Ref) -> list[Ref]:
     return [
         ref
         for ref, pod in snapshot.of("Pod", budget.namespace).items()
-        if selects(spec.get("selector"), labels(pod))
+        if spec.get("selector") is not None
+        and selects(spec["selector"], labels(pod))
         and is_alive(pod)
         and table(pod, "status").get("phase") != "Pending"
         and (is_ready(pod) or not unready_may_go)

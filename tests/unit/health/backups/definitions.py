@@ -52,7 +52,10 @@ def _field(schema, path):
 
 def renew(files):
     documents = (
-        document for file in files for document in yaml.safe_load_all(Path(file).read_text()) if document
+        document
+        for file in files
+        for document in yaml.load_all(Path(file).read_text(), yaml.CSafeLoader)
+        if document
     )
     schemas = {
         (document["spec"]["group"], document["spec"]["names"]["kind"]): version["schema"]["openAPIV3Schema"]

@@ -404,3 +404,24 @@ def test_the_shortest_promise_counts_and_a_misspelt_one_is_a_problem(shop):
         "PersistentVolumeClaim shop/data: BackupPromiseBroken",
         "PersistentVolumeClaim shopp/*: BackupPromiseBroken",
     ]
+
+
+def test_a_backup_of_velero_does_not_end_while_its_pod_restarts(shop):
+    velero_with_files(shop, HOUR)
+    shop.items.remove(shop.item("Pod"))
+    assert row(shop).state == "backed up"
+
+
+def test_a_degraded_volume_of_longhorn_is_no_failure_of_its_backup(shop):
+    objects.longhorn(shop)
+    shop.item("Volume")["status"]["robustness"] = "degraded"
+    assert [finding.object.kind for finding in health.findings(taken(shop))] == ["Volume"]
+    assert (row(shop).state, problems(shop)) == ("backed up", [])
+
+
+def test_a_new_plan_that_has_worked_gets_no_time_for_its_secret(shop):
+    source = objects.volsync(shop, restic={"repository": "deleted"})
+    source["metadata"]["creationTimestamp"] = ago(60)
+    assert problems(shop) == ["ReplicationSource shop/web: BackupDestinationMissing"]
+    del source["status"]
+    assert problems(shop) == []

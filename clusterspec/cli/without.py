@@ -1,0 +1,124 @@
+"""``clusterspec without``: which workloads stop, and which data is gone, if a zone or a node is lost."""
+
+from __future__ import annotations
+
+import argparse
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
+
+from clusterspec.cli import parsing
+from clusterspec.cli.answer import Answer, Failure, Status
+
+if TYPE_CHECKING:
+    from clusterspec.health.risks.domains import Loss
+    from clusterspec.health.snapshot import Snapshot
+
+_MORE = """\
+examples:
+  clusterspec without topology.kubernetes.io/zone          each zone in turn
+  clusterspec without kubernetes.io/hostname=worker-1      one node
+It simulates the scheduler, and changes nothing. It is red if anything stays down, or data has no copy elsewhere."""
+_KINDS = ("Node", "Pod", "PersistentVolume", "PersistentVolumeClaim")
+_LIMITS = (
+    "what depends on a stopped workload is not followed; of replicated storage only Longhorn's is located"
+)
+
+
+def add(commands: parsing.Commands) -> None:
+    """Declare the command."""
+    parser = parsing.command(
+        commands,
+        "without",
+        "say which workloads stop, and which data is gone, without the nodes that have a label",
+        _without,
+        *("--kubeconfig", "--context"),
+        more=_MORE,
+    )
+    parser.add_argument("label", metavar="LABEL[=VALUE]", help="of the nodes that are lost")
+    parser.add_argument(
+        "--snapshot",
+        type=parsing.path,
+        metavar="FILE",
+        help="read a file instead, as `clusterspec check` does",
+    )
+
+
+def _without(given: argparse.Namespace) -> Answer:
+    from clusterspec.health.risks import domains
+    from clusterspec.text import clean, listed
+
+    snapshot = _snapshot(given)
+    label, has_value, value = str(given.label).partition("=")
+    values = [*domains.domains(snapshot, label)]
+    if not values:
+        known = {key for node in snapshot.of("Node").values() for key in node["metadata"].get("labels") or ()}
+        raise Failure(f"no node has the label {label}{parsing.meant(label, known)}")
+    if has_value and value not in values:
+        raise Failure(f"no node has {given.label}; the values are {listed(values)}")
+    losses = [domains.loss(snapshot, label, value) for value in ([value] if has_value else values)]
+    lines = [*(line for loss in losses for line in (*_lines(loss), "")), f"note: {_LIMITS}"]
+    is_red = any(
+        loss.control_plane
+        or loss.stopped
+        or not all(stored.backup or stored.has_peers for stored in loss.data)
+        for loss in losses
+    )
+    document = {"losses": [*map(_document, losses)], "remarks": [_LIMITS]}
+    return Answer("\n".join(map(clean, lines)), document, Status.RED if is_red else Status.OK)
+
+
+def _snapshot(given: argparse.Namespace) -> Snapshot:
+    from clusterspec import health
+    from clusterspec.probes.cluster.kubeapi import Api
+    from clusterspec.probes.vantage import LocalVantage
+    from clusterspec.provisioning import kubeconfig, vantages
+
+    if given.snapshot and (given.kubeconfig or given.context):
+        raise Failure("--snapshot reads a file: leave out --kubeconfig and --context")
+    if given.snapshot:
+        try:
+            snapshot = health.load(given.snapshot)
+        except health.Unreadable as error:
+            raise Failure(f"{given.snapshot} cannot be read: {error}") from None
+    else:
+        access = kubeconfig.find(given.kubeconfig, given.context)
+        api = Api(access.path, LocalVantage(vantages.SPOKEN["workstation"]))
+        snapshot = health.take(api, secrets="none", logs=False)
+    # A file without any claim needs no volumes.
+    needed = _KINDS if snapshot.of("PersistentVolumeClaim") or not snapshot.clock_inferred else _KINDS[:2]
+    if snapshot.namespace:
+        raise Failure(f"the snapshot has only the namespace {snapshot.namespace}", Status.UNKNOWN)
+    if unread := [kind for kind in needed if kind not in snapshot.complete]:
+        raise Failure(f"the objects of the kind {unread[0]} were not read", Status.UNKNOWN)
+    return snapshot
+
+
+def _lines(loss: Loss) -> Iterator[str]:
+    from clusterspec.text import listed
+
+    yield f"without {loss.domain} ({listed([*loss.nodes])}):"
+    if loss.control_plane:
+        yield f"  stops  the control plane, so no pod moves: {loss.control_plane}"
+    yield from (f"  stops  {workload}: {why}" for workload, why in loss.stopped.items())
+    for stored in loss.data:
+        copy = f"its last backup is of {stored.backup}" if stored.backup else "it has no backup elsewhere"
+        peers = "; other pods of its StatefulSet keep theirs" if stored.has_peers else ""
+        yield f"  gone   {stored.ref}: {copy}{peers}"
+    if loss.moved:
+        yield f"  moves  {listed([*map(str, loss.moved)])}"
+    if not (loss.control_plane or loss.stopped or loss.data or loss.moved):
+        yield "  nothing stops, and no data is gone"
+
+
+def _document(loss: Loss) -> dict[str, object]:
+    return {
+        "domain": loss.domain,
+        "nodes": loss.nodes,
+        "control_plane": loss.control_plane or None,
+        "stopped": [{"object": str(workload), "why": why} for workload, why in loss.stopped.items()],
+        "moved": [*map(str, loss.moved)],
+        "data": [
+            {"object": str(stored.ref), "last_backup": stored.backup or None, "has_peers": stored.has_peers}
+            for stored in loss.data
+        ],
+    }

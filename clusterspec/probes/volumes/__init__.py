@@ -1,0 +1,1 @@
+"""What the nodes know of volumes, and no object shows."""

@@ -1,0 +1,160 @@
+"""Whether a claim is really mounted in the containers that name it, as their kernel sees it. Nothing is written."""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+
+from clusterspec.probes.cluster.listing import Listing, called, namespace_of
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import JsonObject, part, parts, table
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Vantage
+
+_SCRIPT = r"""
+while [ $# -gt 0 ]; do
+  echo "container"
+  pid=$(grep -l "$1" /proc/[0-9]*/cgroup 2>/dev/null | cut -d/ -f3 | sort -n | head -n 1)
+  if [ -n "$pid" ] && cat "/proc/$pid/mountinfo" 2>/dev/null; then
+    said=$(LC_ALL=C timeout -s KILL 5 stat -f -c ok "/proc/$pid/root$2/." 2>&1) || said="${said:-no answer}"
+    echo "statfs ${said##*: }"
+  fi
+  shift 2
+done
+"""
+_STATFS_SECONDS = 5
+_BROKEN = re.compile(r"no answer|Killed|Stale|I/O error|Input/output error|not connected|Host is down")
+"""What the C libraries say of a file system whose server, daemon or disk is gone."""
+# /var/lib/kubelet/pods/UID/volumes/kubernetes.io~csi/pvc-1/mount
+_FOLDER_OF_THE_KUBELET = re.compile(r"/pods/[^/]+/volumes/kubernetes\.io~[^/]+/")
+_REFUSES_WRITES = frozenset({"ro", "emergency_ro", "shutdown"})
+_ESCAPED = re.compile(r"\\([0-7]{3})")
+
+
+@dataclass(frozen=True, slots=True)
+class Mount:
+    """A claim in a running container, as the pod asks for it."""
+
+    claim: str
+    pod: str
+    container: str
+    container_id: str
+    path: str
+    writable: bool
+
+
+@dataclass(frozen=True, slots=True)
+class Mounted:
+    """The same, as the kernel has it.
+
+    root: the folder of the file system that is mounted. options: of the mount and of the file system.
+    statfs: "ok", or the error.
+    """
+
+    mount: Mount
+    root: str
+    options: frozenset[str]
+    statfs: str
+
+
+def declared(listing: Listing) -> dict[str, list[Mount]]:
+    """Return the mounts of claims in all running containers, by node."""
+    found = defaultdict[str, list[Mount]](list)
+    for pod in listing.running_pods():
+        claims = {
+            volume["name"]: part(volume, "persistentVolumeClaim") for volume in parts(pod, "spec", "volumes")
+        }
+        statuses = parts(pod, "status", "containerStatuses")
+        running = {
+            status["name"]: status.get("containerID", "")
+            for status in statuses
+            if part(status, "state", "running")
+        }
+        for container in parts(pod, "spec", "containers"):
+            for mount in parts(container, "volumeMounts") if running.get(container["name"]) else ():
+                if source := claims.get(mount["name"]):
+                    claim = listing.get("PersistentVolumeClaim", namespace_of(pod), source["claimName"]) or {}
+                    only_read = (
+                        mount.get("readOnly") or source.get("readOnly") or _is_read_only(listing, claim)
+                    )
+                    found[pod["spec"]["nodeName"]].append(
+                        Mount(
+                            f"PersistentVolumeClaim {namespace_of(pod)}/{source['claimName']}",
+                            called(pod),
+                            container["name"],
+                            running[container["name"]].rpartition("/")[2],
+                            posixpath.normpath(posixpath.join("/", mount["mountPath"])),
+                            writable=not only_read,
+                        )
+                    )
+    return dict(found)
+
+
+def _is_read_only(listing: Listing, claim: JsonObject) -> bool:
+    """Whether a claim, or its volume, is meant only to be read."""
+    volume = part(
+        listing.get("PersistentVolume", "", part(claim, "spec").get("volumeName", "")) or {}, "spec"
+    )
+    return (
+        part(claim, "spec").get("accessModes") == ["ReadOnlyMany"]
+        or "ro" in (volume.get("mountOptions") or ())
+        or any(table(source).get("readOnly") for source in volume.values())
+    )
+
+
+def observed(node: Vantage, mounts: Sequence[Mount]) -> list[Mounted]:
+    """Return these mounts of one node, each in 5 seconds at most. Raises CannotObserve.
+
+    One is left out if its container has ended meanwhile, or if its path leads through a symbolic link.
+    """
+    words = (word for mount in mounts for word in (mount.container_id, mount.path))
+    done = node.run(("/bin/sh", "-c", _SCRIPT, "sh", *words), timeout=30.0 + _STATFS_SECONDS * len(mounts))
+    answers = re.split(r"^container\n", done.stdout, flags=re.MULTILINE)[1:]
+    if done.returncode or len(answers) != len(mounts):
+        raise CannotObserve("the mounts of claims", node.name, done.stderr.strip() or "not each was read")
+    return [found for mount, answer in zip(mounts, answers, strict=True) if (found := parsed(mount, answer))]
+
+
+def parsed(mount: Mount, answer: str) -> Mounted | None:
+    """Return a mount from the lines of proc_pid_mountinfo(5), and a last line with the result of statfs."""
+    *lines, last = answer.splitlines() or [""]
+    # A later mount hides an earlier one at the same place.
+    for fields in (line.split(" ") for line in reversed(lines)):
+        _, _, _, root, point, options, *_, of_file_system = map(_unescaped, fields)
+        if point.removesuffix("//deleted") == mount.path:
+            every = frozenset(f"{options},{of_file_system}".split(","))
+            return Mounted(mount, root, every, last.removeprefix("statfs "))
+    return None
+
+
+def _unescaped(field: str) -> str:
+    return _ESCAPED.sub(lambda octal: chr(int(octal[1], 8)), field)
+
+
+def findings(mounted: Sequence[Mounted]) -> Iterator[Finding]:
+    """Yield the claims whose containers write somewhere else, or cannot write."""
+    for found in mounted:
+        mount = found.mount
+        where = f"{mount.path} in the container {mount.container} of {mount.pod}"
+        save_first = f"Copy what it has written out of {mount.pod} first; then restart it."
+        if _FOLDER_OF_THE_KUBELET.search(found.root):
+            message = f"{where} is a bare folder of the node, and not the volume; its files end with the pod"
+            yield Finding(mount.claim, "VolumeNotMounted", message, save_first, (f"it is {found.root}",))
+        elif found.root.endswith("//deleted"):
+            message = f"the folder behind {where} was deleted"
+            yield Finding(
+                mount.claim, "VolumeFolderDeleted", message, "Restore the data, and restart the pod."
+            )
+        elif _BROKEN.search(found.statfs):
+            message = f"the file system at {where} does not work: {found.statfs}"
+            yield Finding(
+                mount.claim, "VolumeStale", message, "Check its server or disk, and restart the pod."
+            )
+        elif mount.writable and found.options & _REFUSES_WRITES:
+            remediation = (
+                "Read the kernel log of its node: a full pool or a disk error makes a volume read-only."
+            )
+            yield Finding(mount.claim, "VolumeReadOnly", f"{where} is read-only", remediation)

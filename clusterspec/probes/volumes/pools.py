@@ -1,0 +1,57 @@
+"""The pools behind thin volumes. A volume has room by its own file system until its pool is full."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from clusterspec.probes.capacity.levels import BYTES, Level
+from clusterspec.probes.jsonobjects import JsonObject, table
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Vantage
+
+_SCRIPT = """
+grep -qs '_tdata$' /proc/1/root/sys/block/dm-*/dm/name || exit 0
+chroot /proc/1/root dmsetup status --noflush --target thin-pool
+"""
+# NAME: START SECTORS thin-pool TRANSACTION USED/ALL (metadata) USED/ALL (data) …: thin-provisioning.rst
+_STATUS = re.compile(r"^(\S+): \d+ (\d+) thin-pool (?:\d+ (\d+)/(\d+) (\d+)/(\d+)|Fail|Error)", re.MULTILINE)
+_SECTOR_BYTES = 512
+_REASON = "PoolNearlyFull"
+
+
+def of_lvm(node: Vantage, name: str) -> list[Level]:
+    """Return the data and the metadata of a node's thin pools, in 30 seconds at most. Raises CannotObserve."""
+    done = node.run(("/bin/sh", "-c", _SCRIPT), timeout=30.0)
+    if done.returncode:
+        raise CannotObserve("the thin pools", node.name, done.stderr.strip() or f"status {done.returncode}")
+    return list(of_status(name, done.stdout))
+
+
+def of_status(node: str, status: str) -> Iterator[Level]:
+    """Yield the levels in the output of ``dmsetup status``. Raises CannotObserve for a pool that has failed."""
+    for pool, sectors, metadata_used, metadata, used, blocks in _STATUS.findall(status):
+        if not blocks:
+            raise CannotObserve(f"the thin pool {pool}", node, "the kernel says that it has failed")
+        size, advice = int(sectors) * _SECTOR_BYTES, "Extend the pool by `lvextend`."
+        yield Level(
+            f"Node {node}", f"thin pool {pool}", size * int(used) / int(blocks), size, _REASON, advice, BYTES
+        )
+        advice = "Extend it by `lvextend --poolmetadatasize`."
+        yield Level(f"Node {node}", f"metadata of {pool}", int(metadata_used), int(metadata), _REASON, advice)
+
+
+def of_longhorn(node: JsonObject) -> Iterator[Level]:
+    """Yield the disks of a Node of Longhorn, whose replicas are sparse files."""
+    for name, disk in table(node, "status", "diskStatus").items():
+        if size := table(disk).get("storageMaximum"):
+            used, advice = size - disk.get("storageAvailable", 0), "Add a disk, or delete snapshots."
+            yield Level(
+                f"Node {node['metadata']['name']}",
+                f"Longhorn's disk {name}",
+                used,
+                size,
+                _REASON,
+                advice,
+                BYTES,
+            )

@@ -1,0 +1,68 @@
+"""Mounts and thin pools, from what a kernel says of them."""
+
+import pytest
+
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.volumes import mounts, pools
+
+ROOT = "900 800 0:77 / / rw,relatime - overlay overlay rw,lowerdir=/a"
+BARE = "/lib/kubelet/pods/1a2b/volumes/kubernetes.io~csi/pvc-1/mount"
+
+
+def reasons(line, statfs="ok", *, path="/data", writable=True):
+    mount = mounts.Mount("PersistentVolumeClaim shop/data", "Pod shop/web", "app", "abc", path, writable)
+    found = mounts.parsed(mount, f"{ROOT}\n{line}\nstatfs {statfs}\n")
+    return found and [finding.reason for finding in mounts.findings([found])]
+
+
+@pytest.mark.parametrize(
+    ("line", "expected"),
+    [
+        ("901 900 252:0 / /data rw,relatime shared:5 - ext4 /dev/rbd0 rw,errors=remount-ro", []),
+        ("901 900 8:1 /var/lib/volumes/pvc-1 /data rw - xfs /dev/sda1 rw", []),
+        (f"901 900 8:1 {BARE} /data rw - xfs /dev/sda1 rw", ["VolumeNotMounted"]),
+        (f"901 900 8:1 {BARE}/files /data rw - xfs /dev/sda1 rw", ["VolumeNotMounted"]),
+        ("901 900 8:1 /var/lib/volumes/pvc-1//deleted /data rw - xfs /dev/sda1 rw", ["VolumeFolderDeleted"]),
+        ("901 900 252:0 / /data rw,relatime - ext4 /dev/dm-4 ro", ["VolumeReadOnly"]),
+        ("901 900 252:0 / /data rw,relatime - ext4 /dev/dm-4 rw,emergency_ro", ["VolumeReadOnly"]),
+        ("901 900 252:0 / /elsewhere rw - ext4 /dev/dm-4 ro", None),
+    ],
+)
+def test_a_mount(line, expected):
+    assert reasons(line) == expected
+
+
+def test_a_mount_that_is_meant_to_be_read_only_and_has_a_space():
+    line = r"901 900 252:0 / /my\040films ro - ext4 /dev/dm-4 rw"
+    assert reasons(line, path="/my films", writable=False) == []
+
+
+@pytest.mark.parametrize(
+    ("statfs", "expected"),
+    [
+        ("Stale file handle", ["VolumeStale"]),
+        ("no answer", ["VolumeStale"]),
+        ("Not a directory", []),
+        ("Permission denied", []),
+    ],
+)
+def test_a_file_system_that_does_not_answer(statfs, expected):
+    assert reasons("901 900 0:9 / /data rw - nfs4 nas:/data rw", statfs) == expected
+
+
+def test_the_data_and_the_metadata_of_a_thin_pool():
+    status = "vg-pool-tpool: 0 209715200 thin-pool 5 1200/24000 1556480/1638400 - rw discard_passdown"
+    data, metadata = pools.of_status("a", status)
+    assert (data.state, data.is_nearly_full) == ("thin pool vg-pool-tpool: 95.0 GiB of 100.0 GiB (95%)", True)
+    assert not metadata.is_nearly_full
+
+
+def test_a_pool_that_has_failed_is_not_taken_for_none():
+    with pytest.raises(CannotObserve):
+        list(pools.of_status("a", "vg-pool-tpool: 0 209715200 thin-pool Fail"))
+
+
+def test_the_disks_of_longhorn():
+    disks = {"ssd": {"storageMaximum": 1000, "storageAvailable": 50}, "absent": {"storageMaximum": 0}}
+    (level,) = pools.of_longhorn({"metadata": {"name": "a"}, "status": {"diskStatus": disks}})
+    assert (level.object, level.used, level.is_nearly_full) == ("Node a", 950, True)
