@@ -72,7 +72,7 @@ BACKUP_RUNNING = Fault(
 API_SERVER_BEHIND = Fault(
     slug="api_server_behind",
     kind=kubernetes.ObjectAdded(
-        "/api/v1/namespaces/kube-system/pods",
+        kubernetes.beside("coredns", "v1 pods"),
         {
             "apiVersion": "v1",
             "kind": "Pod",

@@ -63,8 +63,8 @@ def test_the_control_plane_needs_its_majority(site):
 
 
 def test_a_misspelt_label_is_no_promise_that_holds(site):
-    (defect,) = on_request(objects.taken(site, failure_domains=("zoen",)), "spreading")
-    assert str(defect) == "Label zoen: StopsWithDomain: no node has this label"
+    (defect,) = on_request(objects.taken(site, failure_domains=("zones",)), "spreading")
+    assert str(defect) == "Label zones: StopsWithDomain: no node has this label"
 
 
 @pytest.mark.parametrize(
@@ -73,7 +73,7 @@ def test_a_misspelt_label_is_no_promise_that_holds(site):
         ("zone=home", 1, "gone   PersistentVolumeClaim shop/data: it has no backup elsewhere"),
         ("zone=cloud", 0, "nothing stops, and no data is gone"),
         ("zone=moon", 4, "the values are cloud and home"),
-        ("zoen", 4, "no node has the label zoen"),
+        ("zones", 4, "no node has the label zones"),
     ],
 )
 def test_the_command(tmp_path, capsys, label, status, words):
