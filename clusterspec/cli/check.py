@@ -45,10 +45,10 @@ def add(commands: parsing.Commands) -> None:
     parser.add_argument(
         "--network",
         nargs="?",
-        const=_WEBSITES,
-        choices=(_WEBSITES, _ALL),
-        help="also ask the hosts that the cluster publishes, and read the firing alerts; "
-        f"{_ALL}: run every read-only scenario that applies, which also connect to nodes and name servers",
+        const=_ALL,
+        choices=(_ALL, _WEBSITES),
+        help="also ask the published hosts, read the firing alerts, and run all read-only scenarios that apply, "
+        f"which connect to nodes and name servers; --network={_WEBSITES}: only the hosts and the alerts",
     )
     add_authorities(parser)
 
@@ -125,9 +125,11 @@ def _namespace(text: str) -> str:
 
 def _check(given: argparse.Namespace) -> Answer:
     if given.network == _ALL and given.namespace:
-        raise Failure(f"--network={_ALL} is about the whole cluster: leave out it or --namespace")
-    if given.ca_file and given.network != _WEBSITES:
-        raise Failure(f"--ca-file is for the websites that --network asks, without ={_ALL}")
+        raise Failure(
+            f"--network is about the whole cluster: leave out --namespace, or use --network={_WEBSITES}"
+        )
+    if given.ca_file and not given.network:
+        raise Failure("--ca-file is for the websites that --network asks")
     if given.snapshot and (options := [name for name in _LIVE if getattr(given, name)]):
         raise Failure(f"--snapshot judges a file: leave out --{options[0].replace('_', '-')}")
     from clusterspec.cli import owner

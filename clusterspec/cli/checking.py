@@ -106,6 +106,15 @@ class Check:
 
         return checking.of_alerts(self.api, snapshot, self.owner.accepted)
 
+    def add(self, folder: Path, asked: Sequence[Scenario]) -> None:
+        """Add what was decided on the network to the run that pytest has saved in a folder, and renew its report."""
+        run = store.load(folder)
+        scenarios = (*run.scenarios, *(replace(scenario, started=self._started) for scenario in asked))
+        seconds = run.seconds + time.monotonic() - self._began
+        finished = text.timestamp(datetime.now(UTC))
+        whole = replace(run, scenarios=scenarios, seconds=seconds, finished=finished)
+        Recorder(folder.parent.parent, self._redactor).whole_run(whole)
+
     def record(
         self,
         snapshot: Snapshot,

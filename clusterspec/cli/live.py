@@ -1,10 +1,11 @@
-"""``clusterspec check`` of a running cluster: from one snapshot, or with ``--network=all`` by the specification."""
+"""``clusterspec check`` of a running cluster: from one snapshot, or with ``--network`` also by the specification."""
 
 from __future__ import annotations
 
 import argparse
 import contextlib
 import io
+import os
 import sys
 import tempfile
 from collections.abc import Generator
@@ -22,7 +23,11 @@ from clusterspec.probes.vantage import LocalVantage
 from clusterspec.provisioning import kubeconfig
 
 if TYPE_CHECKING:
+    import pytest
+
     from clusterspec.discovery.survey import Survey
+
+_AUTHORITIES = "SSL_CERT_FILE"
 
 
 def answer(given: argparse.Namespace, owner: Owner) -> Answer:
@@ -69,13 +74,15 @@ def _progress(what: str) -> Generator[None]:
 
 
 def with_network(given: argparse.Namespace, owner: Owner) -> Answer:
-    """Draft an inventory, and run all read-only scenarios that apply to it."""
+    """Draft an inventory, run all read-only scenarios that apply to it, and add the hosts and the alerts."""
     from clusterspec.cli import findings, session
 
     access = kubeconfig.find(given.kubeconfig, given.context)
     # A pipe was read to its end.
     given.kubeconfig = str(access) if all(file.is_file() for file in access.files) else access.path
     with (
+        checking.prepared(given) as (redactor, roots),
+        _trusting(roots),
         tempfile.TemporaryDirectory(prefix="clusterspec-check-") as folder,
         _progress(f"checking {access.cluster_name}"),
     ):
@@ -89,10 +96,35 @@ def with_network(given: argparse.Namespace, owner: Owner) -> Answer:
             *(["--strict-findings"] if given.strict else ()),
         )
         with contextlib.redirect_stdout(io.StringIO()) as said:
-            ended = session.run(["-q", "--no-header", "--tb=no", *selection, *options])
-    if ended.folder is None or not ended.results.get("scenarios"):
-        raise Failure(f"no scenario was run:\n{said.getvalue().strip()}", ended.status or Status.UNKNOWN)
+            ended = session.run(
+                ["-q", "--no-header", "--tb=no", *selection, *options], plugins=[_WithoutWebsites()]
+            )
+        if ended.folder is None or not ended.results.get("scenarios"):
+            raise Failure(f"no scenario was run:\n{said.getvalue().strip()}", ended.status or Status.UNKNOWN)
+        if ended.status is not Status.INTERRUPTED:
+            check = checking.Check(given, owner, access, redactor, roots)
+            snapshot, _ = check.take()
+            check.add(ended.folder, (*check.websites(snapshot), check.alerts(snapshot)))
     return findings.answer(ended, ended.folder, found, given)
+
+
+class _WithoutWebsites:
+    """A plugin of pytest. The check asks the hosts itself, so that no drafted inventory can leave them out."""
+
+    def pytest_collection_modifyitems(self, items: list[pytest.Item]) -> None:
+        items[:] = [item for item in items if item.path.parts[-2:] != ("networking", "websites.py")]
+
+
+@contextlib.contextmanager
+def _trusting(roots: Path | None) -> Generator[None]:
+    """Let the scenarios take these authorities for the machine's."""
+    before = os.environ.get(_AUTHORITIES)
+    os.environ.update({_AUTHORITIES: str(roots)} if roots else {})
+    try:
+        yield
+    finally:
+        os.environ.pop(_AUTHORITIES, None)
+        os.environ.update({} if before is None else {_AUTHORITIES: before})
 
 
 def _drafted(access: Kubeconfig, folder: Path, owner: Owner) -> tuple[Path, Survey]:

@@ -51,7 +51,7 @@ def options_of(given: argparse.Namespace) -> list[str]:
     return [f"--{name.replace('_', '-')}={value}" for name, value in values.items() if value is not None]
 
 
-def run(arguments: Sequence[str], *, cache: Path | None = None) -> Ended:
+def run(arguments: Sequence[str], *, cache: Path | None = None, plugins: Sequence[object] = ()) -> Ended:
     """Run pytest with these options. Configuration files of pytest in the working folder are not read.
 
     cache: where pytest may remember what failed, for its option ``--lf``.
@@ -62,7 +62,7 @@ def run(arguments: Sequence[str], *, cache: Path | None = None) -> Ended:
     """
     watcher = _Watcher()
     caching = ("-o", f"cache_dir={cache}") if cache else suites.NO_CACHE
-    code = pytest.main([*suites.pytest_options(), *caching, *arguments], plugins=[watcher])
+    code = pytest.main([*suites.pytest_options(), *caching, *arguments], plugins=[watcher, *plugins])
     status = watcher.status or _status(code, watcher.results)
     is_empty = code == pytest.ExitCode.NO_TESTS_COLLECTED
     return Ended(status, watcher.folder, watcher.results, watcher.pinned, is_empty)

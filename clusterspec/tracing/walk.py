@@ -86,7 +86,7 @@ def with_ways(
             other
             for host in hosts
             for other in (websites.causes(f"https://{host}/", failure, snapshot, network) if network else ())
-            if other.affects and not other.suspect and (other.conclusive or other.rule is not ERROR_ANSWER)
+            if other.affects and not other.suspect and other.rule not in {ERROR_ANSWER, own.rule}
         ]
         traced += deeper or [own]
     return tuple(cause.written() for cause in _distinct(traced))

@@ -17,7 +17,7 @@ from clusterspec.text import first_line
 from clusterspec.websites import asking
 from clusterspec.websites.survey import Survey
 
-_ALERTS = "no-critical-alert"
+_ALERTS = "no-urgent-alert"
 
 
 def of_websites(survey: Survey, accepted: Sequence[Acceptance]) -> Iterator[Scenario]:
@@ -42,8 +42,14 @@ def of_websites(survey: Survey, accepted: Sequence[Acceptance]) -> Iterator[Scen
 
 def of_alerts(api: Api, snapshot: Snapshot, accepted: Sequence[Acceptance]) -> Scenario:
     """Return the record of the scenario about the alerts that fire now."""
-    step = Step("Then", "no critical alert fires", Verdict.NOT_RUN)
-    written = replace(verdicts.of_feature("observability/alerts.feature")[_ALERTS], steps=(step,))
+    # The feature's own scenario needs an inventory, and demands that there are critical rules.
+    step = Step("Then", "no urgent alert fires", Verdict.NOT_RUN)
+    written = replace(
+        verdicts.of_feature("observability/alerts.feature")["no-critical-alert"],
+        id=_ALERTS,
+        name="No urgent alert fires",
+        steps=(step,),
+    )
     if snapshot.namespace:
         return _with_verdict(
             written, Verdict.UNSUPPORTED, f"it looks beyond the namespace {snapshot.namespace}"

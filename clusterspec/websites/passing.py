@@ -114,15 +114,13 @@ def encoded_paths(survey: Survey, host: PublishedHost) -> Iterator[Result]:
         if not direct.get(code) or _status(direct[code]) != _status(answer)
     }
     if refused:
-        yield _encoded_refused(
-            survey.snapshot, way, plain, refused, is_witnessed=any(map(direct.get, refused))
-        )
+        yield _encoded_refused(survey, way, plain, refused, is_witnessed=any(map(direct.get, refused)))
     else:
         yield Kept(host.name, f"{listed(list(_ENCODED))} pass the proxy at {way.endpoint}")
 
 
 def _encoded_refused(
-    snapshot: Snapshot,
+    survey: Survey,
     way: _Way,
     plain: Response,
     refused: Mapping[str, Response | NetworkFailure],
@@ -137,20 +135,28 @@ def _encoded_refused(
     codes = listed(list(refused))
     message = f"a path of {way.host.name} with {codes} gets {seen}, and one without gets HTTP {plain.status}"
     witness = "its pod takes the same path" if is_witnessed else "its pod could not be asked"
-    subject = _proxy(snapshot, way.path, "encodedCharacters")
+    subject = _proxy(survey, way, "encodedCharacters")
     cause = cause_of(ENCODED_PATH_REFUSED, subject, message, witness, warning=not is_sure)
     return located(cause, way.failure(seen))
 
 
-def _proxy(snapshot: Snapshot, path: Path, setting: str) -> Ref:
+def _proxy(survey: Survey, way: _Way, setting: str) -> Ref:
     """Return the Middleware with a setting, or else the nearest object that stands for the proxy."""
-    for middleware in path.middlewares:
+    snapshot = survey.snapshot
+    for middleware in way.path.middlewares:
         if setting in table(snapshot.get(middleware), "spec"):
             return middleware
-    gateways = [listener.gateway for listener in path.listeners if listener.gateway]
-    services = (service for gate in (path.route, *gateways) for service in entrances(snapshot, gate))
+    gates = [way.path.route, *(listener.gateway for listener in way.path.listeners if listener.gateway)]
+    if not way.host.addresses:
+        # An IngressRoute has no status, and a host that is served at the same address may have one.
+        beside = (host for host in survey.hosts.values() if way.endpoint.address in survey.visits[host.name])
+        gates += (gate for host in beside for gate in (*host.routes, *host.gateways))
+    services = (service for gate in gates for service in entrances(snapshot, gate))
     workloads = (workload for service in services for workload in Service(snapshot, service).workloads())
-    return next(workloads, next(iter(gateways), path.route))
+    gateways = (
+        gate for gate in gates if gate.kind in {"Gateway", "IngressClass"} and gate in snapshot.objects
+    )
+    return next(workloads, None) or next(gateways, way.path.route)
 
 
 def uploads(survey: Survey, host: PublishedHost) -> Iterator[Result]:
@@ -187,7 +193,7 @@ def uploads(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     message = f"{host.name} answers HTTP 413 to a request of {UPLOAD_BYTES // 10**6} MB"
     witness = f"{pod} does not refuse it" if pod else "its pod could not be asked"
     # The default of ingress-nginx is 1 MB, which does no harm to an application that takes no uploads.
-    subject = limit or _proxy(survey.snapshot, way.path, "buffering")
+    subject = limit or _proxy(survey, way, "buffering")
     yield located(
         cause_of(UPLOAD_REFUSED, subject, message, witness, warning=not limit), way.failure("HTTP 413")
     )

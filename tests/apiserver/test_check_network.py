@@ -1,4 +1,4 @@
-"""`clusterspec check --network` on a real API server, with a website on loopback."""
+"""`clusterspec check --network=websites` on a real API server, with a website on loopback."""
 
 import contextlib
 import json
@@ -75,7 +75,7 @@ def check(site, tmp_path, monkeypatch, capsys):
         with monkeypatch.context() as patch:
             patch.setattr(socket, "getaddrinfo", resolve)
             patch.chdir(tmp_path)
-            status = main(["check", f"--kubeconfig={site[0].kubeconfig}", "--network", *options])
+            status = main(["check", f"--kubeconfig={site[0].kubeconfig}", "--network=websites", *options])
         return status, "".join(capsys.readouterr())
 
     return run
@@ -94,7 +94,7 @@ def test_website_is_green_until_it_answers_with_an_error(site, check):
     scenarios = {scenario["id"]: scenario for scenario in json.JSONDecoder().raw_decode(said)[0]["scenarios"]}
     (cause,) = scenarios["hosts-answer"]["diagnosis"]
     assert (status, cause["object"], cause["affects"]) == (1, "HTTPRoute shop/wiki", [WIKI])
-    assert scenarios["no-critical-alert"]["verdict"] == "unsupported"
+    assert scenarios["no-urgent-alert"]["verdict"] == "unsupported"
 
 
 @pytest.mark.parametrize(("content", "why"), [(None, "No such file"), ("a key", "no certificate")])

@@ -7,6 +7,7 @@ from clusterspec.websites.visits import is_for_the_inside
 from tests.unit.websites.routes import (
     gateway,
     ingress,
+    item,
     listener,
     middleware,
     policy,
@@ -212,3 +213,14 @@ def test_only_a_list_of_private_addresses_makes_a_host_internal(ranges, is_inter
     listed = middleware("listed", ipAllowList={"sourceRange": ranges})
     objects = snapshot(gateway(), route("wiki", rule(filters=through("listed"))), listed)
     assert is_for_the_inside(published_hosts(objects)[WIKI]) == is_internal
+
+
+def test_ingress_route_shares_the_proxy_of_a_host_at_its_address(world):
+    world.proxy(refusing("%23"))
+    world.workstation.names["shop.example.org"] = [PUBLIC]
+    rules = [{"match": "Host(`shop.example.org`)", "services": [{"name": "wiki", "port": 80}]}]
+    shop = item(
+        "traefik.io/v1alpha1", "IngressRoute", "shop/shop", routes=rules, tls={}, ingressClassName="own"
+    )
+    outcome = world.outcome("proxy-passes-encoded-paths", *SITE, shop)
+    assert said(outcome) == ["Gateway network/edge: EncodedPathRefused"]
