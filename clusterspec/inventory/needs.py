@@ -215,8 +215,15 @@ def _git_login(inventory: Inventory) -> None:
 
 def _test_account(inventory: Inventory) -> None:
     """The administrator of a known provider can create one."""
-    if lacking(inventory, ["identity", "acme", "credentials.identity-admin", "relying_parties"]):
-        _all(inventory, "sign_in.account")
+    absent = lacking(inventory, ["identity", "acme", "credentials.identity-admin", "relying_parties"])
+    if absent and lacking(inventory, ["sign_in.account"]):
+        raise LeftOut(f"sign_in.account (nor {absent.removeprefix(HAS_NO)} to create a user)")
+
+
+def _redundancy(inventory: Inventory) -> None:
+    """Many clusters keep two replicas on one node, and accept its loss."""
+    if not getattr(inventory.cluster, "failure_domains", ()):
+        _conventions(inventory)
 
 
 def _route_switch(inventory: Inventory) -> None:
@@ -242,6 +249,7 @@ NAMED: Mapping[str, Test] = {
     "internet": lambda inventory: inventory.vantages.get("internet") or inventory.address_of("vps"),
     "ingress-pool": lambda inventory: inventory.ingress_pool,
     "logins": lambda inventory: inventory.logins,
+    "redundancy": _redundancy,
     "route-switch": _route_switch,
     "shared-pool": lambda inventory: inventory.auto_assigned,
     "talos-nodes": _talos_nodes,

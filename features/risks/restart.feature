@@ -19,7 +19,7 @@ Feature: Everything would come back
   Scenario: No admission webhook stands in the way of its own pods
     Then no webhook that fails closed must admit its own pods
 
-  @id:one-node-dispensable @readonly @needs:workers=2 @needs:conventions
+  @id:one-node-dispensable @readonly @needs:pod-nodes=2 @needs:redundancy
   Scenario: The loss of one node takes nothing along that has replicas
     Then no node has all replicas or the majority of a workload, and the other nodes have room for its pods
 

@@ -75,6 +75,7 @@ def _longhorn(cluster):
     container = {"name": "instance-manager", "image": f"registry.{DOMAIN}/longhornio/instance-manager:1.2.3"}
     for node in cluster.nodes:
         place, labels = f"longhorn-system/instance-manager-{node}", {"longhorn.io/node": node}
+        labels["longhorn.io/component"] = "instance-manager"
         state = {"currentState": "running", "conditions": [condition("Ready")]}
         manager = cluster.create(LONGHORN, "InstanceManager", place, state, spec={"nodeID": node})
         cluster.pod(place, {"containers": [container], "restartPolicy": "Never"}, node, labels, manager)

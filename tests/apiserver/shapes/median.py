@@ -135,9 +135,9 @@ def _data(cluster):
     cluster.ready("ceph.rook.io/v1", "CephCluster", "rook-ceph/rook-ceph", {}, health)
     cluster.define(VOLSYNC, "ReplicationSource")
     cluster.define(DATABASES, "Cluster ScheduledBackup Backup")
-    state = {"phase": "Cluster in healthy state", "instances": 1, "readyInstances": 1}
+    state = {"phase": "Cluster in healthy state", "instances": 2, "readyInstances": 2}
     state["lastSuccessfulBackup"] = ago(hours=5)
-    database = cluster.ready(DATABASES, "Cluster", "database/postgres", {"instances": 1}, state)
+    database = cluster.ready(DATABASES, "Cluster", "database/postgres", {"instances": 2}, state)
     primary, container = (
         {"cnpg.io/instanceRole": "primary"},
         {"name": "postgres", "image": f"registry.{DOMAIN}/pg:17"},

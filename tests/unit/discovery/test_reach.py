@@ -1,0 +1,179 @@
+"""What the workstation lacks is found, and neither that nor a guess is judged."""
+
+import socket
+import tomllib
+from dataclasses import dataclass, field
+
+import pytest
+
+from clusterspec.discovery import networks, platform, reach
+from clusterspec.discovery.draft import written
+from clusterspec.discovery.fact import Fact
+from clusterspec.discovery.known import Known
+from clusterspec.discovery.reading import Reading
+from clusterspec.inventory.load import checked
+from clusterspec.inventory.needs import declared, lacking
+from clusterspec.probes.nodes import skew
+from clusterspec.probes.vantage import LocalVantage
+
+WAY = {"cluster.name": "home", "cluster.kubeconfig": "k", "credentials.k.environment": "KUBECONFIG"}
+
+
+@dataclass(frozen=True)
+class Network:
+    """Stands in for the workstation. closed: addresses and ports. kubelets: the status through the API, by node."""
+
+    closed: set = field(default_factory=set)
+    kubelets: dict = field(default_factory=dict)
+
+    def connects(self, port, host):
+        return self.closed.isdisjoint({port, host})
+
+    def gets_api(self, address):
+        return self.connects(6443, address)
+
+    def kubelet_status(self, name):
+        return self.kubelets.get(name, 200)
+
+
+def node(number, *, ready="True", system="Debian"):
+    labels = {"node-role.kubernetes.io/control-plane": ""} if number == 1 else {}
+    status = {
+        "addresses": [{"type": "InternalIP", "address": f"192.0.2.{number}"}],
+        "conditions": [{"type": "Ready", "status": ready}],
+        "nodeInfo": {"osImage": system},
+    }
+    return {"metadata": {"name": f"n{number}", "labels": labels}, "status": status}
+
+
+def cluster(**objects):
+    return Known.of(Reading("https://api.example", "v1.34.3", "", objects))
+
+
+def inventory(tmp_path, *facts, **values):
+    given = [Fact(key.replace("__", "."), value) for key, value in (WAY | values).items()]
+    return checked(
+        tomllib.loads(written([*given, *facts], tmp_path / "mine.toml").text), tmp_path / "mine.toml"
+    )
+
+
+@pytest.mark.parametrize(
+    ("network", "places"),
+    [
+        (Network(), []),
+        (Network({2379}), ["etcd"]),
+        (Network({"192.0.2.2"}), ["kubelets"]),
+        (Network({"192.0.2.3"}), []),  # it is not Ready
+        (Network({"wiki.example"}), []),  # from the nodes' network, that is an outage
+        (Network({"wiki.example", 10250}), ["kubelets", "websites"]),
+        (Network(kubelets={"n1": 500}), []),
+        (Network(kubelets={"n1": 403, "n2": 403}), ["node-proxy"]),
+        (Network(kubelets={"n1": 500, "n2": None}), ["node-proxy", "pods"]),
+    ],
+)
+def test_a_closed_port_is_left_out_and_a_failure_of_the_cluster_is_not(network, places):
+    paths = [{"path": "/", "backend": {"service": {"name": "wiki", "port": {"number": 80}}}}]
+    rules = [{"host": "wiki.example", "http": {"paths": paths}}]
+    ingress = {"metadata": {"namespace": "wiki", "name": "wiki"}, "spec": {"rules": rules}}
+    known = cluster(nodes=(node(1), node(2), node(3, ready="Unknown")), ingresses=(ingress,))
+    assert [name for fact in reach.of_places(known, network) for name in fact.value] == places
+
+
+def test_ports_and_programs_are_tried_on_the_workstation(tmp_path):
+    workstation = reach.Workstation(LocalVantage("here"), tmp_path / "kubeconfig")
+    with socket.socket() as server:
+        server.bind(("127.0.0.1", 0))
+        assert not workstation.connects(server.getsockname()[1], "127.0.0.1")
+        server.listen()
+        assert workstation.connects(server.getsockname()[1], "127.0.0.1")
+    assert (workstation.has("no such program", "sh"), workstation.has("no such program")) == (True, False)
+
+
+@pytest.mark.parametrize(
+    ("url", "server"),
+    [
+        ("https://git.example/me/home.git", ("git.example", 443)),
+        ("ssh://git@git.example:2222/me/home", ("git.example", 2222)),
+        ("git@git.example:me/home.git", ("git.example", 22)),
+        ("https://git.example:port/", None),
+        ("", None),
+    ],
+)
+def test_the_git_server_is_read_from_every_form_of_address(url, server):
+    assert reach.git_server(url) == server
+
+
+@pytest.mark.parametrize(
+    ("tags", "key", "entry"),
+    [
+        (["needs:reach=kubelets"], "places", "kubelets"),
+        (["needs:talos-nodes"], "programs", "talosctl"),
+        (["needs:probe"], "programs", "kubectl"),
+        (["needs:probe"], "places", "pods"),
+        (["browser"], "programs", "chromium"),
+    ],
+)
+def test_a_scenario_is_unsupported_only_while_the_inventory_lists_what_it_needs(tags, key, entry, tmp_path):
+    has = {"node__services": "talos", "probe__namespace": "a", "probe__daemonset": "b", "probe__image": "c"}
+    assert lacking(inventory(tmp_path, **has), declared(tags)) == ""
+    without = inventory(tmp_path, Fact(f"out_of_reach.{key}", [entry]), **has)
+    assert lacking(without, declared(tags)).endswith(f"(out_of_reach.{key})")
+
+
+@pytest.mark.parametrize(
+    ("values", "talos", "conventions"),
+    [
+        ({}, False, False),
+        ({"node__services": "talos"}, True, True),
+        ({"node__services": "talos", "cluster__conventions": False}, True, False),
+        ({"cluster__conventions": True}, False, True),
+    ],
+)
+def test_talos_and_the_platform_are_two_keys(values, talos, conventions, tmp_path):
+    found = inventory(tmp_path, **values)
+    met = [not lacking(found, [need]) for need in ("talos-nodes", "conventions", "product=vault")]
+    assert met == [talos, conventions, conventions]
+
+
+def test_a_guess_is_a_comment_and_takes_the_table_that_requires_it_along(tmp_path):
+    guesses = (
+        Fact("routes.advertised", "192.0.2.0/28", "near the pools", guess=True),
+        Fact("storage.class_name", "fast", "one of two", guess=True),
+    )
+    found = inventory(tmp_path, *guesses)
+    assert (found.routes.advertised, found.storage) == (None, None)
+    assert (
+        '# advertised = "192.0.2.0/28"  # check this: near the pools' in written(guesses, tmp_path / "a").text
+    )
+
+
+def test_a_cluster_runs_talos_only_if_every_node_does():
+    talos = node(1, system="Talos (v1.12.1)")
+    assert networks.runs_talos(cluster(nodes=(talos,)))
+    assert not networks.runs_talos(cluster(nodes=(talos, node(2, system="NixOS"))))
+
+
+@pytest.mark.parametrize(("address", "drafted"), [("10.244.1.7", ["10.244.0.0/16"]), ("192.168.5.7", [])])
+def test_a_pod_network_that_the_plugin_ignores_is_not_drafted(address, drafted):
+    settings = {
+        "metadata": {"namespace": "kube-system", "name": "kubeadm"},
+        "data": {"podSubnet": "10.244.0.0/16"},
+    }
+    pod = {"metadata": {"namespace": "wiki", "name": "wiki"}, "status": {"podIP": address}}
+    assert [fact.value for fact in networks.ranges(cluster(configmaps=(settings,), pods=(pod,)))] == drafted
+
+
+@pytest.mark.parametrize(("schedule", "drafted"), [("0 3 * * *", 1), ("@daily", 1), ("0 3 * * 0", 0)])
+def test_only_daily_snapshots_are_promised_as_that(schedule, drafted):
+    pod = {"containers": [{"command": ["sh", "-c", "etcdctl snapshot save /backup"]}]}
+    spec = {"schedule": schedule, "jobTemplate": {"spec": {"template": {"spec": pod}}}}
+    job = {"metadata": {"namespace": "kube-system", "name": "backup"}, "spec": spec}
+    assert len(list(platform.of_backups(cluster(cronjobs=(job,))))) == drafted
+
+
+@pytest.mark.parametrize(
+    ("kubelet", "supported"),
+    [("v1.34.9+k3s1", True), ("v1.31.0-eks-1", True), ("v1.30.0", False), ("v1.35.0", False), ("", False)],
+)
+def test_a_kubelet_may_be_three_minor_versions_older_than_the_api(kubelet, supported):
+    assert skew.supports("v1.34.3", kubelet) is supported
