@@ -18,4 +18,5 @@ def expectations_of(cluster: Cluster) -> Expectations:
         operator_files=cluster.operators,
         disabled=frozenset(cluster.disabled_rules),
         promised_backups={promise.data: promise.max_age for promise in longest_first},
+        failure_domains=cluster.failure_domains,
     )

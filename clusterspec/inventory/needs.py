@@ -222,7 +222,7 @@ def _test_account(inventory: Inventory) -> None:
 
 def _redundancy(inventory: Inventory) -> None:
     """Many clusters keep two replicas on one node, and accept its loss."""
-    if not getattr(inventory.cluster, "failure_domains", ()):
+    if not inventory.cluster.failure_domains:
         _conventions(inventory)
 
 

@@ -18,7 +18,7 @@ from clusterspec.inventory.load import checked
 from clusterspec.probes.vantage import Completed
 from tests.architecture.code import ROOT
 from tests.unit.discovery import owners, paper
-from tests.unit.discovery.measure import measure
+from tests.unit.discovery.measure import confirmed, measure
 from tests.unit.discovery.strangers import moved
 from tests.unit.discovery.town import Town
 
@@ -37,8 +37,8 @@ def test_the_products_are_recognised_as_their_charts_install_them(tmp_path: Path
     with paper.served(owners.built(owner), tmp_path):
         vip = str(owner.vips.api)
         place = Town(printed="[]", ports={vip: moved(tmp_path / "kubeconfig", vip)})
-        made = draft(Sources(tmp_path / "kubeconfig", place, tmp_path / "mine.toml"))
-    found = measure(checked(tomllib.loads(made.text), tmp_path / "mine.toml"), owner)
+        sources = Sources(tmp_path / "kubeconfig", place, tmp_path / "mine.toml")
+        made, found = draft(sources), measure(confirmed(sources), owner)
     assert found.wrong.keys() - set(GIVEN) == set(), str(found)
     assert [key for key in found.missing if key.startswith("services.")] == [
         "services.gitea.upload_megabytes"

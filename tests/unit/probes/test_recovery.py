@@ -10,7 +10,7 @@ from types import SimpleNamespace
 import pytest
 
 from clusterspec.probes.nameservers.dns import Answer
-from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.outcomes import CannotObserve, TimedOut
 from clusterspec.probes.recovery import acme, changes, databases, images, placement, references, renewal
 from clusterspec.probes.recovery.templates import templates
 from clusterspec.probes.vantage import Completed
@@ -327,6 +327,19 @@ def test_the_registry_is_asked_with_the_pull_secrets(registry, here):
     assert reasons("private:1") == reasons("private:1", "revoked") == ["ImagePullDenied"]
     with pytest.raises(CannotObserve, match="429"):
         reasons("public:busy")
+
+
+def test_only_a_node_may_get_what_is_denied_to_anybody_or_out_of_reach(registry, here):
+    host, roots = registry
+    public, absent, private = (
+        images.Image.of(f"{host}/{name}") for name in ("public:1", "public:2", "private:1")
+    )
+    pulls = [*map(images.Pull, (public, absent, private)), images.Pull(private, ("cmV2b2tlZA==",))]
+    answers = {pull: images.Registries([here], lambda _: roots).answer(pull) for pull in pulls}
+    silent = images.Pull(images.Image.of("silent.example/app:1"))
+    answers[silent] = TimedOut(5.0)
+    assert images.served(answers) == {f"{host}/public"}
+    assert images.for_nodes_only(answers) == {images.Pull(private), silent}
 
 
 @pytest.mark.parametrize(
