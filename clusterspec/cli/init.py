@@ -87,6 +87,11 @@ def remarks(made: Draft) -> list[str]:
     """What remains to do in a draft."""
     return [
         f"{made.found} keys found, of which {made.guessed} are guesses: look for “check this”",
+        *(
+            [f"out of reach from here, so their scenarios are unsupported: {', '.join(made.out_of_reach)}"]
+            if made.out_of_reach
+            else []
+        ),
         *(f"did not answer: {note}" for note in made.notes),
         *(f"missing: {each}" for each in made.missing),
     ]
