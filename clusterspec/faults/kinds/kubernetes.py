@@ -163,9 +163,10 @@ class ObjectAdded(FaultKind):
                 lambda: get(target, collection), bool, expected=f"{collection} is served", timeouts=served
             )
         send(target, "POST", collection, filled_in(target, self.manifest), fine=(CONFLICT,))
-        if self.then and not holds(get(target, at) or {}, self.then):
+        then = filled_in(target, self.then)
+        if then and not holds(get(target, at) or {}, then):
             _await_rollout(target, at)
-            send(target, "PATCH", at, dict(self.then))
+            send(target, "PATCH", at, then)
 
     def _undo(self, target: Target, at: str, _was: None) -> None:
         send(target, "DELETE", at, None, fine=(NOT_FOUND,))
