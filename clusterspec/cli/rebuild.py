@@ -20,6 +20,9 @@ if TYPE_CHECKING:
 
 INTERRUPTED = "if something was destroyed, repeat the command with --resume"
 _TYPED = 8
+_MORE = """\
+The first run only plans. It prints what would be deleted and lost, and how you agree to it.
+With --plan it changes nothing and needs no inventory: it judges an everyday plan before you apply it."""
 
 
 def add(commands: parsing.Commands) -> None:
@@ -30,7 +33,7 @@ def add(commands: parsing.Commands) -> None:
             "rebuild",
             "destroy a cluster of yours and build it again, by your own layers and procedure",
             rebuild,
-            more="The first run only plans. It prints what would be deleted and lost, and how you agree to it.",
+            more=_MORE,
         )
     )
 
@@ -38,7 +41,7 @@ def add(commands: parsing.Commands) -> None:
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Declare the options. What is destroyed is always named: no inventory is taken from the working folder."""
     parser.set_defaults(interrupted=INTERRUPTED)
-    parsing.add(parser, "--inventory", required=True, help="the description of the cluster")
+    parsing.add(parser, "--inventory", help="the description of the cluster; required without --plan")
     parsing.add(parser, "--confirm-target", help="the name of the cluster, as consent to destroy it")
     parser.add_argument("--confirm-plan", metavar="SHA256", help="the hash that the first run printed")
     parser.add_argument("--resume", action="store_true", help="continue a rebuild that was cut")
@@ -54,6 +57,15 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument(
         "--ephemeral", action="append", metavar="LAYER", help="with --draft: a layer that a rebuild destroys"
     )
+    parser.add_argument(
+        "--plan",
+        type=parsing.path,
+        metavar="FILE",
+        help="only judge this output of `tofu show -json`: red if a machine, disk or key is replaced or deleted",
+    )
+    parser.add_argument(
+        "--allow", action="append", metavar="ADDRESS", help="with --plan: a loss that is meant; * is any text"
+    )
 
 
 def rebuild(given: argparse.Namespace) -> Answer:
@@ -65,6 +77,12 @@ def rebuild(given: argparse.Namespace) -> Answer:
     from clusterspec.provisioning.rebuild import start
     from clusterspec.repository import obstacles
 
+    if getattr(given, "plan", None):
+        return _everyday(given)
+    if getattr(given, "allow", None):
+        raise Failure("--allow needs --plan")
+    if given.inventory is None:
+        raise Failure("the following arguments are required: --inventory")
     asked, ephemeral, root = (getattr(given, name, None) for name in ("procedure", "ephemeral", "draft"))
     if asked and (given.destroy_only or not given.resume):
         raise Failure("--procedure needs --resume, without --destroy-only")
@@ -83,6 +101,19 @@ def rebuild(given: argparse.Namespace) -> Answer:
             given.interrupted = str(run.explained(Problem("the rebuild is not complete", "")))
             raise
     return _destroyed(run) if given.destroy_only else _rebuilt(run)
+
+
+def _everyday(given: argparse.Namespace) -> Answer:
+    from clusterspec.cli import planned
+    from clusterspec.inventory import load
+
+    for name in "confirm_target confirm_plan resume destroy_only procedure draft ephemeral".split():  # noqa: SIM905
+        if getattr(given, name):
+            raise Failure(
+                f"--plan only judges a file, and cannot be combined with --{name.replace('_', '-')}"
+            )
+    described = load(given.inventory).rebuild if given.inventory else None
+    return planned.answer(given.plan, given.allow or (), described)
 
 
 def _draft(root: Path, ephemeral: Sequence[str], inventory: Inventory) -> Answer:

@@ -1,0 +1,56 @@
+"""What ``clusterspec rebuild --plan`` says of an everyday plan of Terraform or OpenTofu."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Sequence
+from dataclasses import asdict
+from pathlib import Path
+
+from clusterspec.cli.answer import Answer, Status
+from clusterspec.inventory.rebuild import Rebuild
+from clusterspec.provisioning.rebuild import everyday, gate
+from clusterspec.provisioning.rebuild.everyday import Loss
+from clusterspec.text import clean, counted
+
+_VERDICTS = {Status.OK: "green", Status.RED: "red", Status.UNKNOWN: "unknown"}
+
+
+def answer(file: Path, allowed: Sequence[str], rebuild: Rebuild | None) -> Answer:
+    """Judge the plan in a file. allowed: globs of the addresses whose loss is meant."""
+    machines = [rebuild.machines.resources] if rebuild and rebuild.machines else []
+    judged = everyday.judge(everyday.load(file), rebuild.protected if rebuild else (), machines)
+    meant = [loss for loss in judged.losses if loss.what and gate.matches(loss.address, allowed)]
+    refused = [loss for loss in judged.losses if loss.what and loss not in meant]
+    others = [loss for loss in judged.losses if not loss.what]
+    status = Status.RED if refused else Status.UNKNOWN if judged.doubts else Status.OK
+    lines = [
+        *map(_line, refused),
+        *(f"allowed: {_line(loss)}" for loss in meant),
+        *(f"note: {_line(loss)}" for loss in others),
+        *(f"unknown: {doubt}" for doubt in judged.doubts),
+    ]
+    changes = f"The plan changes {counted(judged.changes, 'resource')}"
+    if refused:
+        option = shlex.quote(f"--allow={refused[0].address}")
+        lines.append(f"red: {changes}, and destroys what holds data or an identity.")
+        lines.append(f"Do not apply it. If a loss is meant, name it: {option}")
+    elif judged.doubts:
+        lines.append(f"unknown: {changes}, and may do more than it shows.")
+    else:
+        further = "further " * bool(meant)
+        lines.append(f"green: {changes}, and replaces or deletes no {further}machine, disk, database or key.")
+    data = {
+        "verdict": _VERDICTS[status],
+        "changes": judged.changes,
+        "refused": list(map(asdict, refused)),
+        "allowed": list(map(asdict, meant)),
+        "others": list(map(asdict, others)),
+        "doubts": judged.doubts,
+    }
+    return Answer(clean("\n".join(lines)), data, status)
+
+
+def _line(loss: Loss) -> str:
+    subject = f"the {loss.what} {loss.address}" if loss.what else loss.address
+    return " ".join(f"{subject} {loss.action}{loss.why and f': {loss.why}'}".split())

@@ -1,0 +1,146 @@
+"""The gate for an everyday plan: whether it replaces or deletes a machine, a disk or a key.
+
+Only addresses, types and the names of attributes leave this module: a plan has the values of secrets.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any, cast
+
+from clusterspec import userfiles
+from clusterspec.inventory.problem import Problem
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
+from clusterspec.provisioning.rebuild import gate, valuables
+
+_LARGEST_BYTES = 256 * 2**20
+_ZIP = b"PK\x03\x04"
+_SHOW = "give what `tofu show -json PLAN` or `terraform show -json PLAN` prints"
+_HARMLESS_ACTIONS = frozenset({"no-op", "read", "open", "create", "update", "forget"})
+_REASONS = {
+    "replace_because_tainted": "it is tainted",
+    "replace_by_request": "-replace names it",
+    "replace_by_triggers": "its replace_triggered_by has changed",
+    "delete_because_no_resource_config": "it is no longer in the configuration",
+    "delete_because_no_module": "its module is no longer in the configuration",
+    "delete_because_count_index": "its index is beyond count",
+    "delete_because_each_key": "its key is no longer in for_each",
+    "delete_because_wrong_repetition": "count or for_each was added or removed",
+    "delete_because_no_move_target": "the target of its moved block is not in the configuration",
+}
+_ATTRIBUTE = re.compile(r"[a-z][a-z0-9_]*")
+_DISK_BLOCKS = frozenset({"disk", "disks", "mount_point", "rootfs"})
+
+
+@dataclass(frozen=True, slots=True, order=True)
+class Loss:
+    """A resource that does not outlive the plan.
+
+    what: "machine", "disk", "key", "database" or "protected resource"; "" for anything else.
+    action: "is replaced", "is deleted" or "loses a disk". why: "" if the plan does not say.
+    """
+
+    address: str
+    what: str
+    action: str
+    why: str
+
+
+@dataclass(frozen=True, slots=True)
+class Judged:
+    """changes: how many resources change. doubts: why the plan may do more than it shows."""
+
+    changes: int
+    losses: tuple[Loss, ...]
+    doubts: tuple[str, ...]
+
+
+def load(file: Path) -> JsonObject:
+    """Read the JSON of a plan. Raises OSError, and Problem, which quotes nothing of the file."""
+    with file.open("rb") as stream:
+        content = stream.read(_LARGEST_BYTES + 1)
+    if content.startswith(_ZIP):
+        raise Problem(f"{file} is a binary plan", _SHOW)
+    if len(content) > _LARGEST_BYTES:
+        raise Problem(f"{file} is above the limit of {_LARGEST_BYTES >> 20} MiB", "plan fewer resources")
+    try:
+        plan = table(json.loads(userfiles.decoded(content)))
+    except (ValueError, RecursionError):
+        raise Problem(f"{file} is not one JSON document", _SHOW) from None
+    # The JSON of a state has a format_version too, and would pass as a plan without changes.
+    if "format_version" not in plan or plan.keys().isdisjoint(("planned_values", "resource_changes")):
+        raise Problem(f"{file} is not a plan", _SHOW)
+    return plan
+
+
+def judge(plan: JsonObject, protected: Sequence[str] = (), machines: Sequence[str] = ()) -> Judged:
+    """Return what a plan destroys. protected, machines: globs of addresses that count whatever their type."""
+    doubts = list(_doubts(plan))
+    losses: list[Loss] = []
+    changes = 0
+    for resource in tables(plan.get("resource_changes")):
+        address, actions = resource.get("address"), table(resource, "change").get("actions")
+        if not (isinstance(address, str) and resource.get("type") and actions and isinstance(actions, list)):
+            doubts.append("a change has no address, type or actions")
+            continue
+        if actions in gate.KEPT or resource.get("mode") == "data":
+            continue
+        changes += 1
+        words = set(map(str, cast("list[Any]", actions)))
+        if not words <= {*_HARMLESS_ACTIONS, "delete"}:
+            doubts.append(f"{address} has an action that is not known")
+        what = _what(resource, protected, machines)
+        if "delete" in words:
+            action = "is replaced" if "create" in words else "is deleted"
+            losses.append(Loss(address, what, action, _why(resource)))
+        elif what and "update" in words and (block := _lost_disk(table(resource, "change"))):
+            losses.append(Loss(address, what, "loses a disk", f"its {block} has fewer entries"))
+    return Judged(changes, tuple(sorted(losses)), tuple(dict.fromkeys(doubts)))
+
+
+def _doubts(plan: JsonObject) -> Iterator[str]:
+    # A plan with -target is not `complete`, but does no more than it shows.
+    if not str(plan["format_version"]).startswith("1."):
+        yield "its format is not 1.x"
+    if plan.get("errored"):
+        yield "it was made with errors"
+    if plan.get("deferred_changes"):
+        yield "some of its changes are deferred"
+    if plan.get("action_invocations"):
+        yield "it invokes actions of providers"
+    listed: Any = plan.get("resource_changes") or []
+    if not isinstance(listed, list) or tables(cast("object", listed)) != listed:
+        yield "its resource_changes are not a list of changes"
+
+
+def _what(resource: JsonObject, protected: Sequence[str], machines: Sequence[str]) -> str:
+    if gate.matches(resource["address"], machines):
+        return valuables.MACHINE
+    what = valuables.what(str(resource["type"]), table(resource, "change", "before"))
+    return what or ("protected resource" if gate.matches(resource["address"], protected) else "")
+
+
+def _why(resource: JsonObject) -> str:
+    paths: Any = table(resource, "change").get("replace_paths")
+    # Further steps of a path may be the keys of a map, which are values.
+    first_steps = (
+        str(cast("list[Any]", path)[0])
+        for path in (cast("list[Any]", paths) if isinstance(paths, list) else ())
+        if path and isinstance(path, list)
+    )
+    if names := sorted(set(filter(_ATTRIBUTE.fullmatch, first_steps))):
+        return f"{', '.join(names)} cannot be changed in place"
+    return _REASONS.get(str(resource.get("action_reason")), "")
+
+
+def _lost_disk(change: Mapping[str, Any]) -> str:
+    """The block of a machine that an update leaves with fewer disks; "" if there is none."""
+    before, after, unknown = (table(change.get(key)) for key in ("before", "after", "after_unknown"))
+    for block in sorted(_DISK_BLOCKS & before.keys()):
+        if unknown.get(block) is not True and len(tables(after.get(block))) < len(tables(before[block])):
+            return block
+    return ""

@@ -1,0 +1,68 @@
+"""Which resources of Terraform are machines, disks, databases and keys, whatever their provider.
+
+A type is named PROVIDER_QUALIFIERS_NOUN, so its last noun says what it is: `hcloud_server` is a machine, and
+`hcloud_server_network` is none. Where the name says nothing, the attributes do.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+
+MACHINE, DISK, DATABASE, KEY = "machine", "disk", "database", "key"
+
+_NOUNS = {
+    noun: what
+    for what, nouns in {
+        MACHINE: "baremetal cluster device droplet guest instance instances lxc machine metal node nodepool "
+        "qemu server vapp vm vps",
+        DISK: "bucket dataset disk filesystem pvc storage volume zvol",
+        DATABASE: "database db",
+        KEY: "key keypair keyring password secrets",
+    }.items()
+    for noun in nouns.split()
+}
+_ENDINGS = {
+    ending: what
+    for what, endings in {
+        MACHINE: "autoscaling_group environment_container instance_group instance_pool libvirt_domain node_group "
+        "node_pool scale_set server_install_task server_reinstall_task",
+        DISK: "file_system storage_account storage_box volume_claim",
+        DATABASE: "dynamodb_table",
+        KEY: "age_secret_key key_ring key_vault random_bytes vault_mount",
+        # Made anew from the configuration without a loss: public halves, entries and installation media.
+        "": "cloudinit_disk cloud_init_disk deploy_key gpg_key pre_auth_key public_key ssh_key tailnet_key "
+        "dns_server tailscale_device_key consul_node netbox_device netbox_virtual_machine",
+    }.items()
+    for ending in endings.split()
+}
+"""Endings of several words, which go before the noun."""
+_VERSION = re.compile(r"(?:_v?\d+|_beta\d*)+$|(?<=_vm)\d+$")
+_PROCESSORS = frozenset({"cores", "cpu", "cpus", "num_cpus", "vcpu", "vcpus"})
+_MEMORY = frozenset({"memory", "memory_mb", "memory_size", "ram"})
+_MACHINE_TYPES = frozenset({"flavor_name", "machine_type", "server_type", "vm_size"})
+_DISK_SIZES = frozenset({"disk_size_gb", "size_gb", "size_in_gb", "size_in_gbs"})
+_KEY_MATERIAL = frozenset({"machine_secrets", "private_key", "private_key_openssh", "secret_key"})
+_DERIVED = re.compile(r"(?:template|config|configuration|cert|certificate|request|kubeconfig|apply|secret)$")
+"""Types that describe a machine, or use a key, without being one."""
+
+
+def what(resource_type: str, attributes: Mapping[str, object]) -> str:
+    """Return MACHINE, DISK, DATABASE or KEY; "" for anything else."""
+    name = _VERSION.sub("", resource_type)
+    for ending, found in _ENDINGS.items():
+        if f"_{name}".endswith(f"_{ending}"):
+            return found
+    *qualifiers, noun = name.split("_")
+    if found := _NOUNS.get(noun):
+        is_database = found == MACHINE and not {"database", "db", "rds", "sql"}.isdisjoint(qualifiers)
+        return DATABASE if is_database else found
+    return "" if _DERIVED.search(name) else _by_attributes({key for key in attributes if attributes[key]})
+
+
+def _by_attributes(names: set[str]) -> str:
+    if names & _MACHINE_TYPES or (names & _PROCESSORS and names & _MEMORY):
+        return MACHINE
+    if names & _DISK_SIZES:
+        return DISK
+    return KEY if names & _KEY_MATERIAL else ""
