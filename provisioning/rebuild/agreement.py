@@ -26,6 +26,7 @@ Obstacles = Callable[[Path], Sequence[str]]
 _FILE = "agreement.json"
 _HEADINGS = {
     "volumes": "the data of these volumes is lost, unless you restore it:",
+    "backups": "their backups, which help only if they lie outside of this cluster:",
     "without_backup": "these have NO BACKUP; by agreeing you accept that they are lost:",
     "procedure": "the procedure:",
     "obstacles": "by the files of the repository, the rebuild is LIKELY TO FAIL after the destroy:",
@@ -99,6 +100,7 @@ def propose(site: Site, identity: str, obstacles: Obstacles | None = None) -> Ag
         "obstacles": list(obstacles(site.checkout.root)) if obstacles else [],
         **live.losses(site.inventory),
     }
+    content["backups"] = live.volume_backups(site.inventory) if content["volumes"] else []
     return _saved(journal, content)
 
 

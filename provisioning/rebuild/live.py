@@ -7,6 +7,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
+from clusterspec import health
+from clusterspec.health.backups import table
 from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import Problem
 from clusterspec.inventory.rebuild import Rebuild
@@ -25,6 +27,7 @@ from clusterspec.provisioning import credentials, kubeconfig, vantages
 from clusterspec.provisioning.consent import require_consent
 from clusterspec.provisioning.existing import ExistingProvider, WrongCluster
 from clusterspec.provisioning.rebuild import journal
+from clusterspec.text import clean
 
 _STORES = ("etcd", "vault")
 _KUBELET = 10250
@@ -118,6 +121,23 @@ def losses(inventory: Inventory) -> dict[str, list[str]]:
         }
     except CannotObserve as error:
         raise Problem(str(error), "repair the cluster first: what it would lose cannot be listed") from error
+
+
+def volume_backups(inventory: Inventory) -> list[str]:
+    """A line for each claim and database, with what backs it up: the rows of `clusterspec backups`."""
+    try:
+        rows = table.rows(health.take(_api(inventory), secrets="none", logs=False))
+    except CannotObserve:
+        return ["not known, as the cluster did not list its objects; try `clusterspec backups`"]
+    return [
+        clean("; ".join((f"{row.kind} {row.namespace}/{row.name}: {row.state}", *map(_of_copy, row.backups))))
+        for row in rows
+    ]
+
+
+def _of_copy(copy: table.Copy) -> str:
+    last = "not known" if copy.last_success is None else copy.last_success or "none"
+    return f"the last copy by {copy.tool}: {last}" + (f", on {copy.beside}" if copy.beside else "")
 
 
 def old_drill(rebuild: Rebuild) -> Problem | None:

@@ -34,6 +34,7 @@ def test_the_dry_run_says_what_is_lost_and_what_will_fail(
     said = capsys.readouterr().err
     for part in (
         "unless you restore it:\n  git/claim-repositories",
+        "outside of this cluster:\n  PersistentVolumeClaim git/claim-repositories: no backup",
         "NO BACKUP; by agreeing you accept that they are lost:\n  etcd",
         "runs once, by `./enter`\n  `lint` has passed there",
         "LIKELY TO FAIL after the destroy:\n  bootstrap.sh:16: Deployment nowhere/wiki",

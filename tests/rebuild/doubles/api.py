@@ -54,6 +54,9 @@ def _answers(outside: Path) -> dict[str, Any]:
     ready = {"conditions": [{"type": "Ready", "status": "True"}]}
     claims = [{"metadata": {"namespace": "git", "name": each.name}} for each in outside.glob("claim-*")]
     found: dict[str, Any] = {
+        "/api": {"versions": ["v1"]},
+        "/apis": {"groups": []},
+        "/api/v1": {"resources": [_served("Pod"), _served("PersistentVolumeClaim")]},
         "/version": {"gitVersion": "v1.36.3"},
         "/api/v1/namespaces/kube-system": {"metadata": {"uid": identity, "creationTimestamp": now}},
         "/api/v1/nodes": {"items": [{"metadata": {"name": name}, "status": ready} for name in NODES]},
@@ -71,6 +74,10 @@ def _answers(outside: Path) -> dict[str, Any]:
         }
         found["/apis/batch/v1/namespaces/kube-system/cronjobs/etcd-snapshot"] = job
     return found
+
+
+def _served(kind: str) -> dict[str, Any]:
+    return {"name": f"{kind.lower()}s", "kind": kind, "namespaced": True, "verbs": ["list"]}
 
 
 def _deployment(outside: Path) -> dict[str, Any]:
