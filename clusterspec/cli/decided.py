@@ -36,12 +36,18 @@ OWN = {
         "Every waiver is needed and has not expired",
         "An old waiver would hide the next violation.",
     ),
+    **catalogue.OF_A_CHANGE,
 }
-"""What is listed like a rule, and is none."""
+"""What is listed like a rule, and has no scenario."""
 
 
-def answer(checked: Audit, folder: Path, *, each: bool, annotations: bool, written: Path | None) -> Answer:
-    """The findings, with paths as seen from here, and their sum. written: a baseline that is new."""
+def answer(
+    checked: Audit, folder: Path, *, each: bool, annotations: bool, written: Path | None, compared: str = ""
+) -> Answer:
+    """The findings, with paths as seen from here, and their sum. written: a baseline that is new.
+
+    compared: the commit whose findings are left out.
+    """
     every = listing.everything(checked, together=not each)
     found = [one for one in every if not one.waived]
     seen = [replace(one, file=os.path.normpath(folder / one.file)) for one in found]
@@ -51,13 +57,15 @@ def answer(checked: Audit, folder: Path, *, each: bool, annotations: bool, writt
         Status.RED if violations else Status.UNKNOWN if found or "unknown" in verdicts.values() else Status.OK
     )
     lines = [*map(_line, seen), *(sarif.github(seen) if annotations else ()), *[""] * bool(found)]
+    lines += [f"Compared with {compared}."] * bool(compared)
     lines += _summary(checked, every, verdicts, written)
     data = {
         "verdict": {Status.OK: "green", Status.RED: "red"}.get(status, "unknown"),
         "read": checked.summary,
         "rules": verdicts,
         "findings": [asdict(one) for one in found],
-        "waived": [asdict(one) for one in every if one.waived],
+        "waived": [asdict(one) for one in every if one.waived and one.waived != audit.EARLIER],
+        **({"against": compared} if compared else {}),
     }
     encoding = sys.stdout.encoding or "utf-8"
     return Answer(clean("\n".join(lines)).encode(encoding, "backslashreplace").decode(encoding), data, status)
@@ -85,6 +93,7 @@ def _summary(
     violations = sum(one.level == "violation" for one in found)
     reasons = Counter(one.waived for one in every if one.waived)
     known, excluded = reasons.pop(audit.IN_BASELINE, 0), reasons.pop(audit.EXCLUDED, 0)
+    earlier = reasons.pop(audit.EARLIER, 0)
     counts = Counter(verdicts.values())
     yield f"Read: {checked.summary or 'nothing'}."
     yield f"Rules: {', '.join(f'{counts[key]} {word}' for key, word in _WORDS.items() if counts[key])}."
@@ -92,6 +101,7 @@ def _summary(
         yield f"Unknown: {', '.join(unknown)}."
     more = {
         "not judged": len(found) - violations,
+        "from before the change": earlier,
         "in the baseline": known,
         "waived": reasons.total(),
         "in excluded files": excluded,
@@ -105,6 +115,8 @@ def _summary(
         yield f"The baseline is in {written}: commit it."
     elif checked.mended:
         yield f"No longer found: {checked.mended} of the baseline. --write-baseline takes them out."
+    elif found and checked.repository.earlier:
+        yield "`clusterspec explain RULE` explains a rule, and how to waive a finding."
     elif found and not known:
         yield "`clusterspec explain RULE` explains a rule; --write-baseline accepts these findings."
 
@@ -142,16 +154,17 @@ def explanation(slug: str) -> Answer:
         from clusterspec.diagnosis import causes
 
         incident = causes.discover()[rule.incident]
-        default, key = (
-            ("off: a decision of this platform only", "enable") if rule.optional else ("on", "disable")
-        )
+        default, key = ("off: many owners decide otherwise", "enable") if rule.optional else ("on", "disable")
         said |= {
             "Symptom": incident.symptom,
             "Cure": incident.remediation,
             "Not covered": catalogue.not_covered(slug),
             "By default": f'{default}. To change it, write {key} = ["{slug}"] into {settings.NAME}.',
         }
-    if slug != listing.WAIVERS:
+    if slug in catalogue.OF_A_CHANGE:
+        said["By default"] = "on with --against."
+        said["Exception"] = f'a [[waiver]] with rule = "{slug}" in {waivers.NAME}.'
+    elif slug != listing.WAIVERS:
         said["Exception"] = f'a [[waiver]] with rule = "{slug}" in {waivers.NAME}, or --write-baseline.'
     width = max(map(len, said)) + 2
     lines = (

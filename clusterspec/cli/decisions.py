@@ -17,11 +17,13 @@ from clusterspec.cli.answer import Answer, Failure
 
 if TYPE_CHECKING:
     from clusterspec.repository.audit import Audit
+    from clusterspec.repository.checking import Terms
 
 _MORE = """\
 It prints `path:line: rule message`; `clusterspec explain RULE` says why a rule exists.
 Exit status 1: a violation. 2: none, but something could not be read or judged.
-On first use, --write-baseline accepts what there is, so that only new findings fail."""
+On first use, --write-baseline accepts what there is, so that only new findings fail.
+In a pull request, --against origin/main needs no baseline."""
 
 
 def add(commands: parsing.Commands) -> None:
@@ -34,6 +36,11 @@ def add(commands: parsing.Commands) -> None:
     parser.add_argument("--rules", action="store_true", help="list the rules, and which are on in FOLDER")
     parser.add_argument(
         "--enable", action="append", default=[], metavar="RULE", help="also check this rule, or all"
+    )
+    parser.add_argument(
+        "--against",
+        metavar="REV",
+        help="report only what the checkout brings since this commit or branch, and what it would destroy",
     )
     parser.add_argument("--each", action="store_true", help="list every finding, not one for each cause")
     for option, about in (
@@ -54,27 +61,35 @@ def _decisions(given: argparse.Namespace) -> Answer:
         return _answer(given)
 
 
-def _answer(given: argparse.Namespace) -> Answer:
-    from clusterspec.cli import decided
-    from clusterspec.repository import baseline, checking, settings, stored, waivers
+def _refuse_wrong(given: argparse.Namespace) -> None:
+    from clusterspec.repository import settings
     from clusterspec.repository.rule import discover
-    from clusterspec.resources import process_locks
 
-    root: Path = given.repository.absolute()
-    if not root.is_dir():
+    if not given.repository.is_dir():
         raise Failure(f"{given.repository} is not a folder")
     for named in (given.waivers, None if given.write_baseline else given.baseline):
         if named is not None and not named.is_file():
             raise Failure(f"{named} is not a file")
     for complaint in settings.unknown(set(given.enable) - {settings.ALL}, discover()):
         raise Failure(f"--enable: {complaint}")
+    if given.against is not None and given.write_baseline:
+        raise Failure("--write-baseline accepts the whole repository, and cannot be combined with --against")
+
+
+def _answer(given: argparse.Namespace) -> Answer:
+    from clusterspec.cli import decided
+    from clusterspec.repository import baseline, checking, stored, waivers
+    from clusterspec.resources import process_locks
+
+    _refuse_wrong(given)
+    root: Path = given.repository.absolute()
     of_baseline = (given.baseline or root / baseline.NAME).absolute()
     try:
         terms = checking.terms(
             root,
             (given.waivers or root / waivers.NAME).absolute(),
             None if given.write_baseline or given.no_baseline else of_baseline,
-            given.enable,
+            (*given.enable, *checking.held_by(of_baseline)),
         )
     except stored.BadFile as wrong:
         raise Failure(str(wrong)) from None
@@ -83,17 +98,36 @@ def _answer(given: argparse.Namespace) -> Answer:
     for left in process_locks.dead(checking.STAGED):
         process_locks.remove(left)
     with process_locks.folder(checking.STAGED, "command") as folder:
-        repository = terms.read(folder)
-    checked = terms.judge(repository)
+        if given.against is None:
+            checked, compared = terms.judge(terms.read(folder)), ""
+        else:
+            checked, compared = _change(terms, given.against, folder)
     if given.write_baseline:
         _write_baseline(checked, of_baseline)
-        checked = checking.with_baseline(terms, of_baseline).judge(repository)
+        checked = checking.with_baseline(terms, of_baseline).judge(checked.repository)
     if given.sarif:
         decided.write_sarif(checked, given.sarif)
     written = given.baseline or given.repository / baseline.NAME if given.write_baseline else None
     return decided.answer(
-        checked, given.repository, each=given.each, annotations=bool(given.annotations), written=written
+        checked,
+        given.repository,
+        each=given.each,
+        annotations=bool(given.annotations),
+        written=written,
+        compared=compared,
     )
+
+
+def _change(terms: Terms, against: str, folder: Path) -> tuple[Audit, str]:
+    """The audit of a change, and the commit that it is compared with."""
+    from clusterspec.repository.against import comparing, revision
+
+    try:
+        commit = revision.find(terms.root, against)
+        before = comparing.earlier(terms, commit, folder)
+    except revision.NoRevision as error:
+        raise Failure(f"--against: {error}") from None
+    return comparing.judge(terms, terms.read(folder), before), str(commit)
 
 
 def _write_baseline(checked: Audit, file: Path) -> None:
@@ -106,7 +140,9 @@ def _write_baseline(checked: Audit, file: Path) -> None:
             raise Failure(f"no baseline is written: {each.why}")
     entries = [baseline.entry(waivers.UNREAD, each) for each in checked.unread]
     for slug, one in checked.judgements.items():
-        entries += (baseline.entry(slug, each) for each in (*one.findings, *one.unsure) if not one.why)
+        # The entry of what is unread stands for the violation that keeps it so.
+        findings = (finding for finding in one.findings if finding.unread is None)
+        entries += (baseline.entry(slug, each) for each in (*findings, *one.unsure) if not one.why)
     baseline.write(file, entries)
 
 

@@ -42,7 +42,7 @@ def _explain(given: argparse.Namespace) -> Answer:
         raise Failure(f"the inventory {file} does not exist")
     scenarios = explanations.scenarios(suites.found(given.suite, file))
     word = (given.id or "").removeprefix("@").removeprefix("id:").partition("[")[0]
-    decisions = [*catalogue.decisions(), "unread", "waivers"]
+    decisions = [*catalogue.decisions(), *catalogue.OF_A_CHANGE, "unread", "waivers"]
     if word in decisions and word not in scenarios:
         from clusterspec.cli import decided
 

@@ -24,6 +24,7 @@ from clusterspec.repository.values import Document, Object, Place, Unread
 from clusterspec.repository.waivers import UNREAD, Waiver, WaiverProblem, Waivers
 
 IN_BASELINE, EXCLUDED = "it is in the baseline", "its file is excluded"
+EARLIER = "it was there before the change"
 """The reasons of what is permitted without a waiver."""
 
 
@@ -98,7 +99,9 @@ def audit(repository: Repository, rules: Iterable[Rule], waivers: Waivers, today
     waived = tuple((each, waiver) for each, waiver in every if waiver is not None)
     judgements = {rule.slug: _judge(rule, repository, unread, permits) for rule in rules}
     problems = waivers.problems(permits.used, judgements, today)
-    mended = sum(count for entry, count in permits.left.items() if entry.rule in (*judgements, UNREAD))
+    # A rule that is off reads nothing, and says nothing of its entries.
+    checked = {UNREAD, *(slug for slug, judged in judgements.items() if judged.rule.reads)}
+    mended = sum(count for entry, count in permits.left.items() if entry.rule in checked)
     return Audit(repository, judgements, unread, waived, problems, mended)
 
 
@@ -109,8 +112,10 @@ class _Permits:
         self._waivers = waivers
         self.used: set[Waiver] = set()
         self.left = Counter(waivers.baseline)
+        self._earlier = Counter(waivers.earlier)
 
     def of(self, rule: str, each: Finding | Unsure | Unread) -> Waiver | None:
+        was_there = self._was_there(rule, each)
         if waiver := self._waivers.of_finding(rule, each.object):
             self.used.add(waiver)
             return waiver
@@ -122,7 +127,14 @@ class _Permits:
         if self.left and self.left[entry := baseline.entry(rule, each)] > 0:
             self.left[entry] -= 1
             return Waiver(each.place, rule, each.object, IN_BASELINE, date.max)
-        return None
+        return Waiver(each.place, rule, each.object, EARLIER, date.max) if was_there else None
+
+    def _was_there(self, rule: str, each: Finding | Unsure | Unread) -> bool:
+        if not self._earlier:
+            return False
+        identity = baseline.identity(rule, each)
+        self._earlier[identity] -= 1
+        return self._earlier[identity] >= 0
 
 
 def _judge(rule: Rule, repository: Repository, unread: tuple[Unread, ...], permits: _Permits) -> Judgement:
@@ -171,8 +183,12 @@ def _hold(rule: Rule, repository: Repository, unread: tuple[Unread, ...], permit
     unsure: list[Unsure] = []
     waived: list[tuple[Finding | Unsure, Waiver]] = []
     for each in sorted(set(rule.check(repository)), key=lambda one: (one.place, one.object, str(one))):
+        if isinstance(each, Finding) and each.unread is not None and each.unread not in unread:
+            continue
         if waiver := permits.of(rule.slug, each):
             waived.append((each, waiver))
+        elif each.minor and rule.lenient:
+            continue
         elif isinstance(each, Finding):
             findings.append(each)
         else:

@@ -42,6 +42,17 @@ def entry(rule: str, each: Finding | Unsure | Unread) -> Entry:
     return Entry(rule, paths.shown(each.place.file), paths.shown(_CHANGES.sub("", each.object)), digest)
 
 
+def identity(rule: str, each: Finding | Unsure | Unread) -> Entry:
+    """What makes a finding the same as one of another commit: not its file, which may have moved.
+
+    Something unread is another one if its text has changed: then the change itself was not read.
+    """
+    found = entry(rule, each)
+    if isinstance(each, Unread):
+        return found._replace(file=hashlib.sha256(paths.shown(each.text or "").encode()).hexdigest())
+    return found._replace(file="")
+
+
 def load(path: Path, shown: str) -> Counter[Entry]:
     """Read a baseline. Raises ``stored.BadFile``."""
     document = stored.toml(path, shown, SCHEMA, stored.LARGEST)[0]

@@ -11,6 +11,17 @@ from clusterspec import paths
 FEATURES = paths.FEATURES / "decisions/repository"
 _DECISION = re.compile(r"Scenario: (.+)\n +(.+)\n +Then the repository has no violation of (\S+)")
 _NOT_COVERED = re.compile(r"Not covered: (.+)")
+OF_A_CHANGE = {
+    "data-is-kept": (
+        "A change deletes no claim, database or namespace",
+        "Flux, Argo CD and Helm delete what leaves their manifests, and a revert does not bring the data back.",
+    ),
+    "fields-can-change": (
+        "A change leaves immutable fields alone",
+        "The API server refuses the update, and with it whatever is applied together with it.",
+    ),
+}
+"""The rules of ``--against``. They have no scenario, as a run of the specification has no earlier commit."""
 
 
 @cache
@@ -22,6 +33,11 @@ def _texts() -> tuple[str, ...]:
 def decisions() -> Mapping[str, tuple[str, str]]:
     """The decision and its rationale, by the rule that checks it: title and description of its scenario."""
     return {rule: (title, why) for text in _texts() for title, why, rule in _DECISION.findall(text)}
+
+
+def described(rule: str) -> tuple[str, str]:
+    """The decision and the rationale of any rule."""
+    return OF_A_CHANGE.get(rule) or decisions()[rule]
 
 
 def not_covered(rule: str) -> str:

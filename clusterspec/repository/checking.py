@@ -8,7 +8,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 from clusterspec.reports import model
-from clusterspec.repository import baseline, catalogue, settings, waivers
+from clusterspec.repository import baseline, catalogue, settings, stored, waivers
 from clusterspec.repository.audit import Audit, audit
 from clusterspec.repository.read import read
 from clusterspec.repository.repository import Repository
@@ -18,6 +18,8 @@ from clusterspec.repository.waivers import Waivers
 
 STAGED = "staged"
 """The kind of the temporary folders in which a repository is rendered."""
+_HELD_BY_A_BASELINE = {"jobs-run-once", "timeouts-nest", "tls-is-verified", "wait-or-health-checks"}
+"""They were on by default when such a baseline was written, which means that further findings fail."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,13 +29,20 @@ class Terms:
     root: Path
     rules: tuple[Rule, ...]
     waivers: Waivers
+    provided: tuple[str, ...] = ()
+
+    @property
+    def kinds(self) -> set[str]:
+        """The kinds of files that the rules need."""
+        return {kind for each in self.rules for kind in each.reads}
 
     def read(self, temporary: Path | None = None) -> Repository:
         """Read what the rules need."""
-        return read(self.root, temporary, {kind for each in self.rules for kind in each.reads})
+        return read(self.root, temporary, self.kinds)
 
     def judge(self, repository: Repository) -> Audit:
         """Check the rules."""
+        repository = replace(repository, provided=self.provided)
         return audit(repository, self.rules, self.waivers, datetime.now(UTC).astimezone().date())
 
 
@@ -42,10 +51,22 @@ def terms(root: Path, of_waivers: Path, of_baseline: Path | None, enable: Iterab
     own = root / settings.NAME
     chosen = settings.load(own, discover()) if own.exists() else Settings()
     allowed = waivers.load(of_waivers, _shown(root, of_waivers)) if of_waivers.exists() else Waivers()
+    enable = (*enable, *held_by(of_baseline))
     # Who waives a violation of a rule holds the rule.
     chosen = replace(chosen, enable=(*chosen.enable, *enable, *(each.rule for each in allowed.waivers)))
-    found = Terms(root, chosen.applied(discover().values()), replace(allowed, excluded=chosen.exclude))
+    found = Terms(
+        root, chosen.applied(discover().values()), replace(allowed, excluded=chosen.exclude), chosen.provided
+    )
     return with_baseline(found, of_baseline) if of_baseline is not None and of_baseline.exists() else found
+
+
+def held_by(of_baseline: Path | None) -> set[str]:
+    """The rules that are off by default, and stay on for a baseline that has accepted findings of theirs."""
+    try:
+        entries = baseline.load(of_baseline, baseline.NAME) if of_baseline else ()
+    except stored.BadFile:
+        return set()
+    return {entry.rule for entry in entries} & _HELD_BY_A_BASELINE
 
 
 def with_baseline(found: Terms, file: Path) -> Terms:
@@ -62,4 +83,4 @@ def _shown(root: Path, file: Path) -> str:
 def decisions(checked: Audit) -> Iterator[model.Decision]:
     """The rules as reports have them."""
     for slug, each in checked.judgements.items():
-        yield model.Decision(slug, *catalogue.decisions()[slug], each.rule.incident)
+        yield model.Decision(slug, *catalogue.described(slug), each.rule.incident)

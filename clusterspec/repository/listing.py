@@ -41,7 +41,9 @@ def of_rule(judgement: Judgement, *, together: bool = True) -> Iterator[model.Fi
 
 def of_unread(checked: Audit, *, together: bool = True) -> Iterator[model.Finding]:
     """The files that were not read."""
-    yield from _listed(waivers.UNREAD, checked.unread, together=together)
+    explained = {finding.unread for judged in checked.judgements.values() for finding in judged.findings}
+    unread = (each for each in checked.unread if each not in explained)
+    yield from _listed(waivers.UNREAD, unread, together=together)
     yield from (record(waivers.UNREAD, each, waiver.reason) for each, waiver in checked.waived)
 
 

@@ -23,13 +23,16 @@ from clusterspec.repository.repository import Repository
 from clusterspec.repository.values import KINDS, Object, Place, Unread, get
 
 
-def read(root: Path, temporary: Path | None = None, kinds: Collection[str] = KINDS) -> Repository:
+def read(
+    root: Path, temporary: Path | None = None, kinds: Collection[str] = KINDS, names: Iterable[str] = ()
+) -> Repository:
     """Read a repository: seconds. Raises ``NotADirectoryError``.
 
-    temporary: a folder for its staged copy. kinds: without "markdown", documents are left alone.
+    temporary: a folder for its staged copy. kinds: without "markdown", documents are left alone. names: its
+    files, if it is no checkout and they are known.
     """
     began = time.perf_counter()
-    found = files.discover(root)
+    found = files.discover(root, names)
     documents, unparsed = manifests.read(found)
     terraform = hcl.read(found)
     scripts = shell.read(found, terraform.blocks)
@@ -83,6 +86,7 @@ def read(root: Path, temporary: Path | None = None, kinds: Collection[str] = KIN
         unused_releases=tuple(_with_dependencies(spare, known)),
         foreign=tuple(others.foreign),
         addresses=frozenset(sources.own),
+        synced=tuple(others.synced),
     )
     # A file that only becomes the value of a ConfigMap need not be YAML.
     unread = [

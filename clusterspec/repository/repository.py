@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
+from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any, TypeVar
 
-from clusterspec.repository.reading.argo import Source
+from clusterspec.repository.reading.argo import Source, Synced
 from clusterspec.repository.reading.files import Files
 from clusterspec.repository.reading.flux import Cluster, FluxKustomization
 from clusterspec.repository.reading.hcl import Block
@@ -30,7 +31,9 @@ class Repository:
     describe several. ``renders`` are all results of Kustomize, those of folders that Flux does not know included.
 
     ``unused`` and ``unused_releases`` lie beside what Flux and Argo CD apply. ``foreign`` are the sources of
-    Applications in other repositories, ``addresses`` those of this one.
+    Applications in other repositories, ``addresses`` those of this one. ``synced`` is what each source of an
+    Application yields. ``earlier`` is the same repository before a change, if it is compared with one. ``provided``
+    are patterns of the objects that, as its owner says, get into the cluster by other means.
     """
 
     root: Path
@@ -50,6 +53,9 @@ class Repository:
     unused_releases: tuple[HelmRelease, ...] = field(default=(), kw_only=True)
     foreign: tuple[Source, ...] = field(default=(), kw_only=True)
     addresses: frozenset[str] = field(default=frozenset(), kw_only=True)
+    synced: tuple[Synced, ...] = field(default=(), kw_only=True, compare=False, repr=False)
+    earlier: Repository | None = field(default=None, kw_only=True, compare=False, repr=False)
+    provided: tuple[str, ...] = field(default=(), kw_only=True)
     seconds: dict[str, float] = field(default_factory=dict[str, float], compare=False)
 
     _once: dict[str, Any] = field(default_factory=dict[str, Any], compare=False, repr=False)
@@ -70,6 +76,10 @@ class Repository:
         """All objects, whether anything applies them or not: rendered where they can be, else as written."""
         of_charts = (one for each in self.unused_releases for one in each.rendered or ())
         return self.once("manifests", lambda: (*self.objects, *self.charted, *self.unused, *of_charts))
+
+    def is_provided(self, name: str) -> bool:
+        """Whether an object, such as "Secret shop/login", gets into the cluster by other means."""
+        return any(fnmatchcase(name, pattern) for pattern in self.provided)
 
     def releases_in(self, cluster: Cluster) -> Iterator[HelmRelease]:
         """The HelmReleases that Flux applies to a cluster."""

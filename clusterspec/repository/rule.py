@@ -22,7 +22,9 @@ class Finding:
 
     ``object`` is a short stable name ("Deployment default/web", "Kustomization flux-system/vault"): waivers use it.
     ``aspect`` names the requirement that is violated, where a rule has several with different causes. Findings
-    with the same ``cause`` are mended at once, and listed as one.
+    with the same ``cause`` are mended at once, and listed as one. ``unread`` is what could not be read because of
+    this violation: only one of the two is listed, and whoever has accepted that one has accepted both. A ``minor`` one
+    does no harm that an owner would act on, and counts only where its rule is enabled by name.
     """
 
     place: Place
@@ -31,6 +33,8 @@ class Finding:
     would_satisfy: str
     aspect: str = ""
     cause: str = field(default="", compare=False)
+    unread: Unread | None = field(default=None, compare=False, repr=False)
+    minor: bool = field(default=False, compare=False)
 
     def __str__(self) -> str:
         return f"{self.place}: {self.object}: {self.found}; {self.would_satisfy} would satisfy"
@@ -44,6 +48,7 @@ class Unsure:
     object: str
     why: str
     cause: str = field(default="", compare=False)
+    minor: bool = field(default=False, compare=False)
 
     def __str__(self) -> str:
         return f"{self.place}: {self.object}: {self.why}"
@@ -63,8 +68,8 @@ class Rule:
     the rule does not apply ("no Flux Kustomization here"), or "". ``check`` yields every violation.
 
     ``signs`` is a pattern that the text of an unread file has if it can hide a violation; without one, any can. A rule
-    ``of_flux`` only looks at what Flux applies. An ``optional`` one is a decision of this platform that does not hold
-    for everybody: a repository switches it on.
+    ``of_flux`` only looks at what Flux applies. An ``optional`` one is a decision of this platform, or finds what most
+    owners leave as it is: a repository switches it on. A ``lenient`` one leaves out its minor findings.
     """
 
     slug: str
@@ -75,6 +80,7 @@ class Rule:
     signs: str = ""
     of_flux: bool = False
     optional: bool = False
+    lenient: bool = False
 
     def is_hidden_by(self, unread: Unread) -> bool:
         """Whether a violation may be in something unread."""

@@ -4,8 +4,9 @@
 
     schema = 1
     enable = ["no-rejected-storage"]   # rules that are off by default; "all" for every one
-    disable = ["timeouts-nest"]
+    disable = ["rwo-means-recreate"]
     exclude = ["vendor/*"]             # files whose findings do not count
+    provided = ["Secret shop/*"]       # objects that get into the cluster by other means
 """
 
 from __future__ import annotations
@@ -22,7 +23,7 @@ from clusterspec.repository.rule import Rule
 NAME = "clusterspec-decisions.toml"
 SCHEMA = 1
 ALL = "all"
-_LISTS = ("enable", "disable", "exclude")
+_LISTS = ("enable", "disable", "exclude", "provided")
 
 
 def switched_off(_: Repository) -> str:
@@ -32,11 +33,12 @@ def switched_off(_: Repository) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Settings:
-    """The names of rules, and patterns of files."""
+    """The names of rules, and patterns of files and of objects."""
 
     enable: tuple[str, ...] = ()
     disable: tuple[str, ...] = ()
     exclude: tuple[str, ...] = ()
+    provided: tuple[str, ...] = ()
 
     def is_on(self, rule: Rule) -> bool:
         """Whether a rule is checked."""
@@ -46,7 +48,10 @@ class Settings:
     def applied(self, rules: Iterable[Rule]) -> tuple[Rule, ...]:
         """The rules; those that are off apply to no repository."""
         return tuple(
-            each if self.is_on(each) else replace(each, reads=(), applies=switched_off) for each in rules
+            replace(each, lenient={each.slug, ALL}.isdisjoint(self.enable))
+            if self.is_on(each)
+            else replace(each, reads=(), applies=switched_off)
+            for each in rules
         )
 
 
@@ -62,6 +67,10 @@ def load(path: Path, rules: Collection[str]) -> Settings:
         listed = document.get(key, [])
         if not isinstance(listed, list) or not all(isinstance(each, str) for each in listed):
             wrong.append(f"{key!r} is not a list of texts")
+        elif key == "provided":
+            wrong += (
+                f'{each!r} in provided is not like "Secret shop/login"' for each in listed if " " not in each
+            )
         elif key != "exclude":
             wrong += unknown([each for each in listed if (key, each) != ("enable", ALL)], rules)
     if wrong:

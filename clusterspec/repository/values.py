@@ -29,7 +29,7 @@ class Unread:
     ``kind`` is one of ``KINDS``. ``text`` is what can be seen of it all the same, None for nothing: a rule that needs
     this kind is unknown, unless the text has no sign of its subject. ``elsewhere``: it is not in the repository, and
     the text is its address. Those of one ``cause`` are listed together. ``renderer`` is the Flux Kustomization that
-    lacks it.
+    lacks it. ``broken``: the defect is in the files, so a controller fails on it too.
     """
 
     place: Place
@@ -39,6 +39,7 @@ class Unread:
     elsewhere: bool = field(default=False, compare=False)
     cause: str = field(default="", compare=False)
     renderer: str = ""
+    broken: bool = field(default=False, compare=False)
 
     @property
     def object(self) -> str:

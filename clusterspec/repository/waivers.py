@@ -31,6 +31,8 @@ from clusterspec.repository.values import Place, Unread
 NAME = "clusterspec-waivers.toml"
 SCHEMA = 1
 UNREAD = "unread"
+OF_A_CHANGE = ("data-is-kept", "fields-can-change")
+"""The rules of ``--against``. Their waivers are needed for one change, and may stay until they expire."""
 _KEYS = ("rule", "object", "reason", "expires")
 _HEADER = re.compile(r"^\s*\[\[\s*[\"']?waiver[\"']?\s*\]\]")
 
@@ -63,11 +65,15 @@ class WaiverProblem:
 
 @dataclass(frozen=True, slots=True)
 class Waivers:
-    """All that is permitted: the waivers of a file, the findings of a baseline, and patterns of excluded files."""
+    """All that is permitted: the waivers of a file, the findings of a baseline, and patterns of excluded files.
+
+    ``earlier`` are the findings of the commit that a change is compared with, by ``baseline.identity``.
+    """
 
     waivers: tuple[Waiver, ...] = ()
     baseline: Mapping[Entry, int] = field(default_factory=dict[Entry, int], compare=False)
     excluded: tuple[str, ...] = ()
+    earlier: Mapping[Entry, int] = field(default_factory=dict[Entry, int], compare=False)
 
     def of_finding(self, rule: str, name: str) -> Waiver | None:
         """The waiver of a violation."""
@@ -92,11 +98,11 @@ class Waivers:
     ) -> Iterator[WaiverProblem]:
         for each in self.waivers:
             name = f"{each.rule} for {each.object}"
-            if each.rule != UNREAD and each.rule not in known:
+            if each.rule not in (UNREAD, *OF_A_CHANGE, *known):
                 yield WaiverProblem(each.place, name, "names a rule that does not exist")
             elif each.expires < today:
                 yield WaiverProblem(each.place, name, f"expired on {each.expires}: mend it, or decide anew")
-            elif each not in used:
+            elif each not in used and each.rule not in OF_A_CHANGE:
                 yield WaiverProblem(each.place, name, "is not needed any more: take it away")
 
 

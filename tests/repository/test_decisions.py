@@ -9,6 +9,7 @@ from __future__ import annotations
 import shutil
 import tomllib
 from collections.abc import Iterator
+from dataclasses import replace
 from datetime import date
 from pathlib import Path
 from typing import Any
@@ -22,6 +23,7 @@ from clusterspec.diagnosis.scenario import Name
 from clusterspec.faults.fault import relation
 from clusterspec.fixtures.repository import FEATURES, decisions
 from clusterspec.provisioning.lab.lab import REPOSITORY
+from clusterspec.repository import settings
 from clusterspec.repository.audit import Audit, Verdict, audit
 from clusterspec.repository.read import read
 from clusterspec.repository.reading.kustomize import Rendered, Renderer
@@ -42,7 +44,8 @@ OF_THE_LAB = tomllib.loads((HERE / "platform_breaks.toml").read_text(encoding="u
 
 def held(root: Path) -> Audit:
     """The results of all rules, without waivers."""
-    return audit(read(root), RULES.values(), Waivers(), TODAY)
+    provided = settings.load(root / settings.NAME, RULES).provided
+    return audit(replace(read(root), provided=provided), RULES.values(), Waivers(), TODAY)
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -98,7 +101,7 @@ def test_a_small_change_violates_exactly_its_rule(slug: str, case: dict[str, Any
     ]
     others = [other for other, each in broken.judgements.items() if each.verdict is not Verdict.PASS]
     assert [other for other in others if other != slug] == case.get("also", [])
-    assert broken.unread == ()
+    assert broken.unread == tuple(finding.unread for finding in findings if finding.unread)
 
 
 @pytest.mark.parametrize("slug", OF_THE_LAB)

@@ -5,32 +5,35 @@ from __future__ import annotations
 import fnmatch
 import re
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
 
 from clusterspec.repository.reading import charts
+from clusterspec.repository.reading.argo_generators import Generators
+from clusterspec.repository.reading.argo_templates import OPEN, filled
 from clusterspec.repository.reading.charts import ByFile
+from clusterspec.repository.reading.files import Files
 from clusterspec.repository.reading.helm import Chart, HelmRelease, Layer
-from clusterspec.repository.reading.paths import base_of, join
+from clusterspec.repository.reading.paths import base_of, folder_of, join, within
 from clusterspec.repository.values import Map, Object, Place, get, maps
 
 GROUP = "argoproj.io"
-OPEN = "{{"
-_PARAMETER = re.compile(r"\{\{-? *\.?([\w.-]+) *-?\}\}")
-_MOST = 2000
-"""Applications of one ApplicationSet."""
 
 
 @dataclass(frozen=True, slots=True)
 class Source:
-    """One source of an Application. ``steps`` lead to it; ``body`` has a generator's parameters put in."""
+    """One source of an Application. ``steps`` lead to it; ``body`` has a generator's parameters put in.
+
+    So has ``application``, which is the whole Application.
+    """
 
     object: Object
     steps: tuple[str | int, ...]
     body: Mapping[str, Any]
     name: str
     namespace: str
+    application: Mapping[str, Any] = field(default_factory=dict[str, Any], compare=False, repr=False)
 
     def text(self, key: str) -> str:
         """A field as text; "" without it."""
@@ -46,76 +49,52 @@ class Source:
         return self.object.at(*self.steps, *path)
 
 
+@dataclass(frozen=True, slots=True)
+class Synced:
+    """What one source of an Application yields: objects, or a release. Not ``whole``: some of it is unread."""
+
+    source: Source
+    objects: tuple[Object, ...] = field(default=(), repr=False)
+    release: HelmRelease | None = None
+    whole: bool = True
+
+
 def is_application(one: Object) -> bool:
     """Whether it is an Application or an ApplicationSet."""
     return one.group == GROUP and one.kind in ("Application", "ApplicationSet")
 
 
-def sources(one: Object, folders: Iterable[str]) -> Iterator[Source]:
+def sources(one: Object, folders: Iterable[str], files: Files | None = None) -> Iterator[Source]:
     """The sources of an object. What the repository does not tell of a set stays a template, with ``OPEN``."""
     top = ("spec", "template") if one.kind == "ApplicationSet" else ()
     count = len(one.get(*top, "spec", "sources", default=[]))
     places = [(*top, "spec", "sources", at) for at in range(count)] or [(*top, "spec", "source")]
-    for parameters in _generated(one.get("spec", "generators"), folders)[:_MOST] if top else [{}]:
-        name = str(_filled(one.get(*top, "metadata", "name", default=one.name), parameters))
-        namespace = str(_filled(one.get(*top, "spec", "destination", "namespace", default=""), parameters))
+    for parameters in Generators(folders, files).parameters(one.get("spec", "generators")) if top else [{}]:
+        application = filled(one.get(*top, default={}), parameters)
+        name = str(get(application, "metadata", "name", default=one.name))
+        namespace = str(get(application, "spec", "destination", "namespace", default=""))
         for steps in places:
-            if body := _filled(one.get(*steps, default={}), parameters):
-                yield Source(one, steps, body, name, "" if OPEN in namespace else namespace)
+            if body := get(application, *steps[len(top) :], default={}):
+                yield Source(one, steps, body, name, "" if OPEN in namespace else namespace, application)
 
 
-def _generated(generators: Any, folders: Iterable[str]) -> list[dict[str, str]]:
-    """The parameters of each Application; none are known of a generator that asks a cluster or a server."""
-    found: list[dict[str, str]] = []
-    for each in maps(generators):
-        if "list" in each:
-            elements = maps(get(each, "list", "elements"))
-            found += [{key: str(value) for key, value in one.items()} for one in elements]
-        elif patterns := list(maps(get(each, "git", "directories"))):
-            found += [_of_folder(folder) for folder in sorted(folders) if _is_among(folder, patterns)]
-        elif "matrix" in each:
-            first, second, *_ = (
-                *(_generated([one], folders) for one in maps(get(each, "matrix", "generators"))),
-                [{}],
-                [{}],
-            )
-            found += [one | other for one in first[:_MOST] for other in second[: _MOST // len(first) + 1]]
-        else:
-            found.append({})
-    return found or [{}]
+def takes(source: Source, file: str) -> bool:
+    """Whether a source that is a plain folder takes a file."""
+    directory = get(source.body, "directory", default={})
+    if folder_of(file) != source.path and not (
+        directory.get("recurse") is True and within(file, source.path)
+    ):
+        return False
+    relative = file.removeprefix(source.path).lstrip("/")
+    include, exclude = (str(directory.get(key) or "") for key in ("include", "exclude"))
+    return (not include or _matches(relative, include)) and not _matches(relative, exclude)
 
 
-def _is_among(folder: str, patterns: list[dict[str, Any]]) -> bool:
-    matching = [
-        each
-        for each in patterns
-        if (pattern := join("", str(each.get("path")))).count("/") == folder.count("/")
-        and fnmatch.fnmatchcase(folder, pattern)
-    ]
-    return (
-        bool(matching)
-        and not base_of(folder).startswith(".")
-        and not any(each.get("exclude") for each in matching)
-    )
-
-
-def _of_folder(folder: str) -> dict[str, str]:
-    names = dict.fromkeys(("path.basename", "path.basenameNormalized"), base_of(folder))
-    return {"path": folder, "path.path": folder, **names}
-
-
-def _filled(value: Any, parameters: Mapping[str, str]) -> Any:
-    if not parameters:
-        return value
-    if isinstance(value, dict):
-        filled = Map()
-        filled.update({key: _filled(inner, parameters) for key, inner in value.items()})
-        return filled
-    if isinstance(value, list):
-        return [_filled(inner, parameters) for inner in value]
-    if isinstance(value, str):
-        return _PARAMETER.sub(lambda found: parameters.get(found[1], found[0]), value)
-    return value
+def _matches(file: str, pattern: str) -> bool:
+    """A pattern may list alternatives: ``{a.yaml,b/*}``, ``*.{yaml,yml}``."""
+    before, _, rest = pattern.partition("{")
+    choices, _, after = rest.partition("}")
+    return any(fnmatch.fnmatchcase(file, before + choice.strip() + after) for choice in choices.split(","))
 
 
 def changes(source: Source) -> dict[str, Any]:

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from clusterspec.repository.reading import flux, sourceignore
-from clusterspec.repository.reading.flux import Cluster, FluxKustomization
+from clusterspec.repository.reading.flux import Cluster, FluxKustomization, Reference, Unset
 from clusterspec.repository.reading.kubernetes import Scopes
 from clusterspec.repository.reading.kustomizations import Ignored
 from clusterspec.repository.reading.kustomize import Kustomizations, Render, Rendered, Renderer
@@ -39,10 +39,13 @@ class Clusters:
     written: tuple[Object, ...]
     sources: Sources
     _ignored: dict[str, Ignored] = field(default_factory=dict[str, Ignored])
+    _unset: list[Unset] = field(default_factory=list[Unset])
+    _defined: set[str] = field(default_factory=set[str])
 
     def cluster(self, root: Root) -> Cluster:
         """The cluster of a root."""
         first = root.kustomization
+        self._unset, self._defined = [], set()
         reached = {first.key: first}
         everything: list[Object] = []
         settings: Settings = {}
@@ -60,7 +63,15 @@ class Clusters:
                     child = replace(one, namespace=key[0])
                     reached[key] = flux.kustomization(child, self._path(child, root), rooted=True)
                     waiting.append((reached[key], self._ask(reached[key])))
-        return Cluster(first.path or ".", first, tuple(reached.values()), tuple(everything), root.guessed)
+        return Cluster(
+            first.path or ".",
+            first,
+            tuple(reached.values()),
+            tuple(everything),
+            root.guessed,
+            tuple(self._unset),
+            frozenset(self._defined),
+        )
 
     def _path(self, one: Object, root: Root) -> str | None:
         """The folder of a Kustomization; None if it is outside this repository or unknown."""
@@ -119,22 +130,40 @@ class Clusters:
         text = rendered.text
         if "postBuild" in spec and "$" in text:
             variables = self._variables(one, settings)
+            self._defined |= {*variables.known, *variables.hidden}
             if variables.known or variables.hidden or not variables.complete:
-                text = _BETWEEN.join(self._substituted(one, each, variables) for each in text.split(_BETWEEN))
+                text = _BETWEEN.join(
+                    self._substituted(one, each, variables, settings) for each in text.split(_BETWEEN)
+                )
         found = self.rendering.objects(text, name, one.object.at("spec", "path"))
         self.rendering.renders.append(Render(path, found))
         return found
 
-    def _substituted(self, one: FluxKustomization, text: str, variables: Variables) -> str:
+    def _substituted(
+        self, one: FluxKustomization, text: str, variables: Variables, settings: Settings
+    ) -> str:
         if "$" not in text or _DISABLED.search(text):
             return text
+        variables.unset.clear()
         try:
-            return variables.put_into(text, strict=True)
+            substituted = variables.put_into(text, strict=True)
         except BadSubstitution as error:
             named = re.search(r"^kind: (.*)\n(?:.*\n)*?  name: (.*)", text, re.MULTILINE)
             why = f"Flux cannot substitute in {' '.join(named.groups()) if named else 'an object'}: {error}"
             self.rendering.lacks(Unread(one.object.at("spec", "postBuild"), "rendered", why, text=text))
             return text
+        if variables.unset:
+            place = one.object.at("spec", "postBuild")
+            keys = (
+                _key(one, source) for source in maps(one.object.get("spec", "postBuild", "substituteFrom"))
+            )
+            unread = tuple(
+                Reference(*key, place) for key in keys if not (key in settings or self._only(*key))
+            )
+            defined = frozenset({*variables.known, *variables.hidden})
+            for raw in self.rendering.objects(text, "/".join(one.key), place):
+                self._unset.append(Unset(raw, frozenset(variables.unset), unread, defined))
+        return substituted
 
     def _variables(self, one: FluxKustomization, settings: Settings) -> Variables:
         found: dict[str, str | None] = {}

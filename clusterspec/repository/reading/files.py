@@ -6,7 +6,7 @@ import codecs
 import os
 import stat
 import subprocess
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
@@ -107,14 +107,16 @@ class Files:
         return Unread(Place(name), kind, why, text=self.glance(name))
 
 
-def discover(root: Path) -> Files:
-    """List the files below ``root``. Raises ``NotADirectoryError`` when it is no folder."""
+def discover(root: Path, known: Iterable[str] = ()) -> Files:
+    """List the files below ``root``, unless they are ``known``. Raises ``NotADirectoryError`` when it is no folder."""
     if not root.is_dir():
         raise NotADirectoryError(f"{root} is not a folder")
     refused: dict[str, Unread] = {}
     names: list[str] = []
     links: list[str] = []
-    for name in sorted({each.rstrip("/") for each in _of_git(root) or _walked(root, refused)} - {""}):
+    for name in sorted(
+        {each.rstrip("/") for each in list(known) or _of_git(root) or _walked(root, refused)} - {""}
+    ):
         if not SKIPPED.isdisjoint(name.split("/")[:-1]):
             continue
         path = root / name

@@ -59,13 +59,26 @@ class FluxKustomization:
         return f"Kustomization {self.object.namespace}/{self.object.name}"
 
 
+@dataclass(frozen=True, slots=True)
+class Unset:
+    """Variables without a default that an object uses, and that were not found. ``object`` is not yet substituted.
+
+    ``unread_sources`` are the entries of ``substituteFrom`` that no manifest defines as they are.
+    """
+
+    object: Object
+    names: frozenset[str]
+    unread_sources: tuple[Reference, ...]
+    defined: frozenset[str]
+
+
 @dataclass(frozen=True)
 class Cluster:
     """What one cluster gets from this repository through Flux, from its root on.
 
     ``name`` is the folder that the root points to. ``objects`` are all that the rooted Kustomizations yield; each
     says by ``renderer`` ("namespace/name") which one yields it. ``guessed``: nothing says that the root is one, so
-    it may be a part of another.
+    it may be a part of another. ``variables`` are the names that any of its Kustomizations substitutes.
     """
 
     name: str
@@ -73,6 +86,8 @@ class Cluster:
     kustomizations: tuple[FluxKustomization, ...] = ()
     objects: tuple[Object, ...] = field(default=(), repr=False)
     guessed: bool = False
+    unset: tuple[Unset, ...] = field(default=(), repr=False)
+    variables: frozenset[str] = frozenset()
 
     @cached_property
     def by_key(self) -> Mapping[tuple[str, str], FluxKustomization]:

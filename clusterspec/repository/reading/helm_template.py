@@ -25,6 +25,11 @@ from clusterspec.repository.values import Object, Place, Unread, get, maps
 _SOURCE = re.compile(r"^# Source: [^/\n]+/(.+)$", re.MULTILINE)
 _LEFT_OUT = {CHART, "Chart.lock", "requirements.lock", "requirements.yaml", "values.schema.json"}
 """They name other charts, or schemas, which Helm would fetch."""
+_SYNTAX = re.compile(r"(?<!YAML )parse error (?:at|in) |cannot load values\.yaml")
+_WITH_THESE_VALUES = re.compile(r"YAML parse error|execution error|executing \"|error calling ")
+_OF_A_CLUSTER = re.compile(r"\blookup\s|\.Capabilities\b")
+_OPEN = re.compile(r"\$\{|\{\{|ENC\[")
+_OTHER_INPUTS = re.compile(r"'(?:fileParameters|plugin|templatePatch)':")
 _NO_SCHEMA = "--skip-schema-validation"
 _LONGEST_NAME = 53
 _MOST_NESTED = 5
@@ -148,16 +153,34 @@ class Charts:
         self._rendering.used |= dict.fromkeys(names, "chart")
         if not error:
             return tuple(found)
-        texts = (self._files.glance(name) or "" for name in names if not name.endswith((".md", ".tgz")))
+        text = "\n".join(
+            self._files.glance(name) or "" for name in names if not name.endswith((".md", ".tgz"))
+        )
         why = f"the chart {chart.folder or '.'} is not rendered: {unquoted(' '.join(error.split()))}"
         self._rendering.lacks(
             Unread(
                 Place(chart.document.file),
                 "rendered",
                 why,
-                "\n".join(texts),
+                text,
                 cause=error,
                 renderer=release.object.renderer,
+                broken=bool(_SYNTAX.search(error))
+                or (bool(_WITH_THESE_VALUES.search(error)) and self._has_all_inputs(release, chart, text)),
             )
         )
         return None
+
+    def _has_all_inputs(self, release: HelmRelease, chart: Chart, text: str) -> bool:
+        """Whether Helm has got here what a controller gives it: all values and dependencies, and no cluster."""
+        by = release.object
+        return not (
+            by.kind == "Chart"
+            or by.get("spec", "valuesFrom")
+            or get(chart.document.body, "dependencies")
+            or join(chart.folder, "requirements.yaml") in self._files
+            or any(unread.place.file == by.file for unread in self._rendering.unread)
+            or _OF_A_CLUSTER.search(text)
+            or _OPEN.search(str(release.values))
+            or _OTHER_INPUTS.search(str(by.body))
+        )

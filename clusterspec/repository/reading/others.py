@@ -6,11 +6,11 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from clusterspec.repository.reading import argo, charts
-from clusterspec.repository.reading.argo import Source
+from clusterspec.repository.reading.argo import Source, Synced
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.helm_template import Charts
 from clusterspec.repository.reading.kustomize import Render
-from clusterspec.repository.reading.paths import NOT_APPLIED, folder_of, within
+from clusterspec.repository.reading.paths import NOT_APPLIED, folder_of
 from clusterspec.repository.reading.rendering import Rendering
 from clusterspec.repository.reading.sources import address
 from clusterspec.repository.values import Object, Place, Unread, get
@@ -38,6 +38,7 @@ class Others:
         self.releases: list[HelmRelease] = []
         self.unused_releases: list[HelmRelease] = []
         self.foreign: list[Source] = []
+        self.synced: list[Synced] = []
 
     @property
     def unused(self) -> list[Object]:
@@ -62,7 +63,7 @@ class Others:
                 (self.releases if applied else self.unused_releases).extend(self._helm.rendered(found))
         for folder, chart in sorted(self._helm.own.items()):
             is_library = get(chart.document.body, "type") == "library"
-            if folder not in self._helm.used and not is_library:
+            if folder not in self._helm.used and not is_library and not NOT_APPLIED.search(f"{folder}/"):
                 by = charts.named_chart(chart.name, chart.document)
                 alone = charts.asked(by, folder, chart.version, chart.document.at(), (), local=chart)
                 (release,) = self._helm.rendered([alone])
@@ -71,25 +72,41 @@ class Others:
 
     def _follow(self, objects: Iterable[Object]) -> None:
         """Read the sources of the Applications among the objects, and of those that these yield."""
-        folders = self._known.files.folders
+        files = self._known.files
+        folders = files.folders
         waiting = list(objects)
         for _ in range(_MOST_ROUNDS):
             sources = [
-                each for one in waiting if argo.is_application(one) for each in argo.sources(one, folders)
+                each
+                for one in waiting
+                if argo.is_application(one)
+                for each in argo.sources(one, folders, files)
             ]
             here = (each for each in sources if not each.text("chart") and each.path in folders - {""})
             self._own.update(address(each.text("repoURL")) for each in here)
-            objects_before, releases = len(self.applied), list[HelmRelease]()
+            synced: list[Synced] = []
             for source in sources:
-                if (key := (source.at(), f"{source.namespace} {source.body}")) not in self._seen:
+                if (
+                    key := (source.at(), f"{source.name} {source.namespace} {source.body}")
+                ) not in self._seen:
                     self._seen.add(key)
-                    releases += self._source(source)
-            releases = list(self._helm.rendered(releases))
+                    synced.append(self._synced(source))
+            releases = list(self._helm.rendered([each.release for each in synced if each.release]))
+            rendered = iter(releases)
+            self.synced += (
+                replace(each, release=next(rendered)) if each.release else each for each in synced
+            )
             self.releases += releases
             waiting = [
-                *self.applied[objects_before:],
+                *(one for each in synced for one in each.objects),
                 *(one for each in releases for one in each.rendered or ()),
             ]
+
+    def _synced(self, source: Source) -> Synced:
+        objects_before, unread_before = len(self.applied), len(self._rendering.unread)
+        release = next(iter(self._source(source)), None)
+        whole = all(unread.cause == "chart" for unread in self._rendering.unread[unread_before:])
+        return Synced(source, tuple(self.applied[objects_before:]), release, whole)
 
     def _source(self, source: Source) -> list[HelmRelease]:
         """Read a source; return its release if it is a chart."""
@@ -100,7 +117,7 @@ class Others:
                 source,
                 "path",
                 "what its generator makes of it is not known",
-                source.text("path"),
+                f"kind: {source.object.kind} {source.text('path')}",
                 elsewhere=True,
             )
         elif source.text("chart") or (url.startswith("oci://") and not path):
@@ -147,10 +164,8 @@ class Others:
         return found
 
     def _plain(self, source: Source, path: str) -> list[Object]:
-        deep = get(source.body, "directory", "recurse") is True
-        found = [
-            one for one in self._written if folder_of(one.file) == path or (deep and within(one.file, path))
-        ]
+        real = replace(source, body={**source.body, "path": path})
+        found = [one for one in self._written if argo.takes(real, one.file)]
         if any(folder_of(name) == path for name in self._known.files.ending(".jsonnet")):
             self._list(source, "path", f"the path {path or '.'} has Jsonnet, which is not run", None)
         elif not found:

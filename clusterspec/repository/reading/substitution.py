@@ -30,12 +30,14 @@ class Variables:
     """The variables of one Kustomization.
 
     ``complete`` is False when some of them come from where only the cluster can look; a name that is not in
-    ``known`` may then be among those. ``hidden`` are names that exist, with an encrypted value.
+    ``known`` may then be among those. ``hidden`` are names that exist, with an encrypted value. ``unset``
+    collects the names that a text uses without a default, and that are in neither.
     """
 
     known: Mapping[str, str] = field(default_factory=dict[str, str])
     complete: bool = True
     hidden: frozenset[str] = frozenset()
+    unset: set[str] = field(default_factory=set[str], compare=False)
 
     def put_into(self, text: str, *, strict: bool = False) -> str:
         """The text with what is known of them; the others stay.
@@ -76,6 +78,8 @@ class Variables:
             at += text[at] != "}"
         last, at = self._argument(text, at, depth, "}", operator)
         arguments.append(last)
+        if operator not in _DEFAULTS and name not in self.known and name not in self.hidden:
+            self.unset.add(name)
         value = self.known.get(name, "" if self.complete and name not in self.hidden else None)
         if value is not None and operator in _DEFAULTS:
             return value or last, at + 1

@@ -6,13 +6,22 @@ from collections.abc import Iterator, Mapping
 
 from clusterspec.repository.reading.flux import Cluster, FluxKustomization
 from clusterspec.repository.repository import Repository
+from clusterspec.repository.values import Object
 
 Key = tuple[str, str]
+Before = Mapping[Key, frozenset[Key]]
 
 
 def by_key(cluster: Cluster) -> Mapping[Key, FluxKustomization]:
     """The Kustomizations of a cluster by namespace and name."""
     return cluster.by_key
+
+
+def as_applied(cluster: Cluster, one: FluxKustomization) -> Object:
+    """The object of a Kustomization. A root applies itself, with the patches of its own folder."""
+    if one is not cluster.root:
+        return one.object
+    return next((other for other in cluster.objects if other.key == one.object.key), one.object)
 
 
 def parent(cluster: Cluster, one: FluxKustomization) -> FluxKustomization | None:
@@ -53,6 +62,14 @@ def before(cluster: Cluster) -> Mapping[Key, frozenset[Key]]:
         if above is not None and (above.wait or ("Kustomization", *key) in checked):
             awaited.setdefault(above.key, set()).add(key)
     return {key: _closure(needs, awaited, key) for key in known}
+
+
+def waits_for(cluster: Cluster, ready_before: Before, later: Key, first: Key) -> bool:
+    """Whether one Kustomization is applied only after another: it depends on it, or is one of its objects."""
+    if later == first or later not in cluster.by_key:
+        return False
+    above = ancestors(cluster, cluster.by_key[later])
+    return first in ready_before[later] or any(ancestor.key == first for ancestor in above)
 
 
 def _closure(needs: Mapping[Key, set[Key]], awaited: Mapping[Key, set[Key]], start: Key) -> frozenset[Key]:

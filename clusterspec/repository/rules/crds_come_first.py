@@ -81,6 +81,11 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
                     f"Kustomization {renderer} uses kinds of {group}, and does not come after {by}, which defines them",
                     f"a dependency on the Kustomization of {by}",
                     cause=f"{group} {by}",
+                    # Flux tries again until they are defined, unless what defines them waits too.
+                    minor=any(
+                        each.key != key and not _graph.waits_for(cluster, before, each.key, key)
+                        for each in providers[group]
+                    ),
                 )
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 
 from clusterspec.repository.reading.flux import Cluster, FluxKustomization, Reference
 from clusterspec.repository.reading.helm import HelmRelease
@@ -24,7 +25,9 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
         for one in cluster.kustomizations:
             for checked in one.health_checks:
                 if "${" not in checked.namespace + checked.name:
-                    yield from _check(repo, cluster, one, checked, before)
+                    # Flux ignores the health checks of one that waits for all its objects.
+                    findings = _check(repo, cluster, one, checked, before)
+                    yield from (replace(finding, minor=one.wait) for finding in findings)
 
 
 def _check(

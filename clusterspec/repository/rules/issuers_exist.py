@@ -23,6 +23,8 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
             cause = f"{request.kind} {request.name}"
             if request.key in known or (request.kind, "", request.name) in known:
                 continue
+            if repo.is_provided(f"{request.kind} {'/'.join(filter(None, request.key[1:]))}"):
+                continue
             if not request.namespace and (request.kind, request.name) in anywhere:
                 continue
             if PLACEHOLDER.search(request.name) or any("${" in name for _, name in anywhere):

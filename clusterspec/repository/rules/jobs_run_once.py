@@ -29,4 +29,5 @@ RULE = Rule(
     incident="restore-lives-in-git",
     applies=_graph.no_cluster,
     check=check,
+    optional=True,
 )

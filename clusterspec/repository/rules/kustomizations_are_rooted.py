@@ -8,7 +8,7 @@ from pathlib import PurePosixPath
 from clusterspec.repository.reading.flux import FluxKustomization
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import FLUX, Finding, Rule, Unsure
-from clusterspec.repository.rules import _graph
+from clusterspec.repository.rules import _graph, _parked
 from clusterspec.repository.rules._words import NOT_APPLIED
 from clusterspec.repository.values import Place, Unread
 
@@ -18,6 +18,8 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
     for one in repo.kustomizations:
         # Without a source it is a patch.
         if one.rooted or one.source is None or NOT_APPLIED.search(one.object.file):
+            continue
+        if _parked.is_parked(repo, one.object.file):
             continue
         if folder := _of_another_cluster(repo, one):
             why = f"what points to {folder}, which lies beside the folder of a cluster"

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
+from clusterspec.repository.reading.charts import CHART
 from clusterspec.repository.reading.helm import HelmRelease
+from clusterspec.repository.reading.paths import base_of, folder_of, join
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import Finding, Rule, Unsure
 from clusterspec.repository.rules import _charts, _claims, _pods
@@ -14,6 +16,8 @@ from clusterspec.repository.rules._words import is_off, table
 from clusterspec.repository.values import Object, get, maps, walk
 
 SATISFIES = "strategy Recreate"
+_SETS = ("statefulset", "sts")
+_FOLDERS = re.compile(r"local|host-?path|nfs|smb")
 Path = tuple[str, ...]
 
 
@@ -87,12 +91,37 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
     claims = {(each.namespace, each.name): each for each in _claims.claims(repo)}
     for one in (*repo.objects, *repo.charted):
         if (one.group, one.kind) == ("apps", "Deployment"):
-            yield from _deployment(one, claims)
-    for release in repo.releases:
-        yield from _release(release)
+            yield from _deployment(repo, one, claims)
+    for release in (release for release in repo.releases if not _is_vendored(repo, release)):
+        own = [claim for claim in claims.values() if claim.owner == str(release) and claim.class_name]
+        is_minor = bool(own) and all(_is_never_attached(repo, claim) for claim in own)
+        yield from (replace(finding, minor=is_minor) for finding in _release(release))
 
 
-def _deployment(one: Object, claims: dict[tuple[str, str], _claims.Claim]) -> Iterator[Finding | Unsure]:
+def _is_vendored(repo: Repository, release: HelmRelease) -> bool:
+    """Whether it is a dependency that lies in its chart, so that its Deployments were rendered with that one."""
+    prefix = join(folder_of(release.object.file), f"charts/{release.chart}")
+    names = (
+        repo.files.names if release.object.kind == "Chart" and base_of(release.object.file) == CHART else ()
+    )
+    return any(name.startswith((f"{prefix}-", f"{prefix}/")) for name in names)
+
+
+def _is_never_attached(repo: Repository, claim: _claims.Claim) -> bool:
+    """A folder of a node or of NFS does not keep a second pod waiting; both only write for a moment."""
+    for volume in repo.kinds("PersistentVolume"):
+        is_of_class = bool(claim.class_name) and volume.get("spec", "storageClassName") == claim.class_name
+        if volume.name == claim.volume or (is_of_class and not claim.volume):
+            return any(volume.get("spec", source) for source in ("hostPath", "local", "nfs"))
+    for storage_class in repo.kinds("StorageClass"):
+        if storage_class.name == claim.class_name:
+            return bool(_FOLDERS.search(str(storage_class.get("provisioner"))))
+    return bool(_FOLDERS.search(claim.class_name or ""))
+
+
+def _deployment(
+    repo: Repository, one: Object, claims: dict[tuple[str, str], _claims.Claim]
+) -> Iterator[Finding | Unsure]:
     if (
         one.get("spec", "strategy", "type") == "Recreate"
         or str(one.get("spec", "replicas", default=1)) == "0"
@@ -114,7 +143,8 @@ def _deployment(one: Object, claims: dict[tuple[str, str], _claims.Claim]) -> It
         elif not {"ReadWriteMany", "ReadOnlyMany"} & set(claim.modes):
             strategy = one.get("spec", "strategy", "type", default="RollingUpdate")
             found = f"{strategy} with the claim {name}, which is {', '.join(claim.modes) or 'ReadWriteOnce'}"
-            yield Finding(place, str(one), found, SATISFIES, cause=str(place))
+            is_minor = _is_never_attached(repo, claim) and "ReadWriteOncePod" not in claim.modes
+            yield Finding(place, str(one), found, SATISFIES, cause=str(place), minor=is_minor)
 
 
 def _release(release: HelmRelease) -> Iterator[Finding | Unsure]:
@@ -161,7 +191,9 @@ def _known(release: HelmRelease, known: Known, below: str = "") -> Iterator[Find
         return
     path = (*inside, *known.strategy)
     strategy = get(release.values, *path, default=known.default)
-    if strategy == "Recreate":
+    own = get(release.values, *inside, default={})
+    is_set = own.get("useStatefulSet") is True or str(get(own, "persistence", "type")).lower() in _SETS
+    if strategy == "Recreate" or is_set or "ReadWriteMany" in str(own.get("persistence")):
         return
     elsewhere = next((_dotted(at) for at, value in walk(release.values) if value == "Recreate"), "")
     ignored = f"; {elsewhere} says Recreate, which the chart ignores" if elsewhere else ""

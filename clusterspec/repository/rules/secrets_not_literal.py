@@ -16,7 +16,7 @@ from clusterspec.repository.reading.kustomizations import NAMES as KUSTOMIZATION
 from clusterspec.repository.reading.paths import base_of
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import Finding, Rule, kinds
-from clusterspec.repository.rules import _pods
+from clusterspec.repository.rules import _pods, _secret_names
 from clusterspec.repository.rules._words import NOT_APPLIED, PLACEHOLDER, table
 from clusterspec.repository.values import Expression, Map, Object, Place, get, maps, walk
 
@@ -44,7 +44,7 @@ ABOUT = {
 """Below these, texts are names of keys."""
 OPEN = re.compile(
     r"(?:user(name)?|host(name)?|url|uri|endpoint|port|email|name|domain|region|bucket|database|db|"
-    r"address|client.?id|project|repository|schema|server|type)$",
+    r"address|client.?id|project|repository|schema|server|type|(?<![a-z])ip)$",
     re.IGNORECASE,
 )
 """Keys of a Secret that may be read by anybody."""
@@ -61,6 +61,8 @@ LINE = re.compile(
     re.IGNORECASE | re.MULTILINE,
 )
 SHORT = 3
+_TRUST_STORE = re.compile(r"trustStorePassword=\S+")
+"""A store of public certificates has a password only because Java asks for one."""
 SAMPLE = re.compile(
     r"^<.*>$|^\[.*\]$|^(?:x+|\*+|\.+|__\w+__)$|example|placeholder|dummy|redacted|^your[-_ ]|^todo|^insert|^replace",
     re.IGNORECASE,
@@ -237,6 +239,7 @@ def _is_literal(value: Any) -> TypeGuard[str]:
         and not isinstance(value, Expression)
         and len(value.strip()) >= SHORT
         and not PLACEHOLDER.search(value.strip())
+        and not _secret_names.is_reference(value.strip())
         and not value.strip().startswith("-----BEGIN CERTIFICATE")
     )
 
@@ -255,6 +258,8 @@ def _values(
             if _says_secret((value["name"],), value.get("value")) and says(str(value["value"])):
                 yield Finding(at(*path), name, f"{value['name']} is written out in its values", SATISFIES)
         elif path and _says_secret(path, value) and says(str(value)):
+            if _secret_names.is_name(str(path[-1]), str(value), get(values, *path[:-1], default={})):
+                continue
             yield Finding(at(*path), name, f"{_dotted(path)} is written out in its values", SATISFIES)
 
 
@@ -292,7 +297,11 @@ def _environment(one: Object, of: str, says: Callable[[str], bool]) -> Iterator[
     for path, container in _pods.containers(one):
         for number, variable in enumerate(get(container, "env", default=[])):
             name, value = str(get(variable, "name", default="")), get(variable, "value")
-            if _is_literal(value) and (holds_secret(value) or _says_secret((name,), value)) and says(value):
+            if (
+                _is_literal(value)
+                and (holds_secret(_TRUST_STORE.sub("", value)) or _says_secret((name,), value))
+                and says(value)
+            ):
                 yield Finding(one.at(*path, "env", number), of, f"{name} is written out", SATISFIES)
 
 

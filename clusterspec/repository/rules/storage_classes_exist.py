@@ -12,6 +12,7 @@ from clusterspec.repository.rules._words import PLACEHOLDER
 from clusterspec.repository.values import get, maps, walk
 
 NONE = {"", "-"}
+_MANY_FILES = 5
 DEFAULTS = {
     "csi-driver-nfs": "nfs nfs-csi",
     "local-path-provisioner": "local-path",
@@ -38,6 +39,8 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
         name = claim.class_name
         if name is None or name in NONE or name in known or claim.volume:
             continue
+        if repo.is_provided(f"StorageClass {name}"):
+            continue
         if PLACEHOLDER.search(name):
             yield Unsure(claim.class_place, claim.owner, f"which class {name} will be", name)
         elif not _is_static(repo, name):
@@ -49,7 +52,7 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
                     f"whether {', '.join(makers)} makes the class {name}",
                     name,
                 )
-            elif OF_THE_CLUSTER.fullmatch(name):
+            elif OF_THE_CLUSTER.fullmatch(name) or _is_relied_on(repo, name):
                 yield Unsure(
                     claim.class_place, claim.owner, f"whether the cluster comes with the class {name}", name
                 )
@@ -78,6 +81,12 @@ def _defined(repo: Repository) -> Iterator[str]:
     for block in repo.blocks:
         if block.labels and block.labels[0] in {"kubernetes_storage_class", "kubernetes_storage_class_v1"}:
             yield from (str(get(each.body, "name")) for each in block.inner("metadata"))
+
+
+def _is_relied_on(repo: Repository, name: str) -> bool:
+    """A name that many files ask for is no slip of the pen, unless the change has taken its class away."""
+    files = {claim.class_place.file for claim in _claims.claims(repo) if claim.class_name == name}
+    return len(files) >= _MANY_FILES and not (repo.earlier and name in _defined(repo.earlier))
 
 
 def _is_static(repo: Repository, name: str) -> bool:

@@ -34,6 +34,9 @@ def _is_there(use: Use, known: set[tuple[str, str, str]], wide: set[tuple[str, s
 
 
 def _missing(repo: Repository, use: Use) -> Iterator[Finding | Unsure]:
+    within = "" if use.kind.startswith("Cluster") else f"{use.one.namespace}/"
+    if repo.is_provided(f"{use.kind} {within}{use.name}"):
+        return
     if "${" in use.name:
         yield Unsure(use.place, str(use.one), f"which {use.kind} {use.name} will be", cause=use.name)
         return

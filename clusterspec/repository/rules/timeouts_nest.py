@@ -33,7 +33,9 @@ def check(repo: Repository) -> Iterator[Finding]:
 
 
 def _cause(one: FluxKustomization, own: float, patience: float) -> str:
-    """Its own timeout; or that which a patch or the default gives to many."""
+    """Its own timeout; or that which a patch or the default gives to many. Equal timeouts are one habit."""
+    if own == patience:
+        return "equal"
     written = one.object.source and get(one.object.source.body, "spec", "timeout")
     return str(one.object.at()) if written and seconds(written) == own else f"{own} {patience}"
 
@@ -79,4 +81,5 @@ RULE = Rule(
     incident="timeout-race",
     applies=_graph.no_cluster,
     check=check,
+    optional=True,
 )

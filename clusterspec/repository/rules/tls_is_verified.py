@@ -32,6 +32,7 @@ FLAGS = re.compile(
 CURL = re.compile(r"\bcurl\b[^|;&\n]{0,1000}?\s(?:-[a-zA-Z]*k[a-zA-Z]*|--insecure)(?=\s|$)")
 _SPEAK = ("CustomResourceDefinition", "GrafanaDashboard")
 SATISFIES = "the check, with the CA that signed the certificate given to the client"
+_KUBELETS = "first serverTLSBootstrap on each kubelet, with an approver for its requests; then no such flag"
 
 
 def check(repo: Repository) -> Iterator[Finding]:
@@ -42,7 +43,8 @@ def check(repo: Repository) -> Iterator[Finding]:
         if not _is_definition(document) and _counts(document.file, applied):
             for path, value in walk(document.body):
                 if said := _skips(path, value):
-                    yield Finding(document.at(*path), _named(document), said, SATISFIES)
+                    wanted = _KUBELETS if "kubelet-insecure-tls" in said else SATISFIES
+                    yield Finding(document.at(*path), _named(document), said, wanted)
     for block in all_blocks(repo.blocks):
         for path, value in walk(block.body):
             trusts = block.kind == "provider" and path == ("insecure",) and value is True
@@ -125,4 +127,5 @@ RULE = Rule(
     incident="vault-http-client",
     reads=("yaml", "hcl", "shell"),
     check=check,
+    optional=True,
 )

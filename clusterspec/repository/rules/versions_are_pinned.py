@@ -4,14 +4,16 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import PurePosixPath
 
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.kustomizations import LOGIN
+from clusterspec.repository.reading.paths import folder_of, join
 from clusterspec.repository.reading.sources import address
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import Finding, Rule, Unsure, kinds
-from clusterspec.repository.rules import _pods
+from clusterspec.repository.rules import _parked, _pods
 from clusterspec.repository.rules._words import PLACEHOLDER, is_off
 from clusterspec.repository.values import Object, Place, get, walk
 
@@ -32,6 +34,12 @@ WANTED = "an exact tag or a digest"
 
 def check(repo: Repository) -> Iterator[Finding | Unsure]:
     """What a rebuild might find changed."""
+    for found in _floating(repo):
+        is_parked = _parked.is_parked(repo, found.place.file)
+        yield replace(found, minor=True) if is_parked else found
+
+
+def _floating(repo: Repository) -> Iterator[Finding | Unsure]:
     for release in (*repo.releases, *repo.unused_releases):
         yield from _chart(release)
         if release.local is None:
@@ -48,7 +56,9 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
             and not re.search(r"^v?\d+$", revision)
         ):
             found = f"the revision {revision} of {address(source.text('repoURL'))}"
-            yield Finding(source.at("targetRevision"), str(source.object), found, "a tag or a commit")
+            yield Finding(
+                source.at("targetRevision"), str(source.object), found, "a tag or a commit", cause=found
+            )
     yield from _bases(repo)
     yield from _providers(repo)
 
@@ -132,12 +142,23 @@ def _bases(repo: Repository) -> Iterator[Finding]:
         )
         revision = next(filter(None, found.groups())) if found else "HEAD" if is_git else ""
         if revision == "HEAD" or _floats(revision):
-            yield Finding(each.place, each.place.file, f"{each.text} follows {revision}", "a tag or a commit")
+            # Host, owner and name of its repository.
+            source = "/".join(address(each.text).split("/")[:3])
+            said = f"{each.text} follows {revision}"
+            yield Finding(
+                each.place, each.place.file, said, "a tag or a commit", cause=f"{source} {revision}"
+            )
 
 
 def _providers(repo: Repository) -> Iterator[Finding]:
     """Providers that a root module takes in whatever version, with no lock beside it."""
     locked = {str(PurePosixPath(each).parent) for each in repo.files.ending(".terraform.lock.hcl")}
+    # A module that another one calls gets that one's versions.
+    locked |= {
+        join(folder_of(block.file), source) or "."
+        for block in repo.blocks
+        if block.kind == "module" and (source := str(block.body.get("source"))).startswith(("./", "../"))
+    }
     for block in repo.blocks:
         folder = str(PurePosixPath(block.file).parent)
         if block.kind != "terraform" or folder in locked or "modules" in PurePosixPath(folder).parts:

@@ -30,4 +30,5 @@ RULE = Rule(
     incident="inert-health-checks",
     applies=_graph.no_cluster,
     check=check,
+    optional=True,
 )

@@ -59,7 +59,7 @@ def test_the_exit_status(run, files, status, verdict):
 
 def test_a_baseline_accepts_what_there_is_and_nothing_new(run, tmp_path):
     files = LATEST | {"login.yaml": secret(), "notes.yaml": "a: [", "up.sh": "curl -k https://a\n"}
-    assert run(files, "--write-baseline")[0] == 0
+    assert run(files, "--write-baseline", "--enable=tls-is-verified")[0] == 0
     assert "hunter2" not in (tmp_path / "clusterspec-baseline.toml").read_text()
     status, said = run({"web.yaml": f"# moved\n{LATEST['web.yaml']}"})
     assert (status, "0 violations, 4 in the baseline." in said) == (0, True)

@@ -86,7 +86,8 @@ def test_these_are_no_violations(tmp_path, name, text):
 
 
 def test_a_finding_does_not_repeat_a_password(tmp_path):
-    audit = checked(tmp_path, ONE | {"up.sh": "curl -u admin:hunter2-4711 -k https://vault\n"})
+    enabled = {SETTINGS: 'enable = ["tls-is-verified"]\n'}
+    audit = checked(tmp_path, ONE | enabled | {"up.sh": "curl -u admin:hunter2-4711 -k https://vault\n"})
     assert [each.found for each in listing.everything(audit)] == ["curl -k"]
 
 

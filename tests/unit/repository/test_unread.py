@@ -41,7 +41,7 @@ def test_a_manifest_of_five_mebibytes_is_judged(tmp_path):
 def test_a_file_above_its_limit_is_unread(tmp_path, name, limit, rule):
     write(tmp_path, {name: '# curl -k, token = "abc"\n'})
     os.truncate(tmp_path / name, limit + 1)
-    audit = checked(tmp_path, with_flux(ONE))
+    audit = checked(tmp_path, with_flux(ONE | {"clusterspec-decisions.toml": f'enable = ["{rule}"]\n'}))
     assert "above the limit" in next(each.why for each in audit.unread if each.place.file == name)
     assert rule in unknown(audit)
 

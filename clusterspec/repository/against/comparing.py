@@ -1,0 +1,51 @@
+"""The audit of a change: without what the earlier commit had too, and with the rules about destruction."""
+
+from __future__ import annotations
+
+from collections import Counter
+from dataclasses import replace
+from pathlib import Path
+
+from clusterspec.repository import baseline, waivers
+from clusterspec.repository.against import data_is_kept, fields_can_change, revision
+from clusterspec.repository.against.revision import Revision
+from clusterspec.repository.audit import Audit
+from clusterspec.repository.checking import Terms
+from clusterspec.repository.read import read
+from clusterspec.repository.repository import Repository
+from clusterspec.repository.waivers import Waivers
+
+RULES = (data_is_kept.RULE, fields_can_change.RULE)
+
+
+def earlier(terms: Terms, commit: Revision, temporary: Path) -> Repository:
+    """Read a commit as the checkout is read. Its files stay in ``temporary``, where rules look at them."""
+    folder = temporary / "earlier"
+    names = revision.write(terms.root, commit, folder)
+    return read(folder, temporary, terms.kinds, names)
+
+
+def judge(terms: Terms, repository: Repository, before: Repository) -> Audit:
+    """Both are held against today's rules, so a rule that the change switches on brings no old findings."""
+    old = replace(terms, waivers=Waivers()).judge(before)
+    known = Counter(baseline.identity(waivers.UNREAD, unread) for unread in old.unread)
+    for slug, judged in old.judgements.items():
+        known.update(
+            baseline.identity(slug, found) for found in (*judged.findings, *judged.unsure) if not judged.why
+        )
+    terms = replace(terms, rules=(*terms.rules, *RULES), waivers=replace(terms.waivers, earlier=known))
+    checked = terms.judge(replace(repository, earlier=before, _once={}))
+    # A waiver that has expired meanwhile is not the change's doing.
+    stale = (
+        {problem.object for problem in terms.judge(before).problems}
+        if _same_waivers(repository, before, terms)
+        else ()
+    )
+    return replace(
+        checked, problems=tuple(problem for problem in checked.problems if problem.object not in stale)
+    )
+
+
+def _same_waivers(repository: Repository, before: Repository, terms: Terms) -> bool:
+    files = {waiver.place.file for waiver in terms.waivers.waivers}
+    return bool(files) and all(before.files.glance(file) == repository.files.glance(file) for file in files)

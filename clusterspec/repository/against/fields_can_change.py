@@ -1,0 +1,159 @@
+"""A change leaves immutable fields alone."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from decimal import Decimal
+from typing import Any
+
+from clusterspec.repository.against import owners, pruning
+from clusterspec.repository.against.owners import Held, Ownership
+from clusterspec.repository.reading import flux
+from clusterspec.repository.reading.clusters import ENCRYPTED, data
+from clusterspec.repository.repository import Repository
+from clusterspec.repository.rule import Finding, Rule
+from clusterspec.repository.values import Object, get
+
+_ASSIGNED = object()
+"""As a default: the cluster fills the field in, so only a change from one value to another is certain."""
+_SELECTOR = {"spec.selector": None}
+_ROLE = {"roleRef.kind": None, "roleRef.name": None}
+_IMMUTABLE: Mapping[str, Mapping[str, object]] = {
+    "/PersistentVolume": {f"spec.{source}": None for source in ("hostPath", "iscsi", "local", "nfs")}
+    | {"spec.csi.driver": None, "spec.csi.volumeHandle": None, "spec.csi.volumeAttributes": None}
+    | {"spec.volumeMode": "Filesystem"},
+    "/PersistentVolumeClaim": {
+        "spec.accessModes": None,
+        "spec.dataSource": _ASSIGNED,
+        "spec.dataSourceRef": None,
+        "spec.selector": None,
+        "spec.storageClassName": _ASSIGNED,
+        "spec.volumeMode": "Filesystem",
+        "spec.volumeName": _ASSIGNED,
+    },
+    "/Secret": {"type": "Opaque"},
+    "/Service": {"spec.clusterIP": _ASSIGNED},
+    "apiextensions.k8s.io/CustomResourceDefinition": {"spec.scope": None},
+    "apps/DaemonSet": _SELECTOR,
+    "apps/Deployment": _SELECTOR,
+    "apps/StatefulSet": _SELECTOR
+    | {
+        "spec.podManagementPolicy": "OrderedReady",
+        "spec.serviceName": None,
+        "spec.volumeClaimTemplates": None,
+    },
+    "batch/Job": {"spec.completionMode": "NonIndexed", "spec.template": None},
+    "gateway.networking.k8s.io/GatewayClass": {"spec.controllerName": None},
+    "networking.k8s.io/IngressClass": {"spec.controller": None},
+    "node.k8s.io/RuntimeClass": {"handler": None},
+    "rbac.authorization.k8s.io/ClusterRoleBinding": _ROLE,
+    "rbac.authorization.k8s.io/RoleBinding": _ROLE,
+    "scheduling.k8s.io/PriorityClass": {"preemptionPolicy": "PreemptLowerPriority", "value": None},
+    "storage.k8s.io/StorageClass": {
+        "parameters": None,
+        "provisioner": None,
+        "reclaimPolicy": "Delete",
+        "volumeBindingMode": "Immediate",
+    },
+}
+"""The fields of each group and kind that the API server refuses to update, with their defaults."""
+_SIZE = ("spec", "resources", "requests", "storage")
+_SAYS_NOTHING = {("volumeMode", "Filesystem"), ("apiVersion", "v1"), ("kind", "PersistentVolumeClaim")}
+_HOOKS = ("helm.sh/hook", "argocd.argoproj.io/hook")
+
+
+def check(repo: Repository) -> Iterator[Finding]:
+    """Updates that the API server refuses, unless the object is made anew and has no data."""
+    before, after = owners.compared(repo)
+    for key, (held, *others) in after.held.items():
+        earlier = before.first(key)
+        if earlier is None or others or len(before.held[key]) > 1 or _is_short_lived(earlier.object):
+            continue
+        one = held.object
+        if not (fields := list(_changed(earlier.object, one))) or _is_left_alone(one):
+            continue
+        found = f"{', '.join(fields)} cannot be changed"
+        if not _is_forced(held, after):
+            found += ": the API server refuses the update"
+        elif one.kind == "PersistentVolumeClaim":
+            found += ", and its owner uses force: it deletes the claim with its data"
+        else:
+            continue
+        wanted = f"the earlier value, or a {one.kind} with a new name"
+        yield Finding(one.at(*fields[0].split(".")), str(one), found, wanted)
+
+
+def _changed(old: Object, new: Object) -> Iterator[str]:
+    for field, default in _IMMUTABLE.get(f"{new.group}/{new.kind}", {}).items():
+        was, now = (one.get(*field.split("."), default=default) for one in (old, new))
+        if was is _ASSIGNED or now is _ASSIGNED:
+            # A Service that has got an address cannot become headless.
+            if now == "None" and old.get("spec", "type") != "ExternalName":
+                yield field
+        elif _meant(was) != _meant(now) and not _is_open(was, now):
+            yield field
+    was, now = _bytes(old.get(*_SIZE)), _bytes(new.get(*_SIZE))
+    if new.kind == "PersistentVolumeClaim" and was and now and now < was:
+        yield ".".join(_SIZE)
+    if old.get("immutable") is True and new.kind in ("ConfigMap", "Secret") and data(old) != data(new):
+        yield "data"
+
+
+def _is_open(was: object, now: object) -> bool:
+    """Whether a variable or a ciphertext that only one of two values has may stand for the other."""
+    texts = str(was), str(now)
+    return ENCRYPTED in "".join(texts) or texts[0].count("${") != texts[1].count("${")
+
+
+def _meant(value: Any) -> Any:
+    """A value without what an API server does not tell apart: empty fields, defaults, and how a size is spelt."""
+    if isinstance(value, dict):
+        fields = {
+            key: _bytes(inner) or inner if key in ("cpu", "memory", "storage") else _meant(inner)
+            for key, inner in value.items()
+            if (key, str(inner)) not in _SAYS_NOTHING
+        }
+        return {key: inner for key, inner in fields.items() if inner is not None} or None
+    if isinstance(value, list):
+        return list(map(_meant, value)) or None
+    return None if value == "" else value
+
+
+def _bytes(quantity: object) -> Decimal | None:
+    if quantity is None:
+        return None
+    from kubernetes.utils import parse_quantity  # noqa: PLC0415 - slow to import
+
+    try:
+        return parse_quantity(str(quantity))
+    except (ValueError, ArithmeticError):
+        return None
+
+
+def _is_short_lived(one: Object) -> bool:
+    annotations = one.get("metadata", "annotations", default={})
+    has_ttl = one.get("spec", "ttlSecondsAfterFinished") is not None
+    return has_ttl or not one.get("metadata", "name") or any(hook in annotations for hook in _HOOKS)
+
+
+def _is_left_alone(one: Object) -> bool:
+    marks = {**one.get("metadata", "labels", default={}), **one.get("metadata", "annotations", default={})}
+    policy, reconcile = (str(marks.get(f"{flux.GROUP}/{key}")).lower() for key in ("ssa", "reconcile"))
+    return policy in ("ifnotpresent", "ignore") or reconcile == "disabled"
+
+
+def _is_forced(held: Held, after: Ownership) -> bool:
+    """Whether its owner deletes it and makes it anew."""
+    if (owner := after.first(held.owner)) is None:
+        return False
+    if flux.is_kustomization(owner.object):
+        marks = (
+            held.object.get("metadata", part, f"{flux.GROUP}/force") for part in ("annotations", "labels")
+        )
+        return get(owner.object.body, "spec", "force") is True or "enabled" in (
+            str(mark).lower() for mark in marks
+        )
+    return pruning.argo_options(owner.object, held.object).get("Force") == "true"
+
+
+RULE = Rule(slug="fields-can-change", check=check)

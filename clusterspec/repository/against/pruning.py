@@ -1,0 +1,114 @@
+"""Which objects Flux, Argo CD and Helm delete when a change is applied."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from clusterspec.repository.against.owners import Held, Key, Ownership
+from clusterspec.repository.reading import argo, flux
+from clusterspec.repository.values import Object, get
+
+_FLUX_KEEPS = {"prune": "disabled", "reconcile": "disabled", "ssa": "ignore"}
+_FINALIZER = "resources-finalizer.argocd.argoproj.io"
+_MOST_OWNERS = 20
+"""In a chain, which may be a cycle."""
+
+
+@dataclass(frozen=True, slots=True)
+class Deletion:
+    """``dropped`` is the object, or the owner above it, that its own owner lets go. heir: who takes that one over."""
+
+    dropped: Held
+    heir: Key | None
+
+
+def deletion(held: Held, before: Ownership, after: Ownership, depth: int = 0) -> Deletion | None:
+    """Why an object is deleted; None if it stays. Its marks count as they are in the cluster: before the change."""
+    owner = before.first(held.owner)
+    if owner is None or depth > _MOST_OWNERS:
+        return None
+    above = deletion(owner, before, after, depth + 1)
+    if above is not None and _deletes_with_itself(owner, held, before):
+        return above
+    present = after.first(owner.key)
+    if present is None or owner.key in after.partial:
+        return None
+    owners = after.owners(held.key)
+    if (owner.key in owners and not _is_reinstalled(held, after)) or not _prunes(present.object, held):
+        return None
+    return Deletion(held, min(filter(None, owners - {owner.key}), default=None))
+
+
+def _is_reinstalled(held: Held, after: Ownership) -> bool:
+    """Flux uninstalls a release whose name, namespace or storage changes."""
+
+    def identity(one: Held) -> tuple[object, ...]:
+        if (release := one.release) is None or release.object.kind != "HelmRelease":
+            return ()
+        storage = release.object.get("spec", "storageNamespace") or release.object.namespace
+        return release.release_name, release.namespace, storage
+
+    return all(identity(now) != identity(held) for now in after.held[held.key] if now.owner == held.owner)
+
+
+def _prunes(owner: Object, held: Held) -> bool:
+    """Whether an owner that stays deletes an object which it no longer has."""
+    if flux.is_kustomization(owner):
+        # The root that the bootstrap makes prunes.
+        return owner.get("spec", "prune", default=True) is True and not _flux_keeps(held.object)
+    if owner.kind == "ApplicationSet":
+        return owner.get("spec", "syncPolicy", "applicationsSync") not in ("create-only", "create-update")
+    if argo.is_application(owner):
+        automated = owner.get("spec", "syncPolicy", "automated", default={})
+        is_automatic = automated.get("prune") is True and automated.get("enabled") is not False
+        return is_automatic and _argo_option(owner, held.object, "Prune") not in ("false", "confirm")
+    return not _helm_keeps(held.object)
+
+
+def _deletes_with_itself(owner: Held, held: Held, before: Ownership) -> bool:
+    """Whether an owner that is deleted takes an object along."""
+    one = owner.object
+    if one.kind == "ApplicationSet":
+        return True
+    if argo.is_application(one):
+        above = before.first(owner.owner)
+        by_set = (
+            above is not None
+            and above.object.kind == "ApplicationSet"
+            and (above.object.get("spec", "syncPolicy", "preserveResourcesOnDeletion") is not True)
+        )
+        cascades = by_set or _FINALIZER in str(one.get("metadata", "finalizers"))
+        is_kept = _argo_option(one, held.object, "Delete") in ("false", "confirm") or _helm_keeps(held.object)
+        return cascades and not is_kept and held.object.kind != "CustomResourceDefinition"
+    if one.get("spec", "suspend") is True:
+        return False
+    if flux.is_kustomization(one):
+        policy = one.get("spec", "deletionPolicy", default="MirrorPrune")
+        deletes = one.get("spec", "prune") is True if policy == "MirrorPrune" else policy != "Orphan"
+        return deletes and not _flux_keeps(held.object)
+    return not _helm_keeps(held.object)
+
+
+def _flux_keeps(one: Object) -> bool:
+    marks = {**one.get("metadata", "labels", default={}), **one.get("metadata", "annotations", default={})}
+    return any(str(marks.get(f"{flux.GROUP}/{key}")).lower() == value for key, value in _FLUX_KEEPS.items())
+
+
+def _helm_keeps(one: Object) -> bool:
+    """Helm also leaves its hooks, and what a chart has in ``crds/``."""
+    annotations = one.get("metadata", "annotations", default={})
+    is_kept = annotations.get("helm.sh/resource-policy") == "keep" or "helm.sh/hook" in annotations
+    return is_kept or bool(
+        one.template and "/crds/" in f"/{one.file}" and "/templates/" not in f"/{one.file}"
+    )
+
+
+def argo_options(application: Object, one: Object) -> dict[str, str]:
+    """The sync options of an object: its own, over those of its Application."""
+    own = str(one.get("metadata", "annotations", "argocd.argoproj.io/sync-options", default="")).split(",")
+    options = (*get(application.body, "spec", "syncPolicy", "syncOptions", default=[]), *own)
+    return {name: value for name, _, value in (str(option).strip().partition("=") for option in options)}
+
+
+def _argo_option(application: Object, one: Object, name: str) -> str:
+    return argo_options(application, one).get(name, "")

@@ -1,0 +1,123 @@
+"""The files of an earlier commit, in a folder of their own. The checkout is not touched, and no filter or hook runs."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+from dataclasses import dataclass
+from pathlib import Path
+
+from clusterspec.repository.reading import limits
+from clusterspec.repository.reading.paths import leaves
+
+_GIT_SECONDS = 300
+_LINK = "120000"
+_SHORT = 8
+
+
+class NoRevision(ValueError):
+    """The commit cannot be had; the message says why, and what to do."""
+
+
+@dataclass(frozen=True, slots=True)
+class Revision:
+    """given: as the user named it. is_fork: it is the commit at which the checkout left that one's history."""
+
+    given: str
+    commit: str
+    is_fork: bool
+
+    def __str__(self) -> str:
+        short = self.commit[:_SHORT]
+        if self.is_fork:
+            return f"{short}, where this branch left {self.given}"
+        return short if self.commit.startswith(self.given) else f"{self.given} ({short})"
+
+
+def find(root: Path, given: str) -> Revision:
+    """The commit to compare with. What others have merged since the fork is not a part of this change."""
+    if _git(root, "rev-parse", "--git-dir") is None:
+        raise NoRevision(f"{root} is not in a Git checkout")
+    named = (
+        None
+        if given.startswith("-")
+        else _line(root, "rev-parse", "--verify", "--quiet", f"{given}^{{commit}}")
+    )
+    if not named:
+        raise NoRevision(f"there is no commit {given!r}; fetch it first, also in a shallow clone")
+    fork = _line(root, "merge-base", named, "HEAD") or named
+    # An earlier commit without a change of its own is a rollback.
+    if fork != named and fork == _line(root, "rev-parse", "HEAD") and not _git(root, "status", "--porcelain"):
+        fork = named
+    return Revision(given, fork, is_fork=fork != named)
+
+
+def write(root: Path, revision: Revision, folder: Path) -> list[str]:
+    """Write what the commit has below ``root`` into a new folder; return the names."""
+    listing = _git(root, "ls-tree", "-r", "-l", "-z", revision.commit)
+    if listing is None:
+        raise NoRevision(f"Git cannot list the files of {revision}")
+    entries = [
+        (*described.split(), name)
+        for described, _, name in (line.partition("\t") for line in os.fsdecode(listing).split("\0") if line)
+        if not leaves(name) and {"..", ".git"}.isdisjoint(name.split("/"))
+    ]
+    if any(kind == "blob" and not size.isdecimal() for _, kind, _, size, _ in entries):
+        raise NoRevision(f"this clone lacks files of {revision}; fetch it without a filter")
+    wanted = [
+        blob for _, kind, blob, size, _ in entries if kind == "blob" and int(size) <= limits.LARGEST_MANIFEST
+    ]
+    contents = _contents(root, revision, wanted)
+    folder.mkdir()
+    # Links come last, so that nothing is written through one.
+    for mode, kind, blob, size, name in sorted(entries, key=lambda entry: entry[0] == _LINK):
+        path = folder / name
+        if not path.parent.resolve().is_relative_to(folder.resolve()):
+            continue
+        path.parent.mkdir(parents=True, exist_ok=True)
+        if kind != "blob":
+            path.mkdir()
+        elif mode == _LINK:
+            path.symlink_to(os.fsdecode(contents[blob]))
+        else:
+            path.write_bytes(contents.get(blob, b""))
+            os.truncate(path, int(size))  # One above the limit is refused by its size alone.
+    return [entry[-1] for entry in entries]
+
+
+def _contents(root: Path, revision: Revision, blobs: list[str]) -> dict[str, bytes]:
+    printed = _git(root, "cat-file", "--batch", stdin="".join(f"{blob}\n" for blob in blobs).encode()) or b""
+    found: dict[str, bytes] = {}
+    at = 0
+    for blob in blobs:
+        begin = printed.find(b"\n", at) + 1
+        size = printed[at:begin].strip().rpartition(b" ")[2]
+        if not size.isdigit():
+            raise NoRevision(f"this clone lacks files of {revision}; fetch it without a filter")
+        found[blob], at = printed[begin : begin + int(size)], begin + int(size) + 1
+    return found
+
+
+def _line(root: Path, *arguments: str) -> str:
+    return (_git(root, *arguments) or b"").decode().strip()
+
+
+def _git(root: Path, *arguments: str, stdin: bytes = b"") -> bytes | None:
+    """What Git prints; None if it fails."""
+    # In a Git hook, these point to the index of the new commit. A partial clone would fetch what it lacks.
+    environment = {key: value for key, value in os.environ.items() if not key.startswith("GIT_")}
+    environment |= {"GIT_ALLOW_PROTOCOL": "none", "GIT_OPTIONAL_LOCKS": "0"}
+    command = ["git", "-c", "core.fsmonitor=false", *arguments]
+    try:
+        done = subprocess.run(
+            command,
+            cwd=root,
+            env=environment,
+            input=stdin,
+            capture_output=True,
+            check=False,
+            timeout=_GIT_SECONDS,
+        )
+    except (OSError, subprocess.TimeoutExpired) as error:
+        raise NoRevision(f"git cannot be run: {error}") from None
+    return done.stdout if done.returncode == 0 else None

@@ -1,0 +1,140 @@
+"""The generators of an ApplicationSet: the parameters of each Application that it stands for."""
+
+from __future__ import annotations
+
+import fnmatch
+from collections.abc import Iterable, Iterator
+from typing import Any
+
+from clusterspec.repository.reading import limits, yamls
+from clusterspec.repository.reading.argo_templates import OPEN, PARTIAL, filled, normalized
+from clusterspec.repository.reading.files import Files
+from clusterspec.repository.reading.helm import merge
+from clusterspec.repository.reading.paths import base_of, folder_of, join
+from clusterspec.repository.values import get, maps, walk
+
+MOST_APPLICATIONS = 2000
+"""Of one ApplicationSet."""
+Parameters = dict[str, Any]
+_UNKNOWN: Parameters = {PARTIAL: True}
+
+
+class Generators:
+    """Expands generators. Without ``files``, only lists and directories are known."""
+
+    def __init__(self, folders: Iterable[str], files: Files | None = None) -> None:
+        self._folders = sorted(folders)
+        self._files = files
+
+    def parameters(self, generators: Any) -> list[Parameters]:
+        """Those of each Application; one that asks a cluster or a server stands for one, of which little is known."""
+        found = [parameters for generator in maps(generators) for parameters in self._selected(generator)]
+        return found[:MOST_APPLICATIONS] if any(maps(generators)) else [_UNKNOWN]
+
+    def _selected(self, generator: dict[str, Any]) -> list[Parameters]:
+        selector = get(generator, "selector", default={})
+        return [
+            parameters
+            for parameters in self._expanded(generator)
+            if not selector or PARTIAL in parameters or _is_selected(selector, parameters)
+        ]
+
+    def _expanded(self, generator: dict[str, Any]) -> list[Parameters]:
+        if "list" in generator:
+            open_ended = [_UNKNOWN] if get(generator, "list", "elementsYaml") else []
+            return [*maps(get(generator, "list", "elements")), *open_ended]
+        if "matrix" in generator:
+            return self._matrix(list(maps(get(generator, "matrix", "generators"))))
+        if "merge" in generator:
+            return self._merged(get(generator, "merge", default={}))
+        git = get(generator, "git", default={})
+        # A pattern that matches nothing here is probably meant for another repository.
+        found = [*self._of_directories(git), *self._of_files(git)] or [_UNKNOWN]
+        values = get(git, "values") or get(generator, "clusters", "values")
+        return [own | {"values": filled(values, own)} for own in found] if values else found
+
+    def _matrix(self, generators: list[dict[str, Any]]) -> list[Parameters]:
+        first, second, *_ = *generators, {}, {}
+        found: list[Parameters] = []
+        for outer in self._selected(first):
+            # The second generator may use the parameters of the first.
+            found += (merge(inner, outer) for inner in self._selected(filled(second, outer)))
+            if len(found) >= MOST_APPLICATIONS:
+                break
+        return found
+
+    def _merged(self, spec: dict[str, Any]) -> list[Parameters]:
+        keys = [str(key).split(".") for key in get(spec, "mergeKeys", default=[])]
+        found, *overrides = [self._selected(inner) for inner in maps(spec.get("generators"))] or [[_UNKNOWN]]
+
+        def identity(parameters: Parameters) -> str:
+            return str([parameters.get(".".join(key), get(parameters, *key)) for key in keys])
+
+        for override in overrides:
+            if any(PARTIAL in parameters for parameters in (*found, *override)):
+                return [_UNKNOWN]
+            by_identity = {identity(parameters): parameters for parameters in override}
+            found = [merge(parameters, by_identity.get(identity(parameters), {})) for parameters in found]
+        return found
+
+    def _of_directories(self, git: dict[str, Any]) -> Iterator[Parameters]:
+        patterns = list(maps(git.get("directories")))
+        for folder in self._folders if patterns else ():
+            # A wildcard does not match a slash here.
+            same_depth = [entry for entry in patterns if _pattern(entry).count("/") == folder.count("/")]
+            if folder and _is_among(folder, same_depth) and not base_of(folder).startswith("."):
+                yield _with_path({}, git, folder)
+
+    def _of_files(self, git: dict[str, Any]) -> Iterator[Parameters]:
+        patterns = list(maps(git.get("files")))
+        if self._files is None or not patterns:
+            return
+        # By default Argo CD asks `git ls-files`, whose wildcards match slashes.
+        for name in (name for name in self._files.names if _is_among(name, patterns)):
+            try:
+                documents, wrong = yamls.documents(name, self._files.text(name).expandtabs(2))
+            except (OSError, UnicodeDecodeError, limits.Beyond):
+                documents, wrong = (), True
+            body: Any = _UNKNOWN if wrong else documents[0].body if documents else {}
+            for content in maps(body if isinstance(body, list) else [body]):
+                yield _with_path(content, git, folder_of(name), base_of(name))
+
+
+def _pattern(entry: dict[str, Any]) -> str:
+    return join("", str(entry.get("path")))
+
+
+def _is_among(path: str, patterns: list[dict[str, Any]]) -> bool:
+    matching = [
+        entry
+        for entry in patterns
+        if OPEN not in (pattern := _pattern(entry)) and fnmatch.fnmatchcase(path, pattern)
+    ]
+    return bool(matching) and not any(entry.get("exclude") for entry in matching)
+
+
+def _with_path(content: Parameters, git: dict[str, Any], folder: str, filename: str = "") -> Parameters:
+    path = {
+        "path": folder or ".",
+        "basename": base_of(folder),
+        "basenameNormalized": normalized(base_of(folder)),
+        "segments": folder.split("/"),
+    }
+    if filename:
+        path |= {"filename": filename, "filenameNormalized": normalized(filename)}
+    prefix = git.get("pathParamPrefix")
+    return {**content, **({str(prefix): {"path": path}} if prefix else {"path": path})}
+
+
+def _is_selected(selector: dict[str, Any], parameters: Parameters) -> bool:
+    from clusterspec.probes.cluster.listing import selects  # noqa: PLC0415 - slow to import, and rarely needed
+
+    labels = {
+        ".".join(map(str, path)): str(value).lower() if isinstance(value, bool) else str(value)
+        for path, value in walk(parameters)
+        if not isinstance(value, dict | list)
+    }
+    try:
+        return selects(selector, labels)
+    except (KeyError, TypeError, AttributeError, ValueError):
+        return True  # A selector of the wrong shape hides no Application from the rules.

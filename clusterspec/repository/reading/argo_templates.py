@@ -1,0 +1,128 @@
+"""The templates of an ApplicationSet: parameters, and the common functions of Go's templates.
+
+An action that is not understood, or whose parameter is not known, stays as it is written.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any
+
+from clusterspec.repository.reading import limits
+from clusterspec.repository.reading.paths import base_of, folder_of
+from clusterspec.repository.values import Map, get
+
+OPEN = "{{"
+PARTIAL = "\0partial"
+"""Among parameters: a generator that is not expanded may add further ones."""
+Parameters = Mapping[str, Any]
+
+_ACTION = re.compile(r"\{\{-?\s*+([^{}]{1,500}?)\s*-?\}\}")
+_TOKEN = re.compile(r'"[^"\\]*"|`[^`]*`|[()|]|[^\s()|]+')
+_FIELD = re.compile(r"\$?(?:\.[\w-]+)+|\.")
+_FLAT = re.compile(r"[\w.-]+(?:\[\d+\])?")
+_LONGEST_NAME = 253
+
+
+class _Unknown(Exception):
+    """The files do not tell the value of an action."""
+
+
+def normalized(name: str) -> str:
+    """A name as Argo CD makes it valid for Kubernetes."""
+    return re.sub(r"[^-a-z0-9.]", "-", name.lower())[:_LONGEST_NAME].strip("-.")
+
+
+def _replaced(old: str, new: str, text: str) -> str:
+    if text.count(old) * len(new) > limits.LARGEST_SOURCE:
+        raise _Unknown
+    return text.replace(old, new)
+
+
+_FUNCTIONS: Mapping[str, Callable[..., Any]] = {
+    "base": base_of,
+    "default": lambda fallback, value=None: value or fallback,
+    "dig": lambda *given: get(given[-1], *given[:-2]) or given[-2],
+    "dir": lambda path: folder_of(path) or ".",
+    "index": get,
+    "lower": str.lower,
+    "normalize": normalized,
+    "or": lambda *values: next(filter(None, values), values[-1]),
+    "replace": _replaced,
+    "toString": str,
+    "trim": str.strip,
+    "trimPrefix": lambda prefix, text: text.removeprefix(prefix),
+    "trimSuffix": lambda suffix, text: text.removesuffix(suffix),
+    "upper": str.upper,
+}
+
+
+def filled(value: Any, parameters: Parameters) -> Any:
+    """A value with the parameters put into all its texts."""
+    if not parameters:
+        return value
+    if isinstance(value, dict):
+        mapping = Map()
+        mapping.update({key: filled(inner, parameters) for key, inner in value.items()})
+        return mapping
+    if isinstance(value, list):
+        return [filled(inner, parameters) for inner in value]
+    if isinstance(value, str) and OPEN in value:
+        return _ACTION.sub(lambda action: _text(action, parameters), value)
+    return value
+
+
+def _text(action: re.Match[str], parameters: Parameters) -> str:
+    try:
+        if _FLAT.fullmatch(action[1]) and not action[1].startswith("."):
+            value = _flat(action[1], parameters)
+        else:
+            value = _pipeline(iter(_TOKEN.findall(action[1])), parameters)
+    except (_Unknown, TypeError, AttributeError, IndexError):
+        return action[0]
+    if value is None or isinstance(value, dict | list):
+        return action[0]
+    return str(value).lower() if isinstance(value, bool) else str(value)
+
+
+def _flat(name: str, parameters: Parameters) -> Any:
+    """A parameter without goTemplate: ``path``, ``path[1]``, ``cluster.name``."""
+    key, _, segment = name.removesuffix("]").partition("[")
+    value = parameters.get(key, get(parameters, *key.split(".")))
+    if segment:
+        return get(value, "segments", int(segment))
+    return value.get("path") if isinstance(value, dict) and "segments" in value else value
+
+
+def _pipeline(tokens: Iterator[str], parameters: Parameters) -> Any:
+    """The value of the commands up to the closing parenthesis, or the end."""
+    commands: list[list[Any]] = [[]]
+    for word in tokens:
+        if word == ")":
+            break
+        if word == "|":
+            commands.append([])
+        else:
+            commands[-1].append(_pipeline(tokens, parameters) if word == "(" else _operand(word, parameters))
+    piped: list[Any] = []
+    for first, *arguments in filter(None, commands):
+        if not callable(first) and (arguments or piped):
+            raise _Unknown
+        piped = [first(*arguments, *piped) if callable(first) else first]
+    return piped[0]
+
+
+def _operand(word: str, parameters: Parameters) -> Any:
+    if word[0] in '"`':
+        return word[1:-1]
+    if word.isdecimal():
+        return int(word)
+    if word in _FUNCTIONS:
+        return _FUNCTIONS[word]
+    if not _FIELD.fullmatch(word):
+        raise _Unknown
+    value = get(parameters, *filter(None, word.removeprefix("$").split(".")))
+    if PARTIAL in parameters and (value is None or word == "."):
+        raise _Unknown
+    return value

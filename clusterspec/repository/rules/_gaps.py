@@ -1,0 +1,238 @@
+"""The rules of `clusterspec check` about references, run on what a repository renders."""
+
+from __future__ import annotations
+
+import difflib
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import UTC, datetime
+from typing import Any
+
+from clusterspec.health import missing, targets
+from clusterspec.health.model import Ref, Reference
+from clusterspec.health.references import References
+from clusterspec.health.rules.references import KEY_NOT_FOUND, NOT_FOUND, SERVICE_PORT_NOT_FOUND
+from clusterspec.health.snapshot import Snapshot, kind_of
+from clusterspec.repository.reading import argo
+from clusterspec.repository.reading.clusters import ENCRYPTED
+from clusterspec.repository.reading.helm import HelmRelease
+from clusterspec.repository.reading.kustomizations import plain
+from clusterspec.repository.rules._applied import Applied, written_secret
+from clusterspec.repository.rules._words import PLACEHOLDER, is_off
+from clusterspec.repository.values import Object, Place, get, maps, walk
+
+OBJECT, KEY, PORT, LISTENER = "object", "key", "port", "listener"
+"""What a reference lacks."""
+_VALUES = "HelmValues"
+"""The kind under which the values of a chart that was not rendered are searched for references."""
+_GATEWAY_API = "gateway.networking.k8s.io"
+_EXISTING = {"existingClaim": "PersistentVolumeClaim", "existingSecret": "Secret"}
+_AS_REFERENCE = "From"
+"""The ending by which the rules of a cluster take a field for a reference."""
+_SIMILARITY = 0.8
+
+
+@dataclass(frozen=True, slots=True)
+class Gap:
+    """A reference that does not resolve. offered: the keys, ports or listeners that its target has."""
+
+    user: Object | HelmRelease
+    reference: Reference
+    lacks: str
+    wanted: str = ""
+    offered: tuple[str, ...] = ()
+
+    @property
+    def target(self) -> Ref:
+        """What it names."""
+        return self.reference.target
+
+    @property
+    def where(self) -> str:
+        """The field that names it, in words."""
+        where = self.reference.where
+        return where.removesuffix(_AS_REFERENCE) if where.startswith("its existing") else where
+
+    @property
+    def place(self) -> Place:
+        """The line that has the name, the key or the port."""
+        body = self.user.values if isinstance(self.user, HelmRelease) else self.user.body
+        if self.target.kind == "Namespace":
+            return self.user.at("metadata", "namespace")
+        paths = _paths(body, self.wanted or self.target.name) or _paths(body, self.target.name)
+        words = self.reference.where.lower().split()
+        return self.user.at(*max(paths, key=lambda path: _fit(path, self.target, words), default=("spec",)))
+
+
+def _paths(body: Any, text: str) -> list[tuple[str | int, ...]]:
+    return [path for path, value in walk(body) if isinstance(value, str | int) and str(value) == text]
+
+
+def _fit(path: tuple[str | int, ...], target: Ref, words: list[str]) -> int:
+    """How much a path looks like a reference to the target: an object's own name is often the same."""
+    steps = [str(step).lower() for step in path]
+    named = any(target.kind.lower() in step or step in words for step in steps[-3:])
+    return 2 * named - ("metadata" in steps or "labels" in str(steps) or "selector" in steps)
+
+
+def ref_of(one: Object) -> Ref:
+    """An object's name in a snapshot."""
+    return Ref(kind_of(one.kind, one.api_version), one.namespace, one.name)
+
+
+class Rendered:
+    """The objects of one cluster as a snapshot. ``malformed`` are those that an API server would refuse."""
+
+    def __init__(self, applied: Applied) -> None:
+        self.users: dict[Ref, Object | HelmRelease] = {}
+        self.malformed: list[Object] = []
+        items: dict[Ref, dict[str, Any]] = {}
+        for one in applied.objects:
+            item = _item(one)
+            if not _is_wellformed(item):
+                self.malformed.append(one)
+                item = {key: item[key] for key in ("apiVersion", "kind", "metadata")}
+                if not _is_wellformed(item):
+                    continue
+            ref = ref_of(one)
+            # Of several with one name, each may be of another cluster: none tells all keys or ports.
+            if ref in items and items[ref] != item:
+                item.pop("data", None)
+                get(item, "spec", default={}).pop("ports", None)
+            items[ref], self.users[ref] = item, one
+        items |= _secrets(applied)
+        for number, release in enumerate(applied.releases):
+            item = _bare(ref := Ref(_VALUES, release.namespace, str(number))) | {
+                "spec": _in_force(release.values)
+            }
+            if release.rendered is None and release.local is None and _is_wellformed(item):
+                items[ref], self.users[ref] = item, release
+        kinds = {target.kind for target in _snapshot(list(items.values())).derived(References).to}
+        self.snapshot = _snapshot(list(items.values()), kinds | {ref.kind for ref in items})
+        self.references = self.snapshot.derived(References)
+
+    def gaps(self) -> Iterator[Gap]:
+        """The required references that do not resolve."""
+        yield from self._missing()
+        for defect in targets.analyze(self.snapshot):
+            if isinstance(user := self.users.get(defect.object), Object):
+                yield from (Gap(user, Reference(target, "its target"), OBJECT) for target in defect.related)
+        for user in self.users.values():
+            if isinstance(user, Object):
+                yield from self._of_the_api(user)
+
+    def _missing(self) -> Iterator[Gap]:
+        for defect in missing.analyze(self.snapshot):
+            target = defect.related[0] if defect.rule is SERVICE_PORT_NOT_FOUND else defect.object
+            item = self.snapshot.get(target)
+            for ref, reference in self.references.to[target]:
+                if (user := self.users.get(ref)) is None or not _is_required(user, reference):
+                    continue
+                if defect.rule is NOT_FOUND:
+                    yield Gap(user, reference, OBJECT)
+                elif defect.rule is KEY_NOT_FOUND and reference.key not in ("", *item["data"]):
+                    yield Gap(user, reference, KEY, reference.key, tuple(sorted(item["data"])))
+                elif defect.rule is SERVICE_PORT_NOT_FOUND and missing.lacks_port(item, reference):
+                    ports = (port.get(key) for port in item["spec"]["ports"] for key in ("port", "name"))
+                    yield Gap(
+                        user, reference, PORT, str(reference.port), tuple(map(str, filter(None, ports)))
+                    )
+
+    def _of_the_api(self, one: Object) -> Iterator[Gap]:
+        """What a cluster's check need not ask: there an object has its namespace, and a route its status."""
+        namespace = Ref("Namespace", "", one.namespace)
+        if one.namespace and ENCRYPTED not in one.namespace and namespace not in self.snapshot.objects:
+            yield Gap(one, Reference(namespace, "its namespace"), OBJECT)
+        for parent in maps(one.get("spec", "parentRefs")) if one.group == _GATEWAY_API else ():
+            kind, within = parent.get("kind", "Gateway"), parent.get("namespace") or one.namespace
+            gateway = Ref(str(kind), str(within), str(parent.get("name")))
+            listeners = maps(get(self.snapshot.get(gateway), "spec", "listeners"))
+            names = tuple(str(listener.get("name")) for listener in listeners)
+            if names and (section := parent.get("sectionName")) and section not in names:
+                yield Gap(one, Reference(gateway, "its parentRefs"), LISTENER, str(section), names)
+
+    def has(self, target: Ref) -> bool:
+        """Whether there is such an object."""
+        return target in self.snapshot.objects
+
+    def namesakes(self, target: Ref) -> list[Ref]:
+        """The objects of this kind and name in any namespace."""
+        return [ref for ref in self.snapshot.of(target.kind) if ref.name == target.name]
+
+    def alike(self, target: Ref) -> list[Ref]:
+        """The objects that may have been meant: with a similar name, or in another namespace."""
+        names = [ref.name for ref in self.snapshot.of(target.kind, target.namespace)]
+        similar = difflib.get_close_matches(target.name, names, n=2, cutoff=_SIMILARITY)
+        return [*(Ref(target.kind, target.namespace, name) for name in similar), *self.namesakes(target)]
+
+
+def _is_required(user: Object | HelmRelease, reference: Reference) -> bool:
+    # A pod starts without a pull secret that does not exist, and without the Service of its StatefulSet.
+    return (
+        reference.need != "perhaps"
+        and bool(reference.target.name)
+        and reference.where not in ("its imagePullSecrets", "its serviceName")
+        and not (isinstance(user, HelmRelease) and PLACEHOLDER.search(str(reference)))
+    )
+
+
+def _snapshot(items: list[dict[str, Any]], complete: set[str] | None = None) -> Snapshot:
+    return Snapshot(items, datetime.now(UTC), dict.fromkeys(complete or (), ("*",)))
+
+
+def _bare(ref: Ref) -> dict[str, Any]:
+    return {"apiVersion": "v1", "kind": ref.kind, "metadata": {"name": ref.name, "namespace": ref.namespace}}
+
+
+def _item(one: Object) -> dict[str, Any]:
+    item = _bare(Ref(one.kind, one.namespace, one.name)) | {"apiVersion": one.api_version}
+    # The values of charts are searched by themselves, in the namespace of their release.
+    if argo.is_application(one) or one.kind in ("CustomResourceDefinition", "Secret"):
+        return item
+    annotations = one.get("metadata", "annotations", default={})
+    item["metadata"]["annotations"] = {key: str(value) for key, value in annotations.items()}
+    item |= {key: plain(one.body[key]) for key in ("spec", "roleRef", "webhooks") if key in one.body}
+    if one.kind == "HelmRelease":
+        get(item, "spec", default={}).pop("values", None)
+    if one.kind == "ConfigMap":
+        keys = [*one.get("data", default={}), *one.get("binaryData", default={})]
+        item |= {"data": dict.fromkeys(keys, "")} if keys else {}
+    return item
+
+
+def _is_wellformed(item: dict[str, Any]) -> bool:
+    """The rules of a cluster rely on what its API server has validated."""
+    try:
+        named = _snapshot([item]).derived(References).to
+    except (KeyError, TypeError, AttributeError, ValueError):
+        return False
+    ports = get(item, "spec", "ports", default=[]) if item["kind"] == "Service" else []
+    texts = (text for target in named for text in (target.kind, target.namespace, target.name))
+    keys = (reference.key for uses in named.values() for _, reference in uses)
+    return all(get(port, "port") for port in ports) and all(type(text) is str for text in (*texts, *keys))
+
+
+def _secrets(applied: Applied) -> dict[Ref, dict[str, Any]]:
+    """The Secrets that are written, or that a controller writes; with their keys, where these are known."""
+    found: dict[Ref, dict[str, Any]] = {}
+    for one in applied.objects:
+        if written := written_secret(one):
+            name, keys = written
+            ref = Ref("Secret", one.namespace, name)
+            is_known = keys is not None and ref not in found
+            found[ref] = _bare(ref) | ({"data": dict.fromkeys(keys or (), "")} if is_known else {})
+    return found
+
+
+def _in_force(values: Any) -> Any:
+    """Values without the parts that they switch off, and with what they call existing as references."""
+    if isinstance(values, dict):
+        if is_off(values, ()):
+            return {}
+        existing = {
+            f"{key}{_AS_REFERENCE}": {"kind": kind, "name": values[key]}
+            for key, kind in _EXISTING.items()
+            if isinstance(values.get(key), str)
+        }
+        return {key: _in_force(inner) for key, inner in values.items()} | existing
+    return list(map(_in_force, values)) if isinstance(values, list) else plain(values)

@@ -1,0 +1,235 @@
+"""What may make an object that no manifest defines: charts, operators, scripts, the distribution, a person."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterator
+from dataclasses import dataclass
+from functools import cached_property
+
+from clusterspec.health.model import Ref
+from clusterspec.repository.reading.clusters import ENCRYPTED
+from clusterspec.repository.reading.helm import HelmRelease
+from clusterspec.repository.repository import Repository
+from clusterspec.repository.rules import _charts, _mentions, _unseen
+from clusterspec.repository.rules._applied import Applied, is_left_out, written_secret
+from clusterspec.repository.rules._gaps import Rendered, ref_of
+from clusterspec.repository.values import Object, get, maps, walk
+
+CHART, OPERATOR, UNREAD, BY_HAND = (
+    "a chart from elsewhere",
+    "an operator",
+    "something unread",
+    "a person or a script",
+)
+_OF_ANY_CHART = frozenset(
+    "ClusterRole ConfigMap DaemonSet Deployment PersistentVolumeClaim Role Secret Service ServiceAccount "  # noqa: SIM905
+    "StatefulSet".split()
+)
+"""Kinds that any chart or operator may make, by any name."""
+_NAMED_AFTER_THE_RELEASE = frozenset({"app-template"})
+"""Charts that make only what their values describe."""
+_PASSIVE_GROUPS = re.compile(
+    r"|apps|batch|policy|autoscaling|bitnami\.com|(?:.*\.)?(?:k8s\.io|fluxcd\.io|cert-manager\.io|cilium\.io|"
+    r"external-secrets\.io|traefik\.io|containo\.us|metallb\.io|argoproj\.io|envoyproxy\.io)"
+)
+_PASSIVE_KINDS = re.compile(
+    r".*(?:Monitor|Rule|Dashboard|Policy|Probe|ScrapeConfig|Endpoint)|ReplicationSource"
+)
+"""With the groups: objects for which a controller makes nothing but what they name."""
+_ASKS_FOR_A_CERTIFICATE = ("cert-manager.io/", "kubernetes.io/tls-acme")
+_COPIES = re.compile(r"reflect|replicat|kubed|[./]sync\b")
+
+
+@dataclass(frozen=True, slots=True)
+class Maker:
+    """sort: CHART, OPERATOR, UNREAD or BY_HAND. named: it has to do with this very name; else it could make any.
+
+    certain: making it is what the manifests ask of it.
+    """
+
+    sort: str
+    said: str
+    named: bool = True
+    certain: bool = False
+
+
+class Makers:
+    """Those of one cluster."""
+
+    def __init__(self, repo: Repository, applied: Applied, rendered: Rendered) -> None:
+        self._repo, self._applied, self._rendered = repo, applied, rendered
+        self._foreign = [release for release in applied.releases if release.rendered is None]
+
+    def of(self, target: Ref) -> Iterator[Maker]:
+        """All that may make an object; it is costly to ask for the later ones."""
+        users = {
+            id(self._rendered.users.get(ref))
+            for ref, reference in self._rendered.references.to.get(target, ())
+            if reference.need != "perhaps"
+        }
+        users |= {
+            id(one) for one in self._custom if one.get("spec", "targetRef") or one.get("spec", "targetRefs")
+        }
+        if target.kind == "Namespace":
+            yield from self._of_namespace(target.name)
+        else:
+            yield from self._asked(target)
+            yield from self._charts(target, users)
+            yield from self._operators(target, users)
+        kind = target.kind.partition(".")[0]
+        for written_as in (kind, "ExternalSecret", "SealedSecret") if kind == "Secret" else (kind,):
+            yield from (Maker(UNREAD, said) for said in _unseen.makers(self._repo, written_as, target.name))
+        yield from self._by_hand(target)
+
+    def _of_namespace(self, name: str) -> Iterator[Maker]:
+        for release in self._foreign:
+            beside = release.namespace != name and name in _texts(release.values)
+            if beside and "namespace" in str(release.values).lower():
+                yield Maker(CHART, str(release), named=False)
+        for one in self._custom:
+            if not one.namespace and name in self._texts[id(one)] and not _is_passive(one):
+                yield Maker(OPERATOR, str(one), named=False)
+
+    def _charts(self, target: Ref, users: set[int]) -> Iterator[Maker]:
+        for release in self._foreign:
+            is_near = target.namespace in (release.namespace, "") or not release.namespace
+            # Another release may name it only to use it, but that cannot be told.
+            has_name = id(release) not in users and target.name in self._texts[id(release)]
+            if is_near and (has_name or any(stem in target.name for stem in _stems(release))):
+                yield Maker(CHART, str(release), named=id(release) not in users)
+            elif _charts.name_of(release) in _NAMED_AFTER_THE_RELEASE:
+                continue
+            elif (is_near and (target.kind in _OF_ANY_CHART or id(release) in users)) or (
+                has_name and target.namespace in self._texts[id(release)] and target.kind != "Gateway"
+            ):
+                yield Maker(CHART, str(release), named=False)
+
+    def _asked(self, target: Ref) -> Iterator[Maker]:
+        """The controllers that an annotation or a template asks for an object."""
+        for ref, reference in self._rendered.references.to.get(target, ()):
+            user = self._rendered.users.get(ref)
+            body = user.values if isinstance(user, HelmRelease) else user and user.get("metadata")
+            if reference.where == "its certificate" and any(
+                key in str(body) for key in _ASKS_FOR_A_CERTIFICATE
+            ):
+                yield Maker(OPERATOR, "cert-manager", certain=True)
+        for one in self._applied.objects:
+            if one.name == target.name or (written_secret(one) or ("",))[0] == target.name:
+                marks = [get(inner, "annotations", default={}) for _, inner in walk(one.body)]
+                if _COPIES.search(" ".join(key for annotations in marks for key in annotations)):
+                    yield Maker(OPERATOR, f"a copy of {one}")
+            if (target.kind, target.namespace) == ("PersistentVolumeClaim", one.namespace) and _claims(
+                one, target
+            ):
+                yield Maker(OPERATOR, str(one), certain=True)
+            annotations = one.get("metadata", "annotations", default={})
+            # Reloader's only name what a workload reads.
+            named = (value for key, value in annotations.items() if "reloader" not in key)
+            if one.namespace == target.namespace and target.name in named:
+                yield Maker(OPERATOR, f"an annotation of {one}", named=False)
+
+    def _operators(self, target: Ref, users: set[int]) -> Iterator[Maker]:
+        for one in self._custom:
+            is_near = one.namespace in (target.namespace, "") or not target.namespace
+            is_passive = _is_passive(one)
+            has_name = id(one) not in users and (
+                target.name in self._texts[id(one)] or one.name == target.name
+            )
+            if (has_name and not is_passive) or (is_near and not is_passive and one.name in target.name):
+                yield Maker(OPERATOR, str(one))
+            elif target.namespace in self._texts[id(one)] and not is_passive and target.kind in _OF_ANY_CHART:
+                yield Maker(OPERATOR, str(one), named=False)
+            elif one.kind == "Gateway" and is_near and target.kind == "Service" and one.name in target.name:
+                yield Maker(OPERATOR, str(one))
+        for account in self._creators.get((target.namespace, f"{target.kind.lower()}s"), ()):
+            yield Maker(OPERATOR, account, named=False)
+
+    @cached_property
+    def _custom(self) -> list[Object]:
+        return [one for one in self._applied.objects if "." in one.group and one.kind != _unseen.DEFINITION]
+
+    @cached_property
+    def _texts(self) -> dict[int, set[str]]:
+        of_releases = {id(release): _texts(release.values) for release in self._foreign}
+        return of_releases | {id(one): {one.namespace, *_texts(one.body)} for one in self._custom}
+
+    @cached_property
+    def _creators(self) -> dict[tuple[str, str], list[str]]:
+        """The ServiceAccounts that may create a resource in a namespace: their own, or that of their RoleBinding."""
+        roles = {ref_of(one): one for one in self._applied.objects if one.kind in ("Role", "ClusterRole")}
+        found: dict[tuple[str, str], list[str]] = defaultdict(list)
+        for binding in (one for one in self._applied.objects if one.kind.endswith("RoleBinding")):
+            kind, name = (str(binding.get("roleRef", key)) for key in ("kind", "name"))
+            role = roles.get(Ref(kind, binding.namespace * (kind == "Role"), name))
+            resources = {
+                str(resource)
+                for rule in maps(role and role.get("rules"))
+                if any(verb in ("create", "*") for verb in get(rule, "verbs", default=[]))
+                for resource in get(rule, "resources", default=[])
+            }
+            if "*" in resources or (role is None and name in ("admin", "cluster-admin", "edit")):
+                resources = {f"{kind.lower()}s" for kind in _OF_ANY_CHART}
+            for subject in maps(binding.get("subjects")):
+                namespace = binding.namespace or str(subject.get("namespace"))
+                for resource in resources if subject.get("kind") == "ServiceAccount" else ():
+                    found[namespace, resource].append(f"a pod of the ServiceAccount {subject.get('name')}")
+        return found
+
+    def _by_hand(self, target: Ref) -> Iterator[Maker]:
+        kind = target.kind.partition(".")[0]
+        if target.namespace.startswith("kube-") and kind in _OF_ANY_CHART:
+            yield Maker(BY_HAND, "the distribution", named=False)
+        if target.name.startswith("argocd") and self._repo.synced:
+            yield Maker(BY_HAND, "the installation of Argo CD", named=False)
+        for one in self._applied.objects if kind in ("ConfigMap", "Secret") else ():
+            if ENCRYPTED in one.kind + one.name:
+                yield Maker(UNREAD, f"{one.file}, whose names are encrypted too", named=False)
+        for file in _mentions.of_charts(self._repo, target.namespace) if kind in _OF_ANY_CHART else ():
+            yield Maker(CHART, f"what {file} installs", named=False)
+        for one in self._unapplied:
+            is_it = (one.kind, one.name) == (kind, target.name) or (
+                kind == "Secret" and (written_secret(one) or ("",))[0] == target.name
+            )
+            if is_it and one.namespace in (target.namespace, "") and not is_left_out(self._repo, one):
+                yield Maker(BY_HAND, f"somebody who applies {one.file}", named=False)
+        yield from (
+            Maker(BY_HAND, f"what {file} describes", named=False)
+            for file in _mentions.of(self._repo, kind, target.name)
+        )
+
+    @cached_property
+    def _unapplied(self) -> list[Object]:
+        applied = {one.file for one in self._applied.objects}
+        applied |= {one.file for cluster in self._repo.clusters for one in cluster.objects}
+        return [one for one in (*self._repo.manifests, *self._repo.written) if one.file not in applied]
+
+
+def _claims(one: Object, claim: Ref) -> bool:
+    """Whether a StatefulSet makes a claim for one of its pods."""
+    templates = maps(one.get("spec", "volumeClaimTemplates"))
+    return claim.name.rpartition("-")[0] in (
+        f"{get(template, 'metadata', 'name')}-{one.name}" for template in templates
+    )
+
+
+def _is_passive(one: Object) -> bool:
+    is_general = one.kind.startswith(("Cluster", "Bundle", "ArgoCD", "Rollout")) and not one.kind.endswith(
+        ("Role", "Binding", "Issuer", "Store")
+    )
+    return not is_general and bool(_PASSIVE_GROUPS.fullmatch(one.group) or _PASSIVE_KINDS.fullmatch(one.kind))
+
+
+def _stems(release: HelmRelease) -> set[str]:
+    overrides = (get(release.values, key, default="") for key in ("fullnameOverride", "nameOverride"))
+    in_common = (
+        get(release.values, "global", key, default="") for key in ("fullnameOverride", "nameOverride")
+    )
+    return {release.release_name, _charts.name_of(release), *map(str, (*overrides, *in_common))} - {""}
+
+
+def _texts(value: object) -> set[str]:
+    """All keys and texts in a value."""
+    every = list(walk(value))
+    return {text for _, text in every if isinstance(text, str)} | {str(path[-1]) for path, _ in every if path}

@@ -1,0 +1,37 @@
+"""Values that stand where a secret could, and only say where it is."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from typing import Any
+
+_LOOKUP = re.compile(
+    r"(?:os\.environ|process\.env|env|file|secret|vault|ssm|sm|bao|bws|ENV|FILE)[:/.\[({][\w/.#:@'\"-]+[\])}]?"
+    r"|[^\w\s]{1,2}(?:__\w+\{[^}]+|[A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+)[^\w\s]{1,2}s?"
+    r"|[a-z_.]+[:/][A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+"
+    r"|[a-z]+:[a-z0-9.-]+/[a-z0-9.-]+(?:#[\w.-]+)?"
+    r"|arn:aws:\S+|projects/[^/]+/secrets/\S+"
+)
+"""A source and a name in it, or the name of a variable between marks."""
+_SEALED = re.compile(r"A[gQ][A-Za-z0-9+/]{300,}={0,2}")
+"""A value of a SealedSecret begins with the length of its RSA block."""
+_NAMES_A_SECRET = re.compile(r"existing\w*secret\w*|\w*secret_?(?:name|ref)|secret", re.IGNORECASE)
+_KEY_OF_A_SECRET = re.compile(r"[\w.-]{1,63}")
+_GENERATED = re.compile(r"(?=.*\d.*\d)[A-Za-z0-9+/=]{16,}|.*[A-Za-z0-9+/]{32}")
+
+
+def is_reference(value: str) -> bool:
+    """Whether a program looks the secret up by this text, or decrypts it."""
+    return bool(_LOOKUP.fullmatch(value) or _SEALED.fullmatch(value))
+
+
+def is_name(key: str, value: str, beside: Mapping[str, Any]) -> bool:
+    """Whether a setting that ends in "key" names a user, or a key of the Secret that is named beside it."""
+    if not key.lower().endswith("key") or _GENERATED.match(value) or not _KEY_OF_A_SECRET.fullmatch(value):
+        return False
+    # The access key of S3 is the user's name.
+    is_user = re.search(r"(?<!secret)(?<!secret_)access[_-]?key$", key, re.IGNORECASE) is not None
+    if is_user or (key.endswith("SecretKey") and beside.get(key.removesuffix("Key"))):
+        return True
+    return any(_NAMES_A_SECRET.fullmatch(other) and beside[other] for other in beside if other != key)

@@ -1,0 +1,258 @@
+"""Which references that do not resolve are violations, and which only cannot be judged."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from functools import cached_property
+
+from clusterspec.health.model import CERTIFICATE, Ref
+from clusterspec.repository.reading.helm import HelmRelease
+from clusterspec.repository.reading.sources import SYSTEM, address
+from clusterspec.repository.repository import Repository
+from clusterspec.repository.rule import Finding, Unsure
+from clusterspec.repository.rules import _applied, _gaps, _pods
+from clusterspec.repository.rules._applied import Applied
+from clusterspec.repository.rules._gaps import Gap, Rendered
+from clusterspec.repository.rules._makers import BY_HAND, Maker, Makers
+from clusterspec.repository.rules._words import PLACEHOLDER
+from clusterspec.repository.values import get
+from clusterspec.text import listed
+
+_OF_OTHER_RULES = re.compile(r"(?:Cluster)?(?:Issuer|SecretStore)|StorageClass")
+_FIELDS_OF_OTHER_RULES = ("its dependsOn", "its generatorRef", "its issuerRef")
+_NAMESPACED = frozenset(
+    "Bucket ConfigMap DaemonSet Deployment Gateway GitRepository GRPCRoute HelmChart HelmRepository HTTPRoute "  # noqa: SIM905
+    "Middleware OCIRepository PersistentVolumeClaim Role Secret Service ServiceAccount StatefulSet".split()
+)
+"""Kinds that an owner writes. Of others it is not known here whether they have a namespace, or who makes them."""
+_BUILT_IN = re.compile(
+    r"Namespace (?:default|kube-system|kube-public|kube-node-lease)|PriorityClass system-.*|"
+    r"ClusterRole (?:system:.*|admin|cluster-admin|edit|view)|Role kube-system/(?:system:|extension-apiserver-).*|"
+    r"Service (?:default/kubernetes|kube-system/kube-dns)|ServiceAccount .*/default|ConfigMap .*/kube-root-ca\.crt"
+)
+_STRICT_GROUPS = re.compile(r"|apps|batch|.*\.k8s\.io|.*\.fluxcd\.io|traefik\..*")
+"""Their references without a namespace mean the object's own; an operator may mean its own instead."""
+
+
+class Unresolved:
+    """Judges the references of one cluster."""
+
+    def __init__(self, repo: Repository, applied: Applied) -> None:
+        self._repo, self._applied = repo, applied
+        self._rendered = Rendered(applied)
+        # What lies beside the Applications of Argo CD may be a leftover, a patch or a base.
+        managed = set(map(id, _applied.managed(repo)))
+        self._gaps = [
+            gap
+            for gap in self._rendered.gaps()
+            if not managed or isinstance(gap.user, HelmRelease) or id(gap.user) in managed
+        ]
+        self._makers = Makers(repo, applied, self._rendered)
+        self._known_makers: dict[Ref, Maker | None] = {}
+        self._absent: dict[str, int] = {}
+
+    def findings(self) -> Iterator[Finding | Unsure]:
+        """One for each reference."""
+        for one in self._rendered.malformed:
+            yield Unsure(one.at(), str(one), "what it refers to: a field is missing, or has the wrong type")
+        for gap in self._gaps:
+            if gap.lacks != _gaps.OBJECT:
+                yield from _of_part(gap)
+            elif self._counts(gap):
+                found = self._of_object(gap)
+                # What the values of a chart mean is its own matter, unless the name is certainly wrong.
+                if isinstance(found, Finding) or (found and not isinstance(gap.user, HelmRelease)):
+                    yield found
+
+    def _counts(self, gap: Gap) -> bool:
+        """Whether the target is absent, and is a matter of this rule and of this repository."""
+        target, snapshot = gap.target, self._rendered.snapshot
+        if _OF_OTHER_RULES.fullmatch(target.kind) or gap.reference.where in _FIELDS_OF_OTHER_RULES:
+            return False
+        if _BUILT_IN.fullmatch(str(target)) or self._repo.is_provided(str(target)) or self._comes_first(gap):
+            return False
+        if namesakes := self._rendered.namesakes(target):
+            is_strict = isinstance(gap.user, HelmRelease) or _STRICT_GROUPS.fullmatch(gap.user.group)
+            # What is written without a namespace gets one when it is applied.
+            has_namespaces = target.namespace and all(ref.namespace for ref in namesakes)
+            return bool(is_strict and has_namespaces and target.kind in _NAMESPACED)
+        if self._was_defined(target):
+            return True
+        if gap.reference.where == CERTIFICATE:
+            return self._has_certificates
+        # A repository that defines none of a further kind leaves that kind to the cluster.
+        return target.kind in _NAMESPACED or bool(snapshot.of(target.kind))
+
+    def _comes_first(self, gap: Gap) -> bool:
+        """Whether it is there before the manifests are applied: by the bootstrap, or by the tool that applies them."""
+        target, user = gap.target, gap.user
+        if target.kind == "Namespace":
+            return target.name in self._created_namespaces
+        if isinstance(user, HelmRelease):
+            return False
+        if target.kind == "Secret":
+            is_own_source = address(str(user.get("spec", "url"))) in self._repo.addresses
+            is_key = get(user.body, "spec", "decryption", "secretRef", "name") == target.name
+            return is_own_source or is_key or user.kind.endswith("SecretStore") or user.kind == "FluxInstance"
+        return target.kind in ("GitRepository", "OCIRepository") and target.name in self._root_sources
+
+    @cached_property
+    def _root_sources(self) -> set[str]:
+        roots = [cluster.root for cluster in self._repo.clusters]
+        instances = (one for one in self._repo.written if one.kind == "FluxInstance")
+        names = {SYSTEM, *(root.source.name for root in roots if root.source)}
+        names |= {str(one.get("spec", "sync", "name") or one.namespace) for one in instances}
+        names |= {str(get(document.body, "instance", "sync", "name")) for document in self._repo.documents}
+        names |= {str(get(release.values, "instance", "sync", "name")) for release in self._repo.releases}
+        # A source of this repository that is written, and that nothing applies, is applied by hand.
+        applied = {one.name for one in self._repo.objects if one.kind == "GitRepository"}
+        own = (
+            one for one in self._repo.written if address(str(one.get("spec", "url"))) in self._repo.addresses
+        )
+        return names | ({one.name for one in own} - applied)
+
+    @cached_property
+    def _created_namespaces(self) -> set[str]:
+        repo = self._repo
+        names = {SYSTEM, *(cluster.root.key[0] for cluster in repo.clusters)}
+        names |= {
+            release.namespace
+            for release in self._applied.releases
+            if release.object.get("spec", "install", "createNamespace") is True
+        }
+        for source in (synced.source for synced in repo.synced):
+            names.add(source.object.namespace or "argocd")
+            if "CreateNamespace=true" in get(
+                source.application, "spec", "syncPolicy", "syncOptions", default=[]
+            ):
+                names.add(source.namespace)
+        return names
+
+    @cached_property
+    def _has_certificates(self) -> bool:
+        objects = self._applied.objects
+        return any(
+            one.kind == "Certificate" or "kubernetes.io/tls" in str(one.get("type")) for one in objects
+        )
+
+    def _was_defined(self, target: Ref) -> bool:
+        return target in self._earlier
+
+    @cached_property
+    def _earlier(self) -> set[Ref]:
+        """What the manifests of this cluster defined before the change."""
+        clusters = _applied.by_cluster(self._repo.earlier) if self._repo.earlier else ()
+        objects = [
+            one for applied in clusters if applied.name == self._applied.name for one in applied.objects
+        ]
+        secrets = (
+            Ref("Secret", one.namespace, secret[0])
+            for one in objects
+            if (secret := _applied.written_secret(one))
+        )
+        return {*map(_gaps.ref_of, objects), *secrets}
+
+    def _of_object(self, gap: Gap) -> Finding | Unsure | None:
+        target, user = gap.target, str(gap.user)
+        same_kind = self._rendered.snapshot.of(target.kind)
+        if any(
+            _may_become(ref, target) for ref in (target, *same_kind) if PLACEHOLDER.search(f"{ref} {target}")
+        ):
+            return Unsure(
+                gap.place, user, f"whether there will be a {target}: a name has a variable", "variable"
+            )
+        if target not in self._known_makers:
+            self._known_makers[target] = self._maker(gap)
+        if maker := self._known_makers[target]:
+            # A baseline leaves out what follows the colon, which changes with other manifests.
+            why = f"whether {maker.sort} makes the {target}: not rendered here: {maker.said}"
+            return None if maker.certain else Unsure(gap.place, user, why, "maker")
+        alike = self._rendered.alike(target)
+        hint = f", and there is {listed([str(ref) for ref in alike])}" if alike else ""
+        found = f"it needs {target} for {gap.where}, which nothing defines{hint}"
+        wanted = f"a {target.kind} of that name among what is applied, or the name of one that is"
+        return Finding(gap.place, user, found, wanted, cause=str(target))
+
+    def _maker(self, gap: Gap) -> Maker | None:
+        target = gap.target
+        was_defined = self._was_defined(target)
+        maker = next((maker for maker in self._makers.of(target) if maker.named or not was_defined), None)
+        if maker or was_defined or not self._is_often_made_by_hand(gap):
+            return maker
+        # An object that nothing uses, with nearly this name, is the one that was meant.
+        unused = (ref for ref in self._rendered.alike(target) if ref not in self._rendered.references.to)
+        is_misspelt = any(unused) and (target.kind != "Secret" or not self._is_in_values(target))
+        return None if is_misspelt else Maker(BY_HAND, "nothing in the repository")
+
+    def _is_the_only_absent(self, kind: str) -> bool:
+        """More than one that no controller makes shows that not all of a kind are meant to be in Git."""
+        if kind not in self._absent:
+            gaps = (gap for gap in self._gaps if gap.target.kind == kind and gap.lacks == _gaps.OBJECT)
+            needed = {gap.target for gap in gaps if self._counts(gap)}
+            self._absent[kind] = sum(
+                all(maker.sort == BY_HAND for maker in self._makers.of(ref)) for ref in needed
+            )
+        return self._absent[kind] <= 1
+
+    def _is_in_values(self, target: Ref) -> bool:
+        alike = self._rendered.alike(target)
+        return all(
+            any(ref.name in str(release.values) for release in self._applied.releases) for ref in alike
+        )
+
+    def _is_often_made_by_hand(self, gap: Gap) -> bool:
+        target, snapshot, repo = gap.target, self._rendered.snapshot, self._repo
+        has_neighbours = bool(snapshot.of(target.kind, target.namespace))
+        if not (repo.clusters or repo.synced) or any(cluster.guessed for cluster in repo.clusters):
+            # Nothing says that these manifests are all that the cluster gets.
+            return True
+        if target.kind == "Namespace" and self._has_only_settings(target.name):
+            return True
+        if target.kind in ("Namespace", "Secret"):
+            return not (has_neighbours and self._is_the_only_absent(target.kind))
+        if target.kind in ("Gateway", "GitRepository"):
+            return not snapshot.of(target.kind)
+        # What a bootstrap knows reaches Flux by substituteFrom.
+        is_of_bootstrap = gap.reference.where == "its substituteFrom"
+        return (
+            is_of_bootstrap
+            or target.kind not in _NAMESPACED
+            or not (has_neighbours or self._is_ours(target.namespace))
+        )
+
+    def _has_only_settings(self, namespace: str) -> bool:
+        """Whether all objects of a namespace are those of an operator, which then is installed by other means."""
+        groups = {one.group for one in self._applied.objects if one.namespace == namespace}
+        return not any(map(_STRICT_GROUPS.fullmatch, groups))
+
+    def _is_ours(self, namespace: str) -> bool:
+        """Whether the repository fills a namespace, and does not only add to what is installed there otherwise."""
+        snapshot = self._rendered.snapshot
+        runs_there = any(snapshot.of(kind, namespace) for kind in (*_pods.KINDS, "HelmRelease"))
+        return (
+            runs_there
+            or namespace in ("default", SYSTEM)
+            or self._rendered.has(Ref("Namespace", "", namespace))
+        )
+
+
+def _may_become(ref: Ref, target: Ref) -> bool:
+    """Whether a name with variables, or a target with some, may turn out to be the same."""
+    if PLACEHOLDER.search(f"{target.namespace} {target.name}"):
+        return True
+    pattern = ".*".join(map(re.escape, re.split(r"\$\{[^}]*\}|\{\{.*?\}\}", str(ref))))
+    return bool(re.fullmatch(pattern, str(target)))
+
+
+def _of_part(gap: Gap) -> Iterator[Finding]:
+    if PLACEHOLDER.search(" ".join((gap.wanted, *gap.offered))):
+        return
+    yield Finding(
+        gap.place,
+        str(gap.user),
+        f"it needs the {gap.lacks} {gap.wanted} of {gap.target} for {gap.where}"
+        f", and there is only {listed(list(gap.offered))}",
+        f"a {gap.lacks} that the {gap.target.kind} has",
+        cause=f"{gap.target} {gap.wanted}",
+    )

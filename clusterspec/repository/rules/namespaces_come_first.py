@@ -1,0 +1,67 @@
+"""Namespaces are applied before their objects."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator
+
+from clusterspec.repository.reading.flux import Cluster
+from clusterspec.repository.reading.sources import SYSTEM
+from clusterspec.repository.repository import Repository
+from clusterspec.repository.rule import Finding, Rule, Unsure
+from clusterspec.repository.rules import _graph, _mentions, _unseen
+
+_OF_EVERY_CLUSTER = ("default", "kube-node-lease", "kube-public", "kube-system", SYSTEM)
+
+
+def check(repo: Repository) -> Iterator[Finding | Unsure]:
+    """Objects whose namespace is made only by Kustomizations that wait for the object's own."""
+    for cluster in repo.clusters:
+        before, makers = _graph.before(cluster), _makers(repo, cluster)
+        for one in cluster.objects:
+            own, namespace = _graph.of_renderer(one.renderer), one.namespace
+            if namespace not in makers or namespace in (*_OF_EVERY_CLUSTER, cluster.root.key[0]):
+                continue
+            if repo.is_provided(f"Namespace {namespace}"):
+                continue
+            if not all(_graph.waits_for(cluster, before, maker, own) for maker in makers[namespace]):
+                continue
+            maker = "/".join(min(makers[namespace]))
+            place, cause = one.at("metadata", "namespace"), f"{one.renderer} {namespace}"
+            if file := next(_mentions.of(repo, "Namespace", namespace), None):
+                yield Unsure(
+                    place, str(one), f"whether what {file} describes makes its namespace first", cause
+                )
+                continue
+            finding = Finding(
+                place,
+                str(one),
+                f"only Kustomization {maker} makes its namespace, and that waits for {one.renderer}, "
+                "which applies it: a new cluster never gets either",
+                f"the Namespace {namespace} in {one.renderer}, or in one that it depends on",
+                cause=cause,
+            )
+            yield _unseen.unless_unseen(repo, finding, "Namespace", namespace)
+
+
+def _makers(repo: Repository, cluster: Cluster) -> dict[str, set[_graph.Key]]:
+    """The Kustomizations that make each namespace, themselves or by a release."""
+    found: dict[str, set[_graph.Key]] = defaultdict(set)
+    for one in cluster.kinds("Namespace"):
+        found[one.name].add(_graph.of_renderer(one.renderer))
+    for release in repo.releases_in(cluster):
+        names = [one.name for one in release.rendered or () if one.kind == "Namespace"]
+        names += [release.namespace] * (release.object.get("spec", "install", "createNamespace") is True)
+        for name in names:
+            found[name].add(_graph.of_renderer(release.object.renderer))
+    return found
+
+
+RULE = Rule(
+    slug="namespaces-come-first",
+    of_flux=True,
+    signs="namespace",
+    incident="namespace-after-its-objects",
+    applies=_graph.no_cluster,
+    check=check,
+)

@@ -1,0 +1,27 @@
+"""Whatever a manifest names exists."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterspec.repository.repository import Repository
+from clusterspec.repository.rule import Finding, Rule, Unsure
+from clusterspec.repository.rules import _applied
+
+
+def check(repo: Repository) -> Iterator[Finding | Unsure]:
+    """Objects, keys, ports and listeners that something names, and that nothing defines or may make."""
+    # The rules of a cluster import its client, which takes most of a second.
+    from clusterspec.repository.rules._unresolved import Unresolved  # noqa: PLC0415
+
+    for applied in _applied.by_cluster(repo):
+        yield from Unresolved(repo, applied).findings()
+
+
+RULE = Rule(
+    slug="references-resolve",
+    signs=r"Refs?\b|(?:secret|claim|Class|Account)Name|backend|configMap|valuesFrom",
+    incident="reference-to-nothing",
+    applies=lambda repo: "" if repo.objects or repo.releases else "no object reaches a cluster from here",
+    check=check,
+)

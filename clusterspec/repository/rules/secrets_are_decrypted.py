@@ -1,0 +1,79 @@
+"""What SOPS has encrypted is decrypted before it is applied."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from clusterspec.repository.reading import clusters
+from clusterspec.repository.reading.flux import Cluster
+from clusterspec.repository.reading.paths import folder_of
+from clusterspec.repository.repository import Repository
+from clusterspec.repository.rule import Finding, Rule, Unsure
+from clusterspec.repository.rules import _graph
+from clusterspec.repository.values import Object, walk
+
+_CIPHERTEXT = "ENC[AES256_GCM,"
+_DECRYPTED_IN_THE_CLUSTER = "SopsSecret"
+_PLUGIN = re.compile(r"ConfigManagementPlugin|configManagementPlugins|argocd-cmp-server|helm-secrets|\bcmp\b")
+
+
+def check(repo: Repository) -> Iterator[Finding | Unsure]:
+    """Encrypted objects of a Kustomization without decryption, or of an Application without a plugin."""
+    for cluster in repo.clusters:
+        for one in filter(_is_encrypted, cluster.objects):
+            owner = cluster.by_key.get(_graph.of_renderer(one.renderer))
+            if owner is None or _graph.as_applied(cluster, owner).get("spec", "decryption", "provider"):
+                continue
+            if owner is cluster.root and _bootstrap_decrypts(repo, cluster):
+                continue
+            if owner is cluster.root and owner.source is None:
+                yield Unsure(one.at(), str(one), f"whether the root {owner} decrypts it", str(owner))
+                continue
+            found = f"it has no decryption, and applies {one}, which SOPS has encrypted"
+            wanted = "spec.decryption with the provider sops; that of a parent is not inherited"
+            yield Finding(owner.object.at("spec"), str(owner), found, wanted, cause=str(owner))
+    for synced in repo.synced:
+        source = synced.source
+        for one in filter(_is_encrypted, synced.objects) if "plugin" not in source.body else ():
+            name = f"Application {source.name}"
+            if any(_PLUGIN.search(str(document.body)) for document in repo.documents):
+                yield Unsure(source.at(), name, f"whether a plugin of Argo CD decrypts {one}", "plugin")
+            else:
+                found = f"it applies {one} as it is, which SOPS has encrypted"
+                yield Finding(source.at(), name, found, "a generator or plugin that decrypts it", cause=name)
+
+
+def _bootstrap_decrypts(repo: Repository, cluster: Cluster) -> bool:
+    """A root that does not apply itself is patched where it is made: beside its file, or by Flux' operator."""
+    root = cluster.root.object
+    if any(one.key == root.key for one in cluster.objects):
+        return False
+    beside = (document for document in repo.documents if folder_of(document.file) == folder_of(root.file))
+    patches = (value for document in beside for path, value in walk(document.body) if "patches" in path[-1:])
+    return any("decryption" in str(value) for value in patches)
+
+
+def _is_encrypted(one: Object) -> bool:
+    if one.kind == _DECRYPTED_IN_THE_CLUSTER:
+        return False
+    if one.get("sops", "mac"):
+        return True
+    # A generator has put an encrypted file into it. A program may decrypt a file, but not a variable.
+    values = clusters.data(one).items() if one.kind == "Secret" else ()
+    return any(
+        key == "sops_mac"
+        or (value is None and str(one.get("stringData", key)).startswith(_CIPHERTEXT))
+        or (value is not None and value.startswith(_CIPHERTEXT))
+        or (value is not None and key.startswith("values") and _CIPHERTEXT in value)
+        for key, value in values
+    )
+
+
+RULE = Rule(
+    slug="secrets-are-decrypted",
+    signs=r"ENC\[AES",
+    incident="sops-not-decrypted",
+    applies=lambda repo: "" if repo.clusters or repo.synced else "neither Flux nor Argo CD applies anything",
+    check=check,
+)

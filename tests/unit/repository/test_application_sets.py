@@ -1,0 +1,98 @@
+"""The Applications that an ApplicationSet stands for."""
+
+import pytest
+
+from clusterspec.repository.reading.argo_templates import PARTIAL, filled
+from tests.unit.repository.made import application, checked, config_map, listed, repository, unknown
+
+GIT = "repoURL: 'https://git.example/home.git'"
+FILES = f"git: {{{GIT}, files: [{{path: 'apps/*/app.*'}}, {{path: 'apps/old/*', exclude: true}}]}}"
+APPS = {
+    "apps/shop/app.yaml": "chart: {name: shop, version: '*'}\nstage: live\n",
+    "apps/wiki/app.json": '[{"chart": {"name": "wiki", "version": "1.0.0"}}]',
+    "apps/old/app.yaml": "chart: {name: old}\n",
+}
+
+
+def application_set(generator, dot="."):
+    return f"""\
+apiVersion: argoproj.io/v1alpha1
+kind: ApplicationSet
+metadata: {{name: apps, namespace: argocd}}
+spec:
+  generators: [{{{generator}}}]
+  template:
+    metadata: {{name: "{{{{ {dot}path.basename }}}}"}}
+    spec:
+      source:
+        repoURL: charts.example
+        chart: "{{{{ {dot}chart.name }}}}"
+        targetRevision: "{{{{ {dot}chart.version }}}}"
+"""
+
+
+OVERRIDE = "list: {elements: [{stage: live, chart: {version: 2.0.0}}]}"
+BY_NAME = f"git: {{{GIT}, files: [{{path: 'apps/{{{{ .app }}}}/app.yaml'}}]}}"
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        (application_set(FILES), ["shop *", "wiki 1.0.0"]),
+        (application_set(FILES, dot=""), ["shop *", "wiki 1.0.0"]),
+        (application_set(f"{FILES}, selector: {{matchLabels: {{stage: live}}}}"), ["shop *"]),
+        (
+            application_set(
+                f"matrix: {{generators: [{{list: {{elements: [{{app: shop}}]}}}}, {{{BY_NAME}}}]}}"
+            ),
+            ["shop *"],
+        ),
+        (
+            application_set(f"merge: {{mergeKeys: [stage], generators: [{{{FILES}}}, {{{OVERRIDE}}}]}}"),
+            ["shop 2.0.0", "wiki 1.0.0"],
+        ),
+    ],
+)
+def test_files_give_their_parameters(tmp_path, text, expected):
+    read = repository(tmp_path, {"set.yaml": text, **APPS})
+    assert [f"{release.release_name} {release.version}" for release in read.releases] == expected
+    assert read.unread == ()
+
+
+def test_a_floating_version_in_such_a_file_is_found(tmp_path):
+    assert listed(checked(tmp_path, {"set.yaml": application_set(FILES), **APPS})) == [
+        "set.yaml:12 versions-are-pinned"
+    ]
+
+
+def test_a_generator_that_asks_a_server_leaves_the_versions_unknown(tmp_path):
+    assert "versions-are-pinned" in unknown(
+        checked(tmp_path, {"set.yaml": application_set("scmProvider: {}")})
+    )
+
+
+@pytest.mark.parametrize(
+    ("template", "expected"),
+    [
+        ("{{path}} {{path[1]}}", "apps/My_shop My_shop"),
+        ("{{ index .path.segments 1 | normalize }}", "my-shop"),
+        ("{{ .absent | default (index .path.segments 0) }}", "apps"),
+        ('{{ dig "a" "b" "none" . }}', "none"),
+        (
+            "{{ .absent }} {{ sha256sum .path.path }} {{ | }}",
+            "{{ .absent }} {{ sha256sum .path.path }} {{ | }}",
+        ),
+    ],
+)
+def test_templates(template, expected):
+    assert filled(template, {"path": {"path": "apps/My_shop", "segments": ["apps", "My_shop"]}}) == expected
+
+
+def test_a_default_is_not_taken_while_a_cluster_may_give_the_value():
+    assert filled('{{ .version | default "*" }}', {PARTIAL: True}) == '{{ .version | default "*" }}'
+
+
+def test_a_folder_gives_only_what_it_includes(tmp_path):
+    source = f"{GIT}, path: shop, directory: {{include: '{{a,b}}.yaml', exclude: b.yaml}}"
+    files = {"app.yaml": application(source), **{f"shop/{name}.yaml": config_map(name) for name in "abc"}}
+    assert [one.name for one in repository(tmp_path, files).synced[0].objects] == ["a"]

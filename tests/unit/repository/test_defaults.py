@@ -1,0 +1,123 @@
+"""By default a run lists what an owner would act on."""
+
+import pytest
+
+from clusterspec.repository import baseline
+from tests.unit.repository.made import checked, config_map, deployment, flux, listed, resources, with_flux
+from tests.unit.repository.test_references import CHARTS, DATABASE, SETTINGS, manifest, release
+
+OPERATOR = {"k8s/db.yaml": flux("db", "./db"), "db/a.yaml": CHARTS + release("cloudnative-pg")}
+
+
+@pytest.mark.parametrize(
+    ("values", "is_secret"),
+    [
+        ("{existingSecret: db, secretKey: password}", False),
+        ("{secretName: buckets, secretKey: buckets.yml}", False),
+        ("{configSecret: mail, configSecretKey: email.yaml}", False),
+        ("{credentials: 'pullsecret:argocd/registry'}", False),
+        ("{accessKey: backups}", False),
+        ("{api_key: os.environ/MODEL_API_KEY}", False),
+        ("{password: 'env:DB_PASSWORD'}", False),
+        ("{password: '$__env{DB_PASSWORD}'}", False),
+        ("{token: 'vault:secret/data/shop#token'}", False),
+        (f"{{password: Ag{'B0' * 340}}}", False),
+        ("{secretKey: hunter2}", True),
+        ("{existingSecret: '', secretKey: hunter2}", True),
+        ("{existingSecret: db, secretKey: 9f8e7d6c5b4a39281706}", True),
+        ("{existingSecret: db, password: hunter2}", True),
+        ("{secretAccessKey: hunter2}", True),
+    ],
+)
+def test_a_name_or_a_reference_is_no_secret(tmp_path, values, is_secret):
+    audit = checked(tmp_path, {"a.yaml": release("shop", f"{{db: {values}}}")})
+    assert bool(audit.judgements["secrets-not-literal"].findings) is is_secret
+
+
+@pytest.mark.parametrize(
+    ("comment", "expected"),
+    [
+        ("  # - old.yaml\n", []),
+        ("", ["apps/old.yaml:4 kustomizations-are-rooted", "old/a.yaml:11 versions-are-pinned"]),
+    ],
+)
+def test_what_is_commented_out_is_left_alone(tmp_path, comment, expected):
+    files = {
+        "apps/kustomization.yaml": resources("a.yaml") + comment,
+        "apps/a.yaml": config_map("a"),
+        "apps/old.yaml": flux("old", "./old"),
+        "old/a.yaml": deployment(image="a:latest"),
+    }
+    assert listed(checked(tmp_path, with_flux(files))) == expected
+
+
+@pytest.mark.parametrize(
+    ("files", "is_red"),
+    [
+        (OPERATOR, False),
+        ({**OPERATOR, SETTINGS: 'schema = 1\nenable = ["crds-come-first"]\n'}, True),
+        ({**OPERATOR, "k8s/db.yaml": flux("db", "./db", "  dependsOn: [{name: apps}]\n")}, True),
+    ],
+)
+def test_an_order_that_flux_mends_by_trying_again_counts_only_if_asked_for(tmp_path, files, is_red):
+    audit = checked(tmp_path, with_flux({"apps/a.yaml": DATABASE, **files}))
+    assert bool(audit.judgements["crds-come-first"].findings) is is_red
+
+
+def test_addresses_of_one_repository_are_one_line(tmp_path):
+    addresses = (f"https://raw.githubusercontent.com/owner/crds/main/{name}.yaml" for name in "abc")
+    found = listed(checked(tmp_path, {"kustomization.yaml": resources(*addresses)}))
+    assert [line for line in found if "versions" in line] == ["kustomization.yaml:2 versions-are-pinned"]
+
+
+def test_a_child_module_and_an_archived_chart_are_not_judged(tmp_path):
+    required = 'terraform {\n  required_providers {\n    dns = { source = "a/dns"%s }\n  }\n}\n'
+    files = {
+        "tofu/main.tf": required % ', version = "1.0.0"' + 'module "zone" {\n  source = "./zone"\n}\n',
+        "tofu/zone/main.tf": required % "",
+        ".archive/old/Chart.yaml": "apiVersion: v2\nname: old\nversion: 1.0.0\n",
+        ".archive/old/templates/a.yaml": deployment(image="a:latest"),
+    }
+    assert listed(checked(tmp_path, files)) == []
+
+
+def test_the_baseline_of_a_rule_that_is_off_is_not_called_mended(tmp_path):
+    baseline.write(tmp_path / baseline.NAME, [baseline.Entry("only-dns01", "a.yaml", "a", "0")])
+    assert checked(tmp_path, {"a.yaml": config_map("a")}).mended == 0
+
+
+def test_a_chart_that_the_baseline_has_as_unread_stays_accepted(tmp_path):
+    files = {"a/Chart.yaml": "apiVersion: v2\nname: a\nversion: 1.0.0\n", "a/templates/a.yaml": "{{ if }}"}
+    audit = checked(tmp_path, files)
+    assert listed(audit) == ["a/Chart.yaml:1 charts-render"]
+    baseline.write(tmp_path / baseline.NAME, [baseline.entry("unread", unread) for unread in audit.unread])
+    assert listed(checked(tmp_path, files)) == []
+
+
+@pytest.mark.parametrize(("storage_class", "is_red"), [("longhorn", True), ("local-path", False)])
+def test_a_rolling_update_counts_where_it_waits_for_the_volume(tmp_path, storage_class, is_red):
+    text = deployment(more="      volumes: [{name: a, persistentVolumeClaim: {claimName: a}}]\n")
+    text += manifest("v1", "PersistentVolumeClaim", "a", f"spec: {{storageClassName: {storage_class}}}")
+    assert bool(checked(tmp_path, {"a.yaml": text}).judgements["rwo-means-recreate"].findings) is is_red
+
+
+@pytest.mark.parametrize(("kind", "is_red"), [("pvc", True), ("sts", False)])
+def test_a_chart_that_is_told_to_make_a_stateful_set_has_no_rolling_deployment(tmp_path, kind, is_red):
+    audit = checked(
+        tmp_path, {"a.yaml": release("grafana", f"{{persistence: {{enabled: true, type: {kind}}}}}")}
+    )
+    assert bool(audit.judgements["rwo-means-recreate"].findings) is is_red
+
+
+@pytest.mark.parametrize(("count", "verdict"), [(1, "fail"), (5, "unknown")])
+def test_a_class_that_many_files_ask_for_may_come_with_the_cluster(tmp_path, count, verdict):
+    claim = manifest("v1", "PersistentVolumeClaim", "a", "spec: {storageClassName: ceph}")
+    files = {f"{number}.yaml": claim for number in range(count)}
+    files["class.yaml"] = manifest("storage.k8s.io/v1", "StorageClass", "smb")
+    assert checked(tmp_path, files).judgements["storage-classes-exist"].verdict.value == verdict
+
+
+def test_an_application_that_is_commented_out_has_no_floating_version(tmp_path):
+    old = "# apiVersion: argoproj.io/v1alpha1\n# spec:\n#   source:\n#     path: old\n"
+    floating = {f"{folder}/a.yaml": deployment(image="a:latest") for folder in ("disabled", "new", "old")}
+    assert listed(checked(tmp_path, {"apps.yaml": old, **floating})) == ["new/a.yaml:11 versions-are-pinned"]
