@@ -117,6 +117,7 @@ def changed(root: Path, changes: list[dict[str, str]], original: Path = OBEYS) -
         text = file.read_text(encoding="utf-8") if file.exists() else ""
         old = change.get("replace", "")
         assert text.count(old) == 1 if old else text == "", f"{change['file']} has not once: {old}"
+        file.parent.mkdir(parents=True, exist_ok=True)
         file.write_text(text.replace(old, change["by"]) if old else change["by"], encoding="utf-8")
     return root
 

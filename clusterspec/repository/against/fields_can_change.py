@@ -31,6 +31,9 @@ _IMMUTABLE: Mapping[str, Mapping[str, object]] = {
         "spec.volumeMode": "Filesystem",
         "spec.volumeName": _ASSIGNED,
     },
+    f"/{owners.CLAIM_OF_VALUES}": dict.fromkeys(
+        ("spec.accessMode", "spec.storageClass", "spec.storageClassName"), _ASSIGNED
+    ),
     "/Secret": {"type": "Opaque"},
     "/Service": {"spec.clusterIP": _ASSIGNED},
     "apiextensions.k8s.io/CustomResourceDefinition": {"spec.scope": None},
@@ -133,7 +136,7 @@ def _bytes(quantity: object) -> Decimal | None:
 def _is_short_lived(one: Object) -> bool:
     annotations = one.get("metadata", "annotations", default={})
     has_ttl = one.get("spec", "ttlSecondsAfterFinished") is not None
-    return has_ttl or not one.get("metadata", "name") or any(hook in annotations for hook in _HOOKS)
+    return has_ttl or bool(one.get("metadata", "generateName")) or any(hook in annotations for hook in _HOOKS)
 
 
 def _is_left_alone(one: Object) -> bool:

@@ -70,7 +70,7 @@ class Ownership:
 
     def first(self, key: Key | None) -> Held | None:
         """An object, with any of its owners."""
-        return self.held[key][0] if key in self.held else None
+        return self.held[key][0] if key is not None and key in self.held else None
 
     def owners(self, key: Key) -> set[Key | None]:
         """All owners of an object."""

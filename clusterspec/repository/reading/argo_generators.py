@@ -65,6 +65,7 @@ class Generators:
 
     def _merged(self, spec: dict[str, Any]) -> list[Parameters]:
         keys = [str(key).split(".") for key in get(spec, "mergeKeys", default=[])]
+        found: list[Parameters]
         found, *overrides = [self._selected(inner) for inner in maps(spec.get("generators"))] or [[_UNKNOWN]]
 
         def identity(parameters: Parameters) -> str:

@@ -13,6 +13,7 @@ from clusterspec.health.model import Ref, Reference
 from clusterspec.health.references import References
 from clusterspec.health.rules.references import KEY_NOT_FOUND, NOT_FOUND, SERVICE_PORT_NOT_FOUND
 from clusterspec.health.snapshot import Snapshot, kind_of
+from clusterspec.probes.jsonobjects import parts
 from clusterspec.repository.reading import argo
 from clusterspec.repository.reading.clusters import ENCRYPTED
 from clusterspec.repository.reading.helm import HelmRelease
@@ -185,7 +186,7 @@ def _bare(ref: Ref) -> dict[str, Any]:
 
 
 def _item(one: Object) -> dict[str, Any]:
-    item = _bare(Ref(one.kind, one.namespace, one.name)) | {"apiVersion": one.api_version}
+    item: dict[str, Any] = _bare(Ref(one.kind, one.namespace, one.name)) | {"apiVersion": one.api_version}
     # The values of charts are searched by themselves, in the namespace of their release.
     if argo.is_application(one) or one.kind in ("CustomResourceDefinition", "Secret"):
         return item
@@ -204,12 +205,13 @@ def _is_wellformed(item: dict[str, Any]) -> bool:
     """The rules of a cluster rely on what its API server has validated."""
     try:
         named = _snapshot([item]).derived(References).to
+        ports = parts(item, "spec", "ports") if item["kind"] == "Service" else []
+        has_numbers = all(port["port"] for port in ports)
     except (KeyError, TypeError, AttributeError, ValueError):
         return False
-    ports = get(item, "spec", "ports", default=[]) if item["kind"] == "Service" else []
     texts = (text for target in named for text in (target.kind, target.namespace, target.name))
     keys = (reference.key for uses in named.values() for _, reference in uses)
-    return all(get(port, "port") for port in ports) and all(type(text) is str for text in (*texts, *keys))
+    return has_numbers and all(type(text) is str for text in (*texts, *keys))
 
 
 def _secrets(applied: Applied) -> dict[Ref, dict[str, Any]]:

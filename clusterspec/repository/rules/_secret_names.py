@@ -27,7 +27,9 @@ def is_reference(value: str) -> bool:
 
 
 def is_name(key: str, value: str, beside: Mapping[str, Any]) -> bool:
-    """Whether a setting that ends in "key" names a user, or a key of the Secret that is named beside it."""
+    """Whether a setting names a user, or is one of a pair that names a Secret and its key."""
+    if key.endswith("Secret") and beside.get(f"{key}Key"):
+        return True
     if not key.lower().endswith("key") or _GENERATED.match(value) or not _KEY_OF_A_SECRET.fullmatch(value):
         return False
     # The access key of S3 is the user's name.

@@ -22,7 +22,8 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
             own, namespace = _graph.of_renderer(one.renderer), one.namespace
             if namespace not in makers or namespace in (*_OF_EVERY_CLUSTER, cluster.root.key[0]):
                 continue
-            if repo.is_provided(f"Namespace {namespace}"):
+            # A cycle of dependencies is a finding of its own.
+            if own in before.get(own, ()) or repo.is_provided(f"Namespace {namespace}"):
                 continue
             if not all(_graph.waits_for(cluster, before, maker, own) for maker in makers[namespace]):
                 continue

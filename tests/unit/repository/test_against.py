@@ -178,6 +178,7 @@ FORCE = "  force: true\n"
     [
         (SELECTING % "a", SELECTING % "b", "", True),
         (SELECTING % "a", SELECTING % "b", FORCE, False),
+        (*(CHARTS + release("app-template", VOLUME % f", storageClass: {name}") for name in "ab"), "", True),
         (JOB % "1.0", JOB % "1.1", "", True),
         (claim(), claim().replace("fast", "slow"), "", True),
         (claim(), claim().replace("fast", "slow"), FORCE, True),
