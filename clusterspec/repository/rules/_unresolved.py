@@ -207,10 +207,11 @@ class Unresolved:
         if not (repo.clusters or repo.synced) or any(cluster.guessed for cluster in repo.clusters):
             # Nothing says that these manifests are all that the cluster gets.
             return True
-        if target.kind == "Namespace" and self._has_only_settings(target.name):
-            return True
         if target.kind in ("Namespace", "Secret"):
-            return not (has_neighbours and self._is_the_only_absent(target.kind))
+            is_of_an_operator = target.kind == "Namespace" and self._has_only_settings(target.name)
+            return is_of_an_operator or not (has_neighbours and self._is_the_only_absent(target.kind))
+        if target.kind == "ConfigMap" and not self._is_the_only_absent(target.kind):
+            return True
         if target.kind in ("Gateway", "GitRepository"):
             return not snapshot.of(target.kind)
         # What a bootstrap knows reaches Flux by substituteFrom.

@@ -134,6 +134,11 @@ CASES = {
         + manifest("longhorn.io/v1beta2", "BackupTarget", "a", namespace="longhorn"),
         "unknown",
     ),
+    "an absent ConfigMap": (deployment(more="      volumes: [{configMap: {name: a}}]\n"), "fail"),
+    "several, which are made by hand": (
+        deployment(more="      volumes: [{configMap: {name: a}}, {configMap: {name: b}}]\n"),
+        "unknown",
+    ),
     "a binding without its role": (manifest("rbac.authorization.k8s.io/v1", "RoleBinding", "a"), "unknown"),
 }
 
@@ -204,9 +209,9 @@ VARIABLES = {"k8s/login.yaml": SEALED.replace("default", "flux-system")}
     ("host", "spec", "files", "expected"),
     [
         ("${DOMAIN}", LITERAL, {}, "pass"),
-        ("${DOMIAN}", LITERAL, {}, "fail"),
-        ("${DOMIAN:=a.example}", LITERAL, {}, "pass"),
-        ("$${DOMIAN}", LITERAL, {}, "pass"),
+        ("${DOMAINS}", LITERAL, {}, "fail"),
+        ("${DOMAINS:=a.example}", LITERAL, {}, "pass"),
+        ("$${DOMAINS}", LITERAL, {}, "pass"),
         ("${DOMAIN}", "", {}, "fail"),
         ("${DOMAIN}", FROM_SECRET, {}, "unknown"),
         ("${DOMAIN}", FROM_SECRET, VARIABLES, "fail"),
