@@ -8,6 +8,7 @@ import secrets
 from typing import TYPE_CHECKING, cast
 from urllib.parse import parse_qs, quote, urlencode, urlsplit
 
+from clusterspec.applications.session import Login
 from clusterspec.probes.jsonobjects import parts
 from clusterspec.probes.oidc.pages import elements, written
 from clusterspec.probes.oidc.relying_party import (
@@ -71,15 +72,22 @@ def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
 
 def exchange(walker: Walker, host: str, token: str) -> SignedIn | Refusal | NetworkFailure:
     """Exchange a login token for a session, and return its user; a login token is valid once, for minutes."""
-    login = walker.post_json(f"https://{host}{_CLIENT}/login", {"type": "m.login.token", "token": token})
-    if isinstance(login, NetworkFailure):
-        return login
-    opened = (login.json or {}).get("access_token")
+    opened = login(walker, host, token)
+    return SignedIn(opened.user) if isinstance(opened, Login) else opened
+
+
+def login(walker: Walker, host: str, token: str) -> Login | Refusal | NetworkFailure:
+    """As `exchange`, with the token of the session."""
+    page = walker.post_json(f"https://{host}{_CLIENT}/login", {"type": "m.login.token", "token": token})
+    if isinstance(page, NetworkFailure):
+        return page
+    opened = (page.json or {}).get("access_token")
     if not opened:
-        said = errors(login.json)
-        return Refusal(login.status, said, why=reason(said, _INVALID), retry_after=retry_after(login.json))
-    user = _user_of(walker, host, {"Authorization": f"Bearer {opened}"})
-    return SignedIn(user) if isinstance(user, str) else user
+        said = errors(page.json)
+        return Refusal(page.status, said, why=reason(said, _INVALID), retry_after=retry_after(page.json))
+    headers = {"Authorization": f"Bearer {opened}"}
+    user = _user_of(walker, host, headers)
+    return Login(user, headers) if isinstance(user, str) else user
 
 
 def retry_after(error: object) -> float:
@@ -179,5 +187,21 @@ def remove(administration: Administration, username: str) -> None:
     _, created = administration.call("POST", register, body)
     token = administration.secret(f"the token of {helper}", str(created["access_token"]))
     headers = {"Authorization": f"Bearer {token.reveal()}"}
-    for each in (user, created["user_id"]):
-        administration.call("POST", f"/_synapse/admin/v1/deactivate/{quote(each)}", {"erase": True}, headers)
+    try:
+        _remove_room_and_files(administration, user, headers)
+    finally:
+        for each in (user, created["user_id"]):
+            path = f"/_synapse/admin/v1/deactivate/{quote(each)}"
+            administration.call("POST", path, {"erase": True}, headers)
+
+
+def _remove_room_and_files(administration: Administration, user: str, headers: Mapping[str, str]) -> None:
+    """They outlive a deactivation. The room is the one whose alias is the user's name; no other is touched."""
+    admin, name = "/_synapse/admin/v1", user.removeprefix("@")
+    # Not by the alias in a path, which a proxy may refuse.
+    search = f"{admin}/rooms?{urlencode({'search_term': name.partition(':')[0]})}"
+    for room in parts(administration.call("GET", search, headers=headers)[1], "rooms"):
+        if (room.get("canonical_alias"), room.get("creator")) == (f"#{name}", user):
+            administration.call("DELETE", f"{admin}/rooms/{quote(room['room_id'])}", {"purge": True}, headers)
+    # A server without a media repository does not know this path.
+    administration.call("DELETE", f"{admin}/users/{quote(user)}/media", headers=headers, expected=range(500))

@@ -8,6 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 from urllib.parse import urlsplit
 
+from clusterspec.applications.session import Login
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.oidc.relying_party import (
     AUDIENCE,
@@ -60,16 +61,23 @@ def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
 
 
 def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
-    """See `Api.finish`. The page at the redirect URI sends the query to the API, as here."""
+    """See `Api.finish`."""
+    opened = login(walker, url)
+    return SignedIn(opened.user) if isinstance(opened, Login) else opened
+
+
+def login(walker: Walker, url: str) -> Login | Refusal | NetworkFailure:
+    """As `finish`, with the token. The page at the redirect URI sends the query to the API, as here."""
     page = walker.get(f"https://{host_of(url)}/v1/auth/{MOUNT}oidc/callback?{urlsplit(url).query}")
     if isinstance(page, NetworkFailure):
         return page
-    login = part(page.json or {}, "auth")
-    if not login.get("client_token"):
+    issued = part(page.json or {}, "auth")
+    if not issued.get("client_token"):
         said = errors(page.json)
         return Refusal(page.status, said, why=reason(said, ERRORS))
-    user = _user_of(walker, host_of(url), {"X-Vault-Token": str(login["client_token"])})
-    return SignedIn(user) if isinstance(user, str) else user
+    headers = {"X-Vault-Token": str(issued["client_token"])}
+    user = _user_of(walker, host_of(url), headers)
+    return Login(user, headers) if isinstance(user, str) else user
 
 
 def session(walker: Walker, host: str) -> str | NetworkFailure:

@@ -13,7 +13,7 @@ from cryptography.hazmat.primitives.asymmetric.rsa import generate_private_key
 
 from clusterspec.faults import reach
 from clusterspec.faults.kinds import identity
-from clusterspec.faults.kinds.base import FaultKind
+from clusterspec.faults.kinds.base import Change, FaultKind
 from clusterspec.faults.kinds.certificates import signed
 from clusterspec.faults.kinds.kubernetes import NOT_FOUND, get, send
 from clusterspec.faults.words import filled, filled_in
@@ -45,6 +45,26 @@ class AddedToVault(FaultKind):
 
     def _undone(self, target: Target, _at: str, _was: None) -> bool:
         return vault_api.as_root(reach.lab(target)).get(self.path) is None
+
+
+@dataclass(frozen=True, slots=True)
+class VaultPolicyExtended(Change):
+    """A policy of Vault has a rule more."""
+
+    name: str
+    rule: str
+
+    def _read(self, target: Target, _at: str) -> str:
+        found = vault_api.as_root(reach.lab(target)).get(f"sys/policies/acl/{self.name}")
+        if found is None:
+            raise LookupError(f"Vault has no policy {self.name}")
+        return found["data"]["policy"]
+
+    def _alter(self, _target: Target, _at: str, was: str) -> str:
+        return f"{was}\n{self.rule}\n"
+
+    def _write(self, target: Target, _at: str, value: str) -> None:
+        vault_api.as_root(reach.lab(target)).send("POST", f"sys/policies/acl/{self.name}", {"policy": value})
 
 
 @dataclass(frozen=True, slots=True)

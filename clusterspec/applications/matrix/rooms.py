@@ -1,0 +1,87 @@
+"""What a Matrix client does every day, by the client-server API. A request that fails raises `Found`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from urllib.parse import quote
+
+from clusterspec.applications.session import Session
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+
+_CLIENT = "/_matrix/client/v3"
+_LONG_POLL_MILLISECONDS = 5000
+_PRIVATE = "Check the join rule and the history visibility that new private rooms get."
+
+
+@dataclass(frozen=True, slots=True)
+class Room:
+    """A room. alias: "#NAME:SERVER"."""
+
+    id: str
+    alias: str
+
+    @property
+    def path(self) -> str:
+        """The beginning of the paths about it."""
+        return f"{_CLIENT}/rooms/{quote(self.id, safe='')}"
+
+
+@dataclass(frozen=True, slots=True)
+class Client:
+    """The client of a user, "@NAME:SERVER"."""
+
+    session: Session
+    user: str
+
+    def create_room(self) -> Room:
+        """Create a private room whose alias is the user's name, by which `api.remove` finds it."""
+        name = self.user.removeprefix("@")
+        asked = {"preset": "private_chat", "room_alias_name": name.partition(":")[0]}
+        return Room(
+            self.session.reads("create a room", "POST", f"{_CLIENT}/createRoom", asked)["room_id"], f"#{name}"
+        )
+
+    def resolve(self, alias: str) -> str:
+        """Return the id of the room with an alias."""
+        path = f"{_CLIENT}/directory/room/{quote(alias, safe='')}"
+        return str(self.session.reads("find a room by its alias", "GET", path).get("room_id"))
+
+    def openings(self, room: Room) -> Iterator[Finding]:
+        """Yield that the user can read or join a room without an invitation."""
+        who = "a user without an invitation"
+        yield from self.session.unrefused(
+            who, "read a private room", "GET", f"{room.path}/messages?dir=b", _PRIVATE
+        )
+        yield from self.session.unrefused(who, "join a private room", "POST", f"{room.path}/join", _PRIVATE)
+
+    def invite(self, room: Room, user: str) -> None:
+        """Invite a user."""
+        self.session.does("invite another user", "POST", f"{room.path}/invite", {"user_id": user})
+
+    def join(self, room: Room) -> str:
+        """Join a room by its alias; return the position from which `sync` returns what follows."""
+        self.session.does(
+            "join a room by its alias", "POST", f"{_CLIENT}/join/{quote(room.alias, safe='')}", {}
+        )
+        return str(self.session.reads("synchronize", "GET", f"{_CLIENT}/sync?timeout=0")["next_batch"])
+
+    def send_file(self, room: Room, content: bytes) -> None:
+        """Upload a file, and send the message that refers to it."""
+        uploaded = self.session.reads("upload a file", "POST", "/_matrix/media/v3/upload", content)
+        message = {"msgtype": "m.file", "body": "random bytes", "url": uploaded["content_uri"]}
+        self.session.does("send a message", "PUT", f"{room.path}/send/m.room.message/file", message)
+
+    def messages(self, room: Room, since: str) -> list[JsonObject]:
+        """Return the contents of the messages after a position; without news the server waits for five seconds."""
+        path = f"{_CLIENT}/sync?since={quote(since)}&timeout={_LONG_POLL_MILLISECONDS}"
+        timeline = part(self.session.reads("synchronize", "GET", path), "rooms", "join", room.id, "timeline")
+        return [event["content"] for event in parts(timeline, "events") if event["type"] == "m.room.message"]
+
+    def download(self, url: str) -> bytes:
+        """Return the file at "mxc://SERVER/ID"; from a server before Matrix 1.11, by the former path."""
+        act, media = "download a file", url.removeprefix("mxc://")
+        versions = self.session.reads(act, "GET", "/_matrix/client/versions").get("versions", ())
+        root = "/_matrix/client/v1/media" if "v1.11" in versions else "/_matrix/media/v3"
+        return self.session.does(act, "GET", f"{root}/download/{media}").body

@@ -1,0 +1,16 @@
+@conformance
+@needs:nodes @needs:probe
+Feature: Real traffic leaves every node
+  When this fails, probes and small requests pass, and downloads, database copies or calls to the internet hang on some nodes.
+  Not covered: throughput, UDP, IPv6.
+
+  @id:large-answers-cross-nodes
+  Scenario: A large answer crosses from every node to the next
+    Given a pod that says its own name runs on every node of the inventory
+    Then each pod downloads 1 MB from the pod on the next node
+
+  @id:pods-reach-outside
+  @needs:acme
+  Scenario: A pod on every node reaches a server outside the cluster
+    Given a pod that says its own name runs on every node of the inventory
+    Then each pod connects to the server that issues the certificates

@@ -1,0 +1,12 @@
+@conformance
+Feature: The Git server shows a repository to its owner, and to nobody else
+  When this fails, a push succeeds and the repository looks empty, some files or branches cannot be opened, or private code is public.
+  Not covered: ssh, LFS, pull requests, webhooks.
+
+  @id:repository-served
+  @needs:accounts=gitea @needs:acme @needs:credentials.identity-admin @needs:internet @needs:program=git
+  Scenario: A pushed commit is shown, edited and downloaded, but only by its owner
+    Given a user has pushed a commit to a new private repository
+    Then the Git server shows the commit, and the address to which it was pushed
+    And the user commits and reads a file with "#" in its name, on a branch with "/", and downloads an archive
+    But neither a visitor nor another user gets the repository

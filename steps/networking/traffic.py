@@ -1,0 +1,48 @@
+"""Real traffic leaves every node."""
+
+from __future__ import annotations
+
+from operator import not_
+from urllib.parse import urlsplit
+
+import pytest
+from pytest_bdd import parsers, scenarios, then
+
+from clusterspec.inventory import Acme
+from clusterspec.probes.network import traffic
+from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.vocabulary.pods import Greeters
+from clusterspec.steps.wiring import InPod, Wait
+
+scenarios("networking/traffic.feature")
+
+HTTPS_PORT = 443
+
+
+@pytest.fixture
+def senders(greeters: Greeters, in_pod: InPod) -> dict[str, Vantage]:
+    """The vantage point in the test pod of each node."""
+    return {node: in_pod(pod.namespace, pod.name) for node, pod in greeters.pods.items()}
+
+
+@then(parsers.parse("each pod downloads {megabytes:d} MB from the pod on the next node"))
+def pods_download(eventually: Wait, greeters: Greeters, senders: dict[str, Vantage], megabytes: int) -> None:
+    size, addresses = megabytes * 1_000_000, {node: pod.ip for node, pod in greeters.pods.items()}
+    traffic.offer(senders, size)
+    eventually(
+        lambda: tuple(traffic.stalled(senders, addresses, size)),
+        not_,
+        expected=f"every pod gets {size} bytes",
+        timeouts="service_answers",
+    )
+
+
+@then("each pod connects to the server that issues the certificates")
+def pods_connect(eventually: Wait, senders: dict[str, Vantage], acme: Acme) -> None:
+    server = urlsplit(acme.chosen.directory)
+    eventually(
+        lambda: tuple(traffic.shut_in(senders, server.hostname or "", server.port or HTTPS_PORT)),
+        not_,
+        expected=f"every pod connects to {server.netloc}",
+        timeouts="service_answers",
+    )

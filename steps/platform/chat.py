@@ -1,0 +1,84 @@
+"""Users talk in private rooms."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+from dataclasses import dataclass
+
+from pytest_bdd import given, parsers, scenarios, then, when
+
+from clusterspec.applications.matrix import api
+from clusterspec.applications.matrix.rooms import Client, Room
+from clusterspec.applications.session import Login, Session
+from clusterspec.probes.oidc.relying_party import Refusal
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.steps.vocabulary.people import People, Person
+from clusterspec.steps.vocabulary.rate_limits import admitted
+from clusterspec.steps.vocabulary.record import Recorder, no_findings
+from clusterspec.steps.vocabulary.relying_parties import GetParty, Party, SignIn
+from clusterspec.steps.wiring import Wait
+
+scenarios("platform/chat.feature")
+
+
+@dataclass(frozen=True, slots=True)
+class Chat:
+    """A room, the client of its owner, and that of another user."""
+
+    room: Room
+    owner: Client
+    guest: Client
+
+
+def _client(party: Party, person: Person, sign_in: SignIn) -> Client:
+    def once() -> Login | Refusal | NetworkFailure:
+        attempt = sign_in(party, person)
+        token = api.login_token(attempt.visitor, attempt.callback.url)
+        return api.login(attempt.visitor, party.host, token) if isinstance(token, str) else token
+
+    login = admitted(once(), once, party.eventually)
+    assert isinstance(login, Login), f"{party.name} does not sign the user in: {login}"
+    return Client(Session("matrix", party.host, party.internet, party.roots, login.headers), login.user)
+
+
+@given(
+    "a user has created a private room with an alias, and another user has signed in", target_fixture="chat"
+)
+def room_and_users(relying_party: GetParty, people: People, sign_in: SignIn, record: Recorder) -> Chat:
+    owner, guest = (_client(relying_party("Matrix"), people.make(), sign_in) for _ in range(2))
+    return Chat(record("the room", owner.create_room()), owner, guest)
+
+
+@then("the other user finds the room by its alias")
+def alias_resolves(chat: Chat, record: Recorder) -> None:
+    assert record("the room of the alias", chat.guest.resolve(chat.room.alias)) == chat.room.id
+
+
+@then("can neither read nor join it")
+def guest_is_kept_out(chat: Chat) -> None:
+    no_findings(chat.guest.openings(chat.room))
+
+
+@when("the other user is invited, and joins by the alias", target_fixture="position")
+def guest_joins(chat: Chat) -> str:
+    chat.owner.invite(chat.room, chat.guest.user)
+    return chat.guest.join(chat.room)
+
+
+@when(parsers.parse("the first user sends a file of {megabytes:d} MB"), target_fixture="digest")
+def owner_sends(chat: Chat, record: Recorder, megabytes: int) -> str:
+    chat.owner.send_file(chat.room, content := os.urandom(megabytes * 1_000_000))
+    return record("the digest of the sent file", hashlib.sha256(content).hexdigest())
+
+
+@then("the other user gets the message, and downloads the same file")
+def guest_receives(chat: Chat, position: str, digest: str, eventually: Wait, record: Recorder) -> None:
+    messages = eventually(
+        lambda: chat.guest.messages(chat.room, position),
+        bool,
+        expected="the message arrives",
+        timeouts="service_answers",
+    )
+    content = chat.guest.download(messages[-1]["url"])
+    assert record("the digest of the downloaded file", hashlib.sha256(content).hexdigest()) == digest

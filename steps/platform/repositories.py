@@ -1,0 +1,87 @@
+"""The Git server shows a repository to its owner, and to nobody else."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from operator import not_
+from typing import Protocol
+
+from pytest_bdd import given, scenarios, then
+
+from clusterspec.applications.gitea.repositories import Hosted
+from clusterspec.applications.session import Session
+from clusterspec.probes.oidc.relying_party import SignedIn
+from clusterspec.probes.oidc.tokens import Revealed
+from clusterspec.probes.oidc.walk import Walker
+from clusterspec.steps.vocabulary.people import People
+from clusterspec.steps.vocabulary.record import Recorder, no_findings
+from clusterspec.steps.vocabulary.relying_parties import GetParty, Party, SignIn
+from clusterspec.steps.wiring import Wait
+
+scenarios("platform/repositories.feature")
+
+GITEA = "Gitea"
+
+
+class Repository(Protocol):
+    """The user's repository, and the access token that opens it."""
+
+    @property
+    def url(self) -> str: ...
+    @property
+    def token(self) -> Revealed: ...
+    def push(self, megabytes: int) -> str: ...
+
+
+@dataclass(frozen=True, slots=True)
+class Pushed:
+    """A repository with one commit."""
+
+    hosted: Hosted
+    commit: str
+
+
+def _new_user(party: Party, people: People, sign_in: SignIn) -> Walker:
+    attempt = sign_in(party, people.make())
+    assert isinstance(outcome := attempt.returns(), SignedIn), (
+        f"{party.name} does not sign the user in: {outcome}"
+    )
+    return attempt.visitor
+
+
+@given("a user has pushed a commit to a new private repository", target_fixture="pushed")
+def user_has_pushed(
+    relying_party: GetParty,
+    people: People,
+    sign_in: SignIn,
+    new_repository: Callable[[Walker, str], Repository],
+    record: Recorder,
+) -> Pushed:
+    party = relying_party(GITEA)
+    repository = new_repository(_new_user(party, people, sign_in), party.host)
+    token = {"Authorization": f"token {repository.token.reveal()}"}
+    session = Session("gitea", party.host, party.internet, party.roots, token)
+    return Pushed(Hosted(session, repository.url), record("the pushed commit", repository.push(0)))
+
+
+@then("the Git server shows the commit, and the address to which it was pushed")
+def commit_is_shown(eventually: Wait, pushed: Pushed) -> None:
+    eventually(
+        lambda: tuple(pushed.hosted.unshown(pushed.commit)),
+        not_,
+        expected=f"the branch main is at {pushed.commit}",
+        timeouts="service_answers",
+    )
+
+
+@then(
+    'the user commits and reads a file with "#" in its name, on a branch with "/", and downloads an archive'
+)
+def user_edits(pushed: Pushed) -> None:
+    no_findings(pushed.hosted.edit())
+
+
+@then("neither a visitor nor another user gets the repository")
+def repository_is_closed(pushed: Pushed, relying_party: GetParty, people: People, sign_in: SignIn) -> None:
+    no_findings(pushed.hosted.openings(_new_user(relying_party(GITEA), people, sign_in)))

@@ -1,0 +1,49 @@
+"""A person who signs in reads the secrets that are meant for them."""
+
+from __future__ import annotations
+
+from pytest_bdd import given, scenarios, then
+
+from clusterspec.applications.session import Login, Session
+from clusterspec.applications.vault import api
+from clusterspec.probes.jsonobjects import part
+from clusterspec.steps.vocabulary.people import People, Person
+from clusterspec.steps.vocabulary.record import Recorder, no_findings
+from clusterspec.steps.vocabulary.relying_parties import GetParty, Party, SignIn
+from clusterspec.steps.vocabulary.vault import ScratchKv
+
+scenarios("secrets/readers.feature")
+
+VAULT, NAME, VALUES = "Vault", "note", {"text": "for administrators"}
+
+
+def _session(party: Party, person: Person, sign_in: SignIn) -> Session:
+    attempt = sign_in(party, person)
+    login = api.login(attempt.visitor, attempt.callback.url)
+    assert isinstance(login, Login), f"{party.name} does not sign the user in: {login}"
+    return Session("vault", party.host, party.internet, party.roots, login.headers)
+
+
+@given("a new secret in the store", target_fixture="secret_path")
+def new_secret(scratch_kv: ScratchKv) -> str:
+    assert scratch_kv.write(NAME, **VALUES) == 1
+    return f"/v1/{scratch_kv.mount}/data/{scratch_kv.path(NAME)}"
+
+
+@then("a user of the admin group signs in, and reads its value")
+def administrator_reads(
+    relying_party: GetParty, people: People, sign_in: SignIn, secret_path: str, record: Recorder
+) -> None:
+    party = relying_party(VAULT)
+    session = _session(party, people.make(str(party.planned.admin_group)), sign_in)
+    answer = session.reads("read a secret as an administrator", "GET", secret_path)
+    assert record("what the administrator reads", part(answer, "data", "data"), party.internet) == VALUES
+
+
+@then("a user outside that group signs in, and is refused it")
+def user_is_refused(relying_party: GetParty, people: People, sign_in: SignIn, secret_path: str) -> None:
+    advice = (
+        "Remove the secrets' paths from the policy default, and from the token_policies of the login's role."
+    )
+    session = _session(relying_party(VAULT), people.make(), sign_in)
+    no_findings(session.unrefused("every user who may sign in", "read a secret", "GET", secret_path, advice))

@@ -1,0 +1,42 @@
+"""What counts as a refusal of an application, and whom a failed request blames."""
+
+import pytest
+
+from clusterspec.applications import session
+from clusterspec.applications.session import Session
+from clusterspec.probes.findings import Found
+from clusterspec.probes.vantage import LocalVantage
+from clusterspec.probes.web.http import Response
+
+
+def answering(monkeypatch, status, body=b""):
+    monkeypatch.setattr(session.http, "request", lambda *_, **__: Response(status, {}, body))
+    return Session("chat", "chat.invalid", LocalVantage("here"), None)
+
+
+@pytest.mark.parametrize(("status", "reasons"), [(200, ["NotRefused"]), (303, []), (403, []), (404, [])])
+def test_a_request_that_must_be_refused(monkeypatch, status, reasons):
+    found = answering(monkeypatch, status).unrefused("a visitor", "read", "GET", "/room", "Close it.")
+    assert [finding.reason for finding in found] == reasons
+
+
+def test_an_error_of_the_server_is_no_refusal(monkeypatch):
+    with pytest.raises(Found, match="HTTP 502"):
+        list(answering(monkeypatch, 502).unrefused("a visitor", "read", "GET", "/room", "Close it."))
+
+
+@pytest.mark.parametrize(
+    ("status", "body", "advice"),
+    [
+        (400, b"", "Let its proxy pass %23 in a path."),
+        (400, b'{"errcode": "M_INVALID_PARAM"}', "Read its log."),
+        (413, b"<html>", "Raise the size limit of its proxy."),
+        (413, b'{"errcode": "M_TOO_LARGE"}', "Raise the size limit of the application."),
+    ],
+)
+def test_the_proxy_is_blamed_only_for_an_answer_that_is_not_the_applications(
+    monkeypatch, status, body, advice
+):
+    with pytest.raises(Found) as failure:
+        answering(monkeypatch, status, body).does("find a room", "GET", "/room/%23one")
+    assert [finding.remediation for finding in failure.value.findings] == [advice]
