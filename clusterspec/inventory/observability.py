@@ -9,6 +9,8 @@ from clusterspec.inventory import kinds
 from clusterspec.inventory.cluster import Table
 
 WEEK = 604800.0
+NODE_JOBS, WATCHDOG, NODE_DASHBOARDS = ("node-exporter", "kubelet"), "Watchdog", ("Node Exporter / Nodes",)
+"""The names of kube-prometheus. A cluster that lacks one is red only with `cluster.conventions`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -23,8 +25,8 @@ class Metrics(Table):
     """its `--web.route-prefix`"""
     retention: kinds.LongDuration = WEEK
     """for how long samples are promised"""
-    node_jobs: tuple[kinds.Text, ...] = ("node-exporter", "kubelet")
-    """the jobs that have a target on every node"""
+    node_jobs: tuple[kinds.Text, ...] = NODE_JOBS
+    """the jobs that have a target on every node; by default those of the two that exist, and a job of node-exporters"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,7 +39,7 @@ class Alerts(Table):
     """the port of that Service"""
     path: kinds.UrlPath = "/"
     """its `--web.route-prefix`"""
-    watchdog: kinds.Text = "Watchdog"
+    watchdog: kinds.Text = WATCHDOG
     """the alert that always fires"""
     failing_pod: kinds.Text = "KubePodCrashLooping"
     """the alert for a pod that is killed by its liveness probe again and again; it has the label `namespace`"""
@@ -104,5 +106,5 @@ class Dashboards(Table):
     """the port of that Service"""
     administrator: kinds.Text = "admin"
     """the user name for that credential"""
-    of_nodes: tuple[kinds.Text, ...] = ("Node Exporter / Nodes",)
+    of_nodes: tuple[kinds.Text, ...] = NODE_DASHBOARDS
     """the titles of the dashboards that must show every node"""

@@ -2,7 +2,7 @@
 @needs:alerts @needs:metrics
 Feature: Alerts arrive
   When this fails, something breaks and nobody is told.
-  Not covered: whether a person reads the receiver; routes that depend on the time of day.
+  Not covered: whether a person reads the receiver; alerts that another program than Prometheus evaluates.
 
   @id:alert-arrives
   @needs:alerts.test_receiver @needs:probe
@@ -21,7 +21,19 @@ Feature: Alerts arrive
 
   @id:alerts-routed
   Scenario: Every critical alert would reach somebody
-    Then every critical alerting rule has a route to a receiver that sends something
+    Then an alert with the labels of each critical rule would be sent now, and at every hour of the week
+
+  @id:warnings-sent
+  Scenario: No warning is muted for good
+    Then every warning that has a route to somebody would be sent at some hour of the week
+
+  @id:notifications-delivered
+  Scenario: Receivers accept the notifications of real alerts
+    Then the last notifications by every integration were delivered
+
+  @id:notifications-steady
+  Scenario: Notifications neither cease nor flood
+    Then notifications that never paused for a week go on, and none are sent at five times their earlier rate
 
   @id:no-critical-alert
   Scenario: No critical alert fires

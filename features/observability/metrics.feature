@@ -9,6 +9,19 @@ Feature: Metrics are collected and kept
   Scenario: Every node has its exporters up
     Then every job for nodes has a target on every node of the inventory, which is up
 
+  @id:node-series-stored
+  @needs:nodes
+  Scenario: The figures of every node are stored
+    Then every job for nodes stores samples, and every node has its processor, memory, disk and network figures
+
+  @id:rules-have-series
+  Scenario: Alerts get the series that they read
+    Then no metric that an alert reads is dropped after its scrape, or stored under another job
+
+  @id:series-steady
+  Scenario: Series neither vanish nor multiply
+    Then every pod, job and metric of an alert that had series still has them, and no job has ten times as many
+
   @id:targets-up
   Scenario: No target is down
     Then every target of Prometheus is up

@@ -3,18 +3,22 @@
 from __future__ import annotations
 
 import math
+import time
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
 from clusterspec.inventory import Planned
+from clusterspec.inventory.observability import WATCHDOG
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api
-from clusterspec.probes.observability import alertmanager, rules
+from clusterspec.probes.observability import alertmanager, dispatch, flows, notifications, rules
 from clusterspec.probes.observability.deliveries import Followed, inbox
+from clusterspec.probes.observability.history import Past
+from clusterspec.probes.observability.servers import Server
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.vocabulary.monitoring import SETTING, Monitoring, Settles
+from clusterspec.steps.vocabulary.monitoring import SETTING, Monitoring, Requires, Settles
 from clusterspec.steps.vocabulary.names import Table
-from clusterspec.steps.wiring import Scratch, Wait
+from clusterspec.steps.wiring import SayUnsupported, Scratch, Wait
 
 scenarios("observability/alerts.feature")
 
@@ -83,24 +87,85 @@ def receiver_is_told(settles: Settles, alert: Followed, state: str) -> None:
 
 
 @then("the alert that always fires is active in Alertmanager")
-def watchdog_is_active(settles: Settles, monitoring: Monitoring, inventory: Planned) -> None:
+def watchdog_is_active(
+    settles: Settles, monitoring: Monitoring, inventory: Planned, requires: Requires
+) -> None:
     name = inventory.alerts.watchdog
+    requires(
+        lambda: any(rule.name == name for rule in rules.alerting(monitoring.metrics())),
+        f"Prometheus has no rule {name}",
+        promised=name != WATCHDOG,
+    )
     settles(
         lambda: alertmanager.inactive(monitoring.metrics(), monitoring.alerts(), name), f"{name} is active"
     )
 
 
-@then("every critical alerting rule has a route to a receiver that sends something")
-def alerts_are_routed(settles: Settles, monitoring: Monitoring) -> None:
+@then("an alert with the labels of each critical rule would be sent now, and at every hour of the week")
+def alerts_are_routed(settles: Settles, monitoring: Monitoring, requires: Requires) -> None:
+    _requires_rules(requires, monitoring, rules.CRITICAL)
     settles(
-        lambda: alertmanager.unrouted(monitoring.metrics(), monitoring.alerts()),
-        "no critical alert ends at a receiver that sends nothing",
+        lambda: dispatch.unsent(monitoring.metrics(), monitoring.alerts(), time.time()),
+        "every critical alert would be sent at every hour of the week",
         timeouts=SETTING,
     )
 
 
+def _requires_rules(requires: Requires, monitoring: Monitoring, severity: str) -> None:
+    requires(
+        lambda: rules.of_severity(monitoring.metrics(), severity),
+        f"no alerting rule has the severity {severity}",
+    )
+
+
+@then("every warning that has a route to somebody would be sent at some hour of the week")
+def warnings_are_sent(settles: Settles, monitoring: Monitoring, requires: Requires) -> None:
+    _requires_rules(requires, monitoring, rules.WARNING)
+    settles(
+        lambda: dispatch.never_sent(monitoring.metrics(), monitoring.alerts(), time.time()),
+        "no warning is muted for the whole week",
+        timeouts=SETTING,
+    )
+
+
+@then("the last notifications by every integration were delivered")
+def notifications_are_delivered(
+    settles: Settles, monitoring: Monitoring, unsupported: SayUnsupported
+) -> None:
+    settles(
+        lambda: notifications.failing(
+            _counting(monitoring, unsupported), _alertmanager(monitoring), time.time()
+        ),
+        "no notification fails",
+    )
+
+
+@then("notifications that never paused for a week go on, and none are sent at five times their earlier rate")
+def notifications_are_steady(
+    settles: Settles, monitoring: Monitoring, past: Past, unsupported: SayUnsupported
+) -> None:
+    settles(
+        lambda: flows.of_notifications(
+            _counting(monitoring, unsupported), _alertmanager(monitoring), past, time.time()
+        ),
+        "notifications flow as they used to",
+        timeouts=SETTING,
+    )
+
+
+def _counting(monitoring: Monitoring, unsupported: SayUnsupported) -> Server:
+    if not notifications.is_counted(server := monitoring.metrics()):
+        unsupported("Prometheus has no counters of Alertmanager's notifications")
+    return server
+
+
+def _alertmanager(monitoring: Monitoring) -> str:
+    return f"Service {monitoring.alerts.service}"
+
+
 @then("there are critical alerting rules, and none of them fires")
-def nothing_is_critical(settles: Settles, monitoring: Monitoring) -> None:
+def nothing_is_critical(settles: Settles, monitoring: Monitoring, requires: Requires) -> None:
+    _requires_rules(requires, monitoring, rules.CRITICAL)
     settles(lambda: rules.critical(monitoring.metrics()), "no critical alert fires")
 
 

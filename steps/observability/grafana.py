@@ -7,8 +7,9 @@ import time
 from pytest_bdd import scenarios, then
 
 from clusterspec.inventory import Planned
+from clusterspec.inventory.observability import NODE_DASHBOARDS
 from clusterspec.probes.observability import grafana
-from clusterspec.steps.vocabulary.monitoring import SETTING, Monitoring, Settles
+from clusterspec.steps.vocabulary.monitoring import SETTING, Monitoring, Requires, Settles
 
 scenarios("observability/grafana.feature")
 
@@ -19,8 +20,15 @@ def data_sources_are_healthy(settles: Settles, monitoring: Monitoring) -> None:
 
 
 @then("every panel of the node dashboards has data for every node of the inventory")
-def dashboards_have_data(settles: Settles, monitoring: Monitoring, inventory: Planned) -> None:
+def dashboards_have_data(
+    settles: Settles, monitoring: Monitoring, inventory: Planned, requires: Requires
+) -> None:
     titles = inventory.dashboards.of_nodes
+    requires(
+        lambda: grafana.titled(monitoring.dashboards(), titles[0]),
+        f"Grafana has no dashboard {NODE_DASHBOARDS[0]}: name yours in dashboards.of_nodes",
+        promised=titles != NODE_DASHBOARDS,
+    )
     settles(
         lambda: grafana.without_data(monitoring.dashboards(), titles, monitoring.nodes, time.time()),
         f"no panel of {', '.join(titles)} is empty",

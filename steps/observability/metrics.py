@@ -2,28 +2,72 @@
 
 from __future__ import annotations
 
+import contextlib
 import time
 from collections.abc import Iterator
 
+import pytest
 from pytest_bdd import scenarios, then
 
 from clusterspec.inventory import Planned
+from clusterspec.inventory.observability import NODE_JOBS
 from clusterspec.probes.findings import Finding
 from clusterspec.probes.kubernetes import Api
-from clusterspec.probes.observability import prometheus, retention, rules
-from clusterspec.probes.observability.servers import span
-from clusterspec.steps.vocabulary.monitoring import SETTING, Monitoring, Settles
+from clusterspec.probes.observability import flows, prometheus, retention, rules, series, shipping
+from clusterspec.probes.observability.history import Past
+from clusterspec.probes.observability.servers import Failed, span
+from clusterspec.steps.vocabulary.monitoring import SETTING, Monitoring, Requires, Settles
 from clusterspec.steps.vocabulary.record import Recorder
 
 scenarios("observability/metrics.feature")
 
 
+@pytest.fixture
+def node_jobs(monitoring: Monitoring, inventory: Planned, requires: Requires) -> tuple[str, ...]:
+    """The jobs with a target on every node: those that the inventory promises, or those that it seems to have."""
+    jobs = inventory.metrics.node_jobs
+    if jobs == NODE_JOBS and not inventory.conventions:
+        with contextlib.suppress(Failed):
+            jobs = series.jobs_for_nodes(monitoring.metrics(), monitoring.nodes, NODE_JOBS)
+    requires(
+        lambda: jobs,
+        f"Prometheus has none of the jobs {', '.join(NODE_JOBS)}: name yours in metrics.node_jobs",
+    )
+    return jobs
+
+
 @then("every job for nodes has a target on every node of the inventory, which is up")
-def nodes_are_exported(settles: Settles, monitoring: Monitoring, inventory: Planned) -> None:
-    jobs, nodes = inventory.metrics.node_jobs, monitoring.nodes
+def nodes_are_exported(settles: Settles, monitoring: Monitoring, node_jobs: tuple[str, ...]) -> None:
+    jobs, nodes = node_jobs, monitoring.nodes
     settles(
         lambda: prometheus.unexported(monitoring.metrics(), nodes, jobs),
         f"{', '.join(jobs)} are up on {', '.join(nodes)}",
+    )
+
+
+@then(
+    "every job for nodes stores samples, and every node has its processor, memory, disk and network figures"
+)
+def node_series_are_stored(settles: Settles, monitoring: Monitoring, node_jobs: tuple[str, ...]) -> None:
+    settles(
+        lambda: series.lacking_on_nodes(monitoring.metrics(), monitoring.nodes, node_jobs),
+        f"Prometheus has the series of {', '.join(monitoring.nodes)}",
+    )
+
+
+@then("no metric that an alert reads is dropped after its scrape, or stored under another job")
+def rules_have_series(settles: Settles, monitoring: Monitoring, requires: Requires) -> None:
+    requires(lambda: series.read(monitoring.metrics()), "no alerting rule reads a metric")
+    settles(lambda: series.unreadable(monitoring.metrics()), "every alert gets its metrics", timeouts=SETTING)
+
+
+@then(
+    "every pod, job and metric of an alert that had series still has them, and no job has ten times as many"
+)
+def series_are_steady(settles: Settles, monitoring: Monitoring, past: Past, api: Api) -> None:
+    settles(
+        lambda: flows.of_series(monitoring.metrics(), past, shipping.running(api), time.time()),
+        "series flow as they used to",
     )
 
 
@@ -66,7 +110,8 @@ def _cramped(monitoring: Monitoring, record: Recorder) -> Iterator[Finding]:
 
 
 @then("every PrometheusRule is loaded, and every rule is evaluated in time and without error")
-def rules_evaluate(settles: Settles, monitoring: Monitoring, api: Api) -> None:
+def rules_evaluate(settles: Settles, monitoring: Monitoring, api: Api, requires: Requires) -> None:
+    requires(lambda: rules.groups(monitoring.metrics()) or rules.declared(api), "Prometheus has no rule")
     settles(lambda: rules.failing(monitoring.metrics(), rules.declared(api)), "no rule fails")
 
 

@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from urllib.parse import urlsplit
 
 from pytest_bdd import parsers, scenarios, then
 
+from clusterspec.health import published
 from clusterspec.probes.findings import Finding
 from clusterspec.probes.observability import strangers
 from clusterspec.probes.observability.servers import Server
+from clusterspec.probes.web import routes
 from clusterspec.steps.vocabulary.monitoring import SETTING, Monitoring, Settles
 from clusterspec.steps.wiring import Target
 
@@ -31,6 +34,11 @@ def _open(monitoring: Monitoring, target: Target, store: str) -> Iterator[Findin
     product: str = _PRODUCTS.get(store) or getattr(monitoring.inventory, store).kind
     found = strangers.entrances(monitoring.api, server.namespace, next(iter(monitoring.nodes.values())))
     lan = target.vantages["workstation"]
+    if "internet" not in target.vantages:
+        # The workstation stands in for a stranger, and is meant to reach the internal hosts.
+        hosts = published.of_objects(routes.listed(monitoring.api))
+        internal = {name for name, host in hosts.items() if host.internal}
+        found = tuple(entrance for entrance in found if urlsplit(entrance.url).hostname not in internal)
     return strangers.open_to_all(
         product, server, found, internet=target.vantages.get("internet", lan), lan=lan
     )

@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import base64
+import contextlib
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
+from functools import partial
 from operator import not_
+from typing import Any
 
 import pytest
 
@@ -13,11 +16,12 @@ from clusterspec.inventory import Planned
 from clusterspec.probes.findings import Finding
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.observability import logs, servers
-from clusterspec.probes.observability.servers import Backend
+from clusterspec.probes.observability.history import Past, Reading
+from clusterspec.probes.observability.servers import Backend, Failed
 from clusterspec.probes.oidc.walk import host_of
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary.accepted import Unaccepted
-from clusterspec.steps.wiring import CredentialFile, Wait
+from clusterspec.steps.wiring import CredentialFile, SayUnsupported, Wait
 
 SETTING = Timeouts(within=10.0, every=2.0)
 """For what no later scrape changes: time for a reload."""
@@ -76,6 +80,32 @@ class Monitoring:
 def monitoring(api: Api, inventory: Planned, credential: CredentialFile) -> Monitoring:
     """The Services for metrics, alerts, logs, traces and dashboards."""
     return Monitoring(api, inventory, credential)
+
+
+@pytest.fixture
+def past(remembered: Callable[..., Any]) -> Past:
+    """The readings of this scenario in earlier runs, and in the store's own past."""
+    return Past(partial(remembered, Reading))
+
+
+@dataclass(frozen=True, slots=True)
+class Requires:
+    """For what the roadmap's platform has, and another need not have."""
+
+    inventory: Planned
+    unsupported: SayUnsupported
+
+    def __call__(self, has: Callable[[], object], lack: str, *, promised: bool = False) -> None:
+        """Without it the scenario is unsupported, unless it is promised. A silent server is left to the step."""
+        with contextlib.suppress(Failed):
+            if not (promised or self.inventory.conventions or has()):
+                self.unsupported(lack)
+
+
+@pytest.fixture
+def requires(inventory: Planned, unsupported: SayUnsupported) -> Requires:
+    """``requires(has, "no rule is critical")``: end the scenario as unsupported on a cluster that lacks the thing."""
+    return Requires(inventory, unsupported)
 
 
 @dataclass(frozen=True, slots=True)

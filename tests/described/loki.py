@@ -26,12 +26,16 @@ def talk(wire):
     def answer(asked):
         if asked.path.endswith("/labels"):
             return {"status": "success", "data": ["namespace"]}
+        if asked.path.endswith("/query"):
+            counted = [{"metric": {"namespace": "a"}, "value": [NOW, "3"]}]
+            return {"status": "success", "data": {"resultType": "vector", "result": counted}}
         assert int(asked.query.get("end", 0)) - int(asked.query.get("start", 0)) <= _LONGEST
         return monitor(asked.path, asked.query, asked.headers, asked.body)
 
     wire.answer, server = answer, Server("it", HERE, ORIGIN, logs.headers("loki", "home"))
     store = logs.store("loki", server)
     assert len(store.lines(logs.Question({"namespace": "a"}, NOW - 7 * DAY, NOW, "line"))) == 14
+    assert store.counts(["namespace"], NOW - 300, NOW) == {("a",): 3}
     assert store.deletes_after() == 31 * DAY
     assert (store.values("namespace", NOW - DAY, NOW), store.dropped()) == ({"a"}, {"rate_limited": 4})
     assert [each.reason for each in retention.logs_lost(store, "namespace", 40 * DAY, NOW)] == [

@@ -15,7 +15,7 @@ from typing import Any
 import pytest
 
 from clusterspec.diagnosis.scenario import Name
-from clusterspec.faults.catalogue import observability
+from clusterspec.faults.catalogue import effects, observability
 from clusterspec.faults.fault import Fault, discover
 from clusterspec.faults.symptoms import API_SILENT
 from clusterspec.faults.words import filled
@@ -76,7 +76,12 @@ AFTERWARDS = (
     "risks/losses",
 )
 """The scenarios that run without a fault at the end. The settings show a fault that has come back."""
-LAGGING = {each.slug for each in vars(observability).values() if isinstance(each, Fault)}
+LAGGING = {
+    each.slug
+    for module in (effects, observability)
+    for each in vars(module).values()
+    if isinstance(each, Fault)
+}
 RED = frozenset({"fail", "unknown"})
 
 

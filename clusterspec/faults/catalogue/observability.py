@@ -68,6 +68,9 @@ PROMETHEUS_ABSENT = Fault(
         "alert-arrives",
         "watchdog-fires",
         "alerts-routed",
+        "warnings-sent",
+        "notifications-delivered",
+        "notifications-steady",
         "no-critical-alert",
     ),
     may_fail=(_AGAIN, "workloads-have-pods", "observability/strangers"),
@@ -80,7 +83,7 @@ TARGET_DOWN = Fault(
     says="node-exporter listens on another port than the one that is scraped",
     cause="TargetDown",
     object="Target node-exporter/*",
-    must_fail=("targets-up", "nodes-exported"),
+    must_fail=("targets-up", "nodes-exported", "node-series-stored"),
     may_fail=(_AGAIN,),
     shows=fires("TargetDown"),
     watched=False,
@@ -94,7 +97,7 @@ SCRAPE_SELECTOR_MISSPELT = Fault(
     cause="SelectsNothing",
     object="ScrapeJob logs",
     must_fail=("monitors-select",),
-    may_fail=(_AGAIN,),
+    may_fail=(_AGAIN, "series-steady"),
     shows=fires("TargetsAbsent"),
     watched=False,
 )
@@ -198,7 +201,7 @@ RECEIVER_STOPPED = Fault(
     cause="NotDelivered",
     object="Receiver {alerts.test_receiver}",
     must_fail=("alert-arrives",),
-    may_fail=(_AGAIN,),
+    may_fail=(_AGAIN, "notifications-delivered"),
     watched=False,
 )
 SILENCE_FORGOTTEN = Fault(
@@ -207,7 +210,7 @@ SILENCE_FORGOTTEN = Fault(
     says="a silence mutes every alert for a year",
     cause="Silenced",
     object="Silence *",
-    must_fail=("silences-narrow", "watchdog-fires", "alert-arrives"),
+    must_fail=("silences-narrow", "watchdog-fires", "alert-arrives", "alerts-routed"),
     watched=False,
 )
 LOG_STORE_FULL = Fault(
@@ -218,7 +221,7 @@ LOG_STORE_FULL = Fault(
     cause="StoreFull",
     object="* {logs.service}*",
     must_fail=("logs-have-room", "no-critical-alert", *_PRINTED),
-    may_fail=(_AGAIN, "namespaces-logged"),
+    may_fail=(_AGAIN, "namespaces-logged", "pods-logged"),
     shows=fires("StoreFull"),
     watched=False,
 )
@@ -243,7 +246,7 @@ COLLECTOR_MISSING = Fault(
     cause="CollectorDown",
     object="DaemonSet {logs.collector}",
     must_fail=_PRINTED,
-    may_fail=(_AGAIN, "namespaces-logged"),
+    may_fail=(_AGAIN, "namespaces-logged", "pods-logged"),
     shows=fires("CollectorMissing"),
     watched=False,
 )
@@ -254,7 +257,7 @@ LOGS_RATE_LIMITED = Fault(
     cause="RateLimited",
     object="DaemonSet {logs.collector}",
     must_fail=("burst-found",),
-    may_fail=(_AGAIN, "lines-found", "long-lines-found", "namespaces-logged"),
+    may_fail=(_AGAIN, "lines-found", "long-lines-found", "namespaces-logged", "pods-logged"),
     shows=fires("LogsRateLimited"),
     watched=False,
 )
@@ -273,7 +276,7 @@ NAMESPACE_NOT_COLLECTED = Fault(
     says="a filter of the collectors leaves out a namespace",
     cause="NotCollected",
     object="Namespace unlogged",
-    must_fail=("namespaces-logged",),
+    must_fail=("namespaces-logged", "pods-logged"),
     may_fail=(_AGAIN, "gitops/ownership"),
     shows=symptoms.runs(f"{_APPS}/unlogged/deployments/prints", "started"),
     watched=False,

@@ -31,7 +31,7 @@ def failing(metrics: Server, alerts: str, now: float) -> Iterator[Finding]:
     successes = _rises(metrics, f"{_TRIED} - {_FAILED}", now) if failures else {}
     for integration, times in sorted(failures.items()):
         if max(successes.get(integration, [0.0])) < times[-1]:
-            said = f"its last notification by {integration} failed {span(now - times[-1])} ago"
+            said = f"its last notification by {integration} failed {span(max(1, round(now - times[-1])))} ago"
         elif _goes_on(times, now):
             said = f"notifications by {integration} fail again and again, while others pass"
         else:

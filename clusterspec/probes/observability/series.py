@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 from clusterspec.probes.findings import Finding
@@ -69,6 +70,23 @@ def stored(
     named = f"{{__name__=~{json.dumps('|'.join(sorted(metrics)))}}}"
     counted = f"count by ({', '.join(('__name__', *by))}) ({named})"
     return [sample.labels for sample in prometheus.query(server, counted, at)] if metrics else []
+
+
+def jobs_for_nodes(server: Server, nodes: Mapping[str, str], usual: Collection[str]) -> tuple[str, ...]:
+    """Return the usual jobs that exist; and of another name, the one with node-exporters on the most of these nodes."""
+    targets, exporters = prometheus.targets(server), offering(server, _OF_ANY_NODE_EXPORTER)
+    existing = [job for job in usual if any(target.job == job for target in targets)]
+    exporting = Counter(
+        target.job
+        for target in targets
+        if target.identity in exporters and any(target.is_on(*node) for node in nodes.items())
+    )
+    # A job for some nodes only, such as the one with the disks, promises nothing about the others.
+    return tuple(
+        dict.fromkeys(
+            (*existing, *(job for job, count in exporting.most_common(1) if 2 * count > len(nodes)))
+        )
+    )
 
 
 def lacking_on_nodes(server: Server, nodes: Mapping[str, str], jobs: Collection[str]) -> Iterator[Finding]:

@@ -33,6 +33,7 @@ _SKEW = 600.0
 """Seconds by which a window is widened, for a node whose clock is off."""
 _ON_THEIR_WAY = 10.0
 _READ_ITS_LOG = "Read the collector's log on that node."
+_WHAT_IT_ACCEPTS = "Compare what the collector sends with the limits of the store."
 _LIMITED = re.compile(r"rate.?limit|throttl|\b429\b|too many requests", re.IGNORECASE)
 _TROUBLE = re.compile(rf"{_LIMITED.pattern}|error|fail|drop|discard", re.IGNORECASE)
 
@@ -166,9 +167,8 @@ class Pipeline:
         )
         if refused:
             reason = "RateLimited" if _LIMITED.search(" ".join(refused)) else "LinesRefused"
-            return Finding(
-                server.object, reason, f"{said}; it refuses lines: {', '.join(refused)}", "Raise that limit."
-            )
+            advice = "Raise that limit." if reason == "RateLimited" else _WHAT_IT_ACCEPTS
+            return Finding(server.object, reason, f"{said}; it refuses lines: {', '.join(refused)}", advice)
         log = "\n".join(container_logs(self.api, pod, "sinceSeconds=180&tailLines=200")) if pod else ""
         troubles = [line[:300] for line in log.splitlines() if _TROUBLE.search(line)]
         if limited := [line for line in troubles if _LIMITED.search(line)] or self._limits_reached(pod):

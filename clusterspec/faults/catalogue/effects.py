@@ -1,0 +1,220 @@
+"""Faults after which every program reports health, and what a person relies on has stopped."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator
+
+from clusterspec.faults import reach
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds import kubernetes, monitoring
+from clusterspec.faults.kinds.kubernetes import ObjectAdded
+from clusterspec.faults.kinds.monitoring import Reconfigured, found
+from clusterspec.faults.kinds.patches import TextReplaced
+from clusterspec.faults.kinds.together import Together
+from clusterspec.inventory import Planned
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.observability import dispatch, flows, logs, notifications, series
+from clusterspec.probes.observability.history import Past
+from clusterspec.probes.observability.servers import Backend
+from clusterspec.provisioning.target import Target
+
+_APPS, _CORE = "/apis/apps/v1/namespaces", "/api/v1/namespaces"
+_AGAIN = "bootstrap/second_run"
+_WHOLE_DAY = "{ times: [{ start_time: '00:00', end_time: '24:00' }] }"
+_EVERY_SECOND = "group_interval: 1s, repeat_interval: 1s"
+
+
+def _configured(program: str, *changes: tuple[str, str]) -> Reconfigured:
+    return Reconfigured(
+        f"{_CORE}/{{of metrics}}/configmaps/{program}",
+        {"data": {f"{program}.yaml": TextReplaced(changes)}},
+        rolls=f"{_APPS}/{{of metrics}}/deployments/{program}",
+    )
+
+
+def _relabelled(job: str, steps: str) -> Reconfigured:
+    return _configured(
+        "prometheus", (rf"^( *)- job_name: {job}$", rf"\g<0>\n\1  metric_relabel_configs: {steps}")
+    )
+
+
+def _first_route(route: str) -> tuple[str, str]:
+    return r"^  routes:$", rf"\g<0>\n    - {route}"
+
+
+def _no_past() -> Past:
+    return Past(lambda update: update({}))
+
+
+def _unsent(target: Target) -> Iterator[Finding]:
+    return dispatch.unsent(monitoring.prometheus(target), monitoring.alertmanager(target), time.time())
+
+
+def _lacking_on_nodes(target: Target) -> Iterator[Finding]:
+    nodes = {node.name: str(node.address) for node in target.inventory.nodes}
+    return series.lacking_on_nodes(monitoring.prometheus(target), nodes, ["node-exporter"])
+
+
+def _lines(target: Target) -> Iterator[Finding]:
+    table = Planned.of(target.inventory).logs
+    store = logs.store(table.kind, Backend(reach.api(target), table.service, table.port)())
+    return flows.of_lines(store, table.namespace_label, _no_past(), (), time.time())
+
+
+NODE_METRICS_DROPPED = Fault(
+    slug="node_metrics_dropped",
+    kind=_relabelled(
+        "node-exporter",
+        "[{ action: keep, source_labels: [__name__], regex: node_cpu.* },"
+        " { action: keep, source_labels: [__name__], regex: node_memory.* }]",
+    ),
+    says="two relabelling rules each keep other metrics of the nodes, so that none passes both",
+    cause="SeriesDropped",
+    object="ScrapeJob node-exporter",
+    must_fail=("node-series-stored",),
+    may_fail=(_AGAIN, "series-steady"),
+    shows=found("SeriesDropped", _lacking_on_nodes),
+    watched=False,
+)
+ALERT_METRIC_DROPPED = Fault(
+    slug="alert_metric_dropped",
+    kind=_relabelled("alertmanager", "[{ action: drop, source_labels: [__name__], regex: .*_config_.* }]"),
+    says="a relabelling rule drops the metric that a critical alert reads",
+    cause="SeriesDropped",
+    object="ScrapeJob alertmanager",
+    must_fail=("rules-have-series",),
+    may_fail=(_AGAIN,),
+    shows=found("SeriesDropped", lambda target: series.unreadable(monitoring.prometheus(target))),
+    watched=False,
+)
+SCRAPE_JOB_REMOVED = Fault(
+    slug="scrape_job_removed",
+    kind=_configured("prometheus", (r"^ *- job_name: logs\n(?:    .*\n)+", ""), (r"\*few$", "[]")),
+    says="the scrape job of the log store is gone, so that no target is down and no job is idle",
+    cause="FlowStopped",
+    object="Pod {of logs}/*",
+    must_fail=("series-steady",),
+    may_fail=(_AGAIN,),
+    shows=monitoring.fires("TargetsAbsent"),
+    watched=False,
+)
+CRITICAL_ALERTS_MUTED = Fault(
+    slug="critical_alerts_muted",
+    kind=_configured(
+        "alertmanager",
+        _first_route("{ matchers: [severity=critical], mute_time_intervals: [night] }"),
+        (
+            r"^receivers:$",
+            rf"time_intervals: [{{ name: night, time_intervals: [{_WHOLE_DAY}] }}]\n\g<0>",
+        ),
+    ),
+    says="a mute interval for critical alerts covers the whole day",
+    cause="Muted",
+    object="Receiver owner",
+    must_fail=("alerts-routed",),
+    may_fail=(_AGAIN,),
+    shows=found("Muted", _unsent),
+    watched=False,
+)
+CRITICAL_ALERTS_DROPPED = Fault(
+    slug="critical_alerts_dropped",
+    kind=_configured(
+        "prometheus",
+        (
+            r"^alerting:$",
+            r"\g<0>\n  alert_relabel_configs: [{ action: drop, source_labels: [namespace], regex: {of metrics} }]",
+        ),
+    ),
+    says="Prometheus drops the alerts of a namespace, which all critical alerts are about",
+    cause="AlertDropped",
+    object="Service {metrics.service}",
+    must_fail=("alerts-routed",),
+    may_fail=(_AGAIN,),
+    shows=found("AlertDropped", _unsent),
+    watched=False,
+)
+WARNINGS_INHIBITED = Fault(
+    slug="warnings_inhibited",
+    kind=_configured(
+        "alertmanager",
+        (
+            r"^receivers:$",
+            r"inhibit_rules: [{ source_match: { severity: none }, target_match: { alertname: TargetDown } }]\n\g<0>",
+        ),
+    ),
+    says="the alert that always fires is the source of an inhibit rule",
+    cause="Inhibited",
+    object="Alert {alerts.watchdog}",
+    must_fail=("warnings-sent",),
+    may_fail=(_AGAIN,),
+    shows=found(
+        "Inhibited",
+        lambda target: dispatch.never_sent(
+            monitoring.prometheus(target), monitoring.alertmanager(target), time.time()
+        ),
+    ),
+    watched=False,
+)
+OWNER_RECEIVER_MOVED = Fault(
+    slug="owner_receiver_moved",
+    kind=_configured(
+        "alertmanager",
+        (r'(- name: owner\n.*url: "?https?://[^/]+)/', r"\1/moved/"),
+        ("repeat_interval: 1m", "repeat_interval: 1s"),
+    ),
+    says="the owner's receiver has a wrong path, while that of the scenarios works",
+    cause="NotDelivered",
+    object="Service {alerts.service}",
+    must_fail=("notifications-delivered",),
+    may_fail=(_AGAIN, "notifications-steady"),
+    shows=found(
+        "NotDelivered", lambda target: notifications.failing(monitoring.prometheus(target), "", time.time())
+    ),
+    watched=False,
+)
+NOTIFICATIONS_REPEATED = Fault(
+    slug="notifications_repeated",
+    kind=_configured(
+        "alertmanager",
+        # Each of these routes has a group of its own.
+        *(
+            _first_route(
+                f"{{ matchers: [alertname=Watchdog, copy!={number}], continue: true, {_EVERY_SECOND} }}"
+            )
+            for number in range(5)
+        ),
+    ),
+    says="several routes repeat the same alert every second",
+    cause="FlowRunsAway",
+    object="Service {alerts.service}",
+    must_fail=("notifications-steady",),
+    may_fail=(_AGAIN,),
+    shows=found(
+        "FlowRunsAway",
+        lambda target: flows.of_notifications(monitoring.prometheus(target), "", _no_past(), time.time()),
+    ),
+    watched=False,
+)
+_FLOODS = {
+    "name": "floods",
+    "command": ["/bin/sh", "-c", "trap exit TERM; while :; do seq 1 1000; sleep 1; done"],
+}
+LOG_FLOODED = Fault(
+    slug="log_flooded",
+    kind=Together(
+        (
+            ObjectAdded(_CORE, {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "talkative"}}),
+            ObjectAdded(
+                f"{_APPS}/talkative/deployments", kubernetes.unstarted("floods", _FLOODS, replicas=1)
+            ),
+        )
+    ),
+    says="a pod prints a thousand lines a second",
+    cause="FlowRunsAway",
+    object="Namespace talkative",
+    must_fail=("lines-steady",),
+    may_fail=(_AGAIN, "gitops/ownership", "logs-have-room"),
+    shows=found("FlowRunsAway", _lines),
+    watched=False,
+)
