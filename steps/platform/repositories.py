@@ -50,6 +50,11 @@ def _new_user(party: Party, people: People, sign_in: SignIn) -> Walker:
     return attempt.visitor
 
 
+def _hosted(party: Party, repository: Repository) -> Hosted:
+    token = {"Authorization": f"token {repository.token.reveal()}"}
+    return Hosted(Session("gitea", party.host, party.internet, party.roots, token), repository.url)
+
+
 @given("a user has pushed a commit to a new private repository", target_fixture="pushed")
 def user_has_pushed(
     relying_party: GetParty,
@@ -60,9 +65,7 @@ def user_has_pushed(
 ) -> Pushed:
     party = relying_party(GITEA)
     repository = new_repository(_new_user(party, people, sign_in), party.host)
-    token = {"Authorization": f"token {repository.token.reveal()}"}
-    session = Session("gitea", party.host, party.internet, party.roots, token)
-    return Pushed(Hosted(session, repository.url), record("the pushed commit", repository.push(0)))
+    return Pushed(_hosted(party, repository), record("the pushed commit", repository.push(0)))
 
 
 @then("the Git server shows the commit, and the address to which it was pushed")

@@ -24,6 +24,11 @@ def _session(party: Party, person: Person, sign_in: SignIn) -> Session:
     return Session("vault", party.host, party.internet, party.roots, login.headers)
 
 
+def _values(session: Session, path: str, record: Recorder) -> object:
+    answer = session.reads("read a secret as an administrator", "GET", path)
+    return record("what the administrator reads", part(answer, "data", "data"), session.vantage)
+
+
 @given("a new secret in the store", target_fixture="secret_path")
 def new_secret(scratch_kv: ScratchKv) -> str:
     assert scratch_kv.write(NAME, **VALUES) == 1
@@ -36,8 +41,7 @@ def administrator_reads(
 ) -> None:
     party = relying_party(VAULT)
     session = _session(party, people.make(str(party.planned.admin_group)), sign_in)
-    answer = session.reads("read a secret as an administrator", "GET", secret_path)
-    assert record("what the administrator reads", part(answer, "data", "data"), party.internet) == VALUES
+    assert _values(session, secret_path, record) == VALUES
 
 
 @then("a user outside that group signs in, and is refused it")
