@@ -68,7 +68,6 @@ PROMETHEUS_ABSENT = Fault(
         "alert-arrives",
         "watchdog-fires",
         "alerts-routed",
-        "warnings-sent",
         "notifications-delivered",
         "notifications-steady",
         "no-critical-alert",
@@ -221,7 +220,7 @@ LOG_STORE_FULL = Fault(
     cause="StoreFull",
     object="* {logs.service}*",
     must_fail=("logs-have-room", "no-critical-alert", *_PRINTED),
-    may_fail=(_AGAIN, "namespaces-logged", "pods-logged"),
+    may_fail=(_AGAIN, "namespaces-logged"),
     shows=fires("StoreFull"),
     watched=False,
 )
@@ -246,7 +245,7 @@ COLLECTOR_MISSING = Fault(
     cause="CollectorDown",
     object="DaemonSet {logs.collector}",
     must_fail=_PRINTED,
-    may_fail=(_AGAIN, "namespaces-logged", "pods-logged"),
+    may_fail=(_AGAIN, "namespaces-logged"),
     shows=fires("CollectorMissing"),
     watched=False,
 )
@@ -257,7 +256,7 @@ LOGS_RATE_LIMITED = Fault(
     cause="RateLimited",
     object="DaemonSet {logs.collector}",
     must_fail=("burst-found",),
-    may_fail=(_AGAIN, "lines-found", "long-lines-found", "namespaces-logged", "pods-logged"),
+    may_fail=(_AGAIN, "lines-found", "long-lines-found", "namespaces-logged"),
     shows=fires("LogsRateLimited"),
     watched=False,
 )
@@ -276,7 +275,7 @@ NAMESPACE_NOT_COLLECTED = Fault(
     says="a filter of the collectors leaves out a namespace",
     cause="NotCollected",
     object="Namespace unlogged",
-    must_fail=("namespaces-logged", "pods-logged"),
+    must_fail=("namespaces-logged",),
     may_fail=(_AGAIN, "gitops/ownership"),
     shows=symptoms.runs(f"{_APPS}/unlogged/deployments/prints", "started"),
     watched=False,
