@@ -51,12 +51,19 @@ def known_reasons(options: Iterable[str]) -> frozenset[str]:
     """Return the reasons of ``--disable``, each of which may list several. Raises ``Failure`` for an unknown one."""
     reasons = [reason for option in options for reason in option.replace(",", " ").split()]
     for reason in reasons:
-        if catalogue.rule_of(reason) is None:
-            similar = parsing.meant(reason, catalogue.all_rules())
+        if catalogue.rule_of(reason) is None and reason not in _of_websites():
+            similar = parsing.meant(reason, (*catalogue.all_rules(), *_of_websites()))
             raise Failure(
                 f"no rule is called {reason}{similar or '; `clusterspec check --rules` lists them'}"
             )
     return frozenset(reasons)
+
+
+def _of_websites() -> list[str]:
+    """The rules about requests are imported only for a reason that no rule about objects has."""
+    from clusterspec.diagnosis import website_rules
+
+    return [rule.reason for rule in website_rules.ALL]
 
 
 def _of_file(named: Path | None, inventory_file: Path) -> Owner:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import textwrap
 
 from clusterspec.cli.answer import Answer
+from clusterspec.diagnosis import website_rules
 from clusterspec.health import catalogue, reference
 from clusterspec.health.expectations import Expectations
 from clusterspec.health.rule import Rule
@@ -27,6 +28,8 @@ def listed(expectations: Expectations) -> Answer:
         for rule in rules:
             level = "off" if expectations.is_disabled(rule.reason) else reference.level_of(rule)
             lines.append(f"  {rule.reason:<{width}}  {level:<9}  {rule.summary}")
+    lines += ("", "Websites, with --network")
+    lines += (f"  {rule.reason:<{width}}  {rule.level:<9}  {rule.summary}" for rule in website_rules.ALL)
     lines += ("", "`clusterspec explain REASON` has examples and what to do.")
     data = [
         {**_document(rule), "disabled": expectations.is_disabled(rule.reason)}

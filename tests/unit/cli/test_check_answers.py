@@ -127,6 +127,11 @@ def test_a_rule_that_does_not_exist_cannot_be_switched_off(check):
     )
 
 
+def test_a_rule_about_websites_can_be_switched_off_too(check):
+    _, said = check([crashing()], "--disable=PathWithoutLogin")
+    assert "Switched off: PathWithoutLogin." in said
+
+
 def accepting(folder, subject, finding, expires="2999-01-01"):
     entry = f'object = "{subject}"\nfinding = "{finding}"\nreason = "it moves"\nexpires = {expires}'
     (folder / "accepted.toml").write_text(f"[[accepted]]\n{entry}\n")
