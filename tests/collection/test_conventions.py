@@ -1,0 +1,52 @@
+"""Off the roadmap's platform, only the pins promise a convention, or something that the cluster may lack."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.collection.conftest import FEATURE, INVENTORY, STEPS, Suite
+
+KETTLE = "water-kettle-3"
+ANY_CLUSTER = """\
+schema = 1
+[cluster]
+name = "home"
+kubeconfig = "kubeconfig"
+{said}
+[credentials.kubeconfig]
+file = "absent"
+"""
+DRY = STEPS.replace("def kettle(target)", "def kettle(target, some)").replace(
+    "    return {", '    some("water", [])\n    return {'
+)
+
+
+@pytest.mark.parametrize(
+    ("said", "pinned", "runs"),
+    [
+        ("", False, False),
+        ("", True, True),
+        ("conventions = false", True, False),
+        ("conventions = true", False, True),
+    ],
+)
+def test_a_pinned_convention_runs_unless_the_inventory_refuses_it(suite: Suite, said, pinned, runs) -> None:
+    suite.write("inventories/lab.toml", ANY_CLUSTER.format(said=said))
+    suite.add("water/kettle", FEATURE.replace("@conformance", "@conformance @needs:conventions"))
+    if pinned:
+        suite.pin(f"{KETTLE}: run")
+    assert suite.run("--pin").ret == 0
+    assert suite.pins[0].startswith(f"{KETTLE}: {'run' if runs else 'unsupported it is a convention'}")
+
+
+def test_what_a_run_found_absent_is_pinned_so_unless_it_was_promised(suite: Suite) -> None:
+    suite.write("inventories/lab.toml", INVENTORY.replace("[cluster]", "[cluster]\nconventions = false"))
+    suite.add("water/kettle", steps=DRY)
+    assert suite.run().ret == 0
+    assert suite.run("--pin").ret == 0
+    assert suite.pins == [f"{KETTLE}: unsupported as seen in a run: there is no water"]
+
+    suite.pin(f"{KETTLE}: run")
+    assert suite.run().ret == 1
+    assert suite.run("--pin").ret == 0
+    assert suite.pins == [f"{KETTLE}: run"]
