@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass
-from ipaddress import IPv4Address
+from ipaddress import IPv4Address, IPv6Address
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
@@ -21,6 +22,7 @@ from clusterspec.steps.wiring import Power, Scratch, Wait
 
 scenarios("networking/metallb.feature")
 
+Ranges = frozenset[tuple[IPv4Address | IPv6Address, IPv4Address | IPv6Address]]
 AUTO_ASSIGN = {"only on request": False, "automatically": True}
 FIRST, SECOND, NEXT = "first", "second", "next"
 
@@ -37,14 +39,17 @@ class Announced:
 @then("MetalLB has exactly the planned pools and ranges")
 def pools_are_planned(api: Api, inventory: Planned, record: Recorder) -> None:
     found = record("MetalLB's pools", {pool.name: pool.ranges for pool in kubernetes.address_pools(api)})
-    # The inventory has only the addresses of IPv4.
-    ipv4 = {
-        name: {ends for ends in ranges if isinstance(ends[0], IPv4Address)} for name, ranges in found.items()
-    }
     planned = (AddressPool(pool.name, tuple(map(str, pool.addresses))) for pool in inventory.pools)
-    assert {name: ranges for name, ranges in ipv4.items() if ranges or not found[name]} == {
-        pool.name: pool.ranges for pool in planned
+    assert _of_ipv4(found) == {pool.name: pool.ranges for pool in planned}
+
+
+def _of_ipv4(pools: Mapping[str, Ranges]) -> Mapping[str, Ranges]:
+    """The inventory has neither ranges of IPv6, nor pools with only these."""
+    ipv4 = {
+        name: frozenset(ends for ends in ranges if isinstance(ends[0], IPv4Address))
+        for name, ranges in pools.items()
     }
+    return {name: ranges for name, ranges in ipv4.items() if ranges or not pools[name]}
 
 
 @then(parsers.re(rf"(?P<pool>\S+) assigns addresses (?P<how>{'|'.join(AUTO_ASSIGN)})"))

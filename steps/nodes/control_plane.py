@@ -9,7 +9,7 @@ from pathlib import Path
 
 from pytest_bdd import parsers, scenarios, then, when
 
-from clusterspec.inventory import Planned
+from clusterspec.inventory import Inventory, Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import access, leadership
 from clusterspec.probes.cluster.access import Allowed, Denied, Identity
@@ -103,8 +103,7 @@ def only_the_operator_is_authorized(
     eventually: Wait, workstation: Vantage, target: Target, requested: Requested, status: int, ok: int
 ) -> None:
     got = {name: one.status if isinstance(one, Response) else one for name, one in requested.answers.items()}
-    refusals = {status} if target.inventory.conventions else {status, HTTPStatus.FORBIDDEN}
-    assert got == {name: answer if answer in refusals else status for name, answer in got.items()}
+    assert got == {name: _refusal(answer, status, target.inventory) for name, answer in got.items()}
     eventually(
         lambda: at_once(
             lambda name: _operator_requests(workstation, target.kubeconfig, requested, name), got
@@ -114,6 +113,11 @@ def only_the_operator_is_authorized(
         timeouts="service_answers",
         vantage=workstation.name,
     )
+
+
+def _refusal(answer: int | NetworkFailure, status: int, inventory: Inventory) -> int:
+    """Return the status that is expected of a server with this answer."""
+    return HTTPStatus.FORBIDDEN if answer == HTTPStatus.FORBIDDEN and not inventory.conventions else status
 
 
 def _operator_requests(
@@ -178,14 +182,19 @@ def kubelets_have_no_port(
     api: Api, workstation: Vantage, inventory: Planned, record: Recorder, some: Some, port: int
 ) -> None:
     found = {one.name: tcp.connect(workstation, str(one.address), port) for one in inventory.nodes}
-    record(f"connections to port {port}", found, workstation)
-    if not any(isinstance(answer, tcp.Connected) for answer in found.values()):
-        # A packet filter hides whether a program listens behind it.
-        refused = all(isinstance(answer, Refused) for answer in found.values())
-        some(f"way to port {port} of every node", refused)
+    some(
+        f"way to port {port} of every node",
+        _is_decided(record(f"connections to port {port}", found, workstation)),
+    )
     assert {name: (type(each), _is_healthy(api, name)) for name, each in found.items()} == dict.fromkeys(
         found, (Refused, True)
     )
+
+
+def _is_decided(answers: Mapping[str, tcp.Connected | NetworkFailure]) -> bool:
+    """A packet filter hides whether a program listens behind it."""
+    kinds = set(map(type, answers.values()))
+    return tcp.Connected in kinds or kinds == {Refused}
 
 
 def _is_healthy(api: Api, node: str) -> bool:

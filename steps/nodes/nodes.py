@@ -82,9 +82,13 @@ def pods_say_their_names(greeters: Greeters, in_pod: InPod, record: Recorder) ->
 @then("every node has the planned InternalIP", target_fixture="addresses")
 def planned_addresses(api: Api, inventory: Planned, record: Recorder) -> Addresses:
     found = record("the nodes' addresses", {one.name: one.ipv4 for one in present_nodes(api, inventory)})
-    planned = {one.name: str(one.address) for one in inventory.nodes}
-    assert {name: planned.get(name) in has for name, has in found.items()} == dict.fromkeys(planned, True)
+    assert _with_planned_address(found, inventory) == {one.name: True for one in inventory.nodes}
     return found
+
+
+def _with_planned_address(addresses: Addresses, inventory: Planned) -> Mapping[str, bool]:
+    planned = {one.name: str(one.address) for one in inventory.nodes}
+    return {name: planned.get(name) in has for name, has in addresses.items()}
 
 
 @then("on the roadmap's platform, no node has a second IPv4 InternalIP")
@@ -140,12 +144,18 @@ def planned_roles(api: Api, inventory: Planned, record: Recorder) -> None:
     "the API has the planned version, and every kubelet one that this API supports", target_fixture="versions"
 )
 def planned_versions(api: Api, inventory: Planned, record: Recorder) -> Mapping[str, str]:
-    server = str((api.get("the API's version", "/version") or {}).get("gitVersion"))
-    kubelets = {one.name: one.kubelet_version for one in present_nodes(api, inventory)}
-    found = record("the Kubernetes versions", {API: server, **kubelets})
-    assert server == inventory.cluster.kubernetes_version
-    assert {name: version for name, version in kubelets.items() if not skew.supports(server, version)} == {}
+    found = record("the Kubernetes versions", _versions(api, inventory))
+    assert (found[API], _unsupported(found)) == (inventory.cluster.kubernetes_version, {})
     return found
+
+
+def _versions(api: Api, inventory: Planned) -> Mapping[str, str]:
+    server = str((api.get("the API's version", "/version") or {}).get("gitVersion"))
+    return {API: server, **{one.name: one.kubelet_version for one in present_nodes(api, inventory)}}
+
+
+def _unsupported(versions: Mapping[str, str]) -> Mapping[str, str]:
+    return {name: version for name, version in versions.items() if not skew.supports(versions[API], version)}
 
 
 @then("on the roadmap's platform, every kubelet has the planned version too")
@@ -157,12 +167,15 @@ def no_version_skew(versions: Mapping[str, str], inventory: Planned) -> None:
 
 @then("all pod CIDRs are in the pod network, without overlap")
 def planned_pod_cidrs(api: Api, inventory: Planned, record: Recorder, some: Some) -> None:
-    cidrs = record("the pod CIDRs", pod_ranges(api))
-    some("node with a pod CIDR", any(cidrs.values()))
+    cidrs = some("node with a pod CIDR", _given(record("the pod CIDRs", pod_ranges(api))))
     assert {
         node.name: _inside(cidrs.get(node.name, ()), inventory) for node in present_nodes(api, inventory)
     } == {node.name: True for node in inventory.nodes}
     assert _overlapping(cidrs) == []
+
+
+def _given(cidrs: Mapping[str, tuple[str, ...]]) -> Mapping[str, tuple[str, ...]]:
+    return {name: ranges for name, ranges in cidrs.items() if ranges}
 
 
 def _inside(cidrs: tuple[str, ...], inventory: Planned) -> bool:

@@ -31,11 +31,16 @@ class Name(NamedTuple):
 @given(parsers.parse("the CronJob that takes snapshots of {store}"), target_fixture="job")
 def cron_job_of(api: Api, inventory: Planned, store: str) -> Name:
     job = Name(*inventory.backups.job(store.lower()))
-    # On another platform, the name of one CronJob promises nothing about the other.
-    is_usual = job == ASSUMED_BACKUPS.job(store.lower()) and inventory.cluster.conventions is False
-    if (inventory.backups is ASSUMED_BACKUPS or is_usual) and backups.cron_job(api, *job) is None:
-        raise LeftOut("[backups]" if inventory.backups is ASSUMED_BACKUPS else f"backups.{store.lower()}")
+    _require_promised(api, inventory, store.lower(), job)
     return job
+
+
+def _require_promised(api: Api, inventory: Planned, store: str, job: Name) -> None:
+    """A usual name need not exist: on another platform, the name of one CronJob promises nothing about the other."""
+    is_assumed = inventory.backups is ASSUMED_BACKUPS
+    is_usual = job == ASSUMED_BACKUPS.job(store) and inventory.cluster.conventions is False
+    if (is_assumed or is_usual) and backups.cron_job(api, *job) is None:
+        raise LeftOut("[backups]" if is_assumed else f"backups.{store}")
 
 
 @then(parsers.parse("it last succeeded within {hours:d} hours and is not suspended"))

@@ -20,7 +20,11 @@ def no_secret_value_elsewhere(api: Api, record: Recorder) -> None:
 
 @then("no environment variable contains a password, token or key as a literal")
 def no_literal_variable(api: Api, listing: Listing, record: Recorder, some: Some) -> None:
-    some("pod", listing.all("Pod"))
-    search = record("environment variables with the name of a secret", literals.of_environments(api))
+    search = record("environment variables with the name of a secret", _searched(api, listing, some))
     assert [str(one) for one in search.found] == []
     some("environment variable with the name of a secret", search.values)
+
+
+def _searched(api: Api, listing: Listing, some: Some) -> literals.Search:
+    some("pod", listing.all("Pod"))
+    return literals.of_environments(api)

@@ -80,11 +80,16 @@ def all_are_decrypted(api: Api, eventually: Wait, some: Some) -> None:
 @then("each of their Secrets has the sealed keys", target_fixture="further_keys")
 def secrets_have_the_keys(api: Api, record: Recorder) -> Mapping[str, frozenset[str]]:
     """Return the keys that a template or another writer has added, by Secret."""
-    wanted = {f"{one.namespace}/{one.name}": one.keys for one in sealed.of_the_platform(api)}
-    opened = record("the Secrets of all SealedSecrets", sealed.opened(api))
-    found = {name: frozenset(secret.digests) for name, secret in opened.items() if secret}
+    wanted, found = _keys(api, record)
     assert {name: keys & wanted[name] for name, keys in found.items()} == existing("SealedSecret", wanted)
     return {name: keys - wanted[name] for name, keys in found.items() if keys - wanted[name]}
+
+
+def _keys(api: Api, record: Recorder) -> tuple[Mapping[str, frozenset[str]], Mapping[str, frozenset[str]]]:
+    """Return the sealed keys, and those of the Secrets that exist."""
+    wanted = {f"{one.namespace}/{one.name}": one.keys for one in sealed.of_the_platform(api)}
+    opened = record("the Secrets of all SealedSecrets", sealed.opened(api))
+    return wanted, {name: frozenset(secret.digests) for name, secret in opened.items() if secret}
 
 
 @then("on the roadmap's platform, none has any other key")

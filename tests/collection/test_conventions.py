@@ -6,7 +6,7 @@ import pytest
 
 from tests.collection.conftest import FEATURE, INVENTORY, STEPS, Suite
 
-KETTLE = "water-kettle-3"
+KETTLE, POT = "water-kettle-3", "water-pot-3"
 ANY_CLUSTER = """\
 schema = 1
 [cluster]
@@ -14,10 +14,10 @@ name = "home"
 kubeconfig = "kubeconfig"
 {said}
 [credentials.kubeconfig]
-file = "absent"
+environment = "KUBECONFIG"
 """
-DRY = STEPS.replace("def kettle(target)", "def kettle(target, some)").replace(
-    "    return {", '    some("water", [])\n    return {'
+DRY = STEPS.replace("def kettle(target)", "def kettle(target, unsupported)").replace(
+    "    return {", '    unsupported("there is no water")\n    return {'
 )
 
 
@@ -42,11 +42,12 @@ def test_a_pinned_convention_runs_unless_the_inventory_refuses_it(suite: Suite, 
 def test_what_a_run_found_absent_is_pinned_so_unless_it_was_promised(suite: Suite) -> None:
     suite.write("inventories/lab.toml", INVENTORY.replace("[cluster]", "[cluster]\nconventions = false"))
     suite.add("water/kettle", steps=DRY)
+    suite.add("water/pot")
     assert suite.run().ret == 0
     assert suite.run("--pin").ret == 0
-    assert suite.pins == [f"{KETTLE}: unsupported as seen in a run: there is no water"]
+    assert suite.pins == [f"{KETTLE}: unsupported as seen in a run: there is no water", f"{POT}: run"]
 
-    suite.pin(f"{KETTLE}: run")
+    suite.pin(f"{KETTLE}: run", f"{POT}: run")
     assert suite.run().ret == 1
     assert suite.run("--pin").ret == 0
-    assert suite.pins == [f"{KETTLE}: run"]
+    assert suite.pins == [f"{KETTLE}: run", f"{POT}: run"]
