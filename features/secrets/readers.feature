@@ -4,7 +4,7 @@ Feature: A person who signs in reads the secrets that are meant for them
   Not covered: other groups than the administrators'; writes.
 
   @id:secret-read-after-login
-  @needs:acme @needs:admin-group=vault @needs:credentials.identity-admin @needs:credentials.vault-root @needs:internet
+  @needs:acme @needs:admin-group=vault @needs:conventions @needs:credentials.identity-admin @needs:credentials.vault-root @needs:internet
   @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
   Scenario: An administrator reads a secret at the public name, and another user does not
     Given a new secret in the store

@@ -132,21 +132,14 @@ def websites_have_certificates(
     api: Api, inventory: Planned, resources: tuple[CertificateResource, ...], record: Recorder, some: Some
 ) -> None:
     if inventory.conventions:
-        _require_planned_issuer(
-            resources,
-            websites_of_the_cluster(api=api, inventory=inventory, record=record, some=some),
-            inventory.acme,
-        )
+        websites = websites_of_the_cluster(api, inventory, record, some)
+        assert _issuers_of(websites, resources) == {f"ClusterIssuer/{inventory.acme.issuer}"}
 
 
-def _require_planned_issuer(
-    resources: tuple[CertificateResource, ...], websites: Websites, acme: Acme
-) -> None:
+def _issuers_of(websites: Websites, resources: tuple[CertificateResource, ...]) -> set[str]:
     by_secret = {(one.namespace, one.secret): one.issuer for one in resources}
     secrets = {secret for route in websites.ingresses for secret in route.secrets}
-    assert {by_secret.get(secret, f"no Certificate for {secret}") for secret in secrets} == {
-        f"ClusterIssuer/{acme.issuer}"
-    }
+    return {by_secret.get(secret, f"no Certificate for {secret}") for secret in secrets}
 
 
 @then("the planned issuer has the chosen environment's directory URL")

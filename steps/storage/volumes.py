@@ -83,17 +83,15 @@ def volumes_are_retained(
     api: Api, inventory: Planned, default: storage.StorageClass, record: Recorder
 ) -> None:
     if inventory.conventions:
-        _require_retained(api, default, record)
+        assert default.reclaim_policy == "Retain", str(default)
+        assert _not_retained(api, default.name, record) == []
 
 
-def _require_retained(api: Api, default: storage.StorageClass, record: Recorder) -> None:
-    own = [one for one in storage.volumes(api, NOT_OURS) if one.class_name == default.name]
-    assert default.reclaim_policy == "Retain", str(default)
-    assert [
-        str(one)
-        for one in existing("volume of this class", record("the volumes", own))
-        if one.reclaim_policy != "Retain"
-    ] == []
+def _not_retained(api: Api, class_name: str, record: Recorder) -> list[str]:
+    own = record(
+        "the volumes", [one for one in storage.volumes(api, NOT_OURS) if one.class_name == class_name]
+    )
+    return [str(one) for one in existing("volume of this class", own) if one.reclaim_policy != "Retain"]
 
 
 @then("every PersistentVolumeClaim is Bound, or waits for its first pod")
