@@ -12,7 +12,7 @@ from clusterspec.provisioning.lab.artifacts import pins
 from clusterspec.provisioning.lab.images import definitions
 from clusterspec.provisioning.lab.units import discovery
 from clusterspec.provisioning.lab.variants import composition
-from clusterspec.provisioning.provider import Options
+from clusterspec.provisioning.provider import Options, provider_for
 
 MADE = """
 description = "made"
@@ -126,3 +126,25 @@ def test_only_the_lab_has_variants(tmp_path):
     file.write_text(text.replace("variants = []", 'variants = ["owner"]'))
     with pytest.raises(InventoryErrors, match="only the lab has variants"):
         load(file)
+
+
+def test_another_platform_takes_only_what_it_names():
+    other = provider_of("gateway")
+    units = {unit.name for unit in other.units()}
+    assert {"etcd", "flux", "gateways", "hosted_zone"} <= units
+    assert units.isdisjoint({"vps_proxy", "vault", "sealing_key_pair", "metallb", "ingress_nginx"})
+    assert not (composition.repository(["gateway"]) / "bootstrap.sh").exists()
+    images = {image.name for image in definitions.load(variants=["gateway"])}
+    assert images & {"oauth2-proxy", "traefik", "openbao"} == {"oauth2-proxy", "traefik"}
+    assert "OpenBao" in provider_of().stand_ins.keys() - other.stand_ins.keys()
+
+
+def test_another_platform_refuses_variants_a_run_and_the_layers():
+    file = composition.inventory(["gateway"])
+    for chosen, base in ((["owner", "gateway"], paths.LAB_INVENTORY), (["owner"], file)):
+        with pytest.raises(Problem, match="cannot be combined"):
+            composition.inventory(chosen, base)
+    with pytest.raises(Problem, match="`clusterspec init` drafts one"):
+        provider_for(load(file), Options())
+    with pytest.raises(Problem, match="not built by OpenTofu"), provider_of("gateway").rehearsed():
+        pass

@@ -24,8 +24,9 @@ if TYPE_CHECKING:
 SITES = {"public": ("www", "id", "auth", "notes", "photos", "status"), "internal": ("metrics", "nas")}
 """The first labels of the websites, by their Gateway. The repository has their routes."""
 _DATABASE = "var/lib/powerdns/pdns.sqlite3"
-_KEY_NAME = "acme-challenges"
-_TTL_SECONDS = 60
+KEY_NAME, KEY_NAMESPACE, KEY_SECRET = "acme-challenges", "certificates", "dns-provider"
+"""The TSIG key for updates, and its Secret."""
+TTL_SECONDS = 60
 
 
 def delegate(lab: Lab) -> None:
@@ -52,7 +53,7 @@ def records(lab: Lab) -> Iterator[tuple[str, str, str]]:
 
 def start(lab: Lab) -> None:
     """Write the zone and the key for updates, which cert-manager gets too, and declare the server."""
-    key = credentials.keep(lab, "dns-provider", "key", "certificates", make=credentials.symmetric_key)
+    key = credentials.keep(lab, KEY_SECRET, "key", KEY_NAMESPACE, make=credentials.symmetric_key)
     _make_database(lab, key)
     files = {"/etc/powerdns/pdns.conf": lab.render("hoster.conf", address=layout.HOSTER_ADDRESS)}
     lab.serve(layout.HOSTER, "pdns", "/bin/sh", "-c", parent_zone.COMMAND, files=files)
@@ -72,15 +73,15 @@ def _make_database(lab: Lab, key: Secret) -> None:
         )
         database.executemany(
             "INSERT INTO records (domain_id, name, type, content, ttl) VALUES (1, ?, ?, ?, ?)",
-            ((*record, _TTL_SECONDS) for record in records(lab)),
+            ((*record, TTL_SECONDS) for record in records(lab)),
         )
         database.execute(
             "INSERT INTO tsigkeys (name, algorithm, secret) VALUES (?, 'hmac-sha256', ?)",
-            (_KEY_NAME, key.reveal()),
+            (KEY_NAME, key.reveal()),
         )
         database.execute(
             "INSERT INTO domainmetadata (domain_id, kind, content) VALUES (1, 'TSIG-ALLOW-DNSUPDATE', ?)",
-            (_KEY_NAME,),
+            (KEY_NAME,),
         )
     unfinished.rename(file)
 

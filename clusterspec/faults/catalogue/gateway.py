@@ -1,0 +1,320 @@
+"""Faults of routes, Gateways, oauth2-proxy and the monitoring, in the variant `gateway` of the lab.
+
+Its inventory is a draft, so they spell out the names of its repository.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Mapping
+from http import HTTPStatus
+from typing import Any
+
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds import monitoring
+from clusterspec.faults.kinds.hosted_zone import RecordChanged
+from clusterspec.faults.kinds.kubernetes import ObjectAdded, ObjectChanged
+from clusterspec.faults.kinds.patches import EACH, Also, TextReplaced
+from clusterspec.faults.kinds.together import Together
+from clusterspec.probes.nameservers import dns
+from clusterspec.probes.observability import dispatch, series
+from clusterspec.probes.web import http
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.lab.variants.gateway import layout
+from clusterspec.provisioning.target import Target
+
+_DOMAIN = "orchard.example.net"
+_GATEWAY_API, _TRAEFIK = "gateway.networking.k8s.io/v1", "traefik.io/v1alpha1"
+_RESOLVER = "203.0.113.10"
+_FORMER_ADDRESS = "2001:db8:113::99"
+_SIGN_IN = ("identity/any_provider", "identity/any_account")
+
+
+def _path(version: str, plural: str, namespace: str, name: str = "") -> str:
+    root = f"/apis/{version}" if "/" in version else f"/api/{version}"
+    return f"{root}/namespaces/{namespace}/{plural}/{name}".removesuffix("/")
+
+
+def _route(namespace: str, name: str, **spec: object) -> ObjectChanged:
+    return ObjectChanged(_path(_GATEWAY_API, "httproutes", namespace, name), {"spec": spec})
+
+
+def _added(version: str, kind: str, namespace: str, name: str, **spec: object) -> ObjectAdded:
+    manifest = {"apiVersion": version, "kind": kind, "metadata": {"name": name}, "spec": spec}
+    return ObjectAdded(_path(version, f"{kind.lower()}s", namespace), manifest)
+
+
+def _published(name: str, host: str) -> ObjectAdded:
+    """A further route of the public Gateway, to the home page."""
+    listener = {"name": "public", "namespace": "edge", "sectionName": "https"}
+    rule = {"backendRefs": [{"name": "homepage", "port": 80}]}
+    return _added(
+        _GATEWAY_API, "HTTPRoute", "home", name, parentRefs=[listener], hostnames=[host], rules=[rule]
+    )
+
+
+def _middleware(name: str) -> Mapping[str, Any]:
+    reference = {"group": "traefik.io", "kind": "Middleware", "name": name}
+    return {"type": "ExtensionRef", "extensionRef": reference}
+
+
+def _arguments(namespace: str, name: str, arguments: Also | TextReplaced) -> ObjectChanged:
+    patch = {"spec": {"template": {"spec": {"containers": {EACH: {"args": arguments}}}}}}
+    return ObjectChanged(_path("apps/v1", "deployments", namespace, name), patch, settles=True)
+
+
+def _configured(program: str, workload: str, *changes: tuple[str, str]) -> monitoring.Reconfigured:
+    return monitoring.Reconfigured(
+        _path("v1", "configmaps", "observability", program),
+        {"data": {f"{program}.yaml": TextReplaced(changes)}},
+        rolls=_path("apps/v1", "deployments", "observability", workload),
+    )
+
+
+def _no_longer(status: HTTPStatus, site: str, path: str = "/") -> Gate[Target]:
+    """The symptom that a website does not answer the workstation with its usual status."""
+    url = f"https://{site}.{_DOMAIN}{path}"
+    return Gate(
+        lambda target: http.get(target.vantages["workstation"], url, verify=False, timeout=5.0),
+        f"{url} does not answer {status.value}",
+        lambda answer: not isinstance(answer, http.Response) or answer.status != status,
+    )
+
+
+def _resolves_to(name: str, address: str) -> Gate[Target]:
+    return Gate(
+        lambda target: dns.query(target.vantages["workstation"], _RESOLVER, name, "AAAA"),
+        f"{name} has the address {address}",
+        lambda answer: isinstance(answer, dns.Answer) and address in answer.data("AAAA"),
+    )
+
+
+ROUTE_WITHOUT_RECORD = Fault(
+    slug="route_without_record",
+    kind=_published("blog", f"blog.{_DOMAIN}"),
+    says="a new route has a host for which nobody has made a record at the DNS provider",
+    cause="NameNotResolved",
+    object=f"Name blog.{_DOMAIN}",
+    must_fail=("hosts-resolve",),
+    variant="gateway",
+)
+IPV6_RECORD_OUTDATED = Fault(
+    slug="ipv6_record_outdated",
+    kind=RecordChanged(_DOMAIN, "public", "AAAA", _FORMER_ADDRESS),
+    says="the record AAAA of the public Gateway has an address that the router no longer has",
+    cause="NoConnection",
+    object=f"Address {_FORMER_ADDRESS}",
+    must_fail=("hosts-answer",),
+    may_fail=_SIGN_IN,
+    shows=_resolves_to(f"public.{_DOMAIN}", _FORMER_ADDRESS),
+    variant="gateway",
+)
+ROUTE_TO_ABSENT_LISTENER = Fault(
+    slug="route_to_absent_listener",
+    kind=_route("home", "homepage", parentRefs={EACH: {"sectionName": "websecure"}}),
+    says="a route names a listener that its Gateway does not have",
+    cause="NoMatchingParent",
+    object="HTTPRoute home/homepage",
+    must_fail=("hosts-answer",),
+    shows=_no_longer(HTTPStatus.OK, "www"),
+    variant="gateway",
+)
+LISTENER_CERTIFICATE_MISSING = Fault(
+    slug="listener_certificate_missing",
+    kind=ObjectChanged(
+        _path(_GATEWAY_API, "gateways", "edge", "internal"),
+        {
+            "spec": {
+                "listeners": Also(
+                    (
+                        {
+                            "name": "https",
+                            "protocol": "HTTPS",
+                            "port": 443,
+                            "hostname": f"*.{_DOMAIN}",
+                            "tls": {"certificateRefs": [{"name": "orchard-tls"}]},
+                            "allowedRoutes": {"namespaces": {"from": "All"}},
+                        },
+                    )
+                )
+            }
+        },
+    ),
+    says="the listener of the internal Gateway names a Secret that does not exist",
+    cause="NotFound",
+    object="Secret edge/orchard-tls",
+    must_fail=("hosts-answer",),
+    shows=_no_longer(HTTPStatus.OK, "metrics", "/-/healthy"),
+    variant="gateway",
+)
+HOST_BELOW_WILDCARD = Fault(
+    slug="host_below_wildcard",
+    kind=Together(
+        (
+            RecordChanged(_DOMAIN, "wiki.family", "CNAME", f"public.{_DOMAIN}."),
+            _published("wiki", f"wiki.family.{_DOMAIN}"),
+        )
+    ),
+    says="a host has two labels in place of the wildcard, which the listener accepts and its certificate does not",
+    cause="ServedCertificateInvalid",
+    object=f"Host wiki.family.{_DOMAIN}",
+    must_fail=("hosts-have-certificates",),
+    shows=_resolves_to(f"wiki.family.{_DOMAIN}", layout.PUBLIC_IPV6),
+    variant="gateway",
+)
+ROUTE_TO_ABSENT_PORT = Fault(
+    slug="route_to_absent_port",
+    kind=_route("members", "photos", rules={EACH: {"backendRefs": {EACH: {"port": 4180}}}}),
+    says="a route names the port of the container, which its Service does not have",
+    cause="ServicePortNotFound",
+    object="HTTPRoute members/photos",
+    must_fail=("hosts-answer",),
+    may_fail=_SIGN_IN,
+    shows=_no_longer(HTTPStatus.FOUND, "photos"),
+    variant="gateway",
+)
+PASSTHROUGH_TO_CLOSED_PORT = Fault(
+    slug="passthrough_to_closed_port",
+    kind=ObjectChanged(
+        _path("v1", "services", "home", "nas"), {"spec": {"ports": {EACH: {"targetPort": 8443}}}}
+    ),
+    says="the Service behind a TLSRoute has a target port at which its pod does not listen",
+    cause="TargetPortNotFound",
+    object="Service home/nas",
+    must_fail=("hosts-answer",),
+    shows=_no_longer(HTTPStatus.OK, "nas"),
+    variant="gateway",
+)
+GATEWAY_REFUSES_HASH = Fault(
+    slug="gateway_refuses_hash",
+    kind=_arguments(
+        "edge",
+        "traefik-public",
+        Also(("--entrypoints.websecure.http.encodedcharacters.allowencodedhash=false",)),
+    ),
+    says="the proxy of the public Gateway refuses %23 in a path",
+    cause="EncodedPathRefused",
+    object="Deployment edge/traefik-public",
+    must_fail=("proxy-passes-encoded-paths",),
+    shows=_no_longer(HTTPStatus.OK, "www", "/%23"),
+    variant="gateway",
+)
+MIDDLEWARE_LIMITS_UPLOADS = Fault(
+    slug="middleware_limits_uploads",
+    kind=Together(
+        (
+            _added(_TRAEFIK, "Middleware", "home", "buffered", buffering={"maxRequestBodyBytes": 1_000_000}),
+            _route("home", "homepage", rules={EACH: {"filters": [_middleware("buffered")]}}),
+        )
+    ),
+    says="a Middleware of a route limits requests to 1 MB",
+    cause="UploadRefused",
+    object="Middleware home/buffered",
+    must_fail=("proxy-passes-uploads",),
+    variant="gateway",
+)
+RULE_WITHOUT_LOGIN = Fault(
+    slug="rule_without_login",
+    kind=_route(
+        "members",
+        "notes",
+        rules=[
+            {"filters": [_middleware("login")], "backendRefs": [{"name": "notes", "port": 80}]},
+            {"matches": [{"path": {"value": "/api"}}], "backendRefs": [{"name": "notes", "port": 80}]},
+        ],
+    ),
+    says="the second rule of a protected route has lost its login filter",
+    cause="PathWithoutLogin",
+    object="HTTPRoute members/notes",
+    must_fail=("protected-paths-ask-for-login",),
+    shows=_no_longer(HTTPStatus.FOUND, "notes", "/api"),
+    variant="gateway",
+)
+LOGIN_PROXY_SKIPS_ALL = Fault(
+    slug="login_proxy_skips_all",
+    kind=_arguments("members", "doorman", Also(("--skip-auth-route=/",))),
+    says="oauth2-proxy exempts paths by a pattern that matches all of them",
+    cause="LoginNotAsked",
+    object="Middleware members/login",
+    must_fail=("protected-paths-ask-for-login",),
+    may_fail=_SIGN_IN,
+    shows=_no_longer(HTTPStatus.FOUND, "notes"),
+    variant="gateway",
+)
+INTERNAL_GATEWAY_SERVED_PUBLICLY = Fault(
+    slug="internal_gateway_served_publicly",
+    kind=_arguments("edge", "traefik-public", TextReplaced((("labelselector=.*", "labelselector=reach"),))),
+    says="the public proxy serves the class of the internal Gateway too",
+    cause="InternalHostPublic",
+    object="HTTPRoute observability/prometheus",
+    must_fail=("internal-hosts-not-public",),
+    variant="gateway",
+)
+LOGIN_PROXY_SCALED_DOWN = Fault(
+    slug="login_proxy_scaled_down",
+    kind=ObjectChanged(_path("apps/v1", "deployments", "members", "doorman"), {"spec": {"replicas": 0}}),
+    says="the oauth2-proxy that a Middleware asks has no pod",
+    cause="ScaledToZero",
+    object="Deployment members/doorman",
+    must_fail=("hosts-answer",),
+    may_fail=_SIGN_IN,
+    shows=_no_longer(HTTPStatus.FOUND, "notes"),
+    variant="gateway",
+)
+CALLBACK_NOT_REGISTERED = Fault(
+    slug="callback_not_registered",
+    kind=_arguments("members", "photos-proxy", TextReplaced(((r"https://photos\.", "https://pictures."),))),
+    says="oauth2-proxy has a redirect URI that its client at the provider does not have",
+    cause="LoginRejected",
+    object="Client photos",
+    must_fail=("logins-reach-provider",),
+    may_fail=_SIGN_IN,
+    variant="gateway",
+)
+LOGIN_PROXY_SECRET_WRONG = Fault(
+    slug="login_proxy_secret_wrong",
+    kind=_arguments("members", "photos-proxy", Also(("--client-secret=outdated",))),
+    says="oauth2-proxy has another client secret than the provider",
+    cause="LoginRefused",
+    object=f"Application photos.{_DOMAIN}",
+    must_fail=("test-account-arrives",),
+    variant="gateway",
+)
+MACHINE_METRICS_DROPPED = Fault(
+    slug="machine_metrics_dropped",
+    kind=_configured(
+        *("prometheus", "prometheus-server"),
+        (
+            r"^( *)- job_name: machines$",
+            r"\g<0>\n\1  metric_relabel_configs: [{ action: drop, source_labels: [__name__], regex: node_.* }]",
+        ),
+    ),
+    says="a relabelling rule drops every metric of the nodes",
+    cause="SeriesDropped",
+    object="ScrapeJob machines",
+    must_fail=("node-series-stored", "rules-have-series"),
+    shows=monitoring.found("SeriesDropped", lambda target: series.unreadable(monitoring.prometheus(target))),
+    variant="gateway",
+)
+PHONE_MUTED_ALL_WEEK = Fault(
+    slug="phone_muted_all_week",
+    kind=_configured(
+        *("alertmanager", "alertmanager-main"),
+        ("receiver: phone", "receiver: phone, mute_time_intervals: [weekend]"),
+        (
+            r"^receivers:$",
+            r"time_intervals: [{ name: weekend, time_intervals: [{ weekdays: ['sunday:saturday'] }] }]\n\g<0>",
+        ),
+    ),
+    says="the weekend on which critical alerts are muted lasts from Sunday to Saturday",
+    cause="Muted",
+    object="Receiver phone",
+    must_fail=("alerts-routed",),
+    shows=monitoring.found(
+        "Muted",
+        lambda target: dispatch.unsent(
+            monitoring.prometheus(target), monitoring.alertmanager(target), time.time()
+        ),
+    ),
+    variant="gateway",
+)

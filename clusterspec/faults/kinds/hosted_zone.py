@@ -1,0 +1,66 @@
+"""A changed record at the DNS provider of the lab's variant `gateway`."""
+
+from __future__ import annotations
+
+import base64
+from dataclasses import dataclass
+
+from dns import tsig, update
+
+from clusterspec.faults.kinds import kubernetes
+from clusterspec.faults.kinds.base import Change
+from clusterspec.probes.nameservers import dns
+from clusterspec.provisioning.lab.variants.gateway import hosted_zone, layout
+from clusterspec.provisioning.target import Target
+
+_KEY = kubernetes.secret_path(hosted_zone.KEY_NAMESPACE, hosted_zone.KEY_SECRET)
+
+
+@dataclass(frozen=True, slots=True)
+class RecordChanged(Change):
+    """A name has another record of this type, or its first. It is written as cert-manager writes a challenge."""
+
+    zone: str
+    label: str
+    type: str
+    content: str
+
+    @property
+    def name(self) -> str:
+        """The whole name."""
+        return f"{self.label}.{self.zone}"
+
+    @property
+    def places(self) -> frozenset[str]:
+        """The record."""
+        return frozenset({f"{self.type} of {self.name}"})
+
+    def _why_not(self, target: Target) -> str | None:
+        return None if kubernetes.get(target, _KEY) else f"{_KEY} does not exist"
+
+    def _read(self, target: Target, _at: str) -> list[str]:
+        answer = dns.query(target.vantages["workstation"], layout.HOSTER_ADDRESS, self.name, self.type)
+        if not isinstance(answer, dns.Answer):
+            raise OSError(f"the DNS provider does not answer for {self.name}: {answer}")
+        return list(answer.data(self.type))
+
+    def _alter(self, _target: Target, _at: str, _was: list[str]) -> list[str]:
+        return [self.content]
+
+    def _write(self, target: Target, _at: str, value: list[str]) -> None:
+        encoded = (kubernetes.get(target, _KEY) or {})["data"]["key"]
+        key = tsig.Key(hosted_zone.KEY_NAME, base64.b64decode(encoded).decode(), tsig.HMAC_SHA256)
+        change = update.UpdateMessage(self.zone, keyring=key)
+        change.delete(self.label, self.type)
+        for content in value:
+            change.add(self.label, hosted_zone.TTL_SECONDS, self.type, content)
+        answer = dns.exchange(
+            target.vantages["workstation"],
+            layout.HOSTER_ADDRESS,
+            change,
+            tcp=True,
+            timeout=5.0,
+            port=dns.PORT,
+        )
+        if not isinstance(answer, dns.Answer) or answer.rcode != "NOERROR":
+            raise OSError(f"the DNS provider has not changed {self.name}: {answer}")

@@ -1,0 +1,127 @@
+"""The variant `gateway`, another platform: with the inventory that `init` drafts, every promise is decided.
+
+The commands run on the lab's workstation, as its owner would run them. The reports are in reports/out/proof/gateway.
+"""
+
+import json
+import subprocess
+import sys
+import tomllib
+
+import pytest
+import tomli_w
+
+from clusterspec.faults.fault import discover
+from tests import shared_lab as labs
+from tests.products.variant import VariantLab, red, unnamed
+
+LAB = VariantLab("gateway")
+PASSWORD = {"kubernetes_secret": {"namespace": "accounts", "name": "tester", "key": "password"}}
+PROMISES = (
+    *("hosts-resolve", "hosts-answer", "hosts-have-certificates", "certificates-issued"),
+    *("proxy-passes-encoded-paths", "proxy-passes-uploads", "proxy-passes-websockets"),
+    *("protected-paths-ask-for-login", "internal-hosts-not-public"),
+    *("logins-reach-provider", "provider-serves-keys", "foreign-redirect-refused", "forged-identity-refused"),
+    "test-account-arrives",
+    *("nodes-exported", "node-series-stored", "rules-have-series"),
+    *("alerts-routed", "warnings-sent", "notifications-delivered", "no-critical-alert"),
+)
+"""Scenarios that must pass: `unsupported` would hide what the variant is there to show."""
+TOGETHER = (
+    ("route_to_absent_port", "passthrough_to_closed_port", "middleware_limits_uploads", "rule_without_login"),
+    (
+        "route_to_absent_listener",
+        "listener_certificate_missing",
+        "route_without_record",
+        "host_below_wildcard",
+    ),
+    ("gateway_refuses_hash", "login_proxy_skips_all", "callback_not_registered"),
+    ("internal_gateway_served_publicly", "login_proxy_scaled_down"),
+    ("login_proxy_secret_wrong", "upgrade_header_removed"),
+    ("machine_metrics_dropped", "phone_muted_all_week"),
+)
+"""Faults that share a run: each breaks another host or program."""
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _built():
+    with LAB.built():
+        yield
+
+
+def clusterspec(*words):
+    argv = [LAB.home / "workstation", sys.executable, "-m", "clusterspec", *words]
+    return subprocess.run(argv, cwd=labs.ROOT, capture_output=True, text=True, check=False)
+
+
+@pytest.fixture(scope="module")
+def inventory(tmp_path_factory):
+    """The draft, and the test account."""
+    file = tmp_path_factory.mktemp("gateway") / "inventory.toml"
+    done = clusterspec("init", file.parent)
+    assert done.returncode == 0, done.stderr
+    draft = tomllib.loads(file.read_text())
+    draft["sign_in"]["account"] = "tester"
+    draft["credentials"]["test-account"] = PASSWORD
+    file.write_text(tomli_w.dumps(draft))
+    return file
+
+
+def run(inventory, report, *words):
+    out = LAB.reports / report
+    (out / "results.json").unlink(missing_ok=True)
+    done = clusterspec("run", f"--inventory={inventory}", f"--run-dir={out}", *words)
+    outcome = labs.outcome(done.returncode, done.stdout + done.stderr, out)
+    assert outcome.verdicts, outcome.end
+    assert "was not restored" not in outcome.said, outcome.end
+    return outcome
+
+
+def test_the_platform_has_nothing_of_the_first():
+    def names(kinds):
+        argv = [LAB.home / "workstation", "kubectl", "get", "--all-namespaces", "--output=json", kinds]
+        return {item["metadata"]["name"] for item in json.loads(subprocess.check_output(argv))["items"]}
+
+    first = tomllib.loads(labs.INVENTORY.read_text())
+    namespaces = {service["namespace"] for service in first["services"].values()}
+    assert names("namespaces") & namespaces == {"kube-system", "flux-system"}
+    assert names("nodes,storageclasses,clusterissuers") == {
+        "apple",
+        "cherry",
+        "quince",
+        "local-disk",
+        "public-acme",
+    }
+    assert names("ingresses,ingressclasses") == set()
+
+
+def test_a_run_has_no_red_and_no_unknown_and_decides_every_promise(inventory):
+    outcome = run(inventory, "healthy", "-n2")
+    assert red(outcome) == {}
+    assert {name: outcome.verdicts.get(name) for name in PROMISES} == dict.fromkeys(PROMISES, "pass")
+    assert outcome.code == 0, outcome.end
+
+
+def test_a_check_of_the_network_needs_no_inventory():
+    done = clusterspec("check", "--network", f"--run-dir={LAB.reports / 'check'}")
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
+def test_there_are_twelve_faults():
+    assert len(LAB.faults) >= 12
+
+
+def batches():
+    """The faults of each run; one that `TOGETHER` does not name has a run of its own."""
+    alone = {fault.slug for fault in LAB.faults}.difference(*TOGETHER)
+    return [*TOGETHER, *((slug,) for slug in sorted(alone))]
+
+
+@pytest.mark.parametrize("slugs", batches(), ids=lambda slugs: slugs[0])
+def test_each_fault_is_named_with_its_object(inventory, slugs):
+    faults = [discover()[slug] for slug in slugs]
+    scenarios = {name for fault in faults for name in fault.must_fail}
+    injected = (f"--fault={slug}" for slug in slugs)
+    outcome = run(inventory, slugs[0], "--confirm-target=orchard", *injected, *scenarios)
+    assert outcome.verdicts == dict.fromkeys(scenarios, "fail"), outcome.end
+    assert unnamed(outcome, *faults) == []
