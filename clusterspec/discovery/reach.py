@@ -92,8 +92,7 @@ def of_places(known: Known, workstation: Workstation) -> Iterator[Fact]:
 
 def _tries(known: Known, workstation: Workstation) -> Iterator[tuple[Place, Callable[[], bool]]]:
     nodes = _ready_nodes(known)
-    every = list(filter(None, map(networks.address_of, nodes)))
-    leading = list(filter(None, map(networks.address_of, filter(networks.is_control_plane, nodes))))
+    every, leading = _addresses(nodes), _addresses(filter(networks.is_control_plane, nodes))
     vips = {fact.key: [str(fact.value)] for fact in networks.vips(known)}
     direct: dict[Place, tuple[Callable[[str], bool], list[str]]] = {
         "api-servers": (workstation.gets_api, leading),
@@ -113,6 +112,10 @@ def _tries(known: Known, workstation: Workstation) -> Iterator[tuple[Place, Call
         yield "websites", partial(_any_website, workstation, hosts)
     if server := git_server(gitops.url(known)):
         yield "git-server", partial(workstation.connects, server[1], server[0])
+
+
+def _addresses(nodes: Iterable[JsonObject]) -> list[str]:
+    return [address for node in nodes if (address := networks.address_of(node))]
 
 
 def _all_answer(ask: Callable[[str], bool], addresses: Iterable[str]) -> bool:
@@ -159,7 +162,7 @@ def of_programs(known: Known, workstation: Workstation) -> Iterator[Fact]:
         "kubectl": partial(workstation.has, "kubectl"),
     }
     if networks.runs_talos(known):
-        addresses = filter(None, map(networks.address_of, _ready_nodes(known)[:3]))
+        addresses = _addresses(_ready_nodes(known)[:3])
         tries["talosctl"] = lambda: any(at_once(workstation.asks_talos, addresses).values())
     found = at_once(lambda name: tries[name](), tries)
     if lacking := sorted(name for name, works in found.items() if not works):
