@@ -42,28 +42,41 @@ OWN = {
 
 
 def answer(
-    checked: Audit, folder: Path, *, each: bool, annotations: bool, written: Path | None, compared: str = ""
+    checked: Audit,
+    folder: Path,
+    *,
+    each: bool,
+    annotations: bool,
+    written: Path | None,
+    compared: str = "",
+    verbose: bool = False,
 ) -> Answer:
     """The findings, with paths as seen from here, and their sum. written: a baseline that is new.
 
-    compared: the commit whose findings are left out.
+    compared: the commit whose findings are left out. verbose: also list what is outside the rules.
     """
     every = listing.everything(checked, together=not each)
     found = [one for one in every if not one.waived]
     seen = [replace(one, file=os.path.normpath(folder / one.file)) for one in found]
+    outside = listing.outside(checked)
     verdicts = {slug: _verdict(one) for slug, one in checked.judgements.items()}
     violations = sum(one.level == "violation" for one in found)
     status = (
         Status.RED if violations else Status.UNKNOWN if found or "unknown" in verdicts.values() else Status.OK
     )
-    lines = [*map(_line, seen), *(sarif.github(seen) if annotations else ()), *[""] * bool(found)]
+    lines = [*map(_line, seen), *(sarif.github(seen) if annotations else ())]
+    if verbose:
+        from_here = (replace(finding, file=os.path.normpath(folder / finding.file)) for finding in outside)
+        lines += (_line(finding, "not judged") for finding in from_here)
+    lines += [""] * bool(lines)
     lines += [f"Compared with {compared}."] * bool(compared)
-    lines += _summary(checked, every, verdicts, written)
+    lines += _summary(checked, every, verdicts, written, _outside_in_short(outside, verbose=verbose))
     data = {
         "verdict": {Status.OK: "green", Status.RED: "red"}.get(status, "unknown"),
         "read": checked.summary,
         "rules": verdicts,
         "findings": [asdict(one) for one in found],
+        "outside": [asdict(finding) for finding in outside],
         "waived": [asdict(one) for one in every if one.waived and one.waived != audit.EARLIER],
         **({"against": compared} if compared else {}),
     }
@@ -75,19 +88,33 @@ def _verdict(judgement: Judgement) -> str:
     return _OFF if judgement.rule.applies is settings.switched_off else judgement.verdict.value
 
 
-def _line(found: model.Finding) -> str:
+def _line(found: model.Finding, label: str = "unknown") -> str:
     said = found.found if found.file.endswith(found.object) else f"{found.object}: {found.found}"
     if found.level == "violation":
         said += f". Expected: {found.would_satisfy}"
     elif found.rule != waivers.UNREAD:
-        said = f"unknown: {said}"
+        said = f"{label}: {said}"
     line = " ".join(f"{found.file}:{found.line}: {found.rule} {said}".split("\n"))
     # A CI runner takes such a text for a command.
     return ("./" * line.lstrip().startswith("::") + line).replace("##[", "## [")
 
 
+def _outside_in_short(outside: list[model.Finding], *, verbose: bool) -> list[str]:
+    if not outside:
+        return []
+    by_rule = ", ".join(
+        f"{count:,} of {rule}" for rule, count in Counter(finding.rule for finding in outside).most_common()
+    )
+    hint = "" if verbose else " -v lists them."
+    return [f"Not judged, since it depends on more than the files: {by_rule}.{hint}"]
+
+
 def _summary(
-    checked: Audit, every: list[model.Finding], verdicts: dict[str, str], written: Path | None
+    checked: Audit,
+    every: list[model.Finding],
+    verdicts: dict[str, str],
+    written: Path | None,
+    notes: list[str],
 ) -> Iterator[str]:
     found = [one for one in every if not one.waived]
     violations = sum(one.level == "violation" for one in found)
@@ -99,6 +126,7 @@ def _summary(
     yield f"Rules: {', '.join(f'{counts[key]} {word}' for key, word in _WORDS.items() if counts[key])}."
     if unknown := [slug for slug, one in checked.judgements.items() if one.verdict is Verdict.UNKNOWN]:
         yield f"Unknown: {', '.join(unknown)}."
+    yield from notes
     more = {
         "not judged": len(found) - violations,
         "from before the change": earlier,

@@ -43,6 +43,7 @@ def add(commands: parsing.Commands) -> None:
         help="report only what the checkout brings since this commit or branch, and what it would destroy",
     )
     parser.add_argument("--each", action="store_true", help="list every finding, not one for each cause")
+    parser.add_argument("-v", "--verbose", action="store_true", help="also list what is outside the rules")
     for option, about in (
         ("--waivers", "violations that are permitted until a date (FOLDER/clusterspec-waivers.toml)"),
         ("--baseline", "findings that are known (FOLDER/clusterspec-baseline.toml)"),
@@ -115,6 +116,7 @@ def _answer(given: argparse.Namespace) -> Answer:
         annotations=bool(given.annotations),
         written=written,
         compared=compared,
+        verbose=given.verbose,
     )
 
 

@@ -42,7 +42,8 @@ class Judgement:
     """The result of one rule.
 
     ``findings`` are all violations without a waiver; ``unsure`` and ``unread`` make it unknown. ``waived`` are the
-    others, each with its waiver. ``why``: why the rule does not apply, or its exception.
+    others, each with its waiver. ``why``: why the rule does not apply, or its exception. ``outside`` is what the rule
+    does not judge, since something beyond the files may define it.
     """
 
     rule: Rule
@@ -53,6 +54,7 @@ class Judgement:
     waived: tuple[tuple[Finding | Unsure, Waiver], ...] = ()
     why: str = ""
     seconds: float = 0.0
+    outside: tuple[Unsure, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -193,5 +195,8 @@ def _hold(rule: Rule, repository: Repository, unread: tuple[Unread, ...], permit
             findings.append(each)
         else:
             unsure.append(each)
+    outside, unsure = (unsure, []) if rule.only_where_read else ([], unsure)
     verdict = Verdict.FAIL if findings else Verdict.UNKNOWN if unsure or missing else Verdict.PASS
-    return Judgement(rule, verdict, tuple(findings), tuple(unsure), missing, tuple(waived))
+    return Judgement(
+        rule, verdict, tuple(findings), tuple(unsure), missing, tuple(waived), outside=tuple(outside)
+    )

@@ -52,6 +52,12 @@ def of_waivers(checked: Audit) -> Iterator[model.Finding]:
     return (record(WAIVERS, each) for each in checked.problems)
 
 
+def outside(checked: Audit) -> list[model.Finding]:
+    """What is outside the rules, by file and line. It counts for no verdict."""
+    found = (record(slug, unsure) for slug, judged in checked.judgements.items() for unsure in judged.outside)
+    return sorted(found, key=lambda finding: (finding.file, finding.line))
+
+
 def unjudged(checked: Audit) -> dict[str, str]:
     """Why a rule could not be checked in full, by its name."""
     found: dict[str, str] = {}

@@ -70,6 +70,9 @@ class Rule:
     ``signs`` is a pattern that the text of an unread file has if it can hide a violation; without one, any can. A rule
     ``of_flux`` only looks at what Flux applies. An ``optional`` one is a decision of this platform, or finds what most
     owners leave as it is: a repository switches it on. A ``lenient`` one leaves out its minor findings.
+
+    A rule ``only_where_read`` holds wherever all that could define an object or a value was read. What it is unsure of
+    is outside the rule: it is counted, and leaves the verdict as it is.
     """
 
     slug: str
@@ -81,6 +84,7 @@ class Rule:
     of_flux: bool = False
     optional: bool = False
     lenient: bool = False
+    only_where_read: bool = False
 
     def is_hidden_by(self, unread: Unread) -> bool:
         """Whether a violation may be in something unread."""

@@ -30,9 +30,8 @@ def judge(terms: Terms, repository: Repository, before: Repository) -> Audit:
     old = replace(terms, waivers=Waivers()).judge(before)
     known = Counter(baseline.identity(waivers.UNREAD, unread) for unread in old.unread)
     for slug, judged in old.judgements.items():
-        known.update(
-            baseline.identity(slug, found) for found in (*judged.findings, *judged.unsure) if not judged.why
-        )
+        results = (*judged.findings, *judged.unsure, *judged.outside)
+        known.update(baseline.identity(slug, found) for found in results if not judged.why)
     terms = replace(terms, rules=(*terms.rules, *RULES), waivers=replace(terms.waivers, earlier=known))
     checked = terms.judge(replace(repository, earlier=before, _once={}))
     # A waiver that has expired meanwhile is not the change's doing.

@@ -64,5 +64,6 @@ RULE = Rule(
     signs="namespace",
     incident="namespace-after-its-objects",
     applies=_graph.no_cluster,
+    only_where_read=True,
     check=check,
 )

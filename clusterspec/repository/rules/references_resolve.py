@@ -23,5 +23,6 @@ RULE = Rule(
     signs=r"Refs?\b|(?:secret|claim|Class|Account)Name|backend|configMap|valuesFrom",
     incident="reference-to-nothing",
     applies=lambda repo: "" if repo.objects or repo.releases else "no object reaches a cluster from here",
+    only_where_read=True,
     check=check,
 )

@@ -75,5 +75,6 @@ RULE = Rule(
     signs=r"ENC\[AES",
     incident="sops-not-decrypted",
     applies=lambda repo: "" if repo.clusters or repo.synced else "neither Flux nor Argo CD applies anything",
+    only_where_read=True,
     check=check,
 )

@@ -84,5 +84,6 @@ RULE = Rule(
     signs=r"\$\{",
     incident="variable-undefined",
     applies=_graph.no_cluster,
+    only_where_read=True,
     check=check,
 )

@@ -1,4 +1,4 @@
-"""Whatever a manifest names exists: red where all was read, unknown where something else may make it."""
+"""Whatever a manifest names exists: red where all was read, not judged where something else may make it."""
 
 import pytest
 
@@ -77,8 +77,9 @@ spec: {tls: [{secretName: shop-tsl}]}
 
 def verdict(tmp_path, text, rule=RULE, files=(), spec=""):
     audit = checked(tmp_path, with_flux({"apps/all.yaml": text, **dict(files)}, spec))
-    assert audit.judgements[rule].why == ""
-    return audit.judgements[rule].verdict.value
+    judged = audit.judgements[rule]
+    assert judged.why == ""
+    return "outside" if judged.outside and judged.verdict.value == "pass" else judged.verdict.value
 
 
 CASES = {
@@ -88,7 +89,7 @@ CASES = {
     "its listener is misspelt": (FRONT + route("name: internal, sectionName: http"), "fail"),
     "its Service is absent": (GATEWAY + route(), "fail"),
     "its port is absent": (FRONT + route(backend="name: shop, port: 81"), "fail"),
-    "a chart may make the Service": (GATEWAY + route() + CHARTS + release("wiki"), "unknown"),
+    "a chart may make the Service": (GATEWAY + route() + CHARTS + release("wiki"), "outside"),
     "app-template makes nothing of another name": (
         GATEWAY + route() + CHARTS + release("app-template"),
         "fail",
@@ -108,7 +109,7 @@ CASES = {
     ),
     "a route to what is installed otherwise": (
         GATEWAY + route(backend="name: ui, namespace: longhorn"),
-        "unknown",
+        "outside",
     ),
     "a release without its source": (release("wiki"), "fail"),
     "a policy for an absent route": (FRONT + route() + LOGIN_POLICY % "shpo", "fail"),
@@ -117,8 +118,8 @@ CASES = {
     "a key that is not sealed": (SEALED + reading("login", "pass"), "fail"),
     "an optional key": (SEALED + reading("login", "pass", ", optional: true"), "pass"),
     "a misspelt Secret": (SEALED + reading("logn"), "fail"),
-    "a Secret where Git has none": (reading("login"), "unknown"),
-    "a Secret of an operator": (SEALED + DATABASE + reading("db-app"), "unknown"),
+    "a Secret where Git has none": (reading("login"), "outside"),
+    "a Secret of an operator": (SEALED + DATABASE + reading("db-app"), "outside"),
     "an issuer's key that is written": (EXTERNAL % "data: [{secretKey: key}]" + ISSUER % "key", "pass"),
     "an issuer's key that is not": (EXTERNAL % "data: [{secretKey: KEY}]" + ISSUER % "key", "fail"),
     "keys that only the store knows": (EXTERNAL % "dataFrom: [{extract: {key: a}}]" + ISSUER % "key", "pass"),
@@ -132,14 +133,14 @@ CASES = {
     "settings of an operator that is installed otherwise": (
         manifest("v1", "Namespace", "shop")
         + manifest("longhorn.io/v1beta2", "BackupTarget", "a", namespace="longhorn"),
-        "unknown",
+        "outside",
     ),
     "an absent ConfigMap": (deployment(more="      volumes: [{configMap: {name: a}}]\n"), "fail"),
     "several, which are made by hand": (
         deployment(more="      volumes: [{configMap: {name: a}}, {configMap: {name: b}}]\n"),
-        "unknown",
+        "outside",
     ),
-    "a binding without its role": (manifest("rbac.authorization.k8s.io/v1", "RoleBinding", "a"), "unknown"),
+    "a binding without its role": (manifest("rbac.authorization.k8s.io/v1", "RoleBinding", "a"), "outside"),
 }
 
 
@@ -151,7 +152,7 @@ def test_references(tmp_path, text, expected):
 @pytest.mark.parametrize(
     ("files", "expected"),
     [
-        ({"README.md": "Run `kubectl create secret generic token`.\n"}, "unknown"),
+        ({"README.md": "Run `kubectl create secret generic token`.\n"}, "outside"),
         ({SETTINGS: 'schema = 1\nprovided = ["Secret default/*"]\n'}, "pass"),
         ({}, "fail"),
     ],
@@ -213,7 +214,7 @@ VARIABLES = {"k8s/login.yaml": SEALED.replace("default", "flux-system")}
         ("${DOMAINS:=a.example}", LITERAL, {}, "pass"),
         ("$${DOMAINS}", LITERAL, {}, "pass"),
         ("${DOMAIN}", "", {}, "fail"),
-        ("${DOMAIN}", FROM_SECRET, {}, "unknown"),
+        ("${DOMAIN}", FROM_SECRET, {}, "outside"),
         ("${DOMAIN}", FROM_SECRET, VARIABLES, "fail"),
         ("${password}", FROM_SECRET, VARIABLES, "pass"),
     ],
@@ -247,6 +248,29 @@ def test_a_namespace_that_only_a_dependant_makes(tmp_path, more, expected):
         "shop/a.yaml": manifest("v1", "Namespace", "shop"),
     }
     assert verdict(tmp_path, config_map("a", "shop"), "namespaces-come-first", files) == expected
+
+
+def test_a_script_may_make_the_namespace_first(tmp_path):
+    files = {
+        "k8s/shop.yaml": flux("shop", "./shop", "  dependsOn: [{name: apps}]\n"),
+        "shop/a.yaml": manifest("v1", "Namespace", "shop"),
+        "README.md": "Run `kubectl create namespace shop`.\n",
+    }
+    assert verdict(tmp_path, config_map("a", "shop"), "namespaces-come-first", files) == "outside"
+
+
+def test_a_plugin_of_argo_cd_may_decrypt(tmp_path):
+    files = {
+        "app.yaml": application("repoURL: 'https://git.example/a', path: shop"),
+        "shop/a.yaml": SOPS,
+        "argocd.yaml": config_map("plugins", data="a: helm-secrets"),
+    }
+    judged = checked(tmp_path, files).judgements["secrets-are-decrypted"]
+    assert (judged.verdict.value, len(judged.outside)) == ("pass", 1)
+
+
+def test_an_unread_file_that_may_hide_a_reference_is_still_unknown(tmp_path):
+    assert verdict(tmp_path, SERVICE, files={"apps/broken.yaml": "secretRef: [\n"}) == "unknown"
 
 
 def chart(template, more=""):
