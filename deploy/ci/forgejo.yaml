@@ -9,6 +9,7 @@ jobs:
     timeout-minutes: 15
     steps:
       - uses: actions/checkout@v4
+        with: {fetch-depth: 0} # --against needs the commit at which a pull request left its base
       - name: Install clusterspec
         id: install
         env:
@@ -17,9 +18,13 @@ jobs:
           : "${CLUSTERSPEC:?set this variable of the repository to where clusterspec is: git+URL@COMMIT, or a wheel}"
           python3 -I -m venv "$RUNNER_TEMP/clusterspec"
           "$RUNNER_TEMP/clusterspec/bin/pip" install --quiet "clusterspec[repository] @ $CLUSTERSPEC"
+      # A pull request is judged by what it brings and what it would destroy; a push, by the whole repository.
       - name: Check the decisions
+        env:
+          BASE: ${{ github.base_ref }}
         run: |
-          "$RUNNER_TEMP/clusterspec/bin/clusterspec" decisions --annotations=github --sarif="$RUNNER_TEMP/decisions.sarif"
+          "$RUNNER_TEMP/clusterspec/bin/clusterspec" decisions --annotations=github --sarif="$RUNNER_TEMP/decisions.sarif" \
+            ${BASE:+"--against=origin/$BASE"}
       - uses: https://code.forgejo.org/forgejo/upload-artifact@v4 # on Gitea: actions/upload-artifact@v3
         if: always()
         with: {name: decisions, path: "${{ runner.temp }}/decisions.sarif"}

@@ -12,6 +12,7 @@ jobs:
     timeout-minutes: 15
     steps:
       - uses: actions/checkout@v5
+        with: {fetch-depth: 0} # --against needs the commit at which a pull request left its base
       - uses: actions/setup-python@v6
         with: {python-version: "3.12"}
       - name: Install clusterspec
@@ -22,9 +23,13 @@ jobs:
           : "${CLUSTERSPEC:?set this variable of the repository to where clusterspec is: git+URL@COMMIT, or a wheel}"
           python3 -I -m venv "$RUNNER_TEMP/clusterspec"
           "$RUNNER_TEMP/clusterspec/bin/pip" install --quiet "clusterspec[repository] @ $CLUSTERSPEC"
+      # A pull request is judged by what it brings and what it would destroy; a push, by the whole repository.
       - name: Check the decisions
+        env:
+          BASE: ${{ github.base_ref }}
         run: |
-          "$RUNNER_TEMP/clusterspec/bin/clusterspec" decisions --annotations=github --sarif="$RUNNER_TEMP/decisions.sarif"
+          "$RUNNER_TEMP/clusterspec/bin/clusterspec" decisions --annotations=github --sarif="$RUNNER_TEMP/decisions.sarif" \
+            ${BASE:+"--against=origin/$BASE"}
       # A private repository takes SARIF only with GitHub Code Security: if it has that, set CODE_SCANNING to true.
       - uses: github/codeql-action/upload-sarif@v4
         if: >-

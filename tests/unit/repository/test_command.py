@@ -170,7 +170,7 @@ def test_the_workflows_check_a_repository_and_annotate_its_lines(tmp_path):
     (tmp_path / "clusterspec/bin/clusterspec").chmod(0o755)
     root, environment = (
         write(tmp_path / "cluster", LATEST),
-        ENVIRONMENT | {"RUNNER_TEMP": str(tmp_path), "CLUSTERSPEC": ""},
+        ENVIRONMENT | {"RUNNER_TEMP": str(tmp_path), "CLUSTERSPEC": "", "BASE": ""},
     )
     unset, done = (
         subprocess.run(
@@ -182,6 +182,45 @@ def test_the_workflows_check_a_repository_and_annotate_its_lines(tmp_path):
     assert done.returncode == 1, done.stderr
     assert "::error file=web.yaml,line=11,title=versions-are-pinned::" in done.stdout
     assert '"version": "2.1.0"' in (tmp_path / "decisions.sarif").read_text()
+
+
+@pytest.mark.parametrize(("image", "status"), [("example/new:1.0.0", 0), ("example/new:latest", 1)])
+def test_the_workflows_judge_a_pull_request_against_its_base(tmp_path, image, status):
+    for name in ("github", "forgejo"):
+        (check,) = (step for step in steps(name) if "--against" in step.get("run", ""))
+        assert (steps(name)[0]["with"], check["env"]) == (
+            {"fetch-depth": 0},
+            {"BASE": "${{ github.base_ref }}"},
+        )
+    write(
+        tmp_path, {"clusterspec/bin/clusterspec": f'#!/bin/sh\nexec {sys.executable} -m clusterspec "$@"\n'}
+    )
+    (tmp_path / "clusterspec/bin/clusterspec").chmod(0o755)
+    base, root = write(tmp_path / "base", LATEST), tmp_path / "cluster"
+    git = ["git", "-c", "user.name=a", "-c", "user.email=a@example.org"]
+    for words in (["init", "-b", "trunk"], ["add", "."], ["commit", "-m", "a"], ["clone", ".", root]):
+        subprocess.run([*git, *words], cwd=base, capture_output=True, check=True)
+    write(root, {"new.yaml": deployment("new", image)})
+    environment = ENVIRONMENT | {"RUNNER_TEMP": str(tmp_path), "BASE": "trunk"}
+    done = subprocess.run(
+        ["bash", "-ec", check["run"]], cwd=root, env=environment, capture_output=True, text=True, check=False
+    )
+    assert done.returncode == status, done.stderr
+    assert ("Compared with origin/trunk" in done.stdout, "web.yaml" in done.stdout) == (True, False)
+
+
+def test_what_is_outside_the_rules_is_counted_and_leaves_a_run_green(run, tmp_path):
+    files = with_flux({"apps/web.yaml": deployment(more="          envFrom: [{secretRef: {name: login}}]\n")})
+    status, said = run(files, "--annotations=github")
+    assert (status, "web.yaml" in said) == (0, False)
+    assert "Not judged, since it depends on more than the files: 1 of references-resolve. -v lists" in said
+    status, said = run({}, "-v")
+    assert (status, said.startswith("apps/web.yaml:12: references-resolve not judged: ")) == (0, True)
+    data = json.loads(run({}, "--output=json")[1])
+    assert (data["verdict"], data["findings"], data["rules"]["references-resolve"]) == ("green", [], "pass")
+    assert [finding["object"] for finding in data["outside"]] == ["Deployment default/web"]
+    run({}, "--write-baseline")
+    assert "references-resolve" not in (tmp_path / "clusterspec-baseline.toml").read_text()
 
 
 def test_the_hook_writes_into_the_repository(run, tmp_path):
