@@ -94,7 +94,7 @@ ERROR_ANSWER = Rule(
 LOGIN_REFUSED = Rule(
     "LoginRefused",
     summary="An application or the identity provider shows an error at a login.",
-    remediation="Correct the setting that the message names.",
+    remediation="Read the error of this login in the log of whatever shows it: application, proxy or provider.",
     failing='The application shows "invalid_scope".',
     harmless="The scenario expects the login to be refused.",
     shallow=True,
