@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from dataclasses import replace
 
 from clusterspec.changes import fields
@@ -46,7 +46,7 @@ def difference(before: Fingerprint, after: Fingerprint, ref: Ref) -> Difference 
             return None
         if old.fields != new.fields:
             alike = before.scrubbed == after.scrubbed
-            changed = tuple(_fields(old.fields, new.fields, has_digests=has_digests, alike=alike))
+            changed = tuple(_fields(old, new, has_digests=has_digests, alike=alike))
         if not changed and (has_digests or not _may_differ_unseen(old, new)):
             return None
     elif (new and before.lacks(ref)) or (old and after.lacks(ref)):
@@ -99,18 +99,18 @@ def _other_generation(fingerprint: Fingerprint, ref: Ref) -> State | None:
     return max(others, key=lambda state: state.written, default=None)
 
 
-def _fields(
-    old: Mapping[str, str], new: Mapping[str, str], *, has_digests: bool, alike: bool
-) -> Iterator[Field]:
+def _fields(old: State, new: State, *, has_digests: bool, alike: bool) -> Iterator[Field]:
     """Yield the specification first. alike: a field that only one has is missing in the other's object."""
-    for path in sorted({*old, *new}, key=lambda path: (path.startswith("metadata."), path)):
-        was, now = old.get(path), new.get(path)
+    for path in sorted({*old.fields, *new.fields}, key=lambda path: (path.startswith("metadata."), path)):
+        was, now = old.fields.get(path), new.fields.get(path)
         if was is None or now is None:
             if alike:
                 yield Field(path, "added" if was is None else "removed", _shown(was), _shown(now))
         elif was != now:
             hidden = was.startswith(HIDDEN) + now.startswith(HIDDEN)
-            if has_digests or not hidden or (alike and hidden == 1):
+            # A value that only one has kept: it has changed, or the rules of what is kept have.
+            was_written = (old.version, old.written) != (new.version, new.written)
+            if (alike and was_written) if hidden == 1 else (has_digests or not hidden):
                 is_time = path == fields.WRITTEN
                 yield (
                     Field("data", "changed") if is_time else Field(path, "changed", _shown(was), _shown(now))

@@ -279,3 +279,9 @@ def test_a_new_revision_is_not_blamed_for_what_another_client_has_written(writer
     after = shop("b" * 40)
     container(write(after[str(WEB)], writer) if writer else after[str(WEB)])["args"] = []
     assert differences(shop(), after)[0].range is None
+
+
+def test_a_value_that_an_earlier_release_has_kept_is_no_change():
+    now, path = fingerprint(shop()), "spec.template.spec.containers[main].env[DATABASE].value"
+    state = replace(now.objects[WEB], fields={**now.objects[WEB].fields, path: "db"})
+    assert changes.differences(replace(now, objects={**now.objects, WEB: state}), now) == ()
