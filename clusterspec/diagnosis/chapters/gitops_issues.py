@@ -23,7 +23,7 @@ _OF_FLUX = frozenset(f"{each}-controller" for each in ("source", "kustomize", "h
 def _wrong_branch(snapshot: Snapshot) -> list[Source]:
     """A branch does not exist, or the platform's source has another one than planned."""
     planned = value_or(snapshot.planned, None)
-    own = planned and ("GitRepository", planned.namespace, planned.source)
+    own = planned and planned.branch and ("GitRepository", planned.namespace, planned.source)
     return [
         each
         for each in value_or(snapshot.sources, ())
