@@ -23,6 +23,10 @@ Feature: Alerts arrive
   Scenario: Every critical alert would reach somebody
     Then an alert with the labels of each critical rule would be sent now, and at every hour of the week
 
+  @id:warnings-sent
+  Scenario: No warning is muted for good
+    Then every warning that has a route to somebody would be sent at some hour of the week
+
   @id:notifications-delivered
   Scenario: Receivers accept the notifications of real alerts
     Then the last notifications by every integration were delivered

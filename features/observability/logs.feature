@@ -26,6 +26,10 @@ Feature: A line that a pod prints is found
   Scenario: Every namespace that logs is in the store
     Then the store has lines of every namespace in which a pod has printed in the last hour
 
+  @id:pods-logged
+  Scenario: The last lines of every workload on every node are in the store
+    Then the store has the latest lines that the kubelets have of the running pods
+
   @id:lines-steady
   Scenario: No namespace falls silent or floods the store
     Then every namespace that never paused for a week still logs, and none logs ten times as much as ever before

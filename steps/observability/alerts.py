@@ -118,6 +118,16 @@ def _requires_rules(requires: Requires, monitoring: Monitoring, severity: str) -
     )
 
 
+@then("every warning that has a route to somebody would be sent at some hour of the week")
+def warnings_are_sent(settles: Settles, monitoring: Monitoring, requires: Requires) -> None:
+    _requires_rules(requires, monitoring, rules.WARNING)
+    settles(
+        lambda: dispatch.never_sent(monitoring.metrics(), monitoring.alerts(), time.time()),
+        "no warning is muted for the whole week",
+        timeouts=SETTING,
+    )
+
+
 @then("the last notifications by every integration were delivered")
 def notifications_are_delivered(
     settles: Settles, monitoring: Monitoring, unsupported: SayUnsupported

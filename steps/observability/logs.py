@@ -14,11 +14,11 @@ from clusterspec.inventory.needs import lacking
 from clusterspec.probes import kubernetes
 from clusterspec.probes.findings import Finding
 from clusterspec.probes.kubernetes import Api
-from clusterspec.probes.observability import flows, logs, retention, shipping
+from clusterspec.probes.observability import collection, flows, logs, retention, shipping
 from clusterspec.probes.observability.history import Past
 from clusterspec.probes.observability.servers import span
 from clusterspec.probes.observability.shipping import Labels, Pipeline, Printed
-from clusterspec.steps.vocabulary.monitoring import SETTING, Monitoring, Settles
+from clusterspec.steps.vocabulary.monitoring import SETTING, Monitoring, Requires, Settles
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.wiring import SayUnsupported, Scratch
 
@@ -104,6 +104,17 @@ def long_lines_are_found(settles: Settles, pipeline: Callable[[], Pipeline], pri
 @then("the store has lines of every namespace in which a pod has printed in the last hour")
 def namespaces_are_logged(settles: Settles, pipeline: Callable[[], Pipeline], api: Api) -> None:
     settles(lambda: pipeline().absent(shipping.running(api), time.time()), "no namespace is missing")
+
+
+@then("the store has the latest lines that the kubelets have of the running pods")
+def pods_are_logged(settles: Settles, pipeline: Callable[[], Pipeline], api: Api, requires: Requires) -> None:
+    requires(
+        lambda: collection.has_pod_label(pipeline(), time.time()),
+        "no line has the label of logs.pod_label",
+    )
+    settles(
+        lambda: collection.uncollected(pipeline(), shipping.running(api), time.time()), "no pod is missing"
+    )
 
 
 @then(

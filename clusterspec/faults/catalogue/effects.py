@@ -134,6 +134,28 @@ CRITICAL_ALERTS_DROPPED = Fault(
     shows=found("AlertDropped", _unsent),
     watched=False,
 )
+WARNINGS_INHIBITED = Fault(
+    slug="warnings_inhibited",
+    kind=_configured(
+        "alertmanager",
+        (
+            r"^receivers:$",
+            r"inhibit_rules: [{ source_match: { severity: none }, target_match: { alertname: TargetDown } }]\n\g<0>",
+        ),
+    ),
+    says="the alert that always fires is the source of an inhibit rule",
+    cause="Inhibited",
+    object="Alert {alerts.watchdog}",
+    must_fail=("warnings-sent",),
+    may_fail=(_AGAIN,),
+    shows=found(
+        "Inhibited",
+        lambda target: dispatch.never_sent(
+            monitoring.prometheus(target), monitoring.alertmanager(target), time.time()
+        ),
+    ),
+    watched=False,
+)
 OWNER_RECEIVER_MOVED = Fault(
     slug="owner_receiver_moved",
     kind=_configured(

@@ -68,6 +68,7 @@ PROMETHEUS_ABSENT = Fault(
         "alert-arrives",
         "watchdog-fires",
         "alerts-routed",
+        "warnings-sent",
         "notifications-delivered",
         "notifications-steady",
         "no-critical-alert",
@@ -220,7 +221,7 @@ LOG_STORE_FULL = Fault(
     cause="StoreFull",
     object="* {logs.service}*",
     must_fail=("logs-have-room", "no-critical-alert", *_PRINTED),
-    may_fail=(_AGAIN, "namespaces-logged"),
+    may_fail=(_AGAIN, "namespaces-logged", "pods-logged"),
     shows=fires("StoreFull"),
     watched=False,
 )
@@ -245,7 +246,7 @@ COLLECTOR_MISSING = Fault(
     cause="CollectorDown",
     object="DaemonSet {logs.collector}",
     must_fail=_PRINTED,
-    may_fail=(_AGAIN, "namespaces-logged"),
+    may_fail=(_AGAIN, "namespaces-logged", "pods-logged"),
     shows=fires("CollectorMissing"),
     watched=False,
 )
@@ -256,7 +257,7 @@ LOGS_RATE_LIMITED = Fault(
     cause="RateLimited",
     object="DaemonSet {logs.collector}",
     must_fail=("burst-found",),
-    may_fail=(_AGAIN, "lines-found", "long-lines-found", "namespaces-logged"),
+    may_fail=(_AGAIN, "lines-found", "long-lines-found", "namespaces-logged", "pods-logged"),
     shows=fires("LogsRateLimited"),
     watched=False,
 )
@@ -275,7 +276,7 @@ NAMESPACE_NOT_COLLECTED = Fault(
     says="a filter of the collectors leaves out a namespace",
     cause="NotCollected",
     object="Namespace unlogged",
-    must_fail=("namespaces-logged",),
+    must_fail=("namespaces-logged", "pods-logged"),
     may_fail=(_AGAIN, "gitops/ownership"),
     shows=symptoms.runs(f"{_APPS}/unlogged/deployments/prints", "started"),
     watched=False,
