@@ -40,7 +40,7 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
                 f"only Kustomization {maker} makes its namespace, and that waits for {one.renderer}, "
                 "which applies it: a new cluster never gets either",
                 f"the Namespace {namespace} in {one.renderer}, or in one that it depends on",
-                cause=cause,
+                cause=f"{one.renderer} {maker}",
             )
             yield _unseen.unless_unseen(repo, finding, "Namespace", namespace)
 

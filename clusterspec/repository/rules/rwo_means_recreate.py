@@ -93,7 +93,7 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
         if (one.group, one.kind) == ("apps", "Deployment"):
             yield from _deployment(repo, one, claims)
     for release in (release for release in repo.releases if not _is_vendored(repo, release)):
-        own = [claim for claim in claims.values() if claim.owner == str(release) and claim.class_name]
+        own = [claim for claim in _claims.claims(repo) if claim.owner == str(release) and claim.class_name]
         is_minor = bool(own) and all(_is_never_attached(repo, claim) for claim in own)
         yield from (replace(finding, minor=is_minor) for finding in _release(release))
 
@@ -127,8 +127,9 @@ def _deployment(
         or str(one.get("spec", "replicas", default=1)) == "0"
     ):
         return
-    if str(one.get("spec", "strategy", "rollingUpdate", "maxSurge")) in ("0", "0%"):
-        return  # The old pod ends first.
+    limits = one.get("spec", "strategy", "rollingUpdate")
+    if _old_pod_ends(get(limits, "maxSurge"), get(limits, "maxUnavailable"), one.get("spec", "replicas")):
+        return
     path = (*(_pods.template(one) or ()), "spec", "volumes")
     for volume in maps(one.get(*path, default=[])):
         name = get(volume, "persistentVolumeClaim", "claimName")
@@ -145,6 +146,11 @@ def _deployment(
             found = f"{strategy} with the claim {name}, which is {', '.join(claim.modes) or 'ReadWriteOnce'}"
             is_minor = _is_never_attached(repo, claim) and "ReadWriteOncePod" not in claim.modes
             yield Finding(place, str(one), found, SATISFIES, cause=str(place), minor=is_minor)
+
+
+def _old_pod_ends(surge: object, unavailable: object, replicas: object) -> bool:
+    """Whether a rolling update ends the old pod without waiting for the new one."""
+    return str(surge) in ("0", "0%") or str(unavailable) in ("100%", str(replicas or 1))
 
 
 def _release(release: HelmRelease) -> Iterator[Finding | Unsure]:
@@ -222,7 +228,10 @@ def _common(release: HelmRelease) -> Iterator[Finding]:
             get(each, "strategy") == "RollingUpdate"
             and get(each, "type", default="deployment") == "deployment"
         )
-        if rolling:
+        limits = get(each, "rollingUpdate")
+        if rolling and not _old_pod_ends(
+            get(limits, "surge"), get(limits, "unavailable"), get(each, "replicas")
+        ):
             yield Finding(
                 release.at("controllers", name, "strategy"),
                 str(release),

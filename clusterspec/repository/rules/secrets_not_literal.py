@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import base64
+import hmac
+import os
 import re
 from collections.abc import Callable, Iterable, Iterator
 from functools import partial
@@ -20,6 +22,7 @@ from clusterspec.repository.rules import _pods, _secret_names
 from clusterspec.repository.rules._words import NOT_APPLIED, PLACEHOLDER, table
 from clusterspec.repository.values import Expression, Map, Object, Place, get, maps, walk
 
+_KEY_OF_THIS_RUN = os.urandom(32)
 SECRET = re.compile(
     r"(?:^|[_.-]|(?<=[a-z]))(?:password|passwd|passphrase|pass|secret|token|apikey|api[_-]?key|secret[_-]?key|"
     r"private[_-]?key|access[_-]?key|client[_-]?secret|encryption[_-]?key|credentials)$",
@@ -256,11 +259,18 @@ def _values(
         ):
             # A variable of a container.
             if _says_secret((value["name"],), value.get("value")) and says(str(value["value"])):
-                yield Finding(at(*path), name, f"{value['name']} is written out in its values", SATISFIES)
+                found = f"{value['name']} is written out in its values"
+                yield Finding(at(*path), name, found, SATISFIES, cause=_cause(str(value["value"])))
         elif path and _says_secret(path, value) and says(str(value)):
             if _secret_names.is_name(str(path[-1]), str(value), get(values, *path[:-1], default={})):
                 continue
-            yield Finding(at(*path), name, f"{_dotted(path)} is written out in its values", SATISFIES)
+            found = f"{_dotted(path)} is written out in its values"
+            yield Finding(at(*path), name, found, SATISFIES, cause=_cause(str(value)))
+
+
+def _cause(secret: str) -> str:
+    """A password at a server and at its client is one cause. The key is random, so this tells nothing of it."""
+    return hmac.new(_KEY_OF_THIS_RUN, secret.encode(errors="replace"), "sha256").hexdigest()
 
 
 def _says_secret(path: tuple[str | int, ...], value: Any) -> bool:
@@ -302,7 +312,8 @@ def _environment(one: Object, of: str, says: Callable[[str], bool]) -> Iterator[
                 and (holds_secret(_TRUST_STORE.sub("", value)) or _says_secret((name,), value))
                 and says(value)
             ):
-                yield Finding(one.at(*path, "env", number), of, f"{name} is written out", SATISFIES)
+                place = one.at(*path, "env", number)
+                yield Finding(place, of, f"{name} is written out", SATISFIES, cause=_cause(value))
 
 
 def _terraform(block: Block) -> Iterator[Finding]:

@@ -128,7 +128,7 @@ def _image(image: str, place: Place, of: str) -> Iterator[Finding | Unsure]:
         yield Unsure(place, of, f"which tag the image {image} will have")
     elif not PLACEHOLDER.search(tag or last) and (not tag or _floats(tag)):
         found = f"image {image}" if tag else f"image {image} without a tag"
-        yield Finding(place, of, found, f"{name} with {WANTED}")
+        yield Finding(place, of, found, f"{name} with {WANTED}", cause=f"{place.file} {image}")
 
 
 def _bases(repo: Repository) -> Iterator[Finding]:

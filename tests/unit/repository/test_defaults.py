@@ -121,3 +121,43 @@ def test_an_application_that_is_commented_out_has_no_floating_version(tmp_path):
     old = "# apiVersion: argoproj.io/v1alpha1\n# spec:\n#   source:\n#     path: old\n"
     floating = {f"{folder}/a.yaml": deployment(image="a:latest") for folder in ("disabled", "new", "old")}
     assert listed(checked(tmp_path, {"apps.yaml": old, **floating})) == ["new/a.yaml:11 versions-are-pinned"]
+
+
+@pytest.mark.parametrize(("image", "lines"), [("a:latest", 1), ("b:latest", 2)])
+def test_one_image_in_one_file_is_one_line(tmp_path, image, lines):
+    text = deployment(image="a:latest", more=f"        - {{name: second, image: '{image}'}}\n")
+    assert len(listed(checked(tmp_path, {"a.yaml": text}))) == lines
+
+
+@pytest.mark.parametrize(("password", "lines"), [("hunter2-4711", 1), ("hunter2-0815", 2)])
+def test_one_password_at_both_ends_is_one_line(tmp_path, password, lines):
+    files = {
+        f"{name}.yaml": deployment(name, more=f"          env: [{{name: DB_PASSWORD, value: {value}}}]\n")
+        for name, value in (("db", "hunter2-4711"), ("web", password))
+    }
+    assert len(listed(checked(tmp_path, files))) == lines
+
+
+def test_the_namespaces_of_one_dependant_are_one_line(tmp_path):
+    files = {"k8s/shop.yaml": flux("shop", "./shop", "  dependsOn: [{name: apps}]\n")}
+    for name in ("shop", "wiki"):
+        files[f"shop/{name}.yaml"] = manifest("v1", "Namespace", name)
+        files[f"apps/{name}.yaml"] = config_map("a", name)
+    assert listed(checked(tmp_path, with_flux(files))) == ["apps/shop.yaml:5 namespaces-come-first"]
+
+
+@pytest.mark.parametrize(("unavailable", "replicas", "is_red"), [(1, 1, False), (0, 1, True), (1, 2, True)])
+def test_an_update_that_may_end_all_old_pods_frees_their_volume(tmp_path, unavailable, replicas, is_red):
+    main = f"{{strategy: RollingUpdate, replicas: {replicas}, rollingUpdate: {{unavailable: {unavailable}}}}}"
+    values = f"{{controllers: {{main: {main}}}, persistence: {{data: {{size: 1Gi}}}}}}"
+    plain = deployment(more="      volumes: [{persistentVolumeClaim: {claimName: data}}]\n")
+    plain += f"  replicas: {replicas}\n  strategy: {{rollingUpdate: {{maxUnavailable: {unavailable}}}}}\n"
+    claim = manifest("v1", "PersistentVolumeClaim", "data", "spec: {accessModes: [ReadWriteOnce]}")
+    audit = checked(tmp_path, {"a.yaml": release("app-template", values), "b.yaml": plain + claim})
+    assert len(audit.judgements["rwo-means-recreate"].findings) == 2 * is_red
+
+
+def test_two_releases_of_one_chart_have_their_own_claims(tmp_path):
+    values = "{persistence: {enabled: true, storageClassName: local-path}}"
+    audit = checked(tmp_path, {f"{name}.yaml": release("grafana", values, name) for name in ("a", "b")})
+    assert audit.judgements["rwo-means-recreate"].findings == ()
