@@ -183,6 +183,7 @@ def _hold(rule: Rule, repository: Repository, unread: tuple[Unread, ...], permit
         return Judgement(rule, verdict, unread=missing, why=reason)
     findings: list[Finding] = []
     unsure: list[Unsure] = []
+    outside: list[Unsure] = []
     waived: list[tuple[Finding | Unsure, Waiver]] = []
     for each in sorted(set(rule.check(repository)), key=lambda one: (one.place, one.object, str(one))):
         if isinstance(each, Finding) and each.unread is not None and each.unread not in unread:
@@ -193,9 +194,10 @@ def _hold(rule: Rule, repository: Repository, unread: tuple[Unread, ...], permit
             continue
         elif isinstance(each, Finding):
             findings.append(each)
+        elif each.outside or rule.only_where_read:
+            outside.append(each)
         else:
             unsure.append(each)
-    outside, unsure = (unsure, []) if rule.only_where_read else ([], unsure)
     verdict = Verdict.FAIL if findings else Verdict.UNKNOWN if unsure or missing else Verdict.PASS
     return Judgement(
         rule, verdict, tuple(findings), tuple(unsure), missing, tuple(waived), outside=tuple(outside)

@@ -21,9 +21,9 @@ from clusterspec.repository.values import Unread
 NAME = "clusterspec-baseline.toml"
 SCHEMA = 1
 _CHANGES = re.compile(
-    r"(?<=\.yaml):\d+|(?<=\.yml):\d+| and \d+ more$|, and there is .*|: not rendered here: .*"
+    r"(?<=\.yaml):\d+|(?<=\.yml):\d+| and \d+ more$|, and there is .*|: not rendered here: .*|\b0xc[0-9a-f]{9}\b"
 )
-"""What a finding says of its surroundings."""
+"""What a finding says of its surroundings, and the addresses in memory that Kustomize prints."""
 
 
 class Entry(NamedTuple):

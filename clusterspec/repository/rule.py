@@ -42,13 +42,17 @@ class Finding:
 
 @dataclass(frozen=True, slots=True, order=True)
 class Unsure:
-    """An object that a rule cannot judge, because the files leave a value open."""
+    """An object that a rule cannot judge, because the files leave a value open.
+
+    One that is ``outside`` the rule is counted, and leaves the verdict as it is.
+    """
 
     place: Place
     object: str
     why: str
     cause: str = field(default="", compare=False)
     minor: bool = field(default=False, compare=False)
+    outside: bool = field(default=False, compare=False)
 
     def __str__(self) -> str:
         return f"{self.place}: {self.object}: {self.why}"
@@ -71,8 +75,8 @@ class Rule:
     ``of_flux`` only looks at what Flux applies. An ``optional`` one is a decision of this platform, or finds what most
     owners leave as it is: a repository switches it on. A ``lenient`` one leaves out its minor findings.
 
-    A rule ``only_where_read`` holds wherever all that could define an object or a value was read. What it is unsure of
-    is outside the rule: it is counted, and leaves the verdict as it is.
+    A rule ``only_where_read`` holds wherever all that could define an object or a value was read. All that it is
+    unsure of is outside it.
     """
 
     slug: str

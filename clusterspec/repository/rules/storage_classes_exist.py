@@ -52,10 +52,9 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
                     f"whether {', '.join(makers)} makes the class {name}",
                     name,
                 )
-            elif OF_THE_CLUSTER.fullmatch(name) or _is_relied_on(repo, name):
-                yield Unsure(
-                    claim.class_place, claim.owner, f"whether the cluster comes with the class {name}", name
-                )
+            elif (is_usual := OF_THE_CLUSTER.fullmatch(name)) or _is_relied_on(repo, name):
+                why = f"whether the cluster comes with the class {name}"
+                yield Unsure(claim.class_place, claim.owner, why, name, outside=not is_usual)
             else:
                 found = f"the claim {claim.name} asks for the class {name}, and there is {there}"
                 wanted = "the name of a class that is defined, or none"

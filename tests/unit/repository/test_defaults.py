@@ -3,6 +3,8 @@
 import pytest
 
 from clusterspec.repository import baseline
+from clusterspec.repository.rule import Unsure
+from clusterspec.repository.values import Place
 from tests.unit.repository.made import checked, config_map, deployment, flux, listed, resources, with_flux
 from tests.unit.repository.test_references import CHARTS, DATABASE, SETTINGS, manifest, release
 
@@ -109,12 +111,20 @@ def test_a_chart_that_is_told_to_make_a_stateful_set_has_no_rolling_deployment(t
     assert bool(audit.judgements["rwo-means-recreate"].findings) is is_red
 
 
-@pytest.mark.parametrize(("count", "verdict"), [(1, "fail"), (5, "unknown")])
-def test_a_class_that_many_files_ask_for_may_come_with_the_cluster(tmp_path, count, verdict):
+@pytest.mark.parametrize(("count", "verdict", "outside"), [(1, "fail", 0), (5, "pass", 5)])
+def test_a_class_that_many_files_ask_for_may_come_with_the_cluster(tmp_path, count, verdict, outside):
     claim = manifest("v1", "PersistentVolumeClaim", "a", "spec: {storageClassName: ceph}")
     files = {f"{number}.yaml": claim for number in range(count)}
     files["class.yaml"] = manifest("storage.k8s.io/v1", "StorageClass", "smb")
-    assert checked(tmp_path, files).judgements["storage-classes-exist"].verdict.value == verdict
+    judged = checked(tmp_path, files).judgements["storage-classes-exist"]
+    assert (judged.verdict.value, len(judged.outside)) == (verdict, outside)
+
+
+def test_an_entry_of_the_baseline_has_no_address_in_memory():
+    def entry(said):
+        return baseline.entry("unread", Unsure(Place("a.yaml"), "a.yaml", f"merging from generator {said}"))
+
+    assert entry("&{0xc00022a820}") == entry("&{0xc000312d00}") != entry("b")
 
 
 def test_an_application_that_is_commented_out_has_no_floating_version(tmp_path):
