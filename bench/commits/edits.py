@@ -37,11 +37,6 @@ def _removed(name: str) -> Edit:
     return lambda objects, _: objects.pop(name, None)
 
 
-def _retagged(objects: Objects, _number: int) -> None:
-    container = objects["Deployment/web"]["spec"]["template"]["spec"]["containers"][0]
-    container["image"] = f"{container['image'].rpartition(':')[0]}:no-such-tag"
-
-
 def _toggled(name: str, item: Mapping[str, object]) -> Edit:
     """Return the edit that adds an object, or removes it if it is there."""
     return lambda objects, _: objects.pop(name, None) or objects.update({name: dict(item)})
@@ -88,7 +83,7 @@ HARMLESS: Mapping[str, Edit] = {
 }
 
 BAD: Mapping[str, Edit] = {
-    "a tag that does not exist": _retagged,
+    "a tag that does not exist": _set("Deployment/web", f"{_CONTAINER}.image", "$image-absent"),
     "an invalid name of an image": _set("Deployment/worker", f"{_CONTAINER}.image", "Worker:Latest"),
     "an option that the program refuses": _set(
         "Deployment/web", f"{_CONTAINER}.command", ["httpd", "-f", "--no-such-option"]
