@@ -66,7 +66,11 @@ class Trials:
     def __init__(self, shop: Shop, folder: Path, given: argparse.Namespace) -> None:
         self.shop, self.folder = shop, folder
         self._random, self._numbers = random.Random(given.seed), itertools.count(1)  # noqa: S311 - no secret
-        self._options = ["--network", "--secrets=keys", *([f"--namespace={NAMESPACE}"] if given.shared else ())]
+        self._options = [
+            "--network",
+            "--secrets=keys",
+            *([f"--namespace={NAMESPACE}"] if given.shared else ()),
+        ]
         self._described = inventory.load(shop.lab.inventory)
         (folder / "resolv.conf").write_text(f"nameserver {self._described.node.resolvers[0]}\n")
 

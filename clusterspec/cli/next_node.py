@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import asdict, dataclass
@@ -50,7 +49,7 @@ def add(commands: parsing.Commands) -> None:
     )
     parser.add_argument(
         "--wait",
-        type=_seconds,
+        type=parsing.seconds,
         default=0,
         metavar="TIME",
         help="ask again until it is safe, for so long: 90s, 20m",
@@ -72,14 +71,6 @@ def add(commands: parsing.Commands) -> None:
         "--disable", action="append", default=[], metavar="REASON", help="switch off this rule (repeatable)"
     )
     parser.set_defaults(operators=[], strict=False)
-
-
-def _seconds(text: str) -> float:
-    from clusterspec.probes.jsonobjects import duration
-
-    if not re.fullmatch(r"(?:\d{1,5}[hms]){1,3}", text):
-        raise argparse.ArgumentTypeError(f"{text!r} is not a time like 90s, 20m or 1h30m")
-    return duration(text).total_seconds()
 
 
 def _next_node(given: argparse.Namespace) -> Answer:

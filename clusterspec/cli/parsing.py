@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 import difflib
+import re
 import sys
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from itertools import pairwise
@@ -27,6 +28,15 @@ def path(text: str) -> Path:
         return Path(text).expanduser()
     except RuntimeError:
         raise argparse.ArgumentTypeError(f"there is no home folder for {text.partition('/')[0]}") from None
+
+
+def seconds(text: str) -> float:
+    """A time of the command line."""
+    from clusterspec.probes.jsonobjects import duration
+
+    if not re.fullmatch(r"(?:\d{1,5}[hms]){1,3}", text):
+        raise argparse.ArgumentTypeError(f"{text!r} is not a time like 90s, 20m or 1h30m")
+    return duration(text).total_seconds()
 
 
 SHARED: Mapping[str, Mapping[str, Any]] = {

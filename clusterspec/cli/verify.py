@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 import argparse
-import re
 import shutil
 
 from clusterspec.cli import check, parsing, run
 from clusterspec.cli.answer import Answer, Failure
 
-_SECONDS = {"": 1, "s": 1, "m": 60, "h": 3600}
-_LONGEST_SECONDS = 6 * 3600
 _MORE = """\
 It waits until Flux or Argo CD has applied the revision and the rollouts have ended, and then checks the cluster.
 It is red only for what is new since the last saved run, and unknown if the cluster has not settled.
@@ -45,7 +42,11 @@ def add(commands: parsing.Commands) -> None:
         help="the checkout that names commits (this folder)",
     )
     parser.add_argument(
-        "--timeout", type=_seconds, default="10m", metavar="TIME", help="for the cluster to settle (10m)"
+        "--timeout",
+        type=parsing.seconds,
+        default="10m",
+        metavar="TIME",
+        help="for the cluster to settle (10m)",
     )
     parser.add_argument(
         "--network", action="store_true", help="also ask the websites that the change affects"
@@ -70,14 +71,6 @@ def add(commands: parsing.Commands) -> None:
     check.add_expectations(parser)
     check.add_levels(parser)
     check.add_forms(parser)
-
-
-def _seconds(words: str) -> float:
-    found = re.fullmatch(r"(\d{1,6})([smh]?)", words.strip())
-    seconds = int(found[1]) * _SECONDS[found[2]] if found else -1
-    if not 0 <= seconds <= _LONGEST_SECONDS:
-        raise argparse.ArgumentTypeError(f"{words!r} is not a time up to 6h, such as 90s or 10m")
-    return seconds
 
 
 def _verify(given: argparse.Namespace) -> Answer:

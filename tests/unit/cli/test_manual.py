@@ -19,6 +19,7 @@ PAGES = (
     "docs/commands.md",
     "docs/operators.md",
     "docs/troubleshooting.md",
+    "docs/verify.md",
     "docs/your-cluster.md",
     "docs/your-scenarios.md",
 )
@@ -28,7 +29,9 @@ COMMANDS, OWN = TEXTS["docs/commands.md"], TEXTS["docs/your-scenarios.md"]
 
 def test_every_command_status_and_shared_option_is_in_the_reference():
     rows = [
-        set(re.findall(r"\w+", row.split(" | ")[0])) for row in COMMANDS.splitlines() if row.startswith("| `")
+        set(re.findall(r"\w[\w-]*", row.split(" | ")[0]))
+        for row in COMMANDS.splitlines()
+        if row.startswith("| `")
     ]
     implied = {"judge", "run"}
     words = [set(leaf.prog.split()[:2]) | (set(leaf.prog.split()) - implied) for leaf in leaves()]

@@ -61,16 +61,16 @@ def test_a_pod_that_is_ready_between_two_crashes_has_not_settled(tmp_path):
 @pytest.mark.parametrize(
     ("site", "pending"),
     [
-        (shop(), "GitRepository shop/git: it has aaaaaaaaaa, and not bbbbbbbbbb yet"),
+        (shop, "GitRepository shop/git: it has aaaaaaaaaa, and not bbbbbbbbbb yet"),
         (
-            shop(revision=NEW, applied=OLD),
+            lambda: shop(revision=NEW, applied=OLD),
             "Kustomization shop/apps: it has not applied the revision of its source yet",
         ),
-        (rolling(running(20)), "Deployment shop/web: 1 pod still to be replaced"),
+        (lambda: rolling(running(20)), "Deployment shop/web: 1 pod still to be replaced"),
     ],
 )
 def test_a_cluster_that_has_not_settled_is_unknown(site, pending, tmp_path):
-    found, seconds = verified(shop(), {0: site}, tmp_path, timeout=40)
+    found, seconds = verified(shop(), {0: site()}, tmp_path, timeout=40)
     assert (found.colour, found.headline, found.pending) == (
         "unknown",
         "the cluster has not settled",
