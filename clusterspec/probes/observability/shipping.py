@@ -35,6 +35,8 @@ _ON_THEIR_WAY = 10.0
 _READ_ITS_LOG = "Read the collector's log on that node."
 _WHAT_IT_ACCEPTS = "Compare what the collector sends with the limits of the store."
 _LIMITED = re.compile(r"rate.?limit|throttl|\b429\b|too many requests", re.IGNORECASE)
+_WITHOUT_LOG = frozenset({HTTPStatus.BAD_REQUEST, HTTPStatus.NOT_FOUND, HTTPStatus.INTERNAL_SERVER_ERROR})
+"""The API server's answers for a container that has not started, a pod that is gone, and a node that is down."""
 _TROUBLE = re.compile(rf"{_LIMITED.pattern}|error|fail|drop|discard", re.IGNORECASE)
 
 
@@ -220,7 +222,7 @@ def container_logs(api: Api, pod: JsonObject, query: str) -> Iterator[str]:
         reply = api.request("GET", f"{path}?container={container['name']}&{query}", what=what)
         if isinstance(reply, NetworkFailure):
             raise CannotObserve(what, api.vantage.name, str(reply))
-        if reply.status in {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN}:
-            raise CannotObserve(what, api.vantage.name, f"HTTP {reply.status}")
         if reply.status == HTTPStatus.OK:
             yield reply.data.decode(errors="replace").strip()
+        elif reply.status not in _WITHOUT_LOG:
+            raise CannotObserve(what, api.vantage.name, f"HTTP {reply.status}")

@@ -25,6 +25,11 @@ def of_lvm(node: Vantage, name: str) -> list[Level]:
     done = node.run(("/bin/sh", "-c", _SCRIPT), timeout=30.0)
     if done.returncode:
         raise CannotObserve("the thin pools", node.name, done.stderr.strip() or f"status {done.returncode}")
+    for line in done.stdout.splitlines():
+        if line.strip() and not _STATUS.match(line):
+            raise CannotObserve(
+                "the thin pools", node.name, f"dmsetup printed {line[:80]!r}, which is no status"
+            )
     return list(of_status(name, done.stdout))
 
 

@@ -73,6 +73,11 @@ LEGITIMATE: Mapping[tuple[str, str], str] = {
     ("applications.harbor.api.remove", "list instead of an object"): "Harbor lists no such user",
     ("applications.harbor.audit.ends", "list instead of an object"): "Harbor lists no robot and no project",
     ("probes.observability.*", "404 of a proxy"): "an API server answers so for a group that it lacks",
+    (
+        "probes.observability.shipping.container_logs",
+        "500",
+    ): "an API server answers so for a node that is down",
+    ("probes.observability.shipping.container_logs", "page of a proxy"): "the log itself, which is any text",
     ("probes.planned.printed", "*"): "the output itself, which the scenario compares",
     ("probes.talos.extensions", "*"): "the scenario requires the planned names",
     ("probes.nameservers.lookup.at_server", "*"): "its steps require an address; none is a failure",

@@ -34,6 +34,7 @@ from clusterspec.probes.oidc.relying_party import Access
 from clusterspec.probes.oidc.tokens import Client
 from clusterspec.probes.oidc.walk import Page, Walker
 from clusterspec.probes.secret_stores.vault import VaultClient
+from clusterspec.probes.volumes.mounts import Mount
 from clusterspec.probes.web.ingresses import Ingress
 from clusterspec.provisioning.secret import Secret
 from clusterspec.resources.accounts import _Administration as Administered
@@ -84,6 +85,7 @@ ACCESS = Access("admin", Secret("administrator", "pw"))
 SECRET = Secret("password", "pw")
 NOW = datetime.now(UTC)
 LOGIN = f'<form id="kc-form-login" action="https://{HOST}/login"><input name="username"></form>'
+POD = {"metadata": {"namespace": "ns", "name": "name"}, "spec": {"containers": [{"name": "app"}]}}
 ARGUMENTS: Mapping[str, object] = {
     "access": ACCESS,
     "access_token": "token",
@@ -126,7 +128,11 @@ ARGUMENTS: Mapping[str, object] = {
 """By the name of the parameter; any other text is "name"."""
 BY_TYPE = {
     "Iterable[Place]": (("192.0.2.1", 443),),
+    "Sequence[Mount]": (
+        Mount("PersistentVolumeClaim ns/name", "Pod ns/name", "app", "0a1b", "/data", writable=True),
+    ),
     "Sequence[Responder]": (Responder("one", "192.0.2.1", of_pods=False),),
+    "Served": Served("Widget", "example.com", "/apis/example.com/v1", "widgets", namespaced=True),
 }
 URLS = frozenset({"directory", "endpoint", "issuer", "jwks_uri", "origin", "token_endpoint", "url"})
 
@@ -181,8 +187,8 @@ def _arguments(function: Callable[..., object], place: Place) -> Iterator[tuple[
             continue
         if _kind(parameter) in FROM:
             yield name, FROM[_kind(parameter)](place)
-        elif _kind(parameter) == "Served":
-            yield name, Served("Widget", "example.com", "/apis/example.com/v1", "widgets", namespaced=True)
+        elif _kind(parameter) == "JsonObject" and name == "pod":
+            yield name, POD
         elif _kind(parameter) == "Server" and name == "server":
             yield (
                 name,
