@@ -27,6 +27,8 @@ from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, Refused, 
 from clusterspec.probes.web.http import Response
 
 LEFT_OUT = {
+    "probes.browser.forms.Fields": "within one probe",
+    "probes.browser.screens.Screen": "within one probe",
     "probes.browser.site.Held": "holds cookies",
     "probes.cluster.forwarding.Forwarded": "a way to look",
     "probes.cluster.kubeconfig._Copy": "a file in memory, no observation",
@@ -35,12 +37,15 @@ LEFT_OUT = {
     "probes.network.cilium.Agents": "a way to look",
     "probes.network.socks.Proxied": "a way to look",
     "probes.observability.deliveries.Followed": "a way to look",
+    "probes.observability.dispatch._Way": "within one probe",
     "probes.observability.grafana._Dashboard": "within one probe",
     "probes.observability.logs.Loki": "a way to look",
     "probes.observability.logs.VictoriaLogs": "a way to look",
     "probes.observability.servers.Backend": "a way to look",
     "probes.observability.servers.Server": "a way to look",
     "probes.observability.shipping.Pipeline": "a way to look",
+    "probes.oidc.entrances.Stranger": "a way to look",
+    "probes.oidc.offers.Outline": "within one probe",
     "probes.oidc.signin.LoginPage": "of its page only the status is recorded",
     "probes.oidc.tokens.Client": "given by the caller, with its secret",
     "probes.pinned.Pinned": "a way to look",
@@ -59,6 +64,7 @@ LEFT_OUT = {
     "probes.transfer._Received": "within one probe",
     "probes.vantage.Limited": "a way to look",
     "probes.vault.VaultClient": "a way to look",
+    "probes.web.exchange.Endpoint": "a way to look",
 }
 """Dataclasses of probes that are no observations."""
 
