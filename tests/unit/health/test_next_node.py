@@ -73,7 +73,7 @@ def test_no_room_on_the_other_node(site):
 
 def test_an_exhausted_budget_counts_only_before_a_drain(site):
     placed(site, "abb")
-    site.item("Pod")["status"] = examples.STARTING
+    site.item("Pod")["status"] = examples.starting()
     budget(site, healthy=2, wanted=2, pods=3)
     assert len(unsafe(site)) == 1
     assert unsafe(site, before_drain=False) == []

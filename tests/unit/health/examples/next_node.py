@@ -5,7 +5,10 @@ from tests.unit.health.backups import objects
 from tests.unit.health.examples import failing, harmless
 from tests.unit.health.examples.risks import expecting, node, placed
 
-STARTING = running(10)
+
+def starting():
+    """The status of a pod that has just started. As a constant, it would age while the tests run."""
+    return running(10)
 
 
 def before_drain(site):
@@ -16,14 +19,14 @@ def before_drain(site):
 def etcd_is_not_back(site):
     node(site)
     spec = {"nodeName": "a", "containers": [{"name": "etcd"}]}
-    site.add("Pod", "etcd-a", STARTING, site.owned("Node", "a"), spec=spec)
+    site.add("Pod", "etcd-a", starting(), site.owned("Node", "a"), spec=spec)
     return before_drain(site)
 
 
 @harmless(rules.SYSTEM_POD_NOT_READY)
 def log_collector_starts(site):
     node(site)
-    placed(site, "a", kind="DaemonSet", pod=STARTING)
+    placed(site, "a", kind="DaemonSet", pod=starting())
     return before_drain(site)
 
 
@@ -38,12 +41,12 @@ def members(site, *statuses):
 
 @failing(rules.LAST_REPLICA)
 def two_of_three(site):
-    return members(site, READY, READY, STARTING)
+    return members(site, READY, READY, starting())
 
 
 @harmless(rules.LAST_REPLICA)
 def none_of_three(site):
-    return members(site, STARTING, STARTING, STARTING)
+    return members(site, starting(), starting(), starting())
 
 
 def webhook(site, service, **settings):
@@ -56,7 +59,7 @@ def webhook(site, service, **settings):
 def webhook_without_pods(site, **settings):
     node(site)
     placed(site, "a")
-    placed(site, "a", "policy", pod=STARTING)
+    placed(site, "a", "policy", pod=starting())
     site.service("policy")
     webhook(site, "policy", **settings)
 
