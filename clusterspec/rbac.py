@@ -35,11 +35,12 @@ Recorded = Mapping[str, Mapping[str, tuple[str, ...]]]
 
 
 def of_run(run: Run) -> Recorded:
-    """What the scenarios that passed needed."""
+    """What the scenarios that passed needed, and the read-only ones that looked and found nothing to judge."""
     found = {ATTACHING: {"run": _least(run.rights)}} if run.rights else dict[str, dict[str, set[str]]]()
     for each in run.scenarios:
         profile = next((tag for tag in each.tags if tag in {"conformance", "disruptive"}), "")
-        if profile and each.verdict is Verdict.PASS:
+        has_looked = each.verdict is Verdict.UNSUPPORTED and "readonly" in each.tags and bool(each.rights)
+        if profile and (each.verdict is Verdict.PASS or has_looked):
             name = each.id.partition("[")[0]
             found.setdefault(profile, {}).setdefault(name, set()).update(_least(each.rights))
     return {

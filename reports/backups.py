@@ -1,4 +1,4 @@
-"""The section about backups: the rows that the scenario ``backups-work`` has recorded."""
+"""The section about backups: the rows that the scenario about them has recorded."""
 
 from __future__ import annotations
 

@@ -56,7 +56,7 @@ class Right:
 def beyond_reading(rights: Iterable[str], tags: Iterable[str] = ()) -> list[str]:
     """Those rights of a scenario that the profile `readonly` does not have. tags: the scenario's, without "@".
 
-    One with the tag `health` lists every kind, but judges those that its role allows, and so needs no more.
+    One with the tag `health` or `next-node` may list every kind, but judges only those that its role allows.
     """
-    optional = {EVERY_KIND} if "health" in tags else set[str]()
+    optional = set[str]() if {"health", "next-node"}.isdisjoint(tags) else {EVERY_KIND}
     return [each for each in rights if each not in optional and Right.of(each).role not in {READ, SECRETS}]

@@ -97,8 +97,8 @@ class Cluster(Table):
     promised_backups: tuple[PromisedBackup, ...] = ()
     """the claims and databases that must have a [backup](../docs/backups.md)"""
     failure_domains: tuple[kinds.Word, ...] = ()
-    """labels of nodes, such as `"topology.kubernetes.io/zone"`: `one-node-dispensable` also demands that workloads and
-    data [survive the loss](../docs/risks.md#what-if-a-zone-is-lost) of any one value of each"""
+    """labels of nodes, such as `"topology.kubernetes.io/zone"`: workloads and data must also
+    [survive the loss](../docs/risks.md#what-if-a-zone-is-lost) of any one value of each"""
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,7 +10,7 @@ from clusterspec.health.published import ROUTE_KINDS, PublishedHost
 from clusterspec.probes.findings import Finding
 from clusterspec.reports.model import NotJudged
 from clusterspec.text import counted, listed
-from clusterspec.websites import answers, certificates, internal, logins, names, passing
+from clusterspec.websites import answers, certificates, internal, logins, names, passing, promises
 from clusterspec.websites.outcome import Outcome, Result, Undecided
 from clusterspec.websites.survey import Survey
 from clusterspec.websites.visitor import Visitor
@@ -38,14 +38,14 @@ class Promise:
 
 
 PROMISES: Mapping[str, Promise] = {
-    "hosts-resolve": Promise(names.judge),
-    "hosts-answer": Promise(answers.judge),
-    "hosts-have-certificates": Promise(certificates.judge, "host with TLS"),
-    "proxy-passes-encoded-paths": Promise(passing.encoded_paths, "website"),
-    "proxy-passes-uploads": Promise(passing.uploads, "website without a login"),
-    "proxy-passes-websockets": Promise(passing.websockets, "website that opens a WebSocket for a stranger"),
-    "protected-paths-ask-for-login": Promise(logins.judge, "route with a login at the proxy"),
-    "internal-hosts-not-public": Promise(internal.judge, "internal host beside a public address"),
+    promises.RESOLVE: Promise(names.judge),
+    promises.ANSWER: Promise(answers.judge),
+    promises.CERTIFICATES: Promise(certificates.judge, "host with TLS"),
+    promises.ENCODED_PATHS: Promise(passing.encoded_paths, "website"),
+    promises.UPLOADS: Promise(passing.uploads, "website without a login"),
+    promises.WEBSOCKETS: Promise(passing.websockets, "website that opens a WebSocket for a stranger"),
+    promises.LOGINS: Promise(logins.judge, "route with a login at the proxy"),
+    promises.INTERNAL_HOSTS: Promise(internal.judge, "internal host beside a public address"),
 }
 """By the ids of their scenarios in ``features/networking/websites.feature``."""
 

@@ -14,7 +14,7 @@ from clusterspec.probes.observability import firing
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.reports.model import Application, Observation, Scenario, Step, Verdict
 from clusterspec.text import first_line
-from clusterspec.websites import asking
+from clusterspec.websites import asking, promises
 from clusterspec.websites.survey import Survey
 
 _ALERTS = "no-urgent-alert"
@@ -45,7 +45,7 @@ def of_alerts(api: Api, snapshot: Snapshot, accepted: Sequence[Acceptance]) -> S
     # The feature's own scenario needs an inventory, and demands that there are critical rules.
     step = Step("Then", "no urgent alert fires", Verdict.NOT_RUN)
     written = replace(
-        verdicts.of_feature("observability/alerts.feature")["no-critical-alert"],
+        verdicts.of_feature("observability/alerts.feature")[promises.CRITICAL_ALERTS],
         id=_ALERTS,
         name="No urgent alert fires",
         steps=(step,),

@@ -1,4 +1,4 @@
-"""What `nothing-lost` keeps of the published hosts: their routes, what guards each path, and which are internal."""
+"""What is kept of the published hosts: their routes, the guards of each path, and which are internal."""
 
 from __future__ import annotations
 

@@ -24,7 +24,7 @@ from clusterspec.steps.vocabulary.certificates import PORT
 from clusterspec.steps.vocabulary.names import Table
 from clusterspec.steps.vocabulary.sentences import FROM, WITHIN, Sentence, quoted
 from clusterspec.steps.wiring import JudgedObjects, Wait
-from clusterspec.websites import asking
+from clusterspec.websites import asking, promises
 from clusterspec.websites.visitor import Visitor
 
 _USUAL = "website_answers"
@@ -228,7 +228,7 @@ def _findings(survey: asking.Survey, name: str) -> tuple[Finding, ...] | str:
     if not survey.hosts:
         return f"no Ingress and no route publishes {name}"
     found = asking.of_all_promises(survey)
-    if not found and not (answered := asking.outcome(survey, "hosts-answer")).is_decided:
+    if not found and not (answered := asking.outcome(survey, promises.ANSWER)).is_decided:
         raise CannotObserve(name, survey.names[name].vantage.name, answered.undecided[0].why)
     return found
 

@@ -34,8 +34,8 @@ def test_no_package_but_those_of_faults_and_causes_names_a_scenario() -> None:
         if package not in {"diagnosis", "faults", "fixtures", "runner"}
         for above in ("", "clusterspec/")
     )
-    # It declares the scenarios that a check decides without running them.
-    declaring = "clusterspec/health/checks.py"
+    # They declare the scenarios that a check decides without running them.
+    declaring = {"clusterspec/health/checks.py", "clusterspec/websites/promises.py"}
     ids = {
         found
         for path in features()
@@ -44,7 +44,7 @@ def test_no_package_but_those_of_faults_and_causes_names_a_scenario() -> None:
     assert {
         name: found & ids
         for name, found in words().items()
-        if name.startswith(others) and name != declaring and found & ids
+        if name.startswith(others) and name not in declaring and found & ids
     } == {}
 
 

@@ -3,10 +3,10 @@ Feature: What the repository renders can be applied, and does what it says
   When this fails, a pod does not start, a route leads nowhere, or a setting is silently empty.
   Not covered: what charts outside the repository, operators and people make; kinds of class, and certificates, of which the repository defines none.
 
-  @id:decision-references-resolve
+  @id:decision-targets-exist
   Scenario: Whatever a manifest names exists
     An object, a key, a port or a listener that is missing shows only when a pod starts or a request arrives.
-    Then the repository has no violation of references-resolve
+    Then the repository has no violation of targets-exist
 
   @id:decision-secrets-decrypted
   Scenario: What SOPS has encrypted is decrypted before it is applied

@@ -207,7 +207,7 @@ def test_what_the_change_removes_is_missing_although_a_chart_is_near(against):
     before = with_flux(
         {"apps/a.yaml": reading("login") + CHARTS + release("wiki"), "apps/login.yaml": SEALED}
     )
-    assert against(before, {"apps/login.yaml": None}) == (1, ["references-resolve Deployment default/web"])
+    assert against(before, {"apps/login.yaml": None}) == (1, ["targets-exist Deployment default/web"])
 
 
 def test_what_others_have_merged_since_is_not_pruned(tmp_path, against):

@@ -213,14 +213,14 @@ def test_what_is_outside_the_rules_is_counted_and_leaves_a_run_green(run, tmp_pa
     files = with_flux({"apps/web.yaml": deployment(more="          envFrom: [{secretRef: {name: login}}]\n")})
     status, said = run(files, "--annotations=github")
     assert (status, "web.yaml" in said) == (0, False)
-    assert "Not judged, since it depends on more than the files: 1 of references-resolve. -v lists" in said
+    assert "Not judged, since it depends on more than the files: 1 of targets-exist. -v lists" in said
     status, said = run({}, "-v")
-    assert (status, said.startswith("apps/web.yaml:12: references-resolve not judged: ")) == (0, True)
+    assert (status, said.startswith("apps/web.yaml:12: targets-exist not judged: ")) == (0, True)
     data = json.loads(run({}, "--output=json")[1])
-    assert (data["verdict"], data["findings"], data["rules"]["references-resolve"]) == ("green", [], "pass")
+    assert (data["verdict"], data["findings"], data["rules"]["targets-exist"]) == ("green", [], "pass")
     assert [finding["object"] for finding in data["outside"]] == ["Deployment default/web"]
     run({}, "--write-baseline")
-    assert "references-resolve" not in (tmp_path / "clusterspec-baseline.toml").read_text()
+    assert "targets-exist" not in (tmp_path / "clusterspec-baseline.toml").read_text()
 
 
 def test_the_hook_writes_into_the_repository(run, tmp_path):

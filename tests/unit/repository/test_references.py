@@ -13,7 +13,7 @@ from tests.unit.repository.made import (
     with_flux,
 )
 
-RULE = "references-resolve"
+RULE = "targets-exist"
 GATEWAY_API = "gateway.networking.k8s.io/v1"
 SETTINGS = "clusterspec-decisions.toml"
 ENCRYPTED = "ENC[AES256_GCM,data:AAAA,iv:AAAA,tag:AAAA,type:str]"

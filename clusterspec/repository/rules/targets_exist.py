@@ -19,7 +19,7 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
 
 
 RULE = Rule(
-    slug="references-resolve",
+    slug="targets-exist",
     signs=r"Refs?\b|(?:secret|claim|Class|Account)Name|backend|configMap|valuesFrom",
     incident="reference-to-nothing",
     applies=lambda repo: "" if repo.objects or repo.releases else "no object reaches a cluster from here",

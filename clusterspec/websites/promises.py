@@ -1,0 +1,11 @@
+"""The ids of the scenarios that ``check --network`` decides without running them."""
+
+RESOLVE = "hosts-resolve"
+ANSWER = "hosts-answer"
+CERTIFICATES = "hosts-have-certificates"
+ENCODED_PATHS = "proxy-passes-encoded-paths"
+UPLOADS = "proxy-passes-uploads"
+WEBSOCKETS = "proxy-passes-websockets"
+LOGINS = "protected-paths-ask-for-login"
+INTERNAL_HOSTS = "internal-hosts-not-public"
+CRITICAL_ALERTS = "no-critical-alert"
