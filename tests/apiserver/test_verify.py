@@ -6,14 +6,17 @@ import subprocess
 import sys
 from contextlib import contextmanager
 from http.server import BaseHTTPRequestHandler, HTTPServer
+from pathlib import Path
 from threading import Thread
 
 import pytest
 import yaml
 
+from clusterspec import suites
 from clusterspec.cli import main
 from clusterspec.provisioning.lab.artifacts import conda
 from clusterspec.verify import watch
+from tests import warm
 from tests.apiserver.objects import READY, Namespace, crashing, k3s_node
 from tests.apiserver.server import started
 from tests.architecture.code import ROOT
@@ -150,3 +153,52 @@ def forge():
         Thread(target=listening.serve_forever, daemon=True).start()
         yield f"http://127.0.0.1:{listening.server_port}", statuses
         listening.shutdown()
+
+
+OWN_FEATURE = """\
+@conformance
+Feature: The shop
+  @id:web-has-two
+  Scenario: The website has two pods
+    Then the Deployment "shop/web" is available with at least 2 pods
+
+  @id:web-runs
+  Scenario: The website runs
+    Then the Deployment "shop/web" is available
+
+  @id:legacy-runs
+  Scenario: The old application runs
+    Then the Deployment "shop/legacy" is available
+"""
+
+
+def test_with_an_inventory_the_scenarios_on_the_path_of_the_change_run(server, tmp_path):
+    (tmp_path / "features").mkdir()
+    (tmp_path / "conftest.py").write_text(f'pytest_plugins = ["{suites.PLUGIN}"]\n')
+    (tmp_path / "features/shop.feature").write_text(OWN_FEATURE)
+    (tmp_path / "inventory.toml").write_text(
+        f'[cluster]\nname = "home"\nprovider = "existing"\nkubeconfig = "admin"\n'
+        f'[credentials.admin]\nfile = "{server.kubeconfig}"\n'
+        '[timeouts.workload]\nwithin = "1s"\n'
+    )
+
+    def verified(label):
+        command = ["clusterspec", "verify", "--short", *kubectl(f"--kubeconfig={server.kubeconfig}", "label")]
+        done = warm.run(
+            [*command, "deployment/web", label], cwd=tmp_path, env={**os.environ, "PYTHONPATH": str(ROOT)}
+        )
+        assert done.stdout, done.stderr
+        answer = json.loads(done.stdout)
+        assert "report" in answer, answer
+        results = json.loads(Path(answer["report"]).with_name("results.json").read_text())
+        return answer, {scenario["id"]: scenario["verdict"] for scenario in results["scenarios"]}
+
+    first, verdicts = verified("first=1")
+    assert (verdicts["web-runs"], verdicts["web-has-two"], "legacy-runs" in verdicts) == (
+        "pass",
+        "fail",
+        False,
+    )
+    assert first["verdict"] == "red", "no run has had this scenario"
+    second, _ = verified("second=1")
+    assert (second["verdict"], len(second["still_there"])) == ("green", 2)
