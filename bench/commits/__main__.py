@@ -33,7 +33,6 @@ from clusterspec.provisioning.lab.provider import LabProvider
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
 from clusterspec.provisioning.provider import Options
 
-_HARMLESS_PUSHES = 4
 # The workstation is only a network namespace, so it has the resolver of the host.
 _WITH_RESOLVER = ("unshare", "--mount", "sh", "-ec", 'mount --bind "$0" /etc/resolv.conf; exec "$@"')
 
@@ -64,7 +63,7 @@ class Trials:
     """The pushes to one shop."""
 
     def __init__(self, shop: Shop, folder: Path, given: argparse.Namespace) -> None:
-        self.shop, self.folder = shop, folder
+        self.shop, self.folder, self._harmless_pushes = shop, folder, given.harmless
         self._random, self._numbers = random.Random(given.seed), itertools.count(1)  # noqa: S311 - no secret
         self._options = [
             "--network",
@@ -123,7 +122,7 @@ class Trials:
     def run(self, titles: Sequence[str]) -> Iterator[Result]:
         """Yield the results of a trial for each bad commit, in a random order."""
         for title in self._random.sample(titles, len(titles)):
-            for _ in range(_HARMLESS_PUSHES):
+            for _ in range(self._harmless_pushes):
                 yield self.verify(self._harmless())
             self._harmless()
             before = copy.deepcopy(self.shop.objects)
@@ -183,6 +182,7 @@ def main() -> int:
     parser.add_argument(
         "--shared", action="store_true", help="others use the lab: judge only the shop's namespace"
     )
+    parser.add_argument("--harmless", type=int, default=4, help="pushes before each bad one (4)")
     parser.add_argument("-v", "--verbose", action="store_true", help="print every answer")
     try:
         _measure(parser.parse_args())
