@@ -46,9 +46,22 @@ def test_a_command_that_takes_too_long_is_interrupted_once(tmp_path: Path, limit
 
 
 def test_ctrl_c_reaches_the_command_once_and_a_second_one_does_not(tmp_path: Path) -> None:
-    for after in (0.5, 0.6):
-        threading.Timer(after, os.kill, (os.getpid(), signal.SIGINT)).start()
-    ended = run(ONCE, tmp_path / "log", Limits(60, 60))
+    # The command lives until both were sent: a later one would end the process of the tests.
+    script = "trap 'echo interrupted' INT; echo begun; until [ -e sent ]; do sleep 0.1; done; sleep 1; exit 7"
+    log, soon = tmp_path / "log", Timeouts(within=30.0, every=0.01)
+
+    def press_twice() -> None:
+        try:
+            for word in ("begun", "interrupted"):
+                eventually(log.read_text, lambda said, word=word: word in said, expected=word, timeouts=soon)
+                os.kill(os.getpid(), signal.SIGINT)
+        finally:
+            (tmp_path / "sent").touch()
+
+    def started(_group: int) -> None:
+        threading.Thread(target=press_twice).start()
+
+    ended = watch.run(["sh", "-c", script], tmp_path, os.environ, log, Limits(60, 60), started=started)
     assert (ended.code, ended.stopped) == (7, "SIGINT")
     assert (tmp_path / "log").read_text().count("interrupted") == 1
 
