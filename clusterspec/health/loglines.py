@@ -8,7 +8,9 @@ from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime
+from functools import lru_cache
 from itertools import pairwise
+from typing import NamedTuple
 
 from clusterspec.health import log_levels, log_origins, signatures
 from clusterspec.health.rule import Rule
@@ -51,6 +53,8 @@ _TAIL_LINES = 100
 _TAIL_SECONDS = 3600
 _FLOOD_LINES = 5000
 _FLOOD_SECONDS = 3 * _LASTING_SECONDS
+_REMEMBERED_LINES = 2 * _FLOOD_LINES
+"""Several passes ask the same of each line, and a verification reads most lines again at its next look."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -124,6 +128,24 @@ def fails_request(text: str) -> bool:
     return bool(_FAILED_STATUS.search(text) and _METHOD.search(text)) and level(text) != "error"
 
 
+class _Wording(NamedTuple):
+    """What is equal in the repetitions of a line. A level, a status and a count of zero are numbers too."""
+
+    without_numbers: str
+    level: str
+    fails_request: bool
+
+
+@lru_cache(maxsize=_REMEMBERED_LINES)
+def _wording(text: str) -> _Wording:
+    return _Wording(_NUMBERS.sub("", log_levels.without_zero_counts(text)), level(text), fails_request(text))
+
+
+_is_error = lru_cache(maxsize=_REMEMBERED_LINES)(is_error)
+_is_excused = lru_cache(maxsize=_REMEMBERED_LINES)(log_origins.is_excused)
+_is_inbound = lru_cache(maxsize=_REMEMBERED_LINES)(log_origins.is_inbound)
+
+
 def _own(lines: Sequence[Line]) -> list[Line]:
     """Return what a program says of itself: no requests, and nothing about its visitors."""
     excused, visits = set[Line](), set[int]()
@@ -131,11 +153,11 @@ def _own(lines: Sequence[Line]) -> list[Line]:
     is_excused: dict[tuple[str, bool], bool] = {}
     for line in lines:
         text = line.text[:_LINE_CHARACTERS]
-        inbound = log_origins.is_inbound(text)
-        key = (_NUMBERS.sub("", text), inbound)
+        wording, inbound = _wording(text), _is_inbound(text)
+        key = (wording.without_numbers, inbound)
         if key not in is_excused:
-            is_excused[key] = log_origins.is_excused(text)
-        if is_excused[key] or fails_request(text):
+            is_excused[key] = _is_excused(text)
+        if is_excused[key] or wording.fails_request:
             excused.add(line)
             if inbound:
                 visits.add(int(line.at.timestamp()))
@@ -152,13 +174,10 @@ def _own(lines: Sequence[Line]) -> list[Line]:
 
 def _errors(lines: Sequence[Line]) -> list[list[int]]:
     """Return the places of each error, whatever its numbers; the latest error first."""
-    alike = defaultdict[tuple[str, str, bool], list[int]](list)
+    alike = defaultdict[_Wording, list[int]](list)
     for place, line in enumerate(lines):
-        text = line.text[:_LINE_CHARACTERS]
-        # A level, a status and a count of zero are numbers too.
-        words = _NUMBERS.sub("", log_levels.without_zero_counts(text))
-        alike[words, level(text), fails_request(text)].append(place)
-    errors = (places for places in alike.values() if is_error(lines[places[-1]].text))
+        alike[_wording(line.text[:_LINE_CHARACTERS])].append(place)
+    errors = (places for places in alike.values() if _is_error(lines[places[-1]].text[:_LINE_CHARACTERS]))
     return sorted(errors, key=lambda places: -places[-1])
 
 
