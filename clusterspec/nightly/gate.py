@@ -69,10 +69,19 @@ def compared(then: Past, now: Past) -> tuple[Outcome, str]:
         return Outcome.UNKNOWN, f"it is not known whether the upgrade brought {text.listed(doubtful)}"
     rest = {"mended": findings.mended, "still there": findings.still_there}
     remarks = "".join(f"; {word}: {text.listed([*map(str, found)])}" for word, found in rest.items() if found)
+    if blind := _red_without_findings(now):
+        remarks += f"; red before too, without a cause that could be compared: {_titles(blind, now)}"
     return (
         Outcome.GREEN,
         f"the upgrade may stay: all {len(passed)} scenarios that passed before it pass{remarks}",
     )
+
+
+def _red_without_findings(run: Past) -> list[str]:
+    explained = {name for finding in run.findings for name in finding.scenarios}
+    return [
+        name for name, verdict in run.verdicts.items() if verdict is Verdict.FAIL and name not in explained
+    ]
 
 
 def _is_lost(then: Verdict, now: Verdict | None) -> bool:

@@ -39,6 +39,7 @@ def crashing(*causes, verdict=Verdict.FAIL, day=1):
             Outcome.GREEN,
             "still there: Deployment wiki/web",
         ),
+        (crashing(), crashing(), Outcome.GREEN, "without a cause that could be compared: “workloads”"),
         (crashing(WIKI, SHOP), crashing(WIKI), Outcome.GREEN, "mended: Deployment shop/web"),
         (crashing(WIKI), crashing(WIKI, replace(SHOP, accepted="until May")), Outcome.GREEN, "may stay"),
         (crashing(WIKI), crashing(WIKI, replace(SHOP, suspect=True)), Outcome.GREEN, "may stay"),
