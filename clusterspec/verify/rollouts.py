@@ -27,6 +27,12 @@ def unfinished(snapshot: Snapshot) -> Iterator[tuple[Ref, str]]:
                 yield ref, why
 
 
+def ready_pods(item: JsonObject) -> int:
+    """Return how many pods of a workload are ready; 0 for another object."""
+    status = table(item, "status")
+    return status.get("readyReplicas") or status.get("numberReady") or 0
+
+
 def _why(snapshot: Snapshot, ref: Ref, item: JsonObject) -> str:
     status = table(item, "status")
     if ref.kind == "Job":

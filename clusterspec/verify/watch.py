@@ -23,7 +23,7 @@ from clusterspec.verify.novelty import Novelty
 from clusterspec.verify.revision import Target
 
 HOLD_SECONDS = 5.0
-"""A verdict must stand for so long: a controller that restarts pods after a change of their settings needs a moment."""
+"""Nothing may move for so long before a verdict: a controller that restarts pods for new settings needs a moment."""
 _LOOK_SECONDS = 10.0
 """While something is under way, all objects are read at most so often."""
 _RETRY_SECONDS = 20.0
@@ -72,7 +72,9 @@ class _State:
     def __str__(self) -> str:
         shown = [f"{name}: {why}" for name, why in self.pending.items()]
         more = f" (and {len(shown) - 1} more)" if len(shown) > 1 else ""
-        return "it has settled" if self.is_final or not shown else f"{shown[0]}{more}"
+        if self.is_final:
+            return "it has settled"
+        return f"{shown[0]}{more}" if shown else "nothing is under way, if it stays so"
 
 
 class Watch:
@@ -92,14 +94,15 @@ class Watch:
         self._any_start, self._clock = any_start, clock
         self._look: Look | None = None
         self._looked_at = 0.0
-        self._glanced: object = None
+        self._progress: object = None
+        self._quiet_since = 0.0
         self._fetched_at: float | None = None
         self._moved_at: dict[str, float] = {}
         self._failed_at: dict[str, float] = {}
 
     def settle(self, seconds: float, progress: Progress = SILENT) -> Look:
         """Return the last look, which is not final if the time has run out. Raises CannotObserve."""
-        timeouts = Timeouts(within=seconds, every=1.0, hold=HOLD_SECONDS)
+        timeouts = Timeouts(within=seconds, every=1.0)
         with suppress(NeverHappened):
             eventually(
                 self._observe,
@@ -122,14 +125,26 @@ class Watch:
         self._fetched_at = now if self._fetched_at is None else self._fetched_at
         moving = self._moving(glance, look.stuck if look else ())
         self._moved_at.update(dict.fromkeys(moving, now))
-        glanced = moving, {ref: item["metadata"].get("generation") for ref, item in glance.objects.items()}
+        if (progress := self._progress_of(glance)) != self._progress:
+            self._progress, self._quiet_since = progress, now
+        is_quiet = now - self._quiet_since >= HOLD_SECONDS
         age = now - (self._looked_at if look else self._fetched_at)
-        if moving and age < _LOOK_SECONDS and not (look and look.is_final):
-            return _State(moving)
-        if look is None or age >= HOLD_SECONDS or glanced != self._glanced:
-            self._look = look = self._looked({})
-            self._looked_at, self._glanced = self._clock.now(), glanced
-        return _State(look.pending, look.is_final)
+        was_final = bool(look and look.is_final)
+        # Reading all objects is the slow part, so it is put off until its result can be the verdict.
+        is_due = age >= HOLD_SECONDS and (was_final or (is_quiet and not moving))
+        if not is_due and age < _LOOK_SECONDS:
+            return _State(moving or (look.pending if look else {}))
+        self._look = look = self._looked({})
+        self._looked_at = self._clock.now()
+        # A large cluster is never quiet; there two looks in a row must agree.
+        return _State(look.pending, look.is_final and (is_quiet or was_final))
+
+    def _progress_of(self, glance: Snapshot) -> object:
+        """Return a value that changes whenever a delivery or a workload does."""
+        return self._moving(glance, ()), {
+            ref: (item["metadata"].get("generation"), rollouts.ready_pods(item))
+            for ref, item in glance.objects.items()
+        }
 
     def _unfetched(self, glance: Snapshot) -> Pending:
         """Several sources may follow one branch, each at its own interval."""
