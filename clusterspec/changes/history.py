@@ -26,7 +26,7 @@ class Onset:
     bad: Past | None = None
 
 
-class Earlier:
+class PastRuns:
     """The runs in a folder that came before a run. now: its own fingerprint."""
 
     def __init__(self, out: Path, run: Run, now: Fingerprint) -> None:
@@ -96,3 +96,6 @@ def _is_during(stamp: str, run: Past) -> bool:
     """A run takes its fingerprint when it begins, and may fail by what is changed later."""
     then, began = text.moment(stamp), text.moment(run.started)
     return then is not None and began is not None and (then - began).total_seconds() <= run.seconds
+
+
+Earlier = PastRuns

@@ -1,37 +1,22 @@
-"""Which of the changes on its path can have brought a finding about, and by which commit they came."""
+"""Where a finding comes from: the changes on its path that matter, and the commit by which they came."""
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
 from clusterspec.changes import commits, comparing, fields, paths
 from clusterspec.changes.checkout import Checkout, Commit, GitFailed
 from clusterspec.changes.commits import Blame
 from clusterspec.changes.key import Key
-from clusterspec.changes.model import Difference, Field, Fingerprint
+from clusterspec.changes.model import Difference, Fingerprint
+from clusterspec.changes.relevance import is_inert as is_inert  # noqa: PLC0414 - released by this name
+from clusterspec.changes.relevance import relevant
 from clusterspec.health import catalogue
 from clusterspec.health.model import Ref
-from clusterspec.health.rules.containers import IMAGE_PULL_BACK_OFF, INVALID_IMAGE_NAME
-from clusterspec.health.rules.scheduling import UNSCHEDULABLE
 from clusterspec.probes.jsonobjects import JsonObject, table
 from clusterspec.reports.model import Cause
 
-_OF_PULLS = re.compile(r"\.image$|imagePull|serviceAccount|^data")
-_OF_SCHEDULING = re.compile(
-    r"nodeSelector|nodeName|affinity|tolerations|topologySpread|resources|replicas|volumes|hostPort|priority|taints"
-    r"|unschedulable"
-)
-_OF_REFERENCES = re.compile(r"Ref|(?i:secret|configMap|service|className|port)|volumes|^data")
-_OF_SERVICES = re.compile(r"selector|[pP]ort|template\.metadata\.labels|^spec\.type")
-_PASSIVE_KINDS = frozenset(
-    {"ConfigMap", "CronJob", "DaemonSet", "Deployment", "Job", "Service", "StatefulSet"}
-)
-# What only starts pods again, and the labels by which tools mark a release.
-_MARKS = re.compile(
-    r"annotations\..*(?i:restartedAt|checksum|reloader)|labels\.(?:helm\.sh/chart|.*/version)$"
-)
 _APPLIERS = frozenset({"Application", "Kustomization"})
 _OF_MANIFESTS = Key(b"these digests are compared, and not kept")
 
@@ -45,15 +30,6 @@ class Origin:
 
     def __bool__(self) -> bool:
         return bool(self.changes or self.blame.range)
-
-
-def is_inert(changed: Difference, field: Field) -> bool:
-    """Whether no program behaves differently by a field, such as the label of a Deployment, which its pods lack."""
-    is_passive = changed.object.kind in _PASSIVE_KINDS
-    is_own_label = field.path.startswith("metadata.labels")
-    # Load balancers and DNS are configured by the annotations of a Service.
-    is_own_note = field.path.startswith("metadata.annotations") and changed.object.kind != "Service"
-    return (is_passive and (is_own_label or is_own_note)) or _MARKS.search(field.path) is not None
 
 
 def changed_for(before: Fingerprint, after: Fingerprint, cause: Cause) -> list[Difference]:
@@ -82,52 +58,13 @@ def origin(before: Fingerprint, after: Fingerprint, cause: Cause, checkout: Chec
     if cause.object and (failed := of_failed_applier(before, after, cause, checkout)):
         return failed
     every = changed_for(before, after, cause)
-    changes = relevant(every, cause.reason) or every
+    changes = relevant(every, cause.reason, cause.message, after) or every
     return Origin(tuple(changes), blame_of(changes, checkout))
-
-
-def relevant(changes: Sequence[Difference], reason: str) -> list[Difference]:
-    """Return the changes that can bring a finding of this reason about, each with only such fields."""
-    active = _narrowed(changes, None)
-    pattern = _fields_of(reason)
-    return (_narrowed(active, pattern) if pattern else []) or active
 
 
 def blame_of(changes: Sequence[Difference], checkout: Checkout | None) -> Blame:
     """Return where these changes came from. It has a commit only if all came by that one."""
     return _together([_blame(changed, checkout) for changed in changes])
-
-
-def _fields_of(reason: str) -> re.Pattern[str] | None:
-    """Return the fields by which Kubernetes itself decides about such a failure; None if any field may."""
-    rule = catalogue.rule_of(reason)
-    if rule in {IMAGE_PULL_BACK_OFF, INVALID_IMAGE_NAME}:
-        return _OF_PULLS
-    if rule is UNSCHEDULABLE:
-        return _OF_SCHEDULING
-    return {"references": _OF_REFERENCES, "services": _OF_SERVICES}.get(rule.check) if rule else None
-
-
-def _narrowed(changes: Sequence[Difference], pattern: re.Pattern[str] | None) -> list[Difference]:
-    """Return the changes without inert fields, and without those that the pattern lacks."""
-    kept: list[Difference] = []
-    for changed in changes:
-        own = tuple(
-            field
-            for field in changed.fields
-            if not is_inert(changed, field) and (pattern is None or _matches(pattern, changed, field))
-        )
-        if own or not changed.fields:
-            kept.append(replace(changed, fields=own))
-    return kept
-
-
-def _matches(pattern: re.Pattern[str], changed: Difference, field: Field) -> bool:
-    if field.path.startswith("data"):
-        # A pull needs the value of a Secret, and a reference only that a key is there.
-        needs_value = pattern is _OF_PULLS and changed.object.kind == "Secret"
-        return needs_value or (pattern is _OF_REFERENCES and field.action == "removed")
-    return changed.object.kind == "Node" or pattern.search(field.path) is not None
 
 
 def of_failed_applier(

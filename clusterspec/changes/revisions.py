@@ -42,15 +42,25 @@ def of_objects(items: Sequence[JsonObject]) -> tuple[Revision, ...]:
     return tuple(sorted(found, key=lambda revision: revision.applier))
 
 
+def source_of(kustomization: JsonObject) -> Ref:
+    """Return the repository or artifact that a Kustomization applies."""
+    named = table(kustomization, "spec", "sourceRef")
+    namespace = named.get("namespace") or table(kustomization, "metadata").get("namespace") or ""
+    return Ref(str(named.get("kind")), str(namespace), str(named.get("name")))
+
+
+def without_login(url: object) -> str:
+    """Return the address of a repository without the password that it may have."""
+    return _LOGIN.sub("", str(url or "")).partition("?")[0]
+
+
 def _of_kustomization(item: JsonObject, sources: Mapping[Ref, JsonObject]) -> Revision:
     ref, spec, status = ref_of(item), table(item, "spec"), table(item, "status")
-    named = table(spec, "sourceRef")
-    source = Ref(str(named.get("kind")), str(named.get("namespace") or ref.namespace), str(named.get("name")))
     applied, attempted = status.get("lastAppliedRevision"), status.get("lastAttemptedRevision")
     # An OCI artifact says from which commit it was built, but only once it is applied.
     if origin := commit_of(str(status.get("lastAppliedOriginRevision"))):
         applied, attempted = origin, origin if attempted == applied else attempted
-    url = table(sources.get(source), "spec").get("url")
+    url = table(sources.get(source_of(item)), "spec").get("url")
     return _revision(ref, applied, attempted, url, spec.get("path"))
 
 
@@ -75,7 +85,7 @@ def _revision(applier: Ref, applied: object, attempted: object, url: object, pat
     succeeded, tried = (
         commit_of(word) or word for word in (str(applied or ""), str(attempted or applied or ""))
     )
-    address = _LOGIN.sub("", str(url or "")).partition("?")[0]
+    address = without_login(url)
     return Revision(
         applier, succeeded, tried, "" if address.startswith("[redacted") else address, str(path or "")
     )

@@ -8,7 +8,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from clusterspec.changes import files, suspects
-from clusterspec.changes.history import Earlier
+from clusterspec.changes.history import PastRuns
 from clusterspec.changes.model import Fingerprint
 from clusterspec.redaction.redactor import Redactor, SecretFound
 from clusterspec.reports import store
@@ -36,5 +36,6 @@ def with_changes(
     if not any(scenario.verdict.red for scenario in run.scenarios):
         return run
     return replace(
-        run, scenarios=suspects.explained(run.scenarios, Earlier(out, run, fingerprint), starts_of, checkouts)
+        run,
+        scenarios=suspects.explained(run.scenarios, PastRuns(out, run, fingerprint), starts_of, checkouts),
     )

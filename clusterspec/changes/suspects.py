@@ -8,10 +8,10 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from clusterspec import text
-from clusterspec.changes import comparing, origin, paths
+from clusterspec.changes import comparing, origin, paths, relevance
 from clusterspec.changes.checkout import Checkout
 from clusterspec.changes.commits import Blame
-from clusterspec.changes.history import Earlier, Onset
+from clusterspec.changes.history import Onset, PastRuns
 from clusterspec.changes.model import Difference, Field, generated_name, read_ref
 from clusterspec.changes.paths import Start
 from clusterspec.health.model import Ref
@@ -44,7 +44,7 @@ class _Lead:
 
 
 def explained(
-    scenarios: Sequence[Scenario], earlier: Earlier, starts_of: Starts, checkouts: Sequence[Path] = ()
+    scenarios: Sequence[Scenario], earlier: PastRuns, starts_of: Starts, checkouts: Sequence[Path] = ()
 ) -> tuple[Scenario, ...]:
     """Return the scenarios with these causes. checkouts: folders that may have the commits that are applied."""
     finder = _Finder(earlier, [Checkout(folder) for folder in checkouts])
@@ -78,7 +78,7 @@ def _with_suspect(scenario: Scenario, suspect: Cause) -> Scenario:
 
 
 class _Finder:
-    def __init__(self, earlier: Earlier, checkouts: Sequence[Checkout]) -> None:
+    def __init__(self, earlier: PastRuns, checkouts: Sequence[Checkout]) -> None:
         self._earlier, self._checkouts = earlier, checkouts
 
     def with_change(self, scenario: str, cause: Cause, starts: Sequence[Start]) -> Cause:
@@ -99,7 +99,7 @@ class _Finder:
             return _blamed(replace(cause, change=f"the revision of {cause.object}; {refused}."), refused)
         around = (*cause.effects, *(hop.name for hop in cause.path))
         own = [Start(read_ref(cause.object)), *(Start(read_ref(name), 1, alone=True) for name in around)]
-        leads = self._leads(onset, [*own, *(start for start in starts if start.is_subject)], cause.reason)
+        leads = self._leads(onset, [*own, *(start for start in starts if start.is_subject)], cause)
         if not leads:
             return replace(cause, change="")
         first, blame = leads[0], self._blame([lead.edited for lead in leads])
@@ -151,13 +151,13 @@ class _Finder:
         )
         return _blamed(suspect, blame)
 
-    def _leads(self, onset: Onset, starts: Sequence[Start], reason: str = "") -> list[_Lead]:
-        """reason: only the changes that can bring such a finding about."""
+    def _leads(self, onset: Onset, starts: Sequence[Start], cause: Cause | None = None) -> list[_Lead]:
+        """cause: only the changes that can bring such a finding about."""
         on_path = paths.with_distances(onset.before, self._earlier.now, starts)
         distances = {changed.object: distance for changed, distance in on_path}
         came = [*filter(None, (self._earlier.as_it_came(changed, onset) for changed, _ in on_path))]
-        if reason:
-            kept = origin.relevant(came, reason)
+        if cause and cause.reason:
+            kept = relevance.relevant(came, cause.reason, cause.message, self._earlier.now)
             # What a chart has rendered is still laid on the release.
             sources = {source for changed in kept for source in changed.declared_by[1:]}
             came = [*(changed for changed in came if changed.object in sources), *kept]
@@ -201,7 +201,7 @@ def _by_edit(near: Mapping[Ref, tuple[Difference, int]]) -> Iterator[_Lead]:
 def _is_slight(changed: Difference) -> bool:
     """Whether it has only new marks, or only follows a generated ConfigMap to its new name."""
     return bool(changed.fields) and all(
-        origin.is_inert(changed, field) or _is_renamed(field) for field in changed.fields
+        relevance.is_inert(changed, field) or _is_renamed(field) for field in changed.fields
     )
 
 

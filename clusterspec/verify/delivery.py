@@ -5,7 +5,6 @@ The order in which a status is written is that of kustomize-controller 1.9 and o
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Collection, Iterator
 from dataclasses import dataclass, field, replace
 from typing import Literal
@@ -100,14 +99,9 @@ def applications(snapshot: Snapshot) -> Iterator[tuple[Ref, JsonObject]]:
                 yield ref, item
 
 
-def _source_of(ref: Ref, item: JsonObject) -> Ref:
-    named = table(item, "spec", "sourceRef")
-    return Ref(str(named.get("kind")), str(named.get("namespace") or ref.namespace), str(named.get("name")))
-
-
 def _flux_sources(snapshot: Snapshot) -> Iterator[Source]:
-    for ref, item in snapshot.of("Kustomization").items():
-        source = _source_of(ref, item)
+    for item in snapshot.of("Kustomization").values():
+        source = revisions.source_of(item)
         artifact = table(snapshot.get(source), "status", "artifact")
         history = (table(entry, "metadata") for entry in tables(table(item, "status").get("history")))
         named = (
@@ -125,7 +119,7 @@ def _flux_sources(snapshot: Snapshot) -> Iterator[Source]:
 
 def _of_kustomization(snapshot: Snapshot, ref: Ref) -> Delivery:
     item = snapshot.get(ref)
-    source = _source_of(ref, item)
+    source = revisions.source_of(item)
     revision = table(snapshot.get(source), "status", "artifact").get("revision")
     stage, why = _flux_stage(item, revision)
     return Delivery(ref, str(source), stage, why, str(table(item, "spec").get("path") or "."))
@@ -195,8 +189,7 @@ def _repositories(item: JsonObject) -> list[tuple[JsonObject, str]]:
 
 
 def _argo_name(source: JsonObject) -> str:
-    # An address may have a password.
-    address = re.sub(r"(?<=://)[^/]*@", "", str(source.get("repoURL"))).removesuffix("/").removesuffix(".git")
+    address = revisions.without_login(source.get("repoURL")).removesuffix("/").removesuffix(".git")
     return f"{address} ({source.get('targetRevision') or 'HEAD'})"
 
 

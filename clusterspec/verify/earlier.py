@@ -11,6 +11,7 @@ from clusterspec.changes import Fingerprint
 from clusterspec.reports import store
 from clusterspec.reports.findings import identity
 from clusterspec.reports.model import Cause, Run, Scenario, Verdict
+from clusterspec.websites import promises
 
 COMPARED_WITH = "compared with"
 """Among the facts of a verification's run: the id of the earlier one."""
@@ -64,7 +65,7 @@ def has_asked(result: Scenario, hosts: tuple[str, ...]) -> bool:
     """Whether a scenario has looked at one of these hosts; only those about websites may ask some and not others."""
     observed = {seen.what for step in result.steps for seen in step.observations}
     named = {host for cause in _found_by(result) for host in cause.affects}
-    is_of_hosts = result.feature_file.endswith("websites.feature")
+    is_of_hosts = result.id in promises.OF_HOSTS
     return not (hosts and is_of_hosts) or not (observed | named).isdisjoint(hosts)
 
 

@@ -8,7 +8,7 @@ from functools import cached_property
 from typing import Literal
 
 from clusterspec import changes, text
-from clusterspec.changes import Difference, Fingerprint, origin
+from clusterspec.changes import Difference, Fingerprint, origin, relevance
 from clusterspec.health.checks import SUBJECTS
 from clusterspec.health.model import Ref
 from clusterspec.reports.findings import identity
@@ -96,4 +96,4 @@ class Novelty:
 
 
 def _is_active(changed: Difference) -> bool:
-    return not changed.fields or not all(origin.is_inert(changed, field) for field in changed.fields)
+    return not changed.fields or not all(relevance.is_inert(changed, field) for field in changed.fields)

@@ -8,4 +8,8 @@ UPLOADS = "proxy-passes-uploads"
 WEBSOCKETS = "proxy-passes-websockets"
 LOGINS = "protected-paths-ask-for-login"
 INTERNAL_HOSTS = "internal-hosts-not-public"
+OF_HOSTS = frozenset(
+    {RESOLVE, ANSWER, CERTIFICATES, ENCODED_PATHS, UPLOADS, WEBSOCKETS, LOGINS, INTERNAL_HOSTS}
+)
+"""They may ask some hosts and not others."""
 CRITICAL_ALERTS = "no-critical-alert"

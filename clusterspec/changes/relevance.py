@@ -1,0 +1,129 @@
+"""Which fields of the changes on its path can have brought a finding about."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+
+from clusterspec.changes.model import Difference, Field, Fingerprint
+from clusterspec.health import catalogue
+from clusterspec.health.model import Ref
+from clusterspec.health.rules import containers
+from clusterspec.health.rules.scheduling import UNSCHEDULABLE
+from clusterspec.probes.cluster.listing import quantity
+
+_Test = Callable[[Difference, Field], bool]
+
+_OF_IMAGE_NAMES = re.compile(r"\.image$|imagePullPolicy")
+_OF_PULLS = re.compile(r"\.image$|imagePull|serviceAccount")
+_OF_SCHEDULING = re.compile(
+    r"nodeSelector|nodeName|affinity|tolerations|topologySpread|resources|replicas|volumes|hostPort|priority|taints"
+    r"|unschedulable"
+)
+_OF_REFERENCES = re.compile(r"Ref|(?i:secret|configMap|service|className|port)|volumes")
+_OF_SERVICES = re.compile(r"selector|[pP]ort|template\.metadata\.labels|^spec\.type")
+_PASSIVE_KINDS = frozenset(
+    {"ConfigMap", "CronJob", "DaemonSet", "Deployment", "Job", "Service", "StatefulSet"}
+)
+# What only starts pods again, and the labels by which tools mark a release.
+_MARKS = re.compile(
+    r"annotations\..*(?i:restartedAt|checksum|reloader)|labels\.(?:helm\.sh/chart|.*/version)$"
+)
+_FAILURES_OF_A_PROGRAM = (
+    containers.CRASH_LOOP_BACK_OFF,
+    containers.CREATE_CONTAINER_ERROR,
+    containers.LIVENESS_PROBE_FAILED,
+    containers.OOM_KILLED,
+    containers.READINESS_PROBE_FAILED,
+    containers.STARTUP_PROBE_FAILED,
+)
+_LIMIT = re.compile(r"\.resources\.limits\.(?:cpu|memory)$")
+_OPTION_OR_VARIABLE = re.compile(r"\.(?:args|command|env)\[([^]]{4,})]")
+_CONTAINER = re.compile(r"[cC]ontainers\[([^]]+)]\.image$")
+_TARGET_OF_A_PROBE = re.compile(r"Probe\.\w+\.(?:port|path)$")
+
+
+def is_inert(changed: Difference, field: Field) -> bool:
+    """Whether no program behaves differently by a field, such as the label of a Deployment, which its pods lack."""
+    is_passive = changed.object.kind in _PASSIVE_KINDS
+    is_own_label = field.path.startswith("metadata.labels")
+    # Load balancers and DNS are configured by the annotations of a Service.
+    is_own_note = field.path.startswith("metadata.annotations") and changed.object.kind != "Service"
+    return (is_passive and (is_own_label or is_own_note)) or _MARKS.search(field.path) is not None
+
+
+def relevant(
+    changes: Sequence[Difference], reason: str, message: str = "", now: Fingerprint | None = None
+) -> list[Difference]:
+    """Return the changes that can bring a finding of this reason about, each with only such fields.
+
+    message: that of the finding. now: tells which Secrets are for pulls; without it, any may be.
+    """
+    kept = _narrowed(changes, lambda changed, field: not is_inert(changed, field))
+    for test in _tests(reason, message, now):
+        kept = _narrowed(kept, test) or kept
+    return kept
+
+
+def _narrowed(changes: Sequence[Difference], test: _Test) -> list[Difference]:
+    """An object that was added or removed as a whole has no fields, and stays."""
+    own = ((changed, tuple(field for field in changed.fields if test(changed, field))) for changed in changes)
+    return [replace(changed, fields=fields) for changed, fields in own if fields or not changed.fields]
+
+
+def _tests(reason: str, message: str, now: Fingerprint | None) -> Iterator[_Test]:
+    """Yield what a field must pass to remain a suspect. A test that no field passes is left out."""
+    rule = catalogue.rule_of(reason)
+    if rule is None:
+        return
+    # About these failures Kubernetes itself decides, by fields that are known.
+    if rule is containers.INVALID_IMAGE_NAME:
+        yield _one_of(_OF_IMAGE_NAMES)
+    elif rule is containers.IMAGE_PULL_BACK_OFF:
+        yield _one_of(_OF_PULLS, of_data=lambda changed, _: _is_for_pulls(changed.object, now))
+    elif rule is UNSCHEDULABLE:
+        yield _one_of(_OF_SCHEDULING)
+    elif rule.check == "references":
+        yield _one_of(_OF_REFERENCES, of_data=lambda _, field: field.action == "removed")
+    elif rule.check == "services":
+        yield _one_of(_OF_SERVICES)
+    elif rule in _FAILURES_OF_A_PROGRAM:
+        yield lambda _, field: not _gives_more_room(field)
+        yield lambda _, field: _is_quoted(field, message)
+
+
+def _one_of(pattern: re.Pattern[str], of_data: _Test = lambda *_: False) -> _Test:
+    def test(changed: Difference, field: Field) -> bool:
+        if field.path.startswith("data"):
+            return of_data(changed, field)
+        return changed.object.kind == "Node" or pattern.search(field.path) is not None
+
+    return test
+
+
+def _is_for_pulls(ref: Ref, now: Fingerprint | None) -> bool:
+    if ref.kind != "Secret" or now is None:
+        return ref.kind == "Secret"
+    neighbours = (state for other, state in now.objects.items() if other.namespace == ref.namespace)
+    return any(f"imagePullSecrets[{ref.name}]" in path for state in neighbours for path in state.fields)
+
+
+def _gives_more_room(field: Field) -> bool:
+    """Whether it adds replicas, or raises a limit."""
+    if field.action != "changed" or not (field.path == "spec.replicas" or _LIMIT.search(field.path)):
+        return False
+    try:
+        # The first replica starts what may have been broken for long.
+        return 0 < quantity(field.before) < quantity(field.after)
+    except ValueError:
+        return False
+
+
+def _is_quoted(field: Field, message: str) -> bool:
+    """Whether a failure names a changed option or variable, a new container, or the new target of a probe."""
+    named = _OPTION_OR_VARIABLE.search(field.path)
+    if not named and field.action == "added":
+        named = _CONTAINER.search(field.path)
+    word = named[1] if named else field.after if _TARGET_OF_A_PROBE.search(field.path) else ""
+    return len(word) > 1 and re.search(rf"(?<![A-Za-z_-]){re.escape(word)}(?![\w/-])", message) is not None
