@@ -23,8 +23,19 @@ if TYPE_CHECKING:
 _MORE = """\
 It reads VolSync, Kopiur, Velero, K8up, CloudNativePG, Longhorn, VolumeSnapshots and CronJobs, and changes nothing.
 It is red if a backup fails, is overdue or is gone. Data that never had one is listed, and red only if
-[[cluster.promised_backups]] names it. A success is the tool's own word: nothing is restored."""
-_HEADINGS = ("DATA", "APPLICATION", "SIZE", "REPLICAS", "STATE", "BACKUP", "SCHEDULE", "LAST SUCCESS")
+[[cluster.promised_backups]] names it. A success is the tool's own word; a restore is proven by a drill
+(docs/restores.md)."""
+_HEADINGS = (
+    "DATA",
+    "APPLICATION",
+    "SIZE",
+    "REPLICAS",
+    "STATE",
+    "BACKUP",
+    "SCHEDULE",
+    "LAST SUCCESS",
+    "LAST PROVEN RESTORE",
+)
 _HOUR_SECONDS, _DAY_SECONDS = 3600, 86400
 
 
@@ -175,7 +186,7 @@ def lines(rows: Sequence[Row], now: datetime) -> list[str]:
 
 def _cells(row: Row, now: datetime) -> Iterator[tuple[str, ...]]:
     """Yield a line for each backup of a row."""
-    from clusterspec.text import listed
+    from clusterspec.text import listed, moment
 
     name = f"{row.namespace}/{row.name}" if row.namespace else row.name
     own = (
@@ -188,8 +199,10 @@ def _cells(row: Row, now: datetime) -> Iterator[tuple[str, ...]]:
         row.state,
     )
     first, *further = [_of_copy(copy, now) for copy in row.backups] or [("-", "-", "-")]
-    yield (*own, *first)
-    yield from ((*[""] * len(own), *cells) for cells in further)
+    proof = row.last_proven_restore
+    passed = moment(proof.at) if proof else None
+    yield (*own, *first, f"{_ago(passed, now)}, in {proof.seconds:.0f} s" if proof and passed else "-")
+    yield from ((*[""] * len(own), *cells, "") for cells in further)
 
 
 def _of_copy(copy: Copy, now: datetime) -> tuple[str, str, str]:
@@ -200,6 +213,10 @@ def _of_copy(copy: Copy, now: datetime) -> tuple[str, str, str]:
     last = moment(copy.last_success or "")
     if last is None:
         return f"{copy.tool} {name}", schedule, "?" if copy.last_success is None else "never"
+    return f"{copy.tool} {name}", schedule, _ago(last, now)
+
+
+def _ago(last: datetime, now: datetime) -> str:
     seconds = max(0, (now - last).total_seconds())
     if seconds < 2 * _HOUR_SECONDS:
         age = f"{seconds // 60:.0f} min"
@@ -209,7 +226,7 @@ def _of_copy(copy: Copy, now: datetime) -> tuple[str, str, str]:
             if seconds < 2 * _DAY_SECONDS
             else f"{seconds // _DAY_SECONDS:.0f} days"
         )
-    return f"{copy.tool} {name}", schedule, f"{age} ago"
+    return f"{age} ago"
 
 
 def _findings(found: Sorted[Finding]) -> Iterator[str]:

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from clusterspec.health.backups.restores import Drilled
 from clusterspec.health.rule import Rule
 
 
@@ -23,6 +24,7 @@ class Expectations:
         former_backups: for each claim or database, what has backed it up before (`backups.memory`).
         failure_domains: labels of nodes; the cluster is meant to survive the loss of any one value of each.
         before_drain: a node is about to be taken, so what would pass by itself counts too.
+        drills: how the restores of this cluster have gone (`backups.restores`).
 
     """
 
@@ -35,6 +37,7 @@ class Expectations:
     former_backups: Mapping[str, str] = field(default_factory=dict[str, str], hash=False)
     before_drain: bool = False
     failure_domains: tuple[str, ...] = ()
+    drills: tuple[Drilled, ...] = ()
 
     def is_disabled(self, reason: str, rule: Rule | None = None) -> bool:
         """Whether findings with this reason are switched off, by their reason or by their rule's."""

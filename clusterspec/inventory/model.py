@@ -32,6 +32,7 @@ from clusterspec.inventory.cluster import (
     has_conventions,
 )
 from clusterspec.inventory.cni import Cni
+from clusterspec.inventory.drills import Drills
 from clusterspec.inventory.errors import LeftOut
 from clusterspec.inventory.nightly import Nightly
 from clusterspec.inventory.observability import Alerts, Dashboards, Logs, Metrics, Traces
@@ -160,6 +161,8 @@ class Inventory(Table):
     """sign-in at any provider, and a test account"""
     out_of_reach: OutOfReach = field(default_factory=OutOfReach)
     """what the workstation cannot reach or run"""
+    drills: Drills = field(default_factory=Drills)
+    """scenarios that restore a backup"""
 
     def __post_init__(self) -> None:
         if "workstation" not in self.vantages:

@@ -59,7 +59,7 @@ def run(order: Order, started: float | None = None) -> Night:
                 found = (
                     shards.joined(order, order.shard, watch.left)
                     if order.shard
-                    else specification(order, watch.left)
+                    else specification(order, watch.left, how=order.drills_in_turn(str(watch.started)))
                 )
             if found.outcome is Outcome.GREEN and order.plants and not _maintenance(order, watch):
                 with watch.phase("fault"):

@@ -103,6 +103,10 @@ class Order:
             *(["--keep"] if self.is_lab else []),
         ]
 
+    def drills_in_turn(self, night: str) -> tuple[str, ...]:
+        """The options by which a run takes only this night's drills. night: the same in all its runs."""
+        return f"--drill-turn={night}", f"--drill-memory={self.out}"
+
     @contextlib.contextmanager
     def alone(self) -> Generator[None]:
         """Hold the lock of this inventory. Raises ``Refused`` if another night holds it."""

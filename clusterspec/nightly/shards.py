@@ -52,8 +52,8 @@ def run(order: Order, shard: Shard) -> Judgement:
         order.admit()
         # They do not narrow the run by themselves.
         how = (f"--durations-path={_durations(order, shard)}", "--splitting-algorithm=least_duration")
-        within = order.inventory.nightly.deadline
-        found = specification(replace(order, out=folder), within, _divided(order, shard), how)
+        within, turn = order.inventory.nightly.deadline, order.drills_in_turn(shard.night)
+        found = specification(replace(order, out=folder), within, _divided(order, shard), (*how, *turn))
     except Refused as refused:
         _leave(folder, without_record([text.sentence(str(refused))]))
         raise
@@ -77,7 +77,8 @@ def joined(order: Order, end: Shard, within: float) -> Judgement:
     blind += [f"{each}: {why}" for each, one in left.items() for why in one.blind]
     if order.tier == "all" and not missing:
         rest = within - (time.monotonic() - begun)
-        alone = specification(replace(order, out=_folder(order, end)), rest, ("-m", _ALONE))
+        turn = order.drills_in_turn(end.night)
+        alone = specification(replace(order, out=_folder(order, end)), rest, ("-m", _ALONE), turn)
         left[end] = Left(alone.run.id if alone.run else "", alone.blind)
         blind += alone.blind
     return _merged(order, end, left, blind)

@@ -17,7 +17,7 @@ from urllib3 import BaseHTTPResponse
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import SILENT, Progress, Timeouts, eventually
-from clusterspec.resources import objects
+from clusterspec.resources import objects, volumes
 from clusterspec.resources.base import Named, retry_cleanup
 from clusterspec.resources.run import Run, host_label
 
@@ -55,6 +55,11 @@ class Scratch:
 
     def apply_in(self, namespace: str, manifest: str, **values: object) -> None:
         """The same in another namespace. This one owns the objects, so Kubernetes deletes them with it."""
+        for document in self._rendered(manifest, values):
+            self.create_in(namespace, document)
+
+    def create_in(self, namespace: str, document: dict[str, Any]) -> None:
+        """Create or change one object in another namespace, as ``apply_in``."""
         own = self._api.get(f"the namespace {self.namespace}", f"{_NAMESPACES}/{self.namespace}") or {}
         owner = {
             "apiVersion": "v1",
@@ -62,9 +67,12 @@ class Scratch:
             "name": self.namespace,
             "uid": own["metadata"]["uid"],
         }
-        for document in self._rendered(manifest, values):
-            document["metadata"]["ownerReferences"] = [owner]
-            self._create(document, namespace)
+        document["metadata"]["ownerReferences"] = [owner]
+        self._create(document, namespace)
+
+    def discard_volumes(self) -> None:
+        """Let the volumes of its claims be deleted with them, whatever their class says. Raises CannotObserve."""
+        volumes.discard(self._api, lambda namespace: namespace == self.namespace)
 
     def _rendered(self, manifest: str, values: Mapping[str, object]) -> Iterator[dict[str, Any]]:
         return filter(None, yaml.safe_load_all(self._templates.get_template(manifest).render(values)))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.jsonobjects import part
@@ -14,16 +14,23 @@ _DELETE = {"spec": {"persistentVolumeReclaimPolicy": "Delete"}}
 
 
 def sweep(api: Api, run: Run) -> Iterator[str]:
-    """Let the provisioner delete the volumes of ended runs, with their disks; yield their names.
+    """Let the provisioner delete the volumes of ended runs, with their disks; yield their names."""
+    yield from discard(api, run.is_left)
+
+
+def discard(api: Api, is_chosen: Callable[[str], bool]) -> list[str]:
+    """Give the policy Delete to the volumes of the chosen namespaces; return their names.
 
     Only a volume that was provisioned for a scenario's claim has that claim's UID in its name. Any other may have
     had data before. Raises CannotObserve.
     """
-    for each in api.list("the volumes of earlier runs", _VOLUMES):
+    changed: list[str] = []
+    for each in api.list("the volumes of scenarios", _VOLUMES):
         name, claim = each["metadata"]["name"], part(each, "spec", "claimRef")
         retained = each["spec"].get("persistentVolumeReclaimPolicy") == "Retain"
-        if retained and name == f"pvc-{claim.get('uid')}" and run.is_left(claim.get("namespace", "")):
+        if retained and name == f"pvc-{claim.get('uid')}" and is_chosen(claim.get("namespace", "")):
             what, kind = f"the removal of the volume {name}", "application/merge-patch+json"
             reply = objects.answer(api, "PATCH", f"{_VOLUMES}/{name}", what, _DELETE, kind)
             objects.must_be_taken(api, reply, what)
-            yield name
+            changed.append(name)
+    return changed

@@ -3,7 +3,7 @@
 * ``AssertionError``: *fail*, the observation contradicts the specification
 * ``CannotObserve``: *unknown*, no observation was possible
 * ``NotRun``: *not run*, a prerequisite is missing
-* ``Unsupported``, ``LeftOut``: *unsupported*, the target or the inventory lacks what the scenario needs
+* ``Unsupported``, ``LeftOut``, ``CannotDrill``: *unsupported*, the target or the inventory lacks something
 * any other exception: *unknown*, an error of the suite; so is a ``pytest.skip`` or ``pytest.xfail`` in a step
 
 A planned scenario that is red is *planned*, unless the suite's own code failed. Every other red scenario is *failed*
@@ -22,6 +22,7 @@ from _pytest._code import Traceback
 from _pytest._code.code import TerminalRepr, TracebackEntry
 
 from clusterspec import paths
+from clusterspec.drills.model import CannotDrill
 from clusterspec.inventory import LeftOut
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.reports.model import Verdict
@@ -67,7 +68,7 @@ class Outcome:
             self.verdict = Verdict.UNKNOWN
 
 
-_FORESEEN = (AssertionError, CannotObserve, NotRun, Unsupported, LeftOut, pytest.fail.Exception)
+_FORESEEN = (AssertionError, CannotObserve, NotRun, Unsupported, LeftOut, CannotDrill, pytest.fail.Exception)
 _MACHINERY = frozenset({"timeouts.py", "waiting.py"})
 
 OUTCOME = pytest.StashKey[Outcome]()
@@ -80,7 +81,7 @@ def of(error: BaseException) -> Verdict:
     match error:
         case NotRun():
             return Verdict.NOT_RUN
-        case Unsupported() | LeftOut():
+        case Unsupported() | LeftOut() | CannotDrill():
             return Verdict.UNSUPPORTED
         case CannotObserve() | pytest.xfail.Exception() | pytest.skip.Exception():
             return Verdict.UNKNOWN

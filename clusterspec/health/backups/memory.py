@@ -10,7 +10,7 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 
 from clusterspec import formats, text
-from clusterspec.health.backups import data
+from clusterspec.health.backups import data, restores
 from clusterspec.health.model import Ref
 from clusterspec.health.reading import table
 from clusterspec.health.snapshot import Snapshot
@@ -21,7 +21,7 @@ _SCHEMA = 1
 
 
 def recall(snapshot: Snapshot, out: Path, forget: Collection[str] = ()) -> Snapshot:
-    """Return the snapshot with the backups that its cluster had, and note those that it has.
+    """Return the snapshot with the backups and drills that its cluster had, and note the backups that it has.
 
     out: the folder of saved runs. forget: patterns of "namespace/name" that need no backup any longer.
     """
@@ -36,7 +36,8 @@ def recall(snapshot: Snapshot, out: Path, forget: Collection[str] = ()) -> Snaps
         if not snapshot.lacks(Ref.parse(name))
         and not any(fnmatchcase(data.place(Ref.parse(name)), pattern) for pattern in forget)
     }
-    recalled = snapshot.expecting(replace(snapshot.expectations, former_backups=former))
+    drills = tuple(drilled for drilled in restores.every(out) if drilled.cluster == identity)
+    recalled = snapshot.expecting(replace(snapshot.expectations, former_backups=former, drills=drills))
     now = former | {
         str(stored.ref): str(stored.plans[0].plan) for stored in data.every(recalled) if stored.plans
     }

@@ -16,11 +16,11 @@ from clusterspec.health.checks import Check
 from clusterspec.health.knowledge import values_at
 from clusterspec.health.model import Defect, Ref
 from clusterspec.health.node_fit import homes, volume_of
-from clusterspec.health.reading import table
+from clusterspec.health.reading import created, table
 from clusterspec.health.reported import of_scenario
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.reports.backups import OBSERVATION
-from clusterspec.reports.model import Observation
+from clusterspec.reports.model import Observation, Verdict
 from clusterspec.text import listed
 
 State = Literal[
@@ -45,8 +45,20 @@ class Copy:
 
 
 @dataclass(frozen=True, slots=True)
+class Restore:
+    """A drill that has passed: when, in how many seconds, and the id of its scenario."""
+
+    at: str
+    seconds: float
+    scenario: str
+
+
+@dataclass(frozen=True, slots=True)
 class Row:
-    """replicas: None if the objects do not say. findings: each as its object and its reason."""
+    """replicas: None if the objects do not say. findings: each as its object and its reason.
+
+    last_proven_restore: None if no drill is known to have passed.
+    """
 
     kind: str
     namespace: str
@@ -58,6 +70,7 @@ class Row:
     backups: tuple[Copy, ...]
     findings: tuple[str, ...]
     notes: tuple[str, ...]
+    last_proven_restore: Restore | None = None
 
 
 def rows(snapshot: Snapshot) -> list[Row]:
@@ -92,6 +105,15 @@ def _row(snapshot: Snapshot, stored: Data) -> Row:
     ]
     users = snapshot.derived(Users).workloads.get(stored.ref, {})
     copiers = {*stored.destination_of, *(backup.plan for backup in stored.backups)}
+    drills = [drilled for drilled in snapshot.expectations.drills if str(stored.ref) in drilled.data]
+    # A proof for an earlier claim of this name says nothing about this one.
+    passed = [drilled for drilled in drills if drilled.passed and drilled.passed >= created(item)]
+    proof = max(passed, key=lambda drilled: drilled.passed, default=None)
+    failed = (
+        f"the drill {drilled.scenario} failed at {drilled.tried}"
+        for drilled in drills
+        if drilled.verdict == Verdict.FAIL.value and drilled.tried >= (proof.passed if proof else "")
+    )
     return Row(
         stored.ref.kind,
         stored.ref.namespace,
@@ -102,7 +124,8 @@ def _row(snapshot: Snapshot, stored: Data) -> Row:
         "failing" if any(defect.level == "problem" for defect in own) and copies else _state(stored, copies),
         copies,
         tuple(f"{defect.object}: {defect.reason}" for defect in own),
-        tuple(_notes(stored)),
+        (*_notes(stored), *failed),
+        Restore(proof.passed, proof.seconds, proof.scenario) if proof else None,
     )
 
 

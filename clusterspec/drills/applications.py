@@ -1,0 +1,224 @@
+"""Starts a workload's own containers on copies of its claims, and on nothing else of the original."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from pathlib import PurePosixPath
+
+from clusterspec.drills import findings, isolation, pods
+from clusterspec.drills.model import Files, Place
+from clusterspec.drills.site import Site, broken_container, is_running, statuses
+from clusterspec.health.backups.model import CLAIM
+from clusterspec.health.model import Ref
+from clusterspec.health.reading import is_ready, labels, template
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.waiting import Timeouts
+
+READER, _GATE = "clusterspec-reader", "clusterspec-gate"
+_OPEN = "/clusterspec/gate/open"
+_STAYS_UP_SECONDS = 3.0
+"""Without a probe, a container is ready from its first moment."""
+
+
+@dataclass(frozen=True, slots=True)
+class Application:
+    """A running copy of a workload.
+
+    container: the first that mounts a copy. port: its first; 0 if it declares none.
+    names: by which others call the original. is_isolated: its NetworkPolicy was seen to work.
+    """
+
+    workload: Ref
+    pod: str
+    container: str
+    address: str
+    port: int
+    names: tuple[str, ...]
+    is_isolated: bool
+
+    def __str__(self) -> str:
+        how = "a NetworkPolicy stopped its connections" if self.is_isolated else "not isolated, by consent"
+        return f"a copy of {self.workload} is ready; {how}"
+
+
+def folder_of(files: Files) -> str:
+    """Return where the containers of an application's pod have a claim, beside its usual place."""
+    return f"/clusterspec/{files.claim}"
+
+
+def claims_by_volume(workload: Ref, item: JsonObject, known: Sequence[Ref]) -> dict[str, Ref]:
+    """Return which of these claims each volume of a workload is."""
+    named = {
+        volume["name"]: Ref(
+            CLAIM, workload.namespace, part(volume, "persistentVolumeClaim").get("claimName", "")
+        )
+        for volume in parts(template(item), "spec", "volumes")
+    }
+    for claim_template in parts(item, "spec", "volumeClaimTemplates"):
+        name = claim_template["metadata"]["name"]
+        for claim in known:
+            stem, _, ordinal = claim.name.rpartition("-")
+            if (claim.namespace, stem) == (
+                workload.namespace,
+                f"{name}-{workload.name}",
+            ) and ordinal.isdigit():
+                named[name] = claim
+    return {name: claim for name, claim in named.items() if claim in known}
+
+
+def path_in_claim(workload: Ref, item: JsonObject, claim: Ref, path: str) -> PurePosixPath | None:
+    """Return the place in a claim of a path that a workload sees; None if that is not in the claim."""
+    volumes, wanted = claims_by_volume(workload, item, [claim]), PurePosixPath(path)
+    mounts = [
+        mount
+        for member in parts(template(item), "spec", "containers")
+        for mount in parts(member, "volumeMounts")
+        if mount["name"] in volumes and wanted.is_relative_to(mount["mountPath"])
+    ]
+    mount = max(mounts, key=lambda mount: len(mount["mountPath"]), default=None)
+    return PurePosixPath(mount.get("subPath", ""), wanted.relative_to(mount["mountPath"])) if mount else None
+
+
+def derived(item: JsonObject, claims: Mapping[str, str], *, initialised: bool = True) -> JsonObject:
+    """Return the spec of a workload's copy. claims: the copies by the names of their volumes; other data is empty.
+
+    It has the containers that mount a copy; the others serve the original, as a tunnel or an exporter does.
+    """
+    source = template(item)["spec"]
+
+    def has_data(member: JsonObject) -> bool:
+        return any(mount["name"] in claims for mount in parts(member, "volumeMounts"))
+
+    main = [member for member in source["containers"] if has_data(member)] or source["containers"]
+    first = [
+        member for member in parts(source, "initContainers") if initialised and "restartPolicy" not in member
+    ]
+    own = {volume["name"]: pods.settings_volume(volume) for volume in parts(source, "volumes")}
+    mounted = {mount["name"] for member in (*first, *main) for mount in parts(member, "volumeMounts")}
+    return {
+        "initContainers": [pods.container(member) for member in first],
+        "containers": [pods.container(member) for member in main],
+        "volumes": [
+            {"name": name, "persistentVolumeClaim": {"claimName": claims[name]}}
+            if name in claims
+            else own.get(name) or {"name": name, "emptyDir": {}}
+            for name in sorted(mounted)
+        ],
+        "securityContext": pods.security_context(source),
+        # It asks only itself for names, so even an open network leads it to nothing that it knows by name.
+        "dnsPolicy": "None",
+        "dnsConfig": {"nameservers": ["127.0.0.1"]},
+    }
+
+
+def start(
+    site: Site,
+    snapshot: Snapshot,
+    workload: Ref,
+    *,
+    claims: Mapping[Ref, str],
+    files: Sequence[Files],
+    tools: Files,
+    others: Sequence[Application],
+    initialised: bool = True,
+) -> Application:
+    """Start a copy of a workload, and wait until it is ready.
+
+    claims: what stands for its own. files: further ones to mount in `folder_of`. tools: whose image has a shell.
+    others: the copies that it may call. initialised: its init containers run.
+
+    Raises:
+        Found: it does not become ready.
+        CannotDrill: it cannot be isolated.
+
+    """
+    item = site.live(workload, snapshot)
+    source = template(item)["spec"]
+    by_volume = {name: claims[claim] for name, claim in claims_by_volume(workload, item, [*claims]).items()}
+    spec = derived(item, by_volume, initialised=initialised)
+    spec["imagePullSecrets"] = pods.pull_secrets(site, workload.namespace, source)
+    spec = pods.with_own_settings(site, workload.namespace, spec)
+    main = spec["containers"][0]
+    _add_tools(spec, files, tools)
+    spec |= tools.placement if files else pods.placement(source)
+    spec["hostAliases"] = [{"ip": other.address, "hostnames": other.names} for other in others if other.names]
+    name = site.new_name("copy")
+    pods.create(site, name, "copy", spec)
+
+    _require(
+        site, workload, name, site.wait_for_pod(name, is_running(_GATE), "its pod starts", "volume_mounted")
+    )
+    site.scratch.discard_volumes()
+    is_isolated = isolation.isolate(site, Place(name, _GATE), workload)
+    gate, user = site.shell(Place(name, _GATE)), pods.user_of(spec, main)
+    for restored in files:
+        if restored.owner and user not in {None, restored.owner}:
+            gate('chown -R "$1" "$2"', str(user), folder_of(restored))
+    # A little later, because the end of the container would cut off the answer.
+    gate('(sleep 0.3; touch "$1") >/dev/null 2>&1 &', _OPEN)
+    hold = 0.0 if "readinessProbe" in main else _STAYS_UP_SECONDS
+    timeouts = Timeouts(site.inventory.timeouts["restored"].within, hold=hold)
+    _require(
+        site, workload, name, site.wait_for_pod(name, is_ready, f"the copy of {workload} is ready", timeouts)
+    )
+    ports = [port["containerPort"] for member in spec["containers"] for port in parts(member, "ports")]
+    address = part(site.pod(name), "status").get("podIP", "")
+    names = tuple(names_of(snapshot, workload.namespace, labels(template(item))))
+    return Application(workload, name, main["name"], address, next(iter(ports), 0), names, is_isolated)
+
+
+def _add_tools(spec: JsonObject, files: Sequence[Files], tools: Files) -> None:
+    """Add the container that holds back all others until the pod is isolated, and one that reads files."""
+    image = tools.tools["containers"][0]
+    names = {
+        part(volume, "persistentVolumeClaim").get("claimName"): volume["name"] for volume in spec["volumes"]
+    }
+    mounts: list[JsonObject] = []
+    for number, restored in enumerate(files):
+        volume = names.get(restored.claim, f"clusterspec-files-{number}")
+        mounts.append({"name": volume, "mountPath": folder_of(restored), "subPath": restored.sub_path})
+        if restored.claim not in names:
+            # It has a dump, which the server's own client reads.
+            spec["volumes"].append({"name": volume, "persistentVolumeClaim": {"claimName": restored.claim}})
+            spec["containers"][0].setdefault("volumeMounts", []).append(mounts[-1])
+    gate = {
+        **image,
+        "name": _GATE,
+        "command": ["sh", "-c", f"until [ -e {_OPEN} ]; do sleep 0.2; done"],
+        "volumeMounts": [*mounts, {"name": _GATE, "mountPath": str(PurePosixPath(_OPEN).parent)}],
+        "securityContext": pods.AS_ROOT,
+    }
+    spec["initContainers"].insert(0, gate)
+    spec["volumes"].append({"name": _GATE, "emptyDir": {}})
+    spec["containers"].append(
+        {
+            **image,
+            "name": READER,
+            "command": pods.IDLE,
+            "volumeMounts": mounts,
+            "securityContext": pods.AS_ROOT,
+        }
+    )
+    spec["imagePullSecrets"] += tools.tools["imagePullSecrets"]
+
+
+def _require(site: Site, workload: Ref, name: str, obstacle: str) -> None:
+    if obstacle:
+        pod = site.pod(name)
+        late = broken_container(pod) or next(
+            (status for status in statuses(pod) if not status.get("ready")), None
+        )
+        output = (site.log(Place(name, late["name"])) if late else "") or site.warnings()
+        raise findings.failed(
+            workload, findings.NOT_STARTING, f"it does not start on the copy: {obstacle}", output
+        )
+
+
+def names_of(snapshot: Snapshot, namespace: str, pod_labels: Mapping[str, str]) -> Iterator[str]:
+    """Yield the host names of the Services that select pods with these labels."""
+    for service, item in snapshot.of("Service", namespace).items():
+        if (selector := part(item, "spec", "selector")) and selector.items() <= pod_labels.items():
+            endings = ("", f".{namespace}", f".{namespace}.svc", f".{namespace}.svc.cluster.local")
+            yield from (f"{service.name}{ending}" for ending in endings)

@@ -1,0 +1,128 @@
+"""The claims that hold copies, and whether there is room for them."""
+
+from __future__ import annotations
+
+import math
+import re
+
+from clusterspec.drills import findings
+from clusterspec.drills.model import CannotDrill
+from clusterspec.drills.site import Shell, Site
+from clusterspec.health.model import Ref
+from clusterspec.probes.cluster.listing import quantity
+from clusterspec.probes.jsonobjects import JsonObject, part
+from clusterspec.probes.outcomes import CannotObserve
+
+_GIB, _MIB, _KIB = 2**30, 2**20, 2**10
+_OTHER_CLASS = "name a class as drills.storage_class in the inventory"
+_STORAGE = "/apis/storage.k8s.io/v1"
+_DEFAULT = "storageclass.kubernetes.io/is-default-class"
+_FOLDER_PARAMETERS = ("pathpattern", "subdir")
+"""By these, local-path, nfs-subdir and the drivers for NFS and SMB name the folder of a volume."""
+_OWN_FOLDER = re.compile(r"\.PVC\.name\b|\.PVName\b|pvc?\.metadata\.name\b", re.IGNORECASE)
+_OVERHEAD = 1.25
+"""For the file system, and for what the application writes."""
+_NODE_RESERVE = 0.15
+"""A kubelet evicts pods when less of its disk is free."""
+_NEGLIGIBLE = 0.01
+
+
+def storage_class(site: Site, of_source: str) -> str:
+    """Return the class for a copy: the inventory's, else that of the source if it provisions, else the default.
+
+    Raises:
+        CannotDrill: there is none, or a claim of it might get a volume or a folder that has data.
+
+    """
+    classes = {
+        item["metadata"]["name"]: item
+        for item in site.api.list("the StorageClasses", f"{_STORAGE}/storageclasses")
+        if item.get("provisioner") != "kubernetes.io/no-provisioner"
+    }
+    stated = site.inventory.drills.storage_class
+    if stated and stated not in classes:
+        raise ValueError(f"drills.storage_class is {stated}, and no such StorageClass provisions volumes")
+    defaults = [
+        name
+        for name, item in classes.items()
+        if part(item, "metadata", "annotations").get(_DEFAULT) == "true"
+    ]
+    name = next((name for name in (stated, of_source, *defaults) if name and name in classes), None)
+    if name is None:
+        raise CannotDrill(f"no StorageClass is known to provision a volume for the copy: {_OTHER_CLASS}")
+    for key, pattern in part(classes[name], "parameters").items():
+        if key.lower() in _FOLDER_PARAMETERS and not _OWN_FOLDER.search(pattern):
+            raise CannotDrill(
+                f"by its {key}, the StorageClass {name} may give two claims one folder: {_OTHER_CLASS}"
+            )
+    for volume in site.api.list("the volumes", "/api/v1/persistentvolumes"):
+        if volume["spec"].get("storageClassName") == name and not part(volume, "spec", "claimRef"):
+            unbound = volume["metadata"]["name"]
+            raise CannotDrill(
+                f"the copy might get the unbound volume {unbound}, which may have data: {_OTHER_CLASS}"
+            )
+    return name
+
+
+def size_for(needed_bytes: float) -> int:
+    """Return the size in bytes of a claim for so much data."""
+    return math.ceil(needed_bytes * _OVERHEAD / _GIB) * _GIB or _GIB
+
+
+def create(site: Site, class_name: str, size_bytes: int) -> str:
+    """Create an empty claim, and return its name. Raises Found if the driver says that it has no room."""
+    capacities = [
+        quantity(item.get("maximumVolumeSize") or item.get("capacity"))
+        for item in site.api.list("the free storage", f"{_STORAGE}/csistoragecapacities")
+        if item.get("storageClassName") == class_name
+    ]
+    if capacities and max(capacities) < size_bytes:
+        raise _no_room(class_name, size_bytes, max(capacities))
+    name = site.new_name("copy")
+    spec: JsonObject = {
+        "storageClassName": class_name,
+        "accessModes": ["ReadWriteOnce"],
+        "resources": {"requests": {"storage": str(size_bytes)}},
+    }
+    site.create(
+        {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": name}, "spec": spec}
+    )
+    return name
+
+
+def space(shell: Shell, folder: str) -> tuple[int, int]:
+    """Return the usable and the free bytes of a folder's file system. Raises CannotObserve."""
+    done = shell('df -Pk "$1"', folder)
+    if not (found := re.search(r"\s\d+\s+(\d+)\s+(\d+)\s+\d+%", done.stdout)):
+        raise CannotObserve("the free space", "the drill's pod", str(done))
+    used, free = int(found[1]) * _KIB, int(found[2]) * _KIB
+    return used + free, free
+
+
+def require_room(shell: Shell, folder: str, class_name: str, needed_bytes: int) -> None:
+    """Raise Found unless the data fits into the volume that has this folder."""
+    whole, free = space(shell, folder)
+    usable = _spare(whole, free) if whole > 2 * size_for(needed_bytes) else free
+    if needed_bytes > usable:
+        raise _no_room(class_name, needed_bytes, usable)
+
+
+def require_room_beside(
+    shell: Shell, folder: str, class_name: str, size_bytes: int, needed_bytes: int
+) -> None:
+    """The same for a further volume, if this one of so many bytes is only a folder of a larger disk."""
+    whole, free = space(shell, folder)
+    if whole > 2 * size_for(size_bytes) and needed_bytes > _spare(whole, free):
+        raise _no_room(class_name, needed_bytes, _spare(whole, free))
+
+
+def _spare(whole_bytes: int, free_bytes: int) -> float:
+    """Return what may be taken of a disk that is much larger than the claim: others use it too."""
+    return max(free_bytes - _NODE_RESERVE * whole_bytes, _NEGLIGIBLE * free_bytes)
+
+
+def _no_room(class_name: str, needed_bytes: float, usable_bytes: float) -> Exception:
+    message = (
+        f"the copy needs {needed_bytes / _MIB:,.0f} MiB, and {usable_bytes / _MIB:,.0f} MiB can be spared"
+    )
+    return findings.failed(Ref("StorageClass", "", class_name), findings.NO_ROOM, message)

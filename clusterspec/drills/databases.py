@@ -1,0 +1,118 @@
+"""The clients of database servers, run in the server's own container with the account that its variables name."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+
+from clusterspec.drills import findings
+from clusterspec.drills.model import Dump, Engine
+from clusterspec.drills.site import NO_PROGRAM, Shell
+from clusterspec.health.model import Ref
+from clusterspec.probes.vantage import Completed
+
+# The variables are those of the official images and of Bitnami's. Each may stand in a file.
+_SETTING = """
+setting() {
+  for name; do
+    eval "value=\\${$name:-} file=\\${${name}_FILE:-}"
+    [ -z "$value" ] && [ -r "$file" ] && value=$(cat "$file")
+    [ -n "$value" ] && { printf %s "$value"; return; }
+  done
+  return 1
+}
+"""
+# By TCP: while an image prepares its data, a passing server listens on the socket only.
+_CLIENTS: Mapping[Engine, str] = {
+    "mariadb": """
+if MYSQL_PWD=$(setting MARIADB_ROOT_PASSWORD MYSQL_ROOT_PASSWORD); then user=root
+else MYSQL_PWD=$(setting MARIADB_PASSWORD MYSQL_PASSWORD); user=$(setting MARIADB_USER MYSQL_USER) || user=root
+fi
+export MYSQL_PWD
+program=$(command -v mariadb || command -v mysql) || exit 127
+[ -n "$database" ] || database=$(setting MARIADB_DATABASE MYSQL_DATABASE)
+port=$(setting MARIADB_PORT_NUMBER MYSQL_PORT_NUMBER MYSQL_TCP_PORT) || port=3306
+server() { "$program" --no-defaults -h127.0.0.1 -P"$port" -u"$user" --batch --skip-column-names "$@"; }
+client() { server ${database:+"--database=$database"}; }
+""",
+    "postgresql": """
+command -v psql >/dev/null || exit 127
+user=$(setting POSTGRES_USER POSTGRESQL_USERNAME POSTGRESQL_USER) || user=postgres
+if PGPASSWORD=$(setting POSTGRES_PASSWORD POSTGRESQL_PASSWORD); then export PGPASSWORD PGHOST=127.0.0.1; fi
+[ -n "$database" ] || database=$(setting POSTGRES_DB POSTGRES_DATABASE POSTGRESQL_DATABASE) || database=$user
+server() { psql -X -w -q -A -t -F "$(printf '\\t')" -U "$user" -d postgres "$@"; }
+client() { server -d "$database" -v ON_ERROR_STOP=1 "$@"; }
+""",
+}
+# What the image or its scripts have put into the database must not pass for restored.
+_LOADERS: Mapping[Engine, str] = {
+    "mariadb": """
+[ -z "$database" ] || server -e "drop database if exists \\`$database\\`; create database \\`$database\\`" || exit
+$unpack <"$file" | client
+""",
+    "postgresql": """
+server -d template1 -c "drop database if exists \\"$database\\"" \\
+  -c "create database \\"$database\\" template template0" || exit
+{ if [ -n "$archive" ]; then $unpack <"$file" | pg_restore -f - 2>/dev/null || echo 'ARCHIVE ENDS' >&2
+  else $unpack <"$file"; fi; } | client -v ON_ERROR_STOP=0 -v VERBOSITY=sqlstate -o /dev/null
+""",
+}
+_SQLSTATE = re.compile(r"ERROR: +(\w{5})$", re.MULTILINE)
+_OF_ANOTHER_SERVER = frozenset({"42710", "42P04", "42P06", "42704", "55006", "2BP01", "3D000"})
+"""A role, database, schema or extension exists already, is in use, or is absent: no row is lost by these alone."""
+
+
+def _run(
+    shell: Shell, engine: Engine, database: str, script: str, *arguments: str, stdin: str = ""
+) -> Completed:
+    return shell(
+        f"database=$1; shift\n{_SETTING}{_CLIENTS[engine]}{script}", database, *arguments, stdin=stdin
+    )
+
+
+def engine_of(shell: Shell) -> Engine | None:
+    """Return the server that a container has the programs of."""
+    found = shell("command -v postgres || command -v psql || command -v mariadb || command -v mysql").stdout
+    return (
+        "postgresql" if found.strip().endswith(("postgres", "psql")) else "mariadb" if found.strip() else None
+    )
+
+
+def ping(shell: Shell, engine: Engine) -> Completed:
+    """Sign in to the server."""
+    return _run(shell, engine, "", "echo 'select 1' | server")
+
+
+def query(shell: Shell, engine: Engine, database: str, statement: str) -> Completed:
+    """Run a query; each line of the output is a row, with tabs between its columns."""
+    return _run(shell, engine, database, "client", stdin=statement)
+
+
+def query_sqlite(shell: Shell, file: str, statement: str) -> Completed:
+    """As `query`. The exit status is `NO_PROGRAM` without a client."""
+    script = (
+        'command -v sqlite3 >/dev/null || exit 127; [ -s "$1" ] || { echo "no such file" >&2; exit 1; }\n'
+    )
+    return shell(
+        f'{script}sqlite3 -batch -bail -noheader -separator "$(printf \'\\t\')" "$1"', file, stdin=statement
+    )
+
+
+def load(shell: Shell, plan: Ref, dump: Dump, folder: str) -> None:
+    """Load a dump into an empty database. folder: where the container has its claim. Raises Found."""
+    script = (
+        f'unpack=$1 file=$2 archive=$3\ncommand -v "${{1%% *}}" >/dev/null || exit 127{_LOADERS[dump.engine]}'
+    )
+    arguments = (dump.unpack, f"{folder}/{dump.file}", "yes" if dump.is_archive else "")
+    done = _run(shell, dump.engine, dump.database, script, *arguments)
+    if "ARCHIVE ENDS" in done.stderr:
+        message = f"pg_restore cannot read its dump {dump.file} to the end"
+        raise findings.failed(plan, findings.DUMP_TRUNCATED, message)
+    if done.returncode == NO_PROGRAM:
+        message = f"the server's image lacks its client, or {dump.unpack.split()[0]}"
+        raise findings.failed(plan, findings.DUMP_NOT_LOADED, message, done.stderr)
+    if done.returncode or set(_SQLSTATE.findall(done.stderr)) - _OF_ANOTHER_SERVER:
+        message = f"a new server does not accept its dump {dump.file}"
+        # The client of MariaDB repeats the statement, which has rows.
+        errors = [line for line in done.stderr.splitlines() if "error" in line[:80].lower()]
+        raise findings.failed(plan, findings.DUMP_NOT_LOADED, message, "\n".join(errors[:5]))

@@ -1,0 +1,220 @@
+"""One drill: its copies, the applications that run on them, and their answers."""
+
+from __future__ import annotations
+
+import difflib
+import time
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
+
+from clusterspec.drills import applications, claims, databases, findings, restorers
+from clusterspec.drills.applications import READER, Application
+from clusterspec.drills.model import CannotDrill, Copy, Origin, Place, Server
+from clusterspec.drills.site import NO_PROGRAM, Site
+from clusterspec.health.backups import data as all_data
+from clusterspec.health.backups.data import Data
+from clusterspec.health.model import Ref
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.cluster.listing import quantity
+from clusterspec.probes.jsonobjects import part
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.text import listed
+
+_GROWTH_OF_A_DUMP = 20
+"""A server may need so many times the bytes of a compressed dump."""
+
+
+class Drill:
+    """Restores backups into one namespace.
+
+    Attributes:
+        copies: in the order of their restores. Questions about files and rows concern the last.
+        applications: in the order of their starts. Questions about pages concern the last.
+        tried: the data of which a restore has begun.
+
+    """
+
+    def __init__(self, site: Site, snapshot: Callable[[], Snapshot]) -> None:
+        self.site, self._snapshot = site, snapshot
+        self.copies: list[Copy] = []
+        self.applications: list[Application] = []
+        self.tried: list[Ref] = []
+        self._begun = time.monotonic()
+
+    @property
+    def seconds(self) -> float:
+        """Since the drill has begun."""
+        return time.monotonic() - self._begun
+
+    @property
+    def copy(self) -> Copy:
+        """The last copy. Raises ValueError if there is none."""
+        if not self.copies:
+            raise ValueError(
+                'there is no copy: begin with `Given the newest backup of "NAMESPACE/NAME" is restored`'
+            )
+        return self.copies[-1]
+
+    def restore(self, name: str, plan: str = "", path: str = "") -> Copy:
+        """Restore the newest backup of "NAMESPACE/NAME"; a dump is loaded into a new server.
+
+        plan: the name of the object that makes it, if there are several. path: a pattern for its dump.
+
+        Raises:
+            Found: it has no backup, or that cannot be restored.
+            CannotDrill: none of its backups can be restored by a drill.
+
+        """
+        refusals: list[str] = []
+        for origin in self._origins(name, plan, path):
+            try:
+                copy = restorers.restore(self.site, origin)
+            except CannotDrill as refusal:
+                refusals.append(str(refusal))
+            else:
+                return self._keep(copy)
+        raise CannotDrill("; ".join(dict.fromkeys(refusals)))
+
+    def restore_by(
+        self, script: str, name: str, plan: str, path: str, image: str, *, secrets: Sequence[str]
+    ) -> Copy:
+        """As `restore`, by a script: see `restorers.by_command`."""
+        origin = max(self._origins(name, plan, path), key=lambda origin: origin.backup.tool == "CronJob")
+        return self._keep(restorers.by_command(self.site, origin, script, image, secrets))
+
+    def restore_in_place(self, name: str, variables: Mapping[str, str] | None = None) -> Copy:
+        """Replace the files of a claim by its newest backup, for a cluster that was just built again.
+
+        Stop its application first. No shared step does this. See `restorers.in_place`.
+        """
+        snapshot = self._snapshot()
+        stored = _named(snapshot, name)
+        return restorers.in_place(self.site, _origins(snapshot, stored, "", "")[0], variables or {})
+
+    def _origins(self, name: str, plan: str, path: str) -> list[Origin]:
+        snapshot = self._snapshot()
+        stored = _named(snapshot, name)
+        self.tried.append(stored.ref)
+        return _origins(snapshot, stored, plan, path)
+
+    def _keep(self, copy: Copy) -> Copy:
+        self.copies.append(copy)
+        if copy.dump:
+            self._load()
+        return self.copy
+
+    def _load(self) -> None:
+        copy, site = self.copy, self.site
+        origin, dump, files = copy.origin, copy.dump, copy.files
+        if not (dump and files):
+            return
+        shell = site.shell(files.reader)
+        # The server's user must be able to read it.
+        size = shell('chmod -R a+rX "$1"; wc -c <"$1/$2"', files.folder, dump.file).stdout
+        source = part(origin.snapshot.get(origin.data.claims[0]), "spec")
+        class_name = claims.storage_class(site, source.get("storageClassName", ""))
+        at_most = int(quantity(part(source, "resources", "requests").get("storage")))
+        needed = min(int(size) * _GROWTH_OF_A_DUMP, at_most) or int(size)
+        claims.require_room_beside(shell, files.folder, class_name, int(size), needed)
+        empty = claims.create(site, class_name, claims.size_for(needed))
+        running = self._start(self._workload(), {origin.data.ref: empty}, initialised=True)
+        server = site.shell(Place(running.pod, running.container))
+        answer = site.wait(
+            lambda: databases.ping(server, dump.engine),
+            lambda done: done.returncode in {0, NO_PROGRAM},
+            "the new server accepts its own account",
+            "pod_ready",
+        )
+        if answer.returncode == NO_PROGRAM:
+            raise CannotDrill(f"the image of {running.workload} has no client to load the dump")
+        if answer.returncode:
+            message = "a new server does not accept the account that its variables name"
+            raise findings.failed(running.workload, findings.NOT_STARTING, message, answer.stderr)
+        databases.load(server, origin.backup.plan, dump, applications.folder_of(files))
+        self.copies[-1] = replace(
+            self.copy, server=Server(running.pod, running.container, dump.engine, dump.database)
+        )
+
+    def _workload(self) -> Ref:
+        origin = self.copy.origin
+        if len(origin.applications) != 1:
+            users = listed([*map(str, origin.applications)]) if origin.applications else "no workload"
+            raise ValueError(
+                f"{origin.data.ref} is mounted by {users}: "
+                'write `When the Deployment "NAMESPACE/NAME" is started on the copy`'
+            )
+        return origin.applications[0]
+
+    def start(self, workload: Ref | None = None, *, initialised: bool = True) -> Application | Server:
+        """Start a workload on its restored claims; by default the one that mounts the last. Raises as `restore`."""
+        if workload is None and self.copy.server:
+            return self.copy.server
+        if workload is not None and workload not in self.copy.origin.snapshot.objects:
+            raise findings.failed(workload, findings.NOT_FOUND, "it does not exist, and the drill names it")
+        restored = {
+            copy.origin.data.ref: copy.files.claim for copy in self.copies if copy.files and not copy.dump
+        }
+        return self._start(workload or self._workload(), restored, initialised=initialised)
+
+    def _start(self, workload: Ref, restored: dict[Ref, str], *, initialised: bool) -> Application:
+        site, snapshot = self.site, self.copy.origin.snapshot
+        mounted = applications.claims_by_volume(workload, snapshot.get(workload), [*restored]).values()
+        own = {
+            number: copy.files
+            for number, copy in enumerate(self.copies)
+            if copy.files and copy.origin.data.ref in mounted
+        }
+        tools = next(
+            (files for files in (*own.values(), *(copy.files for copy in self.copies)) if files), None
+        )
+        if tools is None:
+            raise CannotDrill(
+                f"no restore of this drill has an image in which to try the isolation of {workload}"
+            )
+        for files in own.values():
+            # Some drivers attach a volume to one pod only.
+            if files.reader.container != READER:
+                site.remove_pod(files.reader.pod)
+        running = applications.start(
+            site,
+            snapshot,
+            workload,
+            claims=restored,
+            files=[*own.values()],
+            tools=tools,
+            others=self.applications,
+            initialised=initialised,
+        )
+        for number, files in own.items():
+            moved = replace(files, reader=Place(running.pod, READER), folder=applications.folder_of(files))
+            self.copies[number] = replace(self.copies[number], files=moved)
+        self.applications.append(running)
+        return running
+
+
+def _named(snapshot: Snapshot, name: str) -> Data:
+    """A database goes before a claim of the same name."""
+    every = sorted(all_data.every(snapshot), key=lambda stored: stored.ref not in stored.claims)
+    known = {all_data.place(stored.ref): stored for stored in every if stored.claims}
+    if name in known:
+        return known[name]
+    namespace, slash, own_name = name.partition("/")
+    if not slash:
+        raise ValueError(f'write "NAMESPACE/{name}", as `clusterspec backups` lists it')
+    if not snapshot.knows("PersistentVolumeClaim", namespace):
+        raise CannotObserve(f"the claims of {namespace}", "the workstation", "they could not be listed")
+    near = difflib.get_close_matches(name, known, n=1)
+    message = f"there is no such claim or database{f'; did you mean {near[0]}?' if near else ''}"
+    raise findings.failed(Ref("PersistentVolumeClaim", namespace, own_name), findings.NOT_FOUND, message)
+
+
+def _origins(snapshot: Snapshot, stored: Data, plan: str, path: str) -> list[Origin]:
+    """Return its backups, the one that has succeeded last first."""
+    backups = [backup for backup in stored.backups if plan in {"", backup.plan.name}]
+    if not backups and stored.doubt:
+        raise CannotObserve(f"the backups of {stored.ref}", "the workstation", stored.doubt)
+    if not backups:
+        message = f"nothing called {plan} backs it up" if plan else "nothing backs it up"
+        raise findings.failed(stored.ref, findings.NO_BACKUP, message)
+    backups.sort(key=lambda backup: backup.last_success or "", reverse=True)
+    return [Origin(snapshot, stored, backup, path) for backup in backups]

@@ -1,0 +1,98 @@
+"""Finds the dump among restored files, and whether it is whole. A client loads half a dump without complaint."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from fnmatch import fnmatchcase
+
+from clusterspec.drills import findings
+from clusterspec.drills.access import GIVE_THE_COMMAND
+from clusterspec.drills.model import CannotDrill, Dump, Engine
+from clusterspec.drills.site import NO_PROGRAM, Shell
+from clusterspec.health.model import Ref
+
+_NAME = re.compile(
+    r"(?:\.(?:sql|psql|pgsql|dump|dmp|pgdump|backup)|/stdin)(?:\.(?:gz|zst|xz|bz2))?$|\.(?:gz|zst)$"
+)
+_UNPACKERS: Mapping[str, str] = {
+    "1f8b": "gzip -dc",
+    "28b5": "zstd -dc",
+    "fd37": "xz -dc",
+    "425a": "bzip2 -dc",
+}
+"""By the first two bytes of a file."""
+_ENDS: tuple[tuple[Engine, str, str], ...] = (
+    ("postgresql", "-- PostgreSQL database cluster dump\n", "-- PostgreSQL database cluster dump complete"),
+    ("postgresql", "-- PostgreSQL database dump\n", "-- PostgreSQL database dump complete"),
+    ("mariadb", "-- MariaDB dump ", "-- Dump completed"),
+    ("mariadb", "-- MySQL dump ", "-- Dump completed"),
+    # With --skip-comments.
+    ("mariadb", "SET @OLD_SQL_NOTES=", "SET SQL_NOTES=@OLD_SQL_NOTES"),
+    ("mariadb", "SET @OLD_NOTE_VERBOSITY=", "SET NOTE_VERBOSITY=@OLD_NOTE_VERBOSITY"),
+)
+"""The engine, what a dump of it begins with, and what it then ends with."""
+_DATABASE = re.compile(r"^-- Host: .* Database: (\S+)$", re.MULTILINE)
+_LIST = 'cd "$1" && find . -type f -exec stat -c "%Y %s %n" {} +'
+_HEAD = '$1 <"$2" 2>/dev/null | head -c 2000'
+_TAIL = 'command -v "${1%% *}" >/dev/null || exit 127; { $1 <"$2" || echo failed >&2; } | tail -c 400'
+
+
+def newest(shell: Shell, plan: Ref, folder: str, pattern: str = "") -> tuple[str, int, int]:
+    """Return the newest dump in a folder: its path there, its time in seconds since 1970, and its bytes.
+
+    Raises:
+        Found: the folder has no file.
+        CannotDrill: none is named like a dump.
+
+    """
+    lines = (line.split(" ", 2) for line in shell(_LIST, folder).stdout.splitlines())
+    files = sorted((int(words[0]), words[2].removeprefix("."), int(words[1])) for words in lines if words[2:])
+    if not files:
+        raise findings.failed(plan, findings.BACKUP_MISSING, "there is no file where it stores its dumps")
+    named = [
+        file for file in files if (fnmatchcase(file[1], f"*{pattern}") if pattern else _NAME.search(file[1]))
+    ]
+    if pattern and not named:
+        raise findings.failed(
+            plan, findings.BACKUP_MISSING, f"none of its {len(files)} files is like {pattern}"
+        )
+    if not named and files[1:]:
+        raise CannotDrill(f'no file of {plan} is named like a dump: add `from "PATTERN"` to the sentence')
+    seconds, path, size = (named or files)[-1]
+    return path.lstrip("/"), seconds, size
+
+
+def whole(shell: Shell, plan: Ref, folder: str, file: str) -> Dump:
+    """Return a dump that has its end.
+
+    Raises:
+        Found: it is empty, or cut short.
+        CannotDrill: its format is not known, or has no mark at its end.
+
+    """
+    path = f"{folder}/{file}"
+    magic = "".join(shell('od -An -tx1 -N2 "$1"', path).stdout.split())
+    unpack = _UNPACKERS.get(magic, "cat")
+    tail = shell(_TAIL, unpack, path)
+    if tail.returncode == NO_PROGRAM:
+        raise CannotDrill(f"the image of {plan} has no {unpack.split()[0]} to unpack {file}")
+    if tail.stderr.strip():
+        raise findings.failed(plan, findings.DUMP_TRUNCATED, f"its dump {file} cannot be unpacked to its end")
+    if not tail.stdout.strip():
+        raise findings.failed(plan, findings.BACKUP_EMPTY, f"its dump {file} is empty")
+    head = shell(_HEAD, unpack, path).stdout
+    if head.startswith("PGDMP"):
+        # pg_restore notices where an archive ends early.
+        return Dump(file, unpack, "postgresql", is_archive=True)
+    for engine, beginning, end in _ENDS:
+        if beginning in head:
+            if end not in tail.stdout:
+                message = f"its dump {file} is cut short: it does not end with “{end}”"
+                raise findings.failed(plan, findings.DUMP_TRUNCATED, message)
+            database = _DATABASE.search(head)
+            return Dump(file, unpack, engine, database[1] if database else "")
+    raise CannotDrill(
+        f"{file} does not begin like a dump of MariaDB, MySQL or PostgreSQL whose end can be recognised: "
+        f"{GIVE_THE_COMMAND}"
+    )

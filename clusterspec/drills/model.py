@@ -1,0 +1,106 @@
+"""What a drill restores, and what it has restored."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import Literal
+
+from clusterspec.health.backups.data import Data
+from clusterspec.health.backups.model import Backup
+from clusterspec.health.backups.reading import Users
+from clusterspec.health.model import Ref
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject
+
+Engine = Literal["mariadb", "postgresql"]
+"""MariaDB's client also serves MySQL."""
+
+
+class CannotDrill(Exception):
+    """This backup or application cannot be tried safely (verdict `unsupported`); the text says why."""
+
+
+@dataclass(frozen=True, slots=True)
+class Origin:
+    """A row of the table of backups, and the one of its backups that is restored.
+
+    path: a pattern of the path in the backup, if the scenario names one.
+    """
+
+    snapshot: Snapshot = field(repr=False)
+    data: Data
+    backup: Backup
+    path: str = ""
+
+    @property
+    def applications(self) -> list[Ref]:
+        """The workloads that mount the data, without those that run on a schedule."""
+        users = self.snapshot.derived(Users).workloads.get(self.data.ref, {})
+        return [user for user in users if user.kind != "CronJob"]
+
+
+@dataclass(frozen=True, slots=True)
+class Place:
+    """A container in the drill's namespace."""
+
+    pod: str
+    container: str
+
+
+@dataclass(frozen=True, slots=True)
+class Server:
+    """A database server on a copy. database: the one that a query asks by default; "" for the server's own default."""
+
+    pod: str
+    container: str
+    engine: Engine
+    database: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Dump:
+    """A complete dump. file: below the root of its claim. unpack: the program that prints it, such as "gzip -dc"."""
+
+    file: str
+    unpack: str
+    engine: Engine
+    database: str = ""
+    is_archive: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Files:
+    """A claim in the drill's namespace with restored files.
+
+    reader: has them in ``folder``, until an application needs the claim.
+    tools: the spec of a pod whose one container has a shell, and no credential. placement: where the claim can be used.
+    sub_path: the folder of the claim that has them, if the backup has only this one.
+    owner: the user of all files, if they were not restored by root and so have lost their own; otherwise 0.
+    """
+
+    claim: str
+    reader: Place
+    folder: str
+    tools: JsonObject = field(repr=False)
+    placement: JsonObject = field(repr=False)
+    sub_path: str = ""
+    owner: int = 0
+
+
+@dataclass(frozen=True, slots=True)
+class Copy:
+    """A restored backup: files, a dump among them, or a running server.
+
+    taken: when the backup was made, in ISO 8601; "" if its store does not say. name: the store's own for it.
+    """
+
+    origin: Origin
+    taken: str = ""
+    name: str = ""
+    files: Files | None = None
+    dump: Dump | None = None
+    server: Server | None = None
+
+    def __str__(self) -> str:
+        what = f"{self.name or 'the newest backup'} of {self.origin.backup.plan}"
+        return f"{what}, taken at {self.taken}" if self.taken else what

@@ -1,0 +1,146 @@
+"""The pods of a drill, made from the templates of others. Only what is listed here is taken over."""
+
+from __future__ import annotations
+
+import copy
+from collections import defaultdict
+from collections.abc import Iterator, Mapping
+
+from clusterspec.drills.site import Site
+from clusterspec.health.model import Ref
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+
+ROLE = "clusterspec/drill"
+"""The label that tells a "restorer", which has the way to the backups, from a "copy" of an application."""
+IDLE = ("sh", "-c", "trap exit TERM; while :; do sleep 1; done")
+AS_ROOT: JsonObject = {
+    "runAsUser": 0,
+    "runAsGroup": 0,
+    "runAsNonRoot": False,
+    "allowPrivilegeEscalation": False,
+    "capabilities": {"drop": ["ALL"], "add": ["CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID"]},
+}
+"""Enough to read and restore the files of any user."""
+_OF_A_CONTAINER = (
+    *("name", "image", "imagePullPolicy", "command", "args", "workingDir", "env", "envFrom"),
+    *("volumeMounts", "readinessProbe", "startupProbe", "securityContext", "restartPolicy"),
+)
+_OF_A_SECURITY_CONTEXT = (
+    *("runAsUser", "runAsGroup", "runAsNonRoot", "fsGroup", "fsGroupChangePolicy", "supplementalGroups"),
+    *("readOnlyRootFilesystem", "seccompProfile", "capabilities"),
+)
+_HARMLESS_CAPABILITIES = frozenset(
+    {"AUDIT_WRITE", "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "NET_BIND_SERVICE"}
+    | {"SETFCAP", "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT", "IPC_LOCK"}
+)
+_SETTINGS = ("configMap", "secret", "projected", "downwardAPI", "emptyDir")
+_WAITS_OF_A_DRILL = 6
+"""A pod ends by itself after so many timeouts "restored", in case its run is killed."""
+
+
+def _only(item: JsonObject, keys: tuple[str, ...]) -> JsonObject:
+    return {key: copy.deepcopy(item[key]) for key in keys if key in item}
+
+
+def security_context(owner: JsonObject) -> JsonObject:
+    """Return that of a pod or a container, without what gives power over the node or its network."""
+    context = _only(part(owner, "securityContext"), _OF_A_SECURITY_CONTEXT)
+    if added := part(context, "capabilities").get("add"):
+        context["capabilities"]["add"] = sorted(_HARMLESS_CAPABILITIES.intersection(added))
+    return context
+
+
+def user_of(spec: JsonObject, container: JsonObject) -> int | None:
+    """Return the user that a container is told to run as."""
+    return {**part(spec, "securityContext"), **part(container, "securityContext")}.get("runAsUser")
+
+
+def container(source: JsonObject) -> JsonObject:
+    """Return a container without devices, ports of the node, hooks, and requests, which may not fit twice."""
+    made = _only(source, _OF_A_CONTAINER) | {"securityContext": security_context(source)}
+    made["ports"] = [_only(port, ("name", "containerPort", "protocol")) for port in parts(source, "ports")]
+    limits = _only(part(source, "resources", "limits"), ("cpu", "memory"))
+    made["resources"] = {"limits": limits, "requests": dict.fromkeys(limits, "0")}
+    for mount in parts(made, "volumeMounts"):
+        mount.pop("mountPropagation", None)
+    for probe in (part(made, "readinessProbe"), part(made, "startupProbe")):
+        # The kubelet would connect to this host, past any policy.
+        for action in ("httpGet", "tcpSocket"):
+            part(probe, action).pop("host", None)
+    if "readinessProbe" in made:
+        made["readinessProbe"] |= {"initialDelaySeconds": 0, "periodSeconds": 1, "successThreshold": 1}
+    return made
+
+
+def settings_volume(volume: JsonObject) -> JsonObject | None:
+    """Return a volume that has only settings or is empty, without a token; None for any other."""
+    if not (made := _only(volume, _SETTINGS)):
+        return None
+    if "projected" in made:
+        sources = parts(made, "projected", "sources")
+        made["projected"]["sources"] = [source for source in sources if "serviceAccountToken" not in source]
+    return {"name": volume["name"], **made}
+
+
+def placement(spec: JsonObject) -> JsonObject:
+    """Return the nodes on which a pod may run. Its affinity to other pods means nothing in another namespace."""
+    found = _only(spec, ("nodeSelector", "tolerations"))
+    if affinity := _only(part(spec, "affinity"), ("nodeAffinity",)):
+        found["affinity"] = affinity
+    return found
+
+
+def pull_secrets(site: Site, namespace: str, spec: JsonObject) -> list[JsonObject]:
+    """Return those of a pod, or else of its service account."""
+    account = Ref("ServiceAccount", namespace, spec.get("serviceAccountName") or "default")
+    return parts(spec, "imagePullSecrets") or parts(site.get(account) or {}, "imagePullSecrets")
+
+
+def _references(spec: JsonObject) -> Iterator[tuple[str, JsonObject, str]]:
+    """Yield the kind of each Secret and ConfigMap that a pod needs, the table that names it, and the field."""
+    for kind, word in (("Secret", "secret"), ("ConfigMap", "configMap")):
+        for member in (*parts(spec, "initContainers"), *parts(spec, "containers")):
+            yield from (
+                (kind, part(env, "valueFrom", f"{word}KeyRef"), "name") for env in parts(member, "env")
+            )
+            yield from ((kind, part(env, f"{word}Ref"), "name") for env in parts(member, "envFrom"))
+        for volume in parts(spec, "volumes"):
+            yield kind, part(volume, word), "secretName" if kind == "Secret" else "name"
+            yield from (
+                (kind, part(source, word), "name") for source in parts(volume, "projected", "sources")
+            )
+
+
+def with_own_settings(site: Site, namespace: str, source: JsonObject) -> JsonObject:
+    """Copy the keys of Secrets and ConfigMaps that a pod of a namespace reads; return its spec with the copies."""
+    spec = copy.deepcopy(source)
+    named = defaultdict[tuple[str, str], list[tuple[JsonObject, str]]](list)
+    for kind, reference, field in _references(spec):
+        if reference.get(field):
+            named[kind, reference[field]].append((reference, field))
+    for (kind, name), references in named.items():
+        wanted = [
+            [item["key"] for item in parts(reference, "items") or [reference] if "key" in item]
+            for reference, _ in references
+        ]
+        keys = {key for own in wanted for key in own} if all(wanted) else set[str]()
+        optional = all(reference.get("optional") for reference, _ in references)
+        own_name = site.copy_of(kind, namespace, name, keys, optional=optional)
+        for reference, field in references:
+            reference[field] = own_name
+    for secret in parts(spec, "imagePullSecrets"):
+        secret["name"] = site.copy_of("Secret", namespace, secret["name"], optional=True)
+    return spec
+
+
+def create(site: Site, name: str, role: str, spec: Mapping[str, object]) -> None:
+    """Create a pod that has no token, learns of no Service, and is never restarted."""
+    fixed = {
+        "automountServiceAccountToken": False,
+        "enableServiceLinks": False,
+        "restartPolicy": "Never",
+        "terminationGracePeriodSeconds": 1,
+        "activeDeadlineSeconds": round(_WAITS_OF_A_DRILL * site.inventory.timeouts["restored"].within),
+    }
+    metadata = {"name": name, "labels": {ROLE: role, "clusterspec/pod": name}}
+    site.create({"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": {**spec, **fixed}})

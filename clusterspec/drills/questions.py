@@ -1,0 +1,152 @@
+"""Asks a copy. Each function returns what is wrong with the answer, and never the content of a file."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import UTC, datetime, timedelta
+from pathlib import PurePosixPath
+
+from clusterspec.drills import applications, databases, findings
+from clusterspec.drills.drill import Drill
+from clusterspec.drills.model import CannotDrill, Files, Place, Server
+from clusterspec.drills.site import NO_PROGRAM
+from clusterspec.probes.cluster.forwarding import Forwarded
+from clusterspec.probes.findings import Finding
+from clusterspec.probes.vantage import Completed
+from clusterspec.probes.web import pages
+
+_ABSENT, _EMPTY = 3, 4
+_HAS = f'[ -f "$1" ] || exit {_ABSENT}; [ -s "$1" ] || exit {_EMPTY}; [ -z "$2" ] || grep -qF -e "$2" "$1"'
+_SHOWN_ROWS = 3
+_COLUMNS = " | "
+
+
+def _wrong(drill: Drill, message: str, output: str = "") -> list[Finding]:
+    copy = drill.copy
+    where = f"in the copy of {copy.origin.data.ref} from {copy.name or 'its newest backup'}"
+    said = drill.site.without_secrets(message)
+    return [findings.finding(copy.origin.backup.plan, findings.DATA_WRONG, f"{where}, {said}", output)]
+
+
+def _files(drill: Drill) -> Files:
+    if drill.copy.files is None or drill.copy.dump:
+        raise ValueError(
+            f"the backup of {drill.copy.origin.data.ref} is a database, and has no files: ask it a query"
+        )
+    return drill.copy.files
+
+
+def _restored_path(drill: Drill, path: str) -> str:
+    """Return where the reader has a file. path: as the application sees it, or relative to the root of the claim."""
+    origin, files = drill.copy.origin, _files(drill)
+    places = (
+        applications.path_in_claim(user, drill.site.live(user, origin.snapshot), origin.data.ref, path)
+        for user in origin.applications
+    )
+    inside = next(filter(None, places), None) if path.startswith("/") else PurePosixPath(path)
+    if inside is None or ".." in inside.parts:
+        raise ValueError(f"{path} is not where an application mounts {origin.data.ref}")
+    is_backed_up = inside.is_relative_to(files.sub_path)
+    return str(PurePosixPath(files.folder, inside.relative_to(files.sub_path))) if is_backed_up else ""
+
+
+def file(drill: Drill, path: str, text: str = "") -> list[Finding]:
+    """Whether a file has a text, or without one any content."""
+    done = drill.site.shell(_files(drill).reader)(_HAS, _restored_path(drill, path), text)
+    if not done.returncode:
+        return []
+    state = {_ABSENT: "does not exist", _EMPTY: "is empty"}.get(done.returncode, f"does not have “{text}”")
+    return _wrong(drill, f"the file {path} {state}", done.stderr)
+
+
+def row(drill: Drill, statement: str, wanted: str, database: str = "", sqlite: str = "") -> list[Finding]:
+    """Whether a query gives a row, whose columns are written with " | " between them.
+
+    sqlite: the path of a database file; without it, the server on the copy is asked.
+    """
+    done = _of_sqlite(drill, sqlite, statement) if sqlite else _of_server(drill, database, statement)
+    if done.returncode:
+        return _wrong(drill, f"the query “{statement}” fails", done.stderr)
+    rows = [line.replace("\t", _COLUMNS) for line in done.stdout.splitlines()]
+    if wanted in rows:
+        return []
+    return _wrong(drill, f"the query “{statement}” gives {_shown(rows)}, and not “{wanted}”")
+
+
+def _shown(rows: Sequence[str]) -> str:
+    more = f" and {len(rows) - _SHOWN_ROWS} more rows" if rows[_SHOWN_ROWS:] else ""
+    return ", ".join(f"“{row[:80]}”" for row in rows[:_SHOWN_ROWS]) + more or "no row"
+
+
+def _of_sqlite(drill: Drill, path: str, statement: str) -> Completed:
+    site, files = drill.site, _files(drill)
+    done = databases.query_sqlite(site.shell(files.reader), _restored_path(drill, path), statement)
+    for running in drill.applications:
+        if done.returncode == NO_PROGRAM and running.pod == files.reader.pod and path.startswith("/"):
+            done = databases.query_sqlite(site.shell(Place(running.pod, running.container)), path, statement)
+    if done.returncode == NO_PROGRAM:
+        raise CannotDrill("neither the backup's image nor that of a started application has sqlite3")
+    return done
+
+
+def _server(drill: Drill) -> Server:
+    if server := next((copy.server for copy in reversed(drill.copies) if copy.server), None):
+        return server
+    for running in reversed(drill.applications):
+        if engine := databases.engine_of(drill.site.shell(Place(running.pod, running.container))):
+            return Server(running.pod, running.container, engine)
+    raise ValueError(
+        "no server of MariaDB, MySQL or PostgreSQL runs on the copy: start its application first, "
+        'or write `in the SQLite file "PATH"`'
+    )
+
+
+def _of_server(drill: Drill, database: str, statement: str) -> Completed:
+    server = _server(drill)
+    shell = drill.site.shell(Place(server.pod, server.container))
+    if not any(copy.server for copy in drill.copies):
+        # A server on restored files may still replay its log.
+        drill.site.wait(
+            lambda: databases.ping(shell, server.engine).returncode,
+            lambda status: status in {0, NO_PROGRAM},
+            "the server accepts its own account",
+            "pod_ready",
+        )
+    done = databases.query(shell, server.engine, database or server.database, statement)
+    if done.returncode == NO_PROGRAM:
+        raise CannotDrill(f"the image of the container {server.container} has no client for its database")
+    return done
+
+
+def page(drill: Drill, path: str, text: str, port: int = 0) -> list[Finding]:
+    """Whether the last application serves a page with a text. port: by default its first."""
+    if not drill.applications:
+        raise ValueError("nothing serves pages: first write `When its application is started on the copy`")
+    running, site = drill.applications[-1], drill.site
+    if not (port or running.port) or not path.startswith("/"):
+        raise ValueError(f'write `the page "/{path.lstrip("/")}" on port NUMBER` for {running.workload}')
+    url = f"http://localhost:{port or running.port}{path}"
+    answer = site.wait(
+        lambda: pages.visit(Forwarded(site.api, site.namespace, running.pod), url),
+        lambda answer: isinstance(answer, pages.Page) and not answer.dead_end,
+        f"the copy answers for {path}",
+        "website_answers",
+    )
+    if not isinstance(answer, pages.Page):
+        message = f"on the copy it does not answer on port {port or running.port}: {answer}"
+        log = site.log(Place(running.pod, running.container))
+        return [findings.finding(running.workload, findings.NOT_STARTING, message, log)]
+    if not answer.served:
+        return _wrong(drill, f"the page {path} answers with the status {answer.response.status}")
+    return [] if answer.has(text) else _wrong(drill, f"the page {path} does not have “{text}”")
+
+
+def age(drill: Drill, at_most: timedelta) -> list[Finding]:
+    """Whether the restored backup is young enough, by the time that its store has."""
+    copy = drill.copy
+    if not copy.taken:
+        raise CannotDrill("a command of the scenario does not tell when its backup was taken")
+    if datetime.now(UTC) - datetime.fromisoformat(copy.taken) <= at_most:
+        return []
+    message = f"the newest backup in its store was taken at {copy.taken}"
+    return [findings.finding(copy.origin.backup.plan, findings.BACKUP_TOO_OLD, message)]

@@ -1,0 +1,226 @@
+"""Reads a restic repository. It takes no lock and keeps no cache, so it writes nothing but the restored files."""
+
+from __future__ import annotations
+
+import json
+import os.path
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from datetime import UTC, datetime
+from fnmatch import fnmatchcase
+from pathlib import PurePosixPath
+
+from clusterspec.drills import findings, scripts
+from clusterspec.drills.access import GIVE_THE_COMMAND, Access
+from clusterspec.drills.model import CannotDrill
+from clusterspec.drills.scripts import UNKNOWN, Call
+from clusterspec.drills.site import NO_PROGRAM, Shell
+from clusterspec.health.model import Ref
+from clusterspec.probes.jsonobjects import JsonObject, listed, parsed, part
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Completed
+from clusterspec.text import listed as in_words
+
+_NO_REPOSITORY, _WRONG_PASSWORD = 10, 12
+"""Exit statuses of restic, since 0.17 and 0.17.1."""
+_LISTING_SECONDS = 120
+"""restic tries a store that does not answer for a quarter of an hour."""
+_ROOT, _ITSELF = PurePosixPath("/"), PurePosixPath()
+
+
+@dataclass(frozen=True, slots=True)
+class Stored:
+    """A snapshot, and where it has the data.
+
+    inside: the folder of its tree that has the data. below: the folder of the source that this one stands for.
+    owner: "UID:GID" of its files, if it lacks the folder that holds them. size_bytes: of all its files.
+    """
+
+    id: str
+    taken: str
+    size_bytes: int
+    inside: PurePosixPath = _ROOT
+    below: PurePosixPath = _ITSELF
+    owner: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Repository:
+    """The repository of a backup, from a container that has the backup's variables and files."""
+
+    plan: Ref
+    access: Access
+    shell: Shell
+
+    @property
+    def _call(self) -> Call:
+        return self.access.call or Call()
+
+    def _run(self, *arguments: str, limit: str = "", output: str = "") -> Completed:
+        """The script comes by standard input: it may have a password, which no command line must show."""
+        if any(UNKNOWN in word for word in self._call.connection):
+            raise CannotDrill(f"only a run of {self.plan} would tell its repository: {GIVE_THE_COMMAND}")
+        known = {name: value for name, value in self._call.variables.items() if UNKNOWN not in value}
+        lines = [f"export {name}={scripts.for_shell(value)}" for name, value in known.items()]
+        connection = " ".join(map(scripts.for_shell, self._call.connection))
+        lines += [
+            "unset RESTIC_HOST",
+            f"command -v timeout >/dev/null && limit='timeout {limit}'" if limit else "",
+            f'$limit restic --no-lock --no-cache {connection} "$@" </dev/null {output}',
+        ]
+        done = self.shell('limit=; eval "$(cat)"', *arguments, stdin="\n".join(lines))
+        if done.returncode == NO_PROGRAM:
+            raise CannotDrill(f"the image of {self.plan} has no restic on its PATH: {GIVE_THE_COMMAND}")
+        return done
+
+    def _read(self, *arguments: str) -> str:
+        done = self._run(*arguments, "--json", limit=str(_LISTING_SECONDS))
+        if not done.returncode:
+            return done.stdout
+        if done.returncode == _WRONG_PASSWORD:
+            reason, message = findings.PASSWORD_WRONG, "its password does not open its repository"
+        elif unknown := sorted(name for name, value in self._call.variables.items() if _is_lost(name, value)):
+            raise CannotDrill(f"only a run of {self.plan} would tell {in_words(unknown)}: {GIVE_THE_COMMAND}")
+        elif done.returncode == _NO_REPOSITORY:
+            reason, message = findings.REPOSITORY_MISSING, "there is no repository at its address"
+        elif arguments[0] == "snapshots":
+            reason, message = (
+                findings.REPOSITORY_UNREADABLE,
+                "its repository cannot be read from the drill's namespace",
+            )
+        else:
+            reason, message = (
+                findings.BACKUP_DAMAGED,
+                "the list of the files in its newest snapshot cannot be read",
+            )
+        raise findings.failed(self.plan, reason, message, _prose(done.stderr))
+
+    def newest(self, path: str = "") -> Stored:
+        """Return the newest snapshot of this backup. path: a pattern for one of its paths.
+
+        Raises:
+            Found: there is none, it is empty, or the repository cannot be read.
+            CannotDrill: the backup's command does not say enough.
+
+        """
+        try:
+            every = listed(json.loads(self._read("snapshots")) or [])
+        except ValueError as error:
+            raise CannotObserve(
+                "the snapshots", "the drill's pod", f"restic printed no list: {error}"
+            ) from None
+        own = self._own(every, path)
+        if not own:
+            message = f"none of the {len(every)} snapshots in its repository has its host, tags and paths"
+            raise findings.failed(
+                self.plan, findings.BACKUP_MISSING, message if every else "its repository is empty"
+            )
+        snapshot = max(own, key=_time)
+        name, taken = snapshot["id"][:8], _time(snapshot).strftime("%Y-%m-%dT%H:%M:%SZ")
+        size = part(snapshot, "summary").get("total_bytes_processed")
+        if size is None:
+            size = json.loads(self._read("stats", name).splitlines()[-1])["total_size"]
+        if not size:
+            raise findings.failed(
+                self.plan, findings.BACKUP_EMPTY, f"its newest snapshot, {name} of {taken}, has no data"
+            )
+        if not self.access.folder:
+            return Stored(name, taken, size)
+        lines = (parsed(line.encode()) or {} for line in self._read("ls", name, "/").splitlines())
+        top = [node for node in lines if node.get("struct_type", node.get("message_type")) == "node"]
+        top = [node for node in top if PurePosixPath(node["path"]).parent == _ROOT]
+        start, folder = _start(snapshot["paths"], top, self._call), PurePosixPath(self.access.folder)
+        if folder != start and folder.is_relative_to(start):
+            return Stored(name, taken, size, _ROOT / folder.relative_to(start))
+        files = [node for node in top if node["name"] != "lost+found"]
+        owner = f"{files[0].get('uid', 0)}:{files[0].get('gid', 0)}" if files else ""
+        return Stored(name, taken, size, _ROOT, start.relative_to(folder), owner)
+
+    def _own(self, every: Sequence[JsonObject], path: str) -> list[JsonObject]:
+        """Several backups may share a repository."""
+        call, literals = self._call, self.access.literals
+        host = scripts.pattern(call.host or call.variables.get("RESTIC_HOST", "${RESTIC_HOST}"), literals)
+        tags = [scripts.pattern(tag, literals) for tag in call.tags]
+        found = [
+            snapshot
+            for snapshot in every
+            if fnmatchcase(snapshot.get("hostname", ""), host)
+            and all(
+                tag == "*" or any(fnmatchcase(own, tag) for own in snapshot.get("tags") or ()) for tag in tags
+            )
+            and any(self._is_its_path(own, literals, path) for own in snapshot["paths"])
+        ]
+        by_its_pods = [
+            snapshot for snapshot in found if snapshot.get("hostname", "").startswith(self.access.usual_host)
+        ]
+        return by_its_pods or found
+
+    def _is_its_path(self, path: str, literals: Mapping[str, str], stated: str) -> bool:
+        if self.access.folder:
+            own, folder = PurePosixPath(path), PurePosixPath(self.access.folder)
+            return own.is_relative_to(folder) or folder.is_relative_to(own)
+        written = [scripts.pattern(word, literals).rstrip("/") for word in self._call.paths] or ["*"]
+        patterns = [word if word.startswith("/") else f"*{word.removeprefix('.')}" for word in written]
+        is_stated = not stated or fnmatchcase(path, f"*{stated}") or not PurePosixPath(path).suffix
+        return is_stated and any(fnmatchcase(path, pattern) for pattern in patterns)
+
+    def restore(self, stored: Stored, target: str) -> None:
+        """Restore the data of a snapshot; its tree begins in ``target``. Raises Found."""
+        only = ("--include", str(stored.inside)) if stored.inside != _ROOT else ()
+        done = self._run("restore", stored.id, "--target", target, *only)
+        if not done.returncode:
+            if stored.owner:
+                self.shell('chown "$1" "$2"', stored.owner, target)
+            return
+        self.require_readable(stored)
+        message = f"its snapshot {stored.id} can be read, but was not written to the new volume"
+        raise findings.failed(self.plan, findings.RESTORE_FAILED, message, done.stderr)
+
+    def require_readable(self, stored: Stored) -> None:
+        """Read all its data without writing, which tells a repository's faults from a volume's. Raises Found."""
+        read = self._run("dump", stored.id, str(stored.inside), output=">/dev/null")
+        if read.returncode:
+            self._read("snapshots")
+            message = f"its newest snapshot, {stored.id} of {stored.taken}, cannot be read to its end"
+            raise findings.failed(self.plan, findings.BACKUP_DAMAGED, message, read.stderr)
+
+
+def require_source(plan: Ref, access: Access) -> None:
+    """Raise CannotDrill if the backup mounts the claim, and stores something else, such as an export of it."""
+    written = [scripts.pattern(path, access.literals) for path in access.call.paths] if access.call else []
+    folder = PurePosixPath(access.folder)
+    elsewhere = [
+        path
+        for path in map(PurePosixPath, written)
+        if path.is_absolute() and "*" not in path.parts[:2] and not path.is_relative_to(folder)
+        if not folder.is_relative_to(str(path).partition("*")[0])
+    ]
+    if access.folder and written and len(elsewhere) == len(written):
+        raise CannotDrill(f"{plan} stores {elsewhere[0]}, and not the claim in {folder}: {GIVE_THE_COMMAND}")
+
+
+def _is_lost(name: str, value: str) -> bool:
+    return UNKNOWN in value and name.startswith(
+        ("RESTIC_", "AWS_", "B2_", "AZURE_", "GOOGLE_", "OS_", "RCLONE_")
+    )
+
+
+def _time(snapshot: JsonObject) -> datetime:
+    return datetime.fromisoformat(snapshot["time"]).astimezone(UTC)
+
+
+def _prose(stderr: str) -> str:
+    """With ``--json``, restic reports errors as objects."""
+    return "\n".join(str((parsed(line.encode()) or {}).get("message", line)) for line in stderr.splitlines())
+
+
+def _start(paths: Sequence[str], top: Sequence[JsonObject], call: Call) -> PurePosixPath:
+    """Return the folder at which the tree of a snapshot begins: the working folder, if its paths were relative."""
+    common = PurePosixPath(os.path.commonpath(paths))
+    if {path.rstrip("/") for path in call.paths} == {"."}:
+        return common
+    names = {node["name"] for node in top}
+    for start in reversed(common.parents):
+        if names == {common.relative_to(start).parts[0]}:
+            return start
+    return common

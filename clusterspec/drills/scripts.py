@@ -1,0 +1,169 @@
+"""What the command of a container says about its call of ``restic backup``. Nothing is run."""
+
+from __future__ import annotations
+
+import re
+import shlex
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from pathlib import PurePosixPath
+
+_ASSIGNMENT = re.compile(r"([A-Za-z_]\w*)=(.*)", re.DOTALL)
+_VARIABLE = re.compile(r"\$(?:\{(\w+)(?::?[-?][^{}$]*)?\}|(\w+))")
+_READS_A_FILE = re.compile(r"\$\(\s*(?:cat\s+|<\s*)[\"']?(/[\w./-]+)[\"']?\s*\)")
+_SUBSTITUTION = re.compile(r"\$\([^()]*\)|`[^`]*`")
+_FILE = re.compile("\x01([^\x01]*)\x01")
+"""Stands for the content of the file that it names."""
+_VARIABLE_OR_FILE = re.compile(r"(\$\{\w+(?::?[-?][^{}$]*)?\}|\$\w+|\x01[^\x01]*\x01)")
+UNKNOWN = "\x00"
+"""Stands for what only a run of the script would tell."""
+_CONNECTION = {
+    *("-r", "--repo", "--repository-file", "-p", "--password-file", "--key-hint", "-o", "--option"),
+    *("--cacert", "--tls-client-cert"),
+}
+_CONNECTION_FLAGS = {"--insecure-tls", "--insecure-no-password"}
+_OTHER_WITH_VALUE = {
+    *(
+        "-H",
+        "--host",
+        "--hostname",
+        "--tag",
+        "--stdin-filename",
+        "-e",
+        "--exclude",
+        "--exclude-file",
+        "--iexclude",
+    ),
+    *("--iexclude-file", "--exclude-if-present", "--exclude-larger-than", "--files-from", "--files-from-raw"),
+    *("--files-from-verbatim", "-g", "--group-by", "--parent", "--time", "--read-concurrency", "--cache-dir"),
+    *(
+        "--compression",
+        "--limit-download",
+        "--limit-upload",
+        "--pack-size",
+        "--retry-lock",
+        "--password-command",
+    ),
+    *("--http-user-agent", "--stuck-request-timeout"),
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Call:
+    """One ``restic backup``. Words may have the variables of the container, and `UNKNOWN`.
+
+    variables: what the script has assigned before. connection: the options that lead to the repository.
+    paths: as they are written; the name of the file for standard input.
+    """
+
+    variables: Mapping[str, str] = field(default_factory=dict[str, str], repr=False)
+    connection: tuple[str, ...] = field(default=(), repr=False)
+    host: str = ""
+    tags: tuple[str, ...] = ()
+    paths: tuple[str, ...] = ()
+
+
+def calls(command: Sequence[str], scripts: Sequence[str] = (), *, is_restic: bool = False) -> list[Call]:
+    """Return the calls in a container's command and arguments, and in its scripts.
+
+    is_restic: the image's entry point is restic, and the command has only its arguments.
+    """
+    # Kubernetes expands $(NAME) in a command.
+    words = [re.sub(r"\$\(([A-Z_][A-Z0-9_]*)\)", r"${\1}", word) for word in command]
+    found = [*_calls([["restic", *words] if is_restic else words])]
+    for script in (*(word for word in words if " " in word), *scripts):
+        found += _calls(_commands(script))
+    return found
+
+
+def _commands(script: str) -> Iterator[list[str]]:
+    text = _READS_A_FILE.sub("\x01\\1\x01", script.replace("\\\n", " "))
+    while _SUBSTITUTION.search(text):
+        text = _SUBSTITUTION.sub(UNKNOWN, text)
+    for line in text.splitlines():
+        lexer = shlex.shlex(
+            re.sub(r"\s\d*[<>]+&?\s*[^\s;|&]+", " ", line), posix=True, punctuation_chars=";|&()"
+        )
+        lexer.whitespace_split, lexer.commenters = True, ""
+        words: list[str] = []
+        try:
+            for word in lexer:
+                if word.startswith("#"):
+                    break
+                if word and not word.strip(";|&()"):
+                    yield words
+                    words = []
+                else:
+                    words.append(word)
+        except ValueError:  # a quotation goes on in the next line
+            continue
+        yield words
+
+
+def _calls(commands: Iterator[list[str]] | Sequence[list[str]]) -> Iterator[Call]:
+    variables: dict[str, str] = {}
+    for written in commands:
+        words = [expanded(word, variables) for word in written]
+        for word in words[1:] if words[:1] in (["export"], ["local"], ["readonly"]) else words:
+            if not (assignment := _ASSIGNMENT.fullmatch(word)):
+                break
+            variables[assignment[1]] = assignment[2]
+        if words[:1] == ["for"] and words[1:]:
+            variables[words[1]] = UNKNOWN
+        programs = [PurePosixPath(word).name for word in words]
+        if "restic" in programs and (call := _call(words[programs.index("restic") + 1 :], variables)):
+            yield call
+
+
+def _call(words: Sequence[str], variables: Mapping[str, str]) -> Call | None:
+    options: list[tuple[str, str]] = []
+    positional: list[str] = []
+    rest = iter(words)
+    for word in rest:
+        name, equals, value = word.partition("=")
+        if word == "--":
+            positional += rest
+        elif name in _CONNECTION | _OTHER_WITH_VALUE:
+            options.append((name, value if equals else next(rest, "")))
+        elif word.startswith("-"):
+            options.append((word, ""))
+        else:
+            positional.append(word)
+    if positional[:1] != ["backup"]:
+        return None
+    given = dict(options)
+    is_stream = given.keys() & {"--stdin", "--stdin-from-command"}
+    return Call(
+        dict(variables),
+        (
+            *(word for option in options if option[0] in _CONNECTION for word in option),
+            *(name for name in given if name in _CONNECTION_FLAGS),
+        ),
+        next((given[name] for name in ("--host", "-H", "--hostname") if name in given), ""),
+        tuple(tag for name, tags in options if name == "--tag" for tag in tags.split(",")),
+        (f"/{given.get('--stdin-filename', 'stdin').lstrip('/')}",) if is_stream else tuple(positional[1:]),
+    )
+
+
+def expanded(word: str, variables: Mapping[str, str]) -> str:
+    """Return a word with the values of these variables; others stay."""
+    return _VARIABLE.sub(lambda found: variables.get(found[1] or found[2], found[0]), word)
+
+
+def pattern(word: str, variables: Mapping[str, str]) -> str:
+    """Return what a word may stand for, as a pattern of `fnmatch`."""
+    return _FILE.sub("*", _VARIABLE.sub("*", expanded(word, variables))).replace(UNKNOWN, "*")
+
+
+def for_shell(word: str) -> str:
+    """Return a word without `UNKNOWN` as shell code that only expands its variables and reads its files."""
+    pieces = _VARIABLE_OR_FILE.split(word)
+    return "".join(
+        shlex.quote(piece) if number % 2 == 0 else _live_piece(piece) for number, piece in enumerate(pieces)
+    )
+
+
+def _live_piece(piece: str) -> str:
+    if file := _FILE.fullmatch(piece):
+        return f'"$(cat {shlex.quote(file[1])})"'
+    return '"' + re.sub(r'["`\\]', "", piece) + '"'

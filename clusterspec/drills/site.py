@@ -1,0 +1,275 @@
+"""The namespace of a drill: what is created there, and the programs that run there."""
+
+from __future__ import annotations
+
+import base64
+import copy
+import itertools
+import re
+from collections.abc import Callable, Collection
+from dataclasses import replace
+from typing import Any, Protocol, TypeVar
+
+from clusterspec.drills import findings
+from clusterspec.drills.model import CannotDrill, Place
+from clusterspec.health.model import Ref
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.inventory import Inventory
+from clusterspec.probes import sent
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Completed, Vantage
+from clusterspec.probes.waiting import SILENT, NeverHappened, Progress, Timeouts, eventually, never
+
+T = TypeVar("T")
+NO_PROGRAM = 125
+"""The exit status of a script that lacks a program."""
+_CONFIDENTIAL_KEY = re.compile(r"pass|pwd|secret|token|key|credential", re.IGNORECASE)
+_SHORTEST_HIDDEN = 4
+_NEVER_STARTS = frozenset(
+    {"ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull", "CreateContainerConfigError"}
+)
+_TOKEN = "kubernetes.io/service-account-token"  # noqa: S105 - a type of Secrets
+
+
+class Scratch(Protocol):
+    """A scenario's own namespace (`resources.namespaces`)."""
+
+    namespace: str
+
+    def create(self, document: dict[str, Any]) -> None:
+        """Create an object in it."""
+
+    def create_in(self, namespace: str, document: dict[str, Any]) -> None:
+        """Create an object elsewhere, which is deleted with it."""
+
+    def delete(self, kind: str, name: str) -> None:
+        """Delete an object that was created."""
+
+    def discard_volumes(self) -> None:
+        """Let the volumes of its claims be deleted with them."""
+
+
+class Shell(Protocol):
+    """Runs a script by `sh`, with arguments, in one container."""
+
+    def __call__(self, script: str, *arguments: str, stdin: str = "") -> Completed:
+        """Return how it has ended. Raises CannotObserve."""
+        ...
+
+
+class Site:
+    """Reads the whole cluster, and changes one namespace."""
+
+    def __init__(
+        self,
+        api: Api,
+        inventory: Inventory,
+        scratch: Scratch,
+        in_pod: Callable[[str, str, str], Vantage],
+        progress: Progress = SILENT,
+    ) -> None:
+        self.api, self.inventory, self.namespace = api, inventory, scratch.namespace
+        self.scratch, self._in_pod, self._progress = scratch, in_pod, progress
+        self._numbers = itertools.count(1)
+        self._hidden = set[str]()
+
+    def moved_to(self, namespace: str) -> Site:
+        """Return the same for another namespace. What it creates there is deleted with the drill's own."""
+        other = copy.copy(self)
+        other.namespace = namespace
+        return other
+
+    def new_name(self, role: str) -> str:
+        """Return a name that no other object has, also in other namespaces."""
+        return f"{role}-{self.scratch.namespace.removeprefix('clusterspec-')}-{next(self._numbers)}"
+
+    def create(self, document: JsonObject) -> None:
+        """Create an object. Raises CannotObserve."""
+        if self.namespace == self.scratch.namespace:
+            self.scratch.create(document)
+        else:
+            self.scratch.create_in(self.namespace, document)
+
+    def get(self, ref: Ref, version: str = "v1") -> JsonObject | None:
+        """Return an object as the API has it, unlike a snapshot with its commands and values."""
+        base = f"/apis/{version}" if "/" in version else f"/api/{version}"
+        place = f"/namespaces/{ref.namespace}" if ref.namespace else ""
+        plural = f"{ref.kind.partition('.')[0].lower()}s"
+        return self.api.get(str(ref), f"{base}{place}/{plural}/{ref.name}", optional=True)
+
+    def live(self, ref: Ref, snapshot: Snapshot) -> JsonObject:
+        """As `get`, for an object of a snapshot. Raises CannotObserve if it is gone."""
+        if found := self.get(ref, snapshot.get(ref).get("apiVersion", "v1")):
+            return found
+        raise CannotObserve(str(ref), self.api.vantage.name, "it has just been deleted")
+
+    def copy_of(
+        self, kind: str, namespace: str, name: str, keys: Collection[str] = (), *, optional: bool = False
+    ) -> str:
+        """Copy a Secret or a ConfigMap, or only these keys of it; return the name of the copy.
+
+        Raises:
+            Found: it does not exist, and is not optional.
+            CannotDrill: it is the token of a service account.
+
+        """
+        source, own = Ref(kind, namespace, name), self.new_name(kind.lower())
+        found = self.get(source)
+        if found is None:
+            if optional:
+                return own
+            raise findings.failed(source, findings.NOT_FOUND, "it does not exist, and the restore needs it")
+        if found.get("type") == _TOKEN:
+            raise CannotDrill(f"{source} is the token of a service account, which a copy must not have")
+        content: JsonObject = {
+            field: {key: value for key, value in part(found, field).items() if not keys or key in keys}
+            for field in ("data", "binaryData")
+            if field in found
+        }
+        if kind == "Secret":
+            for key, value in part(content, "data").items():
+                self.hide(f"{key} of {source}", base64.b64decode(value).decode(errors="replace"), key)
+            content["type"] = "Opaque" if keys else found.get("type", "Opaque")
+        self.create({"apiVersion": "v1", "kind": kind, "metadata": {"name": own}, **content})
+        return own
+
+    def hide(self, name: str, value: str, key: str) -> None:
+        """Keep a value out of what programs print. One like a user's name would blot the whole report."""
+        self._hidden.add(value.strip())
+        if _CONFIDENTIAL_KEY.search(key) and value.strip():
+            sent.announce(name, value.strip())
+
+    def without_secrets(self, output: str) -> str:
+        """Return what a program has printed, without the values of the copied Secrets."""
+        for value in sorted(self._hidden, key=len, reverse=True):
+            output = output.replace(value, "[redacted]") if len(value) >= _SHORTEST_HIDDEN else output
+        return output
+
+    def shell(self, place: Place) -> Shell:
+        """Return the shell of a container. A script has as long as the timeout "restored"."""
+        vantage = self._in_pod(self.namespace, place.pod, place.container)
+
+        def run(script: str, *arguments: str, stdin: str = "") -> Completed:
+            # Its own exit status must not look like a shell that could not be started.
+            guarded = (
+                f"({script}\n); status=$?; case $status in 126|127) exit {NO_PROGRAM};; esac; exit $status"
+            )
+            seconds = self.inventory.timeouts["restored"].within
+            try:
+                done = vantage.run(
+                    ("sh", "-c", guarded, "sh", *arguments), timeout=seconds, stdin=stdin.encode()
+                )
+            except CannotObserve as error:
+                raise CannotObserve(
+                    "the restore", vantage.name, self.without_secrets(error.because)
+                ) from None
+            return replace(done, argv=("sh",), stderr=self.without_secrets(done.stderr))
+
+        return run
+
+    def wait(
+        self,
+        observe: Callable[[], T],
+        until: Callable[[T], bool],
+        expected: str,
+        timeouts: str | Timeouts = "restored",
+        abort_if: Callable[[T], str | None] = never,
+    ) -> T:
+        """Return the observation that meets the condition, or else the last one. Raises CannotObserve."""
+        if isinstance(timeouts, str):
+            timeouts = Timeouts(self.inventory.timeouts[timeouts].within)
+        last: list[T] = []
+
+        def look() -> T:
+            last[:] = [observe()]
+            return last[0]
+
+        try:
+            return eventually(
+                look, until, expected=expected, timeouts=timeouts, abort_if=abort_if, progress=self._progress
+            )
+        except NeverHappened:
+            return last[0]
+
+    def pod(self, name: str) -> JsonObject:
+        """Return one of its pods; empty if there is none."""
+        return self.get(Ref("Pod", self.namespace, name)) or {}
+
+    def wait_for_pod(
+        self, name: str, until: Callable[[JsonObject], bool], expected: str, timeouts: str | Timeouts
+    ) -> str:
+        """Wait for a condition of a pod; return "" if it is met, and otherwise what holds up the pod."""
+
+        def look() -> tuple[str, bool]:
+            pod = self.pod(name)
+            return ("", False) if until(pod) and not has_failed(pod) else (obstacle(pod), has_failed(pod))
+
+        def is_hopeless(seen: tuple[str, bool]) -> str | None:
+            return seen[0] if seen[1] else None
+
+        return self.wait(look, lambda seen: not seen[0], expected, timeouts, is_hopeless)[0]
+
+    def remove_pod(self, name: str) -> None:
+        """Delete a pod, and wait until it has let go of its volumes."""
+        self.scratch.delete("Pod", name)
+        self.wait(lambda: bool(self.pod(name)), lambda exists: not exists, f"{name} is gone", "pod_ready")
+
+    def log(self, place: Place) -> str:
+        """Return the end of a container's log; "" if it has none."""
+        path = f"/api/v1/namespaces/{self.namespace}/pods/{place.pod}/log?container={place.container}&tailLines=20"
+        reply = self.api.request("GET", path, what=f"the log of {place.pod}", extra={"Accept": "*/*"})
+        is_log = getattr(reply, "status", 0) == 200  # noqa: PLR2004
+        return self.without_secrets(getattr(reply, "data", b"").decode(errors="replace")) if is_log else ""
+
+    def warnings(self) -> str:
+        """Return the warnings among the events of its namespace, one a line."""
+        path = f"/api/v1/namespaces/{self.namespace}/events"
+        events = self.api.list("the events of the drill", path, fieldSelector="type=Warning")
+        return self.without_secrets(
+            "\n".join(f"{event.get('reason')}: {event.get('message')}" for event in events)
+        )
+
+
+def statuses(pod: JsonObject) -> list[JsonObject]:
+    """Return the statuses of a pod's containers, in the order in which they start."""
+    return [*parts(pod, "status", "initContainerStatuses"), *parts(pod, "status", "containerStatuses")]
+
+
+def is_running(container: str) -> Callable[[JsonObject], bool]:
+    """Return the condition that this container of a pod runs."""
+    return lambda pod: any(
+        status["name"] == container and "running" in part(status, "state") for status in statuses(pod)
+    )
+
+
+def broken_container(pod: JsonObject) -> JsonObject:
+    """Return the status of the first container that has ended too early, or cannot start; empty if there is none."""
+    for status in statuses(pod):
+        ended = part(status, "state", "terminated")
+        is_main = status in parts(pod, "status", "containerStatuses")
+        if (ended and (is_main or ended.get("exitCode"))) or (
+            part(status, "state", "waiting").get("reason") in _NEVER_STARTS
+        ):
+            return status
+    return {}
+
+
+def has_failed(pod: JsonObject) -> bool:
+    """Whether a pod of a drill will never be ready. None is restarted."""
+    return part(pod, "status").get("phase") == "Failed" or bool(broken_container(pod))
+
+
+def obstacle(pod: JsonObject) -> str:
+    """Return why a pod is not ready, in words."""
+    if broken := broken_container(pod):
+        if ended := part(broken, "state", "terminated"):
+            return (
+                f"its container {broken['name']} ended with {ended.get('exitCode')} ({ended.get('reason')})"
+            )
+        waiting = part(broken, "state", "waiting")
+        return f"its container {broken['name']} cannot start: {waiting.get('message') or waiting['reason']}"
+    unmet = [said for said in parts(pod, "status", "conditions") if said.get("status") == "False"]
+    messages = (said["message"] for said in (part(pod, "status"), *unmet) if said.get("message"))
+    return next(messages, "it is not ready")

@@ -1,0 +1,82 @@
+"""How each drill has gone: a file for each beside the saved runs, so that parallel scenarios write none twice."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+
+from clusterspec import formats, text
+from clusterspec.probes.jsonobjects import table
+from clusterspec.reports import codec, store
+
+_FOLDER = Path("backups", "drills")
+_SCHEMA = 1
+
+
+@dataclass(frozen=True, slots=True)
+class Drilled:
+    """One scenario that restores backups. Times are in UTC, as Kubernetes writes them.
+
+    Attributes:
+        scenario: its id.
+        cluster: the UID of kube-system.
+        data: the claims and databases that it restores, each like "PersistentVolumeClaim wiki/data".
+        tried: when it last ran.
+        verdict: of that run.
+        passed: when it last passed for this cluster and data; "" if it never has.
+        seconds: how long it took then.
+
+    """
+
+    scenario: str
+    cluster: str = ""
+    data: tuple[str, ...] = ()
+    tried: str = ""
+    verdict: str = ""
+    passed: str = ""
+    seconds: float = 0.0
+
+
+def _file(out: Path, inventory: str, scenario: str) -> Path:
+    # Rows of an outline may differ only in what a slug leaves out.
+    digest = hashlib.sha256(scenario.encode()).hexdigest()[:8]
+    return out / _FOLDER / text.slug(inventory) / f"{text.slug(scenario)[:80]}-{digest}.json"
+
+
+def _read(file: Path) -> Drilled | None:
+    """Return None for a missing or damaged file. Raises ``formats.Unknown`` for that of a later release."""
+    try:
+        document = table(json.loads(file.read_bytes()))
+        formats.require(document, _SCHEMA)
+        return codec.from_json(Drilled, table(document, "drill"))
+    except formats.Unknown:
+        raise
+    except (OSError, ValueError, TypeError):
+        return None
+
+
+def every(out: Path, inventory: str = "") -> Iterator[Drilled]:
+    """Yield the drills of an inventory, by the name of its file, or of all. out: the folder of saved runs."""
+    for file in sorted((out / _FOLDER).glob(f"{text.slug(inventory) if inventory else '*'}/*.json")):
+        try:
+            if drilled := _read(file):
+                yield drilled
+        except formats.Unknown:
+            continue
+
+
+def note(out: Path, inventory: str, now: Drilled) -> None:
+    """Keep a run of a drill; one that has not passed keeps the last pass. Raises OSError."""
+    file = _file(out, inventory, now.scenario)
+    try:
+        before = _read(file)
+    except formats.Unknown:
+        return
+    kept = codec.to_json(now)
+    is_the_same = before and now.cluster in {"", before.cluster} and set(now.data) <= set(before.data)
+    if before and is_the_same and not now.passed:
+        kept = {**codec.to_json(before), "tried": now.tried, "verdict": now.verdict}
+    store.write_unchecked(file, json.dumps({formats.KEY: _SCHEMA, "drill": kept}, indent=1).encode())

@@ -1,0 +1,123 @@
+"""Sentences that restore a backup and ask its copy. The docstring of a step has examples, which `explain` prints."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+from pytest_bdd import given, parsers, then, when
+
+from clusterspec.drills import questions
+from clusterspec.drills.drill import Drill
+from clusterspec.health.model import Ref
+from clusterspec.steps.vocabulary.record import Recorder, no_findings
+from clusterspec.steps.vocabulary.sentences import Sentence, quoted
+
+RESTORED = (
+    rf"the newest backup of {quoted('data')}(?: by {quoted('plan')})? is restored(?: from {quoted('path')})?"
+)
+"""How the sentence begins that makes a scenario a drill."""
+_RESTORED = parsers.re(RESTORED)
+_BY_COMMAND = parsers.re(
+    rf"{RESTORED}(?: in the image {quoted('image')}(?: with the Secrets? {quoted('secrets')})?)? by this command:?"
+)
+_STARTED = parsers.re(
+    rf"(?:its application|the (?P<kind>Deployment|StatefulSet|DaemonSet) {quoted('name')}) is started on the copy"
+    r"(?P<uninitialised> without its init containers)?"
+)
+
+
+@given(_RESTORED)
+@when(_RESTORED)
+def backup_is_restored(
+    drill: Drill, sentence: Sentence, record: Recorder, data: str, plan: str | None, path: str | None
+) -> None:
+    """Given the newest backup of "wiki/data" is restored.
+
+    Given the newest backup of "wiki/data-postgres-0" by "nightly-dump" is restored from "wiki-*.sql.gz".
+    """
+    copy = drill.restore(sentence.text(data), sentence.text(plan or ""), sentence.text(path or ""))
+    record("what was restored", str(copy))
+
+
+@given(_BY_COMMAND)
+@when(_BY_COMMAND)
+def backup_is_restored_by_command(
+    drill: Drill,
+    sentence: Sentence,
+    record: Recorder,
+    docstring: str,
+    data: str,
+    plan: str | None,
+    path: str | None,
+    image: str | None,
+    secrets: str | None,
+) -> None:
+    """Given the newest backup of "wiki/data" is restored by this command:.
+
+    Given the newest backup of "wiki/data" is restored in the image "kopia" with the Secret "s3" by this command:.
+    """
+    words = [sentence.text(word or "") for word in (data, plan, path, image, secrets)]
+    copy = drill.restore_by(docstring, *words[:4], secrets=words[4].replace(",", " ").split())
+    record("what was restored", str(copy))
+
+
+@given(_STARTED)
+@when(_STARTED)
+def application_is_started(
+    drill: Drill,
+    sentence: Sentence,
+    record: Recorder,
+    kind: str | None,
+    name: str | None,
+    uninitialised: str | None,
+) -> None:
+    """When its application is started on the copy.
+
+    When the Deployment "wiki/wiki" is started on the copy without its init containers.
+    """
+    workload = Ref(kind, *sentence.named(name)) if kind and name else None
+    record("what was started", str(drill.start(workload, initialised=not uninitialised)))
+
+
+@then(parsers.re(rf'the file {quoted("path")} of the copy (?:has "(?P<text>.+)"|is not empty)'))
+def file_has(drill: Drill, sentence: Sentence, path: str, text: str | None) -> None:
+    """Then the file "/data/pages/start.txt" of the copy has "Welcome".
+
+    Then the file "/data/secret_key" of the copy is not empty.
+    """
+    no_findings(questions.file(drill, sentence.text(path), sentence.text(text or "")))
+
+
+@then(
+    parsers.re(
+        r'the query "(?P<statement>.+?)"'
+        rf"(?: in the database {quoted('database')}| in the SQLite file {quoted('file')})?"
+        r' of the copy gives "(?P<row>.+)"'
+    )
+)
+def query_gives(
+    drill: Drill, sentence: Sentence, statement: str, database: str | None, file: str | None, row: str
+) -> None:
+    """Then the query "select name, admin from users" of the copy gives "alice | 1".
+
+    Then the query "select count(*) > 100 from pages" in the database "wiki" of the copy gives "t".
+    Then the query "select name from user" in the SQLite file "/data/wiki.db" of the copy gives "alice".
+    """
+    no_findings(
+        questions.row(drill, *(sentence.text(word or "") for word in (statement, row, database, file)))
+    )
+
+
+@then(parsers.re(rf'the page {quoted("path")}(?: on port (?P<port>\d+))? of the copy has "(?P<text>.+)"'))
+def page_has(drill: Drill, sentence: Sentence, path: str, port: str | None, text: str) -> None:
+    """Then the page "/wiki/Runbooks" of the copy has "Restoring etcd".
+
+    Then the page "/status" on port 9000 of the copy has "ok".
+    """
+    no_findings(questions.page(drill, sentence.text(path), sentence.text(text), int(port or 0)))
+
+
+@then(parsers.re(r"the restored backup is at most (?P<number>\d+) (?P<unit>hour|day)s? old"))
+def backup_is_young(drill: Drill, number: str, unit: str) -> None:
+    """Then the restored backup is at most 26 hours old."""
+    no_findings(questions.age(drill, timedelta(**{f"{unit}s": int(number)})))
