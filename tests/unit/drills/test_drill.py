@@ -1,0 +1,281 @@
+"""What a drill creates, and what it refuses, on objects."""
+
+import json
+
+import pytest
+
+from clusterspec.drills import isolation, questions
+from clusterspec.drills.model import CannotDrill
+from clusterspec.health.model import Ref
+from clusterspec.probes.findings import Found
+from clusterspec.probes.waiting import Timeouts
+from tests.apiserver.site import READY, Site
+from tests.unit.drills.paper import Paper, secret
+from tests.unit.health.backups import objects
+
+PASSWORD = {"name": "RESTIC_PASSWORD", "valueFrom": {"secretKeyRef": {"name": "store", "key": "password"}}}
+SOURCE = objects.mounting("data", readOnly=True)
+
+
+def restic(*, host="web", path="/data", free_kib=10**6, connects=lambda: True):
+    def answer(script):
+        snapshot = {
+            "id": "a" * 64,
+            "time": "2030-01-01T03:00:00.123456789+01:00",
+            "hostname": host,
+            "paths": [path],
+        }
+        if "snapshots --json" in script:
+            return 0, json.dumps([{**snapshot, "summary": {"total_bytes_processed": 50 * 2**20}}])
+        if " ls " in script:
+            name = path.split("/")[1]
+            return 0, json.dumps({"struct_type": "node", "name": name, "path": f"/{name}"})
+        if "df -Pk" in script:
+            return 0, f"/dev/sdb 1000000 {10**6 - free_kib} {free_kib} 1% /restored"
+        if "KUBERNETES_SERVICE_HOST" in script:
+            return int(not connects()), ""
+        return 0, "./file" * ("-size +0" in script)
+
+    return answer
+
+
+@pytest.fixture
+def shop(monkeypatch):
+    monkeypatch.setattr(isolation, "_CONNECTS", Timeouts(0.0))
+    monkeypatch.setattr(isolation, "_TAKES_EFFECT", Timeouts(0.05, every=0.01, hold=0.01))
+    site = Site("shop")
+    default = {"annotations": {"storageclass.kubernetes.io/is-default-class": "true"}}
+    site.add("StorageClass", "fast", metadata=default, provisioner="example.org")
+    objects.claim(site)
+    secret(site, "store", password="correct horse", other="unused")
+    secret(site, "smtp", password="battery staple")
+    volume, mount = objects.mounting("data", "/var/lib/app")
+    token = {"name": "token", "projected": {"sources": [{"serviceAccountToken": {"path": "token"}}]}}
+    others = [token, {"name": "socket", "hostPath": {"path": "/run"}}, objects.mounting("media")[0]]
+    app = {
+        "volumeMounts": [
+            mount,
+            *({"name": other["name"], "mountPath": f"/{other['name']}"} for other in others),
+        ],
+        "envFrom": [{"secretRef": {"name": "smtp"}}],
+        "ports": [{"containerPort": 80, "hostPort": 80}],
+        "securityContext": {"privileged": True, "capabilities": {"add": ["NET_ADMIN", "CHOWN"]}},
+        "readinessProbe": {"httpGet": {"host": "elsewhere", "port": 80}},
+    }
+    tunnel = {"name": "tunnel", "image": "example.org/tunnel:1"}
+    site.workload(
+        "web",
+        READY,
+        volumes=[volume, *others],
+        app=app,
+        sidecars=[tunnel],
+        hostNetwork=True,
+        serviceAccountName="web",
+    )
+    return site
+
+
+def with_restic(site, *mounts):
+    command = ["sh", "-c", "restic backup /data --host web"]
+    objects.cron_job(site, "backup", SOURCE, *mounts, command=command, env=[PASSWORD])
+    return site
+
+
+def reason(raised):
+    return [(finding.object, finding.reason) for finding in raised.value.findings]
+
+
+def test_the_restoring_pod_has_the_needed_key_and_not_the_source(shop):
+    paper = Paper(with_restic(shop), restic())
+    assert paper.drill.restore("shop/data").taken == "2030-01-01T02:00:00Z"
+    assert [list(copy["data"]) for copy in paper.made("Secret")] == [["password"]]
+    (claim,) = paper.made("PersistentVolumeClaim")
+    volumes = [volume for pod in paper.made("Pod") for volume in pod["spec"]["volumes"]]
+    assert [volume["persistentVolumeClaim"] for volume in volumes if "persistentVolumeClaim" in volume] == [
+        {"claimName": claim["metadata"]["name"]}
+    ]
+    assert paper.site.without_secrets("wrong: correct horse") == "wrong: [redacted]"
+
+
+def test_the_copy_has_no_way_out_of_its_pod(shop):
+    paper = Paper(with_restic(shop), restic(connects=lambda: not paper.made("NetworkPolicy")))
+    paper.drill.restore("shop/data")
+    assert paper.drill.start().is_isolated
+    spec = paper.made("Pod")[-1]["spec"]
+    assert [member["name"] for member in (*spec["initContainers"], *spec["containers"])] == [
+        "clusterspec-gate",
+        "app",
+        "clusterspec-reader",
+    ]
+    assert spec["automountServiceAccountToken"] is False
+    written = json.dumps(spec)
+    forbidden = (
+        "hostNetwork",
+        "hostPort",
+        "hostPath",
+        '"privileged"',
+        "NET_ADMIN",
+        "serviceAccount",
+        "elsewhere",
+    )
+    assert [word for word in (*forbidden, '"claimName": "media"', '"smtp"') if word in written] == []
+    assert paper.made("NetworkPolicy")[0]["spec"]["policyTypes"] == ["Ingress", "Egress"]
+
+
+@pytest.mark.parametrize(("connects", "words"), [(True, "does not enforce"), (False, "out of reach before")])
+def test_without_a_witness_the_application_needs_consent(shop, connects, words):
+    scripts = []
+    answer = restic(connects=lambda: connects)
+    paper = Paper(with_restic(shop), lambda script: scripts.append(script) or answer(script))
+    paper.drill.restore("shop/data")
+    with pytest.raises(CannotDrill, match=f'{words}.*add "shop/web" to drills.without_isolation'):
+        paper.drill.start()
+    assert not any("gate/open" in script for script in scripts)
+    allowed = Paper(shop, answer, without_isolation=("shop/*",))
+    allowed.drill.restore("shop/data")
+    assert not allowed.drill.start().is_isolated
+
+
+def test_an_application_that_ends_is_named(shop):
+    paper = Paper(with_restic(shop), restic(), without_isolation=("*",))
+    paper.drill.restore("shop/data")
+    paper.states["app"] = {"terminated": {"exitCode": 1, "reason": "Error"}}
+    with pytest.raises(Found, match="its container app ended with 1") as raised:
+        paper.drill.start()
+    assert reason(raised) == [("Deployment shop/web", "NotStartingOnCopy")]
+
+
+def test_a_second_application_finds_the_first_by_its_service(shop):
+    shop.add("Service", "web", spec={"selector": {"app": "web"}})
+    shop.workload("front", READY, app={"readinessProbe": {"tcpSocket": {"port": 80}}})
+    paper = Paper(with_restic(shop), restic(), without_isolation=("*",))
+    paper.drill.restore("shop/data")
+    first = paper.drill.start()
+    paper.drill.start(Ref("Deployment", "shop", "front"))
+    (alias,) = paper.made("Pod")[-1]["spec"]["hostAliases"]
+    assert (alias["ip"], alias["hostnames"][:2]) == (first.address, ("web", "web.shop"))
+
+
+def test_a_file_is_named_as_the_application_sees_it(shop):
+    scripts = []
+    paper = Paper(with_restic(shop), lambda script: scripts.append(script) or restic()(script))
+    paper.drill.restore("shop/data")
+    assert questions.file(paper.drill, "/var/lib/app/a.txt", "hello") == []
+    assert scripts[-1].endswith("/clusterspec/restored/data/a.txt hello")
+    with pytest.raises(ValueError, match="is not where an application mounts"):
+        questions.file(paper.drill, "/etc/passwd")
+
+
+def test_room_is_checked_before_the_restore(shop):
+    scripts = []
+    paper = Paper(with_restic(shop), lambda script: scripts.append(script) or restic(free_kib=1000)(script))
+    with pytest.raises(Found, match="needs 50 MiB, and 1 MiB") as raised:
+        paper.drill.restore("shop/data")
+    assert reason(raised) == [("StorageClass fast", "NoRoomForRestore")]
+    assert not any(" restore " in script for script in scripts)
+
+
+def test_a_driver_without_room_gets_no_claim(shop):
+    shop.add("CSIStorageCapacity", "node-1", storageClassName="fast", capacity="100Mi")
+    paper = Paper(with_restic(shop), restic())
+    with pytest.raises(Found, match="NoRoomForRestore"):
+        paper.drill.restore("shop/data")
+    assert paper.made("PersistentVolumeClaim") == []
+
+
+@pytest.mark.parametrize(
+    ("kind", "body", "words"),
+    [
+        ("PersistentVolume", {"spec": {"storageClassName": "nas"}}, "unbound volume nas"),
+        (
+            "StorageClass",
+            {"parameters": {"pathPattern": "${.PVC.annotations.path}"}},
+            "two claims one folder",
+        ),
+    ],
+)
+def test_a_copy_never_gets_a_volume_that_may_have_data(shop, kind, body, words):
+    shop.add("StorageClass", "nas", provisioner="nfs", parameters={"pathPattern": "${.PVC.name}"})
+    Paper(with_restic(shop), restic(), storage_class="nas").drill.restore("shop/data")
+    shop.add(kind, "nas", **body)
+    with pytest.raises(CannotDrill, match=words):
+        Paper(shop, restic(), storage_class="nas").drill.restore("shop/data")
+
+
+def test_a_repository_on_a_claim_is_read_only_if_it_is_a_share(shop):
+    objects.claim(shop, "backups", volume={"nfs": {"server": "nas", "path": "/backups"}})
+    paper = Paper(with_restic(shop, objects.mounting("backups", "/repo")), restic())
+    paper.drill.restore("shop/data")
+    spec = paper.made("Pod")[0]["spec"]
+    assert spec["volumes"][0] == {
+        "name": "backups",
+        "nfs": {"server": "nas", "path": "/backups", "readOnly": True},
+    }
+    assert spec["containers"][0]["volumeMounts"][0]["readOnly"]
+
+
+def test_a_repository_on_a_block_volume_is_refused(shop):
+    objects.claim(shop, "backups")
+    with pytest.raises(CannotDrill, match="shop/backups, which a pod in another namespace cannot mount"):
+        Paper(with_restic(shop, objects.mounting("backups", "/repo"))).drill.restore("shop/data")
+
+
+def test_volsync_is_read_by_its_movers_image(shop):
+    objects.volsync(shop)
+    shop.workload("volsync", READY, app={"image": "volsync:1", "args": ["--restic-container-image=mover:2"]})
+    paper = Paper(shop, restic(host="volsync"))
+    assert paper.drill.restore("shop/data").files.folder == "/clusterspec/restored"
+    (container,) = paper.made("Pod")[0]["spec"]["containers"]
+    assert container["image"] == "mover:2"
+    assert container["envFrom"] == [{"secretRef": {"name": paper.made("Secret")[0]["metadata"]["name"]}}]
+
+
+def test_k8up_is_read_by_its_backend(shop):
+    password = {"name": "store", "key": "password"}
+    objects.k8up(
+        shop, backend={"repoPasswordSecretRef": password, "s3": {"endpoint": "http://s3/", "bucket": "b"}}
+    )
+    shop.workload(
+        "k8up", READY, app={"image": "k8up:2", "env": [{"name": "BACKUP_IMAGE", "value": "k8up:2"}]}
+    )
+    paper = Paper(shop, restic(host="shop", path="/data/data"))
+    assert paper.drill.restore("shop/data").files.folder == "/clusterspec/restored/data/data"
+    assert {"name": "RESTIC_REPOSITORY", "value": "s3:http://s3/b"} in paper.made("Pod")[0]["spec"][
+        "containers"
+    ][0]["env"]
+
+
+@pytest.mark.parametrize(
+    ("tool", "words"),
+    [
+        (objects.longhorn, "Longhorn restores only"),
+        (objects.kopiur, "Kopia's"),
+        (objects.k8up, "global settings"),
+        (
+            lambda site: objects.cron_job(site, "backup", SOURCE, command=["borg", "create"]),
+            "no `restic backup`",
+        ),
+    ],
+)
+def test_what_cannot_be_restored_is_refused_and_takes_a_command(shop, tool, words):
+    tool(shop)
+    paper = Paper(shop, restic())
+    with pytest.raises(CannotDrill, match=f"{words}.*give the command"):
+        paper.drill.restore("shop/data")
+    assert paper.created == []
+    assert paper.drill.restore_by("kopia restore", "shop/data", "", "", "kopia:1", secrets=["store"]).files
+
+
+def test_a_command_that_restores_nothing_is_red(shop):
+    paper = Paper(with_restic(shop), lambda script: (0, "") if "-size" in script else restic()(script))
+    with pytest.raises(Found) as raised:
+        paper.drill.restore_by("true", "shop/data", "", "", "", secrets=())
+    assert reason(raised) == [("CronJob shop/backup", "BackupEmpty")]
+
+
+@pytest.mark.parametrize(
+    ("name", "words"), [("shop/date", "did you mean shop/data"), ("shop/data", "NotBackedUp")]
+)
+def test_data_without_a_backup_is_red(shop, name, words):
+    with pytest.raises(Found, match=words):
+        Paper(shop).drill.restore(name)

@@ -1,0 +1,66 @@
+"""Which file is the dump, and whether it is whole."""
+
+import gzip
+import os
+
+import pytest
+
+from clusterspec.drills import dumps
+from clusterspec.drills.model import CannotDrill
+from clusterspec.health.model import Ref
+from clusterspec.probes.findings import Found
+from tests.unit.drills.paper import local_shell
+
+PLAN = Ref("CronJob", "shop", "dump")
+SHELL = local_shell(PATH=os.environ["PATH"])
+ROWS = b"INSERT INTO t VALUES (1);\n" * 200
+MARIADB = b"-- MariaDB dump 10.19\n--\n-- Host: db    Database: shop\n" + ROWS
+ONE = b"--\n-- PostgreSQL database dump\n--\n" + ROWS + b"-- PostgreSQL database dump complete\n"
+ALL = b"--\n-- PostgreSQL database cluster dump\n--\n" + ONE
+
+
+def whole(folder, content):
+    (folder / "dump").write_bytes(content)
+    return dumps.whole(SHELL, PLAN, str(folder), "dump")
+
+
+@pytest.mark.parametrize(
+    ("content", "expected"),
+    [
+        (MARIADB + b"-- Dump completed on 2030-01-01\n", ("mariadb", "shop", "cat")),
+        (gzip.compress(ONE), ("postgresql", "", "gzip -dc")),
+        (ALL + b"-- PostgreSQL database cluster dump complete\n", ("postgresql", "", "cat")),
+    ],
+    ids=["mariadb", "gzip", "dumpall"],
+)
+def test_a_whole_dump(tmp_path, content, expected):
+    dump = whole(tmp_path, content)
+    assert (dump.engine, dump.database, dump.unpack) == expected
+
+
+@pytest.mark.parametrize(
+    ("content", "reason"),
+    [
+        pytest.param(MARIADB, "DumpTruncated", id="between two statements"),
+        pytest.param(gzip.compress(MARIADB), "DumpTruncated", id="before it was packed"),
+        pytest.param(gzip.compress(ONE)[:-6], "DumpTruncated", id="after it was packed"),
+        pytest.param(ALL, "DumpTruncated", id="between two databases"),
+        pytest.param(gzip.compress(b""), "BackupEmpty", id="nothing was packed"),
+    ],
+)
+def test_a_dump_that_is_cut_short(tmp_path, content, reason):
+    with pytest.raises(Found, match=f"CronJob shop/dump: {reason}"):
+        whole(tmp_path, content)
+
+
+def test_a_dump_without_marks_is_never_green(tmp_path):
+    with pytest.raises(CannotDrill):
+        whole(tmp_path, ROWS)
+
+
+def test_the_newest_dump_of_a_folder(tmp_path):
+    for seconds, name in enumerate(("wiki 1.sql.gz", "wiki 2.sql.gz", "shop.sql", "log.txt"), 1):
+        (tmp_path / name).write_text("x")
+        os.utime(tmp_path / name, (seconds, seconds))
+    assert dumps.newest(SHELL, PLAN, str(tmp_path)) == ("shop.sql", 3, 1)
+    assert dumps.newest(SHELL, PLAN, str(tmp_path), "wiki*")[0] == "wiki 2.sql.gz"

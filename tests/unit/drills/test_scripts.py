@@ -1,0 +1,55 @@
+"""What the command of a CronJob says about restic."""
+
+import subprocess
+
+import pytest
+
+from clusterspec.drills import scripts
+
+
+def shell(script):
+    return ["/bin/sh", "-c", script]
+
+
+@pytest.mark.parametrize(
+    ("command", "expected"),
+    [
+        (["restic", "backup", "--host=$(APP)", "/data"], ("${APP}", (), ("/data",))),
+        (
+            shell("restic -q backup \\\n --tag a,b -e '*.tmp' /data 2>&1 | tee log"),
+            ("", ("a", "b"), ("/data",)),
+        ),
+        (shell("cd /data && nice /usr/bin/restic backup -H web . # all"), ("web", (), (".",))),
+        (shell("N=wiki; pg_dump | restic backup --stdin --stdin-filename $N.sql"), ("", (), ("/wiki.sql",))),
+        (shell("restic backup --stdin-from-command -- mariadb-dump -r x"), ("", (), ("/stdin",))),
+        (shell('if restic backup "/my data" --tag "$(date +%F)"; then :; fi'), ("", ("\0",), ("/my data",))),
+    ],
+)
+def test_host_tags_and_paths(command, expected):
+    assert [(call.host, call.tags, call.paths) for call in scripts.calls(command)] == [expected]
+
+
+@pytest.mark.parametrize(
+    "script", ["restic forget --tag backup", "# restic backup /data", "borg create backup"]
+)
+def test_other_commands_are_no_backup(script):
+    assert scripts.calls(shell(script)) == []
+
+
+def test_the_arguments_of_an_image_whose_entry_point_is_restic():
+    (call,) = scripts.calls(["-r", "/repo", "backup", "/data"], is_restic=True)
+    assert (call.connection, call.paths) == (("-r", "/repo"), ("/data",))
+
+
+def test_a_word_reads_its_variables_and_files_and_runs_nothing(tmp_path):
+    (tmp_path / "password").write_text("it's secret\n")
+    script = (
+        f'export P="$(cat {tmp_path}/password)" Q=$(touch x); restic -r "s3:${{B:-b}}/$A; \'x\'" backup /data'
+    )
+    (call,) = scripts.calls(shell(script))
+    words = " ".join(map(scripts.for_shell, (call.variables["P"], call.connection[1])))
+    assert (
+        subprocess.check_output(["sh", "-c", f"A=a; printf '%s|' {words}"], text=True)
+        == "it's secret|s3:b/a; 'x'|"
+    )
+    assert call.variables["Q"] == scripts.UNKNOWN

@@ -1,0 +1,74 @@
+"""What is kept of each drill, the nights' turns, and the column of the table."""
+
+import json
+from dataclasses import replace
+
+from clusterspec.cli.backups import lines
+from clusterspec.drills import turns
+from clusterspec.health.backups import memory, restores, table
+from clusterspec.health.backups.restores import Drilled
+from tests.apiserver.site import Site, ago
+from tests.unit.health.backups import objects
+from tests.unit.health.backups.objects import DAY
+
+DRILLS = ("a", "b", "c")
+DATA = ("PersistentVolumeClaim shop/data",)
+
+
+def night(out, number, verdicts):
+    resting = turns.decide(out, "home", f"night {number}", DRILLS, 1)
+    taken = [name for name in DRILLS if name not in resting]
+    for name in taken:
+        restores.note(
+            out, "home", Drilled(name, tried=f"2030-01-{number:02}", verdict=verdicts.get(name, "pass"))
+        )
+    # A shard that starts after others have ended.
+    assert turns.decide(out, "home", f"night {number}", DRILLS, 1) == resting
+    return "".join(taken)
+
+
+def test_nights_take_the_drills_in_turn(tmp_path):
+    assert [night(tmp_path, number, {"b": "unsupported"}) for number in range(1, 6)] == [*"abcab"]
+
+
+def test_a_red_drill_runs_each_night_and_keeps_no_other_waiting(tmp_path):
+    assert [night(tmp_path, number, {"a": "fail"}) for number in range(1, 4)] == ["a", "ab", "ac"]
+    assert [night(tmp_path, number, {}) for number in range(4, 6)] == ["ab", "c"]
+
+
+def row_after(out, *runs):
+    site = Site("shop")
+    site.add("Namespace", "kube-system", metadata={"uid": "the-cluster"})
+    objects.stored(site)
+    objects.volsync(site)
+    for drilled in runs:
+        restores.note(out, "home", drilled)
+    snapshot = memory.recall(objects.taken(site), out)
+    (row,) = table.rows(snapshot)
+    return row, " ".join(" ".join(lines([row], snapshot.taken)).split())
+
+
+def passed(age):
+    return Drilled("web-restore", "the-cluster", DATA, ago(age), "pass", ago(age), 41.6)
+
+
+def test_the_table_keeps_the_last_pass_beside_a_later_failure(tmp_path):
+    failed = Drilled("web-restore", "the-cluster", DATA, ago(DAY), "fail")
+    row, text = row_after(tmp_path, proof := passed(3.5 * DAY), failed)
+    assert row.last_proven_restore == table.Restore(proof.passed, 41.6, "web-restore")
+    assert text.endswith(f"3 days ago, in 42 s the drill web-restore failed at {failed.tried}")
+
+
+def test_another_cluster_or_an_earlier_claim_proves_nothing(tmp_path):
+    assert row_after(tmp_path, replace(passed(DAY), cluster="another"))[0].last_proven_restore is None
+    assert row_after(tmp_path, passed(100 * DAY))[0].last_proven_restore is None
+
+
+def test_a_later_release_keeps_its_file_and_a_damaged_one_begins_anew(tmp_path):
+    row_after(tmp_path, passed(DAY))
+    (file,) = (tmp_path / "backups/drills").rglob("*.json")
+    file.write_text(later := json.dumps({"schema": 2}))
+    assert row_after(tmp_path, passed(DAY))[0].last_proven_restore is None
+    assert file.read_text() == later
+    file.write_text("{")
+    assert row_after(tmp_path, passed(DAY))[0].last_proven_restore
