@@ -24,7 +24,7 @@ _MORE = """\
 It reads VolSync, Kopiur, Velero, K8up, CloudNativePG, Longhorn, VolumeSnapshots and CronJobs, and changes nothing.
 It is red if a backup fails, is overdue or is gone. Data that never had one is listed, and red only if
 [[cluster.promised_backups]] names it. A success is the tool's own word; a restore is proven by a drill
-(docs/restores.md)."""
+(docs/backups.md)."""
 _HEADINGS = (
     "DATA",
     "APPLICATION",

@@ -31,6 +31,7 @@ class Drill:
         copies: in the order of their restores. Questions about files and rows concern the last.
         applications: in the order of their starts. Questions about pages concern the last.
         tried: the data of which a restore has begun.
+        is_refuted: an answer was wrong, so nothing is proven even if its finding is accepted.
 
     """
 
@@ -39,6 +40,7 @@ class Drill:
         self.copies: list[Copy] = []
         self.applications: list[Application] = []
         self.tried: list[Ref] = []
+        self.is_refuted = False
         self._begun = time.monotonic()
 
     @property

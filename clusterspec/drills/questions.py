@@ -22,7 +22,7 @@ _COLUMNS = " | "
 
 
 def _wrong(drill: Drill, message: str, output: str = "") -> list[Finding]:
-    copy = drill.copy
+    copy, drill.is_refuted = drill.copy, True
     where = f"in the copy of {copy.origin.data.ref} from {copy.name or 'its newest backup'}"
     said = drill.site.without_secrets(message)
     return [findings.finding(copy.origin.backup.plan, findings.DATA_WRONG, f"{where}, {said}", output)]
@@ -134,6 +134,7 @@ def page(drill: Drill, path: str, text: str, port: int = 0) -> list[Finding]:
     )
     if not isinstance(answer, pages.Page):
         message = f"on the copy it does not answer on port {port or running.port}: {answer}"
+        drill.is_refuted = True
         log = site.log(Place(running.pod, running.container))
         return [findings.finding(running.workload, findings.NOT_STARTING, message, log)]
     if not answer.served:

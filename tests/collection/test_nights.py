@@ -89,3 +89,45 @@ def test_a_night_in_a_window_is_saved_and_plants_no_fault(tmp_path: Path) -> Non
     assert done.returncode == 0, done.stdout + done.stderr
     assert done.stdout.endswith(f"2 pass\nnot announced: maintenance until {end:%F %R}+00:00 (disks)\n")
     assert (tmp_path / "reports/out/results.json").exists()
+
+
+DRILLS = """@conformance
+Feature: Data can be restored
+  When this fails, it is lost.
+""" + "".join(
+    f"""
+  @id:{name}-restore
+  Scenario: The {name} is restored
+    Given the newest backup of "home/{name}" is restored
+    Then it has data
+"""
+    for name in ("mail", "wiki")
+)
+STAND_IN = """
+from pytest_bdd import given, parsers, scenarios, then
+
+scenarios("water/restores.feature")
+
+
+@given(parsers.parse('the newest backup of "{name}" is restored'), target_fixture="copy")
+def restored(name):
+    return name
+
+
+@then("it has data")
+def has_data(copy):
+    assert copy
+"""
+
+
+def test_nights_take_the_drills_in_turn_and_miss_no_pinned_one(tmp_path: Path) -> None:
+    inventory = nights.written(tmp_path, "core", "[nightly]\nworkers = 2\n")
+    (tmp_path / "features/water/restores.feature").write_text(DRILLS)
+    (tmp_path / "steps/water/restores.py").write_text(STAND_IN)
+    inventory.with_suffix(".pins").write_text(f"{nights.PINS}mail-restore: run\nwiki-restore: run\n")
+    for taken, left in (("mail-restore", "wiki-restore"), ("wiki-restore", "mail-restore")):
+        done = nights.night(tmp_path)
+        assert done.returncode == 0, done.stdout + done.stderr
+        results = json.loads((tmp_path / "reports/out/results.json").read_text())
+        assert [scenario["id"] for scenario in results["scenarios"] if "restore" in scenario["id"]] == [taken]
+        assert f"Other nights run these drills: {left}." in done.stdout

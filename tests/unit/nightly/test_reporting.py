@@ -61,7 +61,7 @@ def test_a_green_night_ends_the_run_that_it_has_started(
 ) -> None:
     monkeypatch.setattr(Order, "preflight", lambda _order: ())
     monkeypatch.setattr(Order, "plants", False)
-    monkeypatch.setattr(command.night, "specification", lambda *_: Judgement(Outcome.GREEN, ()))
+    monkeypatch.setattr(command.night, "specification", lambda *_, **__: Judgement(Outcome.GREEN, ()))
     order.out.mkdir()
     assert command.run(order).status == Outcome.GREEN
     assert [event for event, _ in watchers.pings] == ["start", "success"]
