@@ -39,13 +39,17 @@ _WITH_RESOLVER = ("unshare", "--mount", "sh", "-ec", 'mount --bind "$0" /etc/res
 
 @dataclass(frozen=True, slots=True)
 class Result:
-    """One verdict. bad: the commit that broke something; "" for a harmless push. late: seconds after settling."""
+    """One verdict. bad: the commit that broke something; "" for a harmless push. late: seconds after settling.
+
+    waits: what the command has printed meanwhile.
+    """
 
     title: str
     bad: str
     answer: dict[str, Any]
     seconds: float
     late: float
+    waits: str = ""
 
     @property
     def score(self) -> str:
@@ -97,7 +101,7 @@ class Trials:
         )
         ended = time.time()
         answer = json.loads(done.stdout or "{}") or {"error": done.stderr[-2000:]}
-        return Result(title, bad, answer, ended - began, ended - max(began, self._settled()))
+        return Result(title, bad, answer, ended - began, ended - max(began, self._settled()), done.stderr)
 
     def _settled(self) -> float:
         """Return when Flux last applied a revision, or a pod last became ready."""
@@ -168,7 +172,7 @@ def _measure(given: argparse.Namespace) -> None:
                     flush=True,
                 )
                 if given.verbose or result.score not in {"right", "green" * (not result.bad)}:
-                    print(json.dumps(result.answer, indent=1), flush=True)
+                    print(result.waits, json.dumps(result.answer), sep="", flush=True)
         finally:
             shop.remove()
     print("\n".join(_summary(results)))

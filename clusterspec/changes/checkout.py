@@ -45,7 +45,7 @@ class Checkout:
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
-        self._answers: dict[tuple[str, ...], bytes] = {}
+        self._answers: dict[tuple[str, ...], bytes | None] = {}
         self._manifests: dict[str, list[JsonObject] | None] = {}
         self._trees: dict[str, dict[str, str]] = {}
 
@@ -109,12 +109,14 @@ class Checkout:
             environment = {name: value for name, value in os.environ.items() if name != "GIT_DIR"}
             try:
                 done = subprocess.run(
-                    command, capture_output=True, check=True, timeout=_GIT_SECONDS, env=environment
+                    command, capture_output=True, check=False, timeout=_GIT_SECONDS, env=environment
                 )
             except (OSError, subprocess.SubprocessError) as error:
                 raise GitFailed(f"git {arguments[0]} failed in {self.folder}") from error
-            self._answers[arguments] = done.stdout
-        return self._answers[arguments]
+            self._answers[arguments] = None if done.returncode else done.stdout
+        if (answer := self._answers[arguments]) is None:
+            raise GitFailed(f"git {arguments[0]} failed in {self.folder}")
+        return answer
 
 
 def _parsed(content: bytes) -> list[JsonObject] | None:

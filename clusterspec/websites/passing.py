@@ -19,6 +19,7 @@ from clusterspec.health.reading import table
 from clusterspec.health.routing import entrances
 from clusterspec.health.services import Service
 from clusterspec.probes.outcomes import NetworkFailure, TimedOut
+from clusterspec.probes.together import at_once
 from clusterspec.probes.web import exchange
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.http import REDIRECTS, Response
@@ -240,11 +241,15 @@ def websockets(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     unguarded = [(path, rule) for path, rule in by_path.items() if rule and not rule.guards]
     if by_path and not unguarded:
         yield Undecided(host.name, _BEHIND_A_LOGIN)
-    for path, rule in unguarded[:_MOST_SOCKET_PATHS]:
-        if result := _websocket_at(survey, _Way(host, endpoints[0], rule), path):
-            yield result
-            return
-    if unguarded and not any(survey.pod(endpoints[0], rule) for _, rule in unguarded):
+    ways = {path: _Way(host, endpoints[0], rule) for path, rule in unguarded[:_MOST_SOCKET_PATHS]}
+    pods = {path: survey.pod(way.endpoint, way.path) for path, way in ways.items()}
+    # A forwarded port is closed a second after the pod has answered.
+    results = at_once(
+        lambda path: _websocket_at(survey, ways[path], path), ways, most=len(_USUAL_SOCKETS) + 1
+    )
+    if result := next(filter(None, results.values()), None):
+        yield result
+    elif ways and not any(pods.values()):
         yield Undecided(host.name, NOT_ASKED)
 
 
