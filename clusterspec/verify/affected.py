@@ -32,9 +32,9 @@ def websites(
         return ()
     asked: list[tuple[Scenario, ...]] = []
 
-    def ask() -> list[str]:
+    def ask() -> str:
         asked.append(tuple(checking.of_websites(Survey(look.snapshot, visitor, hosts), accepted)))
-        return [cause.statement for cause in novelty.new(asked[-1])]
+        return next((cause.statement for cause in novelty.new(asked[-1])), "no website has a new failure")
 
     # What the objects show as broken needs no second request.
     is_explained = any(novelty.new(look.scenarios)) or novelty.earlier is None
@@ -42,7 +42,7 @@ def websites(
     with suppress(NeverHappened):
         eventually(
             ask,
-            lambda new: not new or is_explained,
+            lambda _: is_explained or not any(novelty.new(asked[-1])),
             expected="the websites answer",
             timeouts=timeouts,
             progress=progress,

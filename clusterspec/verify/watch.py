@@ -132,7 +132,7 @@ class Watch:
         was_final = bool(look and look.is_final)
         # Reading all objects is the slow part, so it is put off until its result can be the verdict.
         is_due = age >= HOLD_SECONDS and (was_final or (is_quiet and not moving))
-        if not is_due and age < _LOOK_SECONDS:
+        if not is_due and age < _LOOK_SECONDS + (0 if moving else HOLD_SECONDS):
             return _State(moving or (look.pending if look else {}))
         self._look = look = self._looked({})
         self._looked_at = self._clock.now()
