@@ -149,9 +149,9 @@ def _pinned(inventory: Path | None, wanted: str) -> Iterator[str]:
 
 def steps() -> Answer:
     """Examples of the sentences for any application, from the docstrings of their steps."""
-    from clusterspec.steps.vocabulary import any_object, any_website, sentences
+    from clusterspec.steps.vocabulary import any_object, any_website, restores, sentences
 
-    modules = (any_object, any_website, sentences)
+    modules = (any_object, any_website, sentences, restores)
     values = (each for module in modules for each in vars(module).values())
     lines = (
         line.strip()
@@ -159,9 +159,9 @@ def steps() -> Answer:
         if inspect.isfunction(each) and inspect.getmodule(each) in modules
         for line in (each.__doc__ or "").splitlines()
     )
-    examples = [line.removesuffix(".") for line in lines if line.startswith(("Given ", "Then "))]
+    examples = [line.removesuffix(".") for line in lines if line.startswith(("Given ", "When ", "Then "))]
     notes = (
-        "Every Then may end in `within 30 seconds` or `within 5 minutes`.",
+        "Every Then but those of a drill may end in `within 30 seconds` or `within 5 minutes`.",
         f"Before that, one about a URL, name or certificate may have `from` and: {', '.join(sentences.PLACES)}.",
         "In quotation marks, {KEY} is a value of the inventory: {cluster.domain}, {extra.wiki.host}.",
     )

@@ -10,7 +10,7 @@ from pytest_bdd.steps import step_function_context_registry
 from clusterspec import paths, testing
 from clusterspec.cli import main, parser, parsing
 from clusterspec.cli.answer import MEANINGS
-from clusterspec.steps.vocabulary import any_object, any_website, sentences
+from clusterspec.steps.vocabulary import any_object, any_website, restores, sentences
 from tests.unit.cli.test_grammar import leaves
 
 PAGES = (
@@ -65,7 +65,7 @@ def test_each_example_of_a_shared_step_matches_it_alone_and_each_step_has_one(ca
         for each in step_function_context_registry.values()
         if each.step_func.__module__.startswith("clusterspec.")
     ]
-    shared = {module.__name__ for module in (any_object, any_website, sentences)}
+    shared = {module.__name__ for module in (any_object, any_website, restores, sentences)}
     matched = set()
     for keyword, text in examples:
         (one,) = {
