@@ -82,7 +82,11 @@ def of_cron_job(site: Site, origin: Origin) -> Access:
                 and not (folder and mount["mountPath"].startswith(f"{folder}/"))
             ],
         }
-        calls = _calls(site, plan.namespace, spec, member) or [None]
+        # An image may have the call in its own entry point.
+        is_restic = "restic" in member["image"] or any(
+            env["name"] == "RESTIC_REPOSITORY" for env in own["env"]
+        )
+        calls = _calls(site, plan.namespace, spec, member) or [Call() if is_restic else None]
         found += (
             Access(plan.namespace, spec, own, call, folder, part_of_claim, f"{plan.name}-") for call in calls
         )

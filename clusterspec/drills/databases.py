@@ -38,8 +38,11 @@ client() { server ${database:+"--database=$database"}; }
     "postgresql": """
 command -v psql >/dev/null || exit 127
 user=$(setting POSTGRES_USER POSTGRESQL_USERNAME POSTGRESQL_USER) || user=postgres
-if PGPASSWORD=$(setting POSTGRES_PASSWORD POSTGRESQL_PASSWORD); then export PGPASSWORD PGHOST=127.0.0.1; fi
 [ -n "$database" ] || database=$(setting POSTGRES_DB POSTGRES_DATABASE POSTGRESQL_DATABASE) || database=$user
+if PGPASSWORD=$(setting POSTGRES_POSTGRES_PASSWORD POSTGRESQL_POSTGRES_PASSWORD); then user=postgres
+else PGPASSWORD=$(setting POSTGRES_PASSWORD POSTGRESQL_PASSWORD)
+fi
+[ -z "$PGPASSWORD${POSTGRES_HOST_AUTH_METHOD:-}" ] || export PGPASSWORD PGHOST=127.0.0.1
 server() { psql -X -w -q -A -t -F "$(printf '\\t')" -U "$user" -d postgres "$@"; }
 client() { server -d "$database" -v ON_ERROR_STOP=1 "$@"; }
 """,

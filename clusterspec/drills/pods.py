@@ -114,6 +114,8 @@ def _references(spec: JsonObject) -> Iterator[tuple[str, JsonObject, str]]:
 def with_own_settings(site: Site, namespace: str, source: JsonObject) -> JsonObject:
     """Copy the keys of Secrets and ConfigMaps that a pod of a namespace reads; return its spec with the copies."""
     spec = copy.deepcopy(source)
+    for member in (*parts(spec, "initContainers"), *parts(spec, "containers")):
+        site.hide_variables({env["name"]: env.get("value", "") for env in parts(member, "env")})
     named = defaultdict[tuple[str, str], list[tuple[JsonObject, str]]](list)
     for kind, reference, field in _references(spec):
         if reference.get(field):

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import socket
 from collections.abc import Sequence
+from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from pathlib import PurePosixPath
 
@@ -19,6 +21,17 @@ _ABSENT, _EMPTY = 3, 4
 _HAS = f'[ -f "$1" ] || exit {_ABSENT}; [ -s "$1" ] || exit {_EMPTY}; [ -z "$2" ] || grep -qF -e "$2" "$1"'
 _SHOWN_ROWS = 3
 _COLUMNS = " | "
+
+
+@dataclass(frozen=True, slots=True)
+class _OnePort(Forwarded):
+    """Every connection leads to this port of the pod, whatever the URL says."""
+
+    port: int = 0
+
+    def dial(self, host: str, port: int, *, timeout: float = 5.0) -> socket.socket:
+        del port
+        return Forwarded.dial(self, host, self.port, timeout=timeout)
 
 
 def _wrong(drill: Drill, message: str, output: str = "") -> list[Finding]:
@@ -119,15 +132,21 @@ def _of_server(drill: Drill, database: str, statement: str) -> Completed:
 
 
 def page(drill: Drill, path: str, text: str, port: int = 0) -> list[Finding]:
-    """Whether the last application serves a page with a text. port: by default its first."""
+    """Whether the last application serves a page with a text.
+
+    path: or "http://HOST/PATH", for an application that answers only to its own name. port: by default its first.
+    """
     if not drill.applications:
         raise ValueError("nothing serves pages: first write `When its application is started on the copy`")
     running, site = drill.applications[-1], drill.site
-    if not (port or running.port) or not path.startswith("/"):
-        raise ValueError(f'write `the page "/{path.lstrip("/")}" on port NUMBER` for {running.workload}')
-    url = f"http://localhost:{port or running.port}{path}"
+    if not path.startswith(("/", "http://")):
+        raise ValueError(f'write the page {path} as "/PATH" or "http://HOST/PATH"')
+    if not (port or running.port):
+        raise ValueError(f'{running.workload} declares no port: write `the page "{path}" on port NUMBER`')
+    url = f"http://localhost{path}" if path.startswith("/") else path
+    vantage = _OnePort(site.api, site.namespace, running.pod, port=port or running.port)
     answer = site.wait(
-        lambda: pages.visit(Forwarded(site.api, site.namespace, running.pod), url),
+        lambda: pages.visit(vantage, url),
         lambda answer: isinstance(answer, pages.Page) and not answer.dead_end,
         f"the copy answers for {path}",
         "website_answers",

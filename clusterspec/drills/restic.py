@@ -23,6 +23,14 @@ from clusterspec.text import listed as in_words
 
 _NO_REPOSITORY, _WRONG_PASSWORD = 10, 12
 """Exit statuses of restic, since 0.17 and 0.17.1."""
+_SETTINGS = {
+    "$RESTIC_REPOSITORY$RESTIC_REPOSITORY_FILE": {"-r", "--repo", "--repository-file"},
+    "$RESTIC_PASSWORD$RESTIC_PASSWORD_FILE$RESTIC_PASSWORD_COMMAND": {
+        *("-p", "--password-file", "--password-command", "--insecure-no-password")
+    },
+}
+"""Without one of these variables or options, a failure says nothing about the backup."""
+_NOT_TOLD = 120
 _LISTING_SECONDS = 120
 """restic tries a store that does not answer for a quarter of an hour."""
 _ROOT, _ITSELF = PurePosixPath("/"), PurePosixPath()
@@ -65,10 +73,18 @@ class Repository:
         connection = " ".join(map(scripts.for_shell, self._call.connection))
         lines += [
             "unset RESTIC_HOST",
+            *(
+                f'[ -n "{variables}" ] || exit {_NOT_TOLD}'
+                for variables, options in _SETTINGS.items()
+                if options.isdisjoint(self._call.connection)
+            ),
             f"command -v timeout >/dev/null && limit='timeout {limit}'" if limit else "",
             f'$limit restic --no-lock --no-cache {connection} "$@" </dev/null {output}',
         ]
         done = self.shell('limit=; eval "$(cat)"', *arguments, stdin="\n".join(lines))
+        if done.returncode == _NOT_TOLD:
+            message = f"the variables and options of {self.plan} do not show its repository and password"
+            raise CannotDrill(f"{message}: {GIVE_THE_COMMAND}")
         if done.returncode == NO_PROGRAM:
             raise CannotDrill(f"the image of {self.plan} has no restic on its PATH: {GIVE_THE_COMMAND}")
         return done

@@ -19,7 +19,7 @@ UNKNOWN = "\x00"
 """Stands for what only a run of the script would tell."""
 _CONNECTION = {
     *("-r", "--repo", "--repository-file", "-p", "--password-file", "--key-hint", "-o", "--option"),
-    *("--cacert", "--tls-client-cert"),
+    *("--cacert", "--tls-client-cert", "--password-command"),
 }
 _CONNECTION_FLAGS = {"--insecure-tls", "--insecure-no-password"}
 _OTHER_WITH_VALUE = {
@@ -42,7 +42,6 @@ _OTHER_WITH_VALUE = {
         "--limit-upload",
         "--pack-size",
         "--retry-lock",
-        "--password-command",
     ),
     *("--http-user-agent", "--stuck-request-timeout"),
 }

@@ -6,7 +6,7 @@ import base64
 import copy
 import itertools
 import re
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
 from typing import Any, Protocol, TypeVar
 
@@ -26,7 +26,7 @@ T = TypeVar("T")
 NO_PROGRAM = 125
 """The exit status of a script that lacks a program."""
 _CONFIDENTIAL_KEY = re.compile(r"pass|pwd|secret|token|key|credential", re.IGNORECASE)
-_SHORTEST_HIDDEN = 4
+_SHORTEST_HIDDEN, _SHORTEST_LITERAL = 4, 8
 _NEVER_STARTS = frozenset(
     {"ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull", "CreateContainerConfigError"}
 )
@@ -140,6 +140,13 @@ class Site:
         self._hidden.add(value.strip())
         if _CONFIDENTIAL_KEY.search(key) and value.strip():
             sent.announce(name, value.strip())
+
+    def hide_variables(self, variables: Mapping[str, str]) -> None:
+        """The same for those variables of a spec or a script whose names say that they are secret."""
+        for name, value in variables.items():
+            # A path or a reference only says where the secret is.
+            if _CONFIDENTIAL_KEY.search(name) and len(value) >= _SHORTEST_LITERAL and value[0] not in "/$":
+                self.hide(name, value, name)
 
     def without_secrets(self, output: str) -> str:
         """Return what a program has printed, without the values of the copied Secrets."""

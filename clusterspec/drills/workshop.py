@@ -36,6 +36,7 @@ class Workshop:
     @cached_property
     def _spec(self) -> JsonObject:
         access, site = self._access, self._site
+        site.hide_variables(access.call.variables if access.call else {})
         volumes, demanded = accesses.volumes(site, self._origin, access)
         empty = {volume["name"] for volume in volumes if "emptyDir" in volume}
         mounts = [
