@@ -167,16 +167,9 @@ def _shared(site: Site, origin: Origin, access: Access, volume: JsonObject) -> t
 
 
 def _node_of(origin: Origin, access: Access, volume: JsonObject) -> JsonObject:
-    terms = part(volume, "nodeAffinity", "required")
+    if terms := part(volume, "nodeAffinity", "required"):
+        affinity = {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": terms}}
+        return {**pods.placement(access.spec), "affinity": affinity}
     runs = [origin.snapshot.get(pod) for pod in origin.snapshot.derived(Pods).of.get(origin.backup.plan, ())]
     node = part(max(runs, key=created, default={}), "spec").get("nodeName") or access.spec.get("nodeName")
-    if not terms and node:
-        terms = {
-            "nodeSelectorTerms": [
-                {"matchFields": [{"key": "metadata.name", "operator": "In", "values": [node]}]}
-            ]
-        }
-    own = pods.placement(access.spec)
-    if not terms:
-        return own or {"tolerations": []}
-    return {**own, "affinity": {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": terms}}}
+    return pods.on_node(access.spec, node or "")

@@ -90,6 +90,15 @@ def placement(spec: JsonObject) -> JsonObject:
     return found
 
 
+def on_node(spec: JsonObject, node: str) -> JsonObject:
+    """Return the placement of a pod on one node; without a node, its own. The scheduler must still bind its claims."""
+    if not node:
+        return placement(spec)
+    terms = [{"matchFields": [{"key": "metadata.name", "operator": "In", "values": [node]}]}]
+    affinity = {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": terms}}
+    return {**_only(spec, ("tolerations",)), "affinity": {"nodeAffinity": affinity}}
+
+
 def pull_secrets(site: Site, namespace: str, spec: JsonObject) -> list[JsonObject]:
     """Return those of a pod, or else of its service account."""
     account = Ref("ServiceAccount", namespace, spec.get("serviceAccountName") or "default")

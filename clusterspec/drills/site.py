@@ -60,7 +60,12 @@ class Shell(Protocol):
 
 
 class Site:
-    """Reads the whole cluster, and changes one namespace."""
+    """Reads the whole cluster, and changes one namespace.
+
+    Attributes:
+        nodes: where the copies of each workload's claims are; a volume may serve only one node.
+
+    """
 
     def __init__(
         self,
@@ -73,6 +78,7 @@ class Site:
         self.api, self.inventory, self.namespace = api, inventory, scratch.namespace
         self.scratch, self._in_pod, self._progress = scratch, in_pod, progress
         self._numbers = itertools.count(1)
+        self.nodes: dict[Ref, str] = {}
         self._hidden = set[str]()
 
     def moved_to(self, namespace: str) -> Site:

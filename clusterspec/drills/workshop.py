@@ -51,8 +51,9 @@ class Workshop:
         user = self._user()
         container |= {"name": _CONTAINER, "command": pods.IDLE, "volumeMounts": mounts}
         container["securityContext"] = {"allowPrivilegeEscalation": False} if user else pods.AS_ROOT
+        node = next((site.nodes[user] for user in self._origin.applications if user in site.nodes), "")
         spec = {
-            **(demanded or pods.placement(self._application)),
+            **(demanded or pods.on_node(self._application, node)),
             "containers": [container],
             "volumes": volumes,
             "securityContext": user,
@@ -153,7 +154,9 @@ class Workshop:
         claims.require_room(shell, folder, class_name, needed_bytes)
         tools = {"containers": [self._image], "imagePullSecrets": self._spec["imagePullSecrets"]}
         owner = self._user().get("runAsUser", 0)
-        return Files(claim, place, folder, tools, pods.placement(self._spec), sub_path, owner), shell
+        node = part(site.pod(place.pod), "spec").get("nodeName", "")
+        site.nodes |= dict.fromkeys(origin.applications, node)
+        return Files(claim, place, folder, tools, pods.on_node(self._spec, node), sub_path, owner), shell
 
     def require_data(self, files: Files, what: str) -> None:
         """Raise Found unless a restored file has content: a tool may report a restore of nothing as a success."""

@@ -61,6 +61,7 @@ class Paper:
     def create(self, document):
         self.created.append(document)
         if document["kind"] == "Pod":
+            document["spec"]["nodeName"] = f"node-{len(self.created)}"
             document["status"] = {
                 "podIP": f"10.1.0.{len(self.created)}",
                 "conditions": [{"type": "Ready", "status": "True"}],

@@ -156,6 +156,19 @@ def test_a_second_application_finds_the_first_by_its_service(shop):
     assert (alias["ip"], alias["hostnames"][:2]) == (first.address, ("web", "web.shop"))
 
 
+def test_two_claims_of_an_application_meet_on_one_node(shop):
+    objects.claim(shop, "media")
+    media = objects.mounting("media", readOnly=True)
+    objects.cron_job(shop, "media-backup", media, command=["restic", "backup", "/data"], env=[PASSWORD])
+    paper = Paper(with_restic(shop), restic(), without_isolation=("*",))
+    claims = [paper.drill.restore(name).files.claim for name in ("shop/data", "shop/media")]
+    paper.drill.start()
+    _, first, _, second, application = (pod["spec"] for pod in paper.made("Pod"))
+    assert f'["{first["nodeName"]}"]' in json.dumps(second["affinity"])
+    assert f'["{first["nodeName"]}"]' in json.dumps(application["affinity"])
+    assert all(claim in json.dumps(application["volumes"]) for claim in claims)
+
+
 def test_a_file_is_named_as_the_application_sees_it(shop):
     scripts = []
     paper = Paper(with_restic(shop), lambda script: scripts.append(script) or restic()(script))
