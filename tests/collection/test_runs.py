@@ -116,6 +116,30 @@ def test_what_the_user_must_change_is_one_clear_error_before_anything_starts(
     assert not list(suite.root.glob("reports/out/runs/*/run.json"))
 
 
+REFUSING = """
+from clusterspec.faults.injection import CannotInject
+from clusterspec.fixtures import faults
+
+
+def refuse(*_, **__):
+    raise CannotInject("the kettle is glued shut")
+
+
+faults.all_injected = refuse
+"""
+
+
+@pytest.mark.parametrize("workers", ["0", "2"])
+def test_a_run_whose_fault_cannot_be_injected_records_why(suite: Suite, workers: str) -> None:
+    suite.add("water/kettle")
+    suite.write("refusing.py", REFUSING)
+    result = suite.run_alone("-p", "refusing", "-n", workers, "--fault", "vault_sealed")
+    assert result.ret == pytest.ExitCode.USAGE_ERROR
+    (details,) = suite.root.glob("reports/out/runs/*/progress.log")
+    assert "the run ends early: --fault: the kettle is glued shut" in details.read_text()
+    assert "the kettle is glued shut" in str(suite.results())
+
+
 def test_an_existing_cluster_is_neither_built_nor_destroyed(suite: Suite) -> None:
     suite.add("water/kettle")
     suite.write("inventories/lab.toml", EXISTING)
