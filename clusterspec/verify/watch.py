@@ -186,6 +186,7 @@ class Watch:
             **self._moving(snapshot, stuck),
         }
         self._moved_at.update(dict.fromkeys(pending, self._clock.now()))
+        pending |= self._unlisted(snapshot, novelty)
         deliveries = self._deliveries(snapshot, stuck)
         look = Look(snapshot, novelty, scenarios, pending, stuck, tuple(deliveries))
         problems = [cause for cause in novelty.new(scenarios) if cause.object not in pending]
@@ -199,6 +200,15 @@ class Watch:
             if self._may_mend(look, cause)
         }
         return replace(look, pending={**pending, **retried}, is_final=not (pending or retried))
+
+    def _unlisted(self, snapshot: Snapshot, novelty: Novelty) -> Pending:
+        """Return the kinds that are asked for again, since an API server that restarts cuts some lists short."""
+        now, listed_before = self._clock.now(), novelty.before.complete if novelty.before else {}
+        return {
+            f"the kind {kind}": f"it could not be listed: {why}"
+            for kind, why in snapshot.unread.items()
+            if kind in listed_before and now - self._failed_at.setdefault(kind, now) < _RETRY_SECONDS
+        }
 
     def _may_mend(self, look: Look, cause: Cause) -> bool:
         """Whether a failure may yet pass. One that waited for something else is tried again after as long a pause."""

@@ -68,6 +68,7 @@ def shop(*pods, revision=OLD, image="example.org/app:1", outdated=0, legacy=True
 
 def taken(site):
     snapshot = health.of_objects(site.items, site.logs, taken=datetime.now(UTC))
+    snapshot.unread = getattr(site, "unread", {})
     return snapshot, changes.of_objects(site.items, Key(b"of the test"))
 
 

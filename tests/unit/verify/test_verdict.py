@@ -51,6 +51,14 @@ def test_a_crash_that_the_next_start_mends_is_not_red(tmp_path):
     assert found.colour == "green"
 
 
+@pytest.mark.parametrize(("listed_again_at", "colour"), [(12, "green"), (1000, "unknown")])
+def test_a_list_that_was_cut_short_is_asked_for_again(listed_again_at, colour, tmp_path):
+    cut = shop(revision=NEW)
+    cut.unread = {"Deployment": "truncated: closed without an answer"}
+    found, seconds = verified(shop(), {0: cut, listed_again_at: shop(revision=NEW)}, tmp_path)
+    assert (found.colour, 12 <= seconds < 60) == (colour, True)
+
+
 def test_a_pod_that_is_ready_between_two_crashes_has_not_settled(tmp_path):
     last = {"reason": "Error", "exitCode": 3, "startedAt": ago(4), "finishedAt": ago(2)}
     restarted = {**READY, "containerStatuses": [container(ready=True, restarts=1, last=last)]}
