@@ -14,6 +14,7 @@ resources:
   - external-secrets-config/flux-kustomization.yaml
   - external-secrets-operator/flux-kustomization.yaml
   - flux-receiver/flux-kustomization.yaml
+  - gitea-backup/flux-kustomization.yaml
   - harbor/flux-kustomization.yaml
   - ingress-nginx/flux-kustomization.yaml
   - loki/flux-kustomization.yaml
@@ -24,6 +25,7 @@ resources:
   - monitoring-stack/flux-kustomization.yaml
   - nix-cache/flux-kustomization.yaml
   - powerdns/flux-kustomization.yaml
+  - powerdns-backup/flux-kustomization.yaml
   - probe/flux-kustomization.yaml
   - sso-secrets/flux-kustomization.yaml
   - storage/flux-kustomization.yaml

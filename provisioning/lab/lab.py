@@ -91,6 +91,11 @@ class Lab:
         return self.workspace / "git"
 
     @property
+    def backup_storage(self) -> Path:
+        """The disk of the backup store. Like layer 00, it survives a destroy."""
+        return self.persistent / "backups"
+
+    @property
     def pki(self) -> Path:
         """The folder of the cluster's certificate authorities and their certificates."""
         return self.state / "pki"
@@ -167,6 +172,8 @@ class Lab:
         git = self.git_storage if host.role == "parent" else None
         # One folder on all nodes stands for disks that the hypervisor can attach to any of them.
         disks = self.workspace / "disks" if host in self.nodes else None
+        if host.role == "parent":
+            disks = self.backup_storage
         machine.power_on(self.name, host.name, self.root(host.name), self.artifacts.bin, git, disks)
         if not self.inventory.cluster.variants and len(self.nodes) <= _USUAL_NODES:
             machine.limit_memory(self.name, _MEMORY)

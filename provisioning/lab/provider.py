@@ -232,6 +232,10 @@ class LabProvider:
                 "Grafana and kube-state-metrics are not available, and the operator runs only in a variant",
             ),
             "a webhook that keeps its notifications": ("the receiver of alerts", "it pages a person"),
+            "an SFTP server on the machine of the Git server": (
+                "a NAS or a storage box",
+                "it is outside the cluster",
+            ),
             "a machine with Git and sshd": ("GitHub", "it is public"),
             "docker-registry": (
                 "Harbor's cache and Docker Hub",

@@ -19,7 +19,7 @@ variable "persistent_state" {
 }
 
 resource "lab_ssh_key" "this" {
-  for_each = toset(["deploy", "git_host", "operator", "vps_host"])
+  for_each = toset(["backup", "backup_host", "deploy", "git_host", "operator", "vps_host"])
   name     = each.key
 
   lifecycle {
@@ -44,8 +44,23 @@ resource "lab_token" "binary_cache" {
   }
 }
 
+# The passwords of the backups, with the files that have them sealed. Vault would lose them with the cluster.
+resource "lab_token" "backup" {
+  for_each = {
+    gitea-backup    = "k8s/gitea-backup/backup.yaml"
+    powerdns-backup = "k8s/powerdns-backup/backup.yaml"
+  }
+
+  name       = each.key
+  depends_on = [lab_sealing_key.this, lab_ssh_key.this]
+
+  lifecycle {
+    prevent_destroy = true
+  }
+}
+
 output "fingerprints" {
   value = {
-    for one in concat(values(lab_ssh_key.this), [lab_sealing_key.this, lab_token.binary_cache]) : one.name => one.id
+    for one in concat(values(lab_ssh_key.this), values(lab_token.backup), [lab_sealing_key.this, lab_token.binary_cache]) : one.name => one.id
   }
 }

@@ -7,8 +7,6 @@ import json
 from string import Template
 from typing import TYPE_CHECKING
 
-import yaml
-
 from clusterspec.provisioning.identity.administration import origin
 from clusterspec.provisioning.lab.images.definitions import REGISTRY
 from clusterspec.provisioning.lab.units import discovery
@@ -16,6 +14,7 @@ from clusterspec.provisioning.lab.units.layer_00_persistent_auth import sealed_f
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import (
     acme,
     alert_receiver,
+    backup_store,
     registry_mirrors,
     upstream_registry,
 )
@@ -35,7 +34,7 @@ _CHARTS = ("cert-manager", "external-dns", "external-secrets", "metallb", "seale
 
 def values(lab: Lab) -> dict[str, str]:
     """Return the values by name. Lists and texts of several lines are JSON: Flux removes line breaks."""
-    found = _of_cluster(lab) | _of_services(lab)
+    found = _of_cluster(lab) | _of_services(lab) | _of_backups(lab)
     for more in discovery.of_variants("variables", lab.variants):
         found |= more(lab)
     return found | _checksums(lab, found)
@@ -71,12 +70,11 @@ def _of_services(lab: Lab) -> dict[str, str]:
         {"secretKey": party, "remoteRef": {"key": f"sso/{party}", "property": "client_secret"}}
         for party in inventory.relying_parties
     ]
-    sealed = yaml.safe_load(sealed_files.file(lab).read_text())
     return {
         "acme_authority": encoded(acme.https_authority(lab)),
         "acme_directory": lab.acme.chosen.directory,
         "alert_receiver": alert_receiver.URL,
-        "attic_sealed": sealed["spec"]["encryptedData"][sealed_files.KEY],
+        "attic_sealed": sealed_files.encrypted(lab)[sealed_files.KEY],
         "clients": json.dumps(clients),
         "identity_administrator": identity.administrator,
         "identity_origin": origin(identity),
@@ -89,6 +87,18 @@ def _of_services(lab: Lab) -> dict[str, str]:
         "upstream_registry": upstream_registry.name(lab),
         "userinfo": identity_provider.userinfo(lab),
         **{f"{_variable(name)}_host": one.host for name, one in inventory.services.items() if one.host},
+    }
+
+
+def _of_backups(lab: Lab) -> dict[str, str]:
+    return {
+        "backup_store": backup_store.url(lab),
+        "backup_store_known_host": backup_store.known_host(lab),
+        **{
+            f"{_variable(name)}_{key}": sealed
+            for name in sealed_files.BACKUPS
+            for key, sealed in sealed_files.encrypted(lab, name).items()
+        },
     }
 
 

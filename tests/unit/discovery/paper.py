@@ -209,6 +209,10 @@ def _files(lab: PaperLab) -> None:
         file.parent.mkdir(parents=True, exist_ok=True)
         file.write_text(lab.objects.root)
     sealed_files.file(lab).write_text(json.dumps({"spec": {"encryptedData": {sealed_files.KEY: "sealed"}}}))
+    for backup in sealed_files.BACKUPS:
+        sealed = {"encryptedData": dict.fromkeys(("key", "password"), "sealed")}
+        sealed_files.file(lab, backup).write_text(json.dumps({"spec": sealed}))
+    (lab.persistent / "backup_host.pub").write_text("ssh-ed25519 AAAA backup_host")
     name = trust.SECRET
     metadata = {"name": name, "namespace": lab.inventory.services["cert-manager"].namespace}
     lab.objects.put({"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "data": {"tls.crt": ""}})

@@ -1,4 +1,4 @@
-"""The ssh keys of the operator, of Flux (its deploy key) and of the machines outside the cluster.
+"""The ssh keys of the operator, of Flux (its deploy key), of the backups and of the machines outside the cluster.
 
 They survive a rebuild, as those machines do.
 """
@@ -13,7 +13,7 @@ from clusterspec.provisioning.graph import Layer, Unit
 if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
-KEYS = ("deploy", "git_host", "operator", "vps_host")
+KEYS = ("backup", "backup_host", "deploy", "git_host", "operator", "vps_host")
 
 
 def start(lab: Lab) -> None:

@@ -10,52 +10,67 @@ import json
 import secrets
 from typing import TYPE_CHECKING
 
+import yaml
+
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 
 if TYPE_CHECKING:
+    from collections.abc import Mapping
     from pathlib import Path
 
     from clusterspec.provisioning.lab.lab import Lab
 
 NAME, NAMESPACE, KEY = "attic-jwt-token", "nix-cache", "jwt-token"
-"""The lab's only one: the key that signs the tokens of the binary cache."""
+"""The key that signs the tokens of the binary cache."""
+BACKUPS = {"gitea-backup": "gitea", "powerdns-backup": "dns-system"}
+"""The namespace of each backup's CronJob. Its Secret has the repository's password, and the key for the store."""
 
 
-def file(lab: Lab) -> Path:
-    """Return the path of the SealedSecret (YAML)."""
-    return lab.persistent / f"{NAME}.sealed.yaml"
+def file(lab: Lab, name: str = NAME) -> Path:
+    """Return the path of a SealedSecret (YAML)."""
+    return lab.persistent / f"{name}.sealed.yaml"
+
+
+def encrypted(lab: Lab, name: str = NAME) -> dict[str, str]:
+    """Return the sealed values of a SealedSecret, by their keys."""
+    return yaml.safe_load(file(lab, name).read_text())["spec"]["encryptedData"]
 
 
 def start(lab: Lab) -> None:
-    """Generate a value and seal it with the pair's certificate, unless the file exists."""
-    if file(lab).exists():
+    """Generate the values of the files that do not exist, and seal them with the pair's certificate."""
+    _seal(lab, NAME, NAMESPACE, {KEY: base64.b64encode(secrets.token_bytes(64)).decode()})
+    key = (lab.persistent / "backup").read_text()
+    for name, namespace in BACKUPS.items():
+        _seal(lab, name, namespace, {"password": secrets.token_hex(32), "key": key})
+
+
+def _seal(lab: Lab, name: str, namespace: str, values: Mapping[str, str]) -> None:
+    if file(lab, name).exists():
         return
-    value = base64.b64encode(base64.b64encode(secrets.token_bytes(64))).decode()
     secret = {
         "apiVersion": "v1",
         "kind": "Secret",
-        "metadata": {"name": NAME, "namespace": NAMESPACE},
-        "data": {KEY: value},
+        "metadata": {"name": name, "namespace": namespace},
+        "data": {key: base64.b64encode(value.encode()).decode() for key, value in values.items()},
     }
     # By standard input, so that the value is never in plain text in an argument list or a file.
     sealed = lab.run(
         ["kubeseal", "--format=yaml", "--cert", lab.persistent / "sealing.crt"], stdin=json.dumps(secret)
     )
-    new = file(lab).with_suffix(".new")
+    new = file(lab, name).with_suffix(".new")
     new.write_text(sealed)
-    new.replace(file(lab))
+    new.replace(file(lab, name))
 
 
 UNIT: Unit[Lab] = Unit(
     name="sealed_files",
     layer=Layer.PERSISTENT_AUTH,
-    needs=("sealing_key_pair",),
+    needs=("operator_identity", "sealing_key_pair"),
     start=start,
     gate=Gate(
-        observe=lambda lab: file(lab).exists(),
-        until=bool,
-        expected="the sealed file of the binary cache exists",
+        observe=lambda lab: [name for name in (NAME, *BACKUPS) if not file(lab, name).exists()],
+        expected="the sealed files exist",
         timeouts="file",
     ),
 )

@@ -11,6 +11,7 @@ from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import (
     alert_receiver,
+    backup_store,
     chart_repository,
     git_server,
 )
@@ -58,6 +59,7 @@ def zone(lab: Lab, name: str) -> list[str]:
         hosts.update(lab.inventory.registry.mirrored if lab.inventory.registry else ())
         return [
             f"{SERVER} IN A {lab.inventory.lab.parent}",
+            f"{backup_store.NAME}. IN A {lab.inventory.lab.parent}",
             f"{chart_repository.NAME}. IN A {lab.inventory.lab.parent}",
             f"{git_server.name()}. IN A {lab.inventory.lab.parent}",
             *(f"{host}. IN A {lab.inventory.lab.internet}" for host in sorted(filter(None, hosts))),

@@ -33,11 +33,13 @@ def unanswered(lab: Lab) -> tuple[str, ...]:
 
 MORE: Mapping[str, Callable[[Lab], tuple[str, ...]]] = {
     "etcd-snapshot": lambda lab: first_run.lacking(lab, "kube-system", "etcd-snapshot"),
+    "gitea-backup": lambda lab: first_run.lacking(lab, "gitea", "gitea-backup"),
     "harbor": lambda lab: publishing.unserved(
         lab, "registry", f"{registry_mirrors.PREFIX}/v2/", vantage=lab.vantage(lab.nodes[-1].name)
     ),
     "ingress-nginx": unanswered,
     "metrics-server": unmeasured,
+    "powerdns-backup": lambda lab: first_run.lacking(lab, "dns-system", "powerdns-backup"),
     "test-app": lambda lab: publishing.unserved(
         lab, "test-app", "/", text=str(lab.inventory.services["test-app"].host)
     ),

@@ -1,0 +1,78 @@
+"""The SFTP server outside the cluster, which holds restic's repositories. Stands for the owner's NAS.
+
+Each cluster has a folder of its own. So the first backup of a new, empty cluster is never the newest one of the old.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import shutil
+from typing import TYPE_CHECKING
+
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+
+if TYPE_CHECKING:
+    from clusterspec.provisioning.lab.lab import Lab
+
+HOST, NAME, PORT, USER = "parent", "backups.example", 2222, "restic"
+DISK = "/var/lib/disks"
+"""Where the machine has `Lab.backup_storage`."""
+_KEPT_CLUSTERS = 3
+
+
+def folder(lab: Lab) -> str:
+    """Return the name of this cluster's folder, after the certificate of its authority."""
+    return f"cluster-{hashlib.sha256((lab.pki / 'shared/ca.crt').read_bytes()).hexdigest()[:12]}"
+
+
+def url(lab: Lab) -> str:
+    """Return this cluster's folder as restic names it."""
+    return f"sftp://{USER}@{NAME}:{PORT}//{folder(lab)}"
+
+
+def known_host(lab: Lab) -> str:
+    """Return the line by which a client recognises the server."""
+    kind, key, _ = (lab.persistent / "backup_host.pub").read_text().split()
+    return f"[{NAME}]:{PORT} {kind} {key}"
+
+
+def start(lab: Lab) -> None:
+    """Create this cluster's folder, remove those of the oldest clusters, and declare the server."""
+    own = lab.backup_storage / folder(lab)
+    own.mkdir(parents=True, exist_ok=True)
+    former = sorted({*lab.backup_storage.iterdir()} - {own}, key=lambda path: -path.stat().st_mtime)
+    for path in former[_KEPT_CLUSTERS - 1 :]:
+        shutil.rmtree(path)
+    values = {"disk": DISK, "port": PORT, "user": USER}
+    lab.serve(
+        HOST,
+        "backup-sshd",
+        "/bin/sh",
+        "/etc/backups/serve.sh",
+        files={
+            "/etc/backups/serve.sh": lab.render("public/backup_store.sh", **values),
+            "/etc/backups/sshd_config": lab.render("public/backup_sshd_config", **values),
+            "/etc/backups/authorized_keys": (lab.persistent / "backup.pub").read_text(),
+            "/etc/backups/host.key": (lab.persistent / "backup_host").read_text(),
+        },
+    )
+
+
+def listens(lab: Lab) -> bool:
+    """Return whether it accepts connections from a node, by its name."""
+    try:
+        lab.vantage(lab.nodes[-1].name).dial(NAME, PORT, timeout=2).close()
+    except OSError:
+        return False
+    return True
+
+
+UNIT: Unit[Lab] = Unit(
+    name="backup_store",
+    layer=Layer.INFRASTRUCTURE,
+    needs=("pki", "public_resolver"),
+    on=HOST,
+    start=start,
+    gate=Gate(observe=listens, until=bool, expected="a node reaches the backup store", timeouts="machine"),
+)
