@@ -8,6 +8,7 @@ import itertools
 import re
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
+from operator import not_
 from typing import Any, Protocol, TypeVar
 
 from clusterspec.drills import findings
@@ -214,15 +215,14 @@ class Site:
         self, name: str, until: Callable[[JsonObject], bool], expected: str, timeouts: str | Timeouts
     ) -> str:
         """Wait for a condition of a pod; return "" if it is met, and otherwise what holds up the pod."""
+        latest: JsonObject = {}
 
-        def look() -> tuple[str, bool]:
-            pod = self.pod(name)
-            return ("", False) if until(pod) and not has_failed(pod) else (obstacle(pod), has_failed(pod))
+        def look() -> str:
+            nonlocal latest
+            latest = self.pod(name)
+            return "" if until(latest) and not has_failed(latest) else obstacle(latest)
 
-        def is_hopeless(seen: tuple[str, bool]) -> str | None:
-            return seen[0] if seen[1] else None
-
-        return self.wait(look, lambda seen: not seen[0], expected, timeouts, is_hopeless)[0]
+        return self.wait(look, not_, expected, timeouts, lambda why: why if has_failed(latest) else None)
 
     def remove_pod(self, name: str) -> None:
         """Delete a pod, and wait until it has let go of its volumes."""
