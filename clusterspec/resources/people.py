@@ -12,6 +12,7 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.provisioning.identity.administration import Administration, Person, administration
+from clusterspec.provisioning.identity.keycloak import Keycloak
 from clusterspec.provisioning.secret import Secret
 from clusterspec.resources.accounts import MAIL, Accounts
 from clusterspec.resources.base import REMOVED, Named
@@ -43,19 +44,29 @@ class People(Named[Person]):
         self._accounts, self._say = accounts, say
         self._answers = True
 
-    def make(self, *groups: str, enabled: bool = True, outside: bool = False) -> Person:
-        """Create a user in these groups and, unless outside, in the group that may sign in."""
+    def make(self, *groups: str, enabled: bool = True, outside: bool = False, username: str = "") -> Person:
+        """Create a user in these groups and, unless outside, in the group that may sign in.
+
+        username: one that this run has had at an earlier provider; by default a new one.
+        """
         into = groups if outside or self._allowed is None else (self._allowed, *groups)
 
         def create() -> Person:
             # A new name each time, since an interrupted attempt may have created its user.
-            name = self._note(self.run.new_name())
+            name = self._note(username or self.run.new_name())
             password = Secret(f"the password of {name}", secrets.token_urlsafe(18))
             person = Person(name, f"{name}@{MAIL}", "Ada", "Example", password)
             self._provider.create_person(person, into, enabled=enabled)
             return person
 
         return self._do("a new user", create)
+
+    def subject(self, person: Person) -> str:
+        """Return the claim `sub` of a user. Only Keycloak's API tells it."""
+        provider, what = self._provider, f"the subject of {person.username}"
+        if not isinstance(provider, Keycloak):
+            raise CannotObserve(what, self._vantage.name, "the identity provider is not Keycloak")
+        return self._do(what, lambda: provider.subject(person.username))
 
     def join(self, person: Person, group: str) -> None:
         """Add a user to a group."""

@@ -17,7 +17,7 @@ from clusterspec.probes.browser.socks import Relay
 from clusterspec.probes.findings import Finding, Found
 from clusterspec.probes.gitops import git
 from clusterspec.probes.oidc.pages import elements, written
-from clusterspec.probes.oidc.walk import Page, Walker
+from clusterspec.probes.oidc.walk import Page, Walker, host_of
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import LocalVantage, Vantage
 from clusterspec.provisioning.secret import Secret
@@ -133,6 +133,11 @@ class Repositories(Named[Repository]):
     ) -> tuple[int, Any]:
         headers = {"Authorization": f"token {token.reveal()}"}
         return web.ask(vantage, method, url, body, headers, roots=self._roots, timeout=_SECONDS)
+
+
+def existing(visitor: Walker, url: str, token_name: str, roots: Path | None, folder: Path) -> Repository:
+    """Return a repository that the visitor has already, with a new access token. Raises Found, CannotObserve."""
+    return Repository(url, _token(visitor, host_of(url), token_name), visitor.vantage, roots, folder)
 
 
 def _token(visitor: Walker, host: str, name: str) -> Secret:

@@ -82,6 +82,10 @@ class Keycloak(KeycloakApi):
         """See `Administration`."""
         self.call("POST", f"/users/{self._person_id(username)}/logout")
 
+    def subject(self, username: str) -> str:
+        """Return the claim `sub` of a user's tokens."""
+        return self._person_id(username)
+
     def _find_person(self, username: str) -> JsonObject | None:
         found: list[JsonObject] = self.call("GET", "/users", username=username, exact="true")
         return next((each for each in found if each["username"] == username), None)

@@ -1,0 +1,59 @@
+"""A Deployment that Flux applies, stopped for a while."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Generator
+from datetime import UTC, datetime
+
+from clusterspec.probes import kubernetes
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.gitops import flux
+from clusterspec.probes.jsonobjects import JsonObject, part
+from clusterspec.probes.waiting import Timeouts, eventually
+from clusterspec.resources import objects
+
+_MERGE = "application/merge-patch+json"
+
+
+@contextlib.contextmanager
+def stopped(api: Api, namespace: str, name: str, timeouts: Timeouts) -> Generator[None]:
+    """Have no pod of the Deployment for the time of the block. Raises CannotObserve, NeverHappened.
+
+    Flux starts it again, and so takes its replicas back: they must not count as changed by hand.
+    """
+    path = f"/apis/apps/v1/namespaces/{namespace}/deployments/{name}"
+    deployment = api.get(f"Deployment {namespace}/{name}", path) or {}
+    labels = part(deployment, "spec", "selector", "matchLabels")
+    selector = ",".join(f"{key}={value}" for key, value in labels.items())
+    pods = f"/api/v1/namespaces/{namespace}/pods"
+    try:
+        _patch(api, path, {"spec": {"replicas": 0}})
+        eventually(
+            lambda: len(api.list(f"the pods of {name}", pods, labelSelector=selector)),
+            lambda count: not count,
+            expected=f"{namespace}/{name} has no pod",
+            timeouts=timeouts,
+        )
+        yield
+    finally:
+        _reconcile(api, deployment)
+    eventually(
+        lambda: kubernetes.deployment(api, namespace, name),
+        lambda found: found is not None and found.current and 0 < found.desired == found.ready,
+        expected=f"{namespace}/{name} runs again",
+        timeouts=timeouts,
+    )
+
+
+def _reconcile(api: Api, applied: JsonObject) -> None:
+    """Ask Flux to apply the Kustomization of this object now."""
+    labels = part(applied, "metadata", "labels")
+    kustomizations = f"/apis/kustomize.{flux.GROUP}/v1/namespaces/{labels[flux.OWNER_SPACE]}/kustomizations"
+    asked = {"reconcile.fluxcd.io/requestedAt": datetime.now(UTC).isoformat()}
+    _patch(api, f"{kustomizations}/{labels[flux.OWNER]}", {"metadata": {"annotations": asked}})
+
+
+def _patch(api: Api, path: str, patch: JsonObject) -> None:
+    what = f"a change of {path}"
+    objects.must_be_taken(api, objects.answer(api, "PATCH", path, what, patch, _MERGE), what)

@@ -1,0 +1,63 @@
+"""A user's work is backed up before the destroy."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Protocol
+
+from pytest_bdd import given, scenarios, then, when
+
+from clusterspec.probes.cluster import backups
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.oidc.relying_party import SignedIn
+from clusterspec.probes.oidc.walk import Walker
+from clusterspec.steps.vocabulary.people import People
+from clusterspec.steps.vocabulary.rebuilt_data import GiteaData, Pushed
+from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.relying_parties import Attempt, GetParty, SignIn
+from clusterspec.steps.wiring import Wait
+
+scenarios("bootstrap/backup.feature")
+
+
+class Repository(Protocol):
+    """The user's repository."""
+
+    @property
+    def url(self) -> str: ...
+    def push(self, megabytes: int) -> str: ...
+
+
+NewRepository = Callable[[Walker, str], Repository]
+
+
+@given("a user has signed in to Gitea, and pushed a commit to a private repository", target_fixture="pushed")
+def user_has_pushed(
+    relying_party: GetParty, people: People, sign_in: SignIn, new_repository: NewRepository, record: Recorder
+) -> Pushed:
+    attempt = sign_in(relying_party("Gitea"), people.make())
+    return record("the pushed commit", _push(attempt, new_repository))
+
+
+def _push(attempt: Attempt, new_repository: NewRepository) -> Pushed:
+    outcome = attempt.returns()
+    assert isinstance(outcome, SignedIn), f"Gitea does not sign the user in: {outcome}"
+    repository = new_repository(attempt.visitor, attempt.party.host)
+    return Pushed(outcome.name, repository.url, repository.push(1))
+
+
+@when("Gitea's backup runs", target_fixture="job")
+def backup_runs(gitea_data: GiteaData, api: Api, eventually: Wait) -> backups.Job:
+    name = gitea_data.back_up()
+    return eventually(
+        lambda: backups.job(api, gitea_data.namespace, name),
+        lambda job: bool(job.succeeded or job.over),
+        expected="the Job of the backup has ended",
+        timeouts="snapshot_taken",
+    )
+
+
+@then("the backup succeeds")
+def backup_succeeds(job: backups.Job, gitea_data: GiteaData, pushed: Pushed) -> None:
+    assert job.succeeded, str(job)
+    gitea_data.note_backed_up(pushed)
