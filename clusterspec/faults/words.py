@@ -99,7 +99,8 @@ def _dns_service(target: Target) -> str:
 
 
 def _sealed(target: Target) -> str:
-    for each in sealed_secrets.sealed_secrets(reach.api(target)):
+    # From the end: the first ones of the lab belong to backups, whose drills would fail too.
+    for each in reversed(sealed_secrets.sealed_secrets(reach.api(target))):
         return f"/api/v1/namespaces/{each.namespace}/secrets/{each.name}"
     raise LookupError("the cluster has no SealedSecret")
 

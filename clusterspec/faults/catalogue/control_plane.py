@@ -61,7 +61,7 @@ QUORUM_LOST = Fault(
     object="EtcdMember {name of second control-plane node}",
     # The last member still lists all three, as planned.
     must_fail=(*_NEEDS_THE_API, "etcd-client-certificate", "nodes/high_availability"),
-    may_fail=("vps-route-over-tailnet",),
+    may_fail=("vps-route-over-tailnet", "storage/restore"),
     shows=symptoms.API_SILENT,
     alone=True,
 )
@@ -96,6 +96,7 @@ API_VIP_UNHELD = Fault(
     ),
     # These scenarios do not need the VIP.
     may_fail=(
+        "storage/restore",
         "etcd-members-healthy",
         "api-answers[every control-plane node]",
         "anonymous-request-refused[the API at every control-plane node, the cluster's secrets]",
@@ -111,6 +112,7 @@ SCHEDULERS_STOPPED = Fault(
     cause="leaderless-scheduler",
     object="Lease kube-system/kube-scheduler",
     must_fail=("component-has-leader[kube-scheduler]", _SERVICES, *_NEEDS_NEW_PODS),
+    may_fail=("storage/restore",),
     alone=True,
 )
 CONTROLLER_MANAGERS_STOPPED = Fault(
@@ -121,6 +123,7 @@ CONTROLLER_MANAGERS_STOPPED = Fault(
     object="Lease kube-system/kube-controller-manager",
     # A new namespace gets no default service account, without which no pod is created.
     must_fail=("component-has-leader[kube-controller-manager]", _SERVICES, *_NEEDS_NEW_PODS),
+    may_fail=("storage/restore",),
     alone=True,
 )
 ANONYMOUS_ACCESS_ALLOWED = Fault(

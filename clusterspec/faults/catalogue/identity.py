@@ -186,6 +186,7 @@ GITEA_BEFORE_ITS_SECRET = Fault(
         "nothing-starts-before-its-secrets",
     ),
     may_fail=(
+        "gitea-restore",
         _VISITED,
         _NEEDS_VAULT,
         "identity/any_provider",

@@ -34,7 +34,7 @@ POD_ROUTE_MISSING = Fault(
         "pod-to-pod[the first worker, second worker]",
         _CALLED_EVERYWHERE,
     ),
-    may_fail=_LOAD_BALANCED,
+    may_fail=(*_LOAD_BALANCED, "storage/restore"),
 )
 CONTROLLER_WITHOUT_POD_ROUTES = Fault(
     slug="controller_without_pod_routes",
@@ -57,6 +57,7 @@ CONTROLLER_WITHOUT_POD_ROUTES = Fault(
     ),
     # The API VIP may be on the first control-plane node, whose API server then reaches no pods.
     may_fail=(
+        "storage/restore",
         *_LOAD_BALANCED,
         "pod-to-pod[the API server, second worker]",
         "networking/metallb",
@@ -73,7 +74,7 @@ PODS_OF_A_NODE_ISOLATED = Fault(
     cause="pods-filtered",
     object="PodNetwork {cluster.pod_network}",
     must_fail=("pod-to-pod[a pod on the first worker, first worker]", _CALLED_EVERYWHERE),
-    may_fail=_LOAD_BALANCED,
+    may_fail=(*_LOAD_BALANCED, "storage/restore"),
 )
 PODS_CLOSED_TO_THE_API = Fault(
     slug="pods_closed_to_the_api",
@@ -92,7 +93,7 @@ PODS_CLOSED_TO_THE_API = Fault(
         "pod-to-pod[a pod on the first control-plane node, second worker]",
         _CALLED_EVERYWHERE,
     ),
-    may_fail=(*_LOAD_BALANCED, "networking/metallb", "observability/metrics_server"),
+    may_fail=(*_LOAD_BALANCED, "networking/metallb", "observability/metrics_server", "storage/restore"),
 )
 COREDNS_ABSENT = Fault(
     slug="coredns_absent",
@@ -109,7 +110,7 @@ COREDNS_ABSENT = Fault(
         "bootstrap/second_run",  # it repairs this
     ),
     # Pods find PowerDNS, Vault, the identity provider and the Git server by their names.
-    may_fail=(*PUBLIC, "gitops/*", "secrets/*", "workloads-have-pods"),
+    may_fail=(*PUBLIC, "gitops/*", "secrets/*", "workloads-have-pods", "storage/restore"),
     shows=symptoms.gone("coredns"),
 )
 METRICS_SERVER_ABSENT = Fault(

@@ -74,6 +74,7 @@ WORKER_POWERED_OFF = Fault(
         "units-converge-without-help",
         *_LOST_NODE,
     ),
+    may_fail=("storage/restore",),
     shows=symptoms.not_ready("second worker"),
     alone=True,
 )
@@ -89,6 +90,7 @@ KUBELET_PAUSED = Fault(
         "nodes-have-roles",
         *_LOST_NODE,
     ),
+    may_fail=("storage/restore",),
     shows=symptoms.not_ready("second worker"),
     alone=True,
 )
@@ -104,6 +106,7 @@ KUBELET_UNDEAD = Fault(
     cause="zombie-kubelet",
     object="Node {name of second worker}",
     must_fail=_LOST_NODE,
+    may_fail=("storage/restore",),
     shows=symptoms.unmeasured("second worker"),
     alone=True,
 )
@@ -187,6 +190,7 @@ POD_RANGE_OUTSIDE = Fault(
     must_fail=("nodes-have-pod-network",),
     # Its pods keep their addresses, to which the other nodes now have no route.
     may_fail=(
+        "storage/restore",
         "pod-to-service",
         "observability/metrics_server",
     ),
@@ -228,7 +232,7 @@ KUBE_PROXY_STOPPED = Fault(
         "pod-to-service",
     ),
     # Only if the second worker announces the address.
-    may_fail=("services-pool-auto-assigned",),
+    may_fail=("services-pool-auto-assigned", "storage/restore"),
 )
 PROGRAM_CRASHED = Fault(
     slug="program_crashed",
@@ -264,7 +268,14 @@ NODE_UNDER_PRESSURE = Fault(
     cause="node-under-pressure",
     object="Node {name of second worker}",
     must_fail=(_CONDITIONS, "nodes-have-roles", "ready-node-starts-pods"),
-    may_fail=("nodes/*", "networking/*", "storage/volumes", "observability/*", "platform/*"),
+    may_fail=(
+        "nodes/*",
+        "networking/*",
+        "storage/volumes",
+        "observability/*",
+        "platform/*",
+        "storage/restore",
+    ),
     shows=symptoms.reports("second worker", "DiskPressure"),
     alone=True,
 )

@@ -117,7 +117,7 @@ PROVISIONER_ABSENT = Fault(
         "volume-keeps-data",
         "volume-outlives-claim",
     ),
-    may_fail=("bootstrap/second_run", "volume-moves", "workloads-have-pods"),
+    may_fail=("bootstrap/second_run", "volume-moves", "workloads-have-pods", "storage/restore"),
     shows=symptoms.gone("storage"),
 )
 RWO_ROLLED = Fault(

@@ -1,0 +1,122 @@
+"""Faults of the backups that really run in the lab: restic for Gitea's volume, and a dump of PowerDNS' database."""
+
+from __future__ import annotations
+
+from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds import backups, kubernetes
+from clusterspec.faults.kinds.patches import EACH, Also, TextReplaced
+from clusterspec.faults.kinds.together import Together
+
+_GITEA = f"{kubernetes.beside('gitea', 'batch/v1 cronjobs')}/gitea-backup"
+_POWERDNS = f"{kubernetes.beside('powerdns', 'batch/v1 cronjobs')}/powerdns-backup"
+_OF_GITEA = "CronJob {services.gitea.namespace}/gitea-backup"
+_OF_POWERDNS = "CronJob {services.powerdns.namespace}/powerdns-backup"
+_SECOND_RUN = "bootstrap/second_run"
+
+BACKUP_SCHEDULE_STOPPED = Fault(
+    slug="backup_schedule_stopped",
+    kind=Together(
+        (
+            kubernetes.ObjectChanged(_GITEA, {"spec": {"startingDeadlineSeconds": 0}}),
+            backups.LastStartBackdated(_GITEA, days=40),
+        )
+    ),
+    says="the CronJob of Gitea's backup has a deadline that its controller cannot keep, and last started 40 days ago",
+    cause="ScheduleMissed",
+    object=_OF_GITEA,
+    must_fail=("backups-work",),
+    may_fail=(_SECOND_RUN,),
+)
+_WITHOUT_DATA = {
+    "initContainers": None,
+    "containers": {
+        EACH: {"volumeMounts": Also(({"name": "copy", "mountPath": "/copy"},))},
+    },
+    "volumes": Also(({"name": "data", "emptyDir": {}},)),
+}
+BACKUP_OF_EMPTY_FOLDER = Fault(
+    slug="backup_of_empty_folder",
+    kind=Together((backups.RepositoryKept(_GITEA), backups.BackupRun(_GITEA, _WITHOUT_DATA))),
+    says="the last backup of Gitea has copied an empty folder, and succeeded",
+    cause="BackupEmpty",
+    object=_OF_GITEA,
+    must_fail=("gitea-restore",),
+    may_fail=(_SECOND_RUN,),
+)
+_CHANGE_KEY = "cat /proc/sys/kernel/random/uuid >/tmp/new && restic key passwd --new-password-file=/tmp/new"
+REPOSITORY_PASSWORD_CHANGED = Fault(
+    slug="repository_password_changed",
+    kind=Together(
+        (
+            backups.RepositoryKept(_GITEA),
+            backups.BackupRun(_GITEA, {"containers": {EACH: {"command": ["/bin/sh", "-c", _CHANGE_KEY]}}}),
+        )
+    ),
+    says="the repository of Gitea's backups has another password than its Secret",
+    cause="RepositoryPasswordWrong",
+    object=_OF_GITEA,
+    must_fail=("gitea-restore",),
+    may_fail=(_SECOND_RUN,),
+)
+BACKUP_PACK_DAMAGED = Fault(
+    slug="backup_pack_damaged",
+    kind=backups.PacksDamaged(_POWERDNS),
+    says="a bit has flipped in the packs of the repository of PowerDNS' dumps",
+    cause="BackupDamaged",
+    object=_OF_POWERDNS,
+    must_fail=("powerdns-restore",),
+)
+_CUT = TextReplaced(((" >/dump/", " | head -n 100 >/dump/"),))
+DUMP_CUT_SHORT = Fault(
+    slug="dump_cut_short",
+    kind=Together(
+        (
+            backups.RepositoryKept(_POWERDNS),
+            backups.BackupRun(_POWERDNS, {"initContainers": {EACH: {"command": _CUT}}}),
+        )
+    ),
+    says="the last dump of PowerDNS' database ends after 100 lines, and its Job has succeeded",
+    cause="DumpTruncated",
+    object=_OF_POWERDNS,
+    must_fail=("powerdns-restore",),
+    may_fail=(_SECOND_RUN,),
+)
+_NEW_CLAIM = {
+    "apiVersion": "v1",
+    "kind": "PersistentVolumeClaim",
+    "metadata": {"name": "gitea-moved"},
+    "spec": {
+        # This class deletes the volume with its claim.
+        "storageClassName": "{storage.moving_class_name}",
+        "accessModes": ["ReadWriteOnce"],
+        "resources": {"requests": {"storage": "1Gi"}},
+    },
+}
+_NEW_VOLUME = Also(({"name": "data", "persistentVolumeClaim": {"claimName": "gitea-moved"}},))
+CLAIM_REPLACED_UNDER_BACKUP = Fault(
+    slug="claim_replaced_under_backup",
+    kind=Together(
+        (
+            kubernetes.ObjectAdded(kubernetes.beside("gitea", "v1 persistentvolumeclaims"), _NEW_CLAIM),
+            kubernetes.ObjectChanged(
+                kubernetes.workload("gitea"),
+                {"spec": {"template": {"spec": {"volumes": _NEW_VOLUME}}}},
+                settles=True,
+            ),
+        )
+    ),
+    says="Gitea has moved to a new claim, and its backup still copies the old one",
+    cause="BackupSourceReplaced",
+    object=_OF_GITEA,
+    must_fail=("backups-work",),
+    may_fail=(_SECOND_RUN, "gitea-restore"),
+)
+BACKUP_STORE_FULL = Fault(
+    slug="backup_store_full",
+    kind=Together((backups.StoreFilled(_POWERDNS), backups.BackupRun(_POWERDNS, fails=True))),
+    says="the store of PowerDNS' dumps is full, and the last backup has failed",
+    cause="JobFailed",
+    object=_OF_POWERDNS,
+    must_fail=("backups-work",),
+    may_fail=(_SECOND_RUN,),
+)

@@ -1,0 +1,205 @@
+"""Runs of a backup that go wrong, a schedule that has stopped, and the repositories in the lab's backup store.
+
+The `path` of each kind is that of the backup's CronJob.
+"""
+
+from __future__ import annotations
+
+import shutil
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+from typing import Any
+from urllib.parse import urlsplit
+
+from clusterspec.faults import reach
+from clusterspec.faults.kinds.base import FaultKind
+from clusterspec.faults.kinds.kubernetes import CONFLICT, NOT_FOUND, get, send
+from clusterspec.faults.kinds.patches import merged, resolved
+from clusterspec.faults.words import filled
+from clusterspec.probes.cluster import backups
+from clusterspec.probes.jsonobjects import part, parts
+from clusterspec.probes.waiting import Timeouts, eventually
+from clusterspec.provisioning.lab import machine
+from clusterspec.provisioning.lab.units.layer_01_infrastructure import backup_store
+from clusterspec.provisioning.target import Target
+
+_ENDS = Timeouts(within=180.0, every=1.0)
+_MOUNTED = 'grep -q " $1 " /proc/mounts'
+_FILL = f"""
+{_MOUNTED} && exit 0
+# The working directory remains the folder below the new file system.
+cd "$1"
+mount -t tmpfs -o size=$(($(du -sk . | cut -f1) + 1024))k store "$1"
+cp -a . "$1"
+cat /dev/zero >"$1/filler" || true
+"""
+
+
+@dataclass(frozen=True, slots=True)
+class OfBackup(FaultKind):
+    """The common part. path: of the CronJob in the API, with names in braces (`faults.words`)."""
+
+    path: str
+
+    @property
+    def places(self) -> frozenset[str]:
+        """The CronJob, which stands for its repository too."""
+        return frozenset({f": {self.path}"})
+
+    def _why_not(self, target: Target) -> str | None:
+        (path,) = self._where(target)
+        return super(OfBackup, self)._why_not(target) if get(target, path) else f"{path} does not exist"
+
+    def _where(self, target: Target) -> tuple[str]:
+        return (filled(target, self.path),)
+
+
+@dataclass(frozen=True, slots=True)
+class LastStartBackdated(OfBackup):
+    """The CronJob has last started a Job so many days ago. Its deadline must keep the controller from catching up."""
+
+    days: int
+
+    def _look(self, target: Target, at: str) -> str | None:
+        return _last_start(target, at)
+
+    def _harm(self, target: Target, at: str, _was: str | None) -> None:
+        then = (datetime.now(UTC) - timedelta(days=self.days)).strftime("%Y-%m-%dT%H:%M:%SZ")
+        send(target, "PATCH", f"{at}/status", {"status": {"lastScheduleTime": then}})
+
+    def _undo(self, target: Target, at: str, was: str | None) -> None:
+        if not self._undone(target, at, was):
+            send(target, "PATCH", f"{at}/status", {"status": {"lastScheduleTime": was}})
+
+    def _undone(self, target: Target, at: str, was: str | None) -> bool:
+        """A start that was due meanwhile may have followed."""
+        now = _last_start(target, at)
+        return now == was or (now or "") > (datetime.now(UTC) - timedelta(days=1)).isoformat()
+
+
+@dataclass(frozen=True, slots=True)
+class BackupRun(OfBackup):
+    """The CronJob has run once more. pod: a patch of that run's pod (`faults.kinds.patches`). fails: as it ends."""
+
+    pod: Mapping[str, Any] = field(default_factory=dict[str, Any])
+    fails: bool = False
+
+    def _harm(self, target: Target, at: str, _was: None) -> None:
+        cron_job = get(target, at) or {}
+        metadata, template = cron_job["metadata"], part(cron_job, "spec", "jobTemplate", "spec", "template")
+        owner = {"apiVersion": "batch/v1", "kind": "CronJob", "controller": True}
+        owner |= {"name": metadata["name"], "uid": metadata["uid"]}
+        jobs, _, name = _job_path(at).rpartition("/")
+        changed = merged(template, resolved(target, template, {"spec": self.pod}))
+        job = {
+            "metadata": {"name": name, "ownerReferences": [owner]},
+            "spec": {"backoffLimit": 0, "template": changed},
+        }
+        send(target, "POST", jobs, job, fine=(CONFLICT,))
+        ended = eventually(
+            lambda: backups.job(reach.api(target), metadata["namespace"], name),
+            lambda found: bool(found.succeeded or found.over),
+            expected=f"the Job {name} has ended",
+            timeouts=_ENDS,
+        )
+        if bool(ended.over) != self.fails:
+            raise LookupError(f"the run was to {'fail' if self.fails else 'succeed'}: {ended}")
+
+    def _undo(self, target: Target, at: str, _was: None) -> None:
+        send(target, "DELETE", _job_path(at), {"propagationPolicy": "Foreground"}, fine=(NOT_FOUND,))
+
+    def _undone(self, target: Target, at: str, _was: None) -> bool:
+        return get(target, _job_path(at)) is None
+
+
+@dataclass(frozen=True, slots=True)
+class RepositoryKept(OfBackup):
+    """The repository is copied, and the copy takes its place afterwards. A later part of the fault changes it."""
+
+    def _look(self, target: Target, at: str) -> str:
+        return _repository(target, at)
+
+    def _harm(self, target: Target, _at: str, was: str) -> None:
+        folder, kept = _folders(target, was)
+        if not kept.exists():
+            partial = folder.with_suffix(".partial")
+            shutil.rmtree(partial, ignore_errors=True)
+            reach.lab(target).run(["cp", "--archive", folder, partial])
+            partial.rename(kept)
+
+    def _undo(self, target: Target, _at: str, was: str) -> None:
+        folder, kept = _folders(target, was)
+        shutil.rmtree(folder.with_suffix(".partial"), ignore_errors=True)
+        if kept.exists():
+            shutil.rmtree(folder, ignore_errors=True)
+            kept.rename(folder)
+
+    def _undone(self, target: Target, _at: str, was: str) -> bool:
+        return not _folders(target, was)[1].exists()
+
+
+@dataclass(frozen=True, slots=True)
+class PacksDamaged(RepositoryKept):
+    """The first byte of each pack has changed, so the newest backup is hit whichever packs it uses."""
+
+    def _harm(self, target: Target, at: str, was: str) -> None:
+        super(PacksDamaged, self)._harm(target, at, was)
+        folder, kept = _folders(target, was)
+        for pack in kept.glob("data/*/*"):
+            content = pack.read_bytes()
+            (folder / pack.relative_to(kept)).write_bytes(bytes([content[0] ^ 1]) + content[1:])
+
+
+@dataclass(frozen=True, slots=True)
+class StoreFilled(OfBackup):
+    """The repository is on a file system without a free block."""
+
+    def _look(self, target: Target, at: str) -> str:
+        return f"{backup_store.DISK}/{_repository(target, at)}"
+
+    def _harm(self, target: Target, _at: str, was: str) -> None:
+        _on_store(target, _FILL, was)
+
+    def _undo(self, target: Target, _at: str, was: str) -> None:
+        _on_store(target, f'if {_MOUNTED}; then umount --lazy "$1"; fi', was)
+
+    def _undone(self, target: Target, _at: str, was: str) -> bool:
+        return not _on_store(target, f"if {_MOUNTED}; then echo mounted; fi", was)
+
+
+def _last_start(target: Target, cron_job: str) -> str | None:
+    return part(get(target, cron_job) or {}, "status").get("lastScheduleTime")
+
+
+def _job_path(cron_job: str) -> str:
+    return f"{cron_job.replace('/cronjobs/', '/jobs/')}-fault"
+
+
+def _repository(target: Target, cron_job: str) -> str:
+    """Return the path of a CronJob's repository on the store's disk. Raises LookupError."""
+    pod = part(get(target, cron_job) or {}, "spec", "jobTemplate", "spec", "template", "spec")
+    for variable in (
+        variable for container in parts(pod, "containers") for variable in parts(container, "env")
+    ):
+        url = urlsplit(str(variable.get("value")))
+        if variable["name"] == "RESTIC_REPOSITORY" and url.hostname == backup_store.NAME:
+            return url.path.lstrip("/")
+    raise LookupError(f"{cron_job} has no repository at {backup_store.NAME}")
+
+
+def _folders(target: Target, repository: str) -> tuple[Path, Path]:
+    """Return the repository's folder on this machine, and that of its copy."""
+    folder = reach.lab(target).backup_storage / repository
+    return folder, folder.with_suffix(".before-fault")
+
+
+def _on_store(target: Target, script: str, folder: str) -> str:
+    """Run a script among the mounts of the store's machine. Raises OSError."""
+    lab = reach.lab(target)
+    for running in machine.running(lab.name):
+        if running.host == backup_store.HOST:
+            enter = ("nsenter", f"--target={running.pid}", "--mount", "--pid")
+            return lab.run([*enter, "/bin/sh", "-euc", script, "store", folder])
+    raise OSError(f"the machine {backup_store.HOST} is off")
