@@ -110,7 +110,7 @@ def ensure(
 
     lanes.run(jobs(compiled), jobs(fetched), _downloads(pins, go, place, lanes))
     made = Made(_gather(pins, entries, place), {tree.name: entries[tree.name] for tree in folders})
-    pinned_here = (*installed, *pins.modules, *pins.wheels, *pins.pythons, *pins.mavens)
+    pinned_here = (*installed, *pins.modules, *pins.wheels, *pins.pythons, *pins.mavens, *pins.unpacked)
     versions = {**packages, **{pin.name: pin.version for pin in pinned_here}}
     images = definitions.load(variants=variants)
     archive = _archive(images, made, versions, place, task("images"))

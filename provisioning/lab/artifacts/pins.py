@@ -45,6 +45,7 @@ _WHEEL_KEYS = {"name", "package", "version", "programs", "check", "within"}
 _PYTHON_KEYS = {"name", "package", "version", "without"}
 _MAVEN_KEYS = {"name", "artifact", "version", "type", "sha256", "within", "prepare", "without"}
 _DEBIAN_KEYS = {"package", "series", "programs"}
+_UNPACKED_KEYS = {"name", "version", "packages", "without"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -245,6 +246,16 @@ class DebianPackage:
 
 
 @dataclass(frozen=True, slots=True)
+class DebianTree:
+    """Debian packages for an image, the first of the series ``version``; ``without`` are patterns of omitted paths."""
+
+    name: str
+    version: str
+    packages: tuple[str, ...]
+    without: tuple[str, ...]
+
+
+@dataclass(frozen=True, slots=True)
 class Pins:
     """All of pins.toml."""
 
@@ -257,6 +268,7 @@ class Pins:
     condas: tuple[CondaPrograms, ...] = ()  # in every version
     tools: tuple[CondaPrograms, ...] = ()
     libraries: tuple[GoModule, ...] = ()
+    unpacked: tuple[DebianTree, ...] = ()
 
     def conda(self, name: str, version: str | None = None) -> CondaPrograms:
         """The programs from conda-forge under ``name``, by default in the first version; Problem lists the others."""
@@ -345,6 +357,10 @@ def _parse(data: Mapping[str, Any], modules: Path) -> Pins:
         ),
         pythons=tuple(_python(entry) for entry in data.get("python", ())),
         mavens=tuple(_maven(entry) for entry in data.get("maven", ())),
+        unpacked=tuple(
+            DebianTree(entry["name"], entry["version"], tuple(entry["packages"]), tuple(entry["without"]))
+            for entry in data.get("unpacked", ())
+        ),
     )
 
 
@@ -437,6 +453,7 @@ def _unknown_keys(data: Mapping[str, Any]) -> list[str]:
         ("python", _PYTHON_KEYS, "name"),
         ("maven", _MAVEN_KEYS, "name"),
         ("debian", _DEBIAN_KEYS, "package"),
+        ("unpacked", _UNPACKED_KEYS, "name"),
     )
     allowed = {"schema", "toolchain", "go_sums", "build", *(table for table, _, _ in tables)}
     found = [f"unknown table {key!r}" for key in data.keys() - allowed]

@@ -6,8 +6,8 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from clusterspec.provisioning.lab.artifacts import maven, places, pythons, source
-from clusterspec.provisioning.lab.artifacts.pins import GoModule, MavenTree, Pins, PythonTree
+from clusterspec.provisioning.lab.artifacts import maven, places, pythons, source, unpacked
+from clusterspec.provisioning.lab.artifacts.pins import DebianTree, GoModule, MavenTree, Pins, PythonTree
 from clusterspec.provisioning.lab.artifacts.places import Place
 from clusterspec.provisioning.lab.artifacts.progress import Task
 from clusterspec.provisioning.lab.artifacts.toolchain import Go
@@ -35,6 +35,7 @@ def of(pins: Pins, go: Go, packages: Mapping[str, str]) -> tuple[Tree, ...]:
         *(_of_module(module, go) for module in pins.modules if module.folders),
         *(_of_python(tree, packages[pythons.INTERPRETER]) for tree in pins.pythons),
         *(_of_maven(tree) for tree in pins.mavens),
+        *(_of_debian(tree) for tree in pins.unpacked),
     )
 
 
@@ -57,3 +58,10 @@ def _of_maven(tree: MavenTree) -> Tree:
         maven.build(tree, folder, place.log(tree.name), task)
 
     return Tree(tree.name, tree.version, maven.key(tree), make)
+
+
+def _of_debian(tree: DebianTree) -> Tree:
+    def make(place: Place, folder: Path, task: Task) -> None:
+        unpacked.build(tree, folder, place.log(tree.name), task)
+
+    return Tree(tree.name, tree.version, unpacked.key(tree), make)

@@ -1,0 +1,68 @@
+"""Debian packages as a folder for an image. They are not installed, so no server starts on this machine.
+
+apt verifies them by its signed lists. Debian replaces a release by its security update, so only the series is pinned.
+"""
+
+from __future__ import annotations
+
+import json
+import shutil
+import tempfile
+from collections.abc import Iterable
+from dataclasses import asdict
+from pathlib import Path
+
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.lab.artifacts import cache, debian, processes, pythons
+from clusterspec.provisioning.lab.artifacts.pins import DebianTree
+from clusterspec.provisioning.lab.artifacts.progress import State, Task
+
+_RECIPE = b"1"  # increase it when this module's output changes for the same inputs
+
+
+def key(tree: DebianTree) -> str:
+    """The cache key: the pin."""
+    return cache.key({"recipe": _RECIPE, "pin": json.dumps(asdict(tree), sort_keys=True).encode()})
+
+
+def build(tree: DebianTree, into: Path, log: Path, task: Task) -> None:
+    """Fill ``into`` as an image's root. Problem if apt fails, or serves another series."""
+    log.parent.mkdir(parents=True, exist_ok=True)
+    log.write_text("")
+    with tempfile.TemporaryDirectory(dir=into) as downloads:
+        processes.run(
+            ("apt-get", "download", *tree.packages),
+            log=log,
+            cwd=Path(downloads),
+            tick=lambda: task.says(State.BUILDING, "downloading"),
+        )
+        unpack(tree, sorted(Path(downloads).glob("*.deb")), into, log)
+    pythons.compile_all(into, log, task)
+
+
+def unpack(tree: DebianTree, files: Iterable[Path], into: Path, log: Path) -> None:
+    """Unpack the files of the packages, without what the pin omits and the links that an image cannot have."""
+    for file in files:
+        if file.name.startswith(f"{tree.packages[0]}_"):
+            _check_series(tree, file)
+        processes.run(("dpkg-deb", "--extract", str(file), str(into)), log=log)
+    # First: through an absolute link, a pattern would reach this machine's own files.
+    _remove_stray_links(into)
+    for pattern in tree.without:
+        for path in sorted(into.glob(pattern), reverse=True):
+            shutil.rmtree(path) if path.is_dir() else path.unlink()
+    _remove_stray_links(into)
+
+
+def _check_series(tree: DebianTree, file: Path) -> None:
+    found = debian.upstream(processes.output(("dpkg-deb", "--field", str(file), "Version")))
+    if not f"{found}.".startswith(f"{tree.version}."):
+        raise Problem(
+            f"{tree.packages[0]} is {found}, but {tree.version} is pinned", "the lab needs a Debian 12 host"
+        )
+
+
+def _remove_stray_links(root: Path) -> None:
+    for link in [path for path in root.rglob("*") if path.is_symlink()]:
+        if not (link.is_file() and link.resolve().is_relative_to(root.resolve())):
+            link.unlink()

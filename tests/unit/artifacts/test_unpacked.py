@@ -1,0 +1,44 @@
+"""Debian packages that are unpacked for an image."""
+
+import subprocess
+
+import pytest
+
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.lab.artifacts import unpacked
+from clusterspec.provisioning.lab.artifacts.pins import DebianTree
+
+CONTROL = "Package: server\nVersion: 15.2-1\nArchitecture: all\nMaintainer: none\nDescription: made\n"
+
+
+@pytest.fixture
+def package(tmp_path):
+    """It has a link to the folder `outside` of this machine, and one to a file there."""
+    for name in ("package/DEBIAN/control", "package/bin/server", "package/doc/manual", "outside/manual"):
+        (tmp_path / name).parent.mkdir(mode=0o755, parents=True)
+        (tmp_path / name).write_text(CONTROL)
+    links = {"bin/alias": "server", "bin/help": "../doc/manual", "etc": tmp_path / "outside"}
+    for name, target in {**links, "bin/settings": tmp_path / "outside/manual"}.items():
+        (tmp_path / "package" / name).symlink_to(target)
+    file = tmp_path / "server_15.2-1_all.deb"
+    subprocess.run(["dpkg-deb", "--build", tmp_path / "package", file], check=True, capture_output=True)
+    return file
+
+
+def test_only_links_to_its_own_files_stay_and_nothing_outside_is_removed(package, tmp_path):
+    root = tmp_path / "root"
+    unpacked.unpack(DebianTree("server", "15", ("server",), ("*/manual",)), [package], root, tmp_path / "log")
+    assert {str(path.relative_to(root)) for path in root.rglob("*")} == {
+        "bin",
+        "bin/server",
+        "bin/alias",
+        "doc",
+    }
+    assert (tmp_path / "outside/manual").exists()
+
+
+def test_another_series_is_refused(package, tmp_path):
+    with pytest.raises(Problem, match=r"server is 15\.2, but 1 is pinned"):
+        unpacked.unpack(
+            DebianTree("server", "1", ("server",), ()), [package], tmp_path / "root", tmp_path / "log"
+        )
