@@ -64,6 +64,8 @@ def repository(chosen: Sequence[str]) -> Path:
     files = {} if variants.standalone(chosen) else _files(paths.PLATFORM)
     for variant in variants.load(chosen):
         _change(files, variant)
+    if not files:  # a platform without GitOps
+        return _kept("platform", {"README": (b"This platform has no repository.\n", 0o644)})
     listed = "".join(f"  - {found[1]}\n" for name in sorted(files) if (found := _OF_FLUX.fullmatch(name)))
     files[_ROOT] = (_LISTED.sub("", files[_ROOT][0].decode()) + listed).encode(), 0o644
     return _kept("platform", files)

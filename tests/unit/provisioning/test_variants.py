@@ -55,7 +55,8 @@ def test_a_variant_fits_the_lab(name):
     assert plan(discovery.discover([name]))
     pinned = pins.load(variants=[name])
     versions = {one.name for one in (*pinned.condas, *pinned.modules, *pinned.wheels, *pinned.pythons)}
-    versions |= {one.name for one in pinned.mavens} | {one.package for one in pinned.packages}
+    versions |= {one.name for one in (*pinned.mavens, *pinned.unpacked)}
+    versions |= {one.package for one in pinned.packages}
     assert {image.version_of for image in definitions.load(variants=[name])} <= versions
 
 

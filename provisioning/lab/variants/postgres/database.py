@@ -1,0 +1,108 @@
+"""CloudNativePG from the manifest of its release, a database with one known row, and its first backup."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.jsonobjects import part, parts
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.units import rollout
+from clusterspec.provisioning.lab.variants.postgres import store
+
+if TYPE_CHECKING:
+    from clusterspec.provisioning.lab.lab import Lab
+
+NAME, INSTANCES = "orders", 2
+_OBJECTS = f"/apis/postgresql.cnpg.io/v1/namespaces/{store.NAMESPACE}"
+
+
+def install_operator(lab: Lab) -> None:
+    """Apply the operator, with its definitions and webhooks."""
+    lab.apply(lab.kustomize("cloudnative-pg", "cloudnative-pg"))
+
+
+def admits(lab: Lab) -> tuple[str, ...]:
+    """Return why the operator does not admit the database: its Service follows its pod with a delay."""
+    if lacking := rollout.lacking(lab, "cnpg-system", "deployment/cnpg-controller-manager"):
+        return lacking
+    done = lab.kubectl(
+        "apply",
+        "--server-side",
+        "--force-conflicts",
+        "--dry-run=server",
+        "-f",
+        "-",
+        stdin=_cluster(lab),
+        check=False,
+    )
+    return (done.stderr.strip(),) if done.returncode else ()
+
+
+def _cluster(lab: Lab) -> str:
+    return lab.render("database.yaml", name=NAME, instances=INSTANCES, store=store)
+
+
+def create(lab: Lab) -> None:
+    """Apply the Cluster."""
+    lab.apply(_cluster(lab))
+
+
+def unready(lab: Lab) -> tuple[str, ...]:
+    """Return the conditions that the Cluster lacks."""
+    cluster = lab.api().get(f"Cluster {NAME}", f"{_OBJECTS}/clusters/{NAME}") or {}
+    conditions = {condition["type"]: condition for condition in parts(cluster, "status", "conditions")}
+    return tuple(
+        f"{name}: {conditions.get(name, {}).get('message')} ({part(cluster, 'status').get('phase')})"
+        for name in ("Ready", "ContinuousArchiving")
+        if conditions.get(name, {}).get("status") != "True"
+    )
+
+
+def schedule(lab: Lab) -> None:
+    """Apply the ScheduledBackup, which takes the first backup at once."""
+    lab.apply(lab.render("schedule.yaml", name=NAME, store=store))
+
+
+def phases(lab: Lab) -> list[str]:
+    """Return the phase of each Backup."""
+    return [
+        part(backup, "status").get("phase", "") for backup in lab.api().list("Backups", f"{_OBJECTS}/backups")
+    ]
+
+
+UNITS: tuple[Unit[Lab], ...] = (
+    Unit(
+        name="cloudnative_pg",
+        layer=Layer.SERVICES,
+        needs=("nodes", "coredns", "object_store"),
+        start=install_operator,
+        gate=Gate(
+            observe=admits,
+            expected="the operator admits a database",
+            timeouts="workload",
+            abort_if=rollout.abort_if,
+        ),
+    ),
+    Unit(
+        name="database",
+        layer=Layer.SERVICES,
+        needs=("cloudnative_pg", "volumes"),
+        start=create,
+        gate=Gate(
+            observe=unready, expected="the database is ready, and archives its WAL", timeouts="database"
+        ),
+    ),
+    Unit(
+        name="first_backup",
+        layer=Layer.SERVICES,
+        needs=("database",),
+        start=schedule,
+        gate=Gate(
+            observe=phases,
+            until=lambda found: "completed" in found,
+            expected="a Backup is completed",
+            timeouts="database",
+        ),
+    ),
+)

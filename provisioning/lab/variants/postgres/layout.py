@@ -1,0 +1,34 @@
+"""The hosts of one network that leads nowhere else: the nodes, the object store and a workstation."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from clusterspec.provisioning.lab.topology import Host, Network, Nic, Route, Topology
+
+if TYPE_CHECKING:
+    from clusterspec.inventory import Strict
+
+STORE, STORE_ADDRESS = "store", "192.168.44.20"
+
+
+def topology(inventory: Strict) -> Topology:
+    """Return them. The gateway forwards nothing; without a default route, a node would reach no Service."""
+    gateway = str(inventory.lab.gateway)
+    routes = (Route("default", gateway),)
+    nodes = (
+        Host(
+            node.name,
+            node.role,
+            (Nic(inventory.node.interface, "lan", str(node.address)),),
+            routes,
+            forwards=True,
+        )
+        for node in inventory.nodes
+    )
+    others = (
+        Host("gateway", "gateway", (Nic("eth0", "lan", gateway),)),
+        Host(STORE, "internet", (Nic("eth0", "lan", STORE_ADDRESS),)),
+        Host("workstation", "workstation", (Nic("eth0", "lan", str(inventory.lab.workstation)),)),
+    )
+    return Topology((Network("lan", str(inventory.cluster.node_network)),), (*nodes, *others))

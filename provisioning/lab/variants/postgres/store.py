@@ -1,0 +1,57 @@
+"""An S3 server on a machine beside the cluster. It checks the signature of every request."""
+
+from __future__ import annotations
+
+from http import HTTPStatus
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.web import http
+from clusterspec.provisioning.gates import Gate
+from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.units import credentials
+from clusterspec.provisioning.lab.variants.postgres import layout
+from clusterspec.provisioning.secret import Secret
+
+if TYPE_CHECKING:
+    from clusterspec.provisioning.lab.lab import Lab
+
+PROGRAM, BUCKET = "rclone", "backups"
+NAMESPACE, SECRET = "shop", "object-store"
+"""The Secret with the keys `id` and `key`, beside the database."""
+_ADDRESS = f"{layout.STORE_ADDRESS}:9000"
+URL = f"http://{_ADDRESS}"
+_KEY_ID, _KEY_FILE, _FOLDER = "shop", "/etc/rclone/s3.key", "/srv/s3"
+
+
+def start(lab: Lab) -> None:
+    """Create the bucket and the key, which the database gets too, and declare the server."""
+    key = credentials.keep(lab, SECRET, "key", NAMESPACE)
+    credentials.add(lab, SECRET, NAMESPACE, {"id": Secret(f"{SECRET}/id", _KEY_ID)})
+    (lab.root(layout.STORE) / _FOLDER.lstrip("/") / BUCKET).mkdir(parents=True, exist_ok=True)
+    # rclone reads the variable as CSV, and the pair has a comma.
+    files = {_KEY_FILE: f'"{_KEY_ID},{key.reveal()}"'}
+    command = (
+        f'RCLONE_AUTH_KEY="$(cat {_KEY_FILE})" exec rclone serve s3 --config= --addr={_ADDRESS} {_FOLDER}'
+    )
+    lab.serve(layout.STORE, PROGRAM, "/bin/sh", "-c", command, files=files)
+
+
+def refuses_strangers(lab: Lab) -> bool:
+    """Return whether the server answers a node, and refuses its request without a signature."""
+    reply = http.get(lab.vantage(lab.nodes[0].name), f"{URL}/{BUCKET}", timeout=5.0)
+    return isinstance(reply, http.Response) and reply.status in {HTTPStatus.BAD_REQUEST, HTTPStatus.FORBIDDEN}
+
+
+UNIT: Unit[Lab] = Unit(
+    name="object_store",
+    layer=Layer.INFRASTRUCTURE,
+    needs=("operator_access",),
+    on=layout.STORE,
+    start=start,
+    gate=Gate(
+        observe=refuses_strangers,
+        until=bool,
+        expected="the object store asks for a signature",
+        timeouts="machine",
+    ),
+)
