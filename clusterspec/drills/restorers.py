@@ -8,7 +8,7 @@ from datetime import UTC, datetime
 from pathlib import PurePosixPath
 
 from clusterspec.drills import access as accesses
-from clusterspec.drills import dumps, findings, movers, restic
+from clusterspec.drills import cloudnative_pg, dumps, findings, movers, restic
 from clusterspec.drills.access import GIVE_THE_COMMAND, Access
 from clusterspec.drills.model import CannotDrill, Copy, Origin
 from clusterspec.drills.site import NO_PROGRAM, Site
@@ -46,6 +46,7 @@ def _by_access(site: Site, origin: Origin) -> Copy:
 
 RESTORERS: Mapping[str, Restorer] = {
     **dict.fromkeys(ACCESSES, _by_access),
+    "CloudNativePG": cloudnative_pg.restore,
 }
 """By the tool."""
 
