@@ -1,6 +1,7 @@
 """`clusterspec backups` on a file, the memory of former backups, and the section of the report."""
 
 import json
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -8,9 +9,9 @@ import pytest
 from clusterspec import cli, health
 from clusterspec.cli import checked
 from clusterspec.health.backups import memory
-from clusterspec.reports import check_page
+from clusterspec.reports import backups, check_page
 from clusterspec.reports.judge import judge
-from clusterspec.reports.model import Run
+from clusterspec.reports.model import Observation, Run, Scenario, Verdict
 from tests.apiserver.site import Site
 from tests.unit.health.backups import objects
 from tests.unit.health.backups.objects import DAY, taken
@@ -101,3 +102,15 @@ def test_the_page_of_a_check_has_the_table(shop):
     )
     assert "shop/data" in section
     assert "VolSync: ReplicationSource shop/web, <code>&lt;b&gt;</code>" in section
+
+
+@pytest.mark.parametrize(("verdict", "is_shown"), [(Verdict.PASS, True), (Verdict.UNKNOWN, False)])
+def test_the_report_has_the_drills_of_its_own_run(shop, verdict, is_shown):
+    objects.volsync(shop)
+    run = checked.record(taken(shop), (), Run("id", "home", "", "2030-01-01T00:00:00Z"))
+    fact = {"data": ["PersistentVolumeClaim shop/data"], "seconds": 41.6}
+    proof = Observation(backups.PROVEN, "", at="2030-01-01T00:05:00Z", fact=fact)
+    drill = Scenario("web-restore", "Restores", "It is restored", verdict, observations=(proof,))
+    run = replace(run, scenarios=(*run.scenarios, drill))
+    page = check_page.render(run, judge(run))
+    assert ('</time>, in 42 s <span class="soft">web-restore</span>' in page) is is_shown

@@ -1,0 +1,157 @@
+"""Drills with the real restic on a folder, and with the real MariaDB on loopback."""
+
+import os
+import shutil
+import socket
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from clusterspec.drills import databases, dumps, scripts
+from clusterspec.drills.access import Access
+from clusterspec.drills.model import CannotDrill
+from clusterspec.drills.restic import Repository
+from clusterspec.health.model import Ref
+from clusterspec.probes.findings import Found
+from clusterspec.probes.waiting import Timeouts, eventually
+from clusterspec.provisioning.lab.artifacts import conda
+from tests.unit.drills.paper import local_shell
+
+PLAN = Ref("CronJob", "shop", "backup")
+
+
+@pytest.fixture(scope="module")
+def path():
+    return f"{conda.programs('restic')}:{os.environ['PATH']}"
+
+
+@pytest.fixture(scope="module")
+def empty_repository(tmp_path_factory, path):
+    folder = tmp_path_factory.mktemp("restic") / "repository"
+    assert not local_shell(PATH=path, RESTIC_PASSWORD="right")(
+        f"restic --no-cache -r {folder} init"
+    ).returncode
+    return folder
+
+
+class Job:
+    """A backup of the folder `claim`, which has a folder of the same name."""
+
+    def __init__(self, folder, path, empty_repository):
+        self.folder, self.claim, self.store = folder, folder / "claim", folder / "repository"
+        shutil.copytree(empty_repository, self.store)
+        (self.claim / "claim").mkdir(parents=True)
+        (self.claim / "claim" / "file").write_bytes(os.urandom(100_000))
+        self.variables = {"PATH": path, "RESTIC_PASSWORD": "right", "RESTIC_CACHE_DIR": str(folder / "cache")}
+
+    def run(self, script, **variables):
+        script = f"export RESTIC_REPOSITORY={self.store}\n{script}"
+        done = local_shell(**self.variables)(script)
+        assert not done.returncode, done
+        access = Access("shop", {}, {}, scripts.calls(["sh", "-c", script])[0], str(self.claim))
+        return Repository(PLAN, access, local_shell(**self.variables | variables))
+
+    def restored(self, repository):
+        """The files by their place in the claim."""
+        stored, tree = repository.newest(), self.folder / "restored"
+        repository.restore(stored, str(tree / stored.below))
+        root = tree / stored.inside.relative_to("/")
+        return [str(file.relative_to(root)) for file in root.rglob("*") if file.is_file()]
+
+
+@pytest.fixture
+def job(tmp_path, path, empty_repository):
+    return Job(tmp_path, path, empty_repository)
+
+
+@pytest.mark.parametrize(
+    "script",
+    [
+        "restic backup {0}",
+        "cd {0}; restic backup .",
+        "cd {0}/..; restic backup claim",
+        "cd {0}/claim; restic backup .",
+    ],
+)
+def test_each_way_to_name_the_claim_is_restored_to_its_root_and_writes_nothing(job, script):
+    repository = job.run(script.format(job.claim))
+    before = {file: file.stat().st_mtime_ns for file in job.store.rglob("*")}
+    assert job.restored(repository) == ["claim/file"]
+    assert {file: file.stat().st_mtime_ns for file in job.store.rglob("*")} == before
+
+
+def test_a_newer_snapshot_of_another_backup_is_left(job):
+    repository = job.run(f"restic backup --tag shop {job.claim}")
+    job.run(f"echo new >{job.claim}/other; restic backup --tag wiki {job.claim}")
+    assert job.restored(repository) == ["claim/file"]
+
+
+def test_a_wrong_password(job):
+    with pytest.raises(Found, match="CronJob shop/backup: RepositoryPasswordWrong"):
+        job.run(f"restic backup {job.claim}", RESTIC_PASSWORD="wrong").newest()
+
+
+def test_a_password_that_only_the_script_finds_is_no_failure(job):
+    with pytest.raises(CannotDrill, match="do not show its repository and password"):
+        job.run(f"restic backup {job.claim}", RESTIC_PASSWORD="").newest()
+
+
+def test_an_empty_folder_and_then_no_repository(job):
+    repository = job.run(f"rm {job.claim}/claim/file; restic backup {job.claim}")
+    with pytest.raises(Found, match="BackupEmpty"):
+        repository.newest()
+    shutil.rmtree(job.store)
+    with pytest.raises(Found, match="RepositoryMissing"):
+        repository.newest()
+
+
+def test_a_damaged_pack(job):
+    repository = job.run(f"restic backup {job.claim}")
+    pack = max((job.store / "data").glob("*/*"), key=lambda file: file.stat().st_size)
+    pack.write_bytes(bytes(100) + pack.read_bytes()[100:])
+    with pytest.raises(Found, match="BackupDamaged"):
+        job.restored(repository)
+
+
+@pytest.fixture
+def mariadb(tmp_path):
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        port = str(free.getsockname()[1])
+    (data := tmp_path / "data").mkdir()
+    options = [
+        "--no-defaults",
+        "--user=root",
+        f"--datadir={data}",
+        f"--socket={tmp_path}/s",
+        "--skip-grant-tables",
+    ]
+    with subprocess.Popen(
+        ["/usr/sbin/mariadbd", *options, "--bind-address=127.0.0.1", f"--port={port}"]
+    ) as server:
+        try:
+            shell = local_shell(PATH=os.environ["PATH"], MYSQL_TCP_PORT=port)
+            eventually(
+                lambda: databases.ping(shell, "mariadb").returncode,
+                lambda status: not status,
+                expected="MariaDB answers",
+                timeouts=Timeouts(90),
+            )
+            yield shell
+        finally:
+            server.kill()
+
+
+def test_a_dump_replaces_the_database_and_half_a_dump_is_red(mariadb, tmp_path):
+    fill = "create database shop; create table shop.t (a int, b text); insert into shop.t values (1, 'one')"
+    assert not databases.query(mariadb, "mariadb", "", fill).returncode
+    dumped = mariadb("mariadb-dump --no-defaults -h127.0.0.1 shop").stdout
+    Path(tmp_path, "whole").write_text(dumped)
+    Path(tmp_path, "half").write_text(dumped[: dumped.index("LOCK TABLES")])
+    databases.query(mariadb, "mariadb", "shop", "create table later (a int)")
+
+    databases.load(mariadb, PLAN, dumps.whole(mariadb, PLAN, str(tmp_path), "whole"), str(tmp_path))
+    assert databases.query(mariadb, "mariadb", "shop", "select * from t; show tables").stdout == "1\tone\nt\n"
+    assert not mariadb(f"mariadb --no-defaults -h127.0.0.1 shop <{tmp_path}/half").returncode
+    with pytest.raises(Found, match="DumpTruncated"):
+        dumps.whole(mariadb, PLAN, str(tmp_path), "half")
