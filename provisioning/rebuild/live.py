@@ -6,9 +6,10 @@ import time
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
+from pathlib import Path
 
-from clusterspec import health
-from clusterspec.health.backups import table
+from clusterspec import health, paths
+from clusterspec.health.backups import restores, table
 from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import Problem
 from clusterspec.inventory.rebuild import Rebuild
@@ -126,13 +127,20 @@ def losses(inventory: Inventory) -> dict[str, list[str]]:
 def volume_backups(inventory: Inventory) -> list[str]:
     """A line for each claim and database, with what backs it up: the rows of `clusterspec backups`."""
     try:
-        rows = table.rows(health.take(_api(inventory), secrets="none", logs=False))
+        snapshot = health.take(_api(inventory), secrets="none", logs=False)
     except CannotObserve:
         return ["not known, as the cluster did not list its objects; try `clusterspec backups`"]
-    return [
-        clean("; ".join((f"{row.kind} {row.namespace}/{row.name}: {row.state}", *map(_of_copy, row.backups))))
-        for row in rows
-    ]
+    saved = restores.every(paths.runs(Path.cwd()))
+    drills = tuple(drilled for drilled in saved if drilled.cluster == inventory.cluster.identity)
+    rows = table.rows(snapshot.expecting(replace(snapshot.expectations, drills=drills)))
+    return [clean("; ".join(_of_row(row))) for row in rows]
+
+
+def _of_row(row: table.Row) -> Iterator[str]:
+    yield f"{row.kind} {row.namespace}/{row.name}: {row.state}"
+    yield from map(_of_copy, row.backups)
+    if row.last_proven_restore:
+        yield f"the last proven restore: {row.last_proven_restore.at}"
 
 
 def _of_copy(copy: table.Copy) -> str:

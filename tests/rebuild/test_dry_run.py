@@ -4,11 +4,15 @@ from __future__ import annotations
 
 import subprocess
 import tomllib
+from pathlib import Path
 
 import pytest
 
 from clusterspec.cli import main
+from clusterspec.health.backups import restores
+from clusterspec.inventory import load
 from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.rebuild import live
 from tests.rebuild.conftest import NAME, Owner
 
 DEAD_WAIT = "kubectl wait --for=condition=available deployment/wiki -n nowhere --timeout=60s\n"
@@ -46,6 +50,21 @@ def test_the_dry_run_says_what_is_lost_and_what_will_fail(
     (owner.outside / "claim-photos").touch()
     with pytest.raises(Problem, match="the volume git/claim-photos is new"):
         owner.rebuild(said.rpartition("--confirm-plan=")[2].strip())
+
+
+def test_the_dry_run_has_the_last_proven_restore_of_this_cluster_only(
+    owner: Owner, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    inventory, passed = load(owner.inventory_file), "2030-01-01T00:00:00Z"
+    for name, cluster in (("photos", inventory.cluster.identity), ("wiki", "another")):
+        (owner.outside / f"claim-{name}").touch()
+        drilled = restores.Drilled(name, cluster, (f"PersistentVolumeClaim git/claim-{name}",), passed=passed)
+        restores.note(tmp_path / "reports/out", "inventory", drilled)
+    assert live.volume_backups(inventory) == [
+        f"PersistentVolumeClaim git/claim-photos: no backup; the last proven restore: {passed}",
+        "PersistentVolumeClaim git/claim-wiki: no backup",
+    ]
 
 
 def test_a_backup_is_not_called_missing_and_must_still_be_there_at_the_consent(owner: Owner) -> None:
