@@ -6,12 +6,14 @@ spec:
   encryptedData:
     password: ${gitea_backup_password}
     key: ${gitea_backup_key}
-  template:
-    metadata: {name: gitea-backup, namespace: gitea}
-    data:
-      ssh_config: IdentityFile /etc/ssh/key
-      ssh_known_hosts: |
-        ${backup_store_known_host}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: gitea-backup, namespace: gitea}
+data:
+  ssh_config: IdentityFile /etc/ssh/key
+  ssh_known_hosts: |
+    ${backup_store_known_host}
 ---
 apiVersion: batch/v1
 kind: CronJob
@@ -83,6 +85,9 @@ spec:
             - name: copy
               emptyDir: {}
             - name: ssh
-              secret: {secretName: gitea-backup}
+              projected:
+                sources:
+                  - configMap: {name: gitea-backup}
+                  - secret: {name: gitea-backup, items: [{key: key, path: key}]}
             - name: tmp
               emptyDir: {}

@@ -6,12 +6,14 @@ spec:
   encryptedData:
     password: ${powerdns_backup_password}
     key: ${powerdns_backup_key}
-  template:
-    metadata: {name: powerdns-backup, namespace: dns-system}
-    data:
-      ssh_config: IdentityFile /etc/ssh/key
-      ssh_known_hosts: |
-        ${backup_store_known_host}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: powerdns-backup, namespace: dns-system}
+data:
+  ssh_config: IdentityFile /etc/ssh/key
+  ssh_known_hosts: |
+    ${backup_store_known_host}
 ---
 apiVersion: batch/v1
 kind: CronJob
@@ -78,6 +80,9 @@ spec:
             - name: dump
               emptyDir: {}
             - name: ssh
-              secret: {secretName: powerdns-backup}
+              projected:
+                sources:
+                  - configMap: {name: powerdns-backup}
+                  - secret: {name: powerdns-backup, items: [{key: key, path: key}]}
             - name: tmp
               emptyDir: {}
