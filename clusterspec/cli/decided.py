@@ -70,7 +70,12 @@ def answer(
         lines += (_line(finding, "not judged") for finding in from_here)
     lines += [""] * bool(lines)
     lines += [f"Compared with {compared}."] * bool(compared)
-    lines += _summary(checked, every, verdicts, written, _outside_in_short(outside, verbose=verbose))
+    notes = _outside_in_short(outside, verbose=verbose)
+    if (in_all := sum(not finding.waived for finding in listing.everything(checked, together=False))) > len(
+        found
+    ):
+        notes.append(f"One cause or habit is one line; --each lists all {in_all:,} findings.")
+    lines += _summary(checked, every, verdicts, written, notes)
     data = {
         "verdict": {Status.OK: "green", Status.RED: "red"}.get(status, "unknown"),
         "read": checked.summary,

@@ -21,6 +21,8 @@ _WANTED: Mapping[type, str] = {
     WaiverProblem: "a waiver that is needed and has not expired",
 }
 _SHOWN = 3
+_CAUSES_OF_A_HABIT = 5
+"""So many are no slips: the owner decides once whether to change the habit, and the lines would bury the others."""
 
 Each = Finding | Unsure | Unread | WaiverProblem
 
@@ -77,13 +79,24 @@ def _listed(
         causes.setdefault((type(each), each.cause or (each.place, said)) if together else each, []).append(
             each
         )
-    for first, *others in causes.values():
+    for first, *others in _with_habits_as_one(list(causes.values())) if together else causes.values():
         one = record(rule, first)
         if others:
             names = [each.object if each.place == first.place else str(each.place) for each in others]
             some = ", ".join(list(dict.fromkeys(names))[:_SHOWN]) + ", …" * (len(set(names)) > _SHOWN)
             one = replace(one, found=f"{one.found} (and {len(others)} more: {some})")
         yield one
+
+
+def _with_habits_as_one(causes: list[list[Each]]) -> Iterator[list[Each]]:
+    habits: dict[str, list[list[Each]]] = {}
+    for cause in causes:
+        habits.setdefault(cause[0].habit if isinstance(cause[0], Finding) else "", []).append(cause)
+    for habit, of_habit in habits.items():
+        if habit and len(of_habit) >= _CAUSES_OF_A_HABIT:
+            yield [finding for cause in of_habit for finding in cause]
+        else:
+            yield from of_habit
 
 
 def record(rule: str, each: Each, waived: str = "") -> model.Finding:

@@ -24,7 +24,8 @@ class Finding:
     ``aspect`` names the requirement that is violated, where a rule has several with different causes. Findings
     with the same ``cause`` are mended at once, and listed as one. ``unread`` is what could not be read because of
     this violation: only one of the two is listed, and whoever has accepted that one has accepted both. A ``minor`` one
-    does no harm that an owner would act on, and counts only where its rule is enabled by name.
+    does no harm that an owner would act on, and counts only where its rule is enabled by name. ``habit`` names what a
+    repository may do throughout, such as leaving images unpinned: many causes of one habit are listed as one too.
     """
 
     place: Place
@@ -35,6 +36,7 @@ class Finding:
     cause: str = field(default="", compare=False)
     unread: Unread | None = field(default=None, compare=False, repr=False)
     minor: bool = field(default=False, compare=False)
+    habit: str = field(default="", compare=False)
 
     def __str__(self) -> str:
         return f"{self.place}: {self.object}: {self.found}; {self.would_satisfy} would satisfy"

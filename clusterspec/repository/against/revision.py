@@ -7,10 +7,9 @@ import subprocess
 from dataclasses import dataclass
 from pathlib import Path
 
-from clusterspec.repository.reading import limits
+from clusterspec.repository.reading import history, limits
 from clusterspec.repository.reading.paths import leaves
 
-_GIT_SECONDS = 300
 _LINK = "120000"
 _SHORT = 8
 
@@ -104,20 +103,7 @@ def _line(root: Path, *arguments: str) -> str:
 
 def _git(root: Path, *arguments: str, stdin: bytes = b"") -> bytes | None:
     """What Git prints; None if it fails."""
-    # In a Git hook, these point to the index of the new commit. A partial clone would fetch what it lacks.
-    environment = {key: value for key, value in os.environ.items() if not key.startswith("GIT_")}
-    environment |= {"GIT_ALLOW_PROTOCOL": "none", "GIT_OPTIONAL_LOCKS": "0"}
-    command = ["git", "-c", "core.fsmonitor=false", *arguments]
     try:
-        done = subprocess.run(
-            command,
-            cwd=root,
-            env=environment,
-            input=stdin,
-            capture_output=True,
-            check=False,
-            timeout=_GIT_SECONDS,
-        )
+        return history.git(root, *arguments, stdin=stdin)
     except (OSError, subprocess.TimeoutExpired) as error:
         raise NoRevision(f"git cannot be run: {error}") from None
-    return done.stdout if done.returncode == 0 else None

@@ -72,6 +72,9 @@ GROUPS: dict[str, tuple[str, ...]] = {
 }
 """The API groups whose kinds each chart defines."""
 
+KEYS_OF_CLASSES = ("hostpathclass", "storageclass", "storageclassconfigs", "storageclasses")
+"""Where the values of a driver's chart describe storage classes, in lower case."""
+
 _COMMON = {"cluster", "config", "gateway", "k8s", "monitoring", "networking", "storage"}
 """Parts of groups that name no product."""
 

@@ -34,6 +34,18 @@ def of_charts(repo: Repository, namespace: str) -> Iterator[str]:
     return (file for file, text in texts.items() if namespace and _HELM.search(text) and into.search(text))
 
 
+def installing(repo: Repository, chart: str) -> Iterator[str]:
+    """The files that install a chart by Helm itself. chart: a pattern of its name."""
+    command = rf"helm\s+(?:install|upgrade|template)(?:\\\n|[^\n]){{0,400}}?[\s/](?:{chart})(?![\w-])"
+    return saying(repo, re.compile(command))
+
+
+def saying(repo: Repository, pattern: re.Pattern[str]) -> Iterator[str]:
+    """The files that have a pattern."""
+    texts = repo.once("other texts", lambda: _other_texts(repo))
+    return (file for file, text in texts.items() if pattern.search(text))
+
+
 def _other_texts(repo: Repository) -> dict[str, str]:
     manifests = {one.file for one in repo.written} | {
         layer.at().file for release in repo.releases for layer in release.layers

@@ -3,24 +3,56 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import replace
 
-from clusterspec.repository.reading import flux, limits
+from clusterspec.repository.reading import argo, flux, history, limits
 from clusterspec.repository.reading.kustomizations import NAMES
-from clusterspec.repository.reading.paths import base_of, folder_of, join, parents
+from clusterspec.repository.reading.paths import NOT_APPLIED, base_of, folder_of, join, parents
 from clusterspec.repository.repository import Repository
+from clusterspec.repository.rule import Finding, Unsure
 
 _COMMENTED_ENTRY = re.compile(r"^[ \t]*(?:#[ \t#]*-|-[ \t]*#)[ \t]*[\"']?([\w./-]+)", re.MULTILINE)
 _COMMENTED_PATH = re.compile(r"^[ \t]*#[ \t#-]*path:[ \t]*[\"']?([\w./-]+)", re.MULTILINE)
 _ASIDE = re.compile(r"[._]?(?:deprecated|disabled|inactive|retired|unused)")
+_TRIAL = re.compile(r"(?:^|[/._-])(?:debug|example|sample|test|testing)[/._-]")
+
+Check = Callable[[Repository], Iterable[Finding | Unsure]]
 
 
 def is_parked(repo: Repository, file: str) -> bool:
-    """Whether nothing applies a file, and a comment has it or what leads to it."""
+    """Whether nothing applies a file, and that is meant: by a comment, by its name, or since long."""
     parked = repo.once("parked", lambda: _paths(repo))
-    return not parked.isdisjoint((file, *parents(file))) and file not in repo.once(
-        "applied", lambda: _applied(repo)
-    )
+    is_meant = not parked.isdisjoint((file, *parents(file))) or bool(_TRIAL.search(file))
+    return is_meant and not is_applied(repo, file)
+
+
+def is_applied(repo: Repository, file: str) -> bool:
+    """Whether Flux or Argo CD is known to apply a file, or it has the values of a release."""
+    return file in repo.once("applied", lambda: _applied(repo))
+
+
+def is_left_over(repo: Repository, file: str) -> bool:
+    """Whether a manifest lies beside what Flux or Argo CD applies."""
+
+    def files() -> set[str]:
+        manifests = (*repo.manifests, *repo.written)
+        # The first Application is applied by hand.
+        return {one.file for one in manifests} - {one.file for one in manifests if argo.is_application(one)}
+
+    has_applier = bool(repo.clusters) or any(synced.objects for synced in repo.synced)
+    return has_applier and file in repo.once("files of manifests", files) and not is_applied(repo, file)
+
+
+def only_applied(check: Check) -> Check:
+    """The check of what can go wrong only in a cluster: its findings are minor in what does not reach one."""
+
+    def checked(repo: Repository) -> Iterator[Finding | Unsure]:
+        for found in check(repo):
+            file = found.place.file
+            yield replace(found, minor=True) if is_parked(repo, file) or is_left_over(repo, file) else found
+
+    return checked
 
 
 def _applied(repo: Repository) -> set[str]:
@@ -28,6 +60,8 @@ def _applied(repo: Repository) -> set[str]:
     objects = (
         *(one for cluster in repo.clusters for one in cluster.objects),
         *(one for synced in repo.synced for one in synced.objects),
+        *(one for synced in repo.synced if synced.release for one in synced.release.rendered or ()),
+        *(repo.charted if repo.clusters else ()),
     )
     return {one.file for one in objects} | {
         layer.at().file for release in repo.releases for layer in release.layers
@@ -39,11 +73,17 @@ def _paths(repo: Repository) -> set[str]:
         *_commented(repo),
         *(folder for folder in repo.files.folders if _ASIDE.fullmatch(base_of(folder))),
     }
-    for kustomization in repo.kustomizations:
+    for kustomization in (kustomization for kustomization in repo.kustomizations if not kustomization.rooted):
         file = kustomization.object.file
-        if not kustomization.rooted and kustomization.path and not found.isdisjoint((file, *parents(file))):
-            found.add(kustomization.path)
+        if not found.isdisjoint((file, *parents(file))) or _is_given_up(repo, file):
+            found.update(filter(None, (file, kustomization.path)))
     return found
+
+
+def _is_given_up(repo: Repository, file: str) -> bool:
+    """Who forgets to list a new application misses it at once. One that stays unlisted was taken out."""
+    is_new = repo.earlier is not None and file not in repo.earlier.files
+    return not is_new and not NOT_APPLIED.search(file) and history.is_settled(repo.root, file)
 
 
 def _commented(repo: Repository) -> Iterator[str]:

@@ -36,4 +36,7 @@ def is_name(key: str, value: str, beside: Mapping[str, Any]) -> bool:
     is_user = re.search(r"(?<!secret)(?<!secret_)access[_-]?key$", key, re.IGNORECASE) is not None
     if is_user or (key.endswith("SecretKey") and beside.get(key.removesuffix("Key"))):
         return True
+    # Beside the name of a Secret it is that of a key, also while that name is empty.
+    if f"{key.removesuffix('Key')}Name" in beside:
+        return True
     return any(_NAMES_A_SECRET.fullmatch(other) and beside[other] for other in beside if other != key)

@@ -255,5 +255,5 @@ def _of_part(gap: Gap) -> Iterator[Finding]:
         f"it needs the {gap.lacks} {gap.wanted} of {gap.target} for {gap.where}"
         f", and there is only {listed(list(gap.offered))}",
         f"a {gap.lacks} that the {gap.target.kind} has",
-        cause=f"{gap.target} {gap.wanted}",
+        cause=f"{gap.target} {gap.lacks}",
     )

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+import re
+from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
@@ -10,7 +11,7 @@ from clusterspec.repository.reading import limits
 from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import Finding, Rule, Unsure
-from clusterspec.repository.rules import _charts, _graph, _unseen
+from clusterspec.repository.rules import _charts, _graph, _mentions, _unseen
 from clusterspec.repository.values import Object
 
 BUILTIN = (
@@ -46,6 +47,7 @@ OF_FLUX = (".toolkit.fluxcd.io", "source.extensions.fluxcd.io", "fluxcd.controlp
 OF_THE_CLUSTER = ("cilium.io", "helm.cattle.io", "k3s.cattle.io", "talos.dev")
 """Groups of a distribution, and of a CNI: Flux does not run without one."""
 PROJECTS = {"gateway.networking.k8s.io": "gateway-api", "monitoring.coreos.com": "prometheus-operator"}
+_OPERATOR = "flux-operator"
 
 
 def check(repo: Repository) -> Iterator[Finding | Unsure]:
@@ -55,6 +57,8 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
         before = _graph.before(cluster)
         by_renderer = {"/".join(key): each for key, each in cluster.by_key.items()}
         used = _used(cluster)
+        # What two Kustomizations apply is a finding of one-owner.
+        shared = {key for key, count in Counter(one.key for one in cluster.objects).items() if count > 1}
         groups = {group for _, group in used}
         bootstrap = {group for chart in earlier for group in _charts.defined(chart, groups)}
         bootstrap |= {group for group in groups if _is_bootstrapped(repo, group)}
@@ -73,6 +77,9 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
                 yield Unsure(place, what, why, group)
             elif not any(each.sure for each in providers.get(group, ())) or cluster.guessed:
                 yield Unsure(place, what, f"no manifest here is known to define the kinds of {group}", group)
+            elif repo.once("unseen bootstrap", lambda: _has_unseen_bootstrap(repo, earlier)):
+                why = f"whether the bootstrap, which is not in the repository, defines the kinds of {group}"
+                yield Unsure(place, what, why, group, outside=True)
             else:
                 by = min(each.said for each in providers[group] if each.sure)
                 yield Finding(
@@ -80,9 +87,11 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
                     what,
                     f"Kustomization {renderer} uses kinds of {group}, and does not come after {by}, which defines them",
                     f"a dependency on the Kustomization of {by}",
-                    cause=f"{group} {by}",
+                    cause=renderer if all(each.key == key for each in providers[group]) else by,
+                    habit="order",
                     # Flux tries again until they are defined, unless what defines them waits too.
-                    minor=any(
+                    minor=all(one.key in shared for one in objects)
+                    or any(
                         each.key != key and not _graph.waits_for(cluster, before, each.key, key)
                         for each in providers[group]
                     ),
@@ -90,8 +99,19 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
 
 
 def _is_bootstrapped(repo: Repository, group: str) -> bool:
-    """Whether a script of the bootstrap applies the definitions of a group, by their file or their project."""
+    """Whether a script, a playbook or a guide applies the definitions of a group, by their file or their project."""
+    names = "|".join(map(re.escape, {group, PROJECTS.get(group, group)}))
+    charts = [chart for chart, groups in _charts.GROUPS.items() if group in groups]
+    # A schema for an editor has such an address too, and ends in .json.
+    files = _mentions.saying(repo, re.compile(rf"https://\S*(?:{names})\S*\.ya?ml\b"))
+    return (
+        any(files)
+        or (bool(charts) and any(_mentions.installing(repo, "|".join(charts))))
+        or _is_in_bootstrap(repo, group)
+    )
 
+
+def _is_in_bootstrap(repo: Repository, group: str) -> bool:
     def lines() -> list[str]:
         names = (
             each for each in repo.files.names if "bootstrap" in each.lower() and not each.endswith(".md")
@@ -100,6 +120,12 @@ def _is_bootstrapped(repo: Repository, group: str) -> bool:
         return [line for text in texts for line in text.splitlines() if "https://" in line and ".y" in line]
 
     return any(group in line or PROJECTS.get(group, group) in line for line in repo.once("bootstrap", lines))
+
+
+def _has_unseen_bootstrap(repo: Repository, earlier: set[str]) -> bool:
+    """Flux cannot install its own operator first. If no file does, the bootstrap is kept elsewhere."""
+    is_by_operator = any(_charts.name_of(release) == _OPERATOR for release in repo.releases)
+    return is_by_operator and _OPERATOR not in earlier and not any(_mentions.installing(repo, _OPERATOR))
 
 
 def _children(cluster: Cluster, keys: frozenset[_graph.Key]) -> Iterator[_graph.Key]:

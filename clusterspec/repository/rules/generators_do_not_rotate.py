@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from clusterspec.repository.reading.flux import seconds
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import Finding, Rule, Unsure
-from clusterspec.repository.rules import _secrets
+from clusterspec.repository.rules import _parked, _secrets
 
 YEAR = 8760 * 3600.0
 DEFAULT = 3600.0
@@ -45,5 +45,5 @@ RULE = Rule(
         if any(True for one in _secrets.external(repo) for _ in _secrets.generators(one))
         else "no ExternalSecret takes its value from a generator"
     ),
-    check=check,
+    check=_parked.only_applied(check),
 )

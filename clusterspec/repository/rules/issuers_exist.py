@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import Finding, Rule, Unsure
-from clusterspec.repository.rules import _issuers, _unseen
+from clusterspec.repository.rules import _issuers, _parked, _unseen
 from clusterspec.repository.rules._words import PLACEHOLDER
 from clusterspec.repository.values import Object, walk
 
@@ -67,5 +67,5 @@ RULE = Rule(
     signs=r"issuerRef|cert-manager\.io/(?:cluster-)?issuer",
     incident="issuer-missing",
     applies=_applies,
-    check=check,
+    check=_parked.only_applied(check),
 )

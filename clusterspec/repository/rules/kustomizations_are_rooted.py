@@ -34,6 +34,7 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
                 "nothing that is applied includes this file",
                 "its file among the resources of a Kustomization that is applied, or no such file",
                 cause=one.object.file,
+                habit="unlisted",
             )
 
 

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 
+from clusterspec.repository.reading.flux import Cluster
+from clusterspec.repository.reading.paths import within
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import Finding, Rule
 from clusterspec.repository.rules import _graph
@@ -31,8 +33,17 @@ def check(repo: Repository) -> Iterator[Finding]:
                     str(other),
                     f"Kustomization {other.renderer} owns it, and so does {first.renderer} ({first.at()})",
                     "one Kustomization that has it, on which the other depends",
-                    cause=f"{first.renderer} {other.renderer}",
+                    cause=_cause(cluster, first.renderer, other.renderer),
+                    habit="owners",
                 )
+
+
+def _cause(cluster: Cluster, *renderers: str) -> str:
+    """The Kustomization that takes in the folder of the other one, and perhaps of further ones; else both."""
+    paths = {"/".join(key): kustomization.path for key, kustomization in cluster.by_key.items()}
+    outer, inner = sorted(renderers, key=lambda renderer: len(paths.get(renderer) or ""))
+    above, below = paths.get(outer), paths.get(inner)
+    return outer if above is not None and below is not None and within(below, above) else f"{outer} {inner}"
 
 
 def _is_shared(one: Object) -> bool:

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import Finding, Rule, kinds
+from clusterspec.repository.rules import _parked
 from clusterspec.repository.values import maps
 
 _OF_CILIUM = (
@@ -38,5 +39,5 @@ RULE = Rule(
     slug="policies-have-rules",
     signs=kinds(*(kind for _, kind in _RULES)),
     incident="policy-without-rule",
-    check=check,
+    check=_parked.only_applied(check),
 )

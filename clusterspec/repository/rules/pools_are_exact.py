@@ -52,7 +52,9 @@ def _range(part: Part) -> Iterator[Finding]:
 def _overlaps(parts: list[Part]) -> Iterator[Finding]:
     ranges = [(each, each.ends) for each in parts if each.ends]
     for (one, (first, last)), (other, (begin, end)) in combinations(ranges, 2):
-        if first <= end and begin <= last:
+        # A pool that two Kustomizations apply is a finding of one-owner.
+        is_same = one.pool is not other.pool and one.pool.key == other.pool.key
+        if first <= end and begin <= last and not is_same:
             found = f"{other.said} overlaps {one.said} of {one.pool} ({one.place})"
             yield Finding(other.place, str(other.pool), found, "pools without a common address", _RANGES)
 

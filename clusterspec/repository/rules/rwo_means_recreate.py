@@ -11,13 +11,13 @@ from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.paths import base_of, folder_of, join
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import Finding, Rule, Unsure
-from clusterspec.repository.rules import _charts, _claims, _pods
+from clusterspec.repository.rules import _attachment, _charts, _claims, _parked, _pods
 from clusterspec.repository.rules._words import is_off, table
 from clusterspec.repository.values import Object, get, maps, walk
 
 SATISFIES = "strategy Recreate"
+_HABIT = "rolling updates"
 _SETS = ("statefulset", "sts")
-_FOLDERS = re.compile(r"local|host-?path|nfs|smb")
 Path = tuple[str, ...]
 
 
@@ -93,9 +93,29 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
         if (one.group, one.kind) == ("apps", "Deployment"):
             yield from _deployment(repo, one, claims)
     for release in (release for release in repo.releases if not _is_vendored(repo, release)):
-        own = [claim for claim in _claims.claims(repo) if claim.owner == str(release) and claim.class_name]
-        is_minor = bool(own) and all(_is_never_attached(repo, claim) for claim in own)
-        yield from (replace(finding, minor=is_minor) for finding in _release(release))
+        for found in _release(release):
+            is_minor = all(
+                "ReadWriteMany" in claim.modes or _attachment.is_never_attached(repo, claim)
+                for claim in _claims_of(repo, release, found)
+            )
+            yield replace(found, minor=is_minor)
+
+
+def _claims_of(repo: Repository, release: HelmRelease, found: Finding | Unsure) -> list[_claims.Claim]:
+    """Those that its values name or describe; else one of the default class."""
+    inside = ("grafana",) * (_charts.name_of(release) == GRAFANA_INSIDE)
+    existing = {
+        value
+        for path, value in walk(get(release.values, *inside))
+        if path[-1:] == ("existingClaim",) and isinstance(value, str)
+    }
+    own = [
+        claim
+        for claim in _claims.claims(repo)
+        if (claim.owner == str(release) and claim.class_name and claim.name.startswith(inside or ""))
+        or (claim.name in existing and claim.namespace in (release.namespace, ""))
+    ]
+    return own or [_claims.Claim(str(release), release.namespace, "", (), None, "", found.place, found.place)]
 
 
 def _is_vendored(repo: Repository, release: HelmRelease) -> bool:
@@ -105,18 +125,6 @@ def _is_vendored(repo: Repository, release: HelmRelease) -> bool:
         repo.files.names if release.object.kind == "Chart" and base_of(release.object.file) == CHART else ()
     )
     return any(name.startswith((f"{prefix}-", f"{prefix}/")) for name in names)
-
-
-def _is_never_attached(repo: Repository, claim: _claims.Claim) -> bool:
-    """A folder of a node or of NFS does not keep a second pod waiting; both only write for a moment."""
-    for volume in repo.kinds("PersistentVolume"):
-        is_of_class = bool(claim.class_name) and volume.get("spec", "storageClassName") == claim.class_name
-        if volume.name == claim.volume or (is_of_class and not claim.volume):
-            return any(volume.get("spec", source) for source in ("hostPath", "local", "nfs"))
-    for storage_class in repo.kinds("StorageClass"):
-        if storage_class.name == claim.class_name:
-            return bool(_FOLDERS.search(str(storage_class.get("provisioner"))))
-    return bool(_FOLDERS.search(claim.class_name or ""))
 
 
 def _deployment(
@@ -144,8 +152,8 @@ def _deployment(
         elif not {"ReadWriteMany", "ReadOnlyMany"} & set(claim.modes):
             strategy = one.get("spec", "strategy", "type", default="RollingUpdate")
             found = f"{strategy} with the claim {name}, which is {', '.join(claim.modes) or 'ReadWriteOnce'}"
-            is_minor = _is_never_attached(repo, claim) and "ReadWriteOncePod" not in claim.modes
-            yield Finding(place, str(one), found, SATISFIES, cause=str(place), minor=is_minor)
+            is_minor = _attachment.is_never_attached(repo, claim) and "ReadWriteOncePod" not in claim.modes
+            yield Finding(place, str(one), found, SATISFIES, cause=str(place), minor=is_minor, habit=_HABIT)
 
 
 def _old_pod_ends(surge: object, unavailable: object, replicas: object) -> bool:
@@ -201,6 +209,9 @@ def _known(release: HelmRelease, known: Known, below: str = "") -> Iterator[Find
     is_set = own.get("useStatefulSet") is True or str(get(own, "persistence", "type")).lower() in _SETS
     if strategy == "Recreate" or is_set or "ReadWriteMany" in str(own.get("persistence")):
         return
+    limits = get(release.values, *path[:-1], "rollingUpdate")
+    if _old_pod_ends(get(limits, "maxSurge"), get(limits, "maxUnavailable"), own.get("replicas")):
+        return
     elsewhere = next((_dotted(at) for at, value in walk(release.values) if value == "Recreate"), "")
     ignored = f"; {elsewhere} says Recreate, which the chart ignores" if elsewhere else ""
     yield Finding(
@@ -209,6 +220,7 @@ def _known(release: HelmRelease, known: Known, below: str = "") -> Iterator[Find
         f"the chart {_charts.name_of(release)} has a volume, and its Deployment is {strategy}{ignored}",
         f"{_dotted(path)}: Recreate",
         "ignored" if elsewhere else "",
+        habit=_HABIT,
     )
 
 
@@ -237,6 +249,7 @@ def _common(release: HelmRelease) -> Iterator[Finding]:
                 str(release),
                 f"controller {name} is RollingUpdate, with a volume of its own",
                 SATISFIES,
+                habit=_HABIT,
             )
 
 
@@ -251,5 +264,5 @@ RULE = Rule(
     applies=lambda repo: (
         "" if repo.releases or repo.kinds("Deployment") else "nothing here makes a Deployment"
     ),
-    check=check,
+    check=_parked.only_applied(check),
 )

@@ -41,7 +41,9 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
                 yield Unsure(source.at(), name, f"whether a plugin of Argo CD decrypts {one}", "plugin")
             else:
                 found = f"it applies {one} as it is, which SOPS has encrypted"
-                yield Finding(source.at(), name, found, "a generator or plugin that decrypts it", cause=name)
+                yield Finding(
+                    source.at(), name, found, "a generator or plugin that decrypts it", cause="Argo CD"
+                )
 
 
 def _bootstrap_decrypts(repo: Repository, cluster: Cluster) -> bool:

@@ -7,10 +7,11 @@ import hmac
 import os
 import re
 from collections.abc import Callable, Iterable, Iterator
+from dataclasses import replace
 from functools import partial
 from typing import Any, TypeGuard
 
-from clusterspec.probes.secret_stores.forms import holds_secret
+from clusterspec.probes.secret_stores.forms import IN_URL, captured, holds_secret
 from clusterspec.repository.reading import argo, flux
 from clusterspec.repository.reading.hcl import Block, all_blocks
 from clusterspec.repository.reading.helm import HelmRelease, Layer
@@ -18,7 +19,7 @@ from clusterspec.repository.reading.kustomizations import NAMES as KUSTOMIZATION
 from clusterspec.repository.reading.paths import base_of
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import Finding, Rule, kinds
-from clusterspec.repository.rules import _pods, _secret_names
+from clusterspec.repository.rules import _parked, _pods, _secret_names, _secret_samples
 from clusterspec.repository.rules._words import NOT_APPLIED, PLACEHOLDER, table
 from clusterspec.repository.values import Expression, Map, Object, Place, get, maps, walk
 
@@ -53,7 +54,7 @@ OPEN = re.compile(
 """Keys of a Secret that may be read by anybody."""
 SATISFIES = "an ExternalSecret or a SealedSecret, and a reference to it"
 NOT_SECRET = re.compile(
-    r"^(?:(?i:true|false|none|null)|disabled|enabled|\d{1,6})?$|^[A-Z][A-Z0-9_]+$|^[./]|^-----BEGIN CERT"
+    r"^(?:(?i:true|false|yes|off|none|null)|disabled|enabled|\d{1,6})?$|^[A-Z][A-Z0-9_]+$|^[./]|^-----BEGIN CERT"
 )
 """Switches, names of variables, paths, and what is public."""
 SWITCH = re.compile(r"true|false|yes|off", re.IGNORECASE)
@@ -64,13 +65,14 @@ LINE = re.compile(
     re.IGNORECASE | re.MULTILINE,
 )
 SHORT = 3
-_TRUST_STORE = re.compile(r"trustStorePassword=\S+")
-"""A store of public certificates has a password only because Java asks for one."""
+_NO_LOGIN = re.compile(r"trustStorePassword=\S+|^(?:mailto|static):[^\s:@]+@")
+"""A store of public certificates has a password only because Java asks for one. A mail address has none."""
 SAMPLE = re.compile(
     r"^<.*>$|^\[.*\]$|^(?:x+|\*+|\.+|__\w+__)$|example|placeholder|dummy|redacted|^your[-_ ]|^todo|^insert|^replace",
     re.IGNORECASE,
 )
 """What tells a reader to put a secret here."""
+_TO_CHANGE = re.compile(r"change.?(?:me|this)", re.IGNORECASE)
 USUAL = re.compile(
     r"change.?(?:me|it|this)|^(?:my|test|fake|sample|super|some)|password|secret|token|^admin$", re.IGNORECASE
 )
@@ -87,12 +89,21 @@ def check(repo: Repository) -> Iterator[Finding]:
 
     Git keeps every file, so those count too that nothing applies, and what a patch replaces.
     """
-    seen: set[tuple[Place, str]] = set()
-    for finding in _everywhere(repo):
-        # What is written once is one finding, however often it is rendered.
-        if (key := (finding.place, finding.found)) not in seen:
-            seen.add(key)
-            yield finding
+    # What is written once is one finding, however often it is rendered.
+    findings = {(finding.place, finding.found): finding for finding in reversed(list(_everywhere(repo)))}
+    return _by_file(list(findings.values()))
+
+
+def _by_file(findings: list[Finding]) -> Iterator[Finding]:
+    """The secrets of a file move into a Secret together, and with them those of each file that shares one."""
+    groups: list[set[str]] = []
+    for finding in (finding for finding in findings if not finding.minor):
+        own = {finding.place.file, *finding.cause.split()}
+        shared = [group for group in groups if not own.isdisjoint(group)]
+        groups = [*(group for group in groups if own.isdisjoint(group)), own.union(*shared)]
+    causes = {member: min(group) for group in groups for member in group}
+    for finding in findings:
+        yield replace(finding, cause=causes.get(finding.place.file, finding.place.file))
 
 
 def _everywhere(repo: Repository) -> Iterator[Finding]:
@@ -108,29 +119,29 @@ def _of_objects(repo: Repository) -> Iterator[Finding]:
     secrets: set[Place] = set()
     for one in (*repo.written, *_generated(repo)):
         is_sample = one.at() not in rendered and bool(NOT_APPLIED.search(one.file))
-        for finding in _of_object(one, str(rendered.get(one.at(), one)), is_sample=is_sample):
+        for finding in _of_object(repo, one, str(rendered.get(one.at(), one)), is_sample=is_sample):
             written.add((one.kind, one.name, finding.found))
             secrets.update([one.at()] if one.kind == "Secret" and one.source else [])
             yield finding
     # A variable, a generator, a template or a patch within a kustomization may bring further ones.
     for one in repo.manifests:
         if one.kind != "Secret" or one.at() not in secrets:
-            found = _of_object(one, str(one), is_sample=False)
+            found = _of_object(repo, one, str(one), is_sample=False)
             yield from (each for each in found if (one.kind, one.name, each.found) not in written)
 
 
-def _of_object(one: Object, name: str, *, is_sample: bool) -> Iterator[Finding]:
+def _of_object(repo: Repository, one: Object, name: str, *, is_sample: bool) -> Iterator[Finding]:
     says = partial(_is_written, one.template, is_sample=is_sample)
     if one.kind == "Secret" and not one.group:
-        yield from _secret(one, name, says)
+        yield from _secret(repo, one, name, says)
     elif one.kind == "HelmRelease":
-        yield from _values(one.get("spec", "values"), partial(one.at, "spec", "values"), name, says)
+        yield from _values(repo, one.get("spec", "values"), partial(one.at, "spec", "values"), name, says)
     elif flux.is_kustomization(one):
         at = ("spec", "postBuild", "substitute")
-        yield from _values(one.get(*at), partial(one.at, *at), name, says)
+        yield from _values(repo, one.get(*at), partial(one.at, *at), name, says)
     elif is_sample and argo.is_application(one):
-        yield from _values(one.body, one.at, name, says)
-    yield from _environment(one, name, says)
+        yield from _values(repo, one.body, one.at, name, says)
+    yield from _environment(repo, one, name, says)
 
 
 def _generated(repo: Repository) -> Iterator[Object]:
@@ -151,11 +162,13 @@ def _of_charts(repo: Repository) -> Iterator[Finding]:
         layers = release.layers[:-1] if release.object.kind == "HelmRelease" else release.layers
         if release.object.kind != "Chart" or base_of(release.place.file) in KUSTOMIZATIONS:
             for layer in layers:
-                yield from _values(layer.values, layer.at, str(release), _is_written_here)
+                yield from _values(
+                    repo, layer.values, layer.at, str(release), _is_written_here, release.values
+                )
     for document in repo.documents:
         says = partial(_is_written, "", is_sample=bool(NOT_APPLIED.search(document.file)))
         if "values" in base_of(document.file).lower() and not get(document.body, "apiVersion"):
-            yield from _values(document.body, document.at, document.file, says)
+            yield from _values(repo, document.body, document.at, document.file, says)
     yield from _of_templates(releases)
 
 
@@ -198,12 +211,29 @@ def _of_templates(releases: Iterable[HelmRelease]) -> Iterator[Finding]:
                     )
 
 
-def _secret(one: Object, name: str, says: Callable[[str], bool]) -> Iterator[Finding]:
+def _secret(repo: Repository, one: Object, name: str, says: Callable[[str], bool]) -> Iterator[Finding]:
     if one.get("metadata", "annotations", "replicator.v1.mittwald.de/replicate-from"):
         return
-    if said := [(field, key) for field, key, value in _literals(one) if says(value)]:
-        keys = ", ".join(key for _, key in said)
-        yield Finding(one.at(*said[0]), name, f"its values are written out: {keys}", SATISFIES)
+    if said := [(field, key, value) for field, key, value in _literals(one) if says(value)]:
+        cause = " ".join(_cause(value) for _, _, value in said)
+        found = f"its values are written out: {', '.join(key for _, key, _ in said)}"
+        is_minor = all(
+            _is_stand_in(repo, one.file, value) or _secret_samples.is_setting(key, value)
+            for _, key, value in said
+        )
+        yield Finding(one.at(*said[0][:2]), name, found, SATISFIES, cause=cause, minor=is_minor)
+
+
+def _is_stand_in(repo: Repository, file: str, value: str) -> bool:
+    """Whether a value says that there is no secret, or is a usual sample in a file that is filled in first."""
+    if _secret_samples.is_filler(value):
+        return True
+    if _parked.is_applied(repo, file):
+        return False
+    if _parked.is_left_over(repo, file) or _secret_samples.is_named_as_sample(file):
+        return bool(USUAL.search(value))
+    # Who runs Helm by hand puts the secret in at that moment.
+    return "values" in base_of(file) and bool(_TO_CHANGE.search(value))
 
 
 def _literals(one: Object) -> Iterator[tuple[str, str, str]]:
@@ -248,29 +278,37 @@ def _is_literal(value: Any) -> TypeGuard[str]:
 
 
 def _values(
-    values: Any, at: Callable[..., Place], name: str, says: Callable[[str], bool]
+    repo: Repository,
+    values: Any,
+    at: Callable[..., Place],
+    name: str,
+    says: Callable[[str], bool],
+    merged: Any = None,
 ) -> Iterator[Finding]:
+    """merged: all values of the release, of which these are one layer."""
     for path, value in walk(values):
-        if (
-            isinstance(value, dict)
-            and isinstance(value.get("name"), str)
-            and path
-            and isinstance(path[-1], int)
-        ):
+        if isinstance(get(value, "name"), str) and path and isinstance(path[-1], int):
             # A variable of a container.
-            if _says_secret((value["name"],), value.get("value")) and says(str(value["value"])):
-                found = f"{value['name']} is written out in its values"
-                yield Finding(at(*path), name, found, SATISFIES, cause=_cause(str(value["value"])))
-        elif path and _says_secret(path, value) and says(str(value)):
-            if _secret_names.is_name(str(path[-1]), str(value), get(values, *path[:-1], default={})):
-                continue
-            found = f"{_dotted(path)} is written out in its values"
-            yield Finding(at(*path), name, found, SATISFIES, cause=_cause(str(value)))
+            setting, secret = value["name"], value.get("value")
+            is_secret = _says_secret((setting,), secret)
+        else:
+            setting, secret = "", value
+            is_secret = bool(path) and _says_secret(path, value)
+        if not is_secret or not says(secret):
+            continue
+        beside = get(merged, *path[:-1], default={}) | get(values, *path[:-1], default={})
+        if setting or not _secret_names.is_name(str(path[-1]), secret, beside):
+            place, found = at(*path), f"{setting or _dotted(path)} is written out in its values"
+            is_minor = _is_stand_in(repo, place.file, secret) or _secret_samples.is_default(
+                values, path, secret
+            )
+            yield Finding(place, name, found, SATISFIES, cause=_cause(secret), minor=is_minor)
 
 
 def _cause(secret: str) -> str:
     """A password at a server and at its client is one cause. The key is random, so this tells nothing of it."""
-    return hmac.new(_KEY_OF_THIS_RUN, secret.encode(errors="replace"), "sha256").hexdigest()
+    password = next(iter(captured(IN_URL, secret)), secret)
+    return hmac.new(_KEY_OF_THIS_RUN, password.encode(errors="replace"), "sha256").hexdigest()
 
 
 def _says_secret(path: tuple[str | int, ...], value: Any) -> bool:
@@ -303,17 +341,18 @@ def _dotted(path: tuple[str | int, ...]) -> str:
     return ".".join(map(str, path))
 
 
-def _environment(one: Object, of: str, says: Callable[[str], bool]) -> Iterator[Finding]:
+def _environment(repo: Repository, one: Object, of: str, says: Callable[[str], bool]) -> Iterator[Finding]:
     for path, container in _pods.containers(one):
         for number, variable in enumerate(get(container, "env", default=[])):
             name, value = str(get(variable, "name", default="")), get(variable, "value")
             if (
                 _is_literal(value)
-                and (holds_secret(_TRUST_STORE.sub("", value)) or _says_secret((name,), value))
+                and (holds_secret(_NO_LOGIN.sub("", value)) or _says_secret((name,), value))
                 and says(value)
             ):
-                place = one.at(*path, "env", number)
-                yield Finding(place, of, f"{name} is written out", SATISFIES, cause=_cause(value))
+                place, found = one.at(*path, "env", number), f"{name} is written out"
+                is_minor = _is_stand_in(repo, one.file, value)
+                yield Finding(place, of, found, SATISFIES, cause=_cause(value), minor=is_minor)
 
 
 def _terraform(block: Block) -> Iterator[Finding]:

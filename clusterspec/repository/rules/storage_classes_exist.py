@@ -2,17 +2,21 @@
 
 from __future__ import annotations
 
+import difflib
 import re
 from collections.abc import Iterator
+from itertools import chain
 
+from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import Finding, Rule, Unsure
-from clusterspec.repository.rules import _charts, _claims, _unseen
+from clusterspec.repository.rules import _charts, _claims, _mentions, _parked, _unseen
 from clusterspec.repository.rules._words import PLACEHOLDER
 from clusterspec.repository.values import get, maps, walk
 
 NONE = {"", "-"}
 _MANY_FILES = 5
+_SIMILARITY = 0.85
 DEFAULTS = {
     "csi-driver-nfs": "nfs nfs-csi",
     "local-path-provisioner": "local-path",
@@ -55,6 +59,9 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
             elif (is_usual := OF_THE_CLUSTER.fullmatch(name)) or _is_relied_on(repo, name):
                 why = f"whether the cluster comes with the class {name}"
                 yield Unsure(claim.class_place, claim.owner, why, name, outside=not is_usual)
+            elif driver := _unread_driver(repo, name, known):
+                why = f"whether {driver} makes the class {name}"
+                yield Unsure(claim.class_place, claim.owner, why, name, outside=True)
             else:
                 found = f"the claim {claim.name} asks for the class {name}, and there is {there}"
                 wanted = "the name of a class that is defined, or none"
@@ -65,21 +72,51 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
 def _defined(repo: Repository) -> Iterator[str]:
     """The names of the classes that manifests and the values of charts define."""
     yield from (each.name for each in (*repo.written, *repo.manifests) if each.kind == "StorageClass")
+    for chart in (*map(_charts.name_of, repo.releases), *_charts.beforehand(repo)):
+        yield from DEFAULTS.get(chart, "").split()
     for release in repo.releases:
-        yield from DEFAULTS.get(_charts.name_of(release), "").split()
-        for path, value in walk(release.values):
-            if path and str(path[-1]).lower() in (
-                "storageclass",
-                "storageclasses",
-                "storageclassconfigs",
-                "hostpathclass",
-            ):
-                yield from (str(each["name"]) for each in maps(value) if "name" in each)
-                if name := get(value, "name"):
-                    yield str(name)
+        yield from _in_values(release)
     for block in repo.blocks:
         if block.labels and block.labels[0] in {"kubernetes_storage_class", "kubernetes_storage_class_v1"}:
             yield from (str(get(each.body, "name")) for each in block.inner("metadata"))
+
+
+def _in_values(release: HelmRelease) -> Iterator[str]:
+    for path, value in walk(release.values):
+        if path and str(path[-1]).lower() in _charts.KEYS_OF_CLASSES:
+            yield from (str(each["name"]) for each in maps(value) if "name" in each)
+            if name := get(value, "name"):
+                yield str(name)
+
+
+def _unread_driver(repo: Repository, name: str, known: set[str]) -> str:
+    """A driver whose classes the files do not tell; "" if there is none, or if the name is a slip or was taken away."""
+    if difflib.get_close_matches(name, known, cutoff=_SIMILARITY) or (
+        repo.earlier and name in _defined(repo.earlier)
+    ):
+        return ""
+    for release in repo.releases:
+        chart = _charts.name_of(release)
+        if release.rendered is None and any(part in chart for part in MAKERS):
+            # A chart with several engines has a class for each, which is called like the chart.
+            is_named_after_it = name.startswith(f"{chart}-") and chart != "longhorn"
+            is_defined_there = any(
+                value == name and not str(path[-1]).lower().startswith("storageclass")
+                for path, value in walk(release.values)
+            )
+            has_no_class = chart not in DEFAULTS and not any(_in_values(release))
+            if is_named_after_it or is_defined_there or (has_no_class and not _has_class(repo, chart)):
+                return str(release)
+    drivers = rf"[\w-]*(?:{'|'.join(MAKERS)})[\w-]*"
+    files = chain(_mentions.installing(repo, drivers), _mentions.of(repo, "StorageClass", name))
+    return next((f"what {file} describes" for file in files), "")
+
+
+def _has_class(repo: Repository, chart: str) -> bool:
+    """Whether a manifest defines a class for the driver of a chart."""
+    words = set(chart.split("-")) - {"csi", "driver", "plugin"}
+    provisioners = (str(one.get("provisioner")) for one in repo.manifests if one.kind == "StorageClass")
+    return not words or any(word in provisioner for provisioner in provisioners for word in words)
 
 
 def _is_relied_on(repo: Repository, name: str) -> bool:
@@ -111,5 +148,5 @@ RULE = Rule(
     signs="storageClass",
     incident="storageclass-missing",
     applies=_applies,
-    check=check,
+    check=_parked.only_applied(check),
 )

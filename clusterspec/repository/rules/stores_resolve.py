@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import Finding, Rule, Unsure
-from clusterspec.repository.rules import _secrets, _unseen
+from clusterspec.repository.rules import _parked, _secrets, _unseen
 from clusterspec.repository.rules._secrets import Use
 
 
@@ -59,5 +59,5 @@ RULE = Rule(
     signs="(?i)storeRef|generatorRef",
     incident="store-missing",
     applies=_secrets.none_external,
-    check=check,
+    check=_parked.only_applied(check),
 )

@@ -30,6 +30,8 @@ SIGNS = (
     + "|required_providers|helmCharts"
 )
 WANTED = "an exact tag or a digest"
+_IMAGES, _CHARTS, _BRANCHES = "images", "charts", "branches"
+"""The habits."""
 
 
 def check(repo: Repository) -> Iterator[Finding | Unsure]:
@@ -47,7 +49,8 @@ def _floating(repo: Repository) -> Iterator[Finding | Unsure]:
     for one in repo.manifests:
         yield from _source(repo, one)
         for path, container in _pods.containers(one):
-            yield from _image(str(get(container, "image", default="")), one.at(*path, "image"), str(one))
+            for found in _image(str(get(container, "image", default="")), one.at(*path, "image"), str(one)):
+                yield replace(found, minor=_is_run_by_hand(repo, one))
     for source in repo.foreign:
         revision = source.text("targetRevision") or "HEAD"
         if (
@@ -57,7 +60,14 @@ def _floating(repo: Repository) -> Iterator[Finding | Unsure]:
         ):
             found = f"the revision {revision} of {address(source.text('repoURL'))}"
             yield Finding(
-                source.at("targetRevision"), str(source.object), found, "a tag or a commit", cause=found
+                source.at("targetRevision"),
+                str(source.object),
+                found,
+                "a tag or a commit",
+                cause=found,
+                # A source without a path only has values, which are the owner's.
+                minor=_is_of_the_owner(repo, source.text("repoURL")) or "path" not in source.body,
+                habit=_BRANCHES,
             )
     yield from _bases(repo)
     yield from _providers(repo)
@@ -74,7 +84,25 @@ def _chart(release: HelmRelease) -> Iterator[Finding | Unsure]:
         yield Unsure(release.place, str(release), f"which version {release.version} will be")
     else:
         said = f"version {release.version}" if release.version else "no version"
-        yield Finding(release.place, str(release), f"chart {release.chart} with {said}", "an exact version")
+        yield Finding(
+            release.place,
+            str(release),
+            f"chart {release.chart} with {said}",
+            "an exact version",
+            habit=_CHARTS,
+        )
+
+
+def _is_run_by_hand(repo: Repository, one: Object) -> bool:
+    """Whether it is a test of a chart, or a pod or job for one occasion. No rebuild depends on these."""
+    is_test = "test" in str(one.get("metadata", "annotations", "helm.sh/hook"))
+    return is_test or (one.kind in ("Job", "Pod") and _parked.is_left_over(repo, one.file))
+
+
+def _is_of_the_owner(repo: Repository, url: str) -> bool:
+    """Another repository of the same account changes only by its owner's commits, as this one does."""
+    accounts = {folder_of(own).partition("/")[2] for own in repo.addresses} - {""}
+    return folder_of(address(url)).partition("/")[2] in accounts
 
 
 def _floats(tag: str) -> bool:
@@ -94,7 +122,8 @@ def _values(release: HelmRelease) -> Iterator[Finding | Unsure]:
                 yield from _image(value, release.at(*path), str(release))
         elif _floats(value) and ("repository" in beside or "image" in str(path[-2:]).lower()):
             image = beside.get("repository") or beside.get("image") or ".".join(map(str, path[:-1]))
-            yield Finding(release.at(*path), str(release), f"image {image} with the tag {value}", WANTED)
+            place, found = release.at(*path), f"image {image} with the tag {value}"
+            yield Finding(place, str(release), found, WANTED, cause=f"{place.file} {value}", habit=_IMAGES)
 
 
 def _source(repo: Repository, one: Object) -> Iterator[Finding]:
@@ -110,13 +139,23 @@ def _source(repo: Repository, one: Object) -> Iterator[Finding]:
     if one.kind == "OCIRepository":
         tag = str(ref.get("tag") or "latest")
         if semver or _floats(tag):
-            yield Finding(place, str(one), f"the range {semver}" if semver else f"the tag {tag}", WANTED)
+            yield Finding(
+                place, str(one), f"the range {semver}" if semver else f"the tag {tag}", WANTED, habit=_CHARTS
+            )
         return
     name = str(ref.get("name") or "")
     if name.startswith("refs/heads/") or (not name and (semver or not ref.get("tag"))):
         branch = name.removeprefix("refs/heads/") or ref.get("branch") or "master"
         floats = f"the range {semver}" if semver and not name else f"the branch {branch}"
-        yield Finding(place, str(one), f"{floats} of {LOGIN.sub('', url)}", "a tag or a commit")
+        yield Finding(
+            place,
+            str(one),
+            f"{floats} of {LOGIN.sub('', url)}",
+            "a tag or a commit",
+            cause=address(url),
+            minor=not semver and _is_of_the_owner(repo, url),
+            habit=_BRANCHES,
+        )
 
 
 def _image(image: str, place: Place, of: str) -> Iterator[Finding | Unsure]:
@@ -128,7 +167,14 @@ def _image(image: str, place: Place, of: str) -> Iterator[Finding | Unsure]:
         yield Unsure(place, of, f"which tag the image {image} will have")
     elif not PLACEHOLDER.search(tag or last) and (not tag or _floats(tag)):
         found = f"image {image}" if tag else f"image {image} without a tag"
-        yield Finding(place, of, found, f"{name} with {WANTED}", cause=f"{place.file} {image}")
+        yield Finding(
+            place,
+            of,
+            found,
+            f"{name} with {WANTED}",
+            cause=f"{folder_of(place.file) or place.file} {image}",
+            habit=_IMAGES,
+        )
 
 
 def _bases(repo: Repository) -> Iterator[Finding]:
@@ -146,7 +192,12 @@ def _bases(repo: Repository) -> Iterator[Finding]:
             source = "/".join(address(each.text).split("/")[:3])
             said = f"{each.text} follows {revision}"
             yield Finding(
-                each.place, each.place.file, said, "a tag or a commit", cause=f"{source} {revision}"
+                each.place,
+                each.place.file,
+                said,
+                "a tag or a commit",
+                cause=f"{source} {revision}",
+                habit=_BRANCHES,
             )
 
 
@@ -174,6 +225,7 @@ def _providers(repo: Repository) -> Iterator[Finding]:
                         found,
                         "a version, or a lock file in git",
                         cause=block.file,
+                        habit="providers",
                     )
 
 

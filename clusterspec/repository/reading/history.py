@@ -1,0 +1,46 @@
+"""What Git knows of a file's past. No filter or hook runs, and nothing is fetched."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+from pathlib import Path
+
+_GIT_SECONDS = 300
+_COMMITS_TO_SETTLE = 10
+
+
+def git(root: Path, *arguments: str, stdin: bytes = b"") -> bytes | None:
+    """What Git prints; None if it fails. Raises ``OSError``, ``subprocess.TimeoutExpired``."""
+    # In a Git hook, these point to the index of the new commit. A partial clone would fetch what it lacks.
+    environment = {key: value for key, value in os.environ.items() if not key.startswith("GIT_")}
+    environment |= {"GIT_ALLOW_PROTOCOL": "none", "GIT_OPTIONAL_LOCKS": "0"}
+    command = ["git", "--literal-pathspecs", "-c", "core.fsmonitor=false", *arguments]
+    done = subprocess.run(
+        command,
+        cwd=root,
+        env=environment,
+        input=stdin,
+        capture_output=True,
+        check=False,
+        timeout=_GIT_SECONDS,
+    )
+    return done.stdout if done.returncode == 0 else None
+
+
+def is_settled(root: Path, file: str) -> bool:
+    """Whether the owner has gone on to other work since a file last changed.
+
+    A shallow clone cannot tell. It says yes, so that it reports nothing which a whole clone would not.
+    """
+
+    def line(*arguments: str) -> str:
+        return (git(root, *arguments) or b"").decode().strip()
+
+    try:
+        if not (last := line("rev-list", "-1", "HEAD", "--", file)):
+            return False
+        later = line("rev-list", "--count", f"--max-count={_COMMITS_TO_SETTLE}", f"{last}..HEAD")
+        return later == str(_COMMITS_TO_SETTLE) or line("rev-parse", "--is-shallow-repository") == "true"
+    except (OSError, subprocess.TimeoutExpired):
+        return False

@@ -1,0 +1,81 @@
+"""Whether a second pod can be kept waiting for a volume: only by a disk that is attached to one of several nodes."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from clusterspec.repository.repository import Repository
+from clusterspec.repository.rules import _charts, _mentions
+from clusterspec.repository.rules._claims import Claim
+from clusterspec.repository.values import get, walk
+
+_NEVER_ATTACHED = re.compile(
+    r"local|host-?path|nfs|smb|cifs|cephfs|filesystem|lvm|rawfile|no-provisioner|zfs\.csi\.openebs",
+    re.IGNORECASE,
+)
+"""Folders, and disks of one node, to which the scheduler sends the second pod too."""
+_ATTACHES = re.compile(r"longhorn|ceph|csi|piraeus|linstor")
+_BRINGS_A_FOLDER_CLASS = re.compile(r"\b(?:k3s|k3d|microk8s|minikube|local-path)\b", re.IGNORECASE)
+_ONE_NODE = re.compile(r"\b(?:single|one|1)[- ]node\b", re.IGNORECASE)
+_MARKS_THE_DEFAULT = ("default", "defaultClass", "isDefault", "isDefaultClass")
+_DEFAULT_ANNOTATION = "storageclass.kubernetes.io/is-default-class"
+
+
+@dataclass(frozen=True, slots=True)
+class _Class:
+    """driver: its provisioner, or the chart and the part of its values that make it."""
+
+    name: str
+    driver: str
+    is_default: bool
+
+
+def is_never_attached(repo: Repository, claim: Claim) -> bool:
+    """Whether the files show that two pods of a claim both start; they only write at once for a moment."""
+    if repo.once("one node", lambda: bool(_ONE_NODE.search(repo.files.begin("README.md")))):
+        return True
+    for volume in repo.kinds("PersistentVolume"):
+        is_of_class = bool(claim.class_name) and volume.get("spec", "storageClassName") == claim.class_name
+        is_reserved = volume.get("spec", "claimRef", "name") == claim.name
+        if volume.name == claim.volume or is_reserved or (is_of_class and not claim.volume):
+            is_folder = any(volume.get("spec", source) for source in ("hostPath", "local", "nfs"))
+            return is_folder or bool(_NEVER_ATTACHED.search(str(volume.get("spec", "csi", "driver"))))
+    classes = repo.once("storage classes", lambda: tuple(_classes(repo)))
+    drivers = [
+        known.driver
+        for known in classes
+        if (known.name == claim.class_name if claim.class_name else known.is_default)
+    ]
+    if drivers or claim.class_name:
+        return all(map(_NEVER_ATTACHED.search, drivers or [claim.class_name or ""]))
+    return repo.once("only folders", lambda: _has_only_folders(repo, classes))
+
+
+def _has_only_folders(repo: Repository, classes: tuple[_Class, ...]) -> bool:
+    """Whether all storage that the repository installs or tells of is of that sort, and so the default class is."""
+    charts = (*map(_charts.name_of, repo.releases), *_charts.beforehand(repo))
+    drivers = [known.driver for known in classes]
+    drivers += (chart for chart in charts if _ATTACHES.search(chart) or "provisioner" in chart)
+    if drivers:
+        return all(map(_NEVER_ATTACHED.search, drivers))
+    return any(_mentions.saying(repo, _BRINGS_A_FOLDER_CLASS))
+
+
+def _classes(repo: Repository) -> Iterator[_Class]:
+    for one in (*repo.objects, *repo.charted):
+        if one.kind == "StorageClass":
+            is_default = str(one.get("metadata", "annotations", _DEFAULT_ANNOTATION)).lower() == "true"
+            yield _Class(one.name, str(one.get("provisioner")), is_default)
+    for release in repo.releases:
+        chart = _charts.name_of(release)
+        if chart == "longhorn":
+            is_default = get(release.values, "persistence", "defaultClass") is not False
+            yield _Class("longhorn", chart, is_default)
+        for path, value in walk(release.values):
+            is_class = any(str(step).lower() in _charts.KEYS_OF_CLASSES for step in path[-2:])
+            if is_class and isinstance(value, dict) and ("name" in value or "defaultClass" in value):
+                driver = f"{chart} {path} {get(release.values, 'driver', 'config', 'driver', default='')}"
+                is_default = any(value.get(key) is True for key in _MARKS_THE_DEFAULT)
+                yield _Class(str(value.get("name")), f"{driver} {value.get('name')}", is_default)

@@ -1,0 +1,55 @@
+"""Values that stand where a secret could, and protect nothing: samples, fillers, and the defaults of a chart."""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+from clusterspec.repository.reading.paths import base_of
+from clusterspec.repository.rules._words import is_off
+from clusterspec.repository.values import walk
+
+_NAMED_AS_SAMPLE = re.compile(r"(?:^|[._-])(?:dist|example|sample|template|tmpl|tpl)[._-]", re.IGNORECASE)
+_FILLER = re.compile(
+    r"(?:un|not?[-_ ]?)(?:used|needed|required|set|key)(?:[-_ ][a-z_ -]+)?|n/?a|none|null|empty|ignored|disabled",
+    re.IGNORECASE,
+)
+_PEM = re.compile(r"-----BEGIN [A-Z ]+-----(.*?)(?:-----END|\Z)", re.DOTALL)
+_BASE64_LINE = re.compile(r"[A-Za-z0-9+/]{40}")
+_COMMENT = re.compile(r"[ \t]*(?:#|//)\s.*|\s*")
+_WORDS = re.compile(r"[A-Za-z][a-z]*+(?:[-_ A-Z][a-z]{2,}+)*+(?:123(?:456?|4)?)?")
+_SECRET_KEY = re.compile(
+    r"pass|pwd?\b|secret|token|key|auth|cred|salt|pin\b|psk|code|seed|phrase", re.IGNORECASE
+)
+_SETTING = re.compile(
+    r"[A-Za-z]{1,15}(?:[-_/., :]{1,2}[A-Za-z]{1,15})*|[\d.:/, ]{1,20}[A-Za-z]{0,2}|(?:/[\w.-]+)+/?"
+)
+"""Words, a number with its unit, an address, or a path."""
+_EMPTY_VALUES_OF_A_COPY = 20
+
+
+def is_named_as_sample(file: str) -> bool:
+    """Whether its name says that a file is a pattern to fill in."""
+    return bool(_NAMED_AS_SAMPLE.search(base_of(file)))
+
+
+def is_setting(key: str, value: str) -> bool:
+    """Whether an entry of a Secret is a plain setting, which is there because all variables come from one object."""
+    return not _SECRET_KEY.search(key) and bool(_SETTING.fullmatch(value.strip()))
+
+
+def is_filler(value: str) -> bool:
+    """Whether a value says that there is no secret, is only comments, or is the frame of a key without the key."""
+    if frame := _PEM.search(value):
+        return not _BASE64_LINE.search(frame[1])
+    return bool(_FILLER.fullmatch(value.strip())) or all(map(_COMMENT.fullmatch, value.splitlines()))
+
+
+def _is_copy_of_defaults(values: Any) -> bool:
+    """Whether values began as a copy of the chart's own: nobody writes dozens of empty settings by hand."""
+    return sum(value in ("", [], {}) for _, value in walk(values)) >= _EMPTY_VALUES_OF_A_COPY
+
+
+def is_default(values: Any, path: tuple[str | int, ...], value: str) -> bool:
+    """Whether it is plain words, as the makers of a chart put there, in a copy or in a part that is off."""
+    return bool(_WORDS.fullmatch(value)) and (is_off(values, path) or _is_copy_of_defaults(values))

@@ -1,0 +1,210 @@
+"""What looks like a violation, and is meant or does no harm; each beside the violation that it resembles."""
+
+import pytest
+
+from clusterspec.cli import main
+from tests.unit.repository.made import (
+    application,
+    checked,
+    config_map,
+    deployment,
+    flux,
+    listed,
+    resources,
+    secret,
+    with_flux,
+    write,
+)
+from tests.unit.repository.test_against import commit, git
+from tests.unit.repository.test_causes import with_variable
+from tests.unit.repository.test_references import CHARTS, DATABASE, SETTINGS, manifest, release
+
+ARGO = {
+    "app.yaml": application("repoURL: 'https://git.example/owner/cluster', path: shop"),
+    "shop/settings.yaml": config_map("settings"),
+}
+EMPTY_DEFAULTS = ", ".join(f"part{number}: {{}}" for number in range(20))
+
+
+def is_red(tmp_path, files, rule):
+    judged = checked(tmp_path, files).judgements[rule]
+    assert judged.why == ""
+    return bool(judged.findings)
+
+
+def pem(body):
+    return secret(f'key: "-----BEGIN PRIVATE KEY-----\\n{body}\\n-----END PRIVATE KEY-----"')
+
+
+def parameters(*names):
+    listed = ", ".join(f"{{name: {name}, value: masterkey}}" for name in names)
+    return application(
+        f"repoURL: 'https://charts.example', chart: a, targetRevision: 1.0.0, helm: {{parameters: [{listed}]}}"
+    )
+
+
+SECRETS = {
+    "the frame of a key": ({"a.yaml": pem("your key")}, False),
+    "a key": ({"a.yaml": pem("MIIE" * 16)}, True),
+    "only a comment": ({"a.yaml": secret("keys.txt: '# put the key here'")}, False),
+    "a password with a hash": ({"a.yaml": secret("password: '#hunter2'")}, True),
+    "a filler": ({"a.yaml": with_variable("a", "BOT_TOKEN", "unused")}, False),
+    "a switch": ({"a.yaml": with_variable("a", "ALLOW_EMPTY_PASSWORD", "yes")}, False),
+    "a mail address": ({"a.yaml": with_variable("a", "RELAY", "static:ann@mail.test:")}, False),
+    "a login": ({"a.yaml": with_variable("a", "RELAY", "ann:hunter2@mail.test:25")}, True),
+    "a setting in a Secret": ({"a.yaml": secret("LOG_LEVEL: debug")}, False),
+    "a word as a password": ({"a.yaml": secret("DB_PW: debug")}, True),
+    "a token by any name": ({"a.yaml": secret("CLOUDFLARE: 9f8e7d6c5b4a39281706")}, True),
+    "a sample by its name": ({"a.sample.yaml": secret("password: my-password")}, False),
+    "a real one in a sample": ({"a.sample.yaml": secret()}, True),
+    "a pattern beside what is applied": ({**ARGO, "by-hand/a.yaml": secret("password: changeme")}, False),
+    "the same, applied": ({**ARGO, "shop/a.yaml": secret("password: changeme")}, True),
+    "values to fill in": ({"values.yaml": "password: changeme\n"}, False),
+    "values that are filled in": ({"values.yaml": "password: admin\n"}, True),
+    "a word in a part that is off": ({"a.yaml": release("a", "{dev: {enabled: false, token: root}}")}, False),
+    "a token there": ({"a.yaml": release("a", "{dev: {enabled: false, token: 9f8e7d6c5b4a}}")}, True),
+    "a default in a copy": ({"a.yaml": release("a", f"{{password: redis, {EMPTY_DEFAULTS}}}")}, False),
+    "one's own in a copy": ({"a.yaml": release("a", f"{{password: x7Kq2mVp, {EMPTY_DEFAULTS}}}")}, True),
+    "a key of a Secret without a name": ({"a.yaml": release("a", "{secretName: '', secretKey: abc}")}, False),
+    "a pair of parameters": ({"a.yaml": parameters("adminSecretName", "adminSecretKey")}, False),
+    "one parameter": ({"a.yaml": parameters("adminSecretKey")}, True),
+}
+
+
+@pytest.mark.parametrize(("files", "expected"), SECRETS.values(), ids=SECRETS)
+def test_secrets(tmp_path, files, expected):
+    assert is_red(tmp_path, files, "secrets-not-literal") is expected
+
+
+def test_a_rule_that_is_enabled_by_name_also_reports_weak_defaults(tmp_path):
+    files = {**SECRETS["a default in a copy"][0], SETTINGS: 'enable = ["secrets-not-literal"]\n'}
+    assert is_red(tmp_path, files, "secrets-not-literal")
+
+
+def following(url, rest="path: a"):
+    return {**ARGO, "other.yaml": application(f"repoURL: '{url}', targetRevision: main, {rest}", "other")}
+
+
+POD = manifest("v1", "Pod", "a", "spec: {containers: [{name: a, image: busybox}]}")
+VERSIONS = {
+    "another repository of the owner": (following("https://git.example/owner/private"), False),
+    "a stranger's": (following("https://git.example/stranger/chart"), True),
+    "only values": (following("https://git.example/team/values", "ref: values"), False),
+    "a pod to run by hand": ({**ARGO, "tools/a.yaml": POD}, False),
+    "a pod that is applied": ({**ARGO, "shop/a.yaml": POD}, True),
+    "the test of a chart": (
+        {**ARGO, "shop/a.yaml": POD.replace("default}", "default, annotations: {helm.sh/hook: test}}")},
+        False,
+    ),
+    "a trial by its name": ({"nfs/test-web.yaml": deployment(image="a:latest")}, False),
+    "one that is applied": ({**ARGO, "shop/test-web.yaml": deployment(image="a:latest")}, True),
+}
+
+
+@pytest.mark.parametrize(("files", "expected"), VERSIONS.values(), ids=VERSIONS)
+def test_versions(tmp_path, files, expected):
+    assert is_red(tmp_path, files, "versions-are-pinned") is expected
+
+
+def rolling(storage_class="null"):
+    text = deployment(more="      volumes: [{name: a, persistentVolumeClaim: {claimName: a}}]\n")
+    return text + manifest("v1", "PersistentVolumeClaim", "a", f"spec: {{storageClassName: {storage_class}}}")
+
+
+def default_class(provisioner):
+    text = manifest("storage.k8s.io/v1", "StorageClass", "tank", f"provisioner: {provisioner}")
+    return text.replace(
+        "namespace: default", "annotations: {storageclass.kubernetes.io/is-default-class: 'true'}"
+    )
+
+
+K3S = {"README.md": "Three nodes of k3s.\n"}
+VOLUMES = {
+    "the default class is of one node": ({"a.yaml": rolling() + default_class("zfs.csi.openebs.io")}, False),
+    "it is attached": ({"a.yaml": rolling() + default_class("rbd.csi.ceph.com")}, True),
+    "the distribution brings folders": ({"a.yaml": rolling(), **K3S}, False),
+    "Longhorn is there too": ({"a.yaml": rolling() + release("longhorn"), **K3S}, True),
+    "a chart makes the class": (
+        {"a.yaml": rolling("nas") + release("csi-driver-nfs", "{storageClass: {name: nas}}")},
+        False,
+    ),
+    "one node": ({"a.yaml": rolling("longhorn"), "README.md": "A single-node cluster.\n"}, False),
+    "nothing applies it": ({**ARGO, "old/a.yaml": rolling("longhorn")}, False),
+    "an Application does": ({**ARGO, "shop/a.yaml": rolling("longhorn")}, True),
+    "a chart's claim is a folder": (
+        {
+            "a.yaml": release("grafana", "{persistence: {enabled: true, existingClaim: a}}")
+            + manifest("v1", "PersistentVolumeClaim", "a", "spec: {storageClassName: nfs}")
+        },
+        False,
+    ),
+    "a chart ends the old pod first": (
+        {"a.yaml": release("gitea", "{strategy: {rollingUpdate: {maxSurge: 0}}}")},
+        False,
+    ),
+    "it does not": ({"a.yaml": release("gitea")}, True),
+}
+
+
+@pytest.mark.parametrize(("files", "expected"), VOLUMES.values(), ids=VOLUMES)
+def test_rolling_updates(tmp_path, files, expected):
+    assert is_red(tmp_path, files, "rwo-means-recreate") is expected
+
+
+UNREAD_DRIVER = {"b.yaml": release("democratic-csi")}
+
+
+@pytest.mark.parametrize(
+    ("name", "files", "expected"),
+    [
+        ("iscsi", {}, True),
+        ("iscsi", UNREAD_DRIVER, False),
+        ("longhron", UNREAD_DRIVER, True),
+        ("iscsi", {"up.sh": "helm upgrade --install nas \\\n  charts/democratic-csi\n"}, False),
+        ("openebs-jiva-default", {"b.yaml": release("openebs")}, False),
+        ("nfs-client", {"helmfile.yaml": "releases: [{name: nfs-subdir-external-provisioner}]\n"}, False),
+    ],
+)
+def test_a_class_of_a_driver_that_was_not_read(tmp_path, name, files, expected):
+    text = rolling(name) + release("longhorn", name="longhorn")
+    assert is_red(tmp_path, {"a.yaml": text, **files}, "storage-classes-exist") is expected
+
+
+FLUX_OPERATOR = {"apps/flux.yaml": release("flux-operator", name="flux")}
+
+
+@pytest.mark.parametrize(
+    ("files", "expected"),
+    [
+        ({}, True),
+        ({"README.md": "helm install db cnpg/cloudnative-pg\n"}, False),
+        ({"ansible/all.yaml": "url: https://git.example/postgresql.cnpg.io_clusters.yaml\n"}, False),
+        (FLUX_OPERATOR, False),
+        ({**FLUX_OPERATOR, "helmfile.yaml": "releases: [{name: flux-operator}]\n"}, True),
+    ],
+)
+def test_definitions_that_come_before_flux(tmp_path, files, expected):
+    together = {"apps/a.yaml": DATABASE + CHARTS + release("cloudnative-pg")}
+    assert is_red(tmp_path, with_flux(together | files), "crds-come-first") is expected
+
+
+LISTED = with_flux({"apps/kustomization.yaml": resources("a.yaml"), "apps/a.yaml": config_map("a")})
+UNLISTED = {"apps/old.yaml": flux("old", "./old"), "old/a.yaml": deployment(image="a:latest")}
+
+
+@pytest.mark.parametrize(("later_commits", "lines"), [(9, 2), (10, 0)])
+def test_an_application_that_stays_unlisted_was_taken_out(tmp_path, later_commits, lines):
+    commit(tmp_path, LISTED | UNLISTED)
+    for _ in range(later_commits):
+        git(tmp_path, "commit", "--allow-empty", "-m", "other work")
+    assert len(listed(checked(tmp_path, {}))) == lines
+
+
+def test_a_shallow_clone_reports_only_what_a_change_leaves_unlisted(tmp_path, capfd):
+    commit(write(tmp_path / "origin", LISTED), {})
+    commit(tmp_path / "origin", {})
+    commit(tmp_path / "origin", UNLISTED)
+    git(tmp_path, "clone", "--depth=2", (tmp_path / "origin").as_uri(), "clone")
+    assert main(["decisions", str(tmp_path / "clone")]) == 0
+    assert main(["decisions", str(tmp_path / "clone"), "--against=HEAD~"]) == 1
+    assert "apps/old.yaml:4: kustomizations-are-rooted" in capfd.readouterr().out
