@@ -11,12 +11,12 @@ from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.sources import SYSTEM, address
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import Finding, Unsure
-from clusterspec.repository.rules import _applied, _gaps, _pods
+from clusterspec.repository.rules import _applied, _gaps, _pods, _spelling
 from clusterspec.repository.rules._applied import Applied
 from clusterspec.repository.rules._gaps import Gap, Rendered
 from clusterspec.repository.rules._makers import BY_HAND, Maker, Makers
 from clusterspec.repository.rules._words import PLACEHOLDER
-from clusterspec.repository.values import get
+from clusterspec.repository.values import Object, get
 from clusterspec.text import listed
 
 _OF_OTHER_RULES = re.compile(r"(?:Cluster)?(?:Issuer|SecretStore)|StorageClass")
@@ -59,18 +59,54 @@ class Unresolved:
         for gap in self._gaps:
             if gap.lacks != _gaps.OBJECT:
                 yield from _of_part(gap)
+            elif slip := self._slip(gap):
+                yield slip
             elif self._counts(gap):
                 found = self._of_object(gap)
                 # What the values of a chart mean is its own matter, unless the name is certainly wrong.
                 if isinstance(found, Finding) or (found and not isinstance(gap.user, HelmRelease)):
                     yield found
 
+    def _slip(self, gap: Gap) -> Finding | None:
+        """The finding that a name is a misspelling of one that is defined, or is or was in use."""
+        target = gap.target
+        if not self._is_judged(gap) or PLACEHOLDER.search(str(target)) or self._rendered.namesakes(target):
+            return None
+        names = self._names.get((target.kind, target.namespace), ())
+        name = _spelling.meant(self._repo, target.name, names, gap.place.file)
+        meant = Ref(target.kind, target.namespace, name)
+        is_defined = self._rendered.has(meant)
+        # Of two names that nothing defines, one may be as wrong as the other.
+        if not name or (not is_defined and not _spelling.is_established(self._repo, name, target.name)):
+            return None
+        if target.kind == "Namespace" and target.name in self._created_namespaces:
+            return None
+        if any(maker.certain for maker in self._makers.of(target)):
+            return None
+        return _absent(gap, str(meant) if is_defined else f"a reference to {meant}")
+
+    @cached_property
+    def _names(self) -> dict[tuple[str, str], set[str]]:
+        """Those that are defined, and those that are or were in use, by kind and namespace."""
+        in_use = (
+            ref for rendered in (self._rendered, *self._earlier_rendered) for ref in rendered.references.to
+        )
+        names: dict[tuple[str, str], set[str]] = {}
+        for ref in (*self._rendered.snapshot.objects, *in_use):
+            names.setdefault((ref.kind, ref.namespace), set()).add(ref.name)
+        return names
+
+    def _is_judged(self, gap: Gap) -> bool:
+        """Whether a reference is a matter of this rule, and names nothing that every cluster or this one is given."""
+        target = gap.target
+        if _OF_OTHER_RULES.fullmatch(target.kind) or gap.reference.where in _FIELDS_OF_OTHER_RULES:
+            return False
+        return not (_BUILT_IN.fullmatch(str(target)) or self._repo.is_provided(str(target)))
+
     def _counts(self, gap: Gap) -> bool:
         """Whether the target is absent, and is a matter of this rule and of this repository."""
         target, snapshot = gap.target, self._rendered.snapshot
-        if _OF_OTHER_RULES.fullmatch(target.kind) or gap.reference.where in _FIELDS_OF_OTHER_RULES:
-            return False
-        if _BUILT_IN.fullmatch(str(target)) or self._repo.is_provided(str(target)) or self._comes_first(gap):
+        if not self._is_judged(gap) or self._comes_first(gap):
             return False
         if namesakes := self._rendered.namesakes(target):
             is_strict = isinstance(gap.user, HelmRelease) or _STRICT_GROUPS.fullmatch(gap.user.group)
@@ -168,22 +204,38 @@ class Unresolved:
             # A baseline leaves out what follows the colon, which changes with other manifests.
             why = f"whether {maker.sort} makes the {target}: not rendered here: {maker.said}"
             return None if maker.certain else Unsure(gap.place, user, why, "maker")
-        alike = self._rendered.alike(target)
-        hint = f", and there is {listed([str(ref) for ref in alike])}" if alike else ""
-        found = f"it needs {target} for {gap.where}, which nothing defines{hint}"
-        wanted = f"a {target.kind} of that name among what is applied, or the name of one that is"
-        return Finding(gap.place, user, found, wanted, cause=str(target))
+        return _absent(gap, listed(alike) if (alike := list(map(str, self._rendered.alike(target)))) else "")
 
     def _maker(self, gap: Gap) -> Maker | None:
         target = gap.target
         was_defined = self._was_defined(target)
         maker = next((maker for maker in self._makers.of(target) if maker.named or not was_defined), None)
+        if not was_defined and self._is_turned_away(gap):
+            return next((maker for maker in self._makers.of(target) if maker.named), None)
         if maker or was_defined or not self._is_often_made_by_hand(gap):
             return maker
         # An object that nothing uses, with nearly this name, is the one that was meant.
         unused = (ref for ref in self._rendered.alike(target) if ref not in self._rendered.references.to)
         is_misspelt = any(unused) and (target.kind != "Secret" or not self._is_in_values(target))
         return None if is_misspelt else Maker(BY_HAND, "nothing in the repository")
+
+    def _is_turned_away(self, gap: Gap) -> bool:
+        """Whether the change points a field from an object in Git to a name that no other file knows."""
+        user = next((ref for ref, user in self._rendered.users.items() if user is gap.user), None)
+        return any(
+            (ref, reference.where) == (user, gap.reference.where)
+            and self._rendered.has(former)
+            and user not in dict(self._rendered.references.to.get(former, ()))
+            for earlier in self._earlier_rendered
+            for former, uses in earlier.references.to.items()
+            if former.kind == gap.target.kind and isinstance(gap.user, Object)
+            for ref, reference in uses
+        ) and _spelling.is_only_in(self._repo, gap.target.name, gap.place.file)
+
+    @cached_property
+    def _earlier_rendered(self) -> list[Rendered]:
+        clusters = _applied.by_cluster(self._repo.earlier) if self._repo.earlier else ()
+        return [Rendered(applied) for applied in clusters if applied.name == self._applied.name]
 
     def _is_the_only_absent(self, kind: str) -> bool:
         """More than one that no controller makes shows that not all of a kind are meant to be in Git."""
@@ -236,6 +288,15 @@ class Unresolved:
             or namespace in ("default", SYSTEM)
             or self._rendered.has(Ref("Namespace", "", namespace))
         )
+
+
+def _absent(gap: Gap, alike: str) -> Finding:
+    found = (
+        f"it needs {gap.target} for {gap.where}, which nothing defines"
+        + f", and there is {alike}" * bool(alike)
+    )
+    wanted = f"a {gap.target.kind} of that name among what is applied, or the name of one that is"
+    return Finding(gap.place, str(gap.user), found, wanted, cause=str(gap.target))
 
 
 def _may_become(ref: Ref, target: Ref) -> bool:

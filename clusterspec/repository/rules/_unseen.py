@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import Finding, Unsure
-from clusterspec.repository.rules import _layers
+from clusterspec.repository.rules import _layers, _spelling
 from clusterspec.repository.values import Unread
 
 DEFINITION = "CustomResourceDefinition"
@@ -20,6 +20,8 @@ _MAKERS = {"Composition", "Object", "ResourceSet"}
 def unless_unseen(repo: Repository, finding: Finding, kind: str, name: str) -> Finding | Unsure:
     """The finding that an object is missing; unsure if something that is not rendered may define it."""
     if (maker := next(makers(repo, kind, name), None)) is None:
+        return finding
+    if _spelling.meant(repo, name, {one.name for one in repo.kinds(kind)}, finding.place.file):
         return finding
     why = f"whether {maker} makes the {kind} {name}"
     return Unsure(finding.place, finding.object, why, cause=f"{kind} {name}")

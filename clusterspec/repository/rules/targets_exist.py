@@ -6,14 +6,15 @@ from collections.abc import Iterator
 
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import Finding, Rule, Unsure
-from clusterspec.repository.rules import _applied
+from clusterspec.repository.rules import _applied, _paths
 
 
 def check(repo: Repository) -> Iterator[Finding | Unsure]:
-    """Objects, keys, ports and listeners that something names, and that nothing defines or may make."""
+    """Folders, objects, keys, ports and listeners that something names, and that nothing defines or may make."""
     # The rules of a cluster import its client, which takes most of a second.
     from clusterspec.repository.rules._unresolved import Unresolved  # noqa: PLC0415
 
+    yield from _paths.wrong(repo)
     for applied in _applied.by_cluster(repo):
         yield from Unresolved(repo, applied).findings()
 

@@ -1,0 +1,32 @@
+"""The folders that Kustomizations and Applications name. One that is absent is unread; a wrong name is a violation."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterspec.repository.repository import Repository
+from clusterspec.repository.rule import Finding
+from clusterspec.repository.rules import _spelling
+from clusterspec.repository.values import Object, Place
+
+
+def wrong(repo: Repository) -> Iterator[Finding]:
+    """Paths that are a slip away from a folder, or whose folder the change has taken away."""
+    for user, path, place in _named(repo):
+        unread = next((unread for unread in repo.unread if unread.place == place), None)
+        if unread is None or unread.elsewhere or path in repo.files.folders:
+            continue
+        alike = sorted(folder for folder in repo.files.folders if _spelling.is_one_slip_away(path, folder))
+        if alike or (repo.earlier and path in repo.earlier.files.folders):
+            found = f"its path {path} is no folder of the repository" + "".join(
+                f", and there is {folder}" for folder in alike[:1]
+            )
+            yield Finding(place, str(user), found, "the path of a folder", cause=path, unread=unread)
+
+
+def _named(repo: Repository) -> Iterator[tuple[Object, str, Place]]:
+    for kustomization in repo.kustomizations:
+        if kustomization.rooted and kustomization.path:
+            yield kustomization.object, kustomization.path, kustomization.object.at("spec", "path")
+    for source in (synced.source for synced in repo.synced):
+        yield source.object, source.path, source.at("path")

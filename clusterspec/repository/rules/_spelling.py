@@ -1,0 +1,57 @@
+"""Slips of the pen. A chart, an operator or a person may make any object, but none by a misspelt name."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+
+from clusterspec.repository.reading import limits
+from clusterspec.repository.repository import Repository
+
+_WORD = re.compile(r"[a-z0-9]+")
+_LETTERS_OF_A_WORD = 4
+"""Shorter ones differ by a letter on purpose: rw and ro."""
+
+
+def meant(repo: Repository, name: str, others: Iterable[str], file: str) -> str:
+    """The name among others that is one slip away, by a word that only its file has; "" if there is none."""
+    for other in sorted(others):
+        if is_one_slip_away(name, other):
+            words = set(_WORD.findall(name)) - set(_WORD.findall(other))
+            if any(_may_be_a_slip(word, name, other) and is_only_in(repo, word, file) for word in words):
+                return other
+    return ""
+
+
+def is_established(repo: Repository, name: str, misspelt: str) -> bool:
+    """Whether several files have the words by which a name differs from its misspelling."""
+    words = set(_WORD.findall(name)) - set(_WORD.findall(misspelt))
+    return all(len(_files_with(repo, word)) > 1 for word in words)
+
+
+def is_only_in(repo: Repository, text: str, file: str) -> bool:
+    """Whether no other file has a word or a name."""
+    return _files_with(repo, text) <= {file}
+
+
+def _files_with(repo: Repository, text: str) -> set[str]:
+    whole = re.compile(rf"(?<![a-z0-9]){re.escape(text)}(?![a-z0-9])")
+    texts = repo.once(
+        "texts in lower case",
+        lambda: {file: repo.files.begin(file, limits.LARGEST_SOURCE).lower() for file in repo.files.names},
+    )
+    return {file for file, said in texts.items() if text in said and whole.search(said)}
+
+
+def _may_be_a_slip(word: str, name: str, other: str) -> bool:
+    is_swap = sorted(name) == sorted(other)
+    is_numbered = re.sub(r"\d", "", name) == re.sub(r"\d", "", other)
+    return not is_numbered and len(word) >= _LETTERS_OF_A_WORD - is_swap
+
+
+def is_one_slip_away(name: str, other: str) -> bool:
+    """Whether one character is missing, added or another one, or two have changed places."""
+    same = next((at for at, letter in enumerate(name) if other[at : at + 1] != letter), len(name))
+    rest, of_other = name[same:], other[same:]
+    is_swap = rest[:2] == of_other[1::-1] and rest[2:] == of_other[2:]
+    return name != other and (is_swap or rest[1:] in (of_other, of_other[1:]) or rest == of_other[1:])
