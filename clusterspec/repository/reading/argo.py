@@ -127,6 +127,12 @@ def value_files(source: Source) -> Iterator[tuple[str, Place]]:
             yield join(source.path, said), source.at("helm", "valueFiles", at)
 
 
+def has_open_values(source: Source) -> bool:
+    """Whether an action of an ApplicationSet that was not understood stands for whole lines of the values."""
+    lines = str(get(source.body, "helm", "values", default="")).splitlines()
+    return source.object.kind == "ApplicationSet" and any(line.lstrip().startswith(OPEN) for line in lines)
+
+
 def release(source: Source, local: Chart | None, by_file: ByFile) -> HelmRelease:
     """The release of a source that is a chart."""
     helm = get(source.body, "helm", default={})
@@ -136,7 +142,14 @@ def release(source: Source, local: Chart | None, by_file: ByFile) -> HelmRelease
             layers.append(Layer(helm[key], partial(source.at, "helm", key)))
             break
         if isinstance(helm.get(key), str):
-            layers += charts.of_text(helm[key], source.at("helm", key))
+            place = source.at("helm", key)
+            written = str(source.object.get(*source.steps, "helm", key))
+            # Lines that a generator has put in are not lines of this file.
+            has_its_lines = written.count("\n") == helm[key].count("\n")
+            layers += (
+                layer if has_its_lines else Layer(layer.values, partial(_only, place))
+                for layer in charts.of_text(helm[key], place)
+            )
     for at, each in enumerate(maps(helm.get("parameters"))):
         value = each.get("value")
         if not each.get("forceString"):
@@ -152,3 +165,7 @@ def release(source: Source, local: Chart | None, by_file: ByFile) -> HelmRelease
         release_name=helm.get("releaseName") or source.name,
         namespace=source.namespace,
     )
+
+
+def _only(place: Place, *_: str | int) -> Place:
+    return place

@@ -5,6 +5,7 @@ An action that is not understood, or whose parameter is not known, stays as it i
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
@@ -23,6 +24,7 @@ _TOKEN = re.compile(r'"[^"\\]*"|`[^`]*`|[()|]|[^\s()|]+')
 _FIELD = re.compile(r"\$?(?:\.[\w-]+)+|\.")
 _FLAT = re.compile(r"[\w.-]+(?:\[\d+\])?")
 _LONGEST_NAME = 253
+_WIDEST_MARGIN = 100
 
 
 class _Unknown(Exception):
@@ -40,17 +42,39 @@ def _replaced(old: str, new: str, text: str) -> str:
     return text.replace(old, new)
 
 
+def _as_json(value: Any) -> str:
+    if len(text := json.dumps(value, default=str)) > limits.LARGEST_SOURCE:
+        raise _Unknown
+    return text
+
+
+def _as_yaml(value: Any) -> str:
+    """A mapping has a line for each key, so that the template can add further ones."""
+    if not isinstance(value, dict) or not value:
+        return _as_json(value)
+    return "\n".join(f"{_as_json(str(key))}: {_as_json(inner)}" for key, inner in value.items())
+
+
+def _indented(width: int, text: str) -> str:
+    margin = " " * min(width, _WIDEST_MARGIN)
+    return margin + _replaced("\n", f"\n{margin}", text)
+
+
 _FUNCTIONS: Mapping[str, Callable[..., Any]] = {
     "base": base_of,
     "default": lambda fallback, value=None: value or fallback,
     "dig": lambda *given: get(given[-1], *given[:-2]) or given[-2],
     "dir": lambda path: folder_of(path) or ".",
+    "indent": _indented,
     "index": get,
     "lower": str.lower,
+    "nindent": lambda width, text: f"\n{_indented(width, text)}",
     "normalize": normalized,
     "or": lambda *values: next(filter(None, values), values[-1]),
     "replace": _replaced,
+    "toJson": _as_json,
     "toString": str,
+    "toYaml": _as_yaml,
     "trim": str.strip,
     "trimPrefix": lambda prefix, text: text.removeprefix(prefix),
     "trimSuffix": lambda suffix, text: text.removesuffix(suffix),

@@ -144,6 +144,11 @@ class Others:
         return []
 
     def _release(self, source: Source, path: str | None) -> list[HelmRelease]:
+        if path is not None and argo.has_open_values(source):
+            # With its defaults alone, a chart of the repository would yield other objects.
+            self._list(source, "helm", "its values are a template that is not expanded", None)
+            self._helm.used.add(path)
+            return []
         lenient = get(source.body, "helm", "ignoreMissingValueFiles") is True
         for name, place in argo.value_files(source):
             if name not in self._known.files and not lenient:

@@ -19,6 +19,7 @@ _NEVER_ATTACHED = re.compile(
 _ATTACHES = re.compile(r"longhorn|ceph|csi|piraeus|linstor")
 _BRINGS_A_FOLDER_CLASS = re.compile(r"\b(?:k3s|k3d|microk8s|minikube|local-path)\b", re.IGNORECASE)
 _ONE_NODE = re.compile(r"\b(?:single|one|1)[- ]node\b", re.IGNORECASE)
+_RELEASES_OF_A_PLATFORM = 3
 _MARKS_THE_DEFAULT = ("default", "defaultClass", "isDefault", "isDefaultClass")
 _DEFAULT_ANNOTATION = "storageclass.kubernetes.io/is-default-class"
 
@@ -60,7 +61,10 @@ def _has_only_folders(repo: Repository, classes: tuple[_Class, ...]) -> bool:
     drivers += (chart for chart in charts if _ATTACHES.search(chart) or "provisioner" in chart)
     if drivers:
         return all(map(_NEVER_ATTACHED.search, drivers))
-    return any(_mentions.saying(repo, _BRINGS_A_FOLDER_CLASS))
+    # Who installs the platform by charts, and no storage, has that of the distribution.
+    return len(repo.releases) >= _RELEASES_OF_A_PLATFORM or any(
+        _mentions.saying(repo, _BRINGS_A_FOLDER_CLASS)
+    )
 
 
 def _classes(repo: Repository) -> Iterator[_Class]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import fnmatch
 import re
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
@@ -11,11 +12,12 @@ from clusterspec.repository.reading.kustomizations import NAMES
 from clusterspec.repository.reading.paths import NOT_APPLIED, base_of, folder_of, join, parents
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import Finding, Unsure
+from clusterspec.repository.values import get, walk
 
 _COMMENTED_ENTRY = re.compile(r"^[ \t]*(?:#[ \t#]*-|-[ \t]*#)[ \t]*[\"']?([\w./-]+)", re.MULTILINE)
 _COMMENTED_PATH = re.compile(r"^[ \t]*#[ \t#-]*path:[ \t]*[\"']?([\w./-]+)", re.MULTILINE)
-_ASIDE = re.compile(r"[._]?(?:deprecated|disabled|inactive|retired|unused)")
-_TRIAL = re.compile(r"(?:^|[/._-])(?:debug|example|sample|test|testing)[/._-]")
+_ASIDE = re.compile(r"(?:.*[._-])?(?:deprecated|disabled|inactive|not[_-]?used|retired|unused)(?:[_-].+)?")
+_TRIAL = re.compile(r"(?:^|[/._-])(?:debug|example|sample|scaffold|skeleton|template|test|testing)[/._-]")
 
 Check = Callable[[Repository], Iterable[Finding | Unsure]]
 
@@ -40,7 +42,7 @@ def is_left_over(repo: Repository, file: str) -> bool:
         # The first Application is applied by hand.
         return {one.file for one in manifests} - {one.file for one in manifests if argo.is_application(one)}
 
-    has_applier = bool(repo.clusters) or any(synced.objects for synced in repo.synced)
+    has_applier = bool(repo.clusters or repo.synced)
     return has_applier and file in repo.once("files of manifests", files) and not is_applied(repo, file)
 
 
@@ -71,6 +73,7 @@ def _applied(repo: Repository) -> set[str]:
 def _paths(repo: Repository) -> set[str]:
     found = {
         *_commented(repo),
+        *_excluded(repo),
         *(folder for folder in repo.files.folders if _ASIDE.fullmatch(base_of(folder))),
     }
     for kustomization in (kustomization for kustomization in repo.kustomizations if not kustomization.rooted):
@@ -84,6 +87,14 @@ def _is_given_up(repo: Repository, file: str) -> bool:
     """Who forgets to list a new application misses it at once. One that stays unlisted was taken out."""
     is_new = repo.earlier is not None and file not in repo.earlier.files
     return not is_new and not NOT_APPLIED.search(file) and history.is_settled(repo.root, file)
+
+
+def _excluded(repo: Repository) -> Iterator[str]:
+    """The folders that a generator of an ApplicationSet leaves out."""
+    for one in filter(argo.is_application, repo.written):
+        for _, entry in walk(one.get("spec", "generators")):
+            if get(entry, "exclude") is True:
+                yield from fnmatch.filter(repo.files.folders, str(get(entry, "path")))
 
 
 def _commented(repo: Repository) -> Iterator[str]:

@@ -6,6 +6,10 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
+from clusterspec.repository.repository import Repository
+from clusterspec.repository.rules import _applied
+from clusterspec.repository.values import get
+
 _LOOKUP = re.compile(
     r"(?:os\.environ|process\.env|env|file|secret|vault|ssm|sm|bao|bws|ENV|FILE)[:/.\[({][\w/.#:@'\"-]+[\])}]?"
     r"|[^\w\s]{1,2}(?:__\w+\{[^}]+|[A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+)[^\w\s]{1,2}s?"
@@ -24,6 +28,26 @@ _GENERATED = re.compile(r"(?=.*\d.*\d)[A-Za-z0-9+/=]{16,}|.*[A-Za-z0-9+/]{32}")
 def is_reference(value: str) -> bool:
     """Whether a program looks the secret up by this text, or decrypts it."""
     return bool(_LOOKUP.fullmatch(value) or _SEALED.fullmatch(value))
+
+
+def is_map_of_keys(values: Any, path: tuple[str | int, ...]) -> bool:
+    """Whether a value is in a mapping of keys, beside the name of the Secret that has them."""
+    beside = get(values, *path[:-2], default={})
+    is_of_keys = len(path) > 1 and re.search(r"keys?$|mapping$", str(path[-2]), re.IGNORECASE) is not None
+    return is_of_keys and any(
+        _NAMES_A_SECRET.fullmatch(key) and isinstance(beside[key], str) for key in beside
+    )
+
+
+def is_key_in_git(repo: Repository, value: str) -> bool:
+    """Whether a Secret of the repository has a key of this name, and the name is not also a usual password."""
+    keys = repo.once(
+        "keys of Secrets",
+        lambda: {
+            key for _, keys in filter(None, map(_applied.written_secret, repo.written)) for key in keys or ()
+        },
+    )
+    return value in keys and not (value.isalpha() and value.islower())
 
 
 def is_name(key: str, value: str, beside: Mapping[str, Any]) -> bool:

@@ -11,15 +11,18 @@ from clusterspec.repository.values import walk
 
 _NAMED_AS_SAMPLE = re.compile(r"(?:^|[._-])(?:dist|example|sample|template|tmpl|tpl)[._-]", re.IGNORECASE)
 _FILLER = re.compile(
-    r"(?:un|not?[-_ ]?)(?:used|needed|required|set|key)(?:[-_ ][a-z_ -]+)?|n/?a|none|null|empty|ignored|disabled",
+    r"(?:un|not?[-_ ]?)(?:used|needed|required|set|key)(?:[-_ ][a-z_ -]+)?"
+    r"|n/?a|none|null|empty|ignored|disabled|0?123456789abcdef.*",
     re.IGNORECASE,
 )
+TO_CHANGE = re.compile(r".*change.?(?:me|this).*|(?:my[a-z_-]*)?(?:password|secret|token)", re.IGNORECASE)
+"""What asks to be replaced."""
 _PEM = re.compile(r"-----BEGIN [A-Z ]+-----(.*?)(?:-----END|\Z)", re.DOTALL)
 _BASE64_LINE = re.compile(r"[A-Za-z0-9+/]{40}")
 _COMMENT = re.compile(r"[ \t]*(?:#|//)\s.*|\s*")
 _WORDS = re.compile(r"[A-Za-z][a-z]*+(?:[-_ A-Z][a-z]{2,}+)*+(?:123(?:456?|4)?)?")
 _SECRET_KEY = re.compile(
-    r"pass|pwd?\b|secret|token|key|auth|cred|salt|pin\b|psk|code|seed|phrase", re.IGNORECASE
+    r"pass|(?:pwd?|secret|token|key|auth|cred[a-z]*|salt|pin|psk|code|seed|value)s?$", re.IGNORECASE
 )
 _SETTING = re.compile(
     r"[A-Za-z]{1,15}(?:[-_/., :]{1,2}[A-Za-z]{1,15})*|[\d.:/, ]{1,20}[A-Za-z]{0,2}|(?:/[\w.-]+)+/?"

@@ -46,7 +46,7 @@ class Unresolved:
         self._gaps = [
             gap
             for gap in self._rendered.gaps()
-            if not managed or isinstance(gap.user, HelmRelease) or id(gap.user) in managed
+            if not (managed or repo.synced) or isinstance(gap.user, HelmRelease) or id(gap.user) in managed
         ]
         self._makers = Makers(repo, applied, self._rendered)
         self._known_makers: dict[Ref, Maker | None] = {}

@@ -82,19 +82,21 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
                 yield Unsure(place, what, why, group, outside=True)
             else:
                 by = min(each.said for each in providers[group] if each.sure)
+                # Flux tries again until they are defined, unless what defines them waits too.
+                may_wait = any(
+                    each.key != key and not _graph.waits_for(cluster, before, each.key, key)
+                    for each in providers[group]
+                )
                 yield Finding(
                     place,
                     what,
                     f"Kustomization {renderer} uses kinds of {group}, and does not come after {by}, which defines them",
-                    f"a dependency on the Kustomization of {by}",
+                    f"a dependency on the Kustomization of {by}"
+                    if may_wait
+                    else f"these objects in a Kustomization of their own, which depends on that of {by}",
                     cause=renderer if all(each.key == key for each in providers[group]) else by,
                     habit="order",
-                    # Flux tries again until they are defined, unless what defines them waits too.
-                    minor=all(one.key in shared for one in objects)
-                    or any(
-                        each.key != key and not _graph.waits_for(cluster, before, each.key, key)
-                        for each in providers[group]
-                    ),
+                    minor=may_wait or all(one.key in shared for one in objects),
                 )
 
 

@@ -72,7 +72,6 @@ SAMPLE = re.compile(
     re.IGNORECASE,
 )
 """What tells a reader to put a secret here."""
-_TO_CHANGE = re.compile(r"change.?(?:me|this)", re.IGNORECASE)
 USUAL = re.compile(
     r"change.?(?:me|it|this)|^(?:my|test|fake|sample|super|some)|password|secret|token|^admin$", re.IGNORECASE
 )
@@ -169,7 +168,7 @@ def _of_charts(repo: Repository) -> Iterator[Finding]:
         says = partial(_is_written, "", is_sample=bool(NOT_APPLIED.search(document.file)))
         if "values" in base_of(document.file).lower() and not get(document.body, "apiVersion"):
             yield from _values(repo, document.body, document.at, document.file, says)
-    yield from _of_templates(releases)
+    yield from _of_templates(repo, releases)
 
 
 def _is_written(template: str, value: str, *, is_sample: bool) -> bool:
@@ -187,7 +186,7 @@ def _is_written(template: str, value: str, *, is_sample: bool) -> bool:
 _is_written_here = partial(_is_written, "", is_sample=False)
 
 
-def _of_templates(releases: Iterable[HelmRelease]) -> Iterator[Finding]:
+def _of_templates(repo: Repository, releases: Iterable[HelmRelease]) -> Iterator[Finding]:
     """Values that a chart of the repository puts into a Secret, whatever they are called."""
     for release in releases:
         secrets = [one for one in release.rendered or () if one.kind == "Secret"]
@@ -208,6 +207,8 @@ def _of_templates(releases: Iterable[HelmRelease]) -> Iterator[Finding]:
                         str(release),
                         f"{_dotted(path)} is written out in its values",
                         SATISFIES,
+                        cause=_cause(value),
+                        minor=_is_stand_in(repo, layer.at(*path).file, value),
                     )
 
 
@@ -233,7 +234,7 @@ def _is_stand_in(repo: Repository, file: str, value: str) -> bool:
     if _parked.is_left_over(repo, file) or _secret_samples.is_named_as_sample(file):
         return bool(USUAL.search(value))
     # Who runs Helm by hand puts the secret in at that moment.
-    return "values" in base_of(file) and bool(_TO_CHANGE.search(value))
+    return "values" in base_of(file) and bool(_secret_samples.TO_CHANGE.fullmatch(value))
 
 
 def _literals(one: Object) -> Iterator[tuple[str, str, str]]:
@@ -295,6 +296,8 @@ def _values(
             setting, secret = "", value
             is_secret = bool(path) and _says_secret(path, value)
         if not is_secret or not says(secret):
+            continue
+        if _secret_names.is_map_of_keys(values, path) or _secret_names.is_key_in_git(repo, secret):
             continue
         beside = get(merged, *path[:-1], default={}) | get(values, *path[:-1], default={})
         if setting or not _secret_names.is_name(str(path[-1]), secret, beside):
@@ -368,9 +371,9 @@ def _terraform(block: Block) -> Iterator[Finding]:
             and _is_written("", value, is_sample=bool(NOT_APPLIED.search(block.file)))
         ):
             place = block.at(key if key in block.body else "default")
-            yield Finding(
-                place, str(block), f"{key} is written out", "a variable without a default, or Vault"
-            )
+            found, wanted = f"{key} is written out", "a variable without a default, or Vault"
+            is_minor = bool(_secret_samples.TO_CHANGE.fullmatch(value))
+            yield Finding(place, str(block), found, wanted, cause=_cause(value), minor=is_minor)
 
 
 RULE = Rule(

@@ -21,6 +21,7 @@ EXACT = re.compile(r"[v=]?\d+(\.\d+){1,3}([-+][0-9A-Za-z.+-]+)?")
 FLOATING = {"dev", "develop", "edge", "latest", "main", "master", "nightly", "rolling", "stable", "unstable"}
 """Tags that their makers move."""
 _MOVES = re.compile(r"(?:latest|nightly)[-_][a-z]+|[a-z]+[-_](?:latest|nightly)")
+_IMAGE_NAME = re.compile(r"[a-z0-9](?:[a-z0-9._-]*[a-z0-9])?")
 _REVISION = re.compile(r"[0-9a-f]{7,64}|(?:refs/tags/)?[\w./-]*\d+\.\d+[\w.+-]*|refs/tags/.+|sha256:.+")
 _FETCHED = re.compile(
     r"[?&](?:ref|version)=([^&]+)|githubusercontent\.com/[^/]+/[^/]+/(?:refs/heads/)?([^/]+)/|/releases/(latest)/"
@@ -163,6 +164,8 @@ def _image(image: str, place: Place, of: str) -> Iterator[Finding | Unsure]:
     name, _, tag = last.partition(":")
     if not image or "@" in image or image == "auto":  # Istio puts its own in for "auto".
         return
+    if not PLACEHOLDER.search(image) and not _IMAGE_NAME.fullmatch(name):
+        return  # It is a mark for a script, or the default of a chart.
     if "${" in tag and not last.startswith("$"):
         yield Unsure(place, of, f"which tag the image {image} will have")
     elif not PLACEHOLDER.search(tag or last) and (not tag or _floats(tag)):

@@ -3,7 +3,15 @@
 import pytest
 
 from clusterspec.repository.reading.argo_templates import PARTIAL, filled
-from tests.unit.repository.made import application, checked, config_map, listed, repository, unknown
+from tests.unit.repository.made import (
+    application,
+    checked,
+    config_map,
+    deployment,
+    listed,
+    repository,
+    unknown,
+)
 
 GIT = "repoURL: 'https://git.example/home.git'"
 FILES = f"git: {{{GIT}, files: [{{path: 'apps/*/app.*'}}, {{path: 'apps/old/*', exclude: true}}]}}"
@@ -96,3 +104,25 @@ def test_a_folder_gives_only_what_it_includes(tmp_path):
     source = f"{GIT}, path: shop, directory: {{include: '{{a,b}}.yaml', exclude: b.yaml}}"
     files = {"app.yaml": application(source), **{f"shop/{name}.yaml": config_map(name) for name in "abc"}}
     assert [one.name for one in repository(tmp_path, files).synced[0].objects] == ["a"]
+
+
+@pytest.mark.parametrize(
+    ("action", "tag", "expected"),
+    [
+        ("toYaml . | nindent 2", "1.0.0", []),
+        ("toYaml . | nindent 2", "latest", ["web/templates/a.yaml:11 versions-are-pinned"]),
+        ("mustToToml .", "1.0.0", ["set.yaml:12 unread?"]),
+    ],
+)
+def test_a_chart_is_judged_by_the_values_of_its_generator_and_never_by_its_defaults(
+    tmp_path, action, tag, expected
+):
+    source = f"        {GIT}\n        path: web\n        helm: {{values: '{{{{- {action} }}}}'}}\n"
+    files = {
+        "set.yaml": application_set(FILES).partition("        repoURL")[0] + source,
+        "apps/shop/app.yaml": f"tag: {tag}\n",
+        "web/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n",
+        "web/values.yaml": "tag: latest\n",
+        "web/templates/a.yaml": deployment(image="web:{{ .Values.tag }}"),
+    }
+    assert listed(checked(tmp_path, files)) == expected

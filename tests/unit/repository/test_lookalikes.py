@@ -17,7 +17,7 @@ from tests.unit.repository.made import (
 )
 from tests.unit.repository.test_against import commit, git
 from tests.unit.repository.test_causes import with_variable
-from tests.unit.repository.test_references import CHARTS, DATABASE, SETTINGS, manifest, release
+from tests.unit.repository.test_references import CHARTS, DATABASE, EXTERNAL, SETTINGS, manifest, release
 
 ARGO = {
     "app.yaml": application("repoURL: 'https://git.example/owner/cluster', path: shop"),
@@ -67,6 +67,18 @@ SECRETS = {
     "one's own in a copy": ({"a.yaml": release("a", f"{{password: x7Kq2mVp, {EMPTY_DEFAULTS}}}")}, True),
     "a key of a Secret without a name": ({"a.yaml": release("a", "{secretName: '', secretKey: abc}")}, False),
     "a pair of parameters": ({"a.yaml": parameters("adminSecretName", "adminSecretKey")}, False),
+    "a mapping of keys": (
+        {"a.yaml": release("a", "{secretRef: db, secretRefKey: {password: dbPass}}")},
+        False,
+    ),
+    "keys without a Secret": ({"a.yaml": release("a", "{apiKeys: {token: dbPass}}")}, True),
+    "the key of a Secret in Git": (
+        {"a.yaml": release("a", "{password: dbPass}") + EXTERNAL % "data: [{secretKey: dbPass}]"},
+        False,
+    ),
+    "a setting about a key": ({"a.yaml": secret("CRYPTO_KEY_PROVIDER: secret")}, False),
+    "a default to override": ({"a.tf": 'variable "api_password" {\n  default = "password"\n}\n'}, False),
+    "a default that is real": ({"a.tf": 'variable "api_password" {\n  default = "hunter2"\n}\n'}, True),
     "one parameter": ({"a.yaml": parameters("adminSecretKey")}, True),
 }
 
@@ -86,6 +98,13 @@ def following(url, rest="path: a"):
 
 
 POD = manifest("v1", "Pod", "a", "spec: {containers: [{name: a, image: busybox}]}")
+LEAVING_OUT = manifest(
+    "argoproj.io/v1alpha1",
+    "ApplicationSet",
+    "apps",
+    "spec:\n  generators: [{git: {directories: [{path: apps/*}, {path: apps/new, exclude: true}]}}]\n"
+    "  template: {spec: {source: {repoURL: 'https://git.example/a', path: '{{path}}'}}}",
+)
 VERSIONS = {
     "another repository of the owner": (following("https://git.example/owner/private"), False),
     "a stranger's": (following("https://git.example/stranger/chart"), True),
@@ -96,6 +115,12 @@ VERSIONS = {
         {**ARGO, "shop/a.yaml": POD.replace("default}", "default, annotations: {helm.sh/hook: test}}")},
         False,
     ),
+    "a mark for a script": ({"a.yaml": deployment(image="__IMAGE__")}, False),
+    "a folder that a generator leaves out": (
+        {"set.yaml": LEAVING_OUT, "apps/new/a.yaml": deployment(image="a:latest")},
+        False,
+    ),
+    "one that it takes": ({"set.yaml": LEAVING_OUT, "apps/shop/a.yaml": deployment(image="a:latest")}, True),
     "a trial by its name": ({"nfs/test-web.yaml": deployment(image="a:latest")}, False),
     "one that is applied": ({**ARGO, "shop/test-web.yaml": deployment(image="a:latest")}, True),
 }
@@ -123,6 +148,10 @@ VOLUMES = {
     "the default class is of one node": ({"a.yaml": rolling() + default_class("zfs.csi.openebs.io")}, False),
     "it is attached": ({"a.yaml": rolling() + default_class("rbd.csi.ceph.com")}, True),
     "the distribution brings folders": ({"a.yaml": rolling(), **K3S}, False),
+    "a platform without storage": (
+        {"a.yaml": rolling() + "".join(release(name, name=name) for name in "abc")},
+        False,
+    ),
     "Longhorn is there too": ({"a.yaml": rolling() + release("longhorn"), **K3S}, True),
     "a chart makes the class": (
         {"a.yaml": rolling("nas") + release("csi-driver-nfs", "{storageClass: {name: nas}}")},
@@ -208,3 +237,15 @@ def test_a_shallow_clone_reports_only_what_a_change_leaves_unlisted(tmp_path, ca
     assert main(["decisions", str(tmp_path / "clone")]) == 0
     assert main(["decisions", str(tmp_path / "clone"), "--against=HEAD~"]) == 1
     assert "apps/old.yaml:4: kustomizations-are-rooted" in capfd.readouterr().out
+
+
+def test_a_job_to_run_by_hand_beside_charts_of_argo_cd_needs_nothing(tmp_path):
+    chart = application("repoURL: 'https://charts.example', chart: a, targetRevision: 1.0.0")
+    job = deployment(more="      volumes: [{name: a, persistentVolumeClaim: {claimName: old}}]\n")
+    assert not is_red(tmp_path, {"app.yaml": chart, "tools/a.yaml": job}, "targets-exist")
+
+
+def test_objects_beside_the_chart_that_defines_them_are_told_to_move(tmp_path):
+    audit = checked(tmp_path, with_flux({"apps/a.yaml": DATABASE + CHARTS + release("cloudnative-pg")}))
+    (finding,) = audit.judgements["crds-come-first"].findings
+    assert finding.would_satisfy.startswith("these objects in a Kustomization of their own")
