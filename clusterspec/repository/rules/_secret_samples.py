@@ -6,8 +6,9 @@ import re
 from typing import Any
 
 from clusterspec.repository.reading.paths import base_of
+from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules._words import is_off
-from clusterspec.repository.values import walk
+from clusterspec.repository.values import Place, walk
 
 _NAMED_AS_SAMPLE = re.compile(r"(?:^|[._-])(?:dist|example|sample|template|tmpl|tpl)[._-]", re.IGNORECASE)
 _FILLER = re.compile(
@@ -17,6 +18,7 @@ _FILLER = re.compile(
 )
 TO_CHANGE = re.compile(r".*change.?(?:me|this).*|(?:my[a-z_-]*)?(?:password|secret|token)", re.IGNORECASE)
 """What asks to be replaced."""
+_ALLOWED = re.compile(r"#\s*(?:pragma: allowlist secret|gitleaks:allow|trufflehog:ignore|ggignore)")
 _PEM = re.compile(r"-----BEGIN [A-Z ]+-----(.*?)(?:-----END|\Z)", re.DOTALL)
 _BASE64_LINE = re.compile(r"[A-Za-z0-9+/]{40}")
 _COMMENT = re.compile(r"[ \t]*(?:#|//)\s.*|\s*")
@@ -34,6 +36,12 @@ _EMPTY_VALUES_OF_A_COPY = 20
 def is_named_as_sample(file: str) -> bool:
     """Whether its name says that a file is a pattern to fill in."""
     return bool(_NAMED_AS_SAMPLE.search(base_of(file)))
+
+
+def is_allowed(repo: Repository, place: Place) -> bool:
+    """Whether the owner has accepted the secret of a line, by the comment of a scanner."""
+    lines = repo.once(f"lines of {place.file}", lambda: (repo.files.glance(place.file) or "").split("\n"))
+    return any(map(_ALLOWED.search, lines[place.line - 1 : place.line]))
 
 
 def is_setting(key: str, value: str) -> bool:

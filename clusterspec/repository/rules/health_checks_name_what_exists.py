@@ -27,7 +27,7 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
                 if "${" not in checked.namespace + checked.name:
                     # Flux ignores the health checks of one that waits for all its objects.
                     findings = _check(repo, cluster, one, checked, before)
-                    yield from (replace(finding, minor=one.wait) for finding in findings)
+                    yield from (replace(finding, minor=finding.minor or one.wait) for finding in findings)
 
 
 def _check(
@@ -51,7 +51,10 @@ def _check(
     if owners:
         late = "/".join(min(owners))
         found = f"it checks {checked}, which {late} brings, and does not depend on {late}"
-        yield Finding(checked.place, str(one), found, f"a dependency on {late}, or no such check")
+        # The check passes once the other has come, unless that one waits for it.
+        is_minor = not all(_graph.waits_for(cluster, before, owner, one.key) for owner in owners)
+        wanted = f"a dependency on {late}, or no such check"
+        yield Finding(checked.place, str(one), found, wanted, cause=f"{one} {late}", minor=is_minor)
     elif unknown:
         names = ", ".join(sorted({each.chart for each in unknown}))
         yield Unsure(

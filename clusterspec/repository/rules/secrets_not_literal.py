@@ -90,7 +90,12 @@ def check(repo: Repository) -> Iterator[Finding]:
     """
     # What is written once is one finding, however often it is rendered.
     findings = {(finding.place, finding.found): finding for finding in reversed(list(_everywhere(repo)))}
-    return _by_file(list(findings.values()))
+    return _by_file(
+        [
+            replace(finding, minor=finding.minor or _secret_samples.is_allowed(repo, finding.place))
+            for finding in findings.values()
+        ]
+    )
 
 
 def _by_file(findings: list[Finding]) -> Iterator[Finding]:

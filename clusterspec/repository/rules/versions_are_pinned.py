@@ -21,6 +21,7 @@ EXACT = re.compile(r"[v=]?\d+(\.\d+){1,3}([-+][0-9A-Za-z.+-]+)?")
 FLOATING = {"dev", "develop", "edge", "latest", "main", "master", "nightly", "rolling", "stable", "unstable"}
 """Tags that their makers move."""
 _MOVES = re.compile(r"(?:latest|nightly)[-_][a-z]+|[a-z]+[-_](?:latest|nightly)")
+_OF_MODULES = re.compile(r"(?:^|[/._-])modules?(?:/|$)")
 _IMAGE_NAME = re.compile(r"[a-z0-9](?:[a-z0-9._-]*[a-z0-9])?")
 _REVISION = re.compile(r"[0-9a-f]{7,64}|(?:refs/tags/)?[\w./-]*\d+\.\d+[\w.+-]*|refs/tags/.+|sha256:.+")
 _FETCHED = re.compile(
@@ -215,7 +216,7 @@ def _providers(repo: Repository) -> Iterator[Finding]:
     }
     for block in repo.blocks:
         folder = str(PurePosixPath(block.file).parent)
-        if block.kind != "terraform" or folder in locked or "modules" in PurePosixPath(folder).parts:
+        if block.kind != "terraform" or folder in locked or _OF_MODULES.search(folder):
             continue
         for required in block.inner("required_providers"):
             for name, given in required.body.items():

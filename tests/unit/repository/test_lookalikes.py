@@ -48,6 +48,8 @@ SECRETS = {
     "a key": ({"a.yaml": pem("MIIE" * 16)}, True),
     "only a comment": ({"a.yaml": secret("keys.txt: '# put the key here'")}, False),
     "a password with a hash": ({"a.yaml": secret("password: '#hunter2'")}, True),
+    "one that its owner allows": ({"a.yaml": secret("password: hunter2 # gitleaks:allow")}, False),
+    "one with another comment": ({"a.yaml": secret("password: hunter2 # of the shop")}, True),
     "a filler": ({"a.yaml": with_variable("a", "BOT_TOKEN", "unused")}, False),
     "a switch": ({"a.yaml": with_variable("a", "ALLOW_EMPTY_PASSWORD", "yes")}, False),
     "a mail address": ({"a.yaml": with_variable("a", "RELAY", "static:ann@mail.test:")}, False),
@@ -105,7 +107,10 @@ LEAVING_OUT = manifest(
     "spec:\n  generators: [{git: {directories: [{path: apps/*}, {path: apps/new, exclude: true}]}}]\n"
     "  template: {spec: {source: {repoURL: 'https://git.example/a', path: '{{path}}'}}}",
 )
+PROVIDER = 'terraform {\n  required_providers {\n    dns = { source = "a/dns" }\n  }\n}\n'
 VERSIONS = {
+    "a module that is called from elsewhere": ({"tofu/_modules/dns/main.tf": PROVIDER}, False),
+    "a root module": ({"tofu/dns/main.tf": PROVIDER}, True),
     "another repository of the owner": (following("https://git.example/owner/private"), False),
     "a stranger's": (following("https://git.example/stranger/chart"), True),
     "only values": (following("https://git.example/team/values", "ref: values"), False),
@@ -249,3 +254,14 @@ def test_objects_beside_the_chart_that_defines_them_are_told_to_move(tmp_path):
     audit = checked(tmp_path, with_flux({"apps/a.yaml": DATABASE + CHARTS + release("cloudnative-pg")}))
     (finding,) = audit.judgements["crds-come-first"].findings
     assert finding.would_satisfy.startswith("these objects in a Kustomization of their own")
+
+
+@pytest.mark.parametrize(("more", "expected"), [("", False), ("  dependsOn: [{name: apps}]\n", True)])
+def test_a_health_check_of_what_comes_later_counts_if_that_waits_for_it(tmp_path, more, expected):
+    check = "  healthChecks: [{apiVersion: apps/v1, kind: Deployment, name: web, namespace: default}]\n"
+    files = {
+        "apps/a.yaml": config_map("a"),
+        "k8s/web.yaml": flux("web", "./web", more),
+        "web/a.yaml": deployment(),
+    }
+    assert is_red(tmp_path, with_flux(files, check), "health-checks-name-what-exists") is expected
