@@ -60,13 +60,13 @@ def test_a_word_that_another_file_has_is_no_slip(tmp_path, readme, expected):
 
 def test_a_name_that_others_use_shows_the_slip(tmp_path):
     files = {f"apps/{name}.yaml": reading("registry").replace("name: web", f"name: {name}") for name in "ab"}
-    audit = checked(tmp_path, with_flux({**files, "apps/c.yaml": reading("regsitry")}))
+    audit = checked(tmp_path, with_flux({**files, "apps/c.yaml": reading("registyr")}))
     (finding,) = audit.judgements["targets-exist"].findings
     assert finding.place.file == "apps/c.yaml"
     assert finding.found.endswith("there is a reference to Secret default/registry")
 
 
-@pytest.mark.parametrize(("name", "mark"), [("databsae", ""), ("queue", "?")])
+@pytest.mark.parametrize(("name", "mark"), [("datbaase", ""), ("queue", "?")])
 def test_a_base_from_elsewhere_does_not_hide_a_misspelt_dependency(tmp_path, name, mark):
     files = {
         "apps/kustomization.yaml": resources("git.example.org/owner/base?ref=v1.0.0"),
