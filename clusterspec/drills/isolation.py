@@ -13,12 +13,15 @@ from clusterspec.probes.waiting import Timeouts
 
 # Every pod is told the address of the API server, and needs no name for it.
 _CONNECT = """
-set -- "$KUBERNETES_SERVICE_HOST" "$KUBERNETES_SERVICE_PORT"
-if command -v bash >/dev/null && command -v timeout >/dev/null; then
-  timeout 2 bash -c 'exec 3<>"/dev/tcp/$0/$1"' "$1" "$2"
-elif nc -h 2>&1 | grep -q BusyBox; then nc -w 2 "$1" "$2" -e true
-else nc -z -w 2 "$1" "$2"
-fi
+connect() {
+  if command -v bash >/dev/null && command -v timeout >/dev/null; then
+    timeout 2 bash -c 'exec 3<>"/dev/tcp/$0/$1"' "$1" "$2"
+  elif nc -h 2>&1 | grep -q BusyBox; then nc -w 2 "$1" "$2" -e true
+  else nc -z -w 2 "$1" "$2"
+  fi
+}
+for name_server; do connect "$name_server" 53 || exit; done
+connect "$KUBERNETES_SERVICE_HOST" "$KUBERNETES_SERVICE_PORT"
 """
 _CONNECTS = Timeouts(within=10.0)
 _TAKES_EFFECT = Timeouts(within=15.0, hold=1.0)
@@ -47,12 +50,16 @@ def isolate(site: Site, gate: Place, workload: Ref) -> bool:
     if has_consent(site, workload) and not site.inventory.cni.enforces_policies:
         _create_policy(site, gate.pod)
         return False
-    shell = site.shell(gate)
+    shell, name_servers = site.shell(gate), list[str]()
 
     def status() -> int:
-        return shell(_CONNECT).returncode
+        return shell(_CONNECT, *name_servers).returncode
 
     before = site.wait(status, lambda code: code in {0, NO_PROGRAM}, "the copy can connect", _CONNECTS)
+    if not before:
+        name_servers += [
+            address for address in _name_servers(site) if not shell(_CONNECT, address).returncode
+        ]
     _create_policy(site, gate.pod)
     if before == NO_PROGRAM:
         why = "the backup's image has neither nc nor bash to try the NetworkPolicy"
@@ -71,6 +78,15 @@ def isolate(site: Site, gate: Place, workload: Ref) -> bool:
         why = "the network does not enforce a NetworkPolicy"
     require_consent(site, workload, why)
     return False
+
+
+def _name_servers(site: Site) -> list[str]:
+    """Return a second witness: a pod may always reach its own node, on which the API server may run."""
+    path = "/api/v1/namespaces/kube-system/services"
+    services = site.api.list("the cluster's DNS", path, labelSelector="k8s-app=kube-dns")
+    return [
+        address for service in services if (address := service["spec"].get("clusterIP", "None")) != "None"
+    ]
 
 
 def _create_policy(site: Site, pod: str) -> None:

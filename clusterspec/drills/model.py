@@ -56,6 +56,9 @@ class Server:
     engine: Engine
     database: str = ""
 
+    def __str__(self) -> str:
+        return f"the database server in the pod {self.pod} is ready"
+
 
 @dataclass(frozen=True, slots=True)
 class Dump:

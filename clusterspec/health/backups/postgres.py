@@ -19,7 +19,7 @@ from clusterspec.health.backups.reading import (
     time_at,
 )
 from clusterspec.health.model import Ref
-from clusterspec.health.reading import labels, table, tables
+from clusterspec.health.reading import condition, labels, table, tables
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject
 
@@ -56,6 +56,7 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
             no_destination=_lacks_destination(snapshot, cluster, method),
             is_snapshot=method == "volumeSnapshot",
             is_idle=idle.is_at_rest(snapshot, cluster),
+            helpers=(cluster,) if _archives_nothing(snapshot, cluster) else (),
         )
     for (cluster, method), refs in runs.items():
         for ref in refs if (cluster, method) not in scheduled else ():
@@ -67,6 +68,11 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
 def _cluster_and_method(snapshot: Snapshot, ref: Ref, item: JsonObject) -> tuple[Ref, str]:
     cluster = named(snapshot, CLUSTER, ref.namespace, text_at(item, "spec.cluster.name"))
     return cluster, text_at(item, "spec.method") or _DEFAULT_METHOD
+
+
+def _archives_nothing(snapshot: Snapshot, cluster: Ref) -> bool:
+    """Then its finding is one of its backups too: what was written since is in no copy."""
+    return condition(snapshot.get(cluster), "ContinuousArchiving").get("status") == "False"
 
 
 def _own_word(snapshot: Snapshot, cluster: Ref, method: str) -> str:

@@ -136,6 +136,24 @@ def test_without_a_witness_the_application_needs_consent(shop, connects, words):
     assert not allowed.drill.start().is_isolated
 
 
+@pytest.mark.parametrize("answers_at_first", [True, False])
+def test_beside_the_api_server_the_name_server_is_the_witness(shop, answers_at_first):
+    shop.add("Service", "kube-dns", spec={"clusterIP": "10.43.0.10"})
+
+    def answer(script):
+        if script.endswith("10.43.0.10"):
+            return int(bool(paper.made("NetworkPolicy")) or not answers_at_first), ""
+        return restic()(script)
+
+    paper = Paper(with_restic(shop), answer)
+    paper.drill.restore("shop/data")
+    if answers_at_first:
+        assert paper.drill.start().is_isolated
+    else:
+        with pytest.raises(CannotDrill, match="does not enforce"):
+            paper.drill.start()
+
+
 def test_an_application_that_ends_is_named(shop):
     paper = Paper(with_restic(shop), restic(), without_isolation=("*",))
     paper.drill.restore("shop/data")

@@ -299,6 +299,26 @@ def test_a_database_is_judged_by_its_last_success_and_not_by_its_last_start(site
     assert [(row.name, row.size, row.replicas) for row in table.rows(taken(site))] == [("db", "20Gi", 2)]
 
 
+@pytest.mark.parametrize(
+    ("failing", "state", "expected"),
+    [
+        ("ContinuousArchiving", "failing", ["Cluster shop/db: ContinuousArchivingFailing"]),
+        ("Ready", "backed up", []),
+    ],
+)
+def test_of_the_conditions_of_a_database_its_archive_counts(site, failing, state, expected):
+    site.add("Secret", "s3", data={"id": "eA=="})
+    objects.postgres(site, status={"lastSuccessfulBackup": ago(HOUR)}, backup=STORE)
+    said = {
+        "type": failing,
+        "status": "False",
+        "reason": f"{failing}Failing",
+        "lastTransitionTime": ago(HOUR),
+    }
+    site.item("Cluster")["status"]["conditions"] = [said]
+    assert (row(site, "db").state, problems(site)) == (state, expected)
+
+
 def test_a_backup_by_a_plugin_is_known_by_its_runs_and_needs_its_store(site):
     objects.postgres(site, "plugin", {"lastSuccessfulBackup": ago(90 * DAY)}, plugins=PLUGIN)
     objects.postgres_run(site, HOUR)
