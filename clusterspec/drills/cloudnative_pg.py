@@ -39,9 +39,11 @@ _REASONS = (
         findings.BACKUP_MISSING,
         "its object store lacks the newest completed backup",
     ),
+    ("An error occurred (403)", findings.REPOSITORY_UNREADABLE, "its object store refuses the credential"),
+    ("Can't connect to cloud provider", findings.REPOSITORY_UNREADABLE, "its object store does not answer"),
     ("barman-cloud-backup-list", findings.REPOSITORY_UNREADABLE, "its object store cannot be read"),
 )
-"""By words of the operator's errors."""
+"""By words in the errors of the operator and of barman-cloud."""
 
 
 def restore(site: Site, origin: Origin) -> Copy:

@@ -184,6 +184,8 @@ def test_beside_other_copies_it_reaches_only_the_api(port, rule):
     ("entry", "reason"),
     [
         ({"level": "error", "error": "no target backup found"}, "BackupMissing"),
+        ({"level": "error", "stderr": "An error occurred (403) when calling"}, "refuses the credential"),
+        ({"level": "error", "stderr": "ERROR: Can't connect to cloud provider"}, "does not answer"),
         ({"level": "error", "command": "barman-cloud-backup-list", "stderr": "403"}, "RepositoryUnreadable"),
         (
             {"level": "info", "record": {"error_severity": "FATAL", "message": "invalid record"}},
