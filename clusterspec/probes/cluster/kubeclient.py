@@ -15,6 +15,7 @@ from clusterspec.probes.cluster import kubeauth
 from clusterspec.probes.cluster.kubefiles import Unusable
 from clusterspec.probes.network.pools import dial_from
 from clusterspec.probes.network.socks import Proxied
+from clusterspec.probes.network.verification import as_clients_do
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeconfig import Kubeconfig
@@ -55,7 +56,7 @@ def _configure(configuration: Any, access: Kubeconfig, address: str | None) -> N
             login = unquote(f"{proxy.username}:{proxy.password or ''}")
             configuration.proxy_headers = urllib3.make_headers(proxy_basic_auth=login)
         if proxy.scheme == "https" and configuration.ssl_ca_cert:
-            configuration.proxy_ssl_context = trusting = ssl.create_default_context()
+            configuration.proxy_ssl_context = trusting = as_clients_do(ssl.create_default_context())
             trusting.load_verify_locations(cadata=memory.read(Path(configuration.ssl_ca_cert)).decode())
     elif cluster.get("proxy-url") and proxy.scheme != "socks5":
         raise Unusable(f"the proxy-url of {access} has no known scheme", "use http, https or socks5")

@@ -21,6 +21,7 @@ from urllib3.exceptions import ConnectTimeoutError, NameResolutionError, NewConn
 from urllib3.util import create_urllib3_context, resolve_cert_reqs
 
 from clusterspec.probes import memory, sent
+from clusterspec.probes.network.verification import as_clients_do
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -91,6 +92,10 @@ def _secure(conn: Any) -> None:
         files = (conn.ca_certs if verify else None, conn.cert_file, conn.key_file)
         conn.ssl_context = _trusting(*map(_version, files), verify=verify)
         conn.ca_certs = conn.cert_file = conn.key_file = None
+    elif conn.ssl_context is None:
+        conn.ssl_context = as_clients_do(create_urllib3_context())
+        if not (conn.ca_certs or conn.ca_cert_dir):
+            conn.ssl_context.load_default_certs()
 
 
 def _version(path: str | None) -> tuple[str, bytes] | None:
@@ -100,7 +105,7 @@ def _version(path: str | None) -> tuple[str, bytes] | None:
 @lru_cache(maxsize=16)
 def _trusting(*files: tuple[str, bytes] | None, verify: bool) -> ssl.SSLContext:
     """Return a context of the authorities, a certificate and its key. To load them takes as long as a request."""
-    context = create_urllib3_context(cert_reqs=None if verify else ssl.CERT_NONE)
+    context = as_clients_do(create_urllib3_context(cert_reqs=None if verify else ssl.CERT_NONE))
     with memory.unshared([each[0] if each else "" for each in files]) as (authorities, certificate, key):
         if authorities:
             context.load_verify_locations(authorities)

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from cryptography import x509
 
+from clusterspec.probes.network.verification import as_clients_do
 from clusterspec.probes.outcomes import NetworkFailure, Untrusted, classify
 from clusterspec.probes.pki.certificates import alternative_names
 
@@ -118,7 +119,7 @@ def trusting(ca: Path | None, *, named: bool = True) -> ssl.SSLContext:
 
 
 def _trusting(ca: Path | None, *, named: bool) -> ssl.SSLContext:
-    context = ssl.create_default_context(cafile=ca)
+    context = as_clients_do(ssl.create_default_context(cafile=ca))
     context.check_hostname = named
     return context
 
