@@ -90,13 +90,17 @@ class Authority:
         builder = builder.add_extension(
             x509.SubjectKeyIdentifier.from_public_key(key.public_key()), critical=False
         )
-        certificate = builder.sign(key, hashes.SHA256())
+        signs_certificates = x509.KeyUsage(*[False] * 5, *[True] * 2, *[False] * 2)
+        certificate = builder.add_extension(signs_certificates, critical=True).sign(key, hashes.SHA256())
         file = folder / f"{name}.pem"
         file.write_bytes(certificate.public_bytes(serialization.Encoding.PEM))
         return cls(certificate, key, folder, file)
 
-    def server(self, *names: str, days: int = 5) -> ssl.SSLContext:
-        """A server's TLS context, with a certificate for these names that ends in so many days."""
+    def server(self, *names: str, days: int = 5, identified: bool = True) -> ssl.SSLContext:
+        """A server's TLS context, with a certificate for these names that ends in so many days.
+
+        identified: it names its issuer's key, without which Python 3.13 refuses it by default.
+        """
         key = ec.generate_private_key(ec.SECP256R1())
         subject = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, names[0])])
         builder = _valid(x509.CertificateBuilder(), days).subject_name(subject)
@@ -105,6 +109,9 @@ class Authority:
         builder = builder.add_extension(
             x509.SubjectAlternativeName([_name(name) for name in names]), critical=False
         )
+        if identified:
+            issuer = x509.AuthorityKeyIdentifier.from_issuer_public_key(self.key.public_key())
+            builder = builder.add_extension(issuer, critical=False)
         own = builder.sign(self.key, hashes.SHA256())
         chain = self.folder / f"{own.serial_number}.pem"
         pem = serialization.Encoding.PEM

@@ -86,9 +86,12 @@ def test_an_invalid_request_raises(here: LocalVantage) -> None:
         http.get(here, "gopher://127.0.0.1/")
 
 
-def test_trust(here: LocalVantage, talking: Callable[[Talk], int], tmp_path: Path) -> None:
+@pytest.mark.parametrize("identified", [True, False])
+def test_trust(
+    here: LocalVantage, talking: Callable[[Talk], int], tmp_path: Path, *, identified: bool
+) -> None:
     ours, other = Authority.made(tmp_path, "ours"), Authority.made(tmp_path, "other")
-    context = ours.server("127.0.0.1")
+    context = ours.server("127.0.0.1", identified=identified)
 
     def talk(connection: socket.socket) -> None:
         try:

@@ -31,6 +31,13 @@ def authority(tmp_path: Path) -> Authority:
     return Authority.made(tmp_path, "ours")
 
 
+def test_a_certificate_without_key_identifiers_is_trusted_as_by_a_browser(
+    here: LocalVantage, talking: Callable[[Talk], int], authority: Authority
+) -> None:
+    port = talking(over(authority.server("git.example", identified=False)))
+    assert tls.handshake(here, "127.0.0.1", port, "git.example", authority.file).verified
+
+
 def test_describes_the_certificate(
     here: LocalVantage, talking: Callable[[Talk], int], authority: Authority
 ) -> None:
