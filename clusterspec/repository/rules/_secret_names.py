@@ -50,6 +50,15 @@ def is_key_in_git(repo: Repository, value: str) -> bool:
     return value in keys and not (value.isalpha() and value.islower())
 
 
+def may_be_name(key: str, value: str) -> bool:
+    """Whether a value of a chart can as well name a Secret or its key: charts call both "secret", "token" or "key".
+
+    A password and a variable of a container name nothing, nor does what looks generated.
+    """
+    is_generated = sum(map(str.isdigit, value)) > 1 or _GENERATED.match(value) is not None
+    return not (is_generated or key.isupper() or "pass" in key.lower())
+
+
 def is_name(key: str, value: str, beside: Mapping[str, Any]) -> bool:
     """Whether a setting names a user, or is one of a pair that names a Secret and its key."""
     if key.endswith("Secret") and beside.get(f"{key}Key"):

@@ -93,29 +93,8 @@ def check(repo: Repository) -> Iterator[Finding | Unsure]:
         if (one.group, one.kind) == ("apps", "Deployment"):
             yield from _deployment(repo, one, claims)
     for release in (release for release in repo.releases if not _is_vendored(repo, release)):
-        for found in _release(release):
-            is_minor = all(
-                "ReadWriteMany" in claim.modes or _attachment.is_never_attached(repo, claim)
-                for claim in _claims_of(repo, release, found)
-            )
-            yield replace(found, minor=is_minor)
-
-
-def _claims_of(repo: Repository, release: HelmRelease, found: Finding | Unsure) -> list[_claims.Claim]:
-    """Those that its values name or describe; else one of the default class."""
-    inside = ("grafana",) * (_charts.name_of(release) == GRAFANA_INSIDE)
-    existing = {
-        value
-        for path, value in walk(get(release.values, *inside))
-        if path[-1:] == ("existingClaim",) and isinstance(value, str)
-    }
-    own = [
-        claim
-        for claim in _claims.claims(repo)
-        if (claim.owner == str(release) and claim.class_name and claim.name.startswith(inside or ""))
-        or (claim.name in existing and claim.namespace in (release.namespace, ""))
-    ]
-    return own or [_claims.Claim(str(release), release.namespace, "", (), None, "", found.place, found.place)]
+        # Without the templates of a chart, its claim and its limits of an update are guesses.
+        yield from (replace(found, minor=True) for found in _release(release))
 
 
 def _is_vendored(repo: Repository, release: HelmRelease) -> bool:

@@ -191,11 +191,14 @@ def _is_written(template: str, value: str, *, is_sample: bool) -> bool:
 _is_written_here = partial(_is_written, "", is_sample=False)
 
 
+def _in_secrets(release: HelmRelease) -> set[str]:
+    return {value for one in release.rendered or () if one.kind == "Secret" for _, _, value in _literals(one)}
+
+
 def _of_templates(repo: Repository, releases: Iterable[HelmRelease]) -> Iterator[Finding]:
     """Values that a chart of the repository puts into a Secret, whatever they are called."""
     for release in releases:
-        secrets = [one for one in release.rendered or () if one.kind == "Secret"]
-        said = {value for one in secrets for _, _, value in _literals(one)}
+        said = _in_secrets(release)
         defaults = release.local.values if release.local else None
         for layer in (
             (*([Layer(defaults.body, defaults.at)] if defaults else ()), *release.layers) if said else ()
@@ -292,6 +295,7 @@ def _values(
     merged: Any = None,
 ) -> Iterator[Finding]:
     """merged: all values of the release, of which these are one layer."""
+    proven = repo.once("in Secrets of charts", lambda: set[str]().union(*map(_in_secrets, repo.releases)))
     for path, value in walk(values):
         if isinstance(get(value, "name"), str) and path and isinstance(path[-1], int):
             # A variable of a container.
@@ -307,8 +311,10 @@ def _values(
         beside = get(merged, *path[:-1], default={}) | get(values, *path[:-1], default={})
         if setting or not _secret_names.is_name(str(path[-1]), secret, beside):
             place, found = at(*path), f"{setting or _dotted(path)} is written out in its values"
-            is_minor = _is_stand_in(repo, place.file, secret) or _secret_samples.is_default(
-                values, path, secret
+            is_minor = (
+                _is_stand_in(repo, place.file, secret)
+                or _secret_samples.is_default(values, path, secret)
+                or (not setting and _secret_names.may_be_name(str(path[-1]), secret) and secret not in proven)
             )
             yield Finding(place, name, found, SATISFIES, cause=_cause(secret), minor=is_minor)
 

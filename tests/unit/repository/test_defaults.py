@@ -9,6 +9,7 @@ from tests.unit.repository.made import checked, config_map, deployment, flux, li
 from tests.unit.repository.test_references import CHARTS, DATABASE, SETTINGS, manifest, release
 
 OPERATOR = {"k8s/db.yaml": flux("db", "./db"), "db/a.yaml": CHARTS + release("cloudnative-pg")}
+BY_NAME = {SETTINGS: 'schema = 1\nenable = ["rwo-means-recreate", "secrets-not-literal"]\n'}
 
 
 @pytest.mark.parametrize(
@@ -32,8 +33,40 @@ OPERATOR = {"k8s/db.yaml": flux("db", "./db"), "db/a.yaml": CHARTS + release("cl
     ],
 )
 def test_a_name_or_a_reference_is_no_secret(tmp_path, values, is_secret):
-    audit = checked(tmp_path, {"a.yaml": release("shop", f"{{db: {values}}}")})
+    audit = checked(tmp_path, {**BY_NAME, "a.yaml": release("shop", f"{{db: {values}}}")})
     assert bool(audit.judgements["secrets-not-literal"].findings) is is_secret
+
+
+@pytest.mark.parametrize(
+    ("values", "by_default"),
+    [
+        ("{secret: jwtSigner}", False),
+        ("{token: s3Writer}", False),
+        ("{token: 9f8e7d6c5b4a}", True),
+        ("{password: jwtSigner}", True),
+        ("{env: {API_TOKEN: jwtSigner}}", True),
+        ("{env: [{name: apiToken, value: jwtSigner}]}", True),
+    ],
+)
+def test_a_value_of_a_chart_that_may_be_a_name_counts_only_if_asked_for(tmp_path, values, by_default):
+    files = {"a.yaml": release("shop", values)}
+    assert bool(checked(tmp_path, files).judgements["secrets-not-literal"].findings) is by_default
+    assert checked(tmp_path, {**BY_NAME, **files}).judgements["secrets-not-literal"].findings
+
+
+def test_a_value_that_a_local_chart_puts_into_a_secret_is_no_name(tmp_path):
+    files = {
+        "a/Chart.yaml": "apiVersion: v2\nname: a\nversion: 1.0.0\n",
+        "a/values.yaml": "token: jwtSigner\n",
+        "a/templates/a.yaml": manifest("v1", "Secret", "a", "stringData:\n  token: {{ .Values.token }}"),
+    }
+    assert listed(checked(tmp_path, files)) == ["a/values.yaml:1 secrets-not-literal"]
+
+
+@pytest.mark.parametrize(("settings", "is_red"), [({}, False), (BY_NAME, True)])
+def test_the_update_of_a_chart_from_elsewhere_counts_only_if_asked_for(tmp_path, settings, is_red):
+    audit = checked(tmp_path, {**settings, "a.yaml": release("gitea")})
+    assert bool(audit.judgements["rwo-means-recreate"].findings) is is_red
 
 
 @pytest.mark.parametrize(
@@ -106,7 +139,8 @@ def test_a_rolling_update_counts_where_it_waits_for_the_volume(tmp_path, storage
 @pytest.mark.parametrize(("kind", "is_red"), [("pvc", True), ("sts", False)])
 def test_a_chart_that_is_told_to_make_a_stateful_set_has_no_rolling_deployment(tmp_path, kind, is_red):
     audit = checked(
-        tmp_path, {"a.yaml": release("grafana", f"{{persistence: {{enabled: true, type: {kind}}}}}")}
+        tmp_path,
+        {**BY_NAME, "a.yaml": release("grafana", f"{{persistence: {{enabled: true, type: {kind}}}}}")},
     )
     assert bool(audit.judgements["rwo-means-recreate"].findings) is is_red
 
@@ -163,11 +197,11 @@ def test_an_update_that_may_end_all_old_pods_frees_their_volume(tmp_path, unavai
     plain = deployment(more="      volumes: [{persistentVolumeClaim: {claimName: data}}]\n")
     plain += f"  replicas: {replicas}\n  strategy: {{rollingUpdate: {{maxUnavailable: {unavailable}}}}}\n"
     claim = manifest("v1", "PersistentVolumeClaim", "data", "spec: {accessModes: [ReadWriteOnce]}")
-    audit = checked(tmp_path, {"a.yaml": release("app-template", values), "b.yaml": plain + claim})
+    audit = checked(tmp_path, {**BY_NAME, "a.yaml": release("app-template", values), "b.yaml": plain + claim})
     assert len(audit.judgements["rwo-means-recreate"].findings) == 2 * is_red
 
 
-def test_two_releases_of_one_chart_have_their_own_claims(tmp_path):
-    values = "{persistence: {enabled: true, storageClassName: local-path}}"
-    audit = checked(tmp_path, {f"{name}.yaml": release("grafana", values, name) for name in ("a", "b")})
-    assert audit.judgements["rwo-means-recreate"].findings == ()
+@pytest.mark.parametrize(("limits", "is_red"), [("{maxSurge: 0}", False), ("{maxSurge: 1}", True)])
+def test_a_chart_may_end_the_old_pod_first(tmp_path, limits, is_red):
+    files = {**BY_NAME, "a.yaml": release("gitea", f"{{strategy: {{rollingUpdate: {limits}}}}}")}
+    assert bool(checked(tmp_path, files).judgements["rwo-means-recreate"].findings) is is_red

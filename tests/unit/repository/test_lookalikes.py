@@ -37,7 +37,7 @@ def pem(body):
 
 
 def parameters(*names):
-    listed = ", ".join(f"{{name: {name}, value: masterkey}}" for name in names)
+    listed = ", ".join(f"{{name: {name}, value: master42}}" for name in names)
     return application(
         f"repoURL: 'https://charts.example', chart: a, targetRevision: 1.0.0, helm: {{parameters: [{listed}]}}"
     )
@@ -63,17 +63,17 @@ SECRETS = {
     "the same, applied": ({**ARGO, "shop/a.yaml": secret("password: changeme")}, True),
     "values to fill in": ({"values.yaml": "password: changeme\n"}, False),
     "values that are filled in": ({"values.yaml": "password: admin\n"}, True),
-    "a word in a part that is off": ({"a.yaml": release("a", "{dev: {enabled: false, token: root}}")}, False),
+    "a word in a part that is off": ({"a.yaml": release("a", "{dev: {enabled: false, pass: root}}")}, False),
     "a token there": ({"a.yaml": release("a", "{dev: {enabled: false, token: 9f8e7d6c5b4a}}")}, True),
     "a default in a copy": ({"a.yaml": release("a", f"{{password: redis, {EMPTY_DEFAULTS}}}")}, False),
     "one's own in a copy": ({"a.yaml": release("a", f"{{password: x7Kq2mVp, {EMPTY_DEFAULTS}}}")}, True),
-    "a key of a Secret without a name": ({"a.yaml": release("a", "{secretName: '', secretKey: abc}")}, False),
+    "a key of a Secret without a name": ({"a.yaml": release("a", "{secretName: '', secretKey: k42}")}, False),
     "a pair of parameters": ({"a.yaml": parameters("adminSecretName", "adminSecretKey")}, False),
     "a mapping of keys": (
         {"a.yaml": release("a", "{secretRef: db, secretRefKey: {password: dbPass}}")},
         False,
     ),
-    "keys without a Secret": ({"a.yaml": release("a", "{apiKeys: {token: dbPass}}")}, True),
+    "keys without a Secret": ({"a.yaml": release("a", "{apiKeys: {password: dbPass}}")}, True),
     "the key of a Secret in Git": (
         {"a.yaml": release("a", "{password: dbPass}") + EXTERNAL % "data: [{secretKey: dbPass}]"},
         False,
@@ -165,18 +165,6 @@ VOLUMES = {
     "one node": ({"a.yaml": rolling("longhorn"), "README.md": "A single-node cluster.\n"}, False),
     "nothing applies it": ({**ARGO, "old/a.yaml": rolling("longhorn")}, False),
     "an Application does": ({**ARGO, "shop/a.yaml": rolling("longhorn")}, True),
-    "a chart's claim is a folder": (
-        {
-            "a.yaml": release("grafana", "{persistence: {enabled: true, existingClaim: a}}")
-            + manifest("v1", "PersistentVolumeClaim", "a", "spec: {storageClassName: nfs}")
-        },
-        False,
-    ),
-    "a chart ends the old pod first": (
-        {"a.yaml": release("gitea", "{strategy: {rollingUpdate: {maxSurge: 0}}}")},
-        False,
-    ),
-    "it does not": ({"a.yaml": release("gitea")}, True),
 }
 
 
