@@ -154,7 +154,7 @@ class Workshop:
         claims.require_room(shell, folder, class_name, needed_bytes)
         tools = {"containers": [self._image], "imagePullSecrets": self._spec["imagePullSecrets"]}
         owner = self._user().get("runAsUser", 0)
-        node = part(site.pod(place.pod), "spec").get("nodeName", "")
+        node = str(part(site.pod(place.pod), "spec").get("nodeName", ""))
         site.nodes |= dict.fromkeys(origin.applications, node)
         return Files(claim, place, folder, tools, pods.on_node(self._spec, node), sub_path, owner), shell
 

@@ -20,6 +20,6 @@ class Drills(Table):
     per_night: kinds.Count = 1
     """how many drills a night takes in turn, beside those that have failed"""
     gitea: kinds.Namespaced | None = None
-    """Gitea's claim, if its files have a backup: the scenario `gitea-restore` restores it"""
+    """Gitea's claim, if its files have a backup: the platform's drill then restores it"""
     powerdns: kinds.Namespaced | None = None
-    """the claim of PowerDNS' database, if that has a backup: the scenario `powerdns-restore` restores it"""
+    """the claim of PowerDNS' database, if that has a backup: the platform's drill then restores it"""
