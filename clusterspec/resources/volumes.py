@@ -10,7 +10,12 @@ from clusterspec.resources import objects
 from clusterspec.resources.run import Run
 
 _VOLUMES = "/api/v1/persistentvolumes"
-_DELETE = {"spec": {"persistentVolumeReclaimPolicy": "Delete"}}
+_MANAGED_BY = "app.kubernetes.io/managed-by"
+_DELETE = {
+    # Without the label, a scenario that runs meanwhile takes it for a volume of the platform that is not retained.
+    "metadata": {"labels": {_MANAGED_BY: objects.MANAGER}},
+    "spec": {"persistentVolumeReclaimPolicy": "Delete"},
+}
 
 
 def sweep(api: Api, run: Run) -> Iterator[str]:
