@@ -40,7 +40,7 @@ _FAILURES_OF_A_PROGRAM = (
 )
 _LIMIT = re.compile(r"\.resources\.limits\.(?:cpu|memory)$")
 _OPTION_OR_VARIABLE = re.compile(r"\.(?:args|command|env)\[([^]]{4,})]")
-_CONTAINER = re.compile(r"[cC]ontainers\[([^]]+)]\.image$")
+_CONTAINER = re.compile(r"(?i)containers\[([^]]+)]\.image$")
 _TARGET_OF_A_PROBE = re.compile(r"Probe\.\w+\.(?:port|path)$")
 
 
