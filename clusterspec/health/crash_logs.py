@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from itertools import takewhile
 
 from clusterspec.health import log_levels, log_origins, loglines, signatures
 from clusterspec.health.reading import line
@@ -24,6 +25,9 @@ _FRAME = re.compile(
     r"\s+throw "  # Node.js quotes the line of the source
 )
 _PYTHON_FRAME = re.compile(r"\s*File \".*\", line \d+")
+# Usage: app [flags]    Usage of app:    and its indented rows: --port int  the port (required)
+_HELP = re.compile(r"(?i)usage(?: of \S+)?:|\s+--?[a-z]")
+_OPTION = re.compile(r"(?<![\w-])--?[a-zA-Z]|\boption\b")
 _CAUSED_BY = re.compile(r"\s*Caused by: \S")
 # panic: runtime error: index out of range    thread 'main' panicked at src/main.rs:3:5
 _PANIC = re.compile(r"panic: |fatal error: |thread '.*' panicked")
@@ -60,7 +64,20 @@ def telling_text(log: str) -> str:
     grave = [text for text in errors if loglines.level(text) != "warning"]
     # The last error is often only advice, or an exception that wraps the one with the cause.
     latest_first = (exceptions or grave or errors)[-_LAST_ERRORS:][::-1]
-    return min(latest_first, key=_vagueness, default="".join(texts[-1:]))
+    return min(latest_first, key=_vagueness, default=_refused_option(log) or _last_line(texts, log))
+
+
+def _last_line(texts: list[str], log: str) -> str:
+    """If a program has printed nothing but its help, its first line says most."""
+    return texts[-1] if texts else next(filter(_HELP.match, clean(log).splitlines()), "")
+
+
+def _refused_option(log: str) -> str:
+    """Return the line about an option with which a program begins its help; "" if it has printed none."""
+    texts = clean(log).splitlines()
+    before = [*takewhile(lambda text: not _HELP.match(text), texts)]
+    last = before[-_SAME_FAILURE_LINES:] if len(before) < len(texts) else []
+    return next((text for text in reversed(last) if _OPTION.search(text[:_LINE_CHARACTERS])), "")
 
 
 def error_lines(log: str) -> list[str]:
@@ -76,11 +93,11 @@ def mechanism_of(text: str) -> Rule | None:
 
 def _without_frames(log: str) -> list[str]:
     texts: list[str] = []
-    in_python_frame = False
+    in_block = False
     for text in filter(str.strip, clean(log).splitlines()):
-        # Python quotes the source below each frame.
-        in_python_frame = bool(_PYTHON_FRAME.match(text)) or (in_python_frame and text[0].isspace())
-        if not in_python_frame and not _FRAME.match(text[:_LINE_CHARACTERS]):
+        # Python quotes the source below each frame. A program's help says "required" and "invalid" of its options.
+        in_block = bool(_PYTHON_FRAME.match(text) or _HELP.match(text)) or (in_block and text[0].isspace())
+        if not in_block and not _FRAME.match(text[:_LINE_CHARACTERS]):
             texts.append(text)
     return texts
 

@@ -165,3 +165,26 @@ ADVICE = "[ERROR] Data folder '/data' doesn't exist.\n[ERROR] Create the data fo
 def test_the_telling_line_of_a_crash(log, beginning, rule):
     line = crash_logs.telling_line(log)
     assert (line[: len(beginning)], crash_logs.mechanism_of(line)) == (beginning, rule)
+
+
+@pytest.mark.parametrize(
+    ("log", "telling"),
+    [
+        (
+            (
+                "httpd: unrecognized option '--fast'\nBusyBox v1.35.0 multi-call binary.\n\nUsage: httpd [-f]\n"
+                "or httpd -d STRING\n\n\t-f\t\tRun in foreground\n\t-d STRING\tURL decode STRING"
+            ),
+            "httpd: unrecognized option '--fast'",
+        ),
+        (
+            "flag provided but not defined: -fast\nUsage of app:\n  -url string\n    \tthe address, required",
+            "flag provided but not defined: -fast",
+        ),
+        ("usage: app [-h]\n           [--port PORT]\napp: error: no port", "app: error: no port"),
+        ("Usage: app FILE", "Usage: app FILE"),
+        ("started with --fast\nbye", "bye"),
+    ],
+)
+def test_the_help_of_a_program_is_not_its_complaint(log, telling):
+    assert crash_logs.telling_line(log) == telling
