@@ -194,7 +194,10 @@ class Repository:
 
     def require_readable(self, stored: Stored) -> None:
         """Read all its data without writing, which tells a repository's faults from a volume's. Raises Found."""
-        read = self._run("dump", stored.id, str(stored.inside), output=">/dev/null")
+        # `dump` ends with 0 at a folder whose list is damaged (seen in restic 0.18.1); `ls` does not.
+        read = self._run("ls", stored.id, output=">/dev/null")
+        if not read.returncode:
+            read = self._run("dump", stored.id, str(stored.inside), output=">/dev/null")
         if read.returncode:
             self._read("snapshots")
             message = f"its newest snapshot, {stored.id} of {stored.taken}, cannot be read to its end"
