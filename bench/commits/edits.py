@@ -116,7 +116,7 @@ BAD: Mapping[str, Edit] = {
     "a target port that no container has": _set("Service/web", "spec.ports.0.targetPort", "https"),
     "an Ingress to a misspelt Service": _set("Ingress/web", f"{_BACKEND}.name", "wbe"),
     "a change of an immutable field": _set("StatefulSet/cache", "spec.serviceName", "caches"),
-    "a field that the API does not know": _set("Deployment/web", "spec.replica", 3),
+    "a value that the API refuses": _set("Deployment/web", "spec.minReadySeconds", -1),
     "a CronJob with an absent Secret": _set(
         "CronJob/report",
         "spec.jobTemplate.spec.template.spec.containers.0.envFrom",
