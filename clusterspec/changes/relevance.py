@@ -61,7 +61,7 @@ def relevant(
     message: that of the finding. now: tells which Secrets are for pulls; without it, any may be.
     """
     kept = _narrowed(changes, lambda changed, field: not is_inert(changed, field))
-    for test in _tests(reason, message, now):
+    for test in _tests(kept, reason, message, now):
         kept = _narrowed(kept, test) or kept
     return kept
 
@@ -72,8 +72,10 @@ def _narrowed(changes: Sequence[Difference], test: _Test) -> list[Difference]:
     return [replace(changed, fields=fields) for changed, fields in own if fields or not changed.fields]
 
 
-def _tests(reason: str, message: str, now: Fingerprint | None) -> Iterator[_Test]:
-    """Yield what a field must pass to remain a suspect. A test that no field passes is left out."""
+def _tests(
+    changes: Sequence[Difference], reason: str, message: str, now: Fingerprint | None
+) -> Iterator[_Test]:
+    """Yield what a field must pass to remain a suspect. A test that leaves no change is left out."""
     rule = catalogue.rule_of(reason)
     if rule is None:
         return
@@ -90,7 +92,9 @@ def _tests(reason: str, message: str, now: Fingerprint | None) -> Iterator[_Test
         yield _one_of(_OF_SERVICES)
     elif rule in _FAILURES_OF_A_PROGRAM:
         yield lambda _, field: not _gives_more_room(field)
-        yield lambda _, field: _is_quoted(field, message)
+        # That a failure quotes none of the fields clears none of them.
+        if any(_is_quoted(field, message) for changed in changes for field in changed.fields):
+            yield lambda _, field: _is_quoted(field, message)
 
 
 def _one_of(pattern: re.Pattern[str], of_data: _Test = lambda *_: False) -> _Test:

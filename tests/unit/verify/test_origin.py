@@ -6,7 +6,10 @@ import pytest
 import yaml
 
 from clusterspec import changes
+from clusterspec.changes.model import Difference, Field
 from clusterspec.changes.origin import origin
+from clusterspec.changes.relevance import relevant
+from clusterspec.health.model import Ref
 from clusterspec.reports.model import Cause
 from tests.unit.verify.story import APPLIED_BY, Repository, shop, taken
 
@@ -128,3 +131,13 @@ def test_a_revision_that_is_not_applied_is_narrowed_by_the_object_that_was_refus
     blame = origin_of(cause, ["limit", "setting"], tmp_path, fails=True).blame
     assert (blame.commit and blame.commit.subject) == commit
     assert len(blame.candidates) == (1 if commit else 2)
+
+
+@pytest.mark.parametrize("message", ["exit code 1", "unknown flag: --fast"])
+def test_a_new_object_does_not_displace_an_edit_that_the_failure_does_not_quote(message):
+    option = Field("spec.template.spec.containers[app].args[--fast]", "added")
+    both = [
+        Difference(Ref("Deployment", "shop", "web"), "changed", (option,)),
+        Difference(Ref("ConfigMap", "shop", "flags"), "added"),
+    ]
+    assert relevant(both, "CrashLoopBackOff", message) == both
