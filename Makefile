@@ -23,7 +23,7 @@ REHEARSAL := tests/lab/test_rehearsal.py::test_the_rebuild_was_killed_and_has_su
 # The tests start hundreds of processes, each of which would compile the project again.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: architecture artifacts bench bootstrap corpus help image lab-down lab-up lint lock pin plan proof proof-all proof-builds proof-faults proof-variants quick reference report rights run setup setup-image setup-lab setup-test test test-all test-own
+.PHONY: architecture artifacts bench bootstrap corpus help image lab-down lab-purge lab-up lint lock pin plan proof proof-all proof-builds proof-faults proof-variants quick reference report rights run setup setup-image setup-lab setup-test test test-all test-own
 
 architecture: setup ## generate the diagrams in docs/architecture.md from the code
 	$(RUN) -m tests.architecture.diagrams
@@ -52,6 +52,9 @@ image: setup-image ## build the OCI image of this checkout for nights in Kuberne
 
 lab-down: ## remove the lab; keep layer 00
 	$(RUN) -m provisioning down
+
+lab-purge: ## remove every lab of this machine, with layer 00 and the cache
+	$(RUN) -m clusterspec lab purge --yes
 
 lab-up: artifacts ## build the lab and keep it running
 	$(RUN) -m provisioning up
@@ -105,14 +108,14 @@ run: setup-lab ## build the lab once from nothing, check it, write reports/out/i
 	@$(RUN) -m clusterspec lab run $(if $(KEEP),--keep) -- $(OPTIONS)
 	@$(FINISHED)
 
-# For another target, only the environment. By itself, also the packages that this user can install on this machine.
-setup: ## make the Python environment, which needs no root; as root also install the missing Debian packages
+# For another target, only the environment. By itself, also the packages that this user can get on this machine.
+setup: ## make the Python environment, which needs no root; as root also the lab's Debian system
 	@./setup.sh $(PYTHON) $(VENV) $(if $(filter setup,$(MAKECMDGOALS)),,python)
 
 setup-image setup-test:
 	@./setup.sh $(PYTHON) $(VENV) $(@:setup-%=%)
 
-setup-lab: ## check that this machine can run the lab, then install what it needs
+setup-lab: ## check that this machine can run the lab, then build its Debian system in the cache
 	@./setup.sh $(PYTHON) $(VENV) lab
 
 $(VENV)/.ready: setup

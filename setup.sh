@@ -1,9 +1,11 @@
 #!/usr/bin/env bash
-# Makes the virtual environment from the locked wheels, and meanwhile installs the missing Debian packages of a level.
+# Makes the virtual environment from the locked wheels, and provides the Debian packages of a level.
 #   $1 the Python to use, $2 the folder of the virtual environment, or - for none, $3 the level:
 #     python         no packages; needs neither root nor Debian
-#     test, image    the packages of that level in debian-packages.txt
-#     lab            checks the machine first; all packages
+#     test, image    the packages of that level in debian-packages.txt. If some are missing, root gets them as for
+#                    the lab; without an environment, or where no namespace can be made, they are installed here
+#     lab            checks the machine first; builds the lab's Debian system in the cache, and installs here only
+#                    what is missing of the level host
 #     (none)         the highest of these that this user can install on this machine
 # It also runs in the bash 3.2 of macOS.
 set -euo pipefail
@@ -22,10 +24,14 @@ is_root() { [ "$(id -u)" = 0 ]; }
 is_debian() { grep -qsx ID=debian /etc/os-release; }
 has_apt() { command -v apt-get >/dev/null; }
 check_host() { "$python" -I "$here/provisioning/lab/host_check.py"; }
+can_enter_system() {
+    is_root && has_apt && [ "$(uname -sm)" = "Linux x86_64" ] &&
+        unshare --mount --pid --fork --mount-proc true 2>/dev/null
+}
 
-# The packages of the level that are not installed.
+# The packages of a level that are not installed.
 missing() {
-    awk -v level="$level" '/^# level/ { on = level == "lab" || $3 == level ":" } on && /^[^#]/' \
+    awk -v level="$1" '/^# level/ { on = $3 == level ":" } on && /^[^#]/' \
         "$here/debian-packages.txt" | sort -u | comm -23 - <(installed)
 }
 
@@ -54,7 +60,7 @@ remove_policy() {
     if grep -qsxF "$mark" "$policy"; then rm -f "$policy"; fi
 }
 
-# The daemons of new packages must not start on this machine, now or at its next boot: the lab runs them in its own.
+# The daemons of new packages must not start on this machine, now or at its next boot: the tests start their own.
 install_packages() (
     before=$(enabled)
     finish() {
@@ -72,7 +78,7 @@ install_packages() (
     # Another source may fail while Debian's answers.
     updated=$(apt-get update -qq 2>&1) || true
     names=$*
-    if [ "$level" = test ] && ! is_debian; then names=$(obtainable "$@"); fi
+    if [ "$level$system" = test ] && ! is_debian; then names=$(obtainable "$@"); fi
     # shellcheck disable=SC2086
     said=$(DEBIAN_FRONTEND=noninteractive apt-get install -qq --yes --no-install-recommends --no-remove \
         -o DPkg::Lock::Timeout=300 $names 2>&1) ||
@@ -118,9 +124,14 @@ esac
 
 ready=
 if [ -x "$venv/bin/python" ] && cmp -s "$lock" "$venv/.ready"; then ready=yes; fi
-packages=$(missing | xargs)
+packages=$(missing "$level" | xargs)
+system=
+if [ "$level" = lab ] || { [ -n "$packages" ] && [ "$venv" != - ] && can_enter_system; }; then
+    system=yes
+    packages=$(missing host | xargs)
+fi
 # Ubuntu, for one, has no Chromium among its packages: do not ask for it again and again.
-if [ -n "$packages" ] && [ "$level" = test ] && has_apt && ! is_debian && [ -n "$(apt-get indextargets)" ]; then
+if [ -n "$packages" ] && [ "$level$system" = test ] && has_apt && ! is_debian && [ -n "$(apt-get indextargets)" ]; then
     # shellcheck disable=SC2086
     packages=$(obtainable $packages | xargs)
 fi
@@ -136,7 +147,7 @@ fi
 if ! has_apt; then
     [ -z "$first" ] || fail "$python has no module ensurepip" "install it, or use another Python: make PYTHON=PATH"
     [ "$level" != image ] || fail "the image is made of Debian's packages" "build it on Debian 12"
-    [ -z "$packages" ] || echo "note: some tests need the equivalents of these Debian packages: $packages" >&2
+    [ -z "$packages" ] || [ -n "$system" ] || echo "note: some tests need the equivalents of these Debian packages: $packages" >&2
     packages=
 elif is_root; then
     remove_policy # of a run that was killed
@@ -156,3 +167,5 @@ if [ -n "$packages" ]; then
 fi
 [ -n "$ready" ] || [ "$venv" = - ] || install_wheels
 [ -z "$apt" ] || wait "$apt"
+# Without an environment, the command that has called this script builds the system with its other artifacts.
+[ -z "$system" ] || [ "$venv" = - ] || PYTHONPATH=$here "$venv/bin/python" -m provisioning.lab.artifacts --system

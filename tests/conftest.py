@@ -7,10 +7,13 @@ import sys
 from _pytest import pytester
 from hypothesis import HealthCheck, settings
 
+from clusterspec.provisioning.lab.artifacts import tools
+
 pytest_plugins = ["pytester"]
 
 # Debian leaves these out for users other than root; pdns_server and sysctl are there.
 os.environ["PATH"] += f"{os.pathsep}/usr/sbin{os.pathsep}/sbin"
+tools.use()
 
 # A shell without job control starts its background commands with SIGINT ignored, and so would be every child.
 if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:

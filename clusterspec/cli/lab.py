@@ -11,7 +11,7 @@ import time
 from typing import TYPE_CHECKING, NoReturn
 
 from clusterspec import extras, paths
-from clusterspec.cli import lab_cache, lab_run, parsing
+from clusterspec.cli import lab_cache, lab_purge, lab_run, parsing
 from clusterspec.cli.answer import Answer, Failure, Handler, Status
 
 if TYPE_CHECKING:
@@ -44,6 +44,7 @@ def add(commands: parsing.Commands) -> None:
     add_layers(of_a_lab("layers", "run ./bootstrap.sh or tofu in the lab's checkout of platform/", layers))
     of_a_lab("rehearse", "destroy the running lab and build it again, as an owner's cluster", rehearse)
     lab_cache.add(below)
+    lab_purge.add(below)
     add_image(parsing.command(below, "image", "build the OCI image for nights in Kubernetes", image))
     measured = parsing.command(below, "bench", "measure builds and outages; only in a checkout", bench)
     measured.add_argument("parts", nargs="*", metavar="PART", help="`-- --help` lists the parts and options")

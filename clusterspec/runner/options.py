@@ -24,6 +24,7 @@ from clusterspec.inventory.problem import Problem
 from clusterspec.probes.waiting import pause
 from clusterspec.provisioning import credentials
 from clusterspec.provisioning.consent import PLAN_OPTION, Consent
+from clusterspec.provisioning.lab.artifacts import tools as lab_tools
 from clusterspec.renamed import formerly
 from clusterspec.reports import store
 from clusterspec.runner import layout
@@ -251,11 +252,12 @@ def _die_with_the_controller() -> None:
 
 
 def find_own_tools() -> None:
-    """Add the programs of this Python's packages (kubectl) to PATH, after the operator's own."""
+    """Add the programs of this Python's packages (kubectl) and of the lab to PATH, after the operator's own."""
     tools = str(Path(sys.executable).parent)
     search = os.environ.get("PATH", "")
     if tools not in search.split(os.pathsep):
         os.environ["PATH"] = f"{search}{os.pathsep}{tools}"
+    lab_tools.offer()
 
 
 def settings(config: pytest.Config) -> Settings:

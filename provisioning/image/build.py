@@ -14,7 +14,7 @@ from pathlib import Path
 from clusterspec import paths
 from clusterspec.provisioning.image import layers
 from clusterspec.provisioning.image.layers import Layer
-from clusterspec.provisioning.lab.artifacts import cache, processes
+from clusterspec.provisioning.lab.artifacts import cache, processes, tools
 from clusterspec.provisioning.lab.artifacts.places import Place, obtain
 from clusterspec.provisioning.lab.artifacts.progress import Progress, State, Task, silent
 from clusterspec.provisioning.lab.images import definitions, layout
@@ -48,6 +48,7 @@ def build(progress: Progress = silent, root: Path | None = None) -> Built:
 
     Raises Problem if Debian's mirrors do not answer, or a build fails.
     """
+    tools.use()
     version = processes.output(["git", "-C", str(ROOT), "describe", "--always", "--dirty"])
     (image,) = definitions.load(Path(__file__).parent)
     image = replace(image, environment=(*image.environment, f"CLUSTERSPEC_VERSION={version}"))

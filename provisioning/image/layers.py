@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from clusterspec.inventory.problem import Problem
-from clusterspec.provisioning.lab.artifacts import conda, pins, processes, pythons
+from clusterspec.provisioning.lab.artifacts import conda, pins, processes, pythons, system, tools
 from clusterspec.provisioning.lab.artifacts.pins import PythonTree
 from clusterspec.provisioning.lab.artifacts.progress import State, Task
 from clusterspec.provisioning.lab.images import definitions, staging
@@ -84,8 +84,9 @@ def debian() -> Layer:
         *(f"--dpkgopt=path-exclude={pattern}" for pattern in _DEBIAN_WITHOUT),
         *(f"--dpkgopt=path-include={pattern}" for pattern in _DEBIAN_WITH),
     )
+    command = system.command(tools.system(), argv)
     done = subprocess.run(
-        [*argv, "--simulate", _SUITE, "/dev/null"], capture_output=True, text=True, check=False
+        [*command, "--simulate", _SUITE, "/dev/null"], capture_output=True, text=True, check=False
     )
     versions = sorted(set(_INSTALLED.findall(done.stdout + done.stderr)))
     if done.returncode or not versions:
@@ -93,7 +94,7 @@ def debian() -> Layer:
 
     def fill(root: Path, log: Path, task: Task) -> None:
         processes.run(
-            [*argv, "--format=directory", _SUITE, str(root)],
+            [*command, "--format=directory", _SUITE, str(root)],
             log=log,
             tick=lambda: task.says(State.BUILDING, "installing"),
         )
@@ -122,7 +123,7 @@ def packages(lock: str) -> Layer:
         conda.install(["kubectl"], programs)
         (programs / "python").symlink_to("/usr/bin/python3.11")
         (programs / "chromium").symlink_to("/usr/bin/chromium-headless-shell")
-        pythons.compile_all(root, log, task)
+        pythons.compile_all(root, log, task, tools.system())
 
     return Layer(
         "packages",
@@ -173,6 +174,6 @@ def checkout(image: definitions.Image, folder: Path) -> Layer:
             (root / CHECKOUT / link).parent.mkdir(parents=True, exist_ok=True)
             (root / CHECKOUT / link).symlink_to(target)
         (root / CHECKOUT / "reports/out").symlink_to(RESULTS)
-        pythons.compile_all(root, log, task)
+        pythons.compile_all(root, log, task, tools.system())
 
     return Layer("checkout", {"definition": repr((image, links)).encode(), **contents}, fill)

@@ -24,7 +24,7 @@ MEMORY = 6 * GIB
 ROOM = 3 * GIB
 """Disk space that a running lab may need (logs, etcd, container layers)."""
 ROOM_TO_BUILD = 10 * GIB
-"""Disk space for packages, Go's caches and the artifacts, until these are built."""
+"""Disk space for the Debian system, Go's caches and the artifacts, until these are built."""
 CONTROLLERS = ("cpu", "cpuset", "memory", "pids")
 """The cgroup controllers that the kubelet and runc need."""
 LIMITS = {
@@ -46,7 +46,7 @@ _CAPABILITIES = {"CAP_SYS_ADMIN": 21, "CAP_NET_ADMIN": 12}
 _NO_LAYERS = re.compile(
     r"overlay|9p|drvfs|virtiofs|nfs4?|cifs|smb3|vfat|exfat|ntfs3?|ecryptfs|fuse(blk|\..*)?"
 )
-_VIRTUAL_MACHINE = "run the lab in a virtual machine with Debian 12 for x86-64"
+_VIRTUAL_MACHINE = "run the lab in a virtual machine with Debian or Ubuntu for x86-64"
 _PRIVILEGED = "start the container as a privileged one, or use a virtual machine"
 
 
@@ -119,13 +119,13 @@ def default_cache() -> Path:
 
 
 def obstacles(system: System, state: Path, cache: Path) -> list[Obstacle]:
-    """Return all that prevents a lab with these folders, except missing packages."""
+    """Return all that prevents a lab with these folders, except missing tools."""
     if system.kernel != "Linux":
         return [Obstacle(f"the lab needs Linux, and this is {system.kernel}", _VIRTUAL_MACHINE)]
     if system.read("proc/sys/kernel/osrelease").endswith("-Microsoft"):
         return [Obstacle("WSL 1 has no Linux kernel", _VIRTUAL_MACHINE)]
     return [
-        *_distribution(system),
+        *_distribution(system, cache),
         *_rights(system),
         *_modules(system),
         *_cgroups(system),
@@ -135,26 +135,21 @@ def obstacles(system: System, state: Path, cache: Path) -> list[Obstacle]:
     ]
 
 
-def _distribution(system: System) -> Iterator[Obstacle]:
+def _distribution(system: System, cache: Path) -> Iterator[Obstacle]:
     if system.architecture != "x86_64":
         yield Obstacle(
             f"the lab's programs are for x86-64, and this is {system.architecture}", _VIRTUAL_MACHINE
         )
-    # Derivatives that have Debian's own packages have its version too; Ubuntu has "trixie/sid".
-    if not system.read("etc/debian_version").startswith("12."):
-        name = system.value("etc/os-release", "PRETTY_NAME") or "another system"
+    if not any(system.has(f"{folder}/apt-get") for folder in ("usr/bin", "usr/local/bin")):
+        name = system.value("etc/os-release", "PRETTY_NAME") or "this system"
         yield Obstacle(
-            f"the lab's machines and images are made of this machine's packages, pinned to Debian 12; this is {name}",
-            _VIRTUAL_MACHINE,
+            f"the lab's Debian system is built by apt and mmdebstrap, and {name} has no apt",
+            "install apt, dpkg, mmdebstrap and Debian's archive keyring (docs/lab.md#the-host)",
         )
-    elif re.search(
-        r"^Package: containerd\.io\nStatus: \w+ ok installed$",
-        system.read("var/lib/dpkg/status"),
-        re.MULTILINE,
-    ):
+    if covered := {Path("/usr"), Path("/etc")} & set(Path(os.path.realpath(cache)).parents):
         yield Obstacle(
-            "Docker's package containerd.io is installed, which conflicts with Debian's containerd and runc",
-            f"replace docker-ce by Debian's docker.io, or {_VIRTUAL_MACHINE}",
+            f"the cache is below {covered.pop()}, where the lab's programs see the files of their own system",
+            "set CLUSTERSPEC_CACHE to another folder",
         )
 
 
@@ -201,7 +196,7 @@ def _modules(system: System) -> Iterator[Obstacle]:
     if missing:
         yield Obstacle(
             f"these kernel modules are not loaded, and cannot be loaded from here: {' '.join(missing)}",
-            f"run `modprobe -a {' '.join(missing)}`, outside any container, or boot Debian's current kernel",
+            f"run `modprobe -a {' '.join(missing)}`, outside any container, or boot the distribution's current kernel",
         )
 
 

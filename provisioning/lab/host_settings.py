@@ -29,7 +29,7 @@ def _load_bridge_filter() -> None:
     if not (setting := Path("/", host_check.BRIDGE_FILTER)).exists():
         raise Problem(
             f"the kernel module br_netfilter cannot be loaded: {done.stderr.strip() or 'it is disabled'}",
-            "run `make setup-lab`, allow it in /etc/modprobe.d, or load it outside the container",
+            "install kmod, allow it in /etc/modprobe.d, or load it outside the container",
         )
     # The module would send the frames of this machine's own bridges through its firewall, which may drop them.
     for each in setting.parent.glob("bridge-nf-call-*"):

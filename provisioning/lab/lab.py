@@ -17,6 +17,7 @@ from clusterspec import paths
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.vantage import NamespaceVantage
 from clusterspec.provisioning.lab import machine, network, supervisor, variants
+from clusterspec.provisioning.lab.artifacts import tools
 from clusterspec.provisioning.lab.variants import composition
 
 if TYPE_CHECKING:
@@ -174,7 +175,15 @@ class Lab:
         disks = self.workspace / "disks" if host in self.nodes else None
         if host.role == "parent":
             disks = self.backup_storage
-        machine.power_on(self.name, host.name, self.root(host.name), self.artifacts.bin, git, disks)
+        machine.power_on(
+            self.name,
+            host.name,
+            self.root(host.name),
+            self.artifacts.bin,
+            git,
+            disks,
+            system=self.artifacts.system,
+        )
         if not self.inventory.cluster.variants and len(self.nodes) <= _USUAL_NODES:
             machine.limit_memory(self.name, _MEMORY)
 
@@ -303,7 +312,7 @@ class Lab:
             input=stdin,
             # The marker lets a sweep find the process after this one has died.
             env={
-                "PATH": f"{self.artifacts.bin}:/usr/sbin:/usr/bin:/sbin:/bin",
+                "PATH": f"{self.artifacts.bin}:{tools.folder()}:/usr/sbin:/usr/bin:/sbin:/bin",
                 machine.MARK: self.name,
                 **(environment or {}),
             },

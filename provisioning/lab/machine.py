@@ -191,7 +191,14 @@ def running(lab: str) -> tuple[Running, ...]:
 
 
 def power_on(
-    lab: str, host: str, root: Path, programs: Path, git: Path | None = None, disks: Path | None = None
+    lab: str,
+    host: str,
+    root: Path,
+    programs: Path,
+    git: Path | None = None,
+    disks: Path | None = None,
+    *,
+    system: Path = Path("/"),
 ) -> None:
     """Boot a machine whose network namespace exists; return when its supervisor answers.
 
@@ -202,6 +209,7 @@ def power_on(
         programs: folder of the built programs, mounted as /opt/clusterspec/bin.
         git: a folder that is mounted as /srv/git.
         disks: a folder that is mounted as /var/lib/disks.
+        system: the Debian system whose /usr it mounts, and from which it copies its first /etc.
 
     Raises:
         OSError: the machine did not boot; the text ends with its console output.
@@ -237,6 +245,7 @@ def power_on(
                 "PATH": os.environ["PATH"] + ":/usr/sbin:/sbin",
                 "LAB": lab,
                 "HOST": host,
+                "SYSTEM": str(system),
                 "BIN": str(programs),
                 "GIT_STORAGE": str(git or ""),
                 "DISKS": str(disks or ""),

@@ -134,7 +134,9 @@ def unplug(lab: str, host: Host) -> None:
 def remove(space: str) -> None:
     """Remove one network namespace; the kernel removes its links, routes and rules."""
     if (NETNS / space).exists():
-        _ip([f"netns delete {space}"])
+        # As `ip netns delete` does, which this machine need not have once the cache is gone.
+        subprocess.run(["umount", "--lazy", NETNS / space], capture_output=True, check=False)
+        (NETNS / space).unlink(missing_ok=True)
 
 
 def within(space: str, argv: list[str], *, stdin: str = "") -> str:

@@ -14,23 +14,12 @@ from clusterspec.provisioning.lab.host_check import ROOM, Obstacle
 __all__ = ["PATH", "ROOM", "TOOLS", "check"]
 
 TOOLS = {
-    "containerd": "containerd",
-    "curl": "curl",
-    "ip": "iproute2",
-    "iptables": "iptables",
-    "keepalived": "keepalived",
-    "nginx": "nginx libnginx-mod-stream",
-    "nsenter": "util-linux",
-    "chrt": "util-linux",
-    "pdns_recursor": "pdns-recursor",
-    "pdns_server": "pdns-server pdns-backend-bind pdns-backend-sqlite3",
-    "pebble": "pebble",
-    "runc": "runc",
-    "s6-svscan": "s6",
-    "ssh-keygen": "openssh-client",
-    "sshd": "openssh-server",
-    "sysctl": "procps",
+    "bash": "bash",
+    "git": "git",
+    **dict.fromkeys(("mount", "umount"), "mount"),
+    **dict.fromkeys(("chrt", "nsenter", "pivot_root", "setpriv", "setsid", "unshare"), "util-linux"),
 }
+"""The programs of this machine that the lab runs, with their Debian packages. All others are of its own system."""
 PATH = f"{os.environ.get('PATH', '')}:/usr/sbin:/sbin"
 
 
@@ -50,5 +39,5 @@ def check(state: Path) -> None:
 
 def _tools() -> list[Obstacle]:
     missing = sorted({package for tool, package in TOOLS.items() if shutil.which(tool, path=PATH) is None})
-    says = f"programs of these Debian packages are missing: {' '.join(missing)}"
-    return [Obstacle(says, "run `make setup-lab`")] if missing else []
+    says = f"programs of these packages are missing: {' '.join(missing)}"
+    return [Obstacle(says, "install them, or run `make setup-lab`")] if missing else []

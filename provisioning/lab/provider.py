@@ -34,7 +34,7 @@ from clusterspec.provisioning.lab import (
     variants,
 )
 from clusterspec.provisioning.lab.artifacts import build as artifacts
-from clusterspec.provisioning.lab.artifacts import progress
+from clusterspec.provisioning.lab.artifacts import progress, tools
 from clusterspec.provisioning.lab.lab import HOME, Lab
 from clusterspec.provisioning.lab.layers import rehearsal, workspace
 from clusterspec.provisioning.lab.layers.api import Operations
@@ -130,6 +130,7 @@ class LabProvider:
     """
 
     def __init__(self, inventory: Inventory, options: Options) -> None:
+        tools.use()
         self.options = options
         self._artifacts: artifacts.Artifacts | None = None
         self.name = lab_name()

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from clusterspec.inventory.problem import Problem
-from clusterspec.provisioning.lab.artifacts import build, conda, watching
+from clusterspec.provisioning.lab.artifacts import build, conda, system, watching
 
 _TOOLS = ("kubectl", "kustomize", "helm")
 
@@ -26,6 +26,9 @@ def main(arguments: Sequence[str] | None = None) -> int:
         "--source", metavar="NAME", help="create the folder in which one Go artifact is built"
     )
     choice.add_argument("--tools", metavar="FOLDER", type=Path, help=f"put {', '.join(_TOOLS)} into a folder")
+    choice.add_argument(
+        "--system", action="store_true", help="build the lab's Debian system, unless it is cached"
+    )
     chosen = parser.parse_args(arguments)
     try:
         if chosen.list:
@@ -36,6 +39,9 @@ def main(arguments: Sequence[str] | None = None) -> int:
             _say(str(folder))
         elif chosen.source:
             _say(str(build.laid_out(chosen.source)))
+        elif chosen.system:
+            with watching.shown(system.NAME) as progress:
+                build.debian_system(progress)
         elif chosen.tools:
             _tools(chosen.tools)
         else:

@@ -19,10 +19,12 @@ from clusterspec.provisioning.lab.artifacts import (
     saving,
     source,
     toolchain,
+    tools,
     trees,
     wheels,
 )
 from clusterspec.provisioning.lab.artifacts import pins as pinned
+from clusterspec.provisioning.lab.artifacts import system as systems
 from clusterspec.provisioning.lab.artifacts.lanes import Lanes
 from clusterspec.provisioning.lab.artifacts.pins import GoModule, Pins, Wheel
 from clusterspec.provisioning.lab.artifacts.places import Place, obtain
@@ -43,7 +45,8 @@ class Artifacts:
     ``bin`` has every built program (kube-apiserver, etcd, coredns …). ``image_seed`` is a containerd root with all
     images, for ``images.plant``. ``images`` maps an image's name to its reference ("pause":
     "clusterspec.lab/pause:0.1.7"), ``versions`` each artifact and Debian package to its version. ``manifests`` has a
-    folder with the product's own manifests for each artifact that has some, and one with all charts.
+    folder with the product's own manifests for each artifact that has some, and one with all charts. ``system`` is
+    the Debian system of the machines.
     """
 
     bin: Path
@@ -51,12 +54,17 @@ class Artifacts:
     images: Mapping[str, str]
     versions: Versions
     manifests: Path
+    system: Path = systems.HOST
 
     @classmethod
     def read(cls, record: Path) -> Artifacts:
         """Return the artifacts of a lab from its record, without hashing them again."""
         fields = json.loads(record.read_text())
-        paths = {name: Path(fields.pop(name)) for name in ("bin", "image_seed", "manifests")}
+        paths = {
+            name: Path(fields.pop(name))
+            for name in ("bin", "image_seed", "manifests", "system")
+            if name in fields
+        }
         return cls(**paths, **fields)
 
 
@@ -81,16 +89,17 @@ def ensure(
 ) -> Artifacts:
     """Return all artifacts, verified if cached, otherwise downloaded and built side by side.
 
-    Raises Problem if a Debian package or the toolchain is missing or a build fails; finished artifacts stay in the
+    Raises Problem if the toolchain is missing or a build fails; finished artifacts stay in the
     cache. ``root`` is the cache folder, by default ``cache.default_root()``; ``kubernetes`` is a version of pins.toml,
     by default its first; ``variants`` are those of the lab.
     """
     place = Place(root or cache.default_root())
     pins = pinned.load(variants=variants)
     installed = pins.installed(kubernetes)
-    packages = debian.versions(pins.packages)
     go = toolchain.find(pins.toolchain)
-    folders = trees.of(pins, go, packages)
+    system = _system(pins, place, Task(progress, systems.NAME, 1, 1))
+    packages = debian.versions(pins.packages, system)
+    folders = trees.of(pins, go, _series(pins), system)
     compiled = {one.name: partial(program, one, go, place) for one in pins.modules}
     fetched = {
         **{one.name: partial(conda.obtain, one, place) for one in installed},
@@ -98,7 +107,7 @@ def ensure(
         **{one.name: partial(one.obtain, place) for one in folders},
         "manifests": partial(_manifests, pins, go, place),
     }
-    names = [*compiled, *fetched, "images", "image-seed"]
+    names = [systems.NAME, *compiled, *fetched, "images", "image-seed"]
     lanes = Lanes(progress)
     entries: dict[str, Path] = {}
 
@@ -109,12 +118,12 @@ def ensure(
         return [lambda name=name: entries.update({name: makers[name](task(name))}) for name in makers]
 
     lanes.run(jobs(compiled), jobs(fetched), _downloads(pins, go, place, lanes))
-    made = Made(_gather(pins, entries, place), {tree.name: entries[tree.name] for tree in folders})
+    made = Made(_gather(pins, entries, place), {tree.name: entries[tree.name] for tree in folders}, system)
     pinned_here = (*installed, *pins.modules, *pins.wheels, *pins.pythons, *pins.mavens, *pins.unpacked)
     versions = {**packages, **{pin.name: pin.version for pin in pinned_here}}
     images = definitions.load(variants=variants)
     archive = _archive(images, made, versions, place, task("images"))
-    planted = _seed(archive, versions, place, task("image-seed"))
+    planted = _seed(archive, versions, system, place, task("image-seed"))
     gobuild.discard(place.build_cache)
     return Artifacts(
         bin=made.binaries,
@@ -122,7 +131,24 @@ def ensure(
         images={image.name: image.reference(versions) for image in images},
         versions=versions,
         manifests=entries["manifests"],
+        system=system,
     )
+
+
+def debian_system(progress: Progress = silent, root: Path | None = None) -> Path:
+    """Return the folder of the default lab's Debian system, built if necessary; its tools are then those of PATH."""
+    return _system(pinned.load(), Place(root or cache.default_root()), Task(progress, systems.NAME, 1, 1))
+
+
+def _system(pins: Pins, place: Place, task: Task) -> Path:
+    system = systems.obtain(pins, place, task)
+    tools.provide(system, place.root)
+    return system
+
+
+def _series(pins: Pins) -> Versions:
+    """The pinned versions of the Debian packages, which are known before the system is built."""
+    return {pin.package: pin.series for pin in pins.packages}
 
 
 def _downloads(pins: Pins, go: toolchain.Go, place: Place, lanes: Lanes) -> list[Callable[[], None]]:
@@ -140,6 +166,8 @@ def _downloads(pins: Pins, go: toolchain.Go, place: Place, lanes: Lanes) -> list
 
 def only(name: str, progress: Progress = silent, root: Path | None = None) -> Path:
     """Build or download the programs of one artifact, by its name in pins.toml; return their folder."""
+    if name == systems.NAME:
+        return debian_system(progress, root)
     pins = _having(name)
     place, task = Place(root or cache.default_root()), Task(progress, name, 1, 1)
     if name in {one.name for one in (*pins.condas, *pins.tools)}:
@@ -177,9 +205,7 @@ def status(root: Path | None = None) -> tuple[Status, ...]:
     keys = [(module.name, module.version, gobuild.key(module, go)) for module in pins.modules]
     keys += [(one.name, one.version, conda.key(one)) for one in pins.installed()]
     keys += [(wheel.name, wheel.version, wheels.key(wheel)) for wheel in pins.wheels]
-    keys += [
-        (tree.name, tree.version, tree.key) for tree in trees.of(pins, go, debian.versions(pins.packages))
-    ]
+    keys += [(tree.name, tree.version, tree.key) for tree in trees.of(pins, go, _series(pins))]
     keys.append(("manifests", "", manifests.key(pins)))
     return tuple(
         Status(name, version, store.entry(name, key), store.holds(name, key)) for name, version, key in keys
@@ -189,7 +215,7 @@ def status(root: Path | None = None) -> tuple[Status, ...]:
 def save(file: Path, root: Path | None = None) -> str:
     """Write the cached artifacts of these pins to ``file``; return its sha256. Problem if there is none.
 
-    The images are left out: they contain this machine's Debian packages, and take seconds to make.
+    The Debian system is left out, so that each machine gets the security updates of its day, and so are the images.
     """
     pins, store = pinned.load(), Place(root or cache.default_root()).store
     entries = [row.entry for row in status(root) if row.cached]
@@ -257,10 +283,10 @@ def _archive(
     return obtain("images", layout.key(images, made, versions), make, place, task)
 
 
-def _seed(archive: Path, versions: Versions, place: Place, task: Task) -> Path:
+def _seed(archive: Path, versions: Versions, system: Path, place: Place, task: Task) -> Path:
     """Return the containerd root with all images imported and unpacked."""
 
     def make(folder: Path) -> None:
-        seed.prepare(layout.tar(archive), folder, place.log("image-seed"), task)
+        seed.prepare(layout.tar(archive), folder, place.log("image-seed"), task, system)
 
     return seed.root(obtain("image-seed", seed.key(layout.tar(archive), versions), make, place, task))

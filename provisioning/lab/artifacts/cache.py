@@ -13,6 +13,7 @@ import fcntl
 import hashlib
 import json
 import os
+import re
 import shutil
 import stat
 import threading
@@ -22,6 +23,8 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
+
+from clusterspec.inventory.problem import Problem
 
 MANIFEST = "manifest.json"
 _DIGITS = 12
@@ -84,12 +87,12 @@ class Store:
             if self._sound(name, digest):
                 return entry
             unfinished = self.root / ".unfinished" / entry.name
-            _remove(unfinished)  # left by a killed build, whose lock is free
+            remove(unfinished)  # left by a killed build, whose lock is free
             unfinished.mkdir(parents=True)
             make(unfinished)
             manifest = {"name": name, "key": digest, "files": describe(unfinished)}
             (unfinished / MANIFEST).write_text(json.dumps(manifest, indent=1, sort_keys=True))
-            _remove(entry)
+            remove(entry)
             unfinished.rename(entry)
         return entry
 
@@ -164,10 +167,24 @@ def difference(expected: Mapping[str, Mapping[str, Any]], folder: Path) -> str |
     return None
 
 
-def _remove(path: Path) -> None:
-    """Remove a folder if it exists. It is renamed first, so that no process uses a partial one."""
+def refuse_mounts(folder: Path) -> None:
+    """Raise Problem if anything is mounted below a folder: removing the folder would remove what is mounted."""
+    table, top = Path("/proc/self/mountinfo"), folder.resolve()
+    for line in table.read_bytes().splitlines() if table.exists() else ():
+        unescaped = re.sub(rb"\\([0-7]{3})", lambda code: bytes([int(code[1], 8)]), line.split()[4])
+        if top in (point := Path(os.fsdecode(unescaped))).parents:
+            raise Problem(f"{folder} is not removed, because {point} is a mount", "unmount it")
+
+
+def remove(path: Path) -> None:
+    """Remove a folder if it exists. It is renamed first, so that no process uses a partial one.
+
+    Raises Problem, and removes nothing, if it has a mount.
+    """
     if path.exists():
         doomed = path.parent / f".removing-{path.name}"
+        refuse_mounts(path)
+        refuse_mounts(doomed)
         shutil.rmtree(doomed, ignore_errors=True)
         path.rename(doomed)
         shutil.rmtree(doomed)

@@ -157,5 +157,5 @@ def discard(build_cache: Path) -> bool:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             return False
-        shutil.rmtree(build_cache)
+        cache.remove(build_cache)
     return True

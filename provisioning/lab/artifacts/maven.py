@@ -11,7 +11,8 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from clusterspec.inventory.problem import Problem
-from clusterspec.provisioning.lab.artifacts import cache, processes
+from clusterspec.provisioning.lab.artifacts import cache, java, processes
+from clusterspec.provisioning.lab.artifacts import system as systems
 from clusterspec.provisioning.lab.artifacts.pins import MavenTree
 from clusterspec.provisioning.lab.artifacts.progress import State, Task
 
@@ -25,12 +26,12 @@ def key(tree: MavenTree) -> str:
     return cache.key({"recipe": _RECIPE, "archive": json.dumps(pin).encode()})
 
 
-def build(tree: MavenTree, into: Path, log: Path, task: Task) -> None:
+def build(tree: MavenTree, into: Path, log: Path, task: Task, system: Path = systems.HOST) -> None:
     """Download an archive, verify its hash, and unpack and prepare it in ``into``; Problem if any step fails."""
     log.parent.mkdir(parents=True, exist_ok=True)
     log.write_text("")
     with TemporaryDirectory(prefix=f"{tree.name}-") as scratch:
-        archive = _download(tree, Path(scratch), log, task)
+        archive = _download(tree, Path(scratch), log, task, system)
         with zipfile.ZipFile(archive) as content:
             content.extractall(scratch)
             for member in content.infolist():  # zipfile does not restore modes
@@ -40,23 +41,28 @@ def build(tree: MavenTree, into: Path, log: Path, task: Task) -> None:
         if tree.prepare:
             program, *arguments = tree.prepare
             processes.run(
-                [str(folder / program), *arguments],
+                systems.command(system, [str(folder / program), *arguments]),
                 log=log,
                 cwd=folder,
+                environment=java.environment(),
                 tick=lambda: task.says(State.BUILDING, "preparing"),
             )
         shutil.copytree(folder, into, dirs_exist_ok=True, ignore=_ignoring(tree, folder))
 
 
-def _download(tree: MavenTree, scratch: Path, log: Path, task: Task) -> Path:
+def _download(tree: MavenTree, scratch: Path, log: Path, task: Task, system: Path) -> Path:
     """The archive with the pinned hash; Maven's plug-in only downloads it."""
     group, name = tree.artifact.split(":")
     local = scratch / "maven"
     command = ["mvn", "--quiet", "--batch-mode", _PLUGIN, "-Dtransitive=false", f"-Dmaven.repo.local={local}"]
     processes.run(
-        [*command, f"-Dartifact={tree.artifact}:{tree.version}:{tree.type}"],
+        systems.command(
+            system,
+            [*command, *java.settings(scratch), f"-Dartifact={tree.artifact}:{tree.version}:{tree.type}"],
+        ),
         log=log,
         cwd=scratch,
+        environment=java.environment() | {"MAVEN_OPTS": java.trusting(scratch)},
         tick=lambda: task.says(State.BUILDING, "downloading"),
     )
     archive = local.joinpath(*group.split("."), name, tree.version, f"{name}-{tree.version}.{tree.type}")

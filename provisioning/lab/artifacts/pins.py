@@ -238,7 +238,7 @@ class MavenTree:
 
 @dataclass(frozen=True, slots=True)
 class DebianPackage:
-    """A Debian package that this machine needs, its upstream series, and the programs that the lab uses."""
+    """A Debian package of the lab's system, its upstream series, and the programs that the lab uses."""
 
     package: str
     series: str

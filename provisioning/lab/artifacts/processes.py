@@ -45,7 +45,9 @@ def run(
             command.wait()
             raise
     if code != 0:
-        raise Problem(f"{argv[0]} {argv[1]} ended with {code}:\n{tail(log)}", f"read {log}")
+        # The first two words of a command that enters a system say nothing about what it runs.
+        words = argv[2:] if Path(argv[0]).name == "enter.sh" else argv
+        raise Problem(f"{' '.join(words[:2])} ended with {code}:\n{tail(log)}", f"read {log}")
 
 
 def _wait(command: subprocess.Popen[bytes]) -> int | None:

@@ -12,6 +12,7 @@ import sys
 from pathlib import Path
 
 from clusterspec.provisioning.lab.artifacts import cache, processes
+from clusterspec.provisioning.lab.artifacts import system as systems
 from clusterspec.provisioning.lab.artifacts.pins import PythonTree
 from clusterspec.provisioning.lab.artifacts.progress import State, Task
 
@@ -46,15 +47,21 @@ def key(tree: PythonTree, interpreter: str) -> str:
     return cache.key(inputs)
 
 
-def build(tree: PythonTree, into: Path, log: Path, task: Task) -> None:
+def build(tree: PythonTree, into: Path, log: Path, task: Task, system: Path = systems.HOST) -> None:
     """Fill ``into`` with the compiled library and packages, as an image's root. Problem if pip fails."""
     log.parent.mkdir(parents=True, exist_ok=True)
     log.write_text("")
     install(tree, into, log, task)
     shutil.copytree(
-        _LIBRARY, into / _LIBRARY.relative_to("/"), ignore=shutil.ignore_patterns(*_LIBRARY_WITHOUT)
+        systems.file(system, _LIBRARY),
+        into / _LIBRARY.relative_to("/"),
+        ignore=shutil.ignore_patterns(*_LIBRARY_WITHOUT),
+        # A link leads to a file of the system, not of this machine.
+        copy_function=lambda source, to: shutil.copy2(
+            systems.file(system, systems.inner(system, Path(source))), to
+        ),
     )
-    compile_all(into, log, task)
+    compile_all(into, log, task, system)
 
 
 def install(tree: PythonTree, into: Path, log: Path, task: Task) -> Path:
@@ -70,12 +77,14 @@ def install(tree: PythonTree, into: Path, log: Path, task: Task) -> Path:
     return packages
 
 
-def compile_all(root: Path, log: Path, task: Task) -> None:
+def compile_all(root: Path, log: Path, task: Task, system: Path = systems.HOST) -> None:
     """Compile every module below ``root``, the root of an image.
 
     Files in an image have no timestamps, so compiled files must not be checked against them.
     """
     compiler = ("-m", "compileall", "-q", "--invalidation-mode", "unchecked-hash", "-s", str(root), "-p", "/")
     processes.run(
-        (_PROGRAM, *compiler, str(root)), log=log, tick=lambda: task.says(State.BUILDING, "compiling")
+        systems.command(system, (_PROGRAM, *compiler, str(root))),
+        log=log,
+        tick=lambda: task.says(State.BUILDING, "compiling"),
     )

@@ -49,4 +49,7 @@ def environment(settings: BuildSettings, build_cache: Path) -> dict[str, str]:
     kept = {
         name: value for name, value in os.environ.items() if not name.startswith("GO") or name in _MACHINE
     }
+    if not {"GOMODCACHE", "GOPATH"} & kept.keys():
+        # In the cache, and so removed with it.
+        kept["GOPATH"] = str(build_cache.with_name("go"))
     return {**kept, **_COLLECTOR, **settings.environment, "GOCACHE": str(build_cache)}

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from clusterspec.provisioning.lab.artifacts import maven, places, pythons, source, unpacked
+from clusterspec.provisioning.lab.artifacts import system as systems
 from clusterspec.provisioning.lab.artifacts.pins import DebianTree, GoModule, MavenTree, Pins, PythonTree
 from clusterspec.provisioning.lab.artifacts.places import Place
 from clusterspec.provisioning.lab.artifacts.progress import Task
@@ -29,13 +30,13 @@ class Tree:
         return places.obtain(self.name, self.key, lambda folder: self.make(place, folder, task), place, task)
 
 
-def of(pins: Pins, go: Go, packages: Mapping[str, str]) -> tuple[Tree, ...]:
-    """Every folder in the pins; ``packages`` are the versions of the Debian packages."""
+def of(pins: Pins, go: Go, packages: Mapping[str, str], system: Path = systems.HOST) -> tuple[Tree, ...]:
+    """Every folder in the pins; ``packages`` are the versions of the Debian packages of ``system``."""
     return (
         *(_of_module(module, go) for module in pins.modules if module.folders),
-        *(_of_python(tree, packages[pythons.INTERPRETER]) for tree in pins.pythons),
-        *(_of_maven(tree) for tree in pins.mavens),
-        *(_of_debian(tree) for tree in pins.unpacked),
+        *(_of_python(tree, packages[pythons.INTERPRETER], system) for tree in pins.pythons),
+        *(_of_maven(tree, system) for tree in pins.mavens),
+        *(_of_debian(tree, system) for tree in pins.unpacked),
     )
 
 
@@ -46,22 +47,22 @@ def _of_module(module: GoModule, go: Go) -> Tree:
     return Tree(f"{module.name}-folders", module.version, source.key(module), make)
 
 
-def _of_python(tree: PythonTree, interpreter: str) -> Tree:
+def _of_python(tree: PythonTree, interpreter: str, system: Path) -> Tree:
     def make(place: Place, folder: Path, task: Task) -> None:
-        pythons.build(tree, folder, place.log(tree.name), task)
+        pythons.build(tree, folder, place.log(tree.name), task, system)
 
     return Tree(tree.name, tree.version, pythons.key(tree, interpreter), make)
 
 
-def _of_maven(tree: MavenTree) -> Tree:
+def _of_maven(tree: MavenTree, system: Path) -> Tree:
     def make(place: Place, folder: Path, task: Task) -> None:
-        maven.build(tree, folder, place.log(tree.name), task)
+        maven.build(tree, folder, place.log(tree.name), task, system)
 
     return Tree(tree.name, tree.version, maven.key(tree), make)
 
 
-def _of_debian(tree: DebianTree) -> Tree:
+def _of_debian(tree: DebianTree, system: Path) -> Tree:
     def make(place: Place, folder: Path, task: Task) -> None:
-        unpacked.build(tree, folder, place.log(tree.name), task)
+        unpacked.build(tree, folder, place.log(tree.name), task, system)
 
     return Tree(tree.name, tree.version, unpacked.key(tree), make)

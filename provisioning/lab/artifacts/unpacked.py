@@ -1,4 +1,4 @@
-"""Debian packages as a folder for an image. They are not installed, so no server starts on this machine.
+"""Debian packages as a folder for an image. They are not installed, so the lab's system does not grow by them.
 
 apt verifies them by its signed lists. Debian replaces a release by its security update, so only the series is pinned.
 """
@@ -13,7 +13,8 @@ from dataclasses import asdict
 from pathlib import Path
 
 from clusterspec.inventory.problem import Problem
-from clusterspec.provisioning.lab.artifacts import cache, debian, processes, pythons
+from clusterspec.provisioning.lab.artifacts import cache, debian, mirrors, processes, pythons
+from clusterspec.provisioning.lab.artifacts import system as systems
 from clusterspec.provisioning.lab.artifacts.pins import DebianTree
 from clusterspec.provisioning.lab.artifacts.progress import State, Task
 
@@ -25,19 +26,16 @@ def key(tree: DebianTree) -> str:
     return cache.key({"recipe": _RECIPE, "pin": json.dumps(asdict(tree), sort_keys=True).encode()})
 
 
-def build(tree: DebianTree, into: Path, log: Path, task: Task) -> None:
+def build(tree: DebianTree, into: Path, log: Path, task: Task, system: Path = systems.HOST) -> None:
     """Fill ``into`` as an image's root. Problem if apt fails, or serves another series."""
     log.parent.mkdir(parents=True, exist_ok=True)
     log.write_text("")
     with tempfile.TemporaryDirectory(dir=into) as downloads:
-        processes.run(
-            ("apt-get", "download", *tree.packages),
-            log=log,
-            cwd=Path(downloads),
-            tick=lambda: task.says(State.BUILDING, "downloading"),
+        files = mirrors.download(
+            tree.packages, Path(downloads), log, lambda: task.says(State.BUILDING, "downloading")
         )
-        unpack(tree, sorted(Path(downloads).glob("*.deb")), into, log)
-    pythons.compile_all(into, log, task)
+        unpack(tree, files, into, log)
+    pythons.compile_all(into, log, task, system)
 
 
 def unpack(tree: DebianTree, files: Iterable[Path], into: Path, log: Path) -> None:
@@ -57,9 +55,7 @@ def unpack(tree: DebianTree, files: Iterable[Path], into: Path, log: Path) -> No
 def _check_series(tree: DebianTree, file: Path) -> None:
     found = debian.upstream(processes.output(("dpkg-deb", "--field", str(file), "Version")))
     if not f"{found}.".startswith(f"{tree.version}."):
-        raise Problem(
-            f"{tree.packages[0]} is {found}, but {tree.version} is pinned", "the lab needs a Debian 12 host"
-        )
+        raise Problem(f"{tree.packages[0]} is {found}, but {tree.version} is pinned", "correct pins.toml")
 
 
 def _remove_stray_links(root: Path) -> None:

@@ -3,7 +3,7 @@
 Keys of a definition: ``description``; ``version_of`` (the artifact or Debian package with the image's version);
 ``base`` (the image below); ``entrypoint``, ``command``, ``environment``; ``directories``, ``files`` and ``trees``;
 ``applets`` (a busybox that gets a link for each of its applets). A file has ``to`` and exactly one source: ``program``
-(built here, static), ``host`` (from a Debian package, with the libraries that it is linked with), ``text`` or
+(built here, static), ``host`` (of the lab's Debian system, with the libraries that it needs), ``text`` or
 ``base64``. A tree is a folder with all its files. It has ``to``, exactly one source, ``artifact`` (built here) or
 ``host``, and ``without``, patterns of omitted paths. Libraries of its programs are not added.
 """

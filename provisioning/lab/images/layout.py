@@ -10,6 +10,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from clusterspec.provisioning.lab.artifacts import cache, processes
+from clusterspec.provisioning.lab.artifacts import system as systems
 from clusterspec.provisioning.lab.artifacts.progress import State, Task
 from clusterspec.provisioning.lab.images import staging
 from clusterspec.provisioning.lab.images.definitions import Image
@@ -52,7 +53,8 @@ def build(
     planned = staging.plan(images, made)
 
     def umoci(*arguments: str) -> None:
-        processes.run(["umoci", *arguments], log=log, tick=lambda: task.says(State.BUILDING, arguments[0]))
+        command = systems.command(made.system, ["umoci", *arguments])
+        processes.run(command, log=log, tick=lambda: task.says(State.BUILDING, arguments[0]))
 
     umoci("init", "--layout", str(layout))
     for image in images:

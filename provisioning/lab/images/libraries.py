@@ -1,4 +1,4 @@
-"""The shared libraries of a program on this machine."""
+"""The shared libraries of a program in a Debian system."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ import subprocess
 from pathlib import Path
 
 from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.lab.artifacts import system as systems
 
 _ELF = b"\x7fELF"
 _HEAD = 8192  # bytes; the name of the loader follows the headers
@@ -16,8 +17,8 @@ _STATIC = ("statically linked", "not a dynamic executable")
 
 
 @functools.cache
-def of(program: Path) -> tuple[Path, ...]:
-    """The paths of the libraries of ``program``, with the loader; () for a static program or another file.
+def of(program: Path, system: Path = systems.HOST) -> tuple[Path, ...]:
+    """The paths of the libraries of ``program`` in ``system``, with the loader; () if it is static or no program.
 
     Plug-ins that a program loads while it runs are not included. Problem if a library is missing.
     """
@@ -25,7 +26,8 @@ def of(program: Path) -> tuple[Path, ...]:
         head = file.read(_HEAD)
     if not head.startswith(_ELF):
         return ()
-    answer = subprocess.run(["ldd", str(program)], capture_output=True, text=True, timeout=30, check=False)
+    ldd = systems.command(system, ["ldd", str(systems.inner(system, program))])
+    answer = subprocess.run(ldd, capture_output=True, text=True, timeout=30, check=False)
     if any(word in answer.stdout + answer.stderr for word in _STATIC):
         # ldd says so too of a position-independent program that has no library, but is started by the loader.
         loader = _LOADER.search(head)
@@ -33,7 +35,7 @@ def of(program: Path) -> tuple[Path, ...]:
     if answer.returncode or "not found" in answer.stdout:
         raise Problem(
             f"the libraries of {program} cannot be determined:\n{answer.stdout}{answer.stderr}".rstrip(),
-            "reinstall the packages of debian-packages.txt",
+            "add their packages to debian-packages.txt",
         )
     return tuple(sorted(found for line in answer.stdout.splitlines() if (found := _path(line))))
 

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from clusterspec.provisioning.lab.artifacts import cache, processes
+from clusterspec.provisioning.lab.artifacts import system as systems
 from clusterspec.provisioning.lab.artifacts.progress import State, Task
 
 SCRIPT = Path(__file__).with_name("seed.sh")
@@ -23,14 +24,17 @@ def key(tar: Path, versions: Mapping[str, str]) -> str:
     return cache.key(inputs)
 
 
-def prepare(tar: Path, folder: Path, log: Path, task: Task) -> None:
+def prepare(tar: Path, folder: Path, log: Path, task: Task, system: Path = systems.HOST) -> None:
     """Import ``tar`` with a separate containerd; needs root. Problem if that fails."""
     log.parent.mkdir(parents=True, exist_ok=True)
     log.write_text("")
     root(folder).mkdir(mode=0o711)
     alone = ["unshare", "--mount", "--pid", "--net", "--fork", "--kill-child", "--mount-proc"]
     processes.run(
-        [*alone, "sh", str(SCRIPT), str(root(folder)), str(tar)],
+        # As a text: the system covers a checkout below /usr.
+        systems.command(
+            system, [*alone, "sh", "-c", SCRIPT.read_text(), SCRIPT.name, str(root(folder)), str(tar)]
+        ),
         log=log,
         tick=lambda: task.says(State.BUILDING, "importing"),
     )

@@ -12,6 +12,7 @@ from pathlib import Path, PurePosixPath
 
 from clusterspec.inventory.problem import Problem
 from clusterspec.provisioning.lab.artifacts import cache, processes
+from clusterspec.provisioning.lab.artifacts import system as systems
 from clusterspec.provisioning.lab.images import libraries
 from clusterspec.provisioning.lab.images.definitions import Image, Tree
 
@@ -31,10 +32,11 @@ Copies = Mapping[str, tuple[Copy, ...]]
 
 @dataclass(frozen=True, slots=True)
 class Made:
-    """The sources of images besides this machine: a folder of programs, and folders of files by name."""
+    """The sources of images: a folder of programs, folders of files by name, and the Debian system of `host`."""
 
     binaries: Path
     trees: Mapping[str, Path]
+    system: Path = systems.HOST
 
 
 def plan(images: Sequence[Image], made_here: Made) -> Copies:
@@ -51,42 +53,44 @@ def plan(images: Sequence[Image], made_here: Made) -> Copies:
 def copies(image: Image, made: Made, inherited: Collection[PurePosixPath] = ()) -> tuple[Copy, ...]:
     """Every file to copy for ``image``, in a fixed order; ``inherited`` are its base's files.
 
-    This machine's libraries that a program or plug-in needs are included, unless the base has them.
+    The system's libraries that a program or plug-in needs are included, unless the base has them.
     """
-    defined = {copy.to: copy for copy in _copies(image, made.binaries)}
+    defined = {copy.to: copy for copy in _copies(image, made)}
     linked = {
-        PurePosixPath(library): Copy(library.resolve(), PurePosixPath(library))
+        PurePosixPath(library): Copy(systems.file(made.system, library), PurePosixPath(library))
         for copy in defined.values()
-        for library in libraries.of(copy.source)
+        for library in libraries.of(copy.source, made.system)
     }
-    whole = {copy.to: copy for tree in image.trees for copy in _of_tree(tree, made.trees)}
+    whole = {copy.to: copy for tree in image.trees for copy in _of_tree(tree, made.trees, made.system)}
     wanted = {**{to: copy for to, copy in linked.items() if to not in inherited}, **whole, **defined}
     return tuple(sorted(wanted.values(), key=lambda copy: copy.to))
 
 
-def _copies(image: Image, binaries: Path) -> Iterator[Copy]:
+def _copies(image: Image, made: Made) -> Iterator[Copy]:
     for file in image.files:
         if file.kind == "program":
-            source = (binaries / file.source).resolve()
+            source = (made.binaries / file.source).resolve()
             # The name of a program's folder in the cache contains the hash of its inputs.
             yield Copy(source, file.to, file.mode, known=source.parent.name)
         elif file.kind == "host":
-            yield Copy(Path(file.source).resolve(), file.to, file.mode)
+            yield Copy(systems.file(made.system, file.source), file.to, file.mode)
 
 
-def _of_tree(tree: Tree, trees: Mapping[str, Path]) -> Iterator[Copy]:
+def _of_tree(tree: Tree, trees: Mapping[str, Path], system: Path) -> Iterator[Copy]:
     """Links to files are resolved, since their targets may be outside the tree. A link to a folder is a Problem."""
     made = tree.kind == "artifact"
     if made and tree.source not in trees:
         raise Problem(f"no artifact creates the folder {tree.source!r}", f"use one of: {', '.join(trees)}")
-    root = trees[tree.source] if made else Path(tree.source)
+    root = trees[tree.source] if made else systems.file(system, tree.source)
     for path in cache.walk(root):
         if _left_out(path, tree.without):
             continue
-        source = root / path
-        if source.is_file():
+        source = target = root / path
+        if source.is_symlink():
+            target = source.resolve() if made else systems.file(system, systems.inner(system, source))
+        if target.is_file():
             known = f"{root.name}/{path}" if made else None
-            yield Copy(source.resolve() if source.is_symlink() else source, tree.to / path, known=known)
+            yield Copy(target, tree.to / path, known=known)
         elif source.is_symlink():
             raise Problem(f"{source} does not lead to a file", "omit it by `without`")
 

@@ -1,9 +1,16 @@
 #!/bin/sh
 # PID 1 of a lab machine: creates its root file system and then becomes the supervisor.
-#   $1 root folder; HOST, LAB, BIN (folder of the built programs), GIT_STORAGE and DISKS come from the environment
+#   $1 root folder; from the environment: HOST, LAB, SYSTEM (folder of the Debian system), BIN (folder of the built
+#   programs), GIT_STORAGE, DISKS, and OUTER_MOUNTS (the mount namespace that started the machine)
 set -eu
 root=$1
-hostname "$HOST"
+refuse() {
+    echo "boot.sh: $1" >&2
+    exit 1
+}
+[ $$ = 1 ] && [ "$(readlink /proc/self/ns/mnt)" != "$OUTER_MOUNTS" ] || refuse "these are not the namespaces of a machine"
+! grep -q ' shared:' /proc/self/mountinfo || refuse "mounts would propagate out of this namespace"
+"$SYSTEM/bin/busybox" hostname "$HOST"
 
 mkdir -p "$root/usr" "$root/proc" "$root/sys" "$root/dev" "$root/tmp" "$root/run" "$root/old" \
     "$root/opt/clusterspec/artifacts" "$root/opt/cni/bin" "$root/root" "$root/etc" "$root/var/log/services"
@@ -13,14 +20,10 @@ mkdir -p "$root/run/service" "$root/run/lock" "$root/tmp"
 chmod 1777 "$root/tmp"
 
 mount --bind "$root" "$root"
-mount --rbind /usr "$root/usr"
-for name in bin sbin lib lib32 lib64 libx32; do
-    if [ -L "/$name" ]; then
-        ln -sfn "usr/$name" "$root/$name"
-    elif [ -d "/$name" ]; then
-        mkdir -p "$root/$name"
-        mount --rbind "/$name" "$root/$name"
-    fi
+mount --bind "$SYSTEM/usr" "$root/usr"
+mount -o remount,ro,bind "$root/usr"
+for name in bin sbin lib lib64; do
+    ln -sfn "usr/$name" "$root/$name"
 done
 # The folder of programs contains links into its neighbours, so the neighbours are mounted too.
 neighbours=$(cd "$BIN/../.." && pwd)
@@ -71,8 +74,8 @@ fi
 
 for name in passwd group shadow nsswitch.conf protocols services ld.so.cache ld.so.conf ld.so.conf.d \
     alternatives ssl localtime os-release login.defs iproute2 netconfig testssl; do
-    if [ -e "/etc/$name" ] && [ ! -e "$root/etc/$name" ]; then
-        cp -a "/etc/$name" "$root/etc/"
+    if [ -e "$SYSTEM/etc/$name" ] && [ ! -e "$root/etc/$name" ]; then
+        cp -a "$SYSTEM/etc/$name" "$root/etc/"
     fi
 done
 echo "$HOST" >"$root/etc/hostname"
@@ -80,9 +83,13 @@ mkdir -p "$root/etc/s6"
 cp -a "$root/etc/s6/." "$root/run/service/"
 
 cd "$root"
+disk=$(stat -c %d:%i .)
 pivot_root . old
+# The shell remembers where this machine's programs were.
+PATH=/usr/sbin:/usr/bin
 # Outside its own root, the supervisor would start the services of this machine.
-[ "$(cat /etc/hostname)" = "$HOST" ] && [ -d /old/proc ] || exit 1
+[ "$(stat -c %d:%i /)" = "$disk" ] && [ "$(cat /etc/hostname)" = "$HOST" ] && [ -d /old/proc ] ||
+    refuse "the root has not changed"
 umount -l /old
 rmdir /old 2>/dev/null || true
 # Mounts of volumes must propagate between pods and the node in both directions.

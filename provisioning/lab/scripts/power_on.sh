@@ -7,6 +7,8 @@ net=$1 boot=$2 root=$3
 shift 3
 # This process remains, and would keep the file system of its working folder busy.
 cd /
+OUTER_MOUNTS=$(readlink /proc/self/ns/mnt)
+export OUTER_MOUNTS
 for group in "$@"; do
     echo $$ >"$group/cgroup.procs"
 done

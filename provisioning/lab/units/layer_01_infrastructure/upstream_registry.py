@@ -12,6 +12,7 @@ from clusterspec.probes.web.http import Response
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab import certificates
+from clusterspec.provisioning.lab.artifacts import system
 from clusterspec.provisioning.lab.images import published
 from clusterspec.provisioning.lab.lab import needed
 
@@ -36,7 +37,7 @@ def authority(lab: Lab) -> Path:
 
 def start(lab: Lab) -> None:
     """Write the images that the inventory lists, and declare the registry."""
-    busybox = _BUSYBOX.read_bytes()
+    busybox = system.file(lab.artifacts.system, _BUSYBOX).read_bytes()
     for reference in needed(lab.inventory.registry, "registry").unseen:
         path = urlsplit(f"//{reference}").path.lstrip("/")
         image, _, tag = path.rpartition(":")

@@ -11,6 +11,7 @@ from clusterspec.probes.nameservers import dns
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.artifacts import system
 
 if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
@@ -40,7 +41,7 @@ def _make_database(lab: Lab) -> None:
     unfinished = file.with_suffix(".unfinished")
     unfinished.unlink(missing_ok=True)
     with contextlib.closing(sqlite3.connect(unfinished)) as database, database:
-        database.executescript(SCHEMA.read_text())
+        database.executescript(system.file(lab.artifacts.system, SCHEMA).read_text())
         # The VPS reaches the primary only at the DNS VIP.
         zone = (lab.inventory.cluster.domain, str(lab.inventory.vips.dns))
         database.execute("INSERT INTO domains (name, type, master) VALUES (?, 'SLAVE', ?)", zone)

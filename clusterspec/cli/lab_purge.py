@@ -1,0 +1,33 @@
+"""``clusterspec lab purge``: remove all that labs have put on this machine."""
+
+from __future__ import annotations
+
+import argparse
+import os
+import sys
+
+from clusterspec.cli import parsing
+from clusterspec.cli.answer import Answer, Failure, Status
+
+
+def add(commands: parsing.Commands) -> None:
+    """Declare the command."""
+    about = "remove every lab of this machine, with layer 00 and the cache"
+    parser = parsing.command(commands, "purge", about, _purge)
+    parser.add_argument("--yes", action="store_true", help="remove them; without it, they are only listed")
+
+
+def _purge(given: argparse.Namespace) -> Answer:
+    if sys.platform != "linux" or os.geteuid() != 0:
+        raise Failure("labs belong to root on Linux\n  to do: run the command as root")
+    from clusterspec.provisioning.lab import purge, sweep
+
+    labs, folders = sweep.labs(), purge.folders()
+    listed = "".join(f"\n  {name}" for name in (*(f"the lab {lab}" for lab in labs), *folders))
+    data = {"labs": labs, "folders": folders}
+    if not listed:
+        return Answer("this machine has no lab and no cache", data)
+    if not given.yes:
+        return Answer(f"this would remove:{listed}\nto do: run it again with --yes", data, Status.REFUSED)
+    purge.purge()
+    return Answer(f"removed:{listed}", data)

@@ -1,0 +1,61 @@
+"""Give the Java and Maven of the lab's system this machine's authorities and proxy, for the time of one download."""
+
+from __future__ import annotations
+
+import os
+import ssl
+import urllib.request
+import warnings
+from pathlib import Path
+from urllib.parse import unquote, urlsplit
+from xml.sax.saxutils import escape
+
+from cryptography import x509
+from cryptography.hazmat.primitives.serialization import NoEncryption, pkcs12
+
+_OF_ANOTHER_JAVA = ("JAVA_HOME", "M2_HOME", "MAVEN_HOME")
+
+
+def environment() -> dict[str, str]:
+    """This process's environment, without what names this machine's own Java."""
+    kept = {name: value for name, value in os.environ.items() if name not in _OF_ANOTHER_JAVA}
+    return kept | {"MAVEN_SKIP_RC": "1"}
+
+
+def trusting(folder: Path) -> str:
+    """Write a trust store with the authorities that Python trusts here; return Java's options for it."""
+    with warnings.catch_warnings(
+        action="ignore"
+    ):  # some public roots have a serial number that is not positive
+        roots = map(
+            x509.load_der_x509_certificate, ssl.create_default_context().get_ca_certs(binary_form=True)
+        )
+        named = [pkcs12.PKCS12Certificate(root, str(number).encode()) for number, root in enumerate(roots)]
+    if not named:
+        return ""
+    store = folder / "authorities.p12"
+    store.write_bytes(pkcs12.serialize_java_truststore(named, NoEncryption()))
+    return f"-Djavax.net.ssl.trustStore={store} -Djavax.net.ssl.trustStoreType=PKCS12"
+
+
+def settings(folder: Path) -> list[str]:
+    """Return Maven's options for the proxy of the environment, which it does not read. ~/.m2/settings.xml wins."""
+    proxies = urllib.request.getproxies_environment()
+    if not (address := proxies.get("https")):
+        return []
+    proxy = urlsplit(address if "//" in address else f"//{address}")
+    direct = (name.strip().lstrip("*.") for name in proxies.get("no", "").split(","))
+    values = {
+        "id": "environment",
+        "protocol": "https",
+        "host": proxy.hostname or "",
+        "port": str(proxy.port or 80),
+        "username": unquote(proxy.username or ""),
+        "password": unquote(proxy.password or ""),
+        "nonProxyHosts": "|".join(f"{name}|*.{name}" for name in direct if name),
+    }
+    fields = "".join(f"<{name}>{escape(value)}</{name}>" for name, value in values.items() if value)
+    file = folder / "settings.xml"
+    file.touch(0o600)
+    file.write_text(f"<settings><proxies><proxy>{fields}</proxy></proxies></settings>")
+    return [f"--global-settings={file}"]

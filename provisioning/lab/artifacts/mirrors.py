@@ -1,0 +1,111 @@
+"""Find mmdebstrap, Debian's keys, and this machine's mirrors and proxy, without installing anything."""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import subprocess
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.lab.artifacts import processes
+
+SUITE = "bookworm"
+MIRROR_VARIABLE = "CLUSTERSPEC_DEBIAN_MIRROR"
+_KEYRING = "usr/share/keyrings/debian-archive-keyring.gpg"
+_NEEDED = {"mmdebstrap": "usr/bin/mmdebstrap", "debian-archive-keyring": _KEYRING}
+_SUITES = {"Debian": SUITE, "Debian-Security": f"{SUITE}-security"}
+"""By the label of a repository, which is the same in every release and on every mirror."""
+_CONNECTION = re.compile(
+    r'Acquire::(https?::|Check-|ForceIPv|Retries|Max-FutureTime)\S* ".+";', re.IGNORECASE
+)
+_CREDENTIALS = 'Dir::Etc::netrc "/etc/apt/auth.conf";\nDir::Etc::netrcparts "/etc/apt/auth.conf.d";\n'
+
+
+@dataclass(frozen=True, slots=True)
+class Source:
+    """command: mmdebstrap with its options for this machine. mirrors: its last arguments; none for its defaults."""
+
+    command: tuple[str, ...]
+    mirrors: tuple[str, ...]
+
+
+def prepare(scratch: Path, log: Path, tick: Callable[[], None]) -> Source:
+    """Return how to install Debian here. What this machine lacks is unpacked in ``scratch``; Problem if that fails.
+
+    Addresses may contain passwords, so they are in files of ``scratch`` and on no command line.
+    """
+    if shutil.which("apt-get") is None:
+        raise Problem(
+            "the lab's Debian system is built by mmdebstrap, and this machine has no apt",
+            "install apt and mmdebstrap, and Debian's archive keyring as /" + _KEYRING,
+        )
+    missing = [package for package, file in _NEEDED.items() if not Path("/", file).exists()]
+    if shutil.which("mmdebstrap") and "mmdebstrap" in missing:
+        missing.remove("mmdebstrap")
+    lists: list[str] = []
+    if missing or not _repositories(lists):
+        # This machine's own lists may be absent or old, and stay so.
+        (scratch / "lists/partial").mkdir(parents=True)
+        lists = [
+            f"-oDir::State::Lists={scratch / 'lists'}",
+            "-oDir::Cache::pkgcache=",
+            "-oDir::Cache::srcpkgcache=",
+        ]
+        # Another source may fail while Debian's answers.
+        processes.run(["sh", "-c", '"$@" || true', "sh", "apt-get", *lists, "update"], log=log, tick=tick)
+    if missing:
+        processes.run(["apt-get", "download", *lists, *missing], log=log, cwd=scratch, tick=tick)
+        for package in scratch.glob("*.deb"):
+            processes.run(["dpkg-deb", "--extract", str(package), str(scratch)], log=log)
+    program = str(scratch / _NEEDED["mmdebstrap"]) if "mmdebstrap" in missing else "mmdebstrap"
+    keyring = (scratch if "debian-archive-keyring" in missing else Path("/")) / _KEYRING
+    options = _private(scratch / "apt.conf", connection(_printed(["apt-config", "dump"])) + _CREDENTIALS)
+    lines = sources(_repositories(lists), os.environ.get(MIRROR_VARIABLE, ""))
+    return Source(
+        (program, f"--keyring={keyring}", f"--aptopt={options}"),
+        (str(_private(scratch / "mirrors.list", lines)),) if lines else (),
+    )
+
+
+def connection(configuration: str) -> str:
+    """Those lines of `apt-config dump` that say how to reach a mirror: proxies, certificates, patience."""
+    return "".join(f"{line}\n" for line in configuration.splitlines() if _CONNECTION.fullmatch(line))
+
+
+def sources(repositories: Sequence[tuple[str, str]], chosen: str = "") -> str:
+    """Return a sources.list for `SUITE` from a machine's repositories (label, address); "" if none is Debian's.
+
+    chosen: the address of a mirror, and after a space that of its security updates, instead of the machine's.
+    """
+    addresses = dict(zip(_SUITES, chosen.split(), strict=False)) or {
+        # mmdebstrap's last step runs inside the new system, where a folder or a disc of this machine is absent.
+        label: address
+        for label, address in reversed(repositories)
+        if not address.startswith(("file:", "cdrom:"))
+    }
+    if "Debian" not in addresses:
+        return ""
+    return "".join(
+        f"deb {addresses[label]} {_SUITES[label]} main\n" for label in _SUITES if label in addresses
+    )
+
+
+def _repositories(options: Sequence[str]) -> list[tuple[str, str]]:
+    listed = _printed(
+        ["apt-get", *options, "indextargets", "--format=$(LABEL) $(REPO_URI)", "Origin: Debian"]
+    )
+    return [(line.rpartition(" ")[0], line.rpartition(" ")[2]) for line in listed.splitlines()]
+
+
+def _printed(argv: Sequence[str]) -> str:
+    return subprocess.run(argv, capture_output=True, text=True, check=False).stdout
+
+
+def _private(file: Path, text: str) -> Path:
+    file.touch(0o600)
+    file.write_text(text)
+    return file

@@ -1,0 +1,161 @@
+"""The lab's own Debian 12: a folder in the cache, from which machines, images, builders and tools take their files.
+
+A function that takes the folder of a system also takes `HOST`, this machine's own.
+"""
+
+from __future__ import annotations
+
+import os
+import shlex
+import shutil
+import stat
+from collections.abc import Iterable, Sequence
+from pathlib import Path, PurePath
+
+from clusterspec import paths
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.lab.artifacts import cache, mirrors, places, processes
+from clusterspec.provisioning.lab.artifacts.pins import Pins
+from clusterspec.provisioning.lab.artifacts.places import Place
+from clusterspec.provisioning.lab.artifacts.progress import State, Task
+
+NAME = "debian"
+HOST = Path("/")
+ENTER = Path(__file__).parents[1] / "scripts" / "enter.sh"
+_RECIPE = b"1"  # increase it when this module's output changes for the same inputs
+_MOST_LINKS = 40
+_DPKG_OPTIONS = (
+    "force-unsafe-io",
+    *(f"path-exclude=/usr/share/{name}/*" for name in ("doc", "info", "locale", "man")),
+    "path-include=/usr/share/man/man[0-9]",  # Java's package makes links there
+)
+_OF_THIS_MACHINE = (
+    *("dev/*", "etc/apt/apt.conf.d/99mmdebstrap", "etc/apt/sources.list", "etc/apt/sources.list.d/*"),
+    *("etc/ssh/ssh_host_*", "var/log/*"),
+)
+"""What an installation takes from the machine that makes it, or generates for one machine."""
+_FONT_CACHE = "var/cache/fontconfig"
+
+
+def packages(pins: Pins) -> list[str]:
+    """The packages of debian-packages.txt but for its level host, and those that only a variant pins."""
+    level, listed = "", {pin.package for pin in pins.packages}
+    for line in (paths.ROOT / "debian-packages.txt").read_text().splitlines():
+        if line.startswith("# level "):
+            level = line.split()[2].rstrip(":")
+        elif line.strip() and not line.startswith("#") and level != "host":
+            listed.add(line.strip())
+    return sorted(listed)
+
+
+def key(pins: Pins) -> str:
+    """The cache key: the packages with their pinned series. A security update does not change it."""
+    series = sorted((pin.package, pin.series) for pin in pins.packages)
+    return cache.key({"recipe": _RECIPE, "packages": repr((packages(pins), series)).encode()})
+
+
+def obtain(pins: Pins, place: Place, task: Task) -> Path:
+    """Return the folder of the system, from the cache or installed now; needs root. Problem if that fails."""
+
+    def make(folder: Path) -> None:
+        _install(packages(pins), folder, place.log(NAME), task)
+        _finish(folder / "root")
+
+    return (places.obtain(NAME, key(pins), make, place, task) / "root").resolve()
+
+
+def _install(names: Iterable[str], folder: Path, log: Path, task: Task) -> None:
+    if os.geteuid() != 0:
+        raise Problem("only root can build the lab's Debian system", "run the command as root")
+    log.parent.mkdir(parents=True, exist_ok=True)
+    log.write_text("")
+
+    def tick() -> None:
+        steps = [line for line in log.read_text(errors="replace").splitlines() if line.startswith("I: ")]
+        task.says(State.BUILDING, steps[-1][3:].rstrip(".")[:60] if steps else "asking apt")
+
+    scratch = folder / "scratch"
+    scratch.mkdir()
+    source = mirrors.prepare(scratch, log, tick)
+    processes.run(
+        [
+            # mmdebstrap mounts /proc, /sys and /dev. In these namespaces no mount outlives it, however it ends.
+            *(
+                "unshare",
+                "--mount",
+                "--propagation=private",
+                "--pid",
+                "--fork",
+                "--kill-child",
+                "--mount-proc",
+            ),
+            *("env", f"TMPDIR={scratch}", *source.command),
+            *("--mode=root", "--variant=minbase", "--format=directory", f"--include={','.join(names)}"),
+            *(f"--dpkgopt={option}" for option in _DPKG_OPTIONS),
+            *(mirrors.SUITE, str(folder / "root"), *source.mirrors),
+        ],
+        log=log,
+        tick=tick,
+    )
+    cache.remove(scratch)
+
+
+def _finish(root: Path) -> None:
+    """Remove what belongs to this machine, and add what programs cannot create in a read-only system."""
+    for path in [path for pattern in _OF_THIS_MACHINE for path in root.glob(pattern)]:
+        cache.remove(path) if path.is_dir() and not path.is_symlink() else path.unlink()
+    for name in ("hostname", "hosts", "machine-id", "resolv.conf"):
+        (root / "etc" / name).unlink(missing_ok=True)
+        (root / "etc" / name).touch()
+    # No security update reaches these programs, so none may give this machine's users the rights of another.
+    for path in map(root.joinpath, cache.walk(root)):
+        mode = path.lstat().st_mode
+        if stat.S_ISREG(mode) and mode & (stat.S_ISUID | stat.S_ISGID):
+            path.chmod(mode & 0o777)
+    (root / "usr/libexec/kubernetes/kubelet-plugins/volume/exec").mkdir(parents=True)
+    # On Arch Linux, /lib64 leads to /usr/lib.
+    (root / "usr/lib/ld-linux-x86-64.so.2").symlink_to("x86_64-linux-gnu/ld-linux-x86-64.so.2")
+    # The browser would write its list of fonts into this machine's /var.
+    shutil.move(root / _FONT_CACHE, root / "usr/lib/fontconfig-cache")
+    fonts = root / "etc/fonts/fonts.conf"
+    fonts.write_text(fonts.read_text().replace(f"/{_FONT_CACHE}", "/usr/lib/fontconfig-cache"))
+
+
+def file(system: Path, path: PurePath | str) -> Path:
+    """Return where an absolute path of a system is on this machine; every link is followed inside the system."""
+    found, ahead, links = system, list(PurePath(path).parts), 0
+    while ahead:
+        name = ahead.pop(0)
+        if name == "/":
+            found = system
+        elif name == "..":
+            found = system if found == system else found.parent
+        elif (found / name).is_symlink():
+            if (links := links + 1) > _MOST_LINKS:
+                raise Problem(f"{path} is a loop of links in {system}", "name another file")
+            ahead[:0] = (found / name).readlink().parts
+        else:
+            found /= name
+    return found
+
+
+def inner(system: Path, path: Path) -> Path:
+    """Return the path by which the programs of a system see a file of this machine."""
+    return HOST / path.relative_to(system) if path.is_relative_to(system) else path
+
+
+def command(system: Path, argv: Sequence[str]) -> list[str]:
+    """Return the command that runs a program of a system on this machine's files; it needs root."""
+    return list(argv) if system == HOST else [str(ENTER), str(system), *argv]
+
+
+def launcher(system: Path, program: str, enter: Path = ENTER) -> str:
+    """Return a script that runs one program of a system, by its path there."""
+    if PurePath(program).name == "ip":
+        # It mounts the namespaces that it creates, and that must happen in this machine's mount namespace.
+        libraries = system / "usr/lib/x86_64-linux-gnu"
+        loader = [libraries / "ld-linux-x86-64.so.2", "--inhibit-cache", "--library-path", libraries]
+        words = [*loader, file(system, program)]
+    else:
+        words = [enter, system, program]
+    return f'#!/bin/sh\nexec {shlex.join(map(str, words))} "$@"\n'

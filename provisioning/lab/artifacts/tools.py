@@ -1,0 +1,82 @@
+"""The programs of the lab's Debian system that run outside its machines: a folder of launchers, for PATH.
+
+`tools` in the cache is a link to the newest such folder, so that a process finds it without building anything.
+"""
+
+from __future__ import annotations
+
+import os
+import shutil
+import sys
+from pathlib import Path
+
+from clusterspec.provisioning.lab.artifacts import cache
+
+PROGRAMS = (
+    *("busybox", "certutil", "chromium", "chromium-headless-shell", "conntrack", "containerd", "ctr", "curl"),
+    *("ip", "ip6tables", "iptables", "iptables-restore", "iptables-save", "nft", "openssl"),
+    *("pdns_control", "pdns_server", "pdnsutil", "pgrep", "prometheus-blackbox-exporter", "ps"),
+    *("s6-svc", "s6-svdt", "s6-svdt-clear", "s6-svscanctl", "s6-svstat", "skopeo", "ss"),
+    *("ssh", "ssh-keygen", "ssh-keyscan", "sshd", "sysctl", "systemd-analyze", "tc", "tcpdump", "testssl"),
+    *("umoci", "zonemaster-cli"),
+)
+_LINK = "tools"
+_SYSTEM = "system"
+
+
+def folder(root: Path | None = None) -> Path:
+    """The folder for PATH, whether it exists or not. root: the cache."""
+    return (root or cache.default_root()) / _LINK / "bin"
+
+
+def provide(system: Path, root: Path) -> None:
+    """Make `folder` that of this system. root: the cache."""
+    # Every run imports this module, and only a build needs that one.
+    from clusterspec.provisioning.lab.artifacts import system as systems  # noqa: PLC0415
+
+    def make(entry: Path) -> None:
+        (entry / "bin").mkdir()
+        (entry / _SYSTEM).symlink_to(system)
+        shutil.copy(systems.ENTER, entry)
+        for name, text in launchers.items():
+            (entry / "bin" / name).write_text(text)
+            (entry / "bin" / name).chmod(0o755)
+
+    # With a copy of the script, the folder outlives the checkout that has made it.
+    enter = root / _LINK / systems.ENTER.name
+    places = (f"/usr/{part}/{name}" for name in PROGRAMS for part in ("sbin", "bin"))
+    launchers = {
+        Path(place).name: systems.launcher(system, place, enter)
+        for place in places
+        if systems.file(system, place).is_file()
+    }
+    key = cache.key({"enter": systems.ENTER.read_bytes(), "launchers": repr(launchers).encode()})
+    entry = cache.Store(root / "artifacts").obtain(_LINK, key, make)
+    link = root / f".{_LINK}-{os.getpid()}"
+    link.unlink(missing_ok=True)
+    link.symlink_to(entry.relative_to(root))
+    link.replace(root / _LINK)
+
+
+def system() -> Path:
+    """The system whose programs `use` puts on PATH; this machine's own if there is none."""
+    link = folder().with_name(_SYSTEM)
+    return link.resolve() if _may_mount() and link.exists() else Path("/")
+
+
+def use() -> None:
+    """Let this process and its children prefer the lab's programs to this machine's, from when they are built."""
+    if _may_mount():
+        others = [entry for entry in os.environ.get("PATH", "").split(os.pathsep) if entry != str(folder())]
+        os.environ["PATH"] = os.pathsep.join([str(folder()), *others])
+
+
+def offer() -> None:
+    """Let this process find the lab's programs where this machine has none, as in a run that attaches to a lab."""
+    search = os.environ.get("PATH", "")
+    if _may_mount() and folder().is_dir() and str(folder()) not in search.split(os.pathsep):
+        os.environ["PATH"] = f"{search}{os.pathsep}{folder()}"
+
+
+def _may_mount() -> bool:
+    return sys.platform == "linux" and os.geteuid() == 0
