@@ -20,6 +20,7 @@ from pathlib import Path
 from bench import builds, check, decisions, fleet, logins, observability, snapshot, transfers, websites
 from clusterspec.inventory import InventoryErrors
 from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.lab.artifacts import tools
 
 PARTS: Mapping[str, Callable[[argparse.Namespace], Iterator[Mapping[str, float]]]] = {
     "builds": builds.measure,
@@ -56,6 +57,7 @@ def main() -> int:
     given = parser.parse_args()
     # kubectl of this environment is found as if the environment were activated.
     os.environ["PATH"] = f"{os.environ.get('PATH', '')}{os.pathsep}{Path(sys.executable).parent}"
+    tools.use()
     try:
         runs = list(PARTS[given.part](given))
     except (Problem, InventoryErrors, OSError) as problem:

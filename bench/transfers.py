@@ -23,6 +23,7 @@ from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.nameservers.transfer import Transferred
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import Timeouts, eventually
+from clusterspec.provisioning.lab.artifacts import tools
 
 RECORDS = 10_000
 ZONE = "large.example."
@@ -89,7 +90,9 @@ def _served() -> Generator[int]:
         }
         command = ["pdns_server", *(f"--{name}={value}" for name, value in settings.items())]
         quiet = subprocess.DEVNULL
-        server = subprocess.Popen(command, stdout=quiet, stderr=quiet, env={"PATH": "/usr/sbin:/usr/bin"})
+        server = subprocess.Popen(
+            command, stdout=quiet, stderr=quiet, env={"PATH": f"{tools.folder()}:/usr/sbin:/usr/bin"}
+        )
         try:
             eventually(
                 lambda: names.query(HERE, LOOPBACK, ZONE, "SOA", port=port, timeout=1.0),

@@ -1,11 +1,10 @@
-"""The smallest lab on a stock host: Debian's kernel with cgroup v2 and AppArmor, systemd, and Docker's settings."""
+"""The smallest lab on a stock host: Debian 13's kernel with cgroup v2 and AppArmor, systemd, and Docker's settings."""
 
 from __future__ import annotations
 
-import compileall
 import json
 import shutil
-import sysconfig
+import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -13,14 +12,16 @@ from typing import Any
 import pytest
 
 from clusterspec import paths
+from clusterspec.provisioning.image import layers
 from clusterspec.provisioning.lab import preconditions
 from clusterspec.provisioning.lab.artifacts import build, debian, pins
+from clusterspec.provisioning.lab.artifacts import system as systems
 from clusterspec.provisioning.lab.artifacts.progress import Task, silent
 from clusterspec.provisioning.lab.images import definitions, layout, seed
 from clusterspec.provisioning.lab.images.staging import Made
 from tests.products.guest import qemu
 
-STAGES = "env -C /mnt/checkout PYTHONPATH=/mnt/packages python3 -m tests.products.guest.smallest"
+STAGES = "env -C /mnt/checkout PYTHONPATH=/mnt/packages python3.11 -m tests.products.guest.smallest"
 SERVICE = (
     "systemd-run --quiet --service-type=oneshot -p StandardOutput=file:/said -p StandardError=file:/dev/ttyS0"
 )
@@ -32,16 +33,16 @@ iptables --list-rules; ip -brief link; ls /sys/fs/cgroup | grep clusterspec; cat
 """
 
 
-def artifacts(shared: Path, root: Path, work: Path) -> None:
+def artifacts(shared: Path, root: Path, work: Path, system: Path) -> None:
     """Put the programs of one node into the shared folder, and its two images on the guest's disk."""
     (shared / "programs/bin").mkdir(parents=True, exist_ok=True)
     for name in ("kubernetes", "etcd", "flannel"):
         shutil.copytree(build.only(name), shared / "programs/bin", dirs_exist_ok=True)
     images = tuple(image for image in definitions.load() if image.name in {"busybox", "pause"})
-    versions, task = debian.versions(pins.load().packages), Task(silent, "images", 1, 1)
+    versions, task = debian.versions(pins.load().packages, system), Task(silent, "images", 1, 1)
     (root / "seed").mkdir(parents=True)
-    layout.build(images, Made(work, {}), versions, folder=work, log=shared / "images.log", task=task)
-    seed.prepare(layout.tar(work), root / "seed", shared / "seed.log", task)
+    layout.build(images, Made(work, {}, system), versions, folder=work, log=shared / "images.log", task=task)
+    seed.prepare(layout.tar(work), root / "seed", shared / "seed.log", task, system)
     record = {
         "bin": "/mnt/artifacts/programs/bin",
         "image_seed": str(seed.root(Path("/seed"))),
@@ -57,24 +58,30 @@ def guest(tmp_path_factory: pytest.TempPathFactory) -> Iterator[qemu.Guest]:
     missing = [name for tool, name in qemu.TOOLS.items() if not shutil.which(tool, path=preconditions.PATH)]
     assert not missing, f"run: apt-get install --no-install-recommends {' '.join(missing)}"
     top = tmp_path_factory.mktemp("guest")
-    kernel, shared, root, work = (top / name for name in ("debian", "artifacts", "root", "work"))
-    for folder in (kernel, work):
+    kernel, shared, root, work, python = (
+        top / name for name in ("debian", "artifacts", "root", "work", "python")
+    )
+    system = build.debian_system()
+    for folder in (kernel, work, python):
         folder.mkdir()
     try:
         qemu.unpack(kernel)
-        artifacts(shared, root, work)
+        artifacts(shared, root, work, system)
+        # For the guest's Python, whichever runs this test.
+        packages = layers.packages((paths.ROOT / "requirements.lock").read_text())
+        packages.fill(python, top / "python.log", Task(silent, "packages", 1, 1))
         # The guest cannot keep what it compiles, and compiles slowly.
-        for package in ("clusterspec", "provisioning"):
-            compileall.compile_dir(paths.ROOT / package, quiet=2)
+        compiler = ["python3.11", "-m", "compileall", "-qq", "clusterspec", "provisioning"]
+        subprocess.run(systems.command(system, compiler), cwd=paths.ROOT, check=False)
         folders = {
             "checkout": paths.ROOT,
-            "packages": Path(sysconfig.get_path("purelib")),
+            "packages": python / "usr/local/lib/python3.11/dist-packages",
             "artifacts": shared,
         }
         with qemu.booted(kernel, top, root, folders) as running:
             yield running
     finally:
-        for folder in (kernel, shared, root, work):
+        for folder in (kernel, shared, root, work, python):
             shutil.rmtree(folder, ignore_errors=True)
         (top / "disk").unlink(missing_ok=True)
 
@@ -87,6 +94,7 @@ def observed(output: str) -> dict[str, Any]:
 def test_cgroup_v2_with_systemd_runs_the_smallest_lab(guest: qemu.Guest) -> None:
     stock = "stat -fc %T /sys/fs/cgroup; cat /proc/1/comm /sys/module/apparmor/parameters/enabled; ls /sys/class/net"
     assert guest.run(stock).split() == ["cgroup2fs", "systemd", "Y", "lo"]
+    assert guest.run("uname -r").startswith("6.12.")
     guest.run(f"! test -e {BRIDGE_FILTER} && {DOCKER}")
     before = guest.run(HOST)
 

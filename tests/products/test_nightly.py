@@ -17,6 +17,7 @@ import pytest
 
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import eventually
+from clusterspec.provisioning.lab.artifacts import tools
 from tests import nights
 from tests.products import built
 from tests.products.conftest import free_port, running
@@ -146,7 +147,7 @@ def _notifier_down(site: Site) -> None:
 
 
 def _clock_off(site: Site) -> None:
-    (library,) = Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")
+    (library,) = (tools.system() / "usr/lib").glob("*/faketime/libfaketimeMT.so.1")
     site.environment |= {"LD_PRELOAD": str(library), "FAKETIME": "+2d"}
     site.night()
 

@@ -1,14 +1,16 @@
-"""Own tests that need root or the lab's Debian packages, but no lab. `make proof` runs them."""
+"""Own tests that need root or the lab's Debian system, but no lab. `make proof` runs them."""
 
 from __future__ import annotations
 
 import os
 import subprocess
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 
 from clusterspec.probes.vantage import NamespaceVantage
+from clusterspec.provisioning.lab.artifacts import build
 from tests.unit.probes.browser.conftest import authority, browser
 from tests.unit.probes.conftest import here
 from tests.unit.probes.servers import Network
@@ -20,6 +22,12 @@ def pytest_runtest_setup() -> None:
     """Say so rather than skip."""
     if os.geteuid() != 0:
         pytest.fail("the tests in tests/root need root")
+
+
+@pytest.fixture(scope="session")
+def system() -> Path:
+    """The lab's Debian system."""
+    return build.debian_system()
 
 
 @pytest.fixture(scope="session")

@@ -26,11 +26,11 @@ __all__ = ["binaries"]
     ],
 )
 def test_linked_programs_run_in_their_images(
-    tmp_path: Path, binaries: Path, name: str, command: list[str], prints: str
+    tmp_path: Path, binaries: Path, system: Path, name: str, command: list[str], prints: str
 ) -> None:
     images = {image.name: image for image in definitions.load()}
     wanted = [images["busybox"], images["runtime"], images[name]]
-    plan = staging.plan(wanted, Made(binaries, {}))
+    plan = staging.plan(wanted, Made(binaries, {}, system))
     root = tmp_path / "root"
     root.mkdir()
     for image in wanted:

@@ -6,6 +6,7 @@ import subprocess
 from pathlib import Path
 
 from clusterspec.provisioning.lab.artifacts import debian, pins
+from clusterspec.provisioning.lab.artifacts import system as systems
 from clusterspec.provisioning.lab.artifacts.progress import Task, silent
 from clusterspec.provisioning.lab.images import definitions, layout, plant, seed
 from clusterspec.provisioning.lab.images.staging import Made
@@ -37,21 +38,23 @@ wait "$containerd" || true
 """
 
 
-def test_an_image_runs_from_a_planted_root(tmp_path: Path) -> None:
+def test_an_image_runs_from_a_planted_root(tmp_path: Path, system: Path) -> None:
     images = tuple(image for image in definitions.load() if image.name == "busybox")
-    versions = debian.versions(pins.load().packages)
+    versions = debian.versions(pins.load().packages, system)
     archive, prepared, node = (tmp_path / name for name in ("archive", "seed", "node"))
     archive.mkdir()
     prepared.mkdir()
     task = Task(silent, "busybox", 1, 1)
-    layout.build(images, Made(tmp_path, {}), versions, folder=archive, log=tmp_path / "umoci.log", task=task)
-    seed.prepare(layout.tar(archive), prepared, tmp_path / "containerd.log", task)
+    layout.build(
+        images, Made(tmp_path, {}, system), versions, folder=archive, log=tmp_path / "umoci.log", task=task
+    )
+    seed.prepare(layout.tar(archive), prepared, tmp_path / "containerd.log", task, system)
     plant(seed.root(prepared), node)
 
     reference = images[0].reference(versions)
     alone = ["unshare", "--mount", "--pid", "--net", "--fork", "--kill-child", "--mount-proc"]
     used = subprocess.run(
-        [*alone, "sh", "-c", USE, "use", str(node), reference],
+        systems.command(system, [*alone, "sh", "-c", USE, "use", str(node), reference]),
         capture_output=True,
         text=True,
         timeout=60,

@@ -17,8 +17,8 @@ SUITE = "bookworm"
 MIRROR_VARIABLE = "CLUSTERSPEC_DEBIAN_MIRROR"
 _KEYRING = "usr/share/keyrings/debian-archive-keyring.gpg"
 _NEEDED = {"mmdebstrap": "usr/bin/mmdebstrap", "debian-archive-keyring": _KEYRING}
-_SUITES = {"Debian": SUITE, "Debian-Security": f"{SUITE}-security"}
-"""By the label of a repository, which is the same in every release and on every mirror."""
+_SUFFIXES = {"Debian": "", "Debian-Security": "-security"}
+"""Of the suite, by the label of a repository, which is the same in every release and on every mirror."""
 _CONNECTION = re.compile(
     r'Acquire::(https?::|Check-|ForceIPv|Retries|Max-FutureTime)\S* ".+";', re.IGNORECASE
 )
@@ -33,7 +33,7 @@ class Source:
     mirrors: tuple[str, ...]
 
 
-def prepare(scratch: Path, log: Path, tick: Callable[[], None]) -> Source:
+def prepare(scratch: Path, log: Path, tick: Callable[[], None], suite: str = SUITE) -> Source:
     """Return how to install Debian here. What this machine lacks is unpacked in ``scratch``; Problem if that fails.
 
     Addresses may contain passwords, so they are in files of ``scratch`` and on no command line.
@@ -64,7 +64,7 @@ def prepare(scratch: Path, log: Path, tick: Callable[[], None]) -> Source:
     program = str(scratch / _NEEDED["mmdebstrap"]) if "mmdebstrap" in missing else "mmdebstrap"
     keyring = (scratch if "debian-archive-keyring" in missing else Path("/")) / _KEYRING
     options = _private(scratch / "apt.conf", connection(_printed(["apt-config", "dump"])) + _CREDENTIALS)
-    lines = sources(_repositories(lists), os.environ.get(MIRROR_VARIABLE, ""))
+    lines = sources(_repositories(lists), os.environ.get(MIRROR_VARIABLE, ""), suite)
     return Source(
         (program, f"--keyring={keyring}", f"--aptopt={options}"),
         (str(_private(scratch / "mirrors.list", lines)),) if lines else (),
@@ -76,13 +76,13 @@ def connection(configuration: str) -> str:
     return "".join(f"{line}\n" for line in configuration.splitlines() if _CONNECTION.fullmatch(line))
 
 
-def sources(repositories: Sequence[tuple[str, str]], chosen: str = "") -> str:
-    """Return a sources.list for `SUITE` from a machine's repositories (label, address); "" if none is Debian's.
+def sources(repositories: Sequence[tuple[str, str]], chosen: str = "", suite: str = SUITE) -> str:
+    """Return a sources.list for a suite from a machine's repositories (label, address); "" if none is Debian's.
 
     chosen: the address of a mirror, and after a space that of its security updates, instead of the machine's.
     """
-    addresses = dict(zip(_SUITES, chosen.split(), strict=False)) or {
-        # mmdebstrap's last step runs inside the new system, where a folder or a disc of this machine is absent.
+    addresses = dict(zip(_SUFFIXES, chosen.split(), strict=False)) or {
+        # dpkg runs inside the new system, where a folder or a disc of this machine is absent.
         label: address
         for label, address in reversed(repositories)
         if not address.startswith(("file:", "cdrom:"))
@@ -90,7 +90,9 @@ def sources(repositories: Sequence[tuple[str, str]], chosen: str = "") -> str:
     if "Debian" not in addresses:
         return ""
     return "".join(
-        f"deb {addresses[label]} {_SUITES[label]} main\n" for label in _SUITES if label in addresses
+        f"deb {addresses[label]} {suite}{_SUFFIXES[label]} main\n"
+        for label in _SUFFIXES
+        if label in addresses
     )
 
 

@@ -13,7 +13,7 @@ from pathlib import Path
 from clusterspec.provisioning.lab.artifacts import cache
 
 PROGRAMS = (
-    *("busybox", "certutil", "chromium", "chromium-headless-shell", "conntrack", "containerd", "ctr", "curl"),
+    *("certutil", "chromium", "chromium-headless-shell", "conntrack", "containerd", "ctr", "curl"),
     *("ip", "ip6tables", "iptables", "iptables-restore", "iptables-save", "nft", "openssl"),
     *("pdns_control", "pdns_server", "pdnsutil", "pgrep", "prometheus-blackbox-exporter", "ps"),
     *("s6-svc", "s6-svdt", "s6-svdt-clear", "s6-svscanctl", "s6-svstat", "skopeo", "ss"),
@@ -38,6 +38,8 @@ def provide(system: Path, root: Path) -> None:
         (entry / "bin").mkdir()
         (entry / _SYSTEM).symlink_to(system)
         shutil.copy(systems.ENTER, entry)
+        # It is static, and a link to it may have the name of any of its programs.
+        (entry / "bin/busybox").symlink_to(systems.file(system, "/bin/busybox"))
         for name, text in launchers.items():
             (entry / "bin" / name).write_text(text)
             (entry / "bin" / name).chmod(0o755)

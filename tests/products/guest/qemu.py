@@ -1,11 +1,12 @@
-"""A guest of qemu's software emulation with Debian's own kernel, systemd and AppArmor.
+"""A guest of qemu's software emulation with Debian 13's kernel, and Debian 12's systemd and AppArmor.
 
-It has no network device. It reads this machine's /usr and the folders that it is given, and writes only to its disk.
+It has no network device. It reads the lab's /usr and the folders that it is given, and writes only to its disk.
 """
 
 from __future__ import annotations
 
 import base64
+import lzma
 import shutil
 import socket
 import subprocess
@@ -15,15 +16,11 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.provisioning.lab.artifacts import mirrors, system, tools
 
 HERE = Path(__file__).parent
-TOOLS = {
-    "busybox": "busybox-static",
-    "mkfs.ext4": "e2fsprogs",
-    "modprobe": "kmod",
-    "qemu-system-x86_64": "qemu-system-x86",
-    "systemctl": "systemd",
-}
+TOOLS = {"qemu-system-x86_64": "qemu-system-x86"}
+KERNEL_SUITE = "trixie"
 # Of the kernel's modules, those that no hardware belongs to.
 _MODULES = (
     "arch/x86/crypto",
@@ -45,22 +42,47 @@ _END = b"guest-status "
 
 
 def _run(*argv: object, cwd: Path | None = None, given: bytes = b"") -> bytes:
-    done = subprocess.run(list(map(str, argv)), cwd=cwd, input=given, capture_output=True, check=False)
+    """Run a program of the lab's system."""
+    command = system.command(tools.system(), list(map(str, argv)))
+    done = subprocess.run(command, cwd=cwd, input=given, capture_output=True, check=False)
     assert done.returncode == 0, f"{argv}: {done.stderr.decode()}"
     return done.stdout
 
 
+def _extracted(suite: str, package: str, folder: Path) -> Path:
+    """Return a folder with the files of a package and of those that it needs; nothing is mounted or run in it."""
+    (scratch := folder / suite).mkdir()
+    source = mirrors.prepare(scratch, scratch / "log", lambda: None, suite)
+    argv = [
+        *source.command,
+        "--variant=extract",
+        f"--include={package}",
+        suite,
+        scratch / "root",
+        *source.mirrors,
+    ]
+    subprocess.run(argv, check=True)
+    return scratch / "root"
+
+
 def unpack(folder: Path) -> None:
     """Download Debian's kernel and AppArmor into a folder; this machine does not install them."""
-    image = _run("apt-cache", "depends", "linux-image-amd64").decode().split("Depends: ")[1].split()[0]
-    _run("apt-get", "download", "-qq", image, "apparmor", cwd=folder)
-    for package in folder.glob("*.deb"):
-        _run("dpkg-deb", "--extract", package, folder)
-        package.unlink()
+    kernel = _extracted(KERNEL_SUITE, "linux-image-amd64", folder)
+    apparmor = _extracted(mirrors.SUITE, "apparmor", folder)
+    parts = {
+        "boot": kernel / "boot",
+        "lib/modules": kernel / "usr/lib/modules",
+        "etc/apparmor.d": apparmor / "etc/apparmor.d",
+        "sbin/apparmor_parser": apparmor / "sbin/apparmor_parser",
+    }
+    for name, part in parts.items():
+        (folder / name).parent.mkdir(exist_ok=True)
+        part.rename(folder / name)
     (modules,) = (folder / "lib/modules").iterdir()
-    for file in modules.rglob("*.ko"):
-        if not str(file.relative_to(modules / "kernel")).startswith(_MODULES):
-            file.unlink()
+    for file in list(modules.rglob("*.ko.xz")):
+        if str(file.relative_to(modules / "kernel")).startswith(_MODULES):
+            file.with_suffix("").write_bytes(lzma.decompress(file.read_bytes()))
+        file.unlink()
     _run("depmod", "--basedir", folder, modules.name)
 
 
@@ -68,7 +90,7 @@ def _ram_disk(debian: Path, folder: Path) -> bytes:
     (version,) = (each.name for each in (debian / "lib/modules").iterdir())
     for name in ("bin", "dev", "disk", "modules"):
         (folder / name).mkdir(parents=True)
-    shutil.copy("/bin/busybox", folder / "bin")
+    shutil.copy(tools.system() / "bin/busybox", folder / "bin")
     shutil.copy(HERE / "init.sh", folder / "init")
     (folder / "init").chmod(0o755)
     needed = _run("modprobe", "-d", debian, "-S", version, "--show-depends", "-a", *_AT_BOOT, "overlay")
@@ -82,7 +104,7 @@ def _ram_disk(debian: Path, folder: Path) -> bytes:
 
 
 def _disk(debian: Path, root: Path, image: Path) -> None:
-    for name in ("dev", "etc/systemd/system", "proc", "root", "run", "sys", "tmp", "usr", "var/lib/dpkg"):
+    for name in ("dev", "etc/systemd/system", "proc", "root", "run", "sys", "tmp", "usr", "var/lib"):
         (root / name).mkdir(parents=True, exist_ok=True)
     for name in ("usr", "checkout", "packages", "artifacts"):
         (root / "mnt" / name).mkdir(parents=True)
@@ -92,7 +114,6 @@ def _disk(debian: Path, root: Path, image: Path) -> None:
     (root / "added/usr/lib").mkdir(parents=True)
     _run("cp", "-a", debian / "lib/modules", root / "added/usr/lib")
     _run("cp", "-a", debian / "sbin", root / "added/usr")
-    shutil.copy("/var/lib/dpkg/status", root / "var/lib/dpkg")
     shutil.copy(HERE / "agent.sh", root)
     (root / "etc/systemd/system/agent.service").write_text(_AGENT)
     (root / "etc/hostname").write_text("clusterspec-guest\n")
@@ -161,7 +182,7 @@ def booted(debian: Path, scratch: Path, root: Path, shared: Mapping[str, Path]) 
         *("-append", "console=ttyS0 quiet panic=-1 mitigations=off norandmaps systemd.unit=agent.service"),
         *("-serial", "file:console", "-serial", "unix:agent,server=on"),
     ]
-    for name, folder in {"usr": Path("/usr"), **shared}.items():
+    for name, folder in {"usr": tools.system() / "usr", **shared}.items():
         argv += [
             "-virtfs",
             f"local,path={folder},mount_tag={name},security_model=none,readonly=on,multidevs=remap",

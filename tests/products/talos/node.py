@@ -10,7 +10,6 @@ import base64
 import hashlib
 import json
 import os
-import re
 import shutil
 import subprocess
 from collections.abc import Iterator, Mapping, Sequence
@@ -23,6 +22,8 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import NamespaceVantage
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab import machine, network
+from clusterspec.provisioning.lab.artifacts import system, tools
+from clusterspec.provisioning.lab.images import libraries
 from clusterspec.provisioning.lab.topology import Host, Network, Nic, Topology
 from tests.products import built
 
@@ -63,11 +64,11 @@ def _root(root: Path, extensions: Sequence[str]) -> None:
     for name in ("containerd", "containerd-shim-runc-v2"):
         shutil.copy(built.programs("containerd") / name, root / "usr/bin")
     for program in ("/usr/sbin/runc", "/usr/bin/env", "/usr/bin/setpriv", "/usr/bin/umount"):
-        shutil.copy(program, root / "usr/bin")
-        needed = subprocess.run(["ldd", program], capture_output=True, text=True, check=True).stdout
-        for library in re.findall(r"/(\S+) \(", needed):
-            (root / library).parent.mkdir(parents=True, exist_ok=True)
-            shutil.copy(f"/{library}", root / library)
+        source = system.file(tools.system(), program)
+        shutil.copy(source, root / "usr/bin")
+        for library in libraries.of(source, tools.system()):
+            (root / library.relative_to("/")).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(system.file(tools.system(), library), root / library.relative_to("/"))
 
 
 def _configuration(folder: Path, cluster: Mapping[str, object]) -> bytes:

@@ -9,7 +9,7 @@ from pathlib import Path, PurePosixPath
 import pytest
 
 from clusterspec.inventory.problem import Problem
-from clusterspec.provisioning.lab.artifacts import conda
+from clusterspec.provisioning.lab.artifacts import conda, tools
 from clusterspec.provisioning.lab.images import definitions, layout, libraries, plant, planting, staging
 from clusterspec.provisioning.lab.images.staging import Made
 
@@ -96,7 +96,7 @@ def test_a_layer_holds_what_is_defined_and_nothing_of_this_moment(tmp_path: Path
     layer = tmp_path / "layer"
     layer.mkdir()
     images = definitions.load(tmp_path / "images")
-    staging.stage(images[0], staging.plan(images, Made(binaries, {}))["a"], layer)
+    staging.stage(images[0], staging.plan(images, Made(binaries, {}, tools.system()))["a"], layer)
     assert (layer / "etcd").read_bytes() == b"program"
     assert (layer / "etcd").stat().st_mode & 0o7777 == 0o755
     assert (layer / "etc" / "group").stat().st_mode & 0o7777 == 0o600
@@ -168,7 +168,11 @@ def test_a_tree_that_nobody_makes_or_that_leads_nowhere_is_told(
 
 def test_what_is_static_or_no_program_has_no_libraries(tmp_path: Path) -> None:
     (tmp_path / "script").write_text("#!/bin/sh\n")
-    assert libraries.of(tmp_path / "script") == libraries.of(Path("/bin/busybox")) == ()
+    assert (
+        libraries.of(tmp_path / "script")
+        == libraries.of(tools.system() / "bin/busybox", tools.system())
+        == ()
+    )
 
 
 def test_a_program_without_libraries_can_need_the_loader():

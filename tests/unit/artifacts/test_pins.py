@@ -102,7 +102,7 @@ def test_locks_hold_hashes_and_no_address() -> None:
         assert len(pinned) == text.count("==")
 
 
-def test_every_debian_package_is_installed_by_setup() -> None:
+def test_every_debian_package_is_listed() -> None:
     listed = (CHECKOUT / "debian-packages.txt").read_text().splitlines()
     assert {package.package for package in pins.load().packages} <= set(listed)
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import hashlib
 import os
-import subprocess
 import zipfile
 from dataclasses import replace
 from pathlib import Path
@@ -71,36 +70,6 @@ def application(tmp_path: Path) -> PythonTree:
     """An application without any package: its lock is empty."""
     (tmp_path / "product.lock").touch()
     return PythonTree("product", "product", "1.2", tmp_path / "product.lock", ("none",))
-
-
-def test_an_applications_library_is_compiled_for_files_without_times(
-    application: PythonTree, tmp_path: Path
-) -> None:
-    into = tmp_path / "into"
-    into.mkdir()
-    pythons.build(application, into, tmp_path / "log", TASK)
-    library = into / "usr/lib/python3.11"
-    compiled = (
-        library / "__pycache__/json.cpython-311.pyc",
-        library / "json/__pycache__/__init__.cpython-311.pyc",
-    )
-    flags = compiled[1].read_bytes()[4:8]
-    assert int.from_bytes(flags, "little") == 1  # PEP 552: by hash, and not to be checked
-    assert not (library / "ensurepip").exists()
-    printed = subprocess.run(
-        [
-            "/usr/bin/python3.11",
-            "-S",
-            "-c",
-            "import json; print(json.__file__, json.loads.__code__.co_filename)",
-        ],
-        env={"PYTHONHOME": str(into / "usr")},
-        capture_output=True,
-        text=True,
-        timeout=30,
-        check=True,
-    )
-    assert printed.stdout.split() == [f"{library}/json/__init__.py"] * 2
 
 
 def test_key_of_an_application_changes_with_lock_and_interpreter(application: PythonTree) -> None:

@@ -15,7 +15,9 @@ from pathlib import Path
 import dns.message
 import dns.rrset
 
-SCHEMA = Path("/usr/share/pdns-backend-sqlite3/schema/schema.sqlite3.sql")
+from clusterspec.provisioning.lab.artifacts import tools
+
+SCHEMA = tools.system() / "usr/share/pdns-backend-sqlite3/schema/schema.sqlite3.sql"
 ZONE = "home.example"
 SOA = f"ns1.{ZONE}. hostmaster.{ZONE}. 41 10800 3600 604800 60"
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import pwd
+import shutil
 import subprocess
 from collections.abc import Iterator
 from contextlib import ExitStack, closing
@@ -57,7 +58,7 @@ def remote(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Remote]:
     if os.geteuid() == 0:
         Path("/run/sshd").mkdir(exist_ok=True)  # only root's sshd separates privileges
     server = subprocess.Popen(
-        ["/usr/sbin/sshd", "-D", "-e", "-f", place / "sshd_config"], stderr=subprocess.DEVNULL
+        [shutil.which("sshd"), "-D", "-e", "-f", place / "sshd_config"], stderr=subprocess.DEVNULL
     )
     try:
         found = Remote(

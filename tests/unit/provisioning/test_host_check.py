@@ -21,6 +21,7 @@ MODULES = "".join(f"kernel/net/{name}.ko.xz:\n" for name in (*host_check._AUTOLO
 INDEX = "lib/modules/6.1.0-1-amd64/modules.dep"
 DEBIAN_12 = {
     "dev/kmsg": "",
+    "usr/bin/apt-get": "",
     "etc/debian_version": "12.11\n",
     "etc/os-release": 'PRETTY_NAME="Debian GNU/Linux 12 (bookworm)"\n',
     INDEX: MODULES,
@@ -66,9 +67,11 @@ FIT = {
         "sys/fs/cgroup/cgroup.procs": "",
         "sys/fs/cgroup/memory.max": "max",
     },
-    "Docker's package was removed": {
-        "var/lib/dpkg/status": "Package: containerd.io\nStatus: deinstall ok config-files\n"
+    "Docker's own packages": {
+        "var/lib/dpkg/status": "Package: containerd.io\nStatus: install ok installed\n"
     },
+    "Ubuntu": UBUNTU,
+    "Debian 13": {"etc/debian_version": "13.1"},
     "WSL 2": {"proc/sys/kernel/osrelease": "6.6.87.2-microsoft-standard-WSL2", host_check.BRIDGE_FILTER: "1"},
 }
 
@@ -84,20 +87,11 @@ def test_a_fit_machine_passes(tmp_path: Path, name: str) -> None:
         ({}, {"kernel": "Darwin"}, "this is Darwin", "virtual machine"),
         ({}, {"architecture": "aarch64"}, "this is aarch64", "x86-64"),
         ({"proc/sys/kernel/osrelease": "4.4.0-19041-Microsoft"}, {}, "WSL 1", "virtual machine"),
-        (UBUNTU, {}, "this is Ubuntu 24.04.1 LTS", "Debian 12"),
         (
-            {"etc/debian_version": "13.1", "etc/os-release": "PRETTY_NAME='Debian 13'"},
+            {"usr/bin/apt-get": None, "etc/os-release": "PRETTY_NAME='Fedora'"},
             {},
-            "this is Debian 13",
-            "Debian 12",
-        ),
-        ({"etc/debian_version": "bookworm/sid"}, {}, "pinned to Debian 12", "Debian 12"),
-        ({"etc/debian_version": None, "etc/os-release": None}, {}, "another system", "Debian 12"),
-        (
-            {"var/lib/dpkg/status": "Package: containerd.io\nStatus: hold ok installed\n"},
-            {},
-            "containerd.io",
-            "docker.io",
+            "Fedora has no apt",
+            "mmdebstrap",
         ),
         (USER, {}, "not root", "as root"),
         ({"proc/self/uid_map": "0 100000 65536"}, {}, "user namespace", "privileged"),
@@ -156,14 +150,23 @@ def test_built_artifacts_need_no_room(tmp_path: Path) -> None:
 
 
 def test_all_causes_are_told_at_once_and_each_cure_once(tmp_path: Path) -> None:
-    text = host_check.report(found(tmp_path, UBUNTU | USER, architecture="aarch64"))
+    text = host_check.report(
+        found(tmp_path, {"dev/kmsg": None, "proc/self/uid_map": "0 1 1"}, architecture="aarch64")
+    )
     assert [line[:7] for line in text.splitlines()[1:-1]] == [
-        "* the l",
         "* the l",
         "  to do",
         "* this ",
+        "* there",
         "  to do",
     ]
+
+
+def test_a_cache_that_the_system_would_cover_is_refused(tmp_path: Path) -> None:
+    found(tmp_path, {})
+    system = System(tmp_path, "Linux", "x86_64", lambda _: 50 * GIB, lambda: "")
+    (obstacle,) = host_check.obstacles(system, STATE, Path("/usr/local/cache"))
+    assert "below /usr" in obstacle.says
 
 
 def test_it_runs_before_anything_is_installed() -> None:

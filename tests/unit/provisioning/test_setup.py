@@ -12,13 +12,15 @@ import pytest
 
 from clusterspec import paths
 
-PACKAGES = "# level test: x\nchromium\ngit\n\n# level image: y\numoci\n\n# level lab\nnginx\n"
+PACKAGES = "# level host:\ngit\nperl\n# level test: x\nchromium\ngit\n\n# level image: y\numoci\n# level lab\nnginx\n"
 LOCK = "attrs==1 \\\n    --hash=sha256:aa\nuv==2 \\\n    --hash=sha256:bb\n    # via x\nzipp==3\n"
 REAL = "awk cat chmod cmp comm cp dirname find grep mkdir rm sed sort tail tr xargs echo touch ln"
 PROGRAMS = {
     "id": 'echo "${USER_ID:-0}"',
     "dpkg-query": "printf 'installed git\\nconfig-files nginx\\n'",
     "apt-cache": "printf 'chromium:\\n  Candidate: (none)\\n'",
+    "uname": "echo Linux x86_64",
+    "unshare": 'exit "${UNSHARE_STATUS:-0}"',
     "systemctl": 'echo "systemctl $*" >>"$TOP/calls"',
     "apt-get": """
 case $1 in
@@ -37,6 +39,7 @@ case $* in
 *print*) echo python3.13-venv ;;
 "-m venv"*) mkdir -p "$3/bin"; cp "$0" "$TOP/bin/uv" "$3/bin"; cp "$0" "$3/bin/pip" ;;
 *uv.lock) cp "$TOP/venv/uv.lock" "$TOP/uv-lock" ;;
+*--system) echo system >>"$TOP/calls" ;;
 *install*) echo "pip $*" >>"$TOP/calls"; exit "${PIP_STATUS:-0}" ;;
 esac""",
 }
@@ -106,26 +109,28 @@ def test_pip_is_the_way_out_and_a_failure_is_not_remembered_as_success(machine: 
     ("level", "environment", "expected"),
     [
         (("python",), {}, []),
-        (("test",), {}, ["chromium"]),
-        (("image",), {}, ["umoci"]),
-        (("lab",), {}, ["chromium", "nginx", "umoci"]),
-        ((), {}, ["chromium", "nginx", "umoci"]),
-        ((), {"UNFIT": "no"}, ["chromium"]),
+        (("test",), {}, ["perl", "system"]),
+        (("image",), {}, ["perl", "system"]),
+        (("test",), {"UNSHARE_STATUS": "1"}, ["chromium"]),
+        (("image",), {"UNSHARE_STATUS": "1"}, ["umoci"]),
+        (("lab",), {}, ["perl", "system"]),
+        ((), {}, ["perl", "system"]),
+        ((), {"UNFIT": "no", "UNSHARE_STATUS": "1"}, ["chromium"]),
         ((), {"UNFIT": "no", "USER_ID": "1000"}, []),
         (("python",), {"ENSUREPIP_STATUS": "1"}, ["python3.13-venv"]),
     ],
 )
-def test_a_level_installs_its_missing_packages(
+def test_a_level_gets_its_missing_packages(
     machine: Machine, level: tuple[str, ...], environment: dict[str, str], expected: list[str]
 ) -> None:
     done = machine.setup(*level, **environment)
-    assert (done.returncode, machine.installed()) == (0, expected), done.stderr
+    assert (done.returncode, machine.installed() + machine.calls("system")) == (0, expected), done.stderr
     assert (machine.top / "venv/.ready").exists()
 
 
 def test_an_unfit_machine_is_refused_before_anything_is_installed(machine: Machine) -> None:
-    done = machine.setup("lab", UNFIT="this is Ubuntu")
-    assert (done.returncode, done.stderr, machine.calls("")) == (1, "this is Ubuntu\n", [])
+    done = machine.setup("lab", UNFIT="this is WSL 1")
+    assert (done.returncode, done.stderr, machine.calls("")) == (1, "this is WSL 1\n", [])
     assert not (machine.top / "venv").exists()
 
 

@@ -1,0 +1,107 @@
+"""The lab's Debian system: its packages, its files, its mirrors, and the launchers of its programs."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+from dataclasses import replace
+from pathlib import Path
+from xml.etree import ElementTree
+
+import pytest
+
+from clusterspec.inventory.problem import Problem
+from clusterspec.provisioning.lab.artifacts import java, mirrors, pins, system, tools
+
+MIRROR, SECURITY = "http://mirror.example/debian/", "http://mirror.example/security/"
+
+
+def test_it_has_the_packages_of_its_variants_and_not_those_of_the_host() -> None:
+    usual, cilium = pins.load(), pins.load(variants=["cilium"])
+    assert {"chromium", "containerd", "umoci"} <= set(system.packages(usual))
+    assert "libatomic1" not in system.packages(usual)
+    assert "clang-19" in set(system.packages(cilium)) - set(system.packages(usual))
+    other_series = replace(usual, packages=(replace(usual.packages[0], series="0"), *usual.packages[1:]))
+    assert len({system.key(usual), system.key(cilium), system.key(other_series)}) == 3
+
+
+def test_no_link_leads_out_of_a_system(tmp_path: Path) -> None:
+    (tmp_path / "usr/bin").mkdir(parents=True)
+    links = {"bin": "usr/bin", "usr/bin/a": "/bin/b", "usr/bin/b": "../../../../etc/passwd", "loop": "/loop"}
+    for name, target in links.items():
+        (tmp_path / name).symlink_to(target)
+    assert system.file(tmp_path, "/bin/a") == tmp_path / "etc/passwd"
+    assert system.file(system.HOST, "/bin/sh") == Path("/bin/sh").resolve()
+    with pytest.raises(Problem, match="loop of links"):
+        system.file(tmp_path, "/loop")
+
+
+@pytest.mark.parametrize(
+    ("repositories", "chosen", "expected"),
+    [
+        (
+            [
+                ("Debian Backports", "http://other.example/"),
+                ("Debian", MIRROR),
+                ("Debian-Security", SECURITY),
+            ],
+            "",
+            f"deb {MIRROR} bookworm main\ndeb {SECURITY} bookworm-security main\n",
+        ),
+        ([("Debian", "cdrom://[Debian]/"), ("Debian", MIRROR)], "", f"deb {MIRROR} bookworm main\n"),
+        ([("Debian", "http://other.example/")], MIRROR, f"deb {MIRROR} bookworm main\n"),
+        ([("Debian-Security", SECURITY)], "", ""),
+        ([], "", ""),
+    ],
+)
+def test_the_hosts_mirrors_are_asked_for_debian_12(
+    repositories: list[tuple[str, str]], chosen: str, expected: str
+) -> None:
+    assert mirrors.sources(repositories, chosen) == expected
+
+
+def test_only_the_way_to_the_mirror_is_taken_from_the_hosts_apt() -> None:
+    taken = 'Acquire::http::Proxy "http://proxy.example:3128";\nAcquire::https::CaInfo "/etc/roots.pem";\n'
+    others = 'Acquire::http "";\nAcquire::AllowInsecureRepositories "1";\nDPkg::Post-Invoke:: "true";\n'
+    assert mirrors.connection(others + taken) == taken
+
+
+def test_maven_gets_the_proxy_of_the_environment_by_a_file(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(os, "environ", {})
+    assert java.settings(tmp_path) == []
+    os.environ.update(https_proxy="http://me:a%3Cb@proxy.example:3128", no_proxy=".home.example")
+    assert java.settings(tmp_path) == [f"--global-settings={tmp_path}/settings.xml"]
+    proxy = {field.tag: field.text for field in ElementTree.parse(tmp_path / "settings.xml").find("*/proxy")}
+    assert (proxy["host"], proxy["port"], proxy["password"]) == ("proxy.example", "3128", "a<b")
+    assert proxy["nonProxyHosts"] == "home.example|*.home.example"
+
+
+def test_the_launchers_are_those_of_the_newest_system(tmp_path: Path) -> None:
+    cache = tmp_path / "my cache"
+    for name in ("first", "second"):
+        (tmp_path / name / "usr/bin").mkdir(parents=True)
+        (tmp_path / name / "usr/bin/curl").touch()
+        # A stand-in for the program that makes the namespace.
+        (tmp_path / name / "usr/bin/busybox").write_text('#!/bin/sh\nshift 8\nprintf "%s\\n" "$@"\n')
+        (tmp_path / name / "usr/bin/busybox").chmod(0o755)
+        tools.provide(tmp_path / name, cache)
+    printed = subprocess.check_output([tools.folder(cache) / "curl", "a b"], text=True)
+    assert printed.splitlines() == [str(tmp_path / "second"), "/usr/bin/curl", "a b"]
+
+
+@pytest.mark.parametrize(("user", "used", "offered"), [(0, "{}:/bin", "/bin:{}"), (1000, "/bin", "/bin")])
+def test_only_root_gets_the_launchers(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, user: int, used: str, offered: str
+) -> None:
+    monkeypatch.setenv("CLUSTERSPEC_CACHE", str(tmp_path))
+    monkeypatch.setenv("PATH", "/bin")
+    monkeypatch.setattr(os, "geteuid", lambda: user)
+    tools.offer()
+    assert os.environ["PATH"] == "/bin"
+    tools.folder().mkdir(parents=True)
+    tools.offer()
+    assert os.environ["PATH"] == offered.format(tools.folder())
+    tools.use()
+    assert os.environ["PATH"] == used.format(tools.folder())
