@@ -6,6 +6,7 @@ import os
 import re
 import shutil
 import subprocess
+import sys
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -61,12 +62,14 @@ def prepare(scratch: Path, log: Path, tick: Callable[[], None], suite: str = SUI
         processes.run(["apt-get", "download", *lists, *missing], log=log, cwd=scratch, tick=tick)
         for package in scratch.glob("*.deb"):
             processes.run(["dpkg-deb", "--extract", str(package), str(scratch)], log=log)
-    program = str(scratch / _NEEDED["mmdebstrap"]) if "mmdebstrap" in missing else "mmdebstrap"
+    # mmdebstrap starts a helper of its package, which is written in Python.
+    search = os.pathsep.join([str(scratch / "usr/bin"), os.environ["PATH"], str(Path(sys.executable).parent)])
+    program = ("env", f"PATH={search}", f"TMPDIR={scratch}", "mmdebstrap")
     keyring = (scratch if "debian-archive-keyring" in missing else Path("/")) / _KEYRING
     options = _private(scratch / "apt.conf", connection(_printed(["apt-config", "dump"])) + _CREDENTIALS)
     lines = sources(_repositories(lists), os.environ.get(MIRROR_VARIABLE, ""), suite)
     return Source(
-        (program, f"--keyring={keyring}", f"--aptopt={options}"),
+        (*program, f"--keyring={keyring}", f"--aptopt={options}"),
         (str(_private(scratch / "mirrors.list", lines)),) if lines else (),
     )
 

@@ -21,11 +21,12 @@ def run(
     cwd: Path | None = None,
     environment: Mapping[str, str] | None = None,
     tick: Callable[[], None] = lambda: None,
+    called: str = "",
 ) -> None:
     """Run ``argv`` with its output appended to ``log``; ``tick`` is called about every second.
 
     The command is killed if this process ends, even by SIGKILL (parent-death signal), or if ``tick`` raises.
-    Raises Problem with the end of the log if it does not exit with 0.
+    Raises Problem with the end of the log if it does not exit with 0; ``called`` is its name there.
     """
     with log.open("ab") as output:
         command = subprocess.Popen(
@@ -47,7 +48,7 @@ def run(
     if code != 0:
         # The first two words of a command that enters a system say nothing about what it runs.
         words = argv[2:] if Path(argv[0]).name == "enter.sh" else argv
-        raise Problem(f"{' '.join(words[:2])} ended with {code}:\n{tail(log)}", f"read {log}")
+        raise Problem(f"{called or ' '.join(words[:2])} ended with {code}:\n{tail(log)}", f"read {log}")
 
 
 def _wait(command: subprocess.Popen[bytes]) -> int | None:

@@ -89,13 +89,14 @@ def _install(names: Iterable[str], folder: Path, log: Path, task: Task) -> None:
                 "--kill-child",
                 "--mount-proc",
             ),
-            *("env", f"TMPDIR={scratch}", *source.command),
+            *source.command,
             *("--mode=root", "--variant=minbase", "--format=directory", f"--include={','.join(names)}"),
             *(f"--dpkgopt={option}" for option in _DPKG_OPTIONS),
             *(mirrors.SUITE, str(folder / "root"), *source.mirrors),
         ],
         log=log,
         tick=tick,
+        called="mmdebstrap",
     )
     cache.remove(scratch)
 

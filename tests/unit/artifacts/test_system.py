@@ -6,7 +6,7 @@ import os
 import subprocess
 from dataclasses import replace
 from pathlib import Path
-from xml.etree import ElementTree
+from xml.etree import ElementTree as ET
 
 import pytest
 
@@ -73,7 +73,7 @@ def test_maven_gets_the_proxy_of_the_environment_by_a_file(
     assert java.settings(tmp_path) == []
     os.environ.update(https_proxy="http://me:a%3Cb@proxy.example:3128", no_proxy=".home.example")
     assert java.settings(tmp_path) == [f"--global-settings={tmp_path}/settings.xml"]
-    proxy = {field.tag: field.text for field in ElementTree.parse(tmp_path / "settings.xml").find("*/proxy")}
+    proxy = {field.tag: field.text for field in ET.parse(tmp_path / "settings.xml").find("*/proxy")}
     assert (proxy["host"], proxy["port"], proxy["password"]) == ("proxy.example", "3128", "a<b")
     assert proxy["nonProxyHosts"] == "home.example|*.home.example"
 
