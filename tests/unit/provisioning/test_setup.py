@@ -39,7 +39,7 @@ case $* in
 *print*) echo python3.13-venv ;;
 "-m venv"*) mkdir -p "$3/bin"; cp "$0" "$TOP/bin/uv" "$3/bin"; cp "$0" "$3/bin/pip" ;;
 *uv.lock) cp "$TOP/venv/uv.lock" "$TOP/uv-lock" ;;
-*--system) echo system >>"$TOP/calls" ;;
+*--system) echo Debian >>"$TOP/calls" ;;
 *install*) echo "pip $*" >>"$TOP/calls"; exit "${PIP_STATUS:-0}" ;;
 esac""",
 }
@@ -109,12 +109,12 @@ def test_pip_is_the_way_out_and_a_failure_is_not_remembered_as_success(machine: 
     ("level", "environment", "expected"),
     [
         (("python",), {}, []),
-        (("test",), {}, ["perl", "system"]),
-        (("image",), {}, ["perl", "system"]),
+        (("test",), {}, ["perl", "Debian"]),
+        (("image",), {}, ["perl", "Debian"]),
         (("test",), {"UNSHARE_STATUS": "1"}, ["chromium"]),
         (("image",), {"UNSHARE_STATUS": "1"}, ["umoci"]),
-        (("lab",), {}, ["perl", "system"]),
-        ((), {}, ["perl", "system"]),
+        (("lab",), {}, ["perl", "Debian"]),
+        ((), {}, ["perl", "Debian"]),
         ((), {"UNFIT": "no", "UNSHARE_STATUS": "1"}, ["chromium"]),
         ((), {"UNFIT": "no", "USER_ID": "1000"}, []),
         (("python",), {"ENSUREPIP_STATUS": "1"}, ["python3.13-venv"]),
@@ -124,7 +124,7 @@ def test_a_level_gets_its_missing_packages(
     machine: Machine, level: tuple[str, ...], environment: dict[str, str], expected: list[str]
 ) -> None:
     done = machine.setup(*level, **environment)
-    assert (done.returncode, machine.installed() + machine.calls("system")) == (0, expected), done.stderr
+    assert (done.returncode, machine.installed() + machine.calls("Debian")) == (0, expected), done.stderr
     assert (machine.top / "venv/.ready").exists()
 
 
