@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+import shlex
 import shutil
 import subprocess
 import sys
@@ -72,6 +73,17 @@ def prepare(scratch: Path, log: Path, tick: Callable[[], None], suite: str = SUI
         (*program, f"--keyring={keyring}", f"--aptopt={options}"),
         (str(_private(scratch / "mirrors.list", lines)),) if lines else (),
     )
+
+
+def download(packages: Sequence[str], into: Path, log: Path, tick: Callable[[], None]) -> list[Path]:
+    """Return the files of these packages of `SUITE`, without their dependencies, whatever this machine's release is."""
+    (scratch := into / "scratch").mkdir()
+    source = prepare(scratch, log, tick)
+    hook = f'cd {shlex.quote(str(into))} && APT_CONFIG="$MMDEBSTRAP_APT_CONFIG" apt-get download {shlex.join(packages)}'
+    # This variant mounts nothing, and without packages of its own it only fetches the lists.
+    argv = [*source.command, "--variant=extract", f"--extract-hook={hook}", SUITE, str(scratch / "root")]
+    processes.run([*argv, *source.mirrors], log=log, tick=tick, called="mmdebstrap")
+    return sorted(into.glob("*.deb"))
 
 
 def connection(configuration: str) -> str:

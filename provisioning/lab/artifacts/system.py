@@ -49,9 +49,8 @@ def packages(pins: Pins) -> list[str]:
 
 
 def key(pins: Pins) -> str:
-    """The cache key: the packages with their pinned series. A security update does not change it."""
-    series = sorted((pin.package, pin.series) for pin in pins.packages)
-    return cache.key({"recipe": _RECIPE, "packages": repr((packages(pins), series)).encode()})
+    """The cache key: the names of the packages. A security update does not change it."""
+    return cache.key({"recipe": _RECIPE, "packages": " ".join(packages(pins)).encode()})
 
 
 def obtain(pins: Pins, place: Place, task: Task) -> Path:

@@ -22,7 +22,7 @@ def test_it_has_the_packages_of_its_variants_and_not_those_of_the_host() -> None
     assert "libatomic1" not in system.packages(usual)
     assert "clang-19" in set(system.packages(cilium)) - set(system.packages(usual))
     other_series = replace(usual, packages=(replace(usual.packages[0], series="0"), *usual.packages[1:]))
-    assert len({system.key(usual), system.key(cilium), system.key(other_series)}) == 3
+    assert system.key(usual) == system.key(other_series) != system.key(cilium)
 
 
 def test_no_link_leads_out_of_a_system(tmp_path: Path) -> None:
