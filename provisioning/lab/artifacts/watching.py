@@ -13,7 +13,7 @@ from collections.abc import Callable, Generator, Iterable, Mapping
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
-from clusterspec.provisioning.lab.artifacts import build, cache, progress
+from clusterspec.provisioning.lab.artifacts import build, cache, progress, system, tools
 from clusterspec.provisioning.lab.artifacts.progress import Progress, State, Tick
 from clusterspec.provisioning.terminal import reference
 from clusterspec.provisioning.terminal.display import Display, minutes
@@ -180,7 +180,8 @@ def on(display: Display, factor: float = 1.0) -> contextlib.AbstractContextManag
 
 
 def _cached() -> list[str]:
-    return [each.name for each in build.status() if each.cached]
+    built = [system.NAME] if tools.folder().is_dir() else []
+    return [*built, *(each.name for each in build.status() if each.cached)]
 
 
 @contextlib.contextmanager
