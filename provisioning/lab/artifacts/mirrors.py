@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from clusterspec.inventory.problem import Problem
-from clusterspec.provisioning.lab.artifacts import processes
+from clusterspec.provisioning.lab.artifacts import cache, processes
 
 SUITE = "bookworm"
 MIRROR_VARIABLE = "CLUSTERSPEC_DEBIAN_MIRROR"
@@ -83,6 +83,7 @@ def download(packages: Sequence[str], into: Path, log: Path, tick: Callable[[], 
     # This variant mounts nothing, and without packages of its own it only fetches the lists.
     argv = [*source.command, "--variant=extract", f"--extract-hook={hook}", SUITE, str(scratch / "root")]
     processes.run([*argv, *source.mirrors], log=log, tick=tick, called="mmdebstrap")
+    cache.remove(scratch)
     return sorted(into.glob("*.deb"))
 
 
