@@ -76,6 +76,18 @@ def take(
         CannotObserve: the API does not answer, or does not list the pods.
 
     """
+    with api.burst:
+        return _take(api, namespace, secrets, before_scrubbing, logs=logs)
+
+
+def _take(
+    api: Api,
+    namespace: str,
+    secrets: Secrets,
+    before_scrubbing: Callable[[Sequence[JsonObject]], None] | None,
+    *,
+    logs: bool,
+) -> Snapshot:
     optional = api.unrecorded()
     served, now = _served(api)
     wanted = [kind for kind in served if _tells(kind) and (kind.kind != "Secret" or secrets != "none")]

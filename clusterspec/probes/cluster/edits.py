@@ -37,8 +37,9 @@ def edits(api: Api, *, secrets: bool = True) -> Mapping[str, str]:
     without a list of kinds.
     """
     left_out = _BY_THEMSELVES if secrets else _BY_THEMSELVES | {_SECRET}
-    kinds = [each for each in objects.kinds(api) if each.name not in left_out]
-    found = at_once(lambda kind: _of_kind(api, kind), kinds, most=objects.AT_ONCE)
+    with api.burst:
+        kinds = [each for each in objects.kinds(api) if each.name not in left_out]
+        found = at_once(lambda kind: _of_kind(api, kind), kinds, most=objects.AT_ONCE)
     return dict(sorted(edit for each in found.values() for edit in each.items()))
 
 

@@ -21,8 +21,8 @@ from clusterspec.probes.cluster import kubeconfig as kubeconfigs
 from clusterspec.probes.cluster.kubefiles import Unusable
 from clusterspec.probes.jsonobjects import JsonObject, parsed, part, parts
 from clusterspec.probes.network import pools
-from clusterspec.probes.network.pools import Bounded
-from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut, classify
+from clusterspec.probes.network.pools import Bounded, Burst
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, Reset, TimedOut, Truncated, classify
 from clusterspec.probes.waiting import pause
 
 if TYPE_CHECKING:
@@ -51,13 +51,16 @@ _WORDS = {401: "not authenticated", 403: "forbidden", 404: "not found"}
 class Api:
     """A Kubernetes API with one set of credentials, from a vantage point.
 
-    Each request opens a new connection, because a kept one may belong to a server that is gone.
+    Each request opens a new connection, because a kept one may belong to a server that is gone. Only within
+    ``with api.burst:``, as for a look at every kind, do requests share connections.
 
     Attributes:
         vantage: the source of the connections.
         client: the official client, which connects from there too.
 
     """
+
+    burst = Burst()  # for a subclass without connections
 
     def __init__(
         self,
@@ -84,9 +87,10 @@ class Api:
         self.vantage = vantage
         self._timeout = timeout
         self._recorded = recorded
+        self.burst = Burst()
         try:
             self._access = kubeconfigs.of(kubeconfig)
-            self.client = kubeclient.connecting(self._access, vantage, address)
+            self.client = kubeclient.connecting(self._access, vantage, address, reuse=self.burst)
         except Unusable as error:
             raise CannotObserve(_API, vantage.name, str(error)) from None
         except kubeauth.NoCredential as error:
@@ -207,7 +211,7 @@ class Api:
         An answer 429 with Retry-After is waited out, for no longer in all than the timeout.
         Raises CannotObserve as `Vantage.dial`.
         """
-        headers = {"Accept": "application/json", "Connection": "close", **(extra or {})}
+        headers = {"Accept": "application/json", **(extra or {})}
         if kind:
             headers["Content-Type"] = kind
         if self._recorded:
@@ -242,6 +246,18 @@ class Api:
         return opened, [*own, *kubeauth.impersonation(self._access)]
 
     def _send(
+        self, method: str, path: str, what: str, body: Mapping[str, Any] | None, headers: dict[str, str]
+    ) -> urllib3.BaseHTTPResponse | NetworkFailure:
+        if not self.burst:
+            return self._send_once(method, path, what, body, {"Connection": "close", **headers})
+        reply = self._send_once(method, path, what, body, headers)
+        if method == "GET" and isinstance(reply, Reset | Truncated):
+            # A server may end a kept connection at any time, and then probably has ended the others too.
+            self._pools.clear()
+            return self._send_once(method, path, what, body, headers)
+        return reply
+
+    def _send_once(
         self, method: str, path: str, what: str, body: Mapping[str, Any] | None, headers: dict[str, str]
     ) -> urllib3.BaseHTTPResponse | NetworkFailure:
         if authorization := self._sign_in():

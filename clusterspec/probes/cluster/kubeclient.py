@@ -13,7 +13,7 @@ import urllib3
 from clusterspec.probes import memory
 from clusterspec.probes.cluster import kubeauth
 from clusterspec.probes.cluster.kubefiles import Unusable
-from clusterspec.probes.network.pools import dial_from
+from clusterspec.probes.network.pools import Burst, dial_from
 from clusterspec.probes.network.socks import Proxied
 from clusterspec.probes.network.verification import as_clients_do
 
@@ -24,15 +24,19 @@ if TYPE_CHECKING:
 # The client's types differ from those of its stubs.
 _client: Any = kubernetes.client
 _PORT = 6443
+_KEPT = 16
+"""Connections to one server; the client's default depends on the number of processors."""
 
 
-def connecting(access: Kubeconfig, vantage: Vantage, address: str | None) -> Any:
+def connecting(
+    access: Kubeconfig, vantage: Vantage, address: str | None, *, reuse: bool | Burst = False
+) -> Any:
     """Return an `ApiClient` without credentials. address: instead of the server. Raises Unusable, NoCredential."""
     configuration = _client.Configuration()
     _configure(configuration, access, address)
     client = _client.ApiClient(configuration)
     pools, proxy = client.rest_client.pool_manager, str(access.cluster.get("proxy-url"))
-    dial_from(pools, Proxied(vantage, proxy) if urlsplit(proxy).scheme == "socks5" else vantage, reuse=False)
+    dial_from(pools, Proxied(vantage, proxy) if urlsplit(proxy).scheme == "socks5" else vantage, reuse=reuse)
     _add_to_requests(pools, kubeauth.impersonation(access))
     return client
 
@@ -42,6 +46,7 @@ def _configure(configuration: Any, access: Kubeconfig, address: str | None) -> N
     scheme = access.server.partition("://")[0]
     configuration.host = access.server if address is None else f"{scheme}://{_with_port(address)}"
     configuration.retries = False
+    configuration.connection_pool_maxsize = _KEPT
     configuration.verify_ssl = cluster.get("insecure-skip-tls-verify") is not True
     configuration.tls_server_name = cluster.get("tls-server-name")
     configuration.ssl_ca_cert = kubeauth.data_file(cluster, "certificate-authority") or None

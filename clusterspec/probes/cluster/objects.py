@@ -120,11 +120,12 @@ def items(api: Api, only: Container[str] | None = None) -> Iterator[tuple[str, J
 
     They include the data of Secrets, which must not be recorded.
     """
-    for group, plural, _ in kinds(api):
-        suffix = f".{group.split('/')[2]}" if group.startswith("/apis/") else ""
-        if only is None or f"{plural}{suffix}" in only:
-            for item in api.list(f"all {plural}", f"{group}/{plural}"):
-                yield f"{plural}{suffix}", item
+    with api.burst:
+        for group, plural, _ in kinds(api):
+            suffix = f".{group.split('/')[2]}" if group.startswith("/apis/") else ""
+            if only is None or f"{plural}{suffix}" in only:
+                for item in api.list(f"all {plural}", f"{group}/{plural}"):
+                    yield f"{plural}{suffix}", item
 
 
 def changes(before: Mapping[str, Object], after: Mapping[str, Object]) -> Changes:
@@ -151,9 +152,10 @@ def kinds(api: Api, only: str | None = None) -> list[Kind]:
         if group not in computed and only in {None, group}
         for path in every
     ]
-    served = at_once(
-        lambda path: parts(api.get(f"the kinds of {path}", path) or {}, "resources"), paths, most=AT_ONCE
-    )
+    with api.burst:
+        served = at_once(
+            lambda path: parts(api.get(f"the kinds of {path}", path) or {}, "resources"), paths, most=AT_ONCE
+        )
     found: dict[tuple[str, str], Kind] = {}
     for path, kind in ((path, kind) for path, every in served.items() for kind in every):
         if "/" not in kind["name"] and "list" in kind["verbs"] and kind["name"] not in _RESTLESS:

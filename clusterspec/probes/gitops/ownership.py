@@ -109,7 +109,8 @@ def beside_git(api: Api, kustomizations: Collection[Kustomization]) -> Holdings:
 
     """
     owners = {key: one.key for one in kustomizations for key in one.objects}
-    listed = at_once(lambda kind: _of_kind(api, kind), objects.kinds(api), most=objects.AT_ONCE)
+    with api.burst:
+        listed = at_once(lambda kind: _of_kind(api, kind), objects.kinds(api), most=objects.AT_ONCE)
     every = [(kind, item) for kind, items in listed.items() for item in items]
     if not every:
         raise CannotObserve(

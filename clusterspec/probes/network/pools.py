@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import errno
 import hashlib
+import os
 import socket
 import ssl
 import threading
@@ -24,7 +25,7 @@ from clusterspec.probes import memory, sent
 from clusterspec.probes.network.verification import as_clients_do
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Callable, Sequence
     from typing import Self
 
     from clusterspec.probes.vantage import Completed, Vantage
@@ -34,8 +35,32 @@ _limit: ContextVar[Bounded | None] = ContextVar("limit", default=None)
 """The time limit of the requests that this thread sends."""
 
 
-def dial_from(pools: urllib3.PoolManager, vantage: Vantage, *, reuse: bool) -> None:
+class Burst:
+    """Is true within its ``with`` blocks, which may overlap. After the last one, ``close`` is called."""
+
+    def __init__(self) -> None:
+        self.close: Callable[[], None] = lambda: None
+        self._lock = threading.Lock()
+        self._blocks = 0
+
+    def __bool__(self) -> bool:
+        return self._blocks > 0
+
+    def __enter__(self) -> None:
+        with self._lock:
+            self._blocks += 1
+
+    def __exit__(self, *_error: object) -> None:
+        with self._lock:
+            self._blocks -= 1
+            if not self._blocks:
+                self.close()
+
+
+def dial_from(pools: urllib3.PoolManager, vantage: Vantage, *, reuse: bool | Burst) -> None:
     """Make a pool manager connect from a vantage point. reuse: keep connections for several requests."""
+    if isinstance(reuse, Burst):
+        reuse.close = pools.clear
 
     class Connection(HTTPConnection):
         def _new_conn(self) -> socket.socket:
@@ -43,7 +68,7 @@ def dial_from(pools: urllib3.PoolManager, vantage: Vantage, *, reuse: bool) -> N
 
         @property
         def is_connected(self) -> bool:  # urllib3 checks it before it reuses a connection
-            return reuse and super().is_connected
+            return bool(reuse) and super().is_connected
 
     class TlsConnection(HTTPSConnection):
         def _new_conn(self) -> socket.socket:
@@ -51,12 +76,12 @@ def dial_from(pools: urllib3.PoolManager, vantage: Vantage, *, reuse: bool) -> N
 
         @property
         def is_connected(self) -> bool:
-            return reuse and super().is_connected
+            return bool(reuse) and super().is_connected
 
-    class Pool(_Announcing, HTTPConnectionPool):
+    class Pool(_Announcing, _Guarding, HTTPConnectionPool):
         ConnectionCls = cast("Any", Connection)  # urllib3 expects a protocol of its own
 
-    class TlsPool(_Announcing, HTTPSConnectionPool):
+    class TlsPool(_Announcing, _Guarding, HTTPSConnectionPool):
         ConnectionCls = cast("Any", TlsConnection)
 
         def _prepare_proxy(self, conn: Any) -> None:
@@ -122,6 +147,16 @@ class _Announcing:
     def urlopen(self, *request: Any, **given: Any) -> Any:
         sent.announce_request(given.get("headers") or {}, given.get("body"))
         return cast("Any", super()).urlopen(*request, **given)
+
+
+class _Guarding:
+    """Puts a kept connection under the time limit of the request that uses it."""
+
+    def _get_conn(self, timeout: float | None = None) -> Any:
+        connection = cast("Any", super())._get_conn(timeout)  # noqa: SLF001 - of the class that it is mixed with
+        if connection.sock is not None and (limit := _limit.get()) is not None:
+            limit.guard(connection.sock)
+        return connection
 
 
 def _dialled(connection: HTTPConnection, vantage: Vantage) -> socket.socket:
@@ -201,9 +236,8 @@ class Bounded:
     def guard(self, sock: socket.socket) -> None:
         """Shut down this connection too after the time limit."""
         with self._lock:
-            self._guards.append(
-                sock.dup()
-            )  # TLS detaches `sock`; the duplicate still refers to the connection
+            # TLS detaches `sock`; the duplicate still refers to the connection.
+            self._guards.append(socket.socket(fileno=os.dup(sock.fileno())))
         if self.expired:
             self._shut_down()
 

@@ -1,0 +1,101 @@
+"""Requests to the Kubernetes API that share connections."""
+
+import json
+import socket
+import time
+
+import pytest
+
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.outcomes import TimedOut, Truncated
+
+HEAD = b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n"
+
+
+def answers(sock):
+    sock.sendall(HEAD % 2 + b"{}")
+
+
+def hangs_up(sock):
+    sock.shutdown(socket.SHUT_RDWR)
+
+
+def drips(sock):
+    sock.sendall(HEAD % 1000)
+    for _ in range(1000):
+        sock.sendall(b" ")
+        time.sleep(0.05)
+
+
+@pytest.fixture
+def server(talking, here, tmp_path):
+    """``server(*replies)``: an API that treats its requests so, in turn; and how many each connection has had."""
+
+    def start(*replies, timeout=30.0):
+        left, counts = list(replies), []
+
+        def talk(sock):
+            own = len(counts)
+            counts.append(0)
+            try:
+                while request := sock.recv(65536):
+                    counts[own] += 1
+                    left.pop(0)(sock)
+                    if b"Connection: close" in request:
+                        return
+            except OSError:
+                return
+
+        config = {
+            "clusters": [{"name": "c", "cluster": {"server": f"http://127.0.0.1:{talking(talk)}"}}],
+            "users": [{"name": "u", "user": {}}],
+            "contexts": [{"name": "x", "context": {"cluster": "c", "user": "u"}}],
+            "current-context": "x",
+        }
+        (tmp_path / "kubeconfig").write_text(json.dumps(config))
+        return Api(tmp_path / "kubeconfig", here, timeout=timeout), counts
+
+    return start
+
+
+def ask(api, method="GET"):
+    reply = api.request(method, "/version", what="the version")
+    return getattr(reply, "status", reply)
+
+
+def test_a_connection_is_kept_until_the_last_burst_ends(server):
+    api, counts = server(*[answers] * 6)
+    with api.burst:
+        ask(api)
+        with api.burst:
+            ask(api.unrecorded())
+        ask(api)
+    ask(api)
+    ask(api)
+    with api.burst:
+        ask(api)
+    assert counts == [3, 1, 1, 1]
+
+
+def test_a_read_is_repeated_once_if_the_server_ends_the_connection(server):
+    api, counts = server(answers, hangs_up, answers, hangs_up, hangs_up)
+    with api.burst:
+        assert [ask(api), ask(api)] == [200, 200]
+        assert isinstance(ask(api), Truncated)
+    assert counts == [2, 2, 1]
+
+
+def test_a_write_is_never_repeated(server):
+    api, counts = server(answers, hangs_up)
+    with api.burst:
+        ask(api)
+        assert isinstance(ask(api, "DELETE"), Truncated)
+    assert counts == [2]
+
+
+def test_an_endless_answer_on_a_kept_connection_has_the_time_limit(server):
+    api, counts = server(answers, drips, timeout=1.0)
+    with api.burst:
+        assert ask(api) == 200
+        assert isinstance(ask(api), TimedOut)
+    assert counts == [2]
