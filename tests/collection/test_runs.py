@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -10,6 +11,7 @@ from typing import Any
 
 import pytest
 
+from clusterspec.health.checks import SUBJECTS
 from clusterspec.probes.waiting import Timeouts, eventually
 from tests.collection.conftest import FEATURE, INVENTORY, STEPS, Suite
 
@@ -238,6 +240,21 @@ def test_workers_take_turns_and_leave_the_same_record(suite: Suite) -> None:
         file.rename(suite.root / "spread.json")
     suite.run()
     assert essence(suite.record()) == essence(spread)
+
+
+def test_one_worker_runs_all_that_judge_a_snapshot_one_after_another(suite: Suite) -> None:
+    judging = [SUBJECTS[check].id for check in ("workloads", "services", "nodes")]
+    for number, name in enumerate((judging[0], "tea", "soup", judging[1], "eggs", "rice", judging[2])):
+        feature = profile("conformance", name).replace("  Scenario:", f"  @id:{name}\n  Scenario:")
+        suite.add(f"water/pot{number}", feature, STEPS.replace("90", f"{80 + number}"))
+    alone = suite.run_alone("-v")
+    first = re.findall(r"::test_(\w+)", alone.stdout.str())[:3]
+    assert set(first) == {name.replace("-", "") for name in judging}
+    for file in suite.root.glob("reports/out/runs/*/run.json"):
+        file.unlink()
+    suite.run_alone("-n", "2")
+    workers = {each["id"]: each["worker"] for each in suite.record()["scenarios"]}
+    assert (len({workers[name] for name in judging}), len(set(workers.values()))) == (1, 2)
 
 
 def test_the_record_has_the_rights_that_each_scenario_needed(suite: Suite) -> None:
