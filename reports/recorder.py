@@ -11,11 +11,11 @@ import hashlib
 import json
 import threading
 import time
-from collections.abc import Callable, Iterable, Mapping
-from dataclasses import replace
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import fields, replace
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from clusterspec import text
 from clusterspec.redaction.redactor import Redactor, SecretFound
@@ -34,6 +34,14 @@ _REFRESH_EVERY = 60.0
 _REFRESH_SHARE = 0.02
 """During the run the page is refreshed at most every so many seconds, and takes at most this share of the time."""
 _SPARED = frozenset({"path", "media_type"})
+
+
+class _Field(NamedTuple):
+    """One of the run's own fields, as it was last encoded and scanned."""
+
+    value: object
+    encoded: bytes
+    generation: int
 
 
 class Recorder:
@@ -62,7 +70,7 @@ class Recorder:
         self._phases: list[Phase] = []
         self._begun = time.monotonic()
         self._scanned = 0
-        self._head: dict[str, tuple[int, Any]] = {}
+        self._head: dict[str, _Field] = {}
         self._refresh_at = self._begun + _REFRESH_EVERY
 
     @property
@@ -228,10 +236,11 @@ class Recorder:
     def _keep(self, scenarios: Iterable[Scenario]) -> None:
         # Only changed scenarios are encoded and scanned, so that the cost of an event hardly grows with the run.
         for scenario in map(self._safe, scenarios):
-            names = self.redactor.leaks(_encoded(scenario))
+            encoded = _encoded(scenario)
+            names = self.redactor.leaks(encoded)
             kept = self._withheld(scenario, names) if names else scenario
             self._scenarios[kept.id] = kept
-            self._written[kept.id] = _encoded(kept)
+            self._written[kept.id] = _encoded(kept) if names else encoded
 
     def _withheld(self, scenario: Scenario, names: tuple[str, ...]) -> Scenario:
         """The scenario without its texts: the final scan found a secret that redaction missed."""
@@ -266,33 +275,49 @@ class Recorder:
         run = self._started()
         seconds = time.monotonic() - self._begun
         self._run = replace(run, updated=self._stamp(), seconds=seconds, weak_secrets=self.redactor.weak)
-        head = codec.to_json(replace(self._run, phases=tuple(self._phases), scenarios=()))
-        del head["scenarios"]
-        start = _bytes(head)
-        if names := self._leaks(head):
-            raise SecretFound(store.RUN_FILE, names, ["the run's own facts"])
+        own = b", ".join(b'"%s": %s' % (name.encode(), encoded) for name, encoded in self._own_fields())
         body = b",\n".join(self._written.values())
         try:
             store.write_unchecked(
-                self.folder / store.RUN_FILE, start[:-1] + b', "scenarios": [\n' + body + b"\n]}\n"
+                self.folder / store.RUN_FILE, b'{%s, "scenarios": [\n%s\n]}\n' % (own, body)
             )
         except OSError as problem:
             self._note(store.unwritten(problem))
 
-    def _leaks(self, head: Mapping[str, Any]) -> tuple[str, ...]:
-        """The names of secrets in the run's own fields. A field is scanned again after a change or a new secret."""
-        for key, value in head.items():
-            scanned = self.redactor.generation, value
-            if self._head.get(key) != scanned and (names := self.redactor.leaks(_bytes(value))):
-                return names
-            self._head[key] = scanned
-        return ()
+    def _own_fields(self) -> Iterator[tuple[str, bytes]]:
+        """The run without its scenarios. A field is encoded again after a change, and scanned again for a new secret.
+
+        Raises:
+            SecretFound: a field has one.
+
+        """
+        run, generation = replace(self._started(), phases=tuple(self._phases)), self.redactor.generation
+        for name in (each.name for each in fields(run) if each.name != "scenarios"):
+            value, known = getattr(run, name), self._head.get(name)
+            if known is None or known.value != value:
+                encoded = _bytes(codec.to_json(value))
+                names = self.redactor.leaks(encoded)
+            else:
+                encoded = known.encoded
+                names = (
+                    () if known.generation == generation else self.redactor.leaks(encoded, known.generation)
+                )
+            if names:
+                raise SecretFound(store.RUN_FILE, names, ["the run's own facts"])
+            self._head[name] = _Field(value, encoded, generation)
+            yield name, encoded
 
     def _scan_again(self) -> None:
         """Redact and scan again what may hold a secret that has become known since."""
         since, self._scanned = self._scanned, self.redactor.generation
-        head = codec.to_json(replace(self._started(), phases=tuple(self._phases)))
-        if any(self.redactor.affected(_bytes(value), since) for value in head.values()):
+        run = replace(self._started(), phases=tuple(self._phases))
+        if any(
+            (known := self._head.get(each.name)) is None
+            or known.value != getattr(run, each.name)
+            or self.redactor.affected(known.encoded, since)
+            for each in fields(run)
+            if each.name != "scenarios"
+        ):
             self._run = self._safe(self._started())
             self._phases = [self._safe(phase) for phase in self._phases]
         scenarios, written = self._scenarios, self._written

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import math
 import os
 import threading
 import time
@@ -21,6 +22,7 @@ EVERY = 60.0
 _TICK = 0.5
 _FORECAST = 2.0
 """Seconds between two forecasts: each simulates the rest of the run."""
+_FORECAST_IN_A_LOG = 15.0
 _STALE = 7.0
 """A wait reports at least every five seconds; after so many without a report it is over."""
 _LONGEST = 200
@@ -102,7 +104,7 @@ class Display:
         """Held by whatever changes the outlook or one of its stages."""
         self._stream, self._redact, self._poll, self._clock = stream, redact, poll, clock
         self._begun = self._printed_at = clock()
-        self._left, self._left_at, self._done = 0.0, -_FORECAST, 0.0
+        self._left, self._left_at, self._done = 0.0, -math.inf, 0.0
         self._work: dict[str, _Work] = {}
         self._screen: Screen | None = None
         self._ended = threading.Event()
@@ -157,7 +159,7 @@ class Display:
         """Continue with a stage, and say so."""
         with self.lock:
             self.outlook.begin(stage)
-            self._left_at, self._printed_at = -_FORECAST, self._clock()
+            self._left_at, self._printed_at = -math.inf, self._clock()
             self.say(str(self.status()), "bold")
 
     def begins(self, what: str) -> None:
@@ -182,7 +184,7 @@ class Display:
         with self.lock:
             now, outlook = self._clock(), self.outlook
             elapsed = now - self._begun
-            if elapsed - self._left_at >= _FORECAST:
+            if elapsed - self._left_at >= (_FORECAST if self.is_live else _FORECAST_IN_A_LOG):
                 self._left, self._left_at = outlook.left(), elapsed
                 self._done = max(self._done, elapsed / (elapsed + self._left + 1))
             for what, work in tuple(self._work.items()):
@@ -215,7 +217,8 @@ class Display:
                     self._screen.draw(status)
             if self._clock() - self._printed_at >= EVERY:
                 self._printed_at = self._clock()
-                (self.note if self.is_live else self.say)(_summed_up(status))
+                self._left_at = -math.inf
+                (self.note if self.is_live else self.say)(_summed_up(self.status()))
 
     def _run(self) -> None:
         while not self._ended.wait(_TICK):
