@@ -115,8 +115,10 @@ setup: ## make the Python environment, which needs no root; as root also the lab
 setup-image setup-test:
 	@./setup.sh $(PYTHON) $(VENV) $(@:setup-%=%)
 
+# Other targets build the lab's Debian system beside the rest of its artifacts, which saves a minute.
 setup-lab: ## check that this machine can run the lab, then build its Debian system in the cache
 	@./setup.sh $(PYTHON) $(VENV) lab
+	@$(if $(filter setup-lab proof-variants,$(MAKECMDGOALS)),$(RUN) -m provisioning.lab.artifacts --system)
 
 $(VENV)/.ready: setup
 

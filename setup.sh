@@ -4,8 +4,8 @@
 #     python         no packages; needs neither root nor Debian
 #     test, image    the packages of that level in debian-packages.txt. If some are missing, root gets them as for
 #                    the lab; without an environment, or where no namespace can be made, they are installed here
-#     lab            checks the machine first; builds the lab's Debian system in the cache, and installs here only
-#                    what is missing of the level host
+#     lab            checks the machine first, and installs here only what is missing of the level host; the other
+#                    packages are in the lab's Debian system, which is one of its artifacts
 #     (none)         the highest of these that this user can install on this machine
 # It also runs in the bash 3.2 of macOS.
 set -euo pipefail
@@ -167,5 +167,6 @@ if [ -n "$packages" ]; then
 fi
 [ -n "$ready" ] || [ "$venv" = - ] || install_wheels
 [ -z "$apt" ] || wait "$apt"
-# Without an environment, the command that has called this script builds the system with its other artifacts.
-[ -z "$system" ] || [ "$venv" = - ] || PYTHONPATH=$here "$venv/bin/python" -m provisioning.lab.artifacts --system
+# Whoever asks for the level lab builds the system with the other artifacts.
+[ -z "$system" ] || [ "$venv" = - ] || [ "${3:-}" = lab ] ||
+    PYTHONPATH=$here "$venv/bin/python" -m provisioning.lab.artifacts --system

@@ -97,17 +97,23 @@ def ensure(
     pins = pinned.load(variants=variants)
     installed = pins.installed(kubernetes)
     go = toolchain.find(pins.toolchain)
-    system = _system(pins, place, Task(progress, systems.NAME, 1, 1))
-    packages = debian.versions(pins.packages, system)
+    system = systems.folder_of(pins, place)
+    packages: dict[str, str] = {}
+
+    def with_its_series(task: Task) -> Path:
+        packages.update(debian.versions(pins.packages, _system(pins, place, task)))
+        return system
+
     folders = trees.of(pins, go, _series(pins), system)
     compiled = {one.name: partial(program, one, go, place) for one in pins.modules}
     fetched = {
+        systems.NAME: with_its_series,  # first: its programs build the folders
         **{one.name: partial(conda.obtain, one, place) for one in installed},
         **{one.name: partial(_carried, one, place) for one in pins.wheels},
         **{one.name: partial(one.obtain, place) for one in folders},
         "manifests": partial(_manifests, pins, go, place),
     }
-    names = [systems.NAME, *compiled, *fetched, "images", "image-seed"]
+    names = [*compiled, *fetched, "images", "image-seed"]
     lanes = Lanes(progress)
     entries: dict[str, Path] = {}
 

@@ -53,6 +53,11 @@ def key(pins: Pins) -> str:
     return cache.key({"recipe": _RECIPE, "packages": " ".join(packages(pins)).encode()})
 
 
+def folder_of(pins: Pins, place: Place) -> Path:
+    """Return the folder of the system, whether it exists or not."""
+    return (place.store.entry(NAME, key(pins)) / "root").resolve()
+
+
 def obtain(pins: Pins, place: Place, task: Task) -> Path:
     """Return the folder of the system, from the cache or installed now; needs root. Problem if that fails."""
 
@@ -60,7 +65,8 @@ def obtain(pins: Pins, place: Place, task: Task) -> Path:
         _install(packages(pins), folder, place.log(NAME), task)
         _finish(folder / "root")
 
-    return (places.obtain(NAME, key(pins), make, place, task) / "root").resolve()
+    places.obtain(NAME, key(pins), make, place, task)
+    return folder_of(pins, place)
 
 
 def _install(names: Iterable[str], folder: Path, log: Path, task: Task) -> None:

@@ -113,7 +113,7 @@ def test_pip_is_the_way_out_and_a_failure_is_not_remembered_as_success(machine: 
         (("image",), {}, ["perl", "Debian"]),
         (("test",), {"UNSHARE_STATUS": "1"}, ["chromium"]),
         (("image",), {"UNSHARE_STATUS": "1"}, ["umoci"]),
-        (("lab",), {}, ["perl", "Debian"]),
+        (("lab",), {}, ["perl"]),
         ((), {}, ["perl", "Debian"]),
         ((), {"UNFIT": "no", "UNSHARE_STATUS": "1"}, ["chromium"]),
         ((), {"UNFIT": "no", "USER_ID": "1000"}, []),
