@@ -1,0 +1,113 @@
+"""Runs a command, and prints the programs that have used this machine's processors meanwhile.
+
+    python -m bench.consumers make run
+
+The kernel's process accounting (acct(5), version 3) also counts the thousands of processes that live for a moment. It
+needs root, and replaces any accounting that the machine has.
+"""
+
+from __future__ import annotations
+
+import ctypes
+import os
+import struct
+import subprocess
+import sys
+import tempfile
+import time
+from collections import Counter
+from collections.abc import Generator, Iterator, Sequence
+from contextlib import contextmanager, suppress
+from pathlib import Path
+from typing import NamedTuple
+
+SHOWN = 15
+_EVERY = 3.0
+_TICKS = 100
+_RECORD = struct.Struct("16xI12x2H12x16s")
+"""Of `struct acct_v3`: the PID, the times in user and kernel mode, and the name."""
+
+
+class Process(NamedTuple):
+    """A process, and its processor time so far."""
+
+    pid: int
+    name: str
+    seconds: float
+
+
+def ended(accounting: bytes) -> Iterator[Process]:
+    """Yield the processes in a file of the kernel's accounting."""
+    for pid, *times, name in _RECORD.iter_unpack(accounting):
+        # comp_t: 13 bits, and an exponent of 8.
+        ticks = sum((each & 0x1FFF) << 3 * (each >> 13) for each in times)
+        yield Process(pid, name.partition(b"\0")[0].decode(errors="replace"), ticks / _TICKS)
+
+
+def _running() -> Iterator[Process]:
+    for pid in _pids():
+        with suppress(OSError):
+            start, _, rest = Path(f"/proc/{pid}/stat").read_text().rpartition(") ")
+            yield Process(pid, start.partition("(")[2], sum(map(int, rest.split()[11:13])) / _TICKS)
+
+
+def _pids() -> list[int]:
+    return [int(entry.name) for entry in Path("/proc").iterdir() if entry.name.isdigit()]
+
+
+def _program(pid: int) -> str:
+    """Its file's name; the accounting has that of the thread that ends last. "" for a thread of the kernel."""
+    with suppress(OSError):
+        name = Path(f"/proc/{pid}/exe").readlink().name
+        if not name.startswith("python"):
+            return name
+        words = Path(f"/proc/{pid}/cmdline").read_text().split("\0")
+        return f"python -m {words[words.index('-m') + 1]}" if "-m" in words else "python, as pytest's workers"
+    return ""
+
+
+@contextmanager
+def _accounting(file: str) -> Generator[None]:
+    libc = ctypes.CDLL(None, use_errno=True)
+    if libc.acct(file.encode()):
+        sys.exit(f"error: there is no process accounting: {os.strerror(ctypes.get_errno())}")
+    try:
+        yield
+    finally:
+        libc.acct(None)
+
+
+def measure(command: Sequence[str]) -> tuple[int, Counter[str]]:
+    """Return the command's exit status, and the ticks of each program."""
+    programs: dict[int, str] = {}
+    with tempfile.NamedTemporaryFile() as file:
+        before = {each.pid: each.seconds for each in _running()}
+        with _accounting(file.name), subprocess.Popen(command) as process:
+            while process.poll() is None:
+                programs |= {pid: name for pid in _pids() if (name := _program(pid))}
+                with suppress(subprocess.TimeoutExpired):
+                    process.wait(_EVERY)
+        used = Counter[str]()
+        for each in (*ended(file.read()), *_running()):
+            # The number of a process that has ended may be given to another.
+            seconds = each.seconds - before.pop(each.pid, 0.0)
+            used[programs.get(each.pid, each.name) if seconds > 1 else each.name] += round(seconds * _TICKS)
+    return process.returncode, used
+
+
+def main() -> int:
+    """Print the table after the command's own output; return its exit status."""
+    if not sys.argv[1:] or sys.argv[1].startswith("-"):
+        sys.exit(__doc__)
+    begun = time.monotonic()
+    status, used = measure(sys.argv[1:])
+    rows = [
+        (name, ticks / _TICKS) for name, ticks in (*used.most_common(SHOWN), ("all programs", used.total()))
+    ]
+    for name, seconds in (*rows, ("elapsed", time.monotonic() - begun)):
+        sys.stdout.write(f"{seconds:7.0f} s  {name}\n")
+    return status
+
+
+if __name__ == "__main__":
+    sys.exit(main())
