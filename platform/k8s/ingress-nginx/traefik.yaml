@@ -82,6 +82,8 @@ spec:
             - --entrypoints.websecure.transport.lifecycle.gracetimeout=10s
             - --providers.providersthrottleduration=500ms
             - --providers.kubernetesingressnginx=true
+            # Or it would translate all Ingresses again for each change of any ConfigMap, Secret or endpoint.
+            - --providers.kubernetesingressnginx.throttleduration=500ms
             - --providers.kubernetesingressnginx.ingressclass=${ingress_class}
             - --providers.kubernetesingressnginx.controllerclass=k8s.io/ingress-nginx
             - --providers.kubernetesingressnginx.httpentrypoint=web

@@ -43,7 +43,6 @@ spec:
             - -tmpDataPath=/state
             - -memory.allowedBytes=16MiB
             - -loggerLevel=WARN
-          env: [{name: GOMAXPROCS, value: "1"}]
           ports: [{containerPort: 9429, name: http}]
           resources: {requests: {cpu: 2m, memory: 16Mi}, limits: {memory: 160Mi}}
           # As root, which owns the logs.

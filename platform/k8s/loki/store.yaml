@@ -34,7 +34,6 @@ spec:
           image: ${image_victoria_logs}
           imagePullPolicy: IfNotPresent
           args: [-storageDataPath=/data, -retentionPeriod=7d, -memory.allowedBytes=64MiB, -loggerLevel=WARN]
-          env: [{name: GOMAXPROCS, value: "1"}]
           ports: [{containerPort: 9428, name: http}]
           readinessProbe: {httpGet: {path: /health, port: http}, periodSeconds: 5, timeoutSeconds: 5}
           resources: {requests: {cpu: 5m, memory: 48Mi}, limits: {memory: 400Mi}}

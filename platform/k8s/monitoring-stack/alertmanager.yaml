@@ -55,7 +55,6 @@ spec:
           image: ${image_alertmanager}
           imagePullPolicy: IfNotPresent
           args: [--config.file=/config/alertmanager.yaml, --storage.path=/data, --cluster.listen-address=]
-          env: [{name: GOMAXPROCS, value: "1"}]
           ports: [{containerPort: 9093, name: http}]
           readinessProbe: {httpGet: {path: /-/ready, port: http}, periodSeconds: 5, timeoutSeconds: 5}
           resources: {requests: {cpu: 5m, memory: 24Mi}, limits: {memory: 128Mi}}

@@ -60,7 +60,6 @@ spec:
             - --query.lookback-delta=45s
             - --rules.alert.resend-delay=10s
             - --web.enable-lifecycle
-          env: [{name: GOMAXPROCS, value: "1"}]
           ports: [{containerPort: 9090, name: http}]
           readinessProbe: {httpGet: {path: /-/ready, port: http}, periodSeconds: 5, timeoutSeconds: 5}
           resources: {requests: {cpu: 10m, memory: 96Mi}, limits: {memory: 400Mi}}

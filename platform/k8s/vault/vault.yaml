@@ -124,9 +124,6 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - {name: BAO_RAFT_NODE_ID, value: $(POD_NAME)}
             - {name: BAO_CLUSTER_ADDR, value: "https://$(POD_NAME).vault.svc.cluster.local:8201"}
-            # As for the programs of the machines: less processor time.
-            - {name: GOMAXPROCS, value: "1"}
-            - {name: GOGC, value: "200"}
             # For `bao` in a shell in the container.
             - {name: BAO_ADDR, value: "https://127.0.0.1:8200"}
             - {name: BAO_CACERT, value: /vault/tls/ca.crt}

@@ -23,6 +23,8 @@ from clusterspec.provisioning.lab.variants import having, standalone
 _HERE = Path(__file__).parent
 REGISTRY = "clusterspec.lab"
 _PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+_FOR_GO = ("GOMAXPROCS=1", "GOGC=200")
+"""All pods share a few processors: a Go program spends less of them with one thread and fewer garbage collections."""
 _SOURCES = ("program", "host", "text", "base64")
 _TREE_SOURCES = ("artifact", "host")
 _KEYS = {
@@ -100,7 +102,7 @@ def _read(path: Path) -> Image:
             base=data.get("base"),
             entrypoint=tuple(data.get("entrypoint", ())),
             command=tuple(data.get("command", ())),
-            environment=(_PATH, *data.get("environment", ())),
+            environment=(_PATH, *_FOR_GO, *data.get("environment", ())),
             directories={PurePosixPath(at): int(mode, 8) for at, mode in data.get("directories", {}).items()},
             files=tuple(_files(data.get("files", ()))),
             trees=tuple(_trees(data.get("trees", ()))),

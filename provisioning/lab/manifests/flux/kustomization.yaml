@@ -49,9 +49,6 @@ patches:
           # A bootstrap is a chain of dependencies; the default is 30 s for each. Every attempt writes a status and an event.
           - --requeue-dependency=4s
           - --concurrent=16
-      # As for the machines' own programs: less processor time with one thread and fewer garbage collections.
-      - {op: add, path: /spec/template/spec/containers/0/env/-, value: {name: GOMAXPROCS, value: "1"}}
-      - {op: add, path: /spec/template/spec/containers/0/env/-, value: {name: GOGC, value: "200"}}
   - target: {kind: Deployment, name: notification-controller}
     patch: |
       # On a worker, like every website with one pod: a scenario powers off the control-plane node with the ingress VIP.

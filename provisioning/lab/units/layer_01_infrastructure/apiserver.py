@@ -56,13 +56,15 @@ def start(lab: Lab) -> None:
             "--allow-privileged=true",
             "--profiling=false",
             "--event-ttl=1h",
+            # Or each server would count the objects of every kind in etcd once a minute, for a metric.
+            "--etcd-count-metric-poll-period=0",
             f"--audit-policy-file={AUDIT_POLICY}",
             f"--audit-log-path={AUDIT_LOG}",
             "--audit-log-maxsize=10",
             "--audit-log-maxbackup=1",
             files={AUDIT_POLICY: lab.render("audit_policy.yaml")},
             # Unlike the machine's other programs, it has a large heap and many clients.
-            GOGC="75",
+            GOGC="100",
             GOMAXPROCS="2",
         )
 

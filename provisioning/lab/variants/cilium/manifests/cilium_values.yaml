@@ -39,7 +39,6 @@ sysctlfix: {enabled: false}
 cgroup:
   autoMount: {enabled: false}
   hostRoot: "{{ cgroup_root }}"
-extraEnv: [{name: GOMAXPROCS, value: "1"}]
 securityContext:
   # Without SYS_MODULE, as on Talos, and without SYS_RESOURCE, which a host may lack.
   capabilities:

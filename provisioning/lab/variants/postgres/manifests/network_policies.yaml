@@ -40,7 +40,6 @@ spec:
             - --netfilter-bug-1766-fix=false
           env:
             - {name: NODE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
-            - {name: GOMAXPROCS, value: "1"}
           resources: {requests: {cpu: 10m, memory: 32Mi}, limits: {memory: 256Mi}}
           securityContext: {capabilities: {add: [NET_ADMIN]}}
           volumeMounts: [{name: program, mountPath: /kube-network-policies, readOnly: true}]

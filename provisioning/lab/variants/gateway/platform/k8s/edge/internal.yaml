@@ -33,7 +33,6 @@ spec:
             - --providers.kubernetesgateway.labelselector=reach=internal
             - --providers.kubernetesgateway.statusaddress.service.namespace=edge
             - --providers.kubernetesgateway.statusaddress.service.name=traefik-internal
-          env: [{name: GOMAXPROCS, value: "1"}]
           ports:
             - {containerPort: 80, name: web}
             - {containerPort: 443, name: websecure}

@@ -33,7 +33,6 @@ spec:
             - --providers.kubernetesgateway.labelselector=reach=public
             - --providers.kubernetesgateway.statusaddress.service.namespace=edge
             - --providers.kubernetesgateway.statusaddress.service.name=traefik-public
-          env: [{name: GOMAXPROCS, value: "1"}]
           ports:
             - {containerPort: 80, name: web}
             - {containerPort: 443, name: websecure}

@@ -33,7 +33,6 @@ spec:
             - --set-xauthrequest=true
             - --upstream=static://202
           env:
-            - {name: GOMAXPROCS, value: "1"}
             - {name: OAUTH2_PROXY_CLIENT_SECRET, valueFrom: {secretKeyRef: {name: doorman-client, key: secret}}}
             - {name: OAUTH2_PROXY_COOKIE_SECRET, valueFrom: {secretKeyRef: {name: doorman-cookie, key: secret}}}
           ports: [{name: http, containerPort: 4180}]

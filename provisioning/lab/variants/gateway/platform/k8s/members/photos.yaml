@@ -59,7 +59,6 @@ spec:
             - --cookie-name=_photos
             - --upstream=http://photos.members.svc.cluster.local/
           env:
-            - {name: GOMAXPROCS, value: "1"}
             - {name: OAUTH2_PROXY_CLIENT_SECRET, valueFrom: {secretKeyRef: {name: photos-client, key: secret}}}
             - {name: OAUTH2_PROXY_COOKIE_SECRET, valueFrom: {secretKeyRef: {name: photos-cookie, key: secret}}}
           ports: [{name: http, containerPort: 4180}]

@@ -36,7 +36,6 @@ spec:
             - --collector.filesystem.fs-types-exclude=^(cgroup2?|devpts|devtmpfs|mqueue|nsfs|proc|sysfs|tmpfs)$
             - --collector.filesystem.mount-points-exclude=^/.
           env:
-            - {name: GOMAXPROCS, value: "1"}
             - {name: NODE_ADDRESS, valueFrom: {fieldRef: {fieldPath: status.hostIP}}}
           ports: [{containerPort: 9100, name: http}]
           resources: {requests: {cpu: 2m, memory: 12Mi}, limits: {memory: 64Mi}}

@@ -57,7 +57,6 @@ spec:
             - --storage.tsdb.retention.time=7d
             - --storage.tsdb.retention.size=15GB
             - --web.enable-lifecycle
-          env: [{name: GOMAXPROCS, value: "1"}]
           ports: [{containerPort: 9090, name: http}]
           readinessProbe: {httpGet: {path: /-/ready, port: http}, periodSeconds: 5, timeoutSeconds: 5}
           resources: {requests: {cpu: 10m, memory: 96Mi}, limits: {memory: 400Mi}}
