@@ -24,6 +24,13 @@ settings.register_profile("unhurried", deadline=None, suppress_health_check=[Hea
 settings.load_profile("unhurried")
 
 
+def pytest_xdist_auto_num_workers():
+    """Two more than there are processors: a third of the tests' time is waiting."""
+    if "PYTEST_XDIST_AUTO_NUM_WORKERS" not in os.environ:
+        return (len(os.sched_getaffinity(0)) if sys.platform == "linux" else os.cpu_count() or 1) + 2
+    return None
+
+
 class KeepingLibraries(pytester.SysModulesSnapshot):
     """After a run in this process, forget only the modules of its specification.
 

@@ -121,7 +121,7 @@ def _running(log, *argv):
     with log.open("wb") as output:
         # It ends with the tests, also if they are killed.
         command = ["setpriv", "--pdeathsig", "KILL", *map(str, argv)]
-        environment = {"PATH": "/usr/bin:/bin", "GOGC": "400"}
+        environment = {"PATH": "/usr/bin:/bin", "GOGC": "400", "GOMAXPROCS": "1"}
         process = subprocess.Popen(command, env=environment, stdout=output, stderr=output)
     try:
         yield process

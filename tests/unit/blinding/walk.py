@@ -26,6 +26,7 @@ from clusterspec.probes.cluster.resources import Served
 from clusterspec.probes.gitops.flux import Source
 from clusterspec.probes.gitops.git import Remote
 from clusterspec.probes.network.cilium_mesh import Responder
+from clusterspec.probes.nodes import talos_api
 from clusterspec.probes.nodes.node import shell_host
 from clusterspec.probes.observability.retention import Usage
 from clusterspec.probes.observability.servers import Server
@@ -167,6 +168,10 @@ def _kind(parameter: inspect.Parameter) -> str:
     return str(parameter.annotation).partition(" | ")[0]
 
 
+ONLY_LISTEN = (talos_api.stranger,)
+"""They wait for the server's first bytes, and no server here speaks first."""
+
+
 def call(function: Callable[..., object], place: Place) -> object:
     """Call a function that looks from this place, with arguments that fit its signature."""
     return function(**dict(_arguments(function, place)))
@@ -199,7 +204,7 @@ def _arguments(function: Callable[..., object], place: Place) -> Iterator[tuple[
         elif name in files:
             yield name, files[name]
         elif name in {"timeout", "idle", "within"}:
-            yield name, place.timeout
+            yield name, SHORT if function in ONLY_LISTEN else place.timeout
         elif parameter.default is parameter.empty:
             yield name, _url_or_name(name)
 

@@ -86,7 +86,7 @@ def test_distinguishes_failures(here: LocalVantage, talking: Callable[[Talk], in
         return tls.handshake(here, "127.0.0.1", port, "git.example", timeout=0.3)
 
     assert shake(1) == Refused()
-    assert shake(talking(lambda connection: connection.recv(999) and connection.recv(1))) == TimedOut()
+    assert shake(talking(lambda connection: connection.recv(9999) and connection.recv(1))) == TimedOut()
     assert shake(talking(lambda connection: connection.recv(9999))) == Truncated()
     assert isinstance(
         shake(talking(lambda connection: connection.sendall(b"220 mail.example ESMTP\r\n"))), TlsFailed

@@ -255,7 +255,9 @@ def test_the_ways_to_a_provider(sign_in: SignIn, served: Sites, answers: Answers
 
 
 PASSKEY = "<button onclick='navigator.credentials.get({publicKey: {}})'>Sign in</button>"
-NEW_PASSWORD = form("/x", '<input type="password" name="new"><input type="password" name="again">')
+NEW_PASSWORD = form(
+    "/x", 'New: <input type="password" name="new">Again: <input type="password" name="again">'
+)
 PEOPLE_ONLY: Mapping[str, tuple[Answers, str, bool]] = {
     "Pocket ID": ({ENDPOINT: page(PASSKEY)}, "a passkey", False),
     "a code": (
