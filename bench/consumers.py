@@ -16,7 +16,7 @@ import sys
 import tempfile
 import time
 from collections import Counter
-from collections.abc import Generator, Iterator, Sequence
+from collections.abc import Generator, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import NamedTuple
@@ -79,20 +79,38 @@ def _accounting(file: str) -> Generator[None]:
 
 def measure(command: Sequence[str]) -> tuple[int, Counter[str]]:
     """Return the command's exit status, and the ticks of each program."""
-    programs: dict[int, str] = {}
+    before = {each.pid: each.seconds for each in _running()}
+    latest: dict[int, Process] = {}
+
+    def look() -> None:
+        latest.update({each.pid: each._replace(name=_program(each.pid) or each.name) for each in _running()})
+
     with tempfile.NamedTemporaryFile() as file:
-        before = {each.pid: each.seconds for each in _running()}
         with _accounting(file.name), subprocess.Popen(command) as process:
             while process.poll() is None:
-                programs |= {pid: name for pid in _pids() if (name := _program(pid))}
+                look()
                 with suppress(subprocess.TimeoutExpired):
                     process.wait(_EVERY)
-        used = Counter[str]()
-        for each in (*ended(file.read()), *_running()):
-            # The number of a process that has ended may be given to another.
-            seconds = each.seconds - before.pop(each.pid, 0.0)
-            used[programs.get(each.pid, each.name) if seconds > 1 else each.name] += round(seconds * _TICKS)
-    return process.returncode, used
+        look()
+        accounted = list(ended(file.read()))
+    return process.returncode, by_program(before, latest.values(), accounted)
+
+
+def by_program(
+    before: Mapping[int, float], seen: Iterable[Process], accounted: Iterable[Process]
+) -> Counter[str]:
+    """Sum the ticks since ``before``, the seconds by PID. seen: the latest state of each process in /proc.
+
+    The accounting samples at the kernel's ticks, and so misses up to half the time of a program that timers wake.
+    """
+    left, used = {each.pid: each for each in seen}, Counter[str]()
+    for end in sorted(accounted, key=lambda each: -each.seconds):  # of two with one PID, the longer was seen
+        last = left.pop(end.pid, None)
+        seconds = max(last.seconds, end.seconds) - before.get(end.pid, 0.0) if last else end.seconds
+        used[(last or end).name] += round(seconds * _TICKS)
+    for last in left.values():
+        used[last.name] += round((last.seconds - before.get(last.pid, 0.0)) * _TICKS)
+    return used
 
 
 def main() -> int:
