@@ -7,7 +7,7 @@ import tempfile
 from functools import cache
 from pathlib import Path
 
-from clusterspec.provisioning.lab.artifacts import build, conda, pins, source, toolchain
+from clusterspec.provisioning.lab.artifacts import build, conda, mirrors, pins, source, toolchain
 from clusterspec.provisioning.lab.artifacts.cache import default_root
 from clusterspec.provisioning.lab.artifacts.pins import GoModule
 from clusterspec.provisioning.lab.artifacts.places import Place
@@ -36,13 +36,12 @@ def of_the_lab(name: str) -> Path:
 
 @cache
 def debian(*packages: str) -> Path:
-    """Return the folder with the programs of Debian packages, which are not installed: no service starts."""
+    """Return the folder with the programs of packages of Debian 12, which are not installed: no service starts."""
     folder = default_root() / "debian" / "+".join(packages)
     if not folder.exists():
         folder.parent.mkdir(parents=True, exist_ok=True)
         with tempfile.TemporaryDirectory(dir=folder.parent) as made:
-            subprocess.run(["apt-get", "download", *packages], cwd=made, check=True, capture_output=True)
-            for file in Path(made).glob("*.deb"):
+            for file in mirrors.download(packages, Path(made), Path(made, "log"), lambda: None):
                 subprocess.run(["dpkg-deb", "--extract", file, f"{made}/root"], check=True)
             Path(made, "root").rename(folder)
     return folder / "usr/bin"
