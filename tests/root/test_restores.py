@@ -115,7 +115,8 @@ def test_a_damaged_pack(job):
 
 
 @pytest.fixture
-def mariadb(tmp_path):
+def mariadb(tmp_path, system):
+    del system  # it has the programs
     with socket.create_server(("127.0.0.1", 0)) as free:
         port = str(free.getsockname()[1])
     (data := tmp_path / "data").mkdir()
@@ -126,9 +127,7 @@ def mariadb(tmp_path):
         f"--socket={tmp_path}/s",
         "--skip-grant-tables",
     ]
-    with subprocess.Popen(
-        ["/usr/sbin/mariadbd", *options, "--bind-address=127.0.0.1", f"--port={port}"]
-    ) as server:
+    with subprocess.Popen(["mariadbd", *options, "--bind-address=127.0.0.1", f"--port={port}"]) as server:
         try:
             shell = local_shell(PATH=os.environ["PATH"], MYSQL_TCP_PORT=port)
             eventually(

@@ -15,6 +15,7 @@ from clusterspec.provisioning.lab.artifacts import cache
 PROGRAMS = (
     *("certutil", "chromium", "chromium-headless-shell", "conntrack", "containerd", "ctr", "curl"),
     *("ip", "ip6tables", "iptables", "iptables-restore", "iptables-save", "nft", "openssl"),
+    *("mariadb", "mariadb-admin", "mariadb-dump", "mariadbd"),
     *("pdns_control", "pdns_server", "pdnsutil", "pgrep", "prometheus-blackbox-exporter", "ps"),
     *("s6-svc", "s6-svdt", "s6-svdt-clear", "s6-svscanctl", "s6-svstat", "skopeo", "ss"),
     *("ssh", "ssh-keygen", "ssh-keyscan", "sshd", "sysctl", "systemd-analyze", "tc", "tcpdump", "testssl"),
