@@ -178,12 +178,17 @@ POLICY_WITHOUT_ROUTE = Fault(
 # tailscale 1227
 OWN_ROUTE_ACCEPTED = Fault(
     slug="own_route_accepted",
-    kind=tailnet.PreferenceSet(STANDBY, "RouteAll", value=True),
+    kind=Together(
+        (
+            # A kubelet that is cut off from the API runs a command only while it remembers an earlier authorization.
+            network.NetworkChanged(_ROUTERS, "direct {vips.api}"),
+            tailnet.PreferenceSet(STANDBY, "RouteAll", value=True),
+        )
+    ),
     says="a standby router accepts the route to its own network",
     cause="OwnNetworkThroughTunnel",
     object=_ANY_NODE,
     must_fail=("nodes-reach-vips-directly",),
-    # Its kubelet reaches the API by the VIP.
     may_fail=("nodes/*", "networking/*"),
     alone=True,
     variant=_VARIANT,

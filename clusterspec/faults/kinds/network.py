@@ -15,6 +15,7 @@ from clusterspec.faults.kinds.base import Change
 from clusterspec.faults.words import filled
 from clusterspec.provisioning.target import Target
 
+_RULES = {"unreachable": ("unreachable",), "direct": ("lookup", "main")}
 _PRIORITY = "99"
 """The priority of routing rules: between the kernel's tables local (0) and main (32766)."""
 
@@ -29,6 +30,7 @@ class NetworkChanged(Change):
     "address ADDRESS/PREFIX dev CARD": True, an interface has this additional address.
     "unreachable NETWORK": True, the host has no route to it. This is a routing rule, because a routing daemon would
         restore a deleted route at once.
+    "direct ADDRESS": True, a routing rule keeps it in the main table, before Tailscale's.
     "iptables TABLE CHAIN …": True, this rule exists, as arguments of iptables.
     "route NETWORK": None, the route is deleted; or its next hop, "via ADDRESS".
     "mtu CARD": an int, in bytes.
@@ -61,7 +63,7 @@ class NetworkChanged(Change):
         host, word, *what = at.split()
         if word == "address":
             return f" {what[0]} " in reach.within(target, host, "ip", "-4", "-oneline", "address")
-        if word == "unreachable":
+        if word in _RULES:
             rules = reach.within(target, host, "ip", "rule").splitlines()
             return any(line.startswith(f"{_PRIORITY}:") and what[0] in line for line in rules)
         if word == "iptables":
@@ -79,8 +81,8 @@ class NetworkChanged(Change):
         host, word, *what = at.split()
         if word == "address":
             argv = ["ip", "address", "replace" if value else "del", *what]
-        elif word == "unreachable":
-            rule = ("to", *what, "priority", _PRIORITY, "unreachable")
+        elif word in _RULES:
+            rule = ("to", *what, "priority", _PRIORITY, *_RULES[word])
             argv = ["ip", "rule", "add" if value else "del", *rule]
         elif word == "iptables":
             argv = _iptables("-I" if value else "-D", what)

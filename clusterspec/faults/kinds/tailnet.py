@@ -28,6 +28,7 @@ from clusterspec.probes.pki.certificates import private_key
 from clusterspec.probes.tailnet.client import Client
 from clusterspec.probes.tailnet.headscale import Member
 from clusterspec.probes.tailnet.survey import Findings, Survey
+from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
 from clusterspec.provisioning import credential_files, tailnet
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.lab import certificates
@@ -36,6 +37,7 @@ from clusterspec.provisioning.target import Target
 
 SERVING, STANDBY, STANDBYS = "the serving router", "a standby router", "every standby router"
 _PLAN = ("tailnet", "vantages.vps.tailnet_address", "routes", "nodes")
+_ROUTER_RETURNS = Timeouts(within=90.0, every=1.0)
 _FLAGS = {"RouteAll": "--accept-routes", "AdvertiseRoutes": "--advertise-routes"}
 
 
@@ -89,7 +91,15 @@ class _InTailnet(FaultKind):
         if self.on not in {SERVING, STANDBY, STANDBYS}:
             return hosts.select(target, self.on)
         with surveyed(target) as survey:
-            peer = survey.vps.status().router(survey.plan.route)
+            peer = None
+            # After the restart of the control server by which an earlier fault ends, the VPS has none for a while.
+            with contextlib.suppress(NeverHappened):
+                peer = eventually(
+                    lambda: survey.vps.status().router(survey.plan.route),
+                    bool,
+                    expected="the VPS knows a router",
+                    timeouts=_ROUTER_RETURNS,
+                )
         if peer is None:
             raise LookupError("the VPS knows no router")
         others = [name for name in survey.plan.routers if name != peer.name]
