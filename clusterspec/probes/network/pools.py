@@ -138,7 +138,15 @@ def _trusting(*files: tuple[str, bytes] | None, verify: bool) -> ssl.SSLContext:
             context.load_default_certs()
         if certificate:
             context.load_cert_chain(certificate, key or None)
+    # urllib3 sets them for each connection. That frees the list from which another thread may be building its
+    # ClientHello, and the server answers with the alert decode_error.
+    context.set_alpn_protocols(["http/1.1"])
+    cast("Any", context).set_alpn_protocols = _unchanged
     return context
+
+
+def _unchanged(_protocols: object) -> None:
+    """Keep the protocols of a context that threads share."""
 
 
 class _Announcing:

@@ -7,7 +7,9 @@ import time
 import pytest
 
 from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.network import pools
 from clusterspec.probes.outcomes import TimedOut, Truncated
+from tests.unit.probes.servers import Authority
 
 HEAD = b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n"
 
@@ -99,3 +101,17 @@ def test_an_endless_answer_on_a_kept_connection_has_the_time_limit(server):
         assert ask(api) == 200
         assert isinstance(ask(api), TimedOut)
     assert counts == [2]
+
+
+def test_no_connection_changes_the_protocols_of_a_context_that_threads_share(talking, tmp_path):
+    offering = Authority.made(tmp_path, "alpn").server("127.0.0.1")
+    offering.set_alpn_protocols(["h2", "http/1.1"])
+
+    def talk(sock):
+        with offering.wrap_socket(sock, server_side=True) as secure:
+            secure.sendall(secure.selected_alpn_protocol().encode())
+
+    shared = pools._trusting(None, None, None, verify=False)
+    shared.set_alpn_protocols(["h2"])
+    with socket.create_connection(("127.0.0.1", talking(talk))) as plain, shared.wrap_socket(plain) as secure:
+        assert secure.recv(100) == b"http/1.1"
