@@ -92,7 +92,7 @@ class _InTailnet(FaultKind):
             return hosts.select(target, self.on)
         with surveyed(target) as survey:
             peer = None
-            # After the restart of the control server by which an earlier fault ends, the VPS has none for a while.
+            # After the restart of the control server by which an earlier fault ends, the VPS may have none yet.
             with contextlib.suppress(NeverHappened):
                 peer = eventually(
                     lambda: survey.vps.status().router(survey.plan.route),
