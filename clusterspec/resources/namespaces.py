@@ -120,6 +120,13 @@ class Scratch:
         return self._plurals[version, kind]
 
 
+def being_removed(api: Api) -> list[str]:
+    """Return the namespaces of ended scenarios that are not gone yet, and their volumes. Raises CannotObserve."""
+    ours = api.list("the scenarios' namespaces", _NAMESPACES, labelSelector=objects.SELECTOR)
+    ending = [each["metadata"]["name"] for each in ours if each["metadata"].get("deletionTimestamp")]
+    return [*ending, *volumes.being_deleted(api)]
+
+
 class Namespaces(Named[Scratch]):
     """Creates namespaces. A removal ends when the API accepts it, before the namespace is deleted."""
 

@@ -23,6 +23,15 @@ def sweep(api: Api, run: Run) -> Iterator[str]:
     yield from discard(api, run.is_left)
 
 
+def being_deleted(api: Api) -> Iterator[str]:
+    """Yield the volumes of scenarios whose claims are gone, and that their provisioner has yet to delete."""
+    for each in api.list("the volumes of scenarios", _VOLUMES):
+        is_ours = part(each, "spec", "claimRef").get("namespace", "").startswith(f"{objects.MANAGER}-")
+        is_released = part(each, "status").get("phase") == "Released"
+        if is_ours and is_released and each["spec"].get("persistentVolumeReclaimPolicy") == "Delete":
+            yield each["metadata"]["name"]
+
+
 def discard(api: Api, is_chosen: Callable[[str], bool]) -> list[str]:
     """Give the policy Delete to the volumes of the chosen namespaces; return their names.
 

@@ -15,10 +15,12 @@ from clusterspec.probes.describe import describe
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nodes.supervised import NodeService
 from clusterspec.probes.pki.certificates import Pair
+from clusterspec.resources.namespaces import being_removed
+from clusterspec.resources.objects import RUN
 from clusterspec.steps.vocabulary.bootstraps import troubles
 from clusterspec.steps.vocabulary.persistent_auth import Layer00
 from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.wiring import Bootstrap, Provider, ServicesOn
+from clusterspec.steps.wiring import Bootstrap, Provider, ServicesOn, Wait
 
 scenarios("bootstrap/second_run.feature")
 
@@ -40,10 +42,26 @@ class Platform:
 
 @given("the state of the platform", target_fixture="before")
 def state_of_the_platform(
-    api: Api, inventory: Planned, services_on: ServicesOn, layer_00_before: Layer00, record: Recorder
+    api: Api,
+    inventory: Planned,
+    services_on: ServicesOn,
+    layer_00_before: Layer00,
+    eventually: Wait,
+    record: Recorder,
 ) -> Platform:
+    eventually(
+        lambda: being_removed(api),
+        lambda left: not left,
+        expected="what earlier scenarios have created is gone",
+        timeouts="pod_ready",
+    )
     services = {node.name: services_on(node.name) for node in inventory.nodes}
-    return record("the platform", Platform(objects.everything(api), services, layer_00_before.pair))
+    return record("the platform", Platform(_of_the_platform(api), services, layer_00_before.pair))
+
+
+def _of_the_platform(api: Api) -> Mapping[str, Object]:
+    """What a scenario has put into another namespace is collected some time after its own is gone."""
+    return {key: one for key, one in objects.everything(api).items() if RUN not in one.labels}
 
 
 @when("the platform is bootstrapped again")
@@ -61,7 +79,7 @@ def every_unit_is_ready(bootstrap_runs: Sequence[Bootstrap], record: Recorder) -
 
 @then("no object was created, changed, replaced or deleted")
 def no_object_has_changed(before: Platform, api: Api, record: Recorder) -> None:
-    changes = record("the objects of the cluster", objects.changes(before.objects, objects.everything(api)))
+    changes = record("the objects of the cluster", objects.changes(before.objects, _of_the_platform(api)))
     assert changes == Changes()
 
 
