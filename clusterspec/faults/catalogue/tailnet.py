@@ -180,9 +180,9 @@ OWN_ROUTE_ACCEPTED = Fault(
     slug="own_route_accepted",
     kind=Together(
         (
+            tailnet.PreferenceSet(STANDBY, "RouteAll", value=True),
             # A kubelet that is cut off from the API runs a command only while it remembers an earlier authorization.
             network.NetworkChanged(_ROUTERS, "direct {vips.api}"),
-            tailnet.PreferenceSet(STANDBY, "RouteAll", value=True),
         )
     ),
     says="a standby router accepts the route to its own network",
