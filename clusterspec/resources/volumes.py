@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.jsonobjects import part
 from clusterspec.resources import objects
-from clusterspec.resources.run import Run
+from clusterspec.resources.run import PREFIX, Run
 
 _VOLUMES = "/api/v1/persistentvolumes"
 _MANAGED_BY = "app.kubernetes.io/managed-by"
@@ -26,7 +26,7 @@ def sweep(api: Api, run: Run) -> Iterator[str]:
 def being_deleted(api: Api) -> Iterator[str]:
     """Yield the volumes of scenarios whose claims are gone, and that their provisioner has yet to delete."""
     for each in api.list("the volumes of scenarios", _VOLUMES):
-        is_ours = part(each, "spec", "claimRef").get("namespace", "").startswith(f"{objects.MANAGER}-")
+        is_ours = part(each, "spec", "claimRef").get("namespace", "").startswith(PREFIX)
         is_released = part(each, "status").get("phase") == "Released"
         if is_ours and is_released and each["spec"].get("persistentVolumeReclaimPolicy") == "Delete":
             yield each["metadata"]["name"]
