@@ -20,21 +20,23 @@ def versions(packages: Sequence[DebianPackage], system: Path = systems.HOST) -> 
     """
     names = [package.package for package in packages]
     query = systems.command(system, [*_QUERY, f"--admindir={system / 'var/lib/dpkg'}", *names])
+    anew = f"remove {system.parent} while no lab runs, and run the command again"
+    is_own = system != systems.HOST
     try:
         answer = subprocess.run(query, capture_output=True, text=True, timeout=30, check=False)
     except OSError as error:
         raise Problem(f"dpkg-query cannot be run: {error}", "run `make setup-lab`") from error
-    if answer.returncode > 1 or (answer.returncode and not answer.stdout and system != systems.HOST):
-        raise Problem(f"the programs of {system} do not run: {answer.stderr.strip()}", "run `make setup-lab`")
+    if answer.returncode > 1 or (answer.returncode and not answer.stdout and is_own):
+        says = f"the programs of {system} do not run: {answer.stderr.strip()}"
+        raise Problem(says, anew if is_own else "run `make setup-lab`")
     installed = {
         name: upstream(version)
         for name, status, version in (line.split(" ", 2) for line in answer.stdout.splitlines())
         if status == "installed"
     }
     if missing := [name for name in names if name not in installed]:
-        raise Problem(
-            f"Debian packages are missing: {', '.join(missing)}", f"apt-get install {' '.join(missing)}"
-        )
+        change = anew if is_own else f"apt-get install {' '.join(missing)}"
+        raise Problem(f"Debian packages are missing: {', '.join(missing)}", change)
     if wrong := list(_wrong(packages, installed, system)):
         raise Problem(
             f"the packages in {system} differ from pins.toml:\n  " + "\n  ".join(wrong), "correct pins.toml"
