@@ -28,6 +28,8 @@ Away: TypeAlias = frozenset[str]
 OnNode: TypeAlias = Callable[[str], Host]
 ServicesOn: TypeAlias = Callable[[str], tuple[NodeService, ...]]
 """Takes a node's name; returns the services that its init supervises, sorted by name."""
+BeingRemoved: TypeAlias = Callable[[], list[str]]
+"""Returns the namespaces and volumes of this run's ended scenarios that are not gone yet."""
 CredentialFile: TypeAlias = Callable[[str], Path]
 EditOwner: TypeAlias = Callable[[str], None]
 """Takes an object, "KIND.GROUP NAMESPACE/NAME"; changes its label with the name of its Kustomization."""

@@ -120,13 +120,6 @@ class Scratch:
         return self._plurals[version, kind]
 
 
-def being_removed(api: Api) -> list[str]:
-    """Return the namespaces of ended scenarios that are not gone yet, and their volumes. Raises CannotObserve."""
-    ours = api.list("the scenarios' namespaces", _NAMESPACES, labelSelector=objects.SELECTOR)
-    ending = [each["metadata"]["name"] for each in ours if each["metadata"].get("deletionTimestamp")]
-    return [*ending, *volumes.being_deleted(api)]
-
-
 class Namespaces(Named[Scratch]):
     """Creates namespaces. A removal ends when the API accepts it, before the namespace is deleted."""
 
@@ -171,6 +164,15 @@ class Namespaces(Named[Scratch]):
             lambda: self._api.get(expected, path), expected, self._progress, self._settles or SETTLED
         )
         return made
+
+    def being_removed(self) -> list[str]:
+        """Return this run's namespaces whose removal has not ended, and their volumes. Raises CannotObserve.
+
+        Those of other runs are left out: they may be stuck for good.
+        """
+        every = self._api.list("the scenarios' namespaces", _NAMESPACES, labelSelector=objects.SELECTOR)
+        ending = [each["metadata"]["name"] for each in every if each["metadata"].get("deletionTimestamp")]
+        return [*filter(self.run.has_named, ending), *volumes.being_deleted(self._api, self.run)]
 
     def _found(self) -> Iterator[str]:
         for each in self._api.list("the scenarios' namespaces", _NAMESPACES, labelSelector=objects.SELECTOR):

@@ -7,14 +7,12 @@ from typing import Any
 
 from urllib3 import BaseHTTPResponse
 
-from clusterspec.probes.cluster.kubeapi import Api, refusal
+from clusterspec.probes.cluster.kubeapi import RUN, Api, refusal
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.resources.run import Run
 
 MANAGER = "clusterspec"
 _OURS = "app.kubernetes.io/managed-by"
-RUN = "clusterspec/run"
-"""The label with the run's ID."""
 SELECTOR = f"{_OURS}={MANAGER},{RUN}"
 """Selects the suite's objects, by the run's label too: the platform itself may have the same manager."""
 JSON = "application/json"

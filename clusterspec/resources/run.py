@@ -46,6 +46,11 @@ class Run:
         self.begin()
         return f"{PREFIX}{int(time.time()):08x}-{self.nonce}-{self.worker or 'gw'}x{next(self._numbers)}"
 
+    def has_named(self, name: str) -> bool:
+        """Whether a process of this run has made this name."""
+        made = _NAME.fullmatch(name)
+        return made is not None and made["nonce"] == self.nonce
+
     def is_left(self, name: str) -> bool:
         """Whether an ended run left a thing of this name (after the last slash); False for names of other programs."""
         made = _NAME.fullmatch(name.rpartition("/")[2])

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.jsonobjects import part
 from clusterspec.resources import objects
-from clusterspec.resources.run import PREFIX, Run
+from clusterspec.resources.run import Run
 
 _VOLUMES = "/api/v1/persistentvolumes"
 _MANAGED_BY = "app.kubernetes.io/managed-by"
@@ -23,10 +23,10 @@ def sweep(api: Api, run: Run) -> Iterator[str]:
     yield from discard(api, run.is_left)
 
 
-def being_deleted(api: Api) -> Iterator[str]:
-    """Yield the volumes of scenarios whose claims are gone, and that their provisioner has yet to delete."""
+def being_deleted(api: Api, run: Run) -> Iterator[str]:
+    """Yield the volumes of this run whose claims are gone, and that their provisioner has yet to delete."""
     for each in api.list("the volumes of scenarios", _VOLUMES):
-        is_ours = part(each, "spec", "claimRef").get("namespace", "").startswith(PREFIX)
+        is_ours = run.has_named(part(each, "spec", "claimRef").get("namespace", ""))
         is_released = part(each, "status").get("phase") == "Released"
         if is_ours and is_released and each["spec"].get("persistentVolumeReclaimPolicy") == "Delete":
             yield each["metadata"]["name"]

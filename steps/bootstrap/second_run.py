@@ -10,17 +10,16 @@ from pytest_bdd import given, scenarios, then, when
 from clusterspec.inventory import Planned
 from clusterspec.probes import refusals
 from clusterspec.probes.cluster import objects
+from clusterspec.probes.cluster.kubeapi import RUN
 from clusterspec.probes.cluster.objects import Changes, Object
 from clusterspec.probes.describe import describe
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nodes.supervised import NodeService
 from clusterspec.probes.pki.certificates import Pair
-from clusterspec.resources.namespaces import being_removed
-from clusterspec.resources.objects import RUN
 from clusterspec.steps.vocabulary.bootstraps import troubles
 from clusterspec.steps.vocabulary.persistent_auth import Layer00
 from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.wiring import Bootstrap, Provider, ServicesOn, Wait
+from clusterspec.steps.wiring import BeingRemoved, Bootstrap, Provider, ServicesOn, Wait
 
 scenarios("bootstrap/second_run.feature")
 
@@ -46,11 +45,12 @@ def state_of_the_platform(
     inventory: Planned,
     services_on: ServicesOn,
     layer_00_before: Layer00,
+    being_removed: BeingRemoved,
     eventually: Wait,
     record: Recorder,
 ) -> Platform:
     eventually(
-        lambda: being_removed(api),
+        being_removed,
         lambda left: not left,
         expected="what earlier scenarios have created is gone",
         timeouts="pod_ready",

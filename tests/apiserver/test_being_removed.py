@@ -3,22 +3,26 @@
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.resources import objects
-from clusterspec.resources.namespaces import being_removed
+from clusterspec.resources.namespaces import Namespaces
+from clusterspec.resources.run import Run
 from tests.apiserver.server import started
 
 OURS = {"app.kubernetes.io/managed-by": objects.MANAGER, objects.RUN: "a-run"}
+RUN = Run("20261230-abcdef", "gw1")
 
 
-def test_only_the_ending_namespaces_and_released_volumes_of_scenarios(tmp_path):
+def test_only_the_ending_namespaces_and_released_volumes_of_this_run(tmp_path):
+    ended, in_use, stuck = RUN.new_name(), RUN.new_name(), Run("20261229-fedcba").new_name()
     with started(tmp_path) as server:
-        for name, labels in {"ended": OURS, "in-use": OURS, "of-the-owner": {}}.items():
+        for name, labels in {ended: OURS, in_use: OURS, stuck: OURS, "of-the-owner": {}}.items():
             server.request("POST", "/api/v1/namespaces", {"metadata": {"name": name, "labels": labels}})
-        for name in ("ended", "of-the-owner"):
+        for name in (ended, stuck, "of-the-owner"):
             server.request("DELETE", f"/api/v1/namespaces/{name}")
         for name, namespace, policy, phase in (
-            ("released", "clusterspec-1", "Delete", "Released"),
-            ("bound", "clusterspec-1", "Delete", "Bound"),
-            ("retained", "clusterspec-1", "Retain", "Released"),
+            ("released", ended, "Delete", "Released"),
+            ("bound", ended, "Delete", "Bound"),
+            ("retained", ended, "Retain", "Released"),
+            ("stuck", stuck, "Delete", "Released"),
             ("foreign", "shop", "Delete", "Released"),
         ):
             spec = {
@@ -30,4 +34,5 @@ def test_only_the_ending_namespaces_and_released_volumes_of_scenarios(tmp_path):
             }
             server.request("POST", "/api/v1/persistentvolumes", {"metadata": {"name": name}, "spec": spec})
             server.set_status(f"/api/v1/persistentvolumes/{name}", {"phase": phase})
-        assert being_removed(Api(server.kubeconfig, LocalVantage("here"))) == ["ended", "released"]
+        namespaces = Namespaces(Api(server.kubeconfig, LocalVantage("here")), Run(RUN.id, "gw2"), tmp_path)
+        assert namespaces.being_removed() == [ended, "released"]

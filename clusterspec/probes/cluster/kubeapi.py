@@ -35,6 +35,8 @@ PAGE = 500
 """Objects per page of a list."""
 OURS, NOT_OURS = "app.kubernetes.io/managed-by=clusterspec", "app.kubernetes.io/managed-by!=clusterspec"
 """Label selectors for the objects that scenarios create, and for those of the platform."""
+RUN = "clusterspec/run"
+"""The label with the ID of the run whose scenario has created an object."""
 _PAGES = 200
 _RESTARTS = 2
 _CONNECT_TIMEOUT = 5.0
