@@ -127,11 +127,15 @@ def leaks(recording: Recording) -> list[str]:
     real = [
         value for value in _credentials(recording, recording.notes.get("subjects", ())) if _is_real(value)
     ]
-    forbidden = [*real, *_local_names()]
+    # /srv/c is no part of /srv/checkout.
+    local = [
+        re.compile(rf"{re.escape(name)}(?![\w-])") for name, other in _local_names().items() if name != other
+    ]
     return [
         place
         for place, text in places.items()
-        if any(word in text for word in forbidden)
+        if any(word in text for word in real)
+        or any(pattern.search(text) for pattern in local)
         or _REGISTRIES.search(text)
         or any(_is_real(body) for pattern in _SELF_EVIDENT for body in pattern.findall(text))
     ]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 import json
+from pathlib import Path
 
 import pytest
 
@@ -132,6 +133,14 @@ def test_a_credential_or_a_name_of_this_machine_is_found_and_replaced(leaky, val
     assert disguise.leaks(clean) == []
     assert value not in recording.to_json(clean) + "".join(values(clean))
     assert list(map(len, values(clean))) == list(map(len, values(leaky)))
+
+
+@pytest.mark.parametrize(
+    ("checkout", "found"), [("/srv/c", False), ("/srv/checkout", False), ("/srv/c2", True)]
+)
+def test_a_checkout_is_not_taken_for_a_longer_path_or_for_its_stand_in(monkeypatch, checkout, found):
+    monkeypatch.setattr(disguise, "CORPUS", Path(checkout, "tests/corpus"))
+    assert bool(disguise.leaks(cluster(log="cannot open /srv/checkout/a or /srv/c2/b\n"))) == found
 
 
 def test_what_rules_read_stays():
