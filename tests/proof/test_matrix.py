@@ -180,6 +180,8 @@ def _judge(outcome: Outcome, batch: Batch) -> None:
     """Check that every scenario has the verdict that the faults promise, and the cause of its fault."""
     assert set(outcome.verdicts.values()) - {"not-run"}, outcome.end
     assert "was not restored" not in outcome.said, outcome.end
+    # A crash has the status of a red run.
+    assert "\nTraceback (most recent call last):" not in outcome.said, outcome.end
     wrong = [f"{known}: {why}" for known in outcome.scenarios if (why := _mismatch(outcome, known, batch))]
     assert not wrong, "\n".join([*wrong, outcome.end])
     assert {fault.cause for fault in batch} <= set(outcome.causes)

@@ -40,12 +40,21 @@ class ProxyStarted(FaultKind):
             return
         space = network.NETNS / network.namespace(lab.name, _HOST)
         words = (GATEWAY_TAILNET, str(self.port), was, str(self.linger))
-        subprocess.Popen(
-            ["nsenter", f"--net={space}", sys.executable, intercepting_proxy.__file__, *words],
+        # It outlives this process if that is killed, so it is not its child.
+        subprocess.run(
+            [
+                "setsid",
+                "--fork",
+                "nsenter",
+                f"--net={space}",
+                sys.executable,
+                intercepting_proxy.__file__,
+                *words,
+            ],
             stdin=subprocess.DEVNULL,
             stdout=subprocess.DEVNULL,
             stderr=subprocess.DEVNULL,
-            start_new_session=True,
+            check=True,
             # The marker by which a sweep of the lab finds the process.
             env={**os.environ, machine.MARK: lab.name},
         )

@@ -282,7 +282,7 @@ class World:
             (self.folder / place / program).mkdir(exist_ok=True)
             (self.folder / place / program / "run").write_text(" ".join(argv))
 
-    def popen(self, *_argv: object, **_words: object) -> None:
+    def start_proxy(self, *_argv: object, **_words: object) -> None:
         self.change()
         self.proxies.append(7)
 
@@ -409,7 +409,7 @@ def world(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> World:
     monkeypatch.setattr(process.supervisor, "order", lambda *_asked: None)
     monkeypatch.setattr(process.subprocess, "run", lambda *_asked, **_words: None)
     monkeypatch.setattr(interception, "proxies", lambda _lab: list(made.proxies))
-    monkeypatch.setattr(interception.subprocess, "Popen", made.popen)
+    monkeypatch.setattr(interception, "subprocess", SimpleNamespace(run=made.start_proxy, DEVNULL=None))
     monkeypatch.setattr(interception.os, "kill", made.kill)
     monkeypatch.setattr(secrets, "_SYNCS", replace(secrets._SYNCS, every=0.01))
     monkeypatch.setattr(secrets.vault_api, "root_token", lambda _lab: None)
