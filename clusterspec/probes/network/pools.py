@@ -78,6 +78,11 @@ def dial_from(pools: urllib3.PoolManager, vantage: Vantage, *, reuse: bool | Bur
         def is_connected(self) -> bool:
             return bool(reuse) and super().is_connected
 
+        def request(self, *request: Any, **given: Any) -> None:
+            # A server may answer, and close, before it has read the body. Without TLS, urllib3 reads that answer too.
+            with contextlib.suppress(ssl.SSLEOFError, ssl.SSLZeroReturnError):
+                super().request(*request, **given)
+
     class Pool(_Announcing, _Guarding, HTTPConnectionPool):
         ConnectionCls = cast("Any", Connection)  # urllib3 expects a protocol of its own
 

@@ -108,3 +108,26 @@ def test_trust(
     assert http.get(here, url, verify=other.file) == Untrusted("self-signed certificate in certificate chain")
     assert isinstance(http.get(here, url), Untrusted)
     assert isinstance(http.get(here, url, verify=False), http.Response)
+
+
+@pytest.mark.parametrize(
+    ("said", "expected"),
+    [
+        (b"HTTP/1.1 413 Too Large\r\nContent-Length: 0\r\n\r\n", "HTTP 413"),
+        (b"HTTP/1.1 503 Unavailable\r\nContent-Length: 0\r\n\r\n", "HTTP 503"),
+        (b"", "truncated"),
+    ],
+)
+def test_reads_what_a_server_answered_before_it_cut_an_upload(here, talking, tmp_path, said, expected):
+    authority = Authority.made(tmp_path, "ours")
+    context = authority.server("127.0.0.1")
+
+    def talk(connection):
+        connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)  # a reset discards what waits
+        with context.wrap_socket(connection, server_side=True) as secure:
+            secure.recv(999)
+            secure.sendall(said)
+
+    url = f"https://127.0.0.1:{talking(talk)}/"
+    answer = http.request(here, "POST", url, verify=authority.file, body=bytes(32_000_000))
+    assert str(answer).startswith(expected)
