@@ -190,9 +190,18 @@ def remove(administration: Administration, username: str) -> None:
     try:
         _remove_room_and_files(administration, user, headers)
     finally:
-        for each in (user, created["user_id"]):
-            path = f"/_synapse/admin/v1/deactivate/{quote(each)}"
-            administration.call("POST", path, {"erase": True}, headers)
+        try:
+            _deactivate(administration, user, headers)
+        finally:
+            _deactivate(administration, created["user_id"], headers)
+
+
+def _deactivate(administration: Administration, user: str, headers: Mapping[str, str]) -> None:
+    """A user who does not exist is no error: a server may hide profiles, or have failed to answer for one."""
+    path = f"/_synapse/admin/v1/deactivate/{quote(user)}"
+    status, said = administration.call("POST", path, {"erase": True}, headers, expected=(OK, NOT_FOUND))
+    if status == NOT_FOUND and said.get("errcode") not in _NOBODY:
+        raise OSError(f"HTTP {status}: {said}")
 
 
 def _remove_room_and_files(administration: Administration, user: str, headers: Mapping[str, str]) -> None:

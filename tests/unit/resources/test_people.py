@@ -243,3 +243,30 @@ def test_what_helps_to_deactivate_an_account_at_matrix_is_heard_of_and_goes_last
         ("POST", f"{deactivate}%40ada%3Aexample.org"),
         ("POST", f"{deactivate}%40helper%3Aexample.org"),
     ]
+
+
+@pytest.mark.parametrize(
+    ("status", "errcode", "failures"),
+    [(404, "M_NOT_FOUND", 0), (404, "M_UNRECOGNIZED", 1), (500, "M_UNKNOWN", 1)],
+)
+def test_the_helper_at_matrix_goes_even_if_the_account_does_not(
+    monkeypatch, tmp_path, status, errcode, failures
+):
+    asked = []
+
+    def request(_vantage, _method, url, **_rest):
+        asked.append(url)
+        if "/profile/" in url:
+            return Response(401, body=b'{"errcode": "M_MISSING_TOKEN"}')
+        if "/deactivate/%40ada" in url:
+            return Response(status, body=f'{{"errcode": "{errcode}"}}'.encode())
+        return Response(
+            200, body=b'{"nonce": "n", "access_token": "a-token", "user_id": "@helper:example.org"}'
+        )
+
+    monkeypatch.setattr(http, "request", request)
+    (tmp_path / "registration").write_text("shared")
+    vantage = SimpleNamespace(name="the public internet")
+    own = Accounts(parties(matrix="preferred_username"), vantage, None, lambda _: tmp_path / "registration")
+    assert len(own.remove(["ada"])) == failures
+    assert asked[-1].endswith("/deactivate/%40helper%3Aexample.org")
