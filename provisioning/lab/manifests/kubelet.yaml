@@ -22,6 +22,9 @@ allowedUnsafeSysctls: {{ inventory.node.unsafe_sysctls | list | tojson }}
 cgroupDriver: cgroupfs
 cgroupsPerQOS: false
 enforceNodeAllocatable: []
+# Without a cgroup for each pod, a resize crashes the kubelet (kubernetes/kubernetes#137993), and the node's pods are
+# not ready for a moment. It also resizes unasked, when it has lost its record of a new container.
+featureGates: {InPlacePodVerticalScaling: false}
 failSwapOn: false
 # All nodes share one disk, whose free space says nothing about a single node.
 evictionHard:
