@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from dataclasses import replace
 
 import yaml
 from pytest_bdd import given, scenarios, then, when
@@ -10,12 +11,14 @@ from pytest_bdd import given, scenarios, then, when
 from clusterspec.inventory import Planned
 from clusterspec.probes.gitops.applied import Applied
 from clusterspec.steps.vocabulary.flux import INTERVAL, Flux, OwnFlux, pod_manifest, within
+from clusterspec.steps.vocabulary.names import Table
 from clusterspec.steps.wiring import GitBranch, SayUnsupported, Wait
 
 scenarios("gitops/commits.feature")
 
 NAME, POD = "from-git", "slow"
 OLD, NEW = "old", "new"
+SLOW_SECONDS = 5
 
 
 def _config_map(text: str, name: str = NAME) -> str:
@@ -31,7 +34,7 @@ KEPT = _config_map(OLD, "kept")
 def _slow_pod(image: str) -> str:
     """Return the manifest of a pod that is ready after a few seconds."""
     return pod_manifest(
-        POD, image, {"exec": {"command": ["true"]}, "initialDelaySeconds": 5, "periodSeconds": 1}
+        POD, image, {"exec": {"command": ["true"]}, "initialDelaySeconds": SLOW_SECONDS, "periodSeconds": 1}
     )
 
 
@@ -84,19 +87,26 @@ def is_deleted(own_flux: OwnFlux, eventually: Wait) -> None:
 
 
 @given("a Kustomization with a ConfigMap, which depends on one with a slow pod")
-def dependent(own_flux: OwnFlux, git_branch: GitBranch, pod_image: str) -> None:
+def dependent(own_flux: OwnFlux, git_branch: GitBranch, pod_image: str, eventually: Wait) -> None:
     _fetch(own_flux, git_branch, {"later/map.yaml": _config_map(OLD), "first/pod.yaml": _slow_pod(pod_image)})
     own_flux.kustomization(POD, NAME, "./first")
     own_flux.kustomization(NAME, NAME, "./later", needs=POD)
+    eventually(
+        own_flux.objects,
+        lambda found: POD in found,
+        expected="Flux has applied the pod",
+        timeouts=within(INTERVAL),
+    )
 
 
 @when("that pod becomes ready")
-def pod_becomes_ready(own_flux: OwnFlux, eventually: Wait) -> None:
+def pod_becomes_ready(own_flux: OwnFlux, eventually: Wait, timeouts: Table) -> None:
+    usual = timeouts["pod_ready"]
     eventually(
         own_flux.objects,
         lambda found: POD in found and found[POD].since is not None,
         expected="the pod is ready",
-        timeouts="pod_ready",
+        timeouts=replace(usual, within=usual.within + SLOW_SECONDS),
     )
 
 
