@@ -13,6 +13,7 @@ from pathlib import Path
 
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.faults.fault import Fault, discover
+from clusterspec.faults.kinds.files import FileChanged
 from clusterspec.faults.symptoms import API_SILENT
 
 FILE = Path(__file__).with_suffix(".txt")
@@ -58,6 +59,9 @@ def conflicts(batch: Batch, names: Sequence[Name]) -> Iterator[str]:
     for one, two in itertools.permutations(batch, 2):
         if one.alone:
             yield f"{one.slug} needs a run of its own"
+        # Then the controllers have stale caches for a minute, and cert-manager may request a certificate twice.
+        if isinstance(one.kind, FileChanged) and one.kind.api:
+            yield f"{one.slug} restarts the API servers"
         for place in one.kind.places & two.kind.places:
             yield f"{one.slug} and {two.slug} both change {place}"
         # A scenario that any fault may turn red must still name the object of the one that it is run for.

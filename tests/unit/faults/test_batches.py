@@ -38,6 +38,7 @@ def test_the_faults_of_a_run_cannot_be_mistaken_for_each_other(batch: Batch) -> 
     ("slugs", "why"),
     [
         ("quorum_lost workload_idle", "quorum_lost needs a run of its own"),
+        ("proxy_header_sent node_restriction_off", "node_restriction_off restarts the API servers"),
         ("http_passed_on idle_connections_cut", "both change vps: /etc/nginx/nginx.conf"),
         ("vps_proxy_stopped client_public", "vps_proxy_stopped may turn code-needs-client-secret[Gitea] red"),
     ],
