@@ -177,12 +177,12 @@ NOTIFICATIONS_REPEATED = Fault(
     slug="notifications_repeated",
     kind=_configured(
         "alertmanager",
-        # Each of these routes has a group of its own.
+        # Each route has a group of its own. They must outdo the retries of a receiver that was down before.
         *(
             _first_route(
                 f"{{ matchers: [alertname=Watchdog, copy!={number}], continue: true, {_EVERY_SECOND} }}"
             )
-            for number in range(5)
+            for number in range(30)
         ),
     ),
     says="several routes repeat the same alert every second",
