@@ -87,20 +87,20 @@ def is_deleted(own_flux: OwnFlux, eventually: Wait) -> None:
 
 
 @given("a Kustomization with a ConfigMap, which depends on one with a slow pod")
-def dependent(own_flux: OwnFlux, git_branch: GitBranch, pod_image: str, eventually: Wait) -> None:
+def dependent(own_flux: OwnFlux, git_branch: GitBranch, pod_image: str) -> None:
     _fetch(own_flux, git_branch, {"later/map.yaml": _config_map(OLD), "first/pod.yaml": _slow_pod(pod_image)})
     own_flux.kustomization(POD, NAME, "./first")
     own_flux.kustomization(NAME, NAME, "./later", needs=POD)
+
+
+@when("that pod becomes ready")
+def pod_becomes_ready(own_flux: OwnFlux, eventually: Wait, timeouts: Table) -> None:
     eventually(
         own_flux.objects,
         lambda found: POD in found,
         expected="Flux has applied the pod",
         timeouts=within(INTERVAL),
     )
-
-
-@when("that pod becomes ready")
-def pod_becomes_ready(own_flux: OwnFlux, eventually: Wait, timeouts: Table) -> None:
     usual = timeouts["pod_ready"]
     eventually(
         own_flux.objects,
