@@ -240,16 +240,18 @@ def test_a_start_that_never_gets_an_answer_says_whose() -> None:
 
 def test_what_an_interrupt_left_at_work_can_be_waited_for(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(module, "POLITE", 0.1)
-    world = World()
+    world, left = World(), threading.Event()
 
     def slow(context: World) -> None:
         signal.pthread_kill(threading.main_thread().ident or 0, signal.SIGINT)
-        time.sleep(0.5)
+        left.wait(60)
+        time.sleep(0.2)
         context.happened.append("written")
 
     with pytest.raises(KeyboardInterrupt):
         converge([unit("a", start=slow)], world)
     assert world.happened == []
+    left.set()
     module.at_rest()
     assert world.happened == ["written"]
 

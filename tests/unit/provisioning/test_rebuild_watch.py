@@ -14,7 +14,7 @@ from clusterspec.provisioning.rebuild import watch
 from clusterspec.provisioning.rebuild.watch import Limits, StillRunning
 
 ONCE = "trap 'echo interrupted; exit 7' INT; echo begun; for i in 1 2 3 4 5 6 7 8; do sleep 1; done"
-DEAF = "trap '' INT; echo begun; sleep 3"
+DEAF = "trap '' INT; echo begun; for _ in $(seq 600); do [ -e end ] && break; sleep 0.1; done"
 
 
 def await_trap(log: Path) -> None:
@@ -83,6 +83,7 @@ def test_a_command_that_ignores_the_interrupt_is_left_alone(tmp_path: Path) -> N
             started=started,
         )
     assert watch.alive(groups[0])
+    (tmp_path / "end").touch()
     left.value.command.wait()
     assert not watch.alive(groups[0])
 
