@@ -137,8 +137,8 @@ def revert(fault: Fault, target: Target, memo: SavedState, *, progress: Progress
     )
     if fault.shows is not None:
         eventually(
-            lambda: _shows(fault, target),
-            lambda shows: not shows,
+            lambda: shows(fault, target),
+            lambda shown: not shown,
             expected=f"the symptom has gone: {fault.shows.expected}",
             timeouts=REVERTS,
             progress=progress,
@@ -197,7 +197,7 @@ def _revert_leftover(fault: Fault, target: Target, entry: journals.Entry, progre
 def _before(fault: Fault, target: Target) -> SavedState:
     if why := fault.kind.available(target):
         raise LookupError(why)
-    if fault.shows is not None and _shows(fault, target):
+    if fault.shows is not None and shows(fault, target):
         raise CannotInject(
             f"{fault.slug} would change nothing: its symptom exists already: {fault.shows.expected}"
         )
@@ -228,7 +228,7 @@ def _felt(fault: Fault, target: Target, progress: Progress) -> None:
         return
     try:
         eventually(
-            lambda: _shows(fault, target),
+            lambda: shows(fault, target),
             bool,
             expected=fault.shows.expected,
             timeouts=SHOWS,
@@ -238,7 +238,8 @@ def _felt(fault: Fault, target: Target, progress: Progress) -> None:
         raise CannotInject(f"{fault.slug} was injected, but had no effect: {never}") from never
 
 
-def _shows(fault: Fault, target: Target) -> bool:
+def shows(fault: Fault, target: Target) -> bool:
+    """Return whether the target has the fault's symptom now. Raises CannotObserve."""
     try:
         return fault.shows is not None and fault.shows.holds(target)
     except OSError as error:  # a program failed, as etcdctl does during an election

@@ -15,8 +15,8 @@ from typing import Any
 import pytest
 
 from clusterspec.diagnosis.scenario import Name
-from clusterspec.faults.catalogue import effects, observability
 from clusterspec.faults.fault import Fault, discover
+from clusterspec.faults.injection import shows
 from clusterspec.faults.symptoms import API_SILENT
 from clusterspec.faults.words import filled
 from clusterspec.fixtures import pins
@@ -76,12 +76,6 @@ AFTERWARDS = (
     "risks/losses",
 )
 """The scenarios that run without a fault at the end. The settings show a fault that has come back."""
-LAGGING = {
-    each.slug
-    for module in (effects, observability)
-    for each in vars(module).values()
-    if isinstance(each, Fault)
-}
 RED = frozenset({"fail", "unknown"})
 
 
@@ -164,16 +158,14 @@ def _prove(kept: Kept, batch: Batch, names: list[Name], workers: int) -> None:
 
 
 def _settle(kept: Kept, batch: Batch) -> None:
-    """Alerts lag behind the objects: after the last run has restarted Prometheus, it sends none for a while."""
-    gates = [each.shows for each in batch if each.shows and each.slug in LAGGING]
-    if gates:
-        target = kept.target()
-        eventually(
-            lambda: [gate.expected for gate in gates if gate.holds(target)],
-            lambda left: not left,
-            expected="the symptoms of the last run have passed",
-            timeouts=labs.MENDED,
-        )
+    """Alerts and metrics lag behind the objects, so a healthy lab may still show the last run's symptom."""
+    target = kept.target()
+    eventually(
+        lambda: [fault.slug for fault in batch if shows(fault, target)],
+        lambda left: not left,
+        expected="the symptoms of the last run have passed",
+        timeouts=labs.MENDED,
+    )
 
 
 def _judge(outcome: Outcome, batch: Batch) -> None:
