@@ -90,12 +90,12 @@ def dial_from(pools: urllib3.PoolManager, vantage: Vantage, *, reuse: bool | Bur
         ConnectionCls = cast("Any", TlsConnection)
 
         def _prepare_proxy(self, conn: Any) -> None:
-            _secure(conn)
+            _secure(conn, self)
             super()._prepare_proxy(conn)
 
         def _validate_conn(self, conn: Any) -> None:
             if conn.is_closed:
-                _secure(conn)
+                _secure(conn, self)
                 conn.connect()  # without urllib3's warning about unverified certificates
 
     classes: dict[str, type[HTTPConnectionPool | HTTPSConnectionPool]] = {"http": Pool, "https": TlsPool}
@@ -115,11 +115,14 @@ def opened(pools: urllib3.PoolManager, url: str, timeout: float) -> socket.socke
     return connection.sock
 
 
-def _secure(conn: Any) -> None:
-    """Give a connection a kept context. urllib3 would load the files, or the system's authorities, for each one."""
+def _secure(conn: Any, pool: HTTPSConnectionPool) -> None:
+    """Give a connection a kept context. urllib3 would load the files, or the system's authorities, for each one.
+
+    The files are those of the pool: a connection that connects a second time no longer names them.
+    """
     verify = resolve_cert_reqs(conn.cert_reqs) != ssl.CERT_NONE
-    if not verify or ((conn.ca_certs or conn.cert_file) and conn.assert_hostname is None):
-        files = (conn.ca_certs if verify else None, conn.cert_file, conn.key_file)
+    if not verify or ((pool.ca_certs or pool.cert_file) and conn.assert_hostname is None):
+        files = (pool.ca_certs if verify else None, pool.cert_file, pool.key_file)
         conn.ssl_context = _trusting(*map(_version, files), verify=verify)
         conn.ca_certs = conn.cert_file = conn.key_file = None
     elif conn.ssl_context is None:

@@ -138,7 +138,8 @@ def test_a_client_certificate_is_presented(home, staging, source):
     api = Api(kubeconfig.find(file).path, HERE)
     with ThreadPoolExecutor(4) as pool:
         assert set(pool.map(identity, [api] * 4)) == {"staging"}
-    assert {each["subject"] for each in staging.certificates} == {((("commonName", "carol"),),)}
+    identity(api)  # connects again with what one of the threads has left in the pool
+    assert [each and each["subject"] for each in staging.certificates] == [((("commonName", "carol"),),)] * 5
     assert len(expiry.of_the_operator(api)) == 1
 
 
