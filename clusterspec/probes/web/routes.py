@@ -77,4 +77,5 @@ def _served(api: Api, group: str, plurals: Mapping[str, str]) -> dict[str, str]:
         for resource in parts(api.get(f"the kinds of {version}", f"/apis/{version}") or {}, "resources"):
             if plurals.get(resource.get("kind", "")) == resource["name"]:
                 served.setdefault(resource["kind"], version)
-    return served
+    # The server lists custom kinds in no fixed order.
+    return {kind: served[kind] for kind in plurals if kind in served}
