@@ -12,6 +12,8 @@ from clusterspec.steps.wiring import Wait
 T = TypeVar("T")
 _WAITS, _LONGEST = 5, 900.0
 """How often a limit is waited out, since other scenarios sign in too, and for how many seconds each at most."""
+_SPARE = 10.0
+"""Seconds for a login that is quicker than the one before."""
 
 
 def admitted(
@@ -29,17 +31,21 @@ def admitted(
         CannotObserve: the limit stays.
 
     """
+    asked = 0.0
     for waits in range(_WAITS + 1):
         seconds = getattr(answer(found), "retry_after", 0.0)
         if not seconds:
             return found
         if seconds > _LONGEST or waits == _WAITS:
             break
+        # A limit tells only the time until the next login. Each further one takes a whole interval, of which that time
+        # is what was left; the times of two refusals in a row add up to one.
+        asked = min(asked + seconds + _SPARE, _LONGEST)
         eventually(
             lambda: "a rate limit",
             bool,
             expected="the application admits another login",
-            timeouts=Timeouts(within=1.0, every=5.0, hold=seconds * logins + 1),
+            timeouts=Timeouts(within=1.0, every=5.0, hold=seconds + asked * (logins - 1) + 1),
         )
         found = again()
     what = "a login"

@@ -45,6 +45,26 @@ def test_a_rate_limit_is_waited_out_and_the_login_repeated():
         admitted(LIMITED, lambda: LIMITED, eventually)
 
 
+@pytest.mark.parametrize("left", [0.0, 0.1, 0.5, 0.9, 1.1, 1.5, 1.9])
+def test_two_logins_at_once_are_admitted_whatever_is_left_of_the_limit(left):
+    """Synapse admits one login more every 333 s, and tells only the time until the next one."""
+    bucket, holds = [left], []
+
+    def eventually(*_, timeouts, **__):
+        holds.append(timeouts.hold)
+        bucket[0] += timeouts.hold / 333
+
+    def twice():
+        for _ in range(2):
+            if bucket[0] < 1:
+                return Refusal(429, "", retry_after=(1 - bucket[0]) * 333)
+            bucket[0] -= 1
+        return SignedIn("anna")
+
+    assert admitted(twice(), twice, eventually, logins=2) == SignedIn("anna")
+    assert len(holds) <= 2
+
+
 def test_a_refused_administrator_is_named_as_the_cause():
     here = SimpleNamespace(name="here")
     assert "credential is refused" in unread("an account", here, SimpleNamespace(status=401)).because
