@@ -5,7 +5,6 @@ There is no kubelet and no scheduler, so a test writes the status of its pods an
 
 import json
 import secrets
-import socket
 import subprocess
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field
@@ -17,6 +16,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab.artifacts import conda
+from tests.ports import free_port
 
 ADMIN = "admin"
 USERS = (ADMIN, "alice", "bob")
@@ -28,12 +28,6 @@ _AUDIT = {
     "omitStages": ["ResponseStarted", "ResponseComplete"],
     "rules": [{"level": "None", "users": ["system:apiserver"]}, {"level": "Metadata"}],
 }
-
-
-def free_ports(count):
-    with ExitStack() as stack:
-        sockets = [stack.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(count)]
-        return [one.getsockname()[1] for one in sockets]
 
 
 @dataclass
@@ -151,8 +145,7 @@ def started(folder, *, controllers=(), flags=(), version=None, host="127.0.0.1",
     controllers: those of kube-controller-manager that run, such as "deployment-controller"; flags: of the API server.
     """
     programs = conda.programs("kubernetes", version)
-    etcd, peer, free = free_ports(3)
-    port = port or free
+    etcd, peer, port = free_port(), free_port(), port or free_port()
     server = ApiServer(folder, port, host=host)
     (folder / "tokens.csv").write_text(
         "".join(

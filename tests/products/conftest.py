@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import socket
 import subprocess
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
@@ -16,12 +15,6 @@ from tests.unit.probes.browser.conftest import authority, browser
 from tests.unit.probes.servers import Authority
 
 __all__ = ["authority", "browser", "kept", "pytest_sessionfinish"]
-
-
-def free_port() -> int:
-    """A port of loopback that nothing uses."""
-    with socket.create_server(("127.0.0.1", 0)) as sock:
-        return int(sock.getsockname()[1])
 
 
 def certificate(made_by: Authority, *names: str) -> Path:

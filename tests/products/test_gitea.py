@@ -14,8 +14,9 @@ from clusterspec.probes.browser.site import Site
 from clusterspec.probes.oidc.relying_party import Access, Account
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.secret import Secret
+from tests.ports import free_port
 from tests.products import built
-from tests.products.conftest import certificate, free_port, running
+from tests.products.conftest import certificate, running
 from tests.unit.probes.browser.places import World
 from tests.unit.probes.servers import Authority
 

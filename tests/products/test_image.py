@@ -21,7 +21,8 @@ from clusterspec.provisioning.image import build
 from clusterspec.provisioning.image.build import TAG, Built
 from clusterspec.provisioning.image.layers import RESULTS, USER
 from tests.architecture.code import ROOT
-from tests.products.conftest import certificate, free_port, running
+from tests.ports import free_port
+from tests.products.conftest import certificate, running
 from tests.products.test_nightly_timer import KUBECONFIG, inventory
 from tests.unit.probes.servers import Authority
 

@@ -19,8 +19,9 @@ from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import eventually
 from clusterspec.provisioning.lab.artifacts import tools
 from tests import nights
+from tests.ports import free_port
 from tests.products import built
-from tests.products.conftest import free_port, running
+from tests.products.conftest import running
 from tests.products.watching import DAY, PACKAGES, RULES, SOON, Watch, node_exporter, watching
 from tests.unit.nightly.services import CHECK, Services, services
 from tests.unit.probes.servers import Authority

@@ -6,7 +6,8 @@ from dataclasses import replace
 from clusterspec.nightly import reporting
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import eventually
-from tests.products.conftest import free_port, running
+from tests.ports import free_port
+from tests.products.conftest import running
 from tests.products.watching import DAY, NOTICED, node_exporter, watching
 from tests.unit.nightly.conftest import watchers
 from tests.unit.nightly.test_channels import GREEN, RED

@@ -16,9 +16,9 @@ from clusterspec.inventory import Bucket, Credential, Nightly, load
 from clusterspec.nightly import bucket, reporting
 from clusterspec.nightly.order import Order
 from clusterspec.reports import publish
-from tests.apiserver.server import free_ports
+from tests.ports import free_port
 from tests.products import built
-from tests.products.conftest import await_page, free_port, running
+from tests.products.conftest import await_page, running
 from tests.unit.nightly.test_judgement import published
 
 LAB = Path(__file__).parents[2] / "inventories/lab.toml"
@@ -37,7 +37,7 @@ def url(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
     """The address of SeaweedFS, which has the bucket `reports`."""
     folder = tmp_path_factory.mktemp("s3")
     names = [f"{part}.port{kind}" for part in ("s3", "master", "volume", "filer") for kind in ("", ".grpc")]
-    ports = dict(zip(names, free_ports(len(names)), strict=True))
+    ports = {name: free_port() for name in names}
     (folder / "s3.json").write_text(json.dumps({"identities": IDENTITIES}))
     argv = (
         *(built.programs("seaweedfs") / "weed", "server", "-dir=.", "-ip=127.0.0.1", "-ip.bind=127.0.0.1"),

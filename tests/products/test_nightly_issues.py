@@ -13,7 +13,8 @@ from clusterspec.nightly.sending import NotDelivered, Rejected
 from clusterspec.provisioning.lab.artifacts import conda
 from clusterspec.provisioning.secret import Secret
 from clusterspec.verify import statuses
-from tests.products.conftest import await_page, free_port, running
+from tests.ports import free_port
+from tests.products.conftest import await_page, running
 from tests.unit.nightly.test_channels import GREEN, RED
 from tests.unit.nightly.test_issues import (
     Forge,

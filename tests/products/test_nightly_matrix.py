@@ -12,7 +12,8 @@ from clusterspec.nightly.sending import NotDelivered
 from clusterspec.provisioning.lab.artifacts import pins, pythons
 from clusterspec.provisioning.lab.artifacts.progress import Task, silent
 from clusterspec.provisioning.secret import Secret
-from tests.products.conftest import await_page, free_port, running
+from tests.ports import free_port
+from tests.products.conftest import await_page, running
 from tests.unit.nightly.test_messages import WORST
 
 

@@ -27,8 +27,9 @@ from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.probes.web import http
 from tests.architecture.code import ROOT
+from tests.ports import free_port
 from tests.products import built
-from tests.products.conftest import free_port, running
+from tests.products.conftest import running
 from tests.products.watching import PACKAGES
 from tests.unit.probes.servers import serving
 

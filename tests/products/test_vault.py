@@ -27,8 +27,9 @@ from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.secret import Secret
 from clusterspec.resources import drills
+from tests.ports import free_port
 from tests.products import built
-from tests.products.conftest import certificate, free_port, running
+from tests.products.conftest import certificate, running
 from tests.unit.probes.browser.places import World
 from tests.unit.probes.listings import listing, named, secret
 from tests.unit.probes.servers import Authority

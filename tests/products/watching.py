@@ -16,8 +16,9 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.probes.web import http
 from tests.architecture.code import ROOT
+from tests.ports import free_port
 from tests.products import built
-from tests.products.conftest import free_port, running
+from tests.products.conftest import running
 
 PACKAGES = ("prometheus", "prometheus-alertmanager", "prometheus-node-exporter")
 RULES = ROOT / "deploy/prometheus/clusterspec.rules.yaml"

@@ -2,7 +2,6 @@
 
 import os
 import shutil
-import socket
 import subprocess
 from pathlib import Path
 
@@ -16,6 +15,7 @@ from clusterspec.health.model import Ref
 from clusterspec.probes.findings import Found
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab.artifacts import conda
+from tests.ports import free_port
 from tests.unit.drills.paper import local_shell
 
 PLAN = Ref("CronJob", "shop", "backup")
@@ -117,8 +117,7 @@ def test_a_damaged_pack(job):
 @pytest.fixture
 def mariadb(tmp_path, system):
     del system  # it has the programs
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        port = str(free.getsockname()[1])
+    port = str(free_port())
     (data := tmp_path / "data").mkdir()
     options = [
         "--no-defaults",

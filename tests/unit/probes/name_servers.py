@@ -16,6 +16,7 @@ import dns.message
 import dns.rrset
 
 from clusterspec.provisioning.lab.artifacts import tools
+from tests.ports import free_port
 
 SCHEMA = tools.system() / "usr/share/pdns-backend-sqlite3/schema/schema.sqlite3.sql"
 ZONE = "home.example"
@@ -33,12 +34,6 @@ class PowerDns:
     def util(self, *words: str, stdin: str | None = None) -> str:
         command = ["pdnsutil", f"--config-dir={self.configuration}", *words]
         return subprocess.run(command, input=stdin, capture_output=True, text=True, check=True).stdout
-
-
-def free_port() -> int:
-    with socket.socket() as sock:
-        sock.bind(("127.0.0.1", 0))
-        return int(sock.getsockname()[1])
 
 
 @contextmanager

@@ -9,7 +9,7 @@ import pytest
 
 from clusterspec.probes.outcomes import Malformed, Refused
 from clusterspec.probes.web.exposure import Visit, visit
-from tests.unit.probes.name_servers import free_port
+from tests.ports import free_port
 from tests.unit.probes.sites import Answer, Said, Sites, openings
 
 APP, PROVIDER = "app.example.org", "auth.example.org"

@@ -12,7 +12,7 @@ from clusterspec.probes.tailnet.headscale import Headscale
 from clusterspec.probes.tailnet.rules import Plan
 from clusterspec.probes.tailnet.survey import Survey, answering
 from clusterspec.probes.vantage import Completed, LocalVantage
-from tests.unit.probes.name_servers import free_port
+from tests.ports import free_port
 
 KEY, JOINED_BY = "made-up.rest-of-the-key", "made-up-pre-auth-key"
 ROUTE = "10.0.3.0/27"

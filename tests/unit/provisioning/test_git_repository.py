@@ -7,10 +7,9 @@ import pwd
 import shutil
 import subprocess
 from collections.abc import Iterator
-from contextlib import ExitStack, closing
+from contextlib import ExitStack
 from dataclasses import replace
 from pathlib import Path
-from socket import socket
 
 import pytest
 
@@ -23,6 +22,7 @@ from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning import git_repository
 from clusterspec.resources.branches import Branches
 from clusterspec.resources.run import Run
+from tests.ports import free_port
 from tests.unit.faults.made import GOOD
 
 HERE = LocalVantage("here")
@@ -40,9 +40,7 @@ def remote(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Remote]:
     place = tmp_path_factory.mktemp("git")
     subprocess.run(["git", "init", "--quiet", "--bare", place / "cluster.git"], check=True)
     host, login = _key(place / "host"), _key(place / "login")
-    with closing(socket()) as free:
-        free.bind(("127.0.0.1", 0))
-        port = free.getsockname()[1]
+    port = free_port()
     public, _, kind = host.with_suffix(".pub").read_text().partition(" ")
     (place / "known_hosts").write_text(f"[127.0.0.1]:{port} {public} {kind}")
     settings = {
