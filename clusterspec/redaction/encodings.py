@@ -86,9 +86,9 @@ def meanings(value: str) -> Iterator[str]:
             yield from (each for each in (text, *text.split(".")) if len(each) >= _SESSION_LENGTH)
 
 
-def decoded(content: bytes) -> bytes:
+def decoded(content: bytes, *, recurs: bool = True) -> bytes:
     """These bytes and everything that they contain in nested URL, HTML, JSON and base64 encodings."""
-    return (_remembered if len(content) in _RECORDS else _joined)(content)
+    return (_remembered if recurs and len(content) in _RECORDS else _joined)(content)
 
 
 def _joined(content: bytes) -> bytes:

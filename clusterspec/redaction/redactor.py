@@ -164,6 +164,7 @@ class Redactor:
         """The text, cleaned (``text.clean``) and without secrets. Never raises: fails closed."""
         # Most texts of a run occur again. A cached text is searched only for secrets registered since.
         since, before = self._cleaned.get(value, (-1, ""))
+        generation = self._generation  # another thread may learn a secret meanwhile
         try:
             if since < 0 or self.affected(value.encode("utf-8", "backslashreplace"), since):
                 before = self._redact(words.clean(value))
@@ -171,23 +172,24 @@ class Redactor:
             return WITHHELD
         if since < 0 and len(self._cleaned) >= _REMEMBERED:
             self._cleaned.clear()
-        self._cleaned[value] = (self._generation, before)
+        self._cleaned[value] = (generation, before)
         return before
 
     def affected(self, content: bytes, since: int) -> bool:
         """Whether these bytes may hold a secret registered after this generation, and must be redacted again."""
         return len(self._weak) > self._marks[since].weak or bool(self.leaks(content, since))
 
-    def leaks(self, content: bytes, since: int = 0) -> tuple[str, ...]:
+    def leaks(self, content: bytes, since: int = 0, *, recurs: bool = True) -> tuple[str, ...]:
         """Names of the known secrets in these bytes, in any encoding. Sorted, unique.
 
-        ``since``: only secrets registered after this generation.
+        ``since``: only secrets registered after this generation. ``recurs``: whether the same bytes may be searched
+        again, so that it pays to keep them decoded.
         """
         if self._generation == since > 0:
             return ()
         mark = self._marks[since]
         found = set(self._strong.within(content, mark.strong).values())
-        found |= self._decoded_leaks(content, mark.plain)
+        found |= self._decoded_leaks(content, mark.plain, recurs=recurs)
         if not since and b"PRIVATE KEY-----" in content and _holds_private_key(content):
             found.add("private key")
         return tuple(sorted(found))
@@ -262,11 +264,11 @@ class Redactor:
                 value = _without_beginning(value[::-1], secret[::-1], mark[::-1])[::-1]
         return value
 
-    def _decoded_leaks(self, content: bytes, first: int = 0) -> set[str]:
+    def _decoded_leaks(self, content: bytes, first: int = 0, *, recurs: bool = True) -> set[str]:
         """Names of the known secrets, from the ``first`` on, in these bytes after decoding every encoding."""
         if len(self._plain) <= first:
             return set()
-        return set(self._plain.within(encodings.decoded(content), first).values())
+        return set(self._plain.within(encodings.decoded(content, recurs=recurs), first).values())
 
     def _unless_it_leaks(self, found: re.Match[str]) -> str:
         names = self._decoded_leaks(found[0].encode("utf-8", "backslashreplace"))
