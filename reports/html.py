@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import base64
-import hashlib
 from pathlib import Path
 
 from clusterspec.redaction.redactor import Redactor
@@ -28,7 +26,7 @@ from clusterspec.reports.past import past
 from clusterspec.reports.pins import pinned
 
 PYTEST_PAGE = "pytest.html"
-_SHOWN_ORDER = (
+SHOWN_ORDER = (
     Verdict.PASS,
     Verdict.FAIL,
     Verdict.UNKNOWN,
@@ -48,6 +46,7 @@ def render(run: Run, judged: Judged, folder: Path, redactor: Redactor) -> str:
     found = roots.roots(run, judged)
     names = {each.scenario.id: each.scenario for each in judged.results}
     goals = roadmap.lines(run, judged)
+    script = pages.script("place", "script")
     return pages.template("index.html").render(
         run=run,
         judged=judged,
@@ -73,12 +72,8 @@ def render(run: Run, judged: Judged, folder: Path, redactor: Redactor) -> str:
         not_covered=view.not_covered(shown),
         scenario_of=names,
         pytest_page=PYTEST_PAGE if (folder / PYTEST_PAGE).is_file() else "",
-        verdicts=_SHOWN_ORDER,
+        verdicts=SHOWN_ORDER,
         style=pages.style("shared", "style", "causes", "digest", "roadmap"),
-        script=pages.file("script.js"),
-        script_hash=_hash(pages.file("script.js")),
+        script=script,
+        script_hash=pages.hash_of(script),
     )
-
-
-def _hash(script: str) -> str:
-    return base64.b64encode(hashlib.sha256(script.encode()).digest()).decode("ascii")

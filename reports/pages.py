@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import base64
+import hashlib
 from collections.abc import Iterable
 from functools import cache
 from pathlib import Path
@@ -34,6 +36,16 @@ def style(*names: str) -> Markup:
     return Markup("").join(file(f"{name}.css") for name in names)
 
 
+def script(*names: str) -> Markup:
+    """The scripts of these names as one."""
+    return Markup("").join(file(f"{name}.js") for name in names)
+
+
+def hash_of(code: str) -> str:
+    """The SHA-256 by which a page's policy permits this script."""
+    return base64.b64encode(hashlib.sha256(code.encode()).digest()).decode("ascii")
+
+
 @cache
 def _environment() -> Environment:
     environment = Environment(
@@ -54,6 +66,7 @@ def _environment() -> Environment:
         day=_day,
         counted=text.counted,
         sentence=text.sentence,
+        first_line=text.first_line,
         listed=_listed,
         few=_few,
         shortened=console.shortened,

@@ -30,39 +30,45 @@ DOCUMENTS: dict[str, Renderer] = {
 }
 
 
-def publish(out: Path, folder: Path, run: Run, redactor: Redactor) -> tuple[tuple[str, ...], Judged]:
-    """Write every document of a run.
+def publish(
+    out: Path, folder: Path, run: Run, redactor: Redactor, *, with_page: bool = True
+) -> tuple[tuple[str, ...], Judged]:
+    """Write every document of a run; that of a run that goes on has a page of its own (``reports.live``).
 
     Returns sentences about documents that could not be written, and the judgement. An older version of such a
     document is removed, so that it is not read as this run's; the page gives the reason.
     """
     judged = judge(run, history(out, run))
-    newer = any(each.name > folder.name for each in store.folders(out))
-    places = [folder] if newer or out == folder else [folder, out]
+    _, *copies = every = places(out, folder)
     problems: list[str] = []
-    if out in places[1:]:
+    if copies:
         with contextlib.suppress(OSError):
             (out / _FORMER).unlink()
     for name, render in DOCUMENTS.items():
+        if name == PAGE and not with_page:
+            continue
         try:
-            document = render(run, judged, folder, redactor)
-            for place in places:
+            document = render(run, judged, folder, redactor).encode("utf-8", "backslashreplace")
+            store.write(folder / name, document, redactor, lambda: _sources(run, folder, redactor))
+            if name == PAGE:
                 # The page of pytest stays in the folder of its run, beside the evidence.
-                way = "" if place == folder else f"runs/{folder.name}/"
-                placed = (
-                    document.replace(f'href="{PYTEST_PAGE}"', f'href="{way}{PYTEST_PAGE}"')
-                    if name == PAGE
-                    else document
-                )
-                store.write(place / name, placed, redactor, lambda: _sources(run, folder, redactor))
+                link, moved = f'href="{PYTEST_PAGE}"', f'href="runs/{folder.name}/{PYTEST_PAGE}"'
+                document = document.replace(link.encode(), moved.encode())
+            for place in copies:
+                store.write_unchecked(place / name, document)
         except Exception as problem:  # noqa: BLE001 - one broken document must not prevent the others
             problems.append(redactor.text(_message(name, problem)))
-            for place in places:
+            for place in every:
                 with contextlib.suppress(OSError):  # the disk may be full
                     (place / name).unlink(missing_ok=True)
                     if name == PAGE:
                         store.write(place / name, _error_page(run, problems[-1]), redactor, list)
     return tuple(dict.fromkeys(problems)), judged
+
+
+def places(out: Path, folder: Path) -> list[Path]:
+    """Where the documents of a run belong: in its folder, and in ``out`` unless a newer run has begun."""
+    return [folder] if out == folder or store.has_newer(out, folder.name) else [folder, out]
 
 
 def history(out: Path, run: Run) -> list[Past]:

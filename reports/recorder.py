@@ -7,8 +7,10 @@ process is killed, ``run.json`` is complete up to the last event; scenarios that
 
 from __future__ import annotations
 
+import contextlib
 import hashlib
 import json
+import os
 import threading
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
@@ -49,6 +51,8 @@ class Recorder:
 
     Secrets can be registered at any time (``redactor.know``). ``evidence`` writes attachments; another process
     creates its own ``Evidence`` for the same ``folder``.
+
+    refreshes: whether it also writes the documents at the start and once a minute; if not, ``reports.live`` does.
     """
 
     def __init__(
@@ -57,10 +61,12 @@ class Recorder:
         redactor: Redactor | None = None,
         *,
         now: Callable[[], datetime] = lambda: datetime.now(UTC),
+        refreshes: bool = True,
     ) -> None:
         self.redactor = redactor or Redactor()
-        self._out = out
+        self.out = out
         self._now = now
+        self._refreshes = refreshes
         self._lock = threading.RLock()
         self._run: Run | None = None
         self._folder: Path | None = None
@@ -93,6 +99,36 @@ class Recorder:
         with self._lock:
             return self._snapshot()
 
+    def redacted(self) -> Run:
+        """The record so far, also without the secrets that have become known since the last event.
+
+        The record itself stays as it is: a secret that arrived between redaction and scan would cost a verdict.
+        """
+        with self._lock:
+            run, since = self._snapshot(), self._scanned
+            written, head = dict(self._written), tuple(self._head.values())
+        if since == self.redactor.generation:
+            return run
+        scenarios = tuple(
+            self._safe(each) if self.redactor.affected(written[each.id], since) else each
+            for each in run.scenarios
+        )
+        own = replace(run, scenarios=())
+        if any(self.redactor.affected(each.encoded, since) for each in head):
+            own = self._safe(own)
+        return replace(own, scenarios=scenarios)
+
+    def refresh_all_but_the_page(self) -> Judged:
+        """Write the other documents of the run as it is now. Events do not wait for it."""
+        record = self._run
+        _, judged = publish.publish(self.out, self.folder, self.redacted(), self.redactor, with_page=False)
+        if self._run is not record:
+            # Results that are newer than the record would count as those of all its events.
+            with contextlib.suppress(OSError):
+                earlier = (self.folder / store.RUN_FILE).stat().st_mtime_ns - 1
+                os.utime(self.folder / store.RESULTS_FILE, ns=(earlier, earlier))
+        return judged
+
     def run_started(self, run: Run) -> None:
         """Start the record. ``run.id`` comes from ``store.new_run_id``; ``started`` may be ``""``.
 
@@ -100,7 +136,7 @@ class Recorder:
         """
         with self._lock:
             run = self._kept_from_git(run)
-            self._folder = store.run_folder(self._out, run.id)
+            self._folder = store.run_folder(self.out, run.id)
             self._evidence = Evidence(self._folder, self.redactor)
             self._run = self._safe(
                 replace(run, started=run.started or self._stamp(), scenarios=(), phases=())
@@ -109,7 +145,8 @@ class Recorder:
             self._phases = [self._safe(phase) for phase in run.phases]
             self._keep(replace(each, verdict=Verdict.NOT_RUN, reason=NOT_REACHED) for each in run.scenarios)
             self._save()
-            publish.publish(self._out, self.folder, self._snapshot(), self.redactor)
+            if self._refreshes:
+                publish.publish(self.out, self.folder, self._snapshot(), self.redactor)
 
     def collected(self, scenarios: Iterable[Scenario]) -> None:
         """Record scenarios that are going to run: *not run* until they start."""
@@ -174,13 +211,13 @@ class Recorder:
             for problem in publish.remove_leaks(self.folder, self._snapshot(), self.redactor):
                 self._note(problem)
             self._save()
-            withheld, judged = publish.publish(self._out, self.folder, self._snapshot(), self.redactor)
+            withheld, judged = publish.publish(self.out, self.folder, self._snapshot(), self.redactor)
             if withheld:
                 for problem in withheld:
                     self._note(problem)
                 self._save()
-                _, judged = publish.publish(self._out, self.folder, self._snapshot(), self.redactor)
-            archive.thin_out(self._out)
+                _, judged = publish.publish(self.out, self.folder, self._snapshot(), self.redactor)
+            archive.thin_out(self.out)
             return judged
 
     def whole_run(self, run: Run) -> tuple[Judged, bool]:
@@ -190,17 +227,17 @@ class Recorder:
         """
         with self._lock:
             run = self._kept_from_git(run)
-            self._folder = store.run_folder(self._out, run.id)
+            self._folder = store.run_folder(self.out, run.id)
             self._run = self._safe(replace(run, scenarios=()))
             self._keep(run.scenarios)
             try:
                 record = _bytes(codec.to_json(self._snapshot()))
                 store.write(self._folder / store.RUN_FILE, record, self.redactor, list)
-                problems, judged = publish.publish(self._out, self._folder, self._snapshot(), self.redactor)
-                archive.thin_out(self._out)
+                problems, judged = publish.publish(self.out, self._folder, self._snapshot(), self.redactor)
+                archive.thin_out(self.out)
             except (OSError, SecretFound) as error:
                 why = error.strerror if isinstance(error, OSError) and error.strerror else error
-                problems = (f"No report was written to {self._out}: {why}. --run-dir names another folder.",)
+                problems = (f"No report was written to {self.out}: {why}. --run-dir names another folder.",)
             else:
                 if not problems:
                     return judged, True
@@ -208,8 +245,8 @@ class Recorder:
             return judge(self._snapshot()), False
 
     def _kept_from_git(self, run: Run) -> Run:
-        ignoring.make(self._out)
-        unsaid = (note for note in ignoring.warnings(self._out) if note not in run.notes)
+        ignoring.make(self.out)
+        unsaid = (note for note in ignoring.warnings(self.out) if note not in run.notes)
         return replace(run, notes=(*run.notes, *unsaid))
 
     def _started(self) -> Run:
@@ -337,10 +374,10 @@ class Recorder:
 
     def _refresh(self) -> None:
         """Update the page during a long run, so that a killed run also has a recent page."""
-        if time.monotonic() < self._refresh_at:
+        if not self._refreshes or time.monotonic() < self._refresh_at:
             return
         begun = time.monotonic()
-        publish.publish(self._out, self.folder, self._snapshot(), self.redactor)
+        publish.publish(self.out, self.folder, self._snapshot(), self.redactor)
         took = time.monotonic() - begun
         self._refresh_at = time.monotonic() + max(_REFRESH_EVERY, took / _REFRESH_SHARE)
 

@@ -119,6 +119,11 @@ def folders(out: Path) -> list[Path]:
     return [each for each in saved(out) if (each / RUN_FILE).is_file()]
 
 
+def has_newer(out: Path, run_id: str) -> bool:
+    """Whether a later run has a record."""
+    return any(each.name > run_id and (each / RUN_FILE).is_file() for each in _runs(out))
+
+
 def saved(out: Path) -> list[Path]:
     """Folders of all saved runs, newest first; of older ones only the verdicts are left."""
     return [each for each in _runs(out) if (each / RUN_FILE).is_file() or (each / RESULTS_FILE).is_file()]

@@ -9,7 +9,7 @@ import base64
 import hashlib
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from clusterspec import text
@@ -198,7 +198,7 @@ def chapters(
         features.setdefault((each.scenario.feature_file, each.scenario.feature), []).append(each)
     return tuple(
         ChapterView(
-            anchor=f"chapter-{text.slug(key)}",
+            anchor=anchor_of_chapter(key),
             title=names.title(key),
             strip=strips.get(key),
             features=tuple(
@@ -225,6 +225,18 @@ def empty_chapters(shown: Sequence[ChapterView]) -> list[str]:
 def anchor_of(scenario: Scenario) -> str:
     """The anchor of a scenario; the same in every run."""
     return f"s-{text.slug(scenario.id)}"
+
+
+def anchor_of_chapter(key: str) -> str:
+    """The anchor of a chapter."""
+    return f"chapter-{text.slug(key)}"
+
+
+def without_evidence(result: Result) -> ScenarioView:
+    """A scenario with its steps and observations, for which no file is read."""
+    steps = tuple(replace(step, attachments=()) for step in result.scenario.steps)
+    bare = replace(result, scenario=replace(result.scenario, steps=steps, attachments=()))
+    return _scenario(bare, AttachmentReader(Path(), Redactor(), 0), None, few=False)
 
 
 def facts(run: Run) -> list[tuple[str, str]]:

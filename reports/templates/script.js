@@ -105,3 +105,4 @@
   tools.hidden = false;
   reveal();
 })();
+place.restore();

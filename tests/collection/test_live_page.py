@@ -1,0 +1,78 @@
+"""The page while a run goes on, and what a killed run leaves of it."""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+import sys
+
+import pytest
+
+from clusterspec.probes.waiting import Timeouts, eventually
+from clusterspec.reports.__main__ import main
+from tests.collection.conftest import FEATURE, STEPS, Suite
+
+SMOKE = FEATURE.replace("@conformance", "@conformance @smoke")
+NAMED = "the page, while the run goes on: reports/out/index.html"
+DECIDED = re.compile(r"\d:\d\d the page has the bootstrap and smoke decided, at \d{4}-\S+Z$", re.MULTILINE)
+HOT = 'assert kettle["degrees"] > 90'
+
+
+def test_a_killed_run_leaves_its_verdicts_on_a_page_that_is_unfinished(suite: Suite) -> None:
+    suite.add("a/kettle", SMOKE)
+    assert NAMED in suite.run().stdout.lines
+    out = suite.root / "reports/out"
+    (first,) = out.glob("runs/*")
+    suite.add("b/slow", FEATURE.replace("conformance", "disruptive"), STEPS.replace(HOT, f"input(); {HOT}"))
+    with subprocess.Popen(
+        [sys.executable, "-m", "pytest", "-s"],
+        cwd=suite.root,
+        env=os.environ | suite.environment,
+        stdin=subprocess.PIPE,
+        stdout=subprocess.DEVNULL,
+    ) as process:
+        try:
+            eventually(
+                lambda: [
+                    each for each in out.glob("runs/*/progress.log") if DECIDED.search(each.read_text())
+                ],
+                lambda logs: len(logs) == 2,
+                expected="smoke is decided in both runs",
+                timeouts=Timeouts(within=120.0, every=0.1),
+            )
+        finally:
+            process.kill()
+    page = (out / "index.html").read_text()
+    assert "<title>Unfinished: 1 of 2 scenarios decided" in page
+    assert "3 units ready in" in page
+    assert "Smoke</b> <span>1 of 1 decided" in page
+    assert "If that time is more than a minute ago after a reload, the run was killed" in page
+    assert f'href="runs/{first.name}/index.html"' in page
+    assert "<title>Green" in (first / "index.html").read_text()
+    assert main([str(out), "--require-finished"]) == 1
+    assert main([str(out)]) == 1
+    assert "The run did not finish" in (out / "index.html").read_text()
+
+
+def test_a_bootstrap_that_fails_is_on_the_page_before_any_scenario(suite: Suite) -> None:
+    suite.add("water/kettle")
+    suite.write(
+        "conftest.py",
+        (suite.root / "conftest.py").read_text()
+        + "def pytest_runtest_logstart():\n"
+        + "    __import__('shutil').copy('reports/out/index.html', 'seen.html')\n",
+    )
+    suite.run("--trouble=broken")
+    seen = (suite.root / "seen.html").read_text()
+    assert "<title>Unfinished: 0 of 1 scenario decided" in seen
+    assert "failed: unit &#39;etcd&#39; (layer 01-infrastructure) did not become ready" in seen
+    assert "<title>Red" in (suite.root / "reports/out/index.html").read_text()
+
+
+@pytest.mark.parametrize("option", ["--no-report", "--as-check"])
+def test_no_page_is_named_that_nobody_is_to_read(suite: Suite, option: str) -> None:
+    suite.add("water/kettle", SMOKE)
+    result = suite.run(option)
+    assert result.ret == 0
+    assert "the page" not in result.stdout.str()

@@ -1,0 +1,308 @@
+"""The page of a run that has not ended: what it says, where it is written, and what a browser makes of it."""
+
+from __future__ import annotations
+
+import errno
+import json
+import os
+from collections.abc import Iterator
+from dataclasses import replace
+from datetime import timedelta
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import Browser, expect
+from playwright.sync_api import Page as Window
+
+from clusterspec.probes.waiting import Timeouts, eventually
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import history, live, publish, store, unfinished, view
+from clusterspec.reports.live import LivePage
+from clusterspec.reports.model import Phase, Run, Scenario, Verdict
+from clusterspec.reports.recorder import NOT_REACHED, UNFINISHED, Recorder
+from clusterspec.reports.unfinished import Bootstrap
+from tests.unit.reports.made import BEGAN, at, every_verdict, phases, run, scenario
+from tests.unit.reports.pictures import chromium
+from tests.unit.reports.test_documents import HOSTILE, hostile
+from tests.unit.reports.test_page import Page, rendered
+
+NOW = BEGAN + timedelta(seconds=90)
+SMOKE = ("conformance", "smoke")
+EARLIER, THIS, LATER = (f"20251210T2{hour}0411Z-0001" for hour in range(3))
+SOON = Timeouts(within=60.0, every=0.02)
+
+
+def waiting(name: str, **more: object) -> Scenario:
+    return scenario(name, Verdict.NOT_RUN, reason=NOT_REACHED, **more)
+
+
+def running(name: str, **more: object) -> Scenario:
+    return scenario(name, Verdict.UNKNOWN, reason=UNFINISHED, started=at(80), **more)
+
+
+def going(*scenarios: Scenario, **more: object) -> Run:
+    return run(*scenarios, finished="", **more)
+
+
+def words(source: str) -> str:
+    return " ".join(Page(source).text.split())
+
+
+def test_what_is_undecided_waits_or_runs_and_is_not_red() -> None:
+    source = unfinished.render(going(scenario("a"), running("b"), waiting("c"), waiting("d")), NOW)
+    assert "<title>Unfinished: 1 of 4 scenarios decided on test-cluster</title>" in source
+    assert "1 pass1 running2 waiting" in words(source)
+    assert "Running when it stopped b DNS10.0 s" in words(source)
+    assert "The run had not ended at 2025-12-10 21:05:41 UTC" in words(source)
+    assert 'class="hero running"' in source
+    assert "wrong" not in Page(source).ids
+
+
+def test_it_is_not_green_when_all_have_passed() -> None:
+    source = unfinished.render(going(scenario("a")), NOW)
+    assert "<title>Unfinished: 1 of 1 scenario decided" in source
+    assert 'class="hero running"' in source
+
+
+def test_a_failure_has_its_cause_and_its_steps_and_every_link_leads_somewhere() -> None:
+    source = unfinished.render(going(*every_verdict(), waiting("later"), phases=phases("build", 0)), NOW)
+    page = Page(source)
+    assert "<title>Unfinished: 7 of 8 scenarios decided, 3 red" in source
+    assert 'class="hero fail"' in source
+    assert "3 causes of 3 red scenarios so far" in words(source)
+    assert "Observedit did not" in words(source)
+    assert len(page.ids) == len(set(page.ids))
+    assert [each for each in page.links if each[1:] not in page.ids] == []
+
+
+def test_texts_of_a_run_stay_text() -> None:
+    markup = HOSTILE["markup"]
+    made = going(hostile(markup), running(markup), cluster=markup, problems=(markup,))
+    page = Page(unfinished.render(made, NOW, Bootstrap(1, is_over=True, failure=markup)))
+    assert (page.tags["script"], page.handlers, page.sources) == (1, [], [])
+
+
+@pytest.mark.parametrize(
+    ("bootstrap", "said"),
+    [
+        (Bootstrap(81), "Bootstrap 18 of 81 units ready"),
+        (Bootstrap(18, is_over=True), "Bootstrap 18 units ready in 37.6 s"),
+        (Bootstrap(81, is_over=True, failure="no quorum"), "Bootstrap failed: no quorum"),
+    ],
+)
+def test_the_bootstrap_is_seen_at_a_glance_and_its_timeline_comes_first(
+    bootstrap: Bootstrap, said: str
+) -> None:
+    source = unfinished.render(going(waiting("a"), phases=phases("bootstrap 1", 0)), NOW, bootstrap)
+    assert said in words(source)
+    assert ('class="hero fail"' in source) is bool(bootstrap.failure)
+    assert [text for tag, text in Page(source).headings if tag == "h2"] == [
+        "Build timeline",
+        "The specification",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("smoke", "state", "decided"),
+    [
+        ((waiting("a"), waiting("b")), "waiting", 0),
+        ((scenario("a"), waiting("b")), "running", 1),
+        ((scenario("a", Verdict.FAIL), running("b")), "fail", 1),
+        ((scenario("a"), scenario("b", Verdict.UNSUPPORTED)), "pass", 2),
+        ((scenario("a", Verdict.UNSUPPORTED), scenario("b", Verdict.UNSUPPORTED)), "unsupported", 2),
+        ((scenario("a"), scenario("b", Verdict.NOT_RUN, reason="no lab")), "not-run", 2),
+    ],
+)
+def test_smoke_passes_only_when_all_of_it_is_decided(
+    smoke: tuple[Scenario, ...], state: str, decided: int
+) -> None:
+    source = unfinished.render(going(*(replace(each, tags=SMOKE) for each in smoke), waiting("other")), NOW)
+    assert f'<li class="{state}"><b>' in source
+    assert f"Smoke {decided} of 2 decided" in words(source)
+
+
+def recording(out: Path, run_id: str = THIS) -> Recorder:
+    recorder = Recorder(out, Redactor(), refreshes=False)
+    recorder.run_started(going(scenario("a"), scenario("b"), id=run_id))
+    return recorder
+
+
+def finished(out: Path, run_id: str) -> None:
+    assert Recorder(out).whole_run(run(scenario("a"), id=run_id))[1]
+
+
+@pytest.fixture
+def recorder(tmp_path: Path) -> Recorder:
+    return recording(tmp_path)
+
+
+@pytest.fixture
+def page(recorder: Recorder) -> Iterator[LivePage]:
+    made = LivePage(recorder)
+    yield made
+    made.stop()
+
+
+def test_it_replaces_every_document_of_the_last_run_and_links_to_its_page(tmp_path: Path) -> None:
+    finished(tmp_path, EARLIER)
+    recording(tmp_path, EARLIER.replace("0001", "0002")).run_finished("Ctrl-C")
+    recorder = recording(tmp_path)
+    page = LivePage(recorder)
+    page.start()
+    page.stop()
+    results = json.loads((tmp_path / "results.json").read_text())
+    assert (results["run_id"], results["red"], results["finished"]) == (THIS, True, False)
+    for place in (tmp_path, recorder.folder):
+        source = (place / "index.html").read_text()
+        assert "<title>Unfinished: 0 of 2" in source
+        (link,) = (each for each in Page(source).links if not each.startswith("#"))
+        assert (place / link).resolve() == tmp_path.resolve() / "runs" / EARLIER / "index.html"
+        assert "<title>Green" in (place / link).read_text()
+
+
+def test_it_leaves_the_page_of_a_newer_run_alone(page: LivePage, recorder: Recorder, tmp_path: Path) -> None:
+    finished(tmp_path, LATER)
+    assert page.write()
+    assert "<title>Green" in (tmp_path / "index.html").read_text()
+    assert "<title>Unfinished" in (recorder.folder / "index.html").read_text()
+
+
+def test_nothing_is_written_after_the_end(page: LivePage, recorder: Recorder, tmp_path: Path) -> None:
+    page.start()
+    page.stop()
+    recorder.run_finished()
+    assert not page.write()
+    assert "<title>Red" in (tmp_path / "index.html").read_text()
+
+
+def test_it_is_written_again_without_an_event_and_the_others_after_one(
+    page: LivePage, recorder: Recorder, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(unfinished, "EVERY", 0.01)
+    for name, value in {"_SLOWEST": 0.01, "_OTHERS_EVERY": 0.0, "_OTHERS_SHARE": 1.0}.items():
+        monkeypatch.setattr(live, name, value)
+    page.start()
+    first = (tmp_path / "index.html").read_text()
+    eventually(
+        (tmp_path / "index.html").read_text, lambda now: now != first, expected="a new page", timeouts=SOON
+    )
+    recorder.scenario_finished(scenario("a"))
+    eventually(
+        lambda: json.loads((tmp_path / "results.json").read_text())["counts"]["pass"],
+        bool,
+        expected="the verdict in the results",
+        timeouts=SOON,
+    )
+
+
+def test_results_that_an_event_has_overtaken_do_not_stand_for_the_record(
+    recorder: Recorder, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    render = publish.DOCUMENTS[store.RESULTS_FILE]
+
+    def overtaken(*given: object) -> str:
+        recorder.scenario_finished(scenario("a"))
+        return render(*given)
+
+    monkeypatch.setitem(publish.DOCUMENTS, store.RESULTS_FILE, overtaken)
+    recorder.refresh_all_but_the_page()
+    assert history.document(recorder.folder)["counts"]["pass"] == 1
+
+
+@pytest.mark.parametrize("secret", ["abcdefgh12345678", "s3cr3t"], ids=["long", "too short for the scan"])
+def test_a_secret_that_is_learnt_after_the_last_event_leaves_the_page(
+    page: LivePage, recorder: Recorder, tmp_path: Path, secret: str
+) -> None:
+    recorder.phase(Phase("01", "etcd", at(0), 1.0, "ready", f"joined with {secret}"))
+    recorder.scenario_finished(scenario("a", Verdict.FAIL, reason=f"{secret} was refused"))
+    recorder.redactor.know("token", secret)
+    assert page.write()
+    source = (tmp_path / "index.html").read_text()
+    assert secret not in source
+    assert "[redacted: token] was refused" in source
+    assert "joined with [redacted: token]" in source
+
+
+def test_a_page_with_a_secret_is_withheld_and_still_reloads(
+    page: LivePage, recorder: Recorder, tmp_path: Path
+) -> None:
+    recorder.redactor.know("token", "abcdefgh12345678")
+    page.bootstrap = Bootstrap(1, is_over=True, failure="abcdefgh12345678")
+    assert not page.write()
+    source = (tmp_path / "index.html").read_text()
+    assert "abcdefgh12345678" not in source
+    assert "not shown, because it contains a secret (token)." in words(source)
+    assert Page(source).tags["script"] == 1
+
+
+def test_a_full_disk_leaves_no_page_of_an_earlier_run_and_raises_nothing(
+    page: LivePage, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def full(_path: Path, _data: bytes) -> None:
+        raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
+
+    (tmp_path / "index.html").write_text("all is well")
+    monkeypatch.setattr(store, "write_unchecked", full)
+    page.start()
+    assert not (tmp_path / "index.html").exists()
+
+
+@pytest.fixture(scope="module")
+def browser() -> Iterator[Browser]:
+    with chromium() as opened:
+        yield opened
+
+
+def opened(browser: Browser, file: Path, source: str, *, age: float) -> Window:
+    """The page under its own policy, so many seconds after ``NOW``; the clock moves only when it is told to."""
+    file.write_text(source)
+    window = browser.new_page(viewport={"width": 1000, "height": 600})
+    window.clock.install(time=NOW + timedelta(seconds=age - 1000))
+    window.clock.pause_at(NOW + timedelta(seconds=age))
+    window.goto(file.as_uri())
+    return window
+
+
+def reloads(window: Window, after: float = unfinished.EVERY + 2) -> None:
+    with window.expect_event("load"):
+        window.clock.fast_forward(int(after * 1000))
+
+
+def test_a_browser_says_that_an_old_page_is_of_a_run_that_has_stopped(
+    browser: Browser, tmp_path: Path
+) -> None:
+    made, file = going(scenario("a"), running("b")), tmp_path / "index.html"
+    with opened(browser, file, unfinished.render(made, NOW), age=3) as window:
+        heading = window.locator("h1")
+        assert heading.inner_text() == "Unfinished: 1 of 2 scenarios decided."
+        reloads(window, unfinished.SILENCE)
+        assert heading.inner_text() == "Stopped: 1 of 2 scenarios decided."
+        assert window.title().startswith("Stopped: ")
+        expect(window.get_by_text("The run did not finish, and has no verdict.")).to_be_visible()
+        # It was only suspended, or the reader's clock is ahead.
+        file.write_text(unfinished.render(made, NOW + timedelta(seconds=1)))
+        reloads(window)
+        assert heading.inner_text() == "Unfinished: 1 of 2 scenarios decided."
+    with opened(browser, file, unfinished.render(made, NOW), age=86400) as window:
+        assert window.title().startswith("Stopped: ")
+
+
+def test_the_reader_keeps_the_place_also_when_the_final_page_arrives(
+    browser: Browser, tmp_path: Path
+) -> None:
+    names, file = [f"s{number}" for number in range(160)], tmp_path / "index.html"
+    with opened(browser, file, unfinished.render(going(*map(waiting, names)), NOW), age=0) as window:
+        window.goto(f"{file.as_uri()}#specification")  # to which a reload would return
+        window.get_by_role("heading", name="DNS").click()
+        read = window.locator(f"#{view.anchor_of(scenario('s80'))}")
+        read.evaluate("row => { row.scrollIntoView(); }")
+        top = read.bounding_box()["y"]
+        later = (scenario("s0", Verdict.FAIL), *map(scenario, names[1:]))
+        for source, title in (
+            (unfinished.render(going(*later), NOW), "Unfinished"),
+            (rendered(run(*later)), "Red"),
+        ):
+            file.write_text(source)
+            reloads(window)
+            assert window.title().startswith(title)
+            assert read.bounding_box()["y"] == pytest.approx(top, abs=2), title
