@@ -3,12 +3,12 @@
 A port that the kernel has picked, and got back, may go to another test before the program has started.
 """
 
+import atexit
 import random
 import socket
 
 BELOW_THE_KERNELS = range(20_000, 30_000)
 """Linux picks ports from 32768 on."""
-_reservations = []
 
 
 def free_port():
@@ -24,6 +24,6 @@ def free_port():
         except OSError:
             reservation.close()
         else:
-            _reservations.append(reservation)
+            atexit.register(reservation.close)
             return port
     raise AssertionError(f"no port of {BELOW_THE_KERNELS} is free")

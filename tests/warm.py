@@ -44,24 +44,36 @@ def run(
     words, env = [str(each) for each in arguments], dict(env or os.environ)
     differs = {name for name in env.keys() | _FIRST.keys() if env.get(name) != _FIRST.get(name)} - _HARMLESS
     if any(each.startswith(_READ_AT_START) for each in differs) or current_thread() is not main_thread():
-        command = [sys.executable, "-m", *words]
-        return subprocess.run(command, cwd=cwd, env=env, capture_output=True, text=True, check=False)
-    server = _server()
+        return run_cold(words, cwd=cwd, env=env)
+    is_copy = subprocess.Popen._execute_child is _start
     with tempfile.TemporaryDirectory() as folder:
-        try:
-            print(json.dumps([words, str(cwd), env, folder]), file=server.stdin, flush=True)
-            status = int(server.stdout.readline())
-        except BaseException:
-            _end(server)
-            raise
+        status = (_run_copy if is_copy else _ask_server)(words, str(cwd), env, folder)
         out, err = (Path(folder, name).read_text(errors="replace") for name in ("1", "2"))
     return subprocess.CompletedProcess(words, status, out, err)
+
+
+def run_cold(
+    arguments: Sequence[str | Path], *, cwd: Path, env: Mapping[str, str] | None = None
+) -> subprocess.CompletedProcess[str]:
+    """As `run`, in a new interpreter."""
+    command = [sys.executable, "-m", *arguments]
+    return subprocess.run(command, cwd=cwd, env=env, capture_output=True, text=True, check=False)
+
+
+def _ask_server(*request: object) -> int:
+    server = _server()
+    try:
+        print(json.dumps(request), file=server.stdin, flush=True)
+        return int(server.stdout.readline())
+    except BaseException:
+        _end(server)
+        raise
 
 
 @functools.cache
 def _server() -> subprocess.Popen[str]:
     server = subprocess.Popen(
-        [sys.executable, "-m", "tests.warm"],
+        [sys.executable, "-P", "-c", "from tests import warm; warm._serve()"],
         cwd=ROOT,
         env={**_FIRST, "PYTHONDONTWRITEBYTECODE": "", "PYTHONPATH": str(ROOT)},
         stdin=subprocess.PIPE,
@@ -92,11 +104,16 @@ def _serve() -> None:
     subprocess.Popen._execute_child = _start
     gc.freeze()
     for line in sys.stdin:
-        words, cwd, env, folder = json.loads(line)
-        if not (pid := os.fork()):
-            outputs = (os.open(Path(folder, name), os.O_WRONLY | os.O_CREAT) for name in ("1", "2"))
-            _become(words, cwd, env, (os.open(os.devnull, os.O_RDONLY), *outputs))
-        print(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]), flush=True)  # noqa: T201 - the answer
+        print(_run_copy(*json.loads(line)), flush=True)  # noqa: T201 - the answer
+
+
+def _run_copy(words: list[str], cwd: str, env: Mapping[str, str], folder: str) -> int:
+    """Return its exit status; its output is in the files "1" and "2" of the folder."""
+    sys.stdout.flush()
+    if not (pid := os.fork()):
+        outputs = (os.open(Path(folder, name), os.O_WRONLY | os.O_CREAT) for name in ("1", "2"))
+        _become(words, cwd, env, (os.open(os.devnull, os.O_RDONLY), *outputs))
+    return os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1])
 
 
 def _start(process: subprocess.Popen[bytes], *given: object) -> None:
@@ -165,7 +182,3 @@ def _main(module: str) -> int:
     sys.modules.pop(module, None)
     runpy.run_module(module, run_name="__main__", alter_sys=True)
     return 0
-
-
-if __name__ == "__main__":
-    _serve()

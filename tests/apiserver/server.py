@@ -30,12 +30,21 @@ _AUDIT = {
 }
 
 
+def direct_session():
+    """One that uses no proxy."""
+    session = requests.Session()
+    session.trust_env = False
+    return session
+
+
 @dataclass
 class ApiServer:
     folder: Path
     port: int
     tokens: dict = field(default_factory=lambda: {user: secrets.token_hex(16) for user in USERS}, repr=False)
     host: str = "127.0.0.1"
+    etcd: str = ""
+    """The URL of its etcd."""
 
     @property
     def url(self):
@@ -72,8 +81,7 @@ class ApiServer:
 
     def request(self, method, path, body=None, *, content_type="application/json"):
         """Send a request as the administrator; return the answer's JSON. Fails for a status of 400 or more."""
-        with requests.Session() as session:
-            session.trust_env = False
+        with self._session() as session:
             answer = session.request(
                 method,
                 self.url + path,
@@ -84,6 +92,9 @@ class ApiServer:
             )
         assert answer.ok, answer.text
         return answer.json()
+
+    def _session(self):
+        return direct_session()
 
     def set_status(self, path, status):
         """Merge into the status of the object at an API path, as its controller or kubelet would."""
@@ -104,10 +115,14 @@ class ApiServer:
         assert done.returncode == 0, done.stderr
         return done.stdout
 
+    @contextmanager
     def audited(self):
-        """Every request that has arrived, except the server's own, as events of the audit log."""
-        *lines, _unfinished = (self.folder / "audit.log").read_text().split("\n")
-        return [json.loads(line) for line in lines]
+        """Yield a list, which then gets the events of the audit log for all requests but the server's own."""
+        log, events = self.folder / "audit.log", []
+        earlier = log.read_bytes().rfind(b"\n") + 1
+        yield events
+        *lines, _unfinished = log.read_bytes()[earlier:].split(b"\n")
+        events += map(json.loads, lines)
 
 
 @contextmanager
@@ -133,8 +148,7 @@ def _is_ready(server, process):
 
 
 def _is_healthy(server):
-    with requests.Session() as session:
-        session.trust_env = False
+    with direct_session() as session:
         return session.get(f"{server.url}/readyz", verify=server.authority, timeout=60).ok
 
 
@@ -146,7 +160,7 @@ def started(folder, *, controllers=(), flags=(), version=None, host="127.0.0.1",
     """
     programs = conda.programs("kubernetes", version)
     etcd, peer, port = free_port(), free_port(), port or free_port()
-    server = ApiServer(folder, port, host=host)
+    server = ApiServer(folder, port, host=host, etcd=f"http://127.0.0.1:{etcd}")
     (folder / "tokens.csv").write_text(
         "".join(
             f"{token},{user},{user}{',system:masters' * (user == ADMIN)}\n"
@@ -168,8 +182,8 @@ def started(folder, *, controllers=(), flags=(), version=None, host="127.0.0.1",
                 folder / "etcd.log",
                 conda.programs("etcd-for-tests") / "etcd",
                 f"--data-dir={folder}/etcd",
-                f"--listen-client-urls=http://127.0.0.1:{etcd}",
-                f"--advertise-client-urls=http://127.0.0.1:{etcd}",
+                f"--listen-client-urls={server.etcd}",
+                f"--advertise-client-urls={server.etcd}",
                 f"--listen-peer-urls=http://127.0.0.1:{peer}",
                 "--unsafe-no-fsync",
             )
@@ -178,7 +192,7 @@ def started(folder, *, controllers=(), flags=(), version=None, host="127.0.0.1",
             _running(
                 folder / "apiserver.log",
                 programs / "kube-apiserver",
-                f"--etcd-servers=http://127.0.0.1:{etcd}",
+                f"--etcd-servers={server.etcd}",
                 f"--bind-address={host}",
                 f"--advertise-address={host}",
                 "--endpoint-reconciler-type=none",  # it refuses an address of loopback

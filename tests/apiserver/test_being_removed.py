@@ -5,34 +5,32 @@ from clusterspec.probes.vantage import LocalVantage
 from clusterspec.resources import objects
 from clusterspec.resources.namespaces import Namespaces
 from clusterspec.resources.run import Run
-from tests.apiserver.server import started
 
 OURS = {"app.kubernetes.io/managed-by": objects.MANAGER, objects.RUN: "a-run"}
 RUN = Run("20261230-abcdef", "gw1")
 
 
-def test_only_the_ending_namespaces_and_released_volumes_of_this_run(tmp_path):
+def test_only_the_ending_namespaces_and_released_volumes_of_this_run(apiserver, tmp_path):
     ended, in_use, stuck = RUN.new_name(), RUN.new_name(), Run("20261229-fedcba").new_name()
-    with started(tmp_path) as server:
-        for name, labels in {ended: OURS, in_use: OURS, stuck: OURS, "of-the-owner": {}}.items():
-            server.request("POST", "/api/v1/namespaces", {"metadata": {"name": name, "labels": labels}})
-        for name in (ended, stuck, "of-the-owner"):
-            server.request("DELETE", f"/api/v1/namespaces/{name}")
-        for name, namespace, policy, phase in (
-            ("released", ended, "Delete", "Released"),
-            ("bound", ended, "Delete", "Bound"),
-            ("retained", ended, "Retain", "Released"),
-            ("stuck", stuck, "Delete", "Released"),
-            ("foreign", "shop", "Delete", "Released"),
-        ):
-            spec = {
-                "accessModes": ["ReadWriteOnce"],
-                "capacity": {"storage": "1Mi"},
-                "claimRef": {"namespace": namespace, "name": name},
-                "hostPath": {"path": f"/{name}"},
-                "persistentVolumeReclaimPolicy": policy,
-            }
-            server.request("POST", "/api/v1/persistentvolumes", {"metadata": {"name": name}, "spec": spec})
-            server.set_status(f"/api/v1/persistentvolumes/{name}", {"phase": phase})
-        namespaces = Namespaces(Api(server.kubeconfig, LocalVantage("here")), Run(RUN.id, "gw2"), tmp_path)
-        assert namespaces.being_removed() == [ended, "released"]
+    for name, labels in {ended: OURS, in_use: OURS, stuck: OURS, "of-the-owner": {}}.items():
+        apiserver.request("POST", "/api/v1/namespaces", {"metadata": {"name": name, "labels": labels}})
+    for name in (ended, stuck, "of-the-owner"):
+        apiserver.request("DELETE", f"/api/v1/namespaces/{name}")
+    for name, namespace, policy, phase in (
+        ("released", ended, "Delete", "Released"),
+        ("bound", ended, "Delete", "Bound"),
+        ("retained", ended, "Retain", "Released"),
+        ("stuck", stuck, "Delete", "Released"),
+        ("foreign", "shop", "Delete", "Released"),
+    ):
+        spec = {
+            "accessModes": ["ReadWriteOnce"],
+            "capacity": {"storage": "1Mi"},
+            "claimRef": {"namespace": namespace, "name": name},
+            "hostPath": {"path": f"/{name}"},
+            "persistentVolumeReclaimPolicy": policy,
+        }
+        apiserver.request("POST", "/api/v1/persistentvolumes", {"metadata": {"name": name}, "spec": spec})
+        apiserver.set_status(f"/api/v1/persistentvolumes/{name}", {"phase": phase})
+    namespaces = Namespaces(Api(apiserver.kubeconfig, LocalVantage("here")), Run(RUN.id, "gw2"), tmp_path)
+    assert namespaces.being_removed() == [ended, "released"]

@@ -2,8 +2,6 @@
 
 import json
 import os
-import subprocess
-import sys
 from pathlib import Path
 
 import pytest
@@ -12,24 +10,17 @@ from clusterspec.cli import main
 from clusterspec.discovery.draft import Sources, draft
 from clusterspec.inventory import load
 from clusterspec.probes.vantage import LocalVantage
+from tests import warm
 from tests.apiserver.objects import READY, Namespace, condition, crashing, k3s_node, let_read, waiting
-from tests.apiserver.server import started
 from tests.architecture.code import ROOT
 
 SECRET = "canary-of-the-check"
 
 
-def check(server, user, folder, *options):
+def check(server, user, folder, *options, run=warm.run):
     """Run it, and require of every run what it promises. Returns the process, and the paths that it requested."""
     watched = folder / "watched.json"
-    command = [
-        sys.executable,
-        Path(__file__).with_name("watched.py"),
-        watched,
-        str(server.port),
-        "check",
-        *options,
-    ]
+    command = ["tests.apiserver.watched", watched, str(server.port), "check", *options]
     environment = {
         **os.environ,
         "PYTHONPATH": str(ROOT),
@@ -42,14 +33,14 @@ def check(server, user, folder, *options):
     left = folder / "state/clusterspec/faults" / identity / "of-a-killed-run.json"
     left.parent.mkdir(parents=True, exist_ok=True)
     left.write_text(json.dumps({"fault": "coredns_absent", "memo": {}, "started": 0, "identity": "rebuilt"}))
-    before = len(server.audited())
-    done = subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True, check=False)
+    with server.audited() as events:
+        done = run(command, cwd=folder, env=environment)
     assert watched.exists(), done.stdout + done.stderr
     assert left.exists(), "a check leaves even the journal of faults alone"
     seen = json.loads(watched.read_text())
     assert seen["addresses"] == [f"127.0.0.1:{server.port}"]
     assert set(seen["programs"]) <= {"git", "uname"}  # for the versions in the record
-    asked = [event for event in server.audited()[before:] if event["user"]["username"] == user]
+    asked = [event for event in events if event["user"]["username"] == user]
     assert {event["verb"] for event in asked} == {"get", "list"}
     of_secrets = [
         event["requestURI"] for event in asked if event.get("objectRef", {}).get("resource") == "secrets"
@@ -60,12 +51,11 @@ def check(server, user, folder, *options):
     return done, [event["requestURI"].partition("?")[0] for event in asked]
 
 
-@pytest.fixture(scope="module")
-def plain(tmp_path_factory):
+@pytest.fixture
+def plain(empty_apiserver):
     """One node of k3s, and none of the platform's products."""
-    with started(tmp_path_factory.mktemp("plain")) as server:
-        k3s_node(server)
-        yield server
+    k3s_node(empty_apiserver)
+    return empty_apiserver
 
 
 def test_a_plain_cluster_is_green_until_an_application_breaks(plain, tmp_path):
@@ -75,7 +65,7 @@ def test_a_plain_cluster_is_green_until_an_application_breaks(plain, tmp_path):
     shop.workload("idle", desired=0)
     shop.create("secrets", {"metadata": {"name": "login"}, "stringData": {"password": SECRET}})
     let_read(plain, "alice", ["*"])
-    done, _ = check(plain, "alice", tmp_path)
+    done, _ = check(plain, "alice", tmp_path, run=warm.run_cold)  # so that its imports are watched too
     assert done.returncode == 0, done.stdout + done.stderr
     assert "green: 13 of 13 scenarios passed; 7 unsupported" in done.stdout
 
@@ -120,7 +110,8 @@ def test_a_plain_cluster_is_green_until_an_application_breaks(plain, tmp_path):
     assert not any(b"canary" in file.read_bytes() for file in without_logs.rglob("*") if file.is_file())
 
 
-def test_a_user_of_one_namespace_gets_its_verdict_as_json(apiserver, tmp_path):
+def test_a_user_of_one_namespace_gets_its_verdict_as_json(empty_apiserver, tmp_path):
+    apiserver = empty_apiserver
     own, other = Namespace(apiserver, "checked-own"), Namespace(apiserver, "checked-other")
     own.workload("web", waiting("ImagePullBackOff", 'Back-off pulling image "example.org/app:1"'))
     other.workload("web", crashing())

@@ -12,7 +12,6 @@ from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.probes.web import routes
 from tests.apiserver.objects import READY, Namespace, k3s_node, let_read
-from tests.apiserver.server import started
 from tests.unit.probes.servers import Authority
 from tests.unit.websites.routes import gateway, listener, route, rule
 from tests.unit.websites.world import WIKI, World, always, wiki
@@ -21,10 +20,10 @@ GROUP = "gateway.networking.k8s.io"
 
 
 @pytest.fixture(scope="module")
-def site(tmp_path_factory):
+def site(apiserver, tmp_path_factory):
     """The server, the authority, and a list whose only entry answers for the proxy."""
-    folder = tmp_path_factory.mktemp("network")
-    with started(folder) as server, contextlib.ExitStack() as stack:
+    server, folder = apiserver, tmp_path_factory.mktemp("network")
+    with contextlib.ExitStack() as stack:
         world, answers = World(Authority.made(folder, "own"), stack), [wiki]
         world.proxy(lambda request: answers[0](request), "127.0.0.1")  # noqa: PLW0108 - tests replace it
         k3s_node(server)

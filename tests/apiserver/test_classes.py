@@ -8,7 +8,6 @@ from clusterspec import health
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.vantage import LocalVantage
 from tests.apiserver.objects import READY
-from tests.apiserver.server import started
 from tests.apiserver.site import Site
 
 NGINX, TRAEFIK = "k8s.io/ingress-nginx", "traefik.io/ingress-controller"
@@ -29,14 +28,9 @@ CASES = {
 }
 
 
-@pytest.fixture(scope="module")
-def server(tmp_path_factory):
-    with started(tmp_path_factory.mktemp("classes")) as made:
-        yield made
-
-
 @pytest.mark.parametrize("name", CASES)
-def test_an_ingress_is_a_finding_only_if_no_controller_serves_it(server, name):
+def test_an_ingress_is_a_finding_only_if_no_controller_serves_it(empty_apiserver, name):
+    server = empty_apiserver
     controller, arguments, default, annotation, addressed, reason = CASES[name]
     site = Site(name)
     marked = {"annotations": {"ingressclass.kubernetes.io/is-default-class": str(default).lower()}}
@@ -51,7 +45,6 @@ def test_an_ingress_is_a_finding_only_if_no_controller_serves_it(server, name):
             "ingressClassName": "public",
         },
     )
-    server.request("DELETE", f"{GROUP}/ingressclasses")
     site.create(server)
     path = f"{GROUP}/namespaces/{name}/ingresses"
     for one in ("other", "web")[: 1 + addressed]:

@@ -14,7 +14,7 @@ from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import eventually
 from tests.apiserver.failures import FAILURES, HEALTHY, variable
 from tests.apiserver.objects import READY, let_read
-from tests.apiserver.server import SOON, started
+from tests.apiserver.server import SOON
 from tests.apiserver.site import OF_THE_CLUSTER, Site, define, ended, said
 
 CUSTOM = (
@@ -97,21 +97,20 @@ def api_of(server, user="admin"):
 
 
 @pytest.fixture(scope="module")
-def server(tmp_path_factory):
-    with started(tmp_path_factory.mktemp("findings")) as made:
-        for kind in CUSTOM:
-            define(made, kind)
-        path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
-        eventually(
-            lambda: json.dumps(made.request("GET", path)).count("InitialNamesAccepted"),
-            lambda found: found == len(CUSTOM),
-            expected="the kinds are served",
-            timeouts=SOON,
-        )
-        for site in SITES:
-            site.create(made)
-        made.request("DELETE", "/apis/unknown.example/v1/namespaces/unfinished/widgets/held")
-        yield made
+def server(apiserver):
+    for kind in CUSTOM:
+        define(apiserver, kind)
+    path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
+    eventually(
+        lambda: json.dumps(apiserver.request("GET", path)).count("InitialNamesAccepted"),
+        lambda found: found == len(CUSTOM),
+        expected="the kinds are served",
+        timeouts=SOON,
+    )
+    for site in SITES:
+        site.create(apiserver)
+    apiserver.request("DELETE", "/apis/unknown.example/v1/namespaces/unfinished/widgets/held")
+    return apiserver
 
 
 def at(taken, moment):

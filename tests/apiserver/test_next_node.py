@@ -6,18 +6,16 @@ import pytest
 
 from clusterspec import cli
 from tests.apiserver.objects import Namespace, condition, crashing
-from tests.apiserver.server import started
 from tests.apiserver.test_one_engine import add_node
 
 NODE = "/api/v1/nodes/first"
 
 
 @pytest.fixture(scope="module")
-def cluster(tmp_path_factory):
-    with started(tmp_path_factory.mktemp("cluster")) as server:
-        add_node(server, "first", condition("Ready", "True"))
-        Namespace(server, "shop").workload("wiki", crashing())
-        yield server
+def cluster(apiserver):
+    add_node(apiserver, "first", condition("Ready", "True"))
+    Namespace(apiserver, "shop").workload("wiki", crashing())
+    return apiserver
 
 
 @pytest.fixture(autouse=True)

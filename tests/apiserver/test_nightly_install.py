@@ -18,35 +18,40 @@ CORE, BATCH = "/api/v1/namespaces/clusterspec", "/apis/batch/v1/namespaces/clust
 BINDINGS = "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings"
 
 
-@pytest.fixture(scope="module")
-def inventory(apiserver, tmp_path_factory):
+@pytest.fixture
+def cluster(empty_apiserver):
+    return empty_apiserver
+
+
+@pytest.fixture
+def inventory(cluster, tmp_path_factory):
     """That of the cluster, whose namespace for the nights has the strictest rules for pods."""
     labels = {"pod-security.kubernetes.io/enforce": "restricted"}
-    apiserver.request("POST", "/api/v1/namespaces", {"metadata": {"name": "clusterspec", "labels": labels}})
-    identity = apiserver.request("GET", "/api/v1/namespaces/kube-system")["metadata"]["uid"]
-    version = apiserver.request("GET", "/version")["gitVersion"]
+    cluster.request("POST", "/api/v1/namespaces", {"metadata": {"name": "clusterspec", "labels": labels}})
+    identity = cluster.request("GET", "/api/v1/namespaces/kube-system")["metadata"]["uid"]
+    version = cluster.request("GET", "/version")["gitVersion"]
     file = described(
         tmp_path_factory.mktemp("mine"), cluster={"identity": identity, "kubernetes_version": version}
     )
-    shutil.copy(apiserver.kubeconfig, file.with_name("kubeconfig"))
+    shutil.copy(cluster.kubeconfig, file.with_name("kubeconfig"))
     return file
 
 
-def names(apiserver, path):
-    return {each["metadata"]["name"] for each in apiserver.request("GET", path)["items"]}
+def names(cluster, path):
+    return {each["metadata"]["name"] for each in cluster.request("GET", path)["items"]}
 
 
-def run_pod(apiserver, has_ended, state):
+def run_pod(cluster, has_ended, state):
     """Create the pod of the next Job, in this state; return the Job, or None if the command ends before."""
     jobs = eventually(
-        lambda: apiserver.request("GET", f"{BATCH}/jobs")["items"],
+        lambda: cluster.request("GET", f"{BATCH}/jobs")["items"],
         lambda found: bool(found or has_ended()),
         expected="there is a Job",
         timeouts=SOON,
     )
     for job in jobs:
         name, template = job["metadata"]["name"], job["spec"]["template"]
-        apiserver.request(
+        cluster.request(
             "POST", f"{CORE}/pods", {**template, "metadata": {**template["metadata"], "name": name}}
         )
         container = {
@@ -57,12 +62,12 @@ def run_pod(apiserver, has_ended, state):
             "image": "",
             "imageID": "",
         }
-        apiserver.set_status(f"{CORE}/pods/{name}", {"containerStatuses": [container]})
+        cluster.set_status(f"{CORE}/pods/{name}", {"containerStatuses": [container]})
     return next(iter(jobs), None)
 
 
 @pytest.fixture
-def install(apiserver, inventory, capsys, monkeypatch):
+def install(cluster, inventory, capsys, monkeypatch):
     """Run the command while the pod of its Job has a state; returns its exit status and what it has printed."""
     monkeypatch.setenv("BEAT", "made-up-check")
 
@@ -71,20 +76,20 @@ def install(apiserver, inventory, capsys, monkeypatch):
             ended = pool.submit(
                 cli.main, ["nightly", "install", f"--inventory={inventory}", *IN_CLUSTER, *options]
             )
-            if state and (job := run_pod(apiserver, ended.done, state)):
+            if state and (job := run_pod(cluster, ended.done, state)):
                 assert job["spec"]["template"]["spec"]["containers"][0]["args"][-1] == "--first-heartbeat"
-        assert names(apiserver, f"{BATCH}/jobs") == set()
+        assert names(cluster, f"{BATCH}/jobs") == set()
         return ended.result(), "".join(capsys.readouterr())
 
     return run
 
 
-def test_the_cronjob_is_applied_only_after_a_heartbeat(apiserver, install, monkeypatch):
+def test_the_cronjob_is_applied_only_after_a_heartbeat(cluster, install, monkeypatch):
     with monkeypatch.context() as without:
         without.delenv("BEAT")
         status, said = install(None)
     assert (status, "no value for $BEAT" in said) == (4, True), said
-    assert names(apiserver, f"{CORE}/serviceaccounts") == set()
+    assert names(cluster, f"{CORE}/serviceaccounts") == set()
 
     for state, options, why in (
         ({"terminated": {"exitCode": 1, "message": "heartbeat: it was not found"}}, (), "it was not found"),
@@ -93,42 +98,42 @@ def test_the_cronjob_is_applied_only_after_a_heartbeat(apiserver, install, monke
     ):
         status, said = install(state, *options)
         assert (status, why in said) == (1, True), said
-        assert names(apiserver, f"{BATCH}/cronjobs") == set()
+        assert names(cluster, f"{BATCH}/cronjobs") == set()
 
     status, said = install({"terminated": {"exitCode": 0}}, "--profile=conformance", "--wide-rights")
     assert (status, "made-up" in said) == (0, False), said
-    assert "clusterspec-exec" in names(apiserver, BINDINGS)
+    assert "clusterspec-exec" in names(cluster, BINDINGS)
 
     monkeypatch.delenv("BEAT")
     status, said = install(
         {"terminated": {"exitCode": 0}}, "--at=02:15", "--time-zone=Europe/Berlin", "--shards=2"
     )
     assert status == 0, said
-    assert "clusterspec-exec" not in names(apiserver, BINDINGS)
-    spec = apiserver.request("GET", f"{BATCH}/cronjobs/clusterspec-nightly")["spec"]
+    assert "clusterspec-exec" not in names(cluster, BINDINGS)
+    spec = cluster.request("GET", f"{BATCH}/cronjobs/clusterspec-nightly")["spec"]
     assert (spec["schedule"], spec["timeZone"], spec["suspend"]) == ("15 2 * * *", "Europe/Berlin", False)
-    stored = apiserver.request("GET", f"{CORE}/secrets/clusterspec-credentials")["data"]
+    stored = cluster.request("GET", f"{CORE}/secrets/clusterspec-credentials")["data"]
     values = {key: base64.b64decode(value) for key, value in stored.items()}
     assert values == {"BEAT": b"made-up-check", "credentials.vault-root.file": b"made-up-root-token"}
 
 
-def test_the_gate_runs_one_pod_of_the_cronjob_and_ends_as_it_does(apiserver, install):
+def test_the_gate_runs_one_pod_of_the_cronjob_and_ends_as_it_does(cluster, install):
     assert install({"terminated": {"exitCode": 0}}, "--shards=2")[0] == 0
     environment = {
         "PATH": f"{conda.programs('kubernetes')}:{os.environ['PATH']}",
-        "KUBECONFIG": str(apiserver.kubeconfig),
-        "HOME": str(apiserver.folder),
+        "KUBECONFIG": str(cluster.kubeconfig),
+        "HOME": str(cluster.folder),
     }
     with subprocess.Popen([paths.DEPLOY / "kubernetes/gate", "after"], env=environment) as gate:
         try:
-            job = run_pod(apiserver, lambda: gate.poll() is not None, {"terminated": {"exitCode": 1}})
+            job = run_pod(cluster, lambda: gate.poll() is not None, {"terminated": {"exitCode": 1}})
             assert job
             path, now = f"{BATCH}/jobs/{job['metadata']['name']}", job["metadata"]["creationTimestamp"]
             failed = [{"type": each, "status": "True"} for each in ("FailureTarget", "Failed")]
-            apiserver.set_status(path, {"startTime": now, "conditions": failed})
+            cluster.set_status(path, {"startTime": now, "conditions": failed})
             assert gate.wait(SOON.within) == 1
         finally:
             gate.kill()
-    apiserver.request("DELETE", f"{path}?propagationPolicy=Background")
+    cluster.request("DELETE", f"{path}?propagationPolicy=Background")
     arguments = job["spec"]["template"]["spec"]["containers"][0]["args"]
     assert (job["spec"]["completions"], arguments[-2:]) == (1, ["--gate=after", "--profile=smoke"])

@@ -12,7 +12,6 @@ from clusterspec.nightly import command
 from clusterspec.nightly.profiles import PROFILES
 from tests import warm
 from tests.apiserver.objects import RBAC, READY, Namespace, condition, crashing
-from tests.apiserver.server import started
 from tests.apiserver.site import ago
 
 EXPECTED = {
@@ -59,29 +58,28 @@ def add_node(server, name, *conditions):
 
 
 @pytest.fixture(scope="module")
-def cluster(tmp_path_factory):
-    with started(tmp_path_factory.mktemp("cluster")) as server:
-        pressure = condition("DiskPressure", "True", "KubeletHasDiskPressure")
-        add_node(server, "first", condition("Ready", "True"), pressure)
-        add_node(server, "laptop", condition("Ready", "Unknown", "NodeStatusUnknown"))
-        shop = Namespace(server, "shop")
-        shop.workload("web", READY)
-        shop.workload("wiki", crashing())
-        reads = {"name": "app", "image": "app", "envFrom": [{"configMapRef": {"name": "gone"}}]}
-        pod = {"containers": [reads], "restartPolicy": "Never", "nodeSelector": {"zone": "nowhere"}}
-        spec = {"schedule": "@yearly", "jobTemplate": {"spec": {"template": {"spec": pod}}}}
-        shop.create("cronjobs", {"metadata": {"name": "report"}, "spec": spec}, group="/apis/batch/v1")
-        shop.create("configmaps", {"metadata": {"name": "swollen"}, "data": {"all": "line\n" * 200_000}})
-        hard = {"services.nodeports": "2"}
-        quota = {"metadata": {"name": "limits"}, "spec": {"hard": hard}}
-        shop.create("resourcequotas", quota, {"hard": hard, "used": hard})
-        binding = {
-            "metadata": {"name": "open"},
-            "roleRef": {"apiGroup": RBAC, "kind": "ClusterRole", "name": "cluster-admin"},
-            "subjects": [{"kind": "User", "name": "system:anonymous"}],
-        }
-        server.request("POST", f"/apis/{RBAC}/v1/clusterrolebindings", binding)
-        yield server
+def cluster(apiserver):
+    pressure = condition("DiskPressure", "True", "KubeletHasDiskPressure")
+    add_node(apiserver, "first", condition("Ready", "True"), pressure)
+    add_node(apiserver, "laptop", condition("Ready", "Unknown", "NodeStatusUnknown"))
+    shop = Namespace(apiserver, "shop")
+    shop.workload("web", READY)
+    shop.workload("wiki", crashing())
+    reads = {"name": "app", "image": "app", "envFrom": [{"configMapRef": {"name": "gone"}}]}
+    pod = {"containers": [reads], "restartPolicy": "Never", "nodeSelector": {"zone": "nowhere"}}
+    spec = {"schedule": "@yearly", "jobTemplate": {"spec": {"template": {"spec": pod}}}}
+    shop.create("cronjobs", {"metadata": {"name": "report"}, "spec": spec}, group="/apis/batch/v1")
+    shop.create("configmaps", {"metadata": {"name": "swollen"}, "data": {"all": "line\n" * 200_000}})
+    hard = {"services.nodeports": "2"}
+    quota = {"metadata": {"name": "limits"}, "spec": {"hard": hard}}
+    shop.create("resourcequotas", quota, {"hard": hard, "used": hard})
+    binding = {
+        "metadata": {"name": "open"},
+        "roleRef": {"apiGroup": RBAC, "kind": "ClusterRole", "name": "cluster-admin"},
+        "subjects": [{"kind": "User", "name": "system:anonymous"}],
+    }
+    apiserver.request("POST", f"/apis/{RBAC}/v1/clusterrolebindings", binding)
+    return apiserver
 
 
 @pytest.fixture
@@ -114,13 +112,13 @@ def findings(answer):
 
 
 def test_a_check_lists_each_kind_once(cluster, ask):
-    before = len(cluster.audited())
-    answer = ask("check", "--no-logs", "--secrets=none")
+    with cluster.audited() as events:
+        answer = ask("check", "--no-logs", "--secrets=none")
     assert findings(answer) == EXPECTED
     assert {scenario["id"] for scenario in answer["scenarios"]} == {
         subject.id for subject in SUBJECTS.values()
     }
-    lists = [event["requestURI"] for event in cluster.audited()[before:] if event["verb"] == "list"]
+    lists = [event["requestURI"] for event in events if event["verb"] == "list"]
     # One pod is asked for first, to learn whether the user may see all namespaces.
     asked = Counter(uri.partition("?")[0] for uri in lists if not uri.endswith("/pods?limit=1"))
     assert asked["/api/v1/nodes"] == 1

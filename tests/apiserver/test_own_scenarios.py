@@ -10,7 +10,6 @@ import pytest
 from clusterspec import paths
 from tests import warm
 from tests.apiserver import wiki as application
-from tests.apiserver.server import started
 
 MANUAL = (paths.ROOT / "docs/your-scenarios.md").read_text(encoding="utf-8")
 FILES = dict(re.findall(r"^`(\S+)`:\n\n```\w+\n(.*?)```", MANUAL, re.DOTALL | re.MULTILINE))
@@ -101,9 +100,9 @@ def verdicts(answer):
 
 
 @pytest.fixture(scope="module")
-def user(tmp_path_factory):
-    home = tmp_path_factory.mktemp("home")
-    with started(tmp_path_factory.mktemp("cluster")) as server, application.served(home) as wiki:
+def user(apiserver, tmp_path_factory):
+    server, home = apiserver, tmp_path_factory.mktemp("home")
+    with application.served(home) as wiki:
         (home / ".kube").mkdir()
         (home / ".kube/config").write_bytes(server.kubeconfig.read_bytes())
         # Of another project, which no command may load.

@@ -1,13 +1,12 @@
 """``init`` and then ``run`` is green on healthy clusters that are not the roadmap's platform."""
 
 import json
-import subprocess
-import sys
 import tomllib
 
 import pytest
 
 from clusterspec import paths
+from tests import warm
 
 EVERYWHERE = {
     *("nodes-ready", "nodes-have-addresses", "nodes-have-version", "no-rights-no-secrets"),
@@ -42,10 +41,7 @@ OUT_OF_REACH = {
 
 @pytest.mark.parametrize("shape", DECIDED)
 def test_init_and_then_run_is_green(shape, tmp_path):
-    command = ("unshare", "--map-root-user", "--net", sys.executable, "-m", "tests.apiserver.shapes")
-    done = subprocess.run(
-        [*command, shape, tmp_path], cwd=paths.ROOT, capture_output=True, text=True, check=False
-    )
+    done = warm.run(["tests.apiserver.shapes", shape, tmp_path], cwd=paths.ROOT)
     assert done.returncode == 0, done.stderr
     init, run = (json.loads((tmp_path / f"{name}.json").read_text()) for name in ("init", "run"))
     inventory = tomllib.loads((tmp_path / "suite/inventory.toml").read_text())

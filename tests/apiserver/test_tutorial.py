@@ -19,7 +19,6 @@ import tomli_w
 from clusterspec import paths
 from tests import warm
 from tests.apiserver import objects
-from tests.apiserver.server import started
 from tests.apiserver.site import ago
 
 # A block of commands, or a file after a line that ends with its name.
@@ -61,9 +60,10 @@ def kubelet(server):
 
 
 @pytest.fixture
-def cluster(tmp_path_factory):
+def cluster(empty_apiserver):
     """One node, on loopback."""
-    with started(tmp_path_factory.mktemp("cluster")) as server, kubelet(server) as port:
+    server = empty_apiserver
+    with kubelet(server) as port:
         status = {
             "addresses": [{"type": "InternalIP", "address": "127.0.0.1"}],
             "daemonEndpoints": {"kubeletEndpoint": {"Port": port}},

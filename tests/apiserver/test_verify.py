@@ -19,7 +19,7 @@ from clusterspec.provisioning.lab.artifacts import conda
 from clusterspec.verify import watch
 from tests import warm
 from tests.apiserver.objects import READY, Namespace, crashing, k3s_node
-from tests.apiserver.server import ADMIN, started
+from tests.apiserver.server import ADMIN
 from tests.architecture.code import ROOT
 
 CANARY = "canary-of-the-command"
@@ -27,13 +27,12 @@ OLD = "Deployment shop/legacy: CrashLoopBackOff"
 
 
 @pytest.fixture(scope="module")
-def server(tmp_path_factory):
-    with started(tmp_path_factory.mktemp("verify")) as server:
-        k3s_node(server)
-        shop = Namespace(server, "shop")
-        shop.workload("web", READY, observedGeneration=1)
-        shop.workload("legacy", crashing(), observedGeneration=1)
-        yield server
+def server(apiserver):
+    k3s_node(apiserver)
+    shop = Namespace(apiserver, "shop")
+    shop.workload("web", READY, observedGeneration=1)
+    shop.workload("legacy", crashing(), observedGeneration=1)
+    return apiserver
 
 
 @pytest.fixture

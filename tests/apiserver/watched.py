@@ -1,6 +1,7 @@
-"""``python watched.py FILE PORT ARGUMENTS…`` runs clusterspec, which can reach only this port of loopback.
+"""``python -m tests.apiserver.watched FILE PORT ARGUMENTS…`` runs clusterspec.
 
-FILE gets each other address that it tried, each name that it looked up, and each program that it started.
+It can reach only this port of loopback. FILE gets each other address that it tried, each name that it looked up, and
+each program that it started.
 """
 
 import json

@@ -1,4 +1,4 @@
-"""Healthy objects in shapes that the lab lacks. They have a server of their own: other tests judge a whole cluster."""
+"""Healthy objects in shapes that the lab lacks."""
 
 import secrets
 
@@ -7,7 +7,6 @@ import pytest
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.vantage import LocalVantage
 from tests.apiserver.objects import Namespace, define
-from tests.apiserver.server import started
 
 _SOURCE, _SECRETS = "source.toolkit.fluxcd.io/v1", "external-secrets.io/v1"
 KINDS = {
@@ -36,13 +35,12 @@ class Space(Namespace):
         return self.create(plural, {**about, "spec": spec or {}, "status": status}, group=f"/apis/{version}")
 
 
-@pytest.fixture(scope="session")
-def server(tmp_path_factory):
-    with started(tmp_path_factory.mktemp("awkward")) as made:
-        for kind, (version, plural) in KINDS.items():
-            scope = "Cluster" if kind.startswith(("Cluster", "Cilium")) else "Namespaced"
-            define(made, *version.split("/"), kind, plural, scope)
-        yield made
+@pytest.fixture(scope="module")
+def server(apiserver):
+    for kind, (version, plural) in KINDS.items():
+        scope = "Cluster" if kind.startswith(("Cluster", "Cilium")) else "Namespaced"
+        define(apiserver, *version.split("/"), kind, plural, scope)
+    return apiserver
 
 
 @pytest.fixture

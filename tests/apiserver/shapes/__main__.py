@@ -1,12 +1,13 @@
 """``init`` and then ``run`` on a cluster of one shape, as a new user would, in a network of its own.
 
-    unshare --map-root-user --net python -m tests.apiserver.shapes SHAPE FOLDER [ARGUMENTS OF RUN]
+    python -m tests.apiserver.shapes SHAPE FOLDER [ARGUMENTS OF RUN]
 
-The shapes name hosts and addresses, which the commands ask, so it refuses a network with a way out. It writes the
+The shapes name hosts and addresses, which the commands ask, so its network has no way out. It writes the
 answers of the commands to FOLDER, as init.json and run.json.
 """
 
 import contextlib
+import ctypes
 import fcntl
 import importlib
 import os
@@ -22,15 +23,26 @@ from tests.apiserver.shapes.cluster import Cluster
 
 _SET_FLAGS, _SET_ADDRESS, _SET_MASK, _UP = 0x8914, 0x8916, 0x891C, 1
 """Of linux/sockios.h and linux/if.h; `ip` need not be installed."""
+_NEW_USERS, _NEW_NETWORK = 0x10000000, 0x40000000
+"""Of linux/sched.h; `os.unshare` needs Python 3.12."""
 _TIMEOUTS = (
     '\n[timeouts]\nstays_ready = { within = "5s", hold = "1s" }\nworkload = { within = "5s", hold = "0s" }\n'
 )
 """Nothing changes on these clusters, so to watch them for longer shows no more."""
 
 
+def _leave_the_network():
+    """Do as ``unshare --map-root-user --net``, which would have to start another interpreter."""
+    maps = {"setgroups": "deny", "uid_map": f"0 {os.geteuid()} 1", "gid_map": f"0 {os.getegid()} 1"}
+    if ctypes.CDLL(None, use_errno=True).unshare(_NEW_USERS | _NEW_NETWORK):
+        sys.exit(f"error: no user namespace can be made: {os.strerror(ctypes.get_errno())}")
+    for name, text in maps.items():
+        Path("/proc/self", name).write_text(text)
+
+
 def _start_network():
     """Bring up loopback, with the address of the one node that the workstation reaches."""
-    assert [name for _, name in socket.if_nameindex()] == ["lo"], "start it by `unshare --net`"
+    assert [name for _, name in socket.if_nameindex()] == ["lo"]
     with socket.socket() as control:
         fcntl.ioctl(control, _SET_FLAGS, struct.pack("16sH22x", b"lo", _UP))
         for request, address in ((_SET_ADDRESS, k3s.ADDRESS), (_SET_MASK, "255.255.255.255")):
@@ -42,6 +54,7 @@ def _start_network():
 
 
 def main(shape, folder, *arguments):
+    _leave_the_network()
     _start_network()
     suite, place = Path(folder, "suite"), Path(folder, "server")
     for each in (suite, place):
