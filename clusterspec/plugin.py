@@ -8,6 +8,7 @@ PYTEST_DONT_REWRITE: it has no assertion, and may be imported before pytest regi
 from __future__ import annotations
 
 import importlib
+import sys
 from collections.abc import Iterable
 
 import pytest
@@ -33,6 +34,8 @@ SHARED_STEPS = modules("steps/vocabulary")
 
 def register(pluginmanager: pytest.PytestPluginManager, names: Iterable[str]) -> None:
     """Register modules as plugins, except those that ``-p`` has registered or blocked by either of their names."""
+    if sys.flags.optimize:  # before the imports, for which all modules would be compiled again
+        raise pytest.UsageError("PYTHONOPTIMIZE and -O remove every assertion: unset them")
     for name in names:
         if not pluginmanager.is_blocked(aliases.stored(name)):
             module = importlib.import_module(name)

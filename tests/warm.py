@@ -30,7 +30,9 @@ from typing import NoReturn
 import pytest
 
 ROOT = Path(__file__).parents[1]
-_LATER = ("clusterspec.cli", "clusterspec.nightly.__main__", "xdist.remote")
+_LATER = ("clusterspec.nightly.__main__", "xdist.remote")
+_PACKAGES = ("changes", "cli", "diagnosis", "discovery", "faults", "health", "nightly", "reports", "verify")
+"""Those whose modules are imported only when a command or a run needs them."""
 _FIRST = dict(os.environ)
 _READ_AT_START = ("LANG", "LC_", "LD_", "PYTHON", "TZ")
 _HARMLESS = {"PYTHONDONTWRITEBYTECODE", "PYTHONPATH"}
@@ -94,17 +96,39 @@ def _end(server: subprocess.Popen[str]) -> None:
 
 
 def _serve() -> None:
+    gc.disable()  # all that is imported stays
     # By pytest, which refuses plugins that were imported without its rewriting of assertions.
     with Path(os.devnull).open("w") as nothing, contextlib.redirect_stdout(nothing):
         pytest.main(["--noconftest", "-p", "clusterspec.plugin", "-p", "no:cacheprovider", "-s", "--markers"])
-    for name in _LATER:
-        importlib.import_module(name)
-    importlib.import_module("clusterspec.reports.pages").template("index.html")
-    inspect.getmodule(run.__code__)  # indexes the files of all modules, which pytest needs for a traceback
+    _prepare()
     subprocess.Popen._execute_child = _start
     gc.freeze()
+    gc.enable()
     for line in sys.stdin:
         print(_run_copy(*json.loads(line)), flush=True)  # noqa: T201 - the answer
+
+
+def _prepare() -> None:
+    """Import and compile what each copy would. Nothing here may depend on the folder or the environment."""
+    for package in _PACKAGES:
+        for file in sorted((ROOT / "clusterspec" / package).rglob("[!_]*.py")):
+            if "former" not in (parts := file.relative_to(ROOT).with_suffix("").parts):
+                importlib.import_module(".".join(parts))
+    for name in _LATER:
+        importlib.import_module(name)
+    from clusterspec import inventory  # noqa: PLC0415 - after pytest
+    from clusterspec.diagnosis import causes  # noqa: PLC0415
+    from clusterspec.provisioning.terminal import reference  # noqa: PLC0415
+    from clusterspec.reports import codec, model, pages  # noqa: PLC0415
+
+    for file in (ROOT / "reports/templates").glob("*.j2"):
+        pages.template(file.stem)
+    for kind in (model.Run, model.Scenario):
+        codec._adapter(kind)
+    inventory.load(ROOT / "inventories/lab.toml")
+    causes.discover()
+    reference.this_machine()
+    inspect.getmodule(run.__code__)  # indexes the files of all modules, which pytest needs for a traceback
 
 
 def _run_copy(words: list[str], cwd: str, env: Mapping[str, str], folder: str) -> int:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 import json
 import os
 import re
@@ -14,10 +15,13 @@ from typing import Any
 
 import pytest
 
+from clusterspec.redaction import shapes
 from tests import warm
 
 ROOT = Path(__file__).parents[2]
 INVENTORY = (Path(__file__).parent / "inventory.toml").read_text()
+_REDACTED = functools.cache(shapes.redacted)
+"""Each run records the same thousand texts of the known issues."""
 
 FEATURE = """\
 @conformance
@@ -139,6 +143,7 @@ def checkout(folder: Path, *plugins: str) -> None:
 @pytest.fixture
 def suite(pytester: pytest.Pytester, monkeypatch: pytest.MonkeyPatch) -> Suite:
     monkeypatch.setenv("CLUSTERSPEC_CACHE", str(pytester.path / "cache"))
+    monkeypatch.setattr(shapes, "redacted", _REDACTED)
     checkout(pytester.path)
     made = Suite(pytester)
     made.write("inventories/lab.toml", INVENTORY)

@@ -12,6 +12,7 @@ import json
 import re
 import zipfile
 from collections.abc import Iterator
+from functools import cache
 from pathlib import Path
 from typing import Any
 from urllib.parse import unquote_to_bytes
@@ -270,19 +271,23 @@ def leak(suite: Suite) -> None:
     suite.add("water/kettle", feature, STEPS.format(**values))
 
 
-_PICTURE_DATA = re.compile(rb"data:image/png;base64,[A-Za-z0-9+/=]+")
+def meanings(content: bytes, depth: int = 4, seen: dict[bytes, int] | None = None) -> Iterator[bytes]:
+    """What bytes can mean: brute force, each encoding undone wherever it could begin.
 
-
-def meanings(content: bytes, depth: int = 4) -> Iterator[bytes]:
-    """What bytes can mean: brute force, each encoding undone wherever it could begin."""
+    seen: the depth to which each was undone already; encodings in another order mostly give the same bytes.
+    """
+    seen = {} if seen is None else seen
+    if seen.get(content, -1) >= depth:
+        return
+    seen[content] = depth
     yield content
     if depth == 0:
         return
     if content.startswith(b"PK\x03\x04"):
         with zipfile.ZipFile(io.BytesIO(content)) as archive:
             for name in archive.namelist():
-                yield from meanings(name.encode() + b"\n" + archive.read(name), depth - 1)
-                yield from meanings(archive.read(name), depth - 1)
+                yield from meanings(name.encode() + b"\n" + archive.read(name), depth - 1, seen)
+                yield from meanings(archive.read(name), depth - 1, seen)
         return
     text = content.decode("utf-8", "surrogateescape")
     plain = unquote_to_bytes(content)
@@ -294,16 +299,20 @@ def meanings(content: bytes, depth: int = 4) -> Iterator[bytes]:
     )
     for each in (plain, entities, escapes.encode("utf-8", "surrogatepass")):
         if each != content:
-            yield from meanings(each, depth - 1)
-    for run in re.findall(rb"[A-Za-z0-9+/_-]{10,}", content):
-        letters = run.replace(b"-", b"+").replace(b"_", b"/")
-        for begin in range(4):
-            whole = letters[begin : len(letters) - ((len(letters) - begin) % 4 == 1)]
-            decoded = base64.b64decode(whole + b"=" * (-len(whole) % 4))
-            # Only what could be words is looked into further.
-            yield decoded
-            if re.search(rb"[ -~]{10,}", decoded):
-                yield from meanings(decoded, min(depth - 1, 1))
+            yield from meanings(each, depth - 1, seen)
+    for run in set(re.findall(rb"[A-Za-z0-9+/_-]{10,}", content)):
+        yield from _as_base64(run, min(depth - 1, 1))
+
+
+@cache
+def _as_base64(run: bytes, depth: int) -> frozenset[bytes]:
+    letters, meant = run.replace(b"-", b"+").replace(b"_", b"/"), set()
+    for begin in range(4):
+        whole = letters[begin : len(letters) - ((len(letters) - begin) % 4 == 1)]
+        decoded = base64.b64decode(whole + b"=" * (-len(whole) % 4))
+        # Only what could be words is looked into further.
+        meant.update(meanings(decoded, depth) if re.search(rb"[ -~]{10,}", decoded) else [decoded])
+    return frozenset(meant)
 
 
 def found(content: bytes) -> set[str]:
