@@ -6,12 +6,11 @@ A copy of the project gets a made application, "Wiki": Gitea's files under anoth
 from __future__ import annotations
 
 import json
-import shutil
 import subprocess
 import sys
 from pathlib import Path
 
-from tests.architecture.code import ROOT, tracked
+from tests.architecture.code import ROOT, copy_files, tracked
 
 LAB = "provisioning/lab"
 NEW = (
@@ -71,14 +70,8 @@ print(json.dumps({
 
 
 def test_an_application_is_found_by_its_files_alone(tmp_path: Path) -> None:
-    for path in tracked():
-        if path.suffix not in {".json", ".md", ".png"} and path.relative_to(ROOT).parts[0] != "docs":
-            copy = tmp_path / path.relative_to(ROOT)
-            copy.parent.mkdir(parents=True, exist_ok=True)
-            shutil.copy(path, copy, follow_symlinks=False)
-    for link in filter(Path.is_symlink, (ROOT / "clusterspec").iterdir()):
-        if link.is_dir():
-            (tmp_path / "clusterspec" / link.name).symlink_to(link.readlink())
+    unread = (".json", ".md", ".png", ".xz")
+    copy_files((path for path in tracked() if path.suffix not in unread), tmp_path)
     for name in NEW:
         made = tmp_path / name.replace("gitea", "wiki")
         made.parent.mkdir(exist_ok=True)

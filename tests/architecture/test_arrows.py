@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from tests.architecture.code import PACKAGE, PACKAGES, modules
+from tests.architecture.code import PACKAGE, PACKAGES, importing, modules
 
 
 def test_every_package_is_in_a_layer() -> None:
@@ -10,12 +10,14 @@ def test_every_package_is_in_a_layer() -> None:
 
 
 def test_the_package_imports_neither_tests_nor_benchmarks() -> None:
-    imported = {name.partition(".")[0] for module in modules() for name, _ in module.imports()}
+    suspects = modules(mentioning=importing("tests", "bench"))
+    imported = {name.partition(".")[0] for module in suspects for name, _ in module.imports()}
     assert imported.isdisjoint({"tests", "bench"})
 
 
 def test_steps_reach_the_rest_only_through_fixtures() -> None:
-    imported = {name.partition(".")[0] for module in modules("steps") for name, _ in module.imports()}
+    suspects = modules("steps", mentioning=importing("diagnosis", "provisioning", "reports"))
+    imported = {name.partition(".")[0] for module in suspects for name, _ in module.imports()}
     assert imported.isdisjoint({"diagnosis", "provisioning", "reports"})
 
 
@@ -33,7 +35,7 @@ def test_steps_of_one_feature_do_not_use_those_of_another() -> None:
 def test_only_the_recorder_of_the_reports_imports_pytest() -> None:
     wrong = [
         module.place(node)
-        for module in modules("reports")
+        for module in modules("reports", mentioning="pytest")
         for name, node in module.imports()
         if name.partition(".")[0] in {"pytest", "_pytest"} and module.path.name != "recorder.py"
     ]

@@ -42,17 +42,16 @@ def test_no_package_but_those_of_faults_and_causes_names_a_scenario() -> None:
         for found in re.findall(r"@id:([\w-]+)", path.read_text(encoding="utf-8"))
     }
     assert {
-        name: found & ids
-        for name, found in words().items()
-        if name.startswith(others) and name not in declaring and found & ids
+        name: found & ids for name, found in words(others).items() if name not in declaring and found & ids
     } == {}
 
 
-def words() -> dict[str, set[str]]:
-    """The words of each file, without documents, pins, and recorded rights and durations."""
+def words(folders: tuple[str, ...]) -> dict[str, set[str]]:
+    """The words of each file in these folders, without documents, pins, and recorded rights and durations."""
     return {
-        path.relative_to(ROOT).as_posix(): set(re.findall(r"[\w-]+", path.read_text("utf-8", "replace")))
+        name: set(re.findall(r"[\w-]+", path.read_text("utf-8", "replace")))
         for path in tracked()
+        if (name := path.relative_to(ROOT).as_posix()).startswith(folders)
         if path.suffix not in {".ini", ".md", ".pins", ".png", ".tsv"} and path.name != "reference.json"
     }
 

@@ -20,6 +20,7 @@ from clusterspec import aliases
 from clusterspec.fixtures.former import foreseen, reads
 from clusterspec.inventory import Planned, load
 from clusterspec.renamed import formerly
+from tests import warm
 from tests.architecture.code import ROOT
 from tests.architecture.former import record
 
@@ -145,7 +146,10 @@ def test_a_former_name_gives_the_module_itself(tmp_path):
 
 @pytest.mark.parametrize("entry", WORDS["entries"])
 def test_a_former_entry_starts(entry):
-    assert python("-m", entry, "--help").startswith("usage: ")
+    # The name without the prefix starts the same module in a new interpreter.
+    run = warm.run if entry.removeprefix(aliases.PREFIX) in set(WORDS["entries"]) - {entry} else warm.run_cold
+    done = run([entry, "--help"], cwd=ROOT, env=os.environ | {"PYTHONDONTWRITEBYTECODE": ""})
+    assert (done.returncode, done.stdout[:7]) == (0, "usage: "), done.stdout + done.stderr
 
 
 def test_a_plugin_can_be_named_as_it_was():
@@ -157,13 +161,12 @@ def test_commands_options_markers_fixtures_and_make_targets_exist(request):
     config = request.config
     parsers = config._parser.optparser._option_string_actions
     markers = [re.split(r"[(:]", each)[0] for each in config.getini("markers")]
+    fixtures = warm.run(["pytest", "--fixtures", "steps/storage"], cwd=ROOT)
+    fixtures.check_returncode()
     found = {
         "options": parsers,
         "markers": markers,
-        "fixtures": [
-            each.partition(" ")[0]
-            for each in python("-m", "pytest", "--fixtures", "steps/storage").splitlines()
-        ],
+        "fixtures": [line.partition(" ")[0] for line in fixtures.stdout.splitlines()],
         "targets": record.make_targets(ROOT),
         "commands": record.commands(ROOT),
     }

@@ -8,7 +8,6 @@ from __future__ import annotations
 import os
 import re
 import subprocess
-import sys
 import tomllib
 import venv
 import zipfile
@@ -20,6 +19,7 @@ from hatchling.builders.wheel import WheelBuilder
 from packaging.requirements import Requirement
 
 from clusterspec import extras
+from tests import warm
 from tests.architecture.code import PACKAGE, ROOT, tracked
 
 SETTINGS = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))
@@ -51,7 +51,7 @@ def installed(wheel, tmp_path_factory):
 
 def python(site, folder, *arguments):
     environment = {**os.environ, "PYTHONPATH": "", "PYTHONDONTWRITEBYTECODE": ""}
-    command = [site.parents[2] / "bin/python" if site else sys.executable, *arguments]
+    command = [site.parents[2] / "bin/python", *arguments]
     return subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True, check=False)
 
 
@@ -127,7 +127,7 @@ def test_the_base_collects_the_scenarios_of_a_checkout_from_an_empty_folder(inst
         assert done.returncode == 0, done.stdout + done.stderr
         return [line for line in done.stdout.splitlines() if "::" in line]
 
-    here = collected(python(None, ROOT, "-m", "pytest", "--collect-only", "-q"))
+    here = collected(warm.run(["pytest", "--collect-only", "-q"], cwd=ROOT))
     there = python(
         installed, tmp_path, "-m", "pytest", "--collect-only", "-q", installed / "clusterspec/steps"
     )

@@ -16,7 +16,7 @@ SECRET = re.compile(r"(?i)(password|passwd|token|secret_key|api_key)\s*[=:]\s*[\
 def test_only_the_waiting_module_sleeps() -> None:
     wrong = [
         module.place(node)
-        for module in modules()
+        for module in modules(mentioning=r"\bsleep\b")
         for node in module.nodes(ast.Attribute, ast.ImportFrom)
         if _sleeps(node) and module.name != "probes/waiting.py"
     ]
@@ -50,19 +50,20 @@ def test_only_steps_assert() -> None:
         "runner",
         "resources",
     )
-    assert [module.place(node) for module in modules(*packages) for node in module.nodes(ast.Assert)] == []
+    suspects = modules(*packages, mentioning=r"assert\b")
+    assert [module.place(node) for module in suspects for node in module.nodes(ast.Assert)] == []
 
 
 def test_probes_observe_once_and_print_nothing() -> None:
     imported = [
         f"{module.place(node)} imports {name}"
-        for module in modules("probes")
+        for module in modules("probes", mentioning="logging")
         for name, node in module.imports()
         if name == "logging"
     ]
     called = [
         module.place(node)
-        for module in modules("probes")
+        for module in modules("probes", mentioning=r"(?:eventually|holds|print)\(")
         for node in module.nodes(ast.Call)
         if _called(node) in {"eventually", "holds", "print"} and module.path.name != "waiting.py"
     ]
@@ -112,7 +113,7 @@ def _statements(step: ast.FunctionDef) -> int:
 def test_no_step_function_has_the_name_of_a_test() -> None:
     wrong = [
         module.place(step)
-        for module in modules("steps")
+        for module in modules("steps", mentioning="def test")
         for step in _steps(module)
         if step.name[:4] == "test"
     ]

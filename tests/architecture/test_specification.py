@@ -7,7 +7,6 @@ from pathlib import Path
 import pytest
 from pytest_bdd.parser import FeatureParser
 
-from tests import warm
 from tests.architecture.code import ROOT, features
 
 FEATURES = {path.relative_to(ROOT).as_posix(): path for path in features()}
@@ -23,8 +22,3 @@ def test_a_feature_has_short_scenarios_and_describes_its_limits(name: str) -> No
     } == {}
     # What a pass does not prove.
     assert "Not covered:" in feature.description
-
-
-def test_the_specification_is_collected_without_errors() -> None:
-    done = warm.run(["pytest", "--collect-only", "-q"], cwd=ROOT)
-    assert done.returncode == 0, done.stdout[-4000:] + done.stderr[-2000:]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import re
 from collections.abc import Iterator
 
 import pytest
@@ -26,6 +27,8 @@ MAKES_A_CLIENT |= {
     f"requests.{verb}" for verb in ("request", "get", "head", "post", "put", "patch", "delete")
 }
 SETTINGS = ("SSL_CERT_FILE", "SSL_CERT_DIR", "_CA_BUNDLE", "GIT_SSL_CAINFO", "http.sslCAInfo")
+SIGNS = "|".join((r"or \(?True", "verify", *map(re.escape, (*FINDS_AUTHORITIES, *MAKES_A_CLIENT, *SETTINGS))))
+"""The text of each decision has one of these."""
 MAY_DECIDE = {
     "probes/pki/authorities.py": "it is the one place",
     "probes/pki/tls.py": "it makes a context of the file that `trusted` returns",
@@ -39,9 +42,10 @@ MAY_DECIDE = {
 
 def decisions(tree: ast.AST) -> Iterator[ast.AST]:
     """Yield each place that chooses authorities by itself."""
-    docstrings = {node.value for node in ast.walk(tree) if isinstance(node, ast.Expr)}
-    hints = {getattr(node, field, None) for node in ast.walk(tree) for field in ("annotation", "returns")}
-    for node in (node for node in ast.walk(tree) if node not in hints):
+    nodes = list(ast.walk(tree))
+    docstrings = {node.value for node in nodes if isinstance(node, ast.Expr)}
+    hints = {getattr(node, field, None) for node in nodes for field in ("annotation", "returns")}
+    for node in (node for node in nodes if node not in hints):
         match node:
             case ast.BoolOp(op=ast.Or(), values=[*_, ast.Constant(value=True)]):
                 yield node
@@ -63,7 +67,9 @@ def decisions(tree: ast.AST) -> Iterator[ast.AST]:
 def test_one_module_decides_what_is_trusted() -> None:
     # What builds a lab downloads from public servers, and observes no cluster.
     observing = [
-        module for module in modules() if module.package not in {"provisioning", "health", "repository"}
+        module
+        for module in modules(mentioning=SIGNS)
+        if module.package not in {"provisioning", "health", "repository"}
     ]
     found = {module.place(node) for module in observing for node in decisions(module.tree)}
     assert sorted(place for place in found if place.partition(":")[0] not in MAY_DECIDE) == []
@@ -86,6 +92,7 @@ def test_one_module_decides_what_is_trusted() -> None:
     ],
 )
 def test_a_decision_is_recognised(code: str) -> None:
+    assert re.search(SIGNS, code)
     assert list(decisions(ast.parse(code)))
 
 

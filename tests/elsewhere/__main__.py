@@ -18,7 +18,7 @@ from datetime import UTC, date, datetime
 from pathlib import Path
 
 from clusterspec.provisioning.lab.artifacts import tools
-from tests.architecture.code import ROOT, tracked
+from tests.architecture.code import copy_files, tracked
 
 HERE = Path(__file__).parent
 ZONE = "Pacific/Kiritimati"
@@ -57,18 +57,7 @@ def day_of(word: str) -> date:
 
 
 def copy_checkout(checkout: Path) -> None:
-    """With its links, and with the compiled modules of the package, which save ten seconds."""
-    links = [path for path in (ROOT / "clusterspec").iterdir() if path.is_symlink()]
-    files = tracked()
-    compiled = [
-        file
-        for folder in {file.parent for file in files}
-        for file in folder.glob(f"__pycache__/*.{sys.implementation.cache_tag}.pyc")
-    ]
-    for file in {*files, *links, *compiled}:
-        copy = checkout / file.relative_to(ROOT)
-        copy.parent.mkdir(parents=True, exist_ok=True)
-        shutil.copy2(file, copy, follow_symlinks=False)
+    copy_files(tracked(), checkout)
     for command in (("init", "--quiet"), ("add", "--intent-to-add", ".")):
         subprocess.run(["git", *command], cwd=checkout, check=True)
 
