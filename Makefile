@@ -13,7 +13,7 @@ RUN := $(VENV)/bin/python
 OPTIONS ?= -n 6
 # A process that was killed, or left by os._exit(0), cannot report its own end.
 FINISHED = $(RUN) -m reports --require-finished $(patsubst --run-dir=%,%,$(filter --run-dir=%,$(OPTIONS)))
-OWN := -n auto --dist worksteal
+OWN := -n auto --dist loadfile --no-loadscope-reorder
 # A running lab would only take processor time from these. The killed builds share a lab name, and so one process.
 WITHOUT_LAB := -n 2 --dist loadfile --no-loadscope-reorder -k 'not two_labs' tests/lab/test_kill.py tests/rebuild tests/root
 PROOF := -k 'not test_kill.py or two_labs' \
@@ -122,10 +122,9 @@ setup-lab: ## check that this machine can run the lab, then build its Debian sys
 
 $(VENV)/.ready: setup
 
-# Side by side: pyright uses one processor, and the tests often wait.
+# Side by side: pyright uses one processor, and the tests often wait. The third begins when one of the two has ended.
 test: setup-test ## run the style and type checks and the project's own tests; needs no lab
-	@$(MAKE) --no-print-directory --jobs=2 --old-file=setup --old-file=setup-test lint test-own
-	@$(MAKE) --no-print-directory --old-file=setup-test test-elsewhere
+	@$(MAKE) --no-print-directory --jobs=2 --old-file=setup --old-file=setup-test lint test-own test-elsewhere
 
 test-all: setup-lab test artifacts ## run all checks, the project's own tests, the whole specification, and the proof
 	$(RUN) -m pytest $(WITHOUT_LAB)
@@ -137,6 +136,7 @@ test-all: setup-lab test artifacts ## run all checks, the project's own tests, t
 test-elsewhere: setup-test ## run some tests, or TESTS, in another place, zone and locale, not as root; DAY: leap, new-years-eve or a date
 	$(RUN) -m tests.elsewhere $(if $(DAY),--day=$(DAY)) -q $(if $(TESTS),$(OWN) $(TESTS))
 
+# The decisions compile the package once for all workers. These take whole files in this order, the longest first.
 test-own: setup-test ## run the project's own tests that need no lab
-	$(RUN) -m pytest $(OWN) tests/corpus tests/unit tests/apiserver tests/collection tests/architecture tests/repository
 	$(RUN) -m pytest -q -m decision --repository=platform --no-report
+	$(RUN) -m pytest $(OWN) tests/apiserver tests/corpus tests/collection tests/architecture tests/repository tests/unit
