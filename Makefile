@@ -8,9 +8,8 @@ SHELL := /bin/bash
 PYTHON ?= $(firstword $(wildcard /usr/bin/python3.11) python3)
 VENV := .venv
 RUN := $(VENV)/bin/python
-# pytest's options for the specification, for example: make bootstrap OPTIONS="-n 3 --keep". Scenarios mostly wait, so
-# there are more processes than processors.
-OPTIONS ?= -n 6
+# pytest's options for the specification, for example: make bootstrap OPTIONS="-n 3 --keep".
+OPTIONS ?= -n auto
 # A process that was killed, or left by os._exit(0), cannot report its own end.
 FINISHED = $(RUN) -m reports --require-finished $(patsubst --run-dir=%,%,$(filter --run-dir=%,$(OPTIONS)))
 OWN := -n auto --dist loadfile --no-loadscope-reorder

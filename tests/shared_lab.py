@@ -66,7 +66,7 @@ IMPATIENT = {
     "workload": {"within": "15s", "hold": "2s"},
 }
 """Shorter patience, for scenarios that are expected to fail."""
-PLUGINS = ("-p", "no:cacheprovider", "-p", "tests.proof.choosing", "-p", "tests.proof.forking")
+PLUGINS = ("-p", "no:cacheprovider", "-p", "tests.proof.choosing")
 _ANEW, _WARM = multiprocessing.get_context("spawn"), multiprocessing.get_context("forkserver")
 _WARM.set_forkserver_preload(["tests.proof.warm"])
 MENDED = Timeouts(within=180.0, every=1.0)

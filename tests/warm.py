@@ -202,7 +202,7 @@ def _become(words: list[str], cwd: str, env: Mapping[str, str], streams: Sequenc
 
 def _main(module: str) -> int:
     if module == "pytest":
-        return pytest.main(plugins=[importlib.import_module("tests.proof.forking")])
+        return pytest.main()
     sys.modules.pop(module, None)
     runpy.run_module(module, run_name="__main__", alter_sys=True)
     return 0

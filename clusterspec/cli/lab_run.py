@@ -12,12 +12,12 @@ from clusterspec import extras, paths
 from clusterspec.cli import parsing, run
 from clusterspec.cli.answer import Answer, Status
 
-USUAL = "not disruptive and not destroys"
-"""What one build can be judged by."""
-_WORKERS = "6"  # scenarios mostly wait, so there are more processes than processors
+USUAL = "not disruptive and not destroys and not thorough"
+"""What one build can be judged by in minutes."""
+_WORKERS = "auto"
 _MORE = """\
 Without a selection: the bootstrap scenarios that need no destroy, and the conformance.
-`--profile all` adds the destroy, the second build and the disruptive scenarios."""
+`--profile all` adds the destroy, the second build, the scan by testssl.sh and the disruptive scenarios."""
 
 
 def add(commands: parsing.Commands) -> None:

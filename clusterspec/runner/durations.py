@@ -11,7 +11,7 @@ import contextlib
 import heapq
 import json
 import time
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
@@ -19,13 +19,15 @@ from urllib.parse import quote
 
 import pytest
 
+from clusterspec.health.checks import FURTHER, SUBJECTS
 from clusterspec.provisioning.lab.artifacts import cache
 from clusterspec.provisioning.terminal import reference
 from clusterspec.provisioning.terminal.forecast import stretched
 from clusterspec.reports import store
 from clusterspec.reports.model import Run, Verdict
-from clusterspec.runner import options
+from clusterspec.runner import options, places, scenarios
 from clusterspec.runner.scenarios import PHASES
+from clusterspec.runner.shared import Selected
 
 BUILD = "the lab is built"
 """The id of the first build of a run."""
@@ -33,29 +35,82 @@ _UNKNOWN = 3.0
 """Seconds that a scenario without a known duration is expected to take."""
 _IDLE = 0.4
 """The rough share of a scenario that is waiting, which a faster machine does not shorten."""
+SNAPSHOT = "snapshot"
+"""The group of the scenarios that judge one snapshot of the objects."""
+_OF_SNAPSHOT = frozenset(subject.id for subject in (*SUBJECTS.values(), *FURTHER.values()))
+_SECOND_BOOTSTRAP = "requires:second-bootstrap"
+_LEAVE_THE_OBJECTS = frozenset({"readonly", scenarios.BROWSER})
+"""Tags of scenarios that change nothing of what the second bootstrap compares."""
 _KNOWN = pytest.StashKey[Mapping[str, float]]()
 _OF_WORKERS = "clusterspec_durations"
 
 
 @dataclass(frozen=True, slots=True)
 class Task:
-    """A scenario as work. touches: what it needs exclusively; None is everything. seconds: its expected duration."""
+    """A scenario as work. touches: what it needs exclusively; None is everything. seconds: its expected duration.
+
+    group: what the scenarios share that one worker runs in a row. is_urgent: it starts before the rest of its phase.
+    is_watched: it is last in its phase, and tasks of conformance that only watch may start beside it.
+    """
 
     id: str
     phase: str
     touches: frozenset[str] | None
     seconds: float
+    group: str = ""
+    is_urgent: bool = False
+    is_watched: bool = False
+    only_watches: bool = False
+
+    @property
+    def locks(self) -> frozenset[str] | None:
+        """What it holds while it runs; None is everything."""
+        return frozenset() if self.is_watched else self.touches
 
     def apart(self, other: Task) -> bool:
-        """Whether both can run at the same time."""
-        return self.touches is not None and other.touches is not None and not self.touches & other.touches
+        """Whether both can run at the same time, if neither awaits the other."""
+        return self.locks is not None and other.locks is not None and not self.locks & other.locks
+
+    def awaited(self, tasks: Iterable[Task]) -> Iterator[Task]:
+        """Those of the tasks, which are in the order of the run, that must have finished before it starts."""
+        for each in tasks:
+            # One that touches everything overtakes none: after a power cut, those ahead of it would have to wait
+            # until every workload has started.
+            if each.id == self.id or (each.phase == self.phase and self.touches is not None):
+                return
+            if not (each.is_watched and self.only_watches):
+                yield each
+
+
+def task_of(config: pytest.Config, each: Selected) -> Task:
+    """The work of a selected scenario."""
+    return task(config, each.scenario.node, each.scenario.id, each.phase, each.scenario.tags)
+
+
+def task(config: pytest.Config, node: str, scenario_id: str, phase: str, tags: Collection[str]) -> Task:
+    """The work of a scenario, by pytest's id and its own."""
+    touches, conforms = scenarios.footprint(phase, tags), phase == "conformance"
+    group = scenarios.BROWSER if touches == {scenarios.BROWSER} else ""
+    if conforms and scenario_id.partition("[")[0] in _OF_SNAPSHOT:
+        group = SNAPSHOT
+    return Task(
+        node,
+        phase,
+        touches,
+        expected(config, scenario_id),
+        group,
+        is_urgent=conforms and "smoke" in tags,
+        # A second apply may harm an owner's nodes, so nothing else runs then.
+        is_watched=_SECOND_BOOTSTRAP in tags and options.inventory(config).cluster.provider == "lab",
+        only_watches=conforms and not _LEAVE_THE_OBJECTS.isdisjoint(tags),
+    )
 
 
 def plan(tasks: Iterable[Task], workers: int) -> tuple[tuple[Task, ...], float]:
     """The order in which so many workers start the tasks, and the seconds until all are finished.
 
-    Phases follow one another. In each, tasks that exclude the most work start first; tasks that touch everything
-    are last, in their own order. Tasks of unknown length keep their order.
+    Phases follow one another. In each, the urgent tasks start first, and then those that exclude the most work; tasks
+    that touch everything are last, in their own order. Tasks of unknown length keep their order.
     """
     every = tuple(tasks)
     order: list[Task] = []
@@ -68,10 +123,11 @@ def plan(tasks: Iterable[Task], workers: int) -> tuple[tuple[Task, ...], float]:
 
 
 def _simulated(tasks: Sequence[Task], workers: int) -> tuple[list[Task], float]:
-    waiting = sorted(
-        tasks,
-        key=lambda task: (task.touches is None, -_chain(task, tasks), -task.seconds if task.touches else 0),
-    )
+    def rank(task: Task) -> tuple[float, ...]:
+        last = (task.touches is None, task.is_watched, not task.is_urgent)
+        return (*last, -_chain(task, tasks), -task.seconds if task.touches else 0)
+
+    waiting = sorted(tasks, key=rank)
     running: list[tuple[float, int, Task]] = []
     begun: list[Task] = []
     now = 0.0
@@ -154,9 +210,8 @@ def expected(config: pytest.Config, scenario_id: str) -> float:
 
 
 def workers(config: pytest.Config) -> int:
-    """The number of processes that run scenarios."""
-    given = getattr(config, "workerinput", {}).get("workercount")
-    return given or len(getattr(config.option, "tx", None) or ()) or 1
+    """The usual number of scenarios at once."""
+    return places.usual(config)
 
 
 def learn(config: pytest.Config, run: Run, build: float) -> None:

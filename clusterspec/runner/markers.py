@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 MARKERS = (
-    "bootstrap: builds or destroys the platform; runs first and alone",
+    "bootstrap: builds or destroys the platform; runs first",
     "browser: drives a browser",
     "conformance: observes, or changes only objects of its own; runs in parallel",
     "decision: checks the owner's repository against an architecture decision; needs no cluster",
@@ -18,6 +18,7 @@ MARKERS = (
     "readonly: needs only the read-only role of deploy/rbac; its requests to the API server were recorded",
     "requires(capability): a capability that the target must have",
     "smoke: what a check sees, and what a user notices first: names, certificates, websites, logins",
+    "thorough: takes minutes of a processor; `make run` leaves it to `make bootstrap`",
     "touches(name): what a disruptive scenario needs exclusively; without it, everything",
 )
 

@@ -178,7 +178,7 @@ def pytest_configure(config: pytest.Config) -> None:
         os.environ["CLUSTERSPEC_LAB_NAME"] = name
     find_own_tools()
     if given:
-        _die_with_the_controller()
+        die_with_the_parent()
     keeps = bool(config.getoption("report"))
     out = config.getoption("run_dir") or paths.runs(config.rootpath)
     if not keeps:
@@ -238,8 +238,8 @@ def pytest_unconfigure(config: pytest.Config) -> None:
         shutil.rmtree(chosen.out, ignore_errors=True)
 
 
-def _die_with_the_controller() -> None:
-    """Kill this worker when the xdist controller is killed, so that it no longer changes the target."""
+def die_with_the_parent() -> None:
+    """Kill this worker when the process that has started it ends, so that it no longer changes the target."""
     if prctl := getattr(ctypes.CDLL(None, use_errno=True), "prctl", None):
         prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
         return

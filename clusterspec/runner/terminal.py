@@ -64,7 +64,9 @@ class Terminal:
     def __init__(self, config: pytest.Config, selected: Sequence[Selected], meeting: Shared) -> None:
         self._config = config
         self._selected = {each.scenario.node: each for each in selected}
-        self._phases = phases([_task(config, each) for each in selected], durations.workers(config))
+        self._phases = phases(
+            [durations.task_of(config, each) for each in selected], durations.workers(config)
+        )
         self._removal = Span("removing the lab", reference.load().removal)
         self._news = meeting.follow(progress.TOPIC)
         self._red: dict[str, str] = {}
@@ -215,8 +217,3 @@ class Terminal:
         with contextlib.suppress(OSError, store.SecretFound):
             text = self.details.read_text(encoding="utf-8")
             store.write(self.details, known.text(text), known, lambda: ["the progress of the run"])
-
-
-def _task(config: pytest.Config, each: Selected) -> Task:
-    touches = scenarios.footprint(each.phase, each.scenario.tags)
-    return Task(each.scenario.node, each.phase, touches, durations.expected(config, each.scenario.id))

@@ -1,4 +1,4 @@
-@conformance @readonly
+@conformance @readonly @thorough
 @needs:acme @needs:program=testssl @needs:vantages.vps.address
 Feature: testssl.sh finds no weakness in the websites' TLS
   It scans the website whose certificate expires first, and so verifies our own TLS probe.

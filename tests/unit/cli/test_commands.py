@@ -118,10 +118,10 @@ def test_a_selection_becomes_options_of_pytest(line, options):
 @pytest.mark.parametrize(
     ("line", "options"),
     [
-        ("--keep", ["-m", "not disruptive and not destroys", "-n", "6", "--keep"]),
+        ("--keep", ["-m", "not disruptive and not destroys and not thorough", "-n", "auto", "--keep"]),
         ("--profile all -n 2", ["-n", "2"]),
-        ("-m smoke", ["-m", "smoke", "-n", "6"]),
-        ("destroy-leaves-no-trace", ["-n", "6", "--scenario=destroy-leaves-no-trace"]),
+        ("-m smoke", ["-m", "smoke", "-n", "auto"]),
+        ("destroy-leaves-no-trace", ["-n", "auto", "--scenario=destroy-leaves-no-trace"]),
     ],
 )
 def test_the_lab_is_built_once_unless_more_is_asked_for(line, options):

@@ -1,0 +1,115 @@
+"""How many scenarios run at once.
+
+``-n NUMBER`` is that many. ``-n auto`` follows the machine: there are many more workers than processors, and beyond
+the usual number a scenario starts whenever a processor is idle. So one that only waits holds up no other. Idle
+processors say nothing about a cluster elsewhere, which therefore gets a fixed number.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import math
+import os
+import time
+from collections.abc import Callable, Generator
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from clusterspec.runner import forks, options
+
+ON_A_CLUSTER = 6
+"""The most scenarios at once on a cluster other than the lab; this bounds its requests and its pods."""
+_USUAL, _WORKERS, _MOST = 3, 8, 32
+"""For each processor: scenarios that may always run, and workers. The most workers of any machine."""
+SAMPLE = 0.4
+"""Seconds over which the processors are observed before one more scenario starts."""
+_IDLE = 0.25
+"""So much of one processor must have been idle then."""
+_SENT_AS = "clusterspec_places"
+_AUTOMATIC = pytest.StashKey[bool]()
+_USUAL_NUMBER = pytest.StashKey[int]()
+
+
+def processors(cgroups: Path = Path("/sys/fs/cgroup")) -> int:
+    """The processors that this process can use: a container's quota counts too."""
+    found = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
+    for files in (("cpu.max",), ("cpu/cpu.cfs_quota_us", "cpu/cpu.cfs_period_us")):
+        with contextlib.suppress(OSError, ValueError):  # without a quota it is "max", or -1
+            quota, period = map(int, " ".join((cgroups / each).read_text() for each in files).split())
+            found = min(found, math.ceil(quota / period)) if quota > 0 else found
+    return found
+
+
+def busy_seconds() -> float:
+    """The time that all processors of this machine have worked since its start."""
+    user, nice, system, _idle, _disk, *interrupts = Path("/proc/stat").read_text().split()[1:9]
+    return sum(map(int, (user, nice, system, *interrupts))) / os.sysconf("SC_CLK_TCK")
+
+
+def numbers(found: int, *, lab: bool, forked: bool) -> tuple[int, int]:
+    """For so many processors: the scenarios that may always run at once, and the workers."""
+    if not lab:
+        return (min(found, ON_A_CLUSTER),) * 2
+    usual = min(_USUAL * found, _MOST // 2)
+    return usual, min(_WORKERS * found, _MOST) if forked else usual
+
+
+@dataclass(slots=True)
+class Places:
+    """Admits scenarios: the usual number at any time, and one more for each sample with an idle processor."""
+
+    usual: int
+    processors: int = 1
+    busy: Callable[[], float] = busy_seconds
+    clock: Callable[[], float] = time.monotonic
+    _since: tuple[float, float] | None = None
+
+    def admits(self, running: int) -> bool:
+        """Whether a scenario may start beside so many; it then does."""
+        if running < self.usual:
+            return True
+        now = self.clock()
+        if self._since is not None and now - self._since[0] < SAMPLE:
+            return False
+        before, self._since = self._since, (now, self.busy())
+        if before is None:
+            return False
+        return self.processors - (self._since[1] - before[1]) / (now - before[0]) >= _IDLE
+
+
+@pytest.hookimpl(wrapper=True, optionalhook=True)
+def pytest_xdist_auto_num_workers(config: pytest.Config) -> Generator[None, int, int]:
+    """Note that the number was left open. What the run selects is not known yet."""
+    config.stash[_AUTOMATIC] = not os.environ.get("PYTEST_XDIST_AUTO_NUM_WORKERS")
+    return (yield)
+
+
+def pytest_sessionstart(session: pytest.Session) -> None:
+    """Decide the number of workers, before xdist starts them."""
+    config = session.config
+    if (
+        config.stash.get(_AUTOMATIC, False)
+        and config.option.tx
+        and options.asks_for_the_specification(config)
+    ):
+        lab = options.inventory(config).cluster.provider == "lab"
+        dealt = forks.are_possible(config) and config.getvalue("dist") == "load"
+        config.stash[_USUAL_NUMBER], workers = numbers(processors(), lab=lab, forked=dealt)
+        config.option.numprocesses = min(workers, config.option.maxprocesses or workers)
+        config.option.tx = ["popen"] * config.option.numprocesses
+
+
+@pytest.hookimpl(optionalhook=True)
+def pytest_configure_node(node: Any) -> None:
+    """Send the number to every worker: all must sort the scenarios in the same way."""
+    node.workerinput[_SENT_AS] = usual(node.config)
+
+
+def usual(config: pytest.Config) -> int:
+    """The number of scenarios that may always run at once."""
+    workers = len(getattr(config.option, "tx", None) or ()) or 1
+    given = getattr(config, "workerinput", {}).get(_SENT_AS)
+    return given or min(config.stash.get(_USUAL_NUMBER, workers), workers)
