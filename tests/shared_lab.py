@@ -71,6 +71,8 @@ _ANEW, _WARM = multiprocessing.get_context("spawn"), multiprocessing.get_context
 _WARM.set_forkserver_preload(["tests.proof.warm"])
 MENDED = Timeouts(within=180.0, every=1.0)
 """How long the lab may take to be healthy after a fault has been mended. Keycloak needs up to 90 s to start."""
+_HANGS = 1800.0
+"""Seconds after which a run with faults is ended, so that the others can follow."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -182,12 +184,13 @@ class Kept:
         run = start.Process(target=_run, args=(words, environment, said))
         run.start()
         try:
-            run.join()
-        except BaseException:
+            run.join(_HANGS if faults else None)
+        finally:
             # It may have injected a fault, and needs time to mend it.
             run.terminate()
+            run.join(2 * MENDED.within)
+            run.kill()
             run.join()
-            raise
         assert run.exitcode is not None
         return outcome(run.exitcode, said.read_text(), out)
 

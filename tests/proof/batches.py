@@ -17,6 +17,8 @@ from clusterspec.faults.kinds.files import FileChanged
 from clusterspec.faults.symptoms import API_SILENT
 
 FILE = Path(__file__).with_suffix(".txt")
+VARIABLE = "CLUSTERSPEC_PROOF"
+"""Has "all", or the slugs of the faults whose runs are wanted, with commas. Without it the proof is the short one."""
 Batch = tuple[Fault, ...]
 FEW = 5
 """A fault that turns at most so many scenarios red runs with all of them."""

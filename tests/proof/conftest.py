@@ -1,16 +1,31 @@
 """The lab under proof, which these tests share with those of tests/lab."""
 
+import os
+
 import pytest
 
 from tests.lab.conftest import kept, pytest_sessionfinish
+from tests.proof.batches import VARIABLE
 
 __all__ = ["kept", "pytest_sessionfinish"]
 
+_FIRST = ("test_the_bootstrap_notices", "test_harmless_faults_leave_all_other_scenarios_green")
+_LAST = ("test_conformance_notices", "test_disruptive_scenarios_notice", "test_it_is_all_well_in_the_end")
+
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Start with the test that builds the lab anew, which saves the build before it.
+    """Start with the test that builds the lab anew, which saves the build before it, and end with the widest faults.
 
-    The whole conformance follows it: after a power cut, replicas stay together on one node, which is a true finding.
+    The whole conformance and the profile next-node follow the build: after a fault of a node, replicas stay together
+    on another one, which is a true finding. Then come the shared runs, since a new one fails most often.
     """
-    first = ("test_the_bootstrap_notices", "test_harmless_faults_leave_all_other_scenarios_green")
-    items.sort(key=lambda item: (*first, item.name).index(item.name))
+    order = (*_FIRST, "test_next_node", "shared", "other", *_LAST)
+
+    def rank(item: pytest.Item) -> int:
+        name, _, faults = item.name.partition("[")
+        shared = name == _LAST[0] and "+" in faults
+        kinds = ("shared" if shared else name, item.path.stem, "other")
+        return order.index(next(each for each in kinds if each in order))
+
+    if os.environ.get(VARIABLE):
+        items.sort(key=rank)

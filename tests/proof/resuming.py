@@ -1,6 +1,7 @@
 """A plugin that lets `make proof-all RESUME=1` go on: the runs that have passed are not repeated.
 
 Each is written down at once, since pytest's own cache is lost when a run is killed, and does not know what never began.
+Each failure is printed at once too, so that it can be mended while the others run.
 """
 
 import os
@@ -23,6 +24,10 @@ class Passed:
         self.file, self.resume = file, resume
         self.earlier: list[pytest.Item] = []
         self.spoiled: set[str] = set()
+        self.terminal: pytest.TerminalReporter | None = None
+
+    def pytest_sessionstart(self, session: pytest.Session) -> None:
+        self.terminal = session.config.pluginmanager.get_plugin("terminalreporter")
 
     @pytest.hookimpl(trylast=True)
     def pytest_collection_modifyitems(self, config: pytest.Config, items: list[pytest.Item]) -> None:
@@ -36,7 +41,11 @@ class Passed:
             self.file.parent.mkdir(parents=True, exist_ok=True)
             self.file.write_text("".join(f"{each}\n" for each in known if each), encoding="utf-8")
 
+    @pytest.hookimpl(trylast=True)
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
+        if self.terminal and report.failed:
+            self.terminal.write_line(f"after {report.duration:.0f} s:\n{report.longreprtext}\n")
+            self.terminal.flush()
         if not report.passed:
             self.spoiled.add(report.nodeid)
         elif report.when == "teardown" and report.nodeid not in self.spoiled:

@@ -28,16 +28,22 @@ def test_run(run):
 
 
 def test_a_resumed_matrix_repeats_what_failed_was_killed_or_never_began(tmp_path):
+    said = []
+
     def run(resume):
         (tmp_path / "ran").write_text("")
         alone = {"PYTHONPATH": str(ROOT), "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1", RESUME: resume}
         command = [sys.executable, "-m", "pytest", "-p", "tests.proof.resuming"]
         done = subprocess.run(command, cwd=tmp_path, env=os.environ | alone, capture_output=True, check=False)
+        said.append(done.stdout.decode())
         return done.returncode, (tmp_path / "ran").read_text().split()
 
     (tmp_path / "pytest.ini").touch()
     (tmp_path / "test_matrix.py").write_text(MATRIX)
     assert run("") == (9, ["passes", "mismatch", "leaves", "killed"])
+    # It was killed before pytest's own summary.
+    assert "assert 'mismatch' != 'mismatch'" in said[0]
+    assert "assert ('leaves' != 'leaves'" in said[0]
     (tmp_path / "mended").touch()
     assert run("1") == (0, ["mismatch", "leaves", "killed", "late"])
     assert run("1") == (0, [])
