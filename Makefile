@@ -22,7 +22,7 @@ REHEARSAL := tests/lab/test_rehearsal.py::test_the_rebuild_was_killed_and_has_su
 # The tests start hundreds of processes, each of which would compile the project again.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: architecture artifacts bench bootstrap corpus help image lab-down lab-purge lab-up lint lock pin plan proof proof-all proof-builds proof-faults proof-variants quick reference report rights run setup setup-image setup-lab setup-test test test-all test-elsewhere test-own
+.PHONY: architecture artifacts bench bootstrap corpus help image lab-down lab-purge lab-up lint lock pin plan proof proof-all proof-builds proof-changed proof-faults proof-variants quick reference report rights run setup setup-image setup-lab setup-test test test-all test-elsewhere test-own
 
 architecture: setup ## generate the diagrams in docs/architecture.md from the code
 	$(RUN) -m tests.architecture.diagrams
@@ -86,6 +86,9 @@ proof-faults: artifacts ## blind the suite and inject some faults; check that th
 
 proof-all: artifacts ## inject every fault; check that the right scenarios fail; RESUME=1: only the runs that have not passed
 	CLUSTERSPEC_PROOF=all $(if $(RESUME),CLUSTERSPEC_PROOF_RESUME=1) $(RUN) -m pytest -v --durations=0 -p tests.proof.resuming tests/proof
+
+proof-changed: setup ## run the faults and variants that the changes since main, or BASE, can affect; DRY=1: only print which, and why
+	@$(if $(RESUME),CLUSTERSPEC_PROOF_RESUME=1) $(RUN) -m tests.proof.changed $(if $(BASE),--base='$(BASE)') $(if $(DRY),--dry-run)
 
 proof-variants: setup-lab ## run what is too heavy for CI; NAME: one of the files tests/products/test_NAME.py
 	$(RUN) -m pytest tests/products $(if $(NAME),-k test_$(NAME))
