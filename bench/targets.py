@@ -1,0 +1,91 @@
+"""Times make targets in this checkout and in another one, in turn, and prints the ratios.
+
+    git worktree add ../earlier COMMIT
+    python -m bench.targets ../earlier run test
+
+`run` and `test` are timed with a warm cache, `cold` is `make run` with an empty one. Run it as root on an idle machine.
+"""
+
+from __future__ import annotations
+
+import argparse
+import os
+import re
+import statistics
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Iterator, Mapping, Sequence
+from datetime import datetime
+from pathlib import Path
+
+from clusterspec import paths
+from clusterspec.reports import store
+from clusterspec.runner.terminal import DETAILS
+
+PARTS = {"run": ("artifacts", "run"), "cold": ("setup", "run"), "test": ("setup-test", "test")}
+"""The target that prepares a part, and the one that is timed."""
+PAGE = "run, until the page has smoke"
+_DECIDED = re.compile(r"the page has the bootstrap and smoke decided, at (\S+)")
+
+
+def measure(checkout: Path, part: str) -> dict[str, float]:
+    """Return the seconds of one part. Raises CalledProcessError: a red run has no time worth comparing."""
+    prepares, timed = PARTS[part]
+    with tempfile.TemporaryDirectory() as empty:
+        environment = os.environ | ({"CLUSTERSPEC_CACHE": empty} if part == "cold" else {})
+        _make(checkout, prepares, environment)
+        begun = time.time()
+        _make(checkout, timed, environment)
+        ended = time.time()
+    if part != "run":
+        return {part: ended - begun}
+    # Without a page while it runs, the first one is that of the end.
+    return {part: ended - begun, PAGE: (decided(checkout) or ended) - begun}
+
+
+def _make(checkout: Path, target: str, environment: Mapping[str, str]) -> None:
+    subprocess.run(["make", target], cwd=checkout, env=environment, stdout=sys.stderr, check=True)
+
+
+def decided(checkout: Path) -> float | None:
+    """Return the Unix time at which the page of the newest run had the bootstrap and smoke."""
+    details = store.folders(paths.runs(checkout))[0] / DETAILS
+    found = _DECIDED.search(details.read_text(encoding="utf-8"))
+    return datetime.fromisoformat(found[1]).timestamp() if found else None
+
+
+def table(pairs: Sequence[tuple[Mapping[str, float], Mapping[str, float]]]) -> Iterator[str]:
+    """Yield a line for each figure: the medians of this checkout, of the other one, and of their ratios."""
+    yield f"{'':<32}{'this, s':>10}{'other, s':>10}{'ratio':>8}"
+    for name in dict.fromkeys(name for own, _ in pairs for name in own):
+        both = [(own[name], other[name]) for own, other in pairs if name in own]
+        own, other = map(statistics.median, zip(*both, strict=True))
+        yield f"{name:<32}{own:10.0f}{other:10.0f}{statistics.median(one / two for one, two in both):8.2f}"
+
+
+def main(arguments: Sequence[str] | None = None) -> int:
+    """Print the table; 1 if a target has failed."""
+    parser = argparse.ArgumentParser(prog="python -m bench.targets", description=__doc__)
+    parser.add_argument("other", type=Path, help="the checkout to compare with")
+    parser.add_argument("parts", nargs="+", choices=PARTS)
+    parser.add_argument("--runs", type=int, default=1, help="pairs of measurements (1)")
+    given = parser.parse_args(arguments)
+    if not (given.other / "Makefile").is_file():
+        parser.error(f"{given.other} is no checkout")
+    try:
+        pairs = [
+            (measure(paths.ROOT, part), measure(given.other, part))
+            for part in given.parts
+            for _ in range(given.runs)
+        ]
+    except subprocess.CalledProcessError as error:
+        sys.stderr.write(f"error: {' '.join(error.cmd)} has failed\n")
+        return 1
+    sys.stdout.write("".join(f"{line}\n" for line in table(pairs)))
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
