@@ -12,16 +12,12 @@ LONGEST = 45.0
 """Seconds. The longest wait of a conformance scenario in a healthy lab is that for Flux' shortest timeout, 30 s."""
 VARIABLE = "CLUSTERSPEC_PROOF_LONGEST"
 """Has other seconds."""
-_PRIORITY, _PREFERRED, _LOWEST = os.getpriority(os.PRIO_PROCESS, 0), -5, 19
+_PRIORITY, _PREFERRED = os.getpriority(os.PRIO_PROCESS, 0), -5
 
 
 def pytest_addoption() -> None:
-    """Prefer the owner, for whose look all red scenarios wait, and the start of the first worker.
-
-    Once that has collected, the faults are injected while the others start.
-    """
-    first = os.environ.get("PYTEST_XDIST_WORKER", "gw0") == "gw0"
-    os.setpriority(os.PRIO_PROCESS, 0, _PREFERRED if first else _LOWEST)
+    """Prefer the owner, for whose look all red scenarios wait, and the collection, for which the injection waits."""
+    os.setpriority(os.PRIO_PROCESS, 0, _PREFERRED)
 
 
 def pytest_collection_finish() -> None:
