@@ -40,14 +40,15 @@ _SHELLS = ("bash", "fish", "zsh")
 
 def main(arguments: Sequence[str] | None = None) -> int:
     """Run one command line; return its exit status, which is a ``Status``."""
-    made = parser()
     if "_ARGCOMPLETE" in os.environ:
         import argcomplete
 
-        argcomplete.autocomplete(made, always_complete_options=False)
+        argcomplete.autocomplete(parser(), always_complete_options=False)
     typed = sys.argv[1:] if arguments is None else list(arguments)
+    # To declare all of them takes longer than many a command.
+    named = [name for name in COMMANDS if typed[:1] == [name.replace("_", "-")]]
     try:
-        given = made.read(typed)
+        given = _parser_of(named or COMMANDS).read(typed)
     except SystemExit as ended:
         return int(ended.code or 0)
     given.typed = typed
@@ -56,6 +57,10 @@ def main(arguments: Sequence[str] | None = None) -> int:
 
 def parser() -> parsing.Parser:
     """The parser of all subcommands."""
+    return _parser_of(COMMANDS)
+
+
+def _parser_of(modules: Sequence[str]) -> parsing.Parser:
     made = parsing.Parser(
         prog="clusterspec",
         description="The executable specification of a self-hosted Kubernetes platform.\n"
@@ -70,7 +75,7 @@ def parser() -> parsing.Parser:
         help='print the code for completion: eval "$(clusterspec --completion bash)"',
     )
     commands = parsing.commands(made)
-    for name in COMMANDS:
+    for name in modules:
         importlib.import_module(f"{__name__}.{name}").add(commands)
     return made
 

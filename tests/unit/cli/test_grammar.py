@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from clusterspec import paths, suites
-from clusterspec.cli import main, parser, parsing
+from clusterspec.cli import COMMANDS, main, parser, parsing
 from clusterspec.cli.answer import Answer, Failure, Status, answered, formerly
 from clusterspec.inventory.problem import Problem, Refusal
 from clusterspec.probes.outcomes import CannotObserve
@@ -46,6 +46,16 @@ def test_every_command_answers_in_json_and_has_no_other_spelling_of_a_shared_opt
         shown = {name for name, each in options.items() if each.help != "==SUPPRESS=="}
         assert not shown & {"--out", "--config", "--kube-context"}, leaf.prog
         assert all(each.type is not Path for each in leaf._actions), f"{leaf.prog} does not expand ~"
+
+
+@pytest.mark.parametrize("module", COMMANDS)
+def test_a_command_that_is_declared_alone_has_the_same_help(module, capsys):
+    word = module.replace("_", "-")
+    assert main([word, "--help"]) == 0
+    alone = capsys.readouterr().out
+    with pytest.raises(SystemExit):
+        parser().read([word, "--help"])
+    assert alone == capsys.readouterr().out
 
 
 def test_the_words_of_another_program_are_kept_as_they_are():
