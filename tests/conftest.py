@@ -1,11 +1,14 @@
 """Settings for the project's own tests."""
 
+import gc
 import os
 import signal
 import sys
 
+import pytest
 from _pytest import pytester
 from hypothesis import HealthCheck, settings
+from hypothesis.internal.conjecture import providers
 
 from clusterspec.provisioning.lab.artifacts import tools
 
@@ -22,6 +25,9 @@ if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
 # The duration of an example depends on the load of the machine.
 settings.register_profile("unhurried", deadline=None, suppress_health_check=[HealthCheck.too_slow])
 settings.load_profile("unhurried")
+# Each process would parse all imported modules for literals to try. That takes seconds, and makes the examples of a
+# seeded test depend on the tests before it. Hypothesis has no setting for it.
+providers.is_local_module_file = lambda _path: False
 
 
 def pytest_xdist_auto_num_workers():
@@ -29,6 +35,17 @@ def pytest_xdist_auto_num_workers():
     if "PYTEST_XDIST_AUTO_NUM_WORKERS" not in os.environ:
         return (len(os.sched_getaffinity(0)) if sys.platform == "linux" else os.cpu_count() or 1) + 2
     return None
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_collection():
+    """Modules and tests stay until the end, so the garbage collector need not search them, now or later."""
+    gc.disable()
+    try:
+        return (yield)
+    finally:
+        gc.freeze()
+        gc.enable()
 
 
 class KeepingLibraries(pytester.SysModulesSnapshot):

@@ -199,15 +199,15 @@ def test_archives_are_looked_into() -> None:
 @pytest.mark.parametrize(
     "content",
     [
-        b"PK\x03\x04 broken",
-        gzip.compress(b"x")[:-4],
-        gzip.compress(b"\0" * (65 * 1024 * 1024)),
-        gzip.compress(b"x") * 2,
+        lambda: b"PK\x03\x04 broken",
+        lambda: gzip.compress(b"x")[:-4],
+        lambda: gzip.compress(b"\0" * (65 * 1024 * 1024)),  # too slow for the collection in each worker
+        lambda: gzip.compress(b"x") * 2,
     ],
     ids=["broken", "cut short", "a bomb", "two in one"],
 )
-def test_an_archive_that_cannot_be_checked_is_no_evidence(content: bytes) -> None:
-    assert Redactor().leaks_packed(content) == ("an archive that could not be checked",)
+def test_an_archive_that_cannot_be_checked_is_no_evidence(content: Callable[[], bytes]) -> None:
+    assert Redactor().leaks_packed(content()) == ("an archive that could not be checked",)
 
 
 def test_a_private_key_in_a_file_is_found_but_its_name_is_not_a_key() -> None:
