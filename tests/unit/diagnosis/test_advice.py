@@ -131,10 +131,10 @@ def test_every_issue_that_can_be_a_suspect_has_a_step_that_only_looks():
     assert [issue.slug for issue in issues if CHANGES.search(issue.inspection)] == []
 
 
-@pytest.mark.parametrize("recording", RECORDINGS)
-def test_the_evidence_of_a_fault_confirms_its_cause(recording):
-    issue = discover()[cause_of(recording)]
-    assert all(map(issue.confirms, filter(issue.matches, evidence(recording))))
+def test_the_evidence_of_a_fault_confirms_its_cause():
+    for recording in RECORDINGS:
+        issue = discover()[cause_of(recording)]
+        assert all(map(issue.confirms, filter(issue.matches, evidence(recording)))), recording
 
 
 def changed(recording, kind, **fields):

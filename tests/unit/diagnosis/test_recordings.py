@@ -119,17 +119,15 @@ def _matched(one: KnownIssue, recording: str) -> bool:
     return any(map(one.matches, evidence(recording)))
 
 
-@pytest.mark.parametrize("recording", RECORDINGS)
-def test_a_recording_is_matched_by_its_cause(recording: str) -> None:
-    one = discover()[cause_of(recording)]
-    assert _matched(one, recording)
+def test_a_recording_is_matched_by_its_cause() -> None:
+    assert [each for each in RECORDINGS if not _matched(discover()[cause_of(each)], each)] == []
 
 
-@pytest.mark.parametrize("recording", [each for each in RECORDINGS if each.endswith(RUN)])
-def test_the_cause_of_a_recording_has_the_object_of_its_fault(recording: str) -> None:
-    one, wanted = discover()[cause_of(recording)], filled(TARGET, FAULTS[fault_of(recording)].object)
-    for each in filter(one.matches, evidence(recording)):
-        assert fnmatch.filter([cause.object for cause in one.causes(each, SETTINGS)], wanted)
+def test_the_cause_of_a_recording_has_the_object_of_its_fault() -> None:
+    for recording in (each for each in RECORDINGS if each.endswith(RUN)):
+        one, wanted = discover()[cause_of(recording)], filled(TARGET, FAULTS[fault_of(recording)].object)
+        for each in filter(one.matches, evidence(recording)):
+            assert fnmatch.filter([cause.object for cause in one.causes(each, SETTINGS)], wanted), recording
 
 
 @pytest.mark.parametrize("recording", [each for each in EVERY if each not in RECORDINGS])
@@ -152,20 +150,19 @@ def test_a_certificate_that_was_just_renewed_does_not_blame_the_vps() -> None:
     assert not discover()["sni-terminated-at-vps"].matches(changed)
 
 
-@pytest.mark.parametrize("recording", RECORDINGS)
-def test_a_recording_is_matched_by_no_other_cause_of_its_chapter(recording: str) -> None:
-    cause = cause_of(recording)
-    table = next(table for table in tables().values() if any(one.slug == cause for one in table))
-    others = {one.slug for one in table if one.slug != cause and _matched(one, recording)}
-    beside = {FAULTS[slug].cause for slug in RECORDED.get(recording, {}).get("beside", ())}
-    alike = {general for general, case in ALIKE if case == fault_of(recording)}
-    assert others - beside == alike | ALSO.get(recording, set())
+def test_a_recording_is_matched_by_no_other_cause_of_its_chapter() -> None:
+    for recording in RECORDINGS:
+        cause = cause_of(recording)
+        table = next(table for table in tables().values() if any(one.slug == cause for one in table))
+        others = {one.slug for one in table if one.slug != cause and _matched(one, recording)}
+        beside = {FAULTS[slug].cause for slug in RECORDED.get(recording, {}).get("beside", ())}
+        alike = {general for general, case in ALIKE if case == fault_of(recording)}
+        assert others - beside == alike | ALSO.get(recording, set()), recording
 
 
-@pytest.mark.parametrize("one", KNOWN_ISSUES, ids=lambda one: one.slug)
-def test_no_cause_is_recognised_on_a_healthy_cluster(one: KnownIssue) -> None:
-    assert not _matched(one, HEALTHY)
-    assert not any(map(one.matches, healthy_by_hand()))
+def test_no_cause_is_recognised_on_a_healthy_cluster() -> None:
+    healthy = [*evidence(HEALTHY), *healthy_by_hand()]
+    assert [one.slug for one in KNOWN_ISSUES if any(map(one.matches, healthy))] == []
 
 
 def test_the_programs_of_a_node_that_is_off_are_no_cause() -> None:
@@ -186,9 +183,9 @@ def test_a_cause_in_the_repository_is_told_by_the_requirement(cause: str, aspect
     assert not one.matches(Evidence(name, findings=(replace(finding, waived="known"),)))
 
 
-@pytest.mark.parametrize("one", KNOWN_ISSUES, ids=lambda one: one.slug)
-def test_no_cause_is_recognised_where_nothing_was_seen(one: KnownIssue) -> None:
-    assert not one.matches(Evidence(Name("dns/delegation", "x")))
+def test_no_cause_is_recognised_where_nothing_was_seen() -> None:
+    nothing = Evidence(Name("dns/delegation", "x"))
+    assert [one.slug for one in KNOWN_ISSUES if one.matches(nothing)] == []
 
 
 def test_every_fault_of_a_converted_cause_has_a_recording() -> None:

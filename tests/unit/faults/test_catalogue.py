@@ -142,21 +142,19 @@ def _rows(scenario: Scenario) -> list[str]:
 SCENARIOS = dict(scenarios())
 
 
-@pytest.mark.parametrize("fault", FAULTS.values(), ids=FAULTS.keys())
-def test_every_scenario_that_a_fault_names_exists(fault: Fault) -> None:
-    assert _lost((*fault.must_fail, *fault.may_fail)) == []
+def test_every_scenario_that_a_fault_names_exists() -> None:
+    assert _by_fault(lambda fault: _lost((*fault.must_fail, *fault.may_fail))) == {}
 
 
-@pytest.mark.parametrize("fault", FAULTS.values(), ids=FAULTS.keys())
-def test_the_cause_of_a_fault_is_a_known_issue_or_the_reason_of_an_object(fault: Fault) -> None:
-    assert fault.cause in INCIDENTS or re.fullmatch(r"[A-Z]\w+", fault.cause)
-    assert filled(TARGET, fault.object)
+def test_the_cause_of_a_fault_is_a_known_issue_or_the_reason_of_an_object() -> None:
+    for slug, fault in FAULTS.items():
+        assert fault.cause in INCIDENTS or re.fullmatch(r"[A-Z]\w+", fault.cause), slug
+        assert filled(TARGET, fault.object), slug
 
 
-@pytest.mark.parametrize("slug", FAULTS)
-def test_a_constant_is_called_as_its_fault(slug: str) -> None:
+def test_a_constant_is_called_as_its_fault() -> None:
     source = "\n".join(file.read_text() for file in (ROOT / "clusterspec/faults/catalogue").glob("*.py"))
-    assert f'{slug.upper()} = Fault(\n    slug="{slug}"' in source
+    assert [slug for slug in FAULTS if f'{slug.upper()} = Fault(\n    slug="{slug}"' not in source] == []
 
 
 def test_every_scenario_is_turned_red_by_some_fault() -> None:
@@ -208,13 +206,12 @@ def test_every_decision_is_broken_by_a_made_repository() -> None:
     assert unbroken == set(TRIED_ELSEWHERE)
 
 
-@pytest.mark.parametrize("slug", INCIDENTS)
-def test_an_incident_can_be_reproduced_if_it_can_be_had(slug: str) -> None:
-    incident = INCIDENTS[slug]
-    faults = {each.slug for each in FAULTS.values() if each.cause == slug}
-    assert bool(incident.reproduce) is bool(faults)
-    assert not faults or incident.reproduce.rpartition(" ")[2] in faults
-    assert all((incident.symptom, incident.cause, incident.remediation))
+def test_an_incident_can_be_reproduced_if_it_can_be_had() -> None:
+    for slug, incident in INCIDENTS.items():
+        faults = {each.slug for each in FAULTS.values() if each.cause == slug}
+        assert bool(incident.reproduce) is bool(faults), slug
+        assert not faults or incident.reproduce.rpartition(" ")[2] in faults, slug
+        assert all((incident.symptom, incident.cause, incident.remediation)), slug
 
 
 def test_every_pattern_of_an_incident_means_some_scenario() -> None:
@@ -222,16 +219,23 @@ def test_every_pattern_of_an_incident_means_some_scenario() -> None:
     assert lost == []
 
 
-@pytest.mark.parametrize("slug", INCIDENTS)
-def test_what_a_fault_turns_red_is_not_written_again_as_what_its_cause_explains(slug: str) -> None:
+def test_what_a_fault_turns_red_is_not_written_again_as_what_its_cause_explains() -> None:
     """An incident has `unproven` exactly if no fault has it as cause."""
-    red = {pattern for fault in FAULTS.values() if fault.cause == slug for pattern in fault.must_fail}
-    assert red & set(INCIDENTS[slug].about) == set()
+    for slug, incident in INCIDENTS.items():
+        red = {pattern for fault in FAULTS.values() if fault.cause == slug for pattern in fault.must_fail}
+        assert red & set(incident.about) == set(), slug
 
 
-@pytest.mark.parametrize("slug", [slug for slug, each in INCIDENTS.items() if each.matches is not never])
-def test_an_incident_explains_some_scenario(slug: str) -> None:
-    assert causes.known(relation())[slug].about
+def test_an_incident_explains_some_scenario() -> None:
+    known = causes.known(relation())
+    assert [
+        slug for slug, each in INCIDENTS.items() if each.matches is not never and not known[slug].about
+    ] == []
+
+
+def _by_fault(wrong: Callable[[Fault], list[str]]) -> dict[str, list[str]]:
+    """Return what is wrong with each fault. A test for each would take longer to set up than to run."""
+    return {slug: found for slug, fault in FAULTS.items() if (found := wrong(fault))}
 
 
 def _lost(patterns: Iterable[str]) -> list[str]:
@@ -239,22 +243,18 @@ def _lost(patterns: Iterable[str]) -> list[str]:
     return [each for each in patterns if not any(name.matches(each) for name in SCENARIOS)]
 
 
-@pytest.mark.parametrize("fault", FAULTS.values(), ids=FAULTS.keys())
-def test_nothing_of_a_secret_is_written_down(fault: Fault) -> None:
+def test_nothing_of_a_secret_is_written_down() -> None:
     """The journal contains what a patch changes, so a patch must not change a Secret."""
-    assert [path for path in _patched(fault) if "/secrets/" in path] == []
+    assert _by_fault(lambda fault: [path for path in _patched(fault) if "/secrets/" in path]) == {}
 
 
-@pytest.mark.parametrize("fault", FAULTS.values(), ids=FAULTS.keys())
-def test_no_status_is_expected_to_be_as_before(fault: Fault) -> None:
+def test_no_status_is_expected_to_be_as_before() -> None:
     """A controller writes the status: it would differ after the reverting, which would never succeed."""
-    assert [path for path in _patched(fault) if path.endswith("/status")] == []
+    assert _by_fault(lambda fault: [path for path in _patched(fault) if path.endswith("/status")]) == {}
 
 
-@pytest.mark.parametrize("fault", FAULTS.values(), ids=FAULTS.keys())
-def test_what_only_a_cluster_knows_stands_in_braces(fault: Fault) -> None:
+def test_what_only_a_cluster_knows_stands_in_braces() -> None:
     """A fault uses names of the inventory only."""
-    said = repr(fault.kind)
     lab = {
         LAB.cluster.domain,
         *(f"namespaces/{each.namespace}" for each in LAB.services.values()),
@@ -263,14 +263,13 @@ def test_what_only_a_cluster_knows_stands_in_braces(fault: Fault) -> None:
         *(f"{each.workload}" for each in LAB.services.values() if each.workload not in {None, "keycloak"}),
         *map(str, (LAB.vips.api, LAB.vips.dns, LAB.vips.ingress, LAB.routes.advertised)),
     }
-    assert {name for name in lab if name in said} == set()
+    assert _by_fault(lambda fault: [*filter(repr(fault.kind).__contains__, lab)]) == {}
 
 
-@pytest.mark.parametrize("fault", FAULTS.values(), ids=FAULTS.keys())
-def test_the_lab_has_what_stands_in_braces(fault: Fault) -> None:
-    names = set(NAMES.findall(repr(fault.kind)))
+def test_the_lab_has_what_stands_in_braces() -> None:
+    names = {name for fault in FAULTS.values() for name in NAMES.findall(repr(fault.kind))}
     known = {name for name in names if name not in ASKED_FOR and not name.startswith("pods of ")}
-    assert all(filled(TARGET, f"{{{name}}}") for name in known)
+    assert [name for name in known if not filled(TARGET, f"{{{name}}}")] == []
 
 
 @pytest.mark.parametrize(
