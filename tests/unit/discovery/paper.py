@@ -121,7 +121,7 @@ class PaperLab(Lab):
         return Api(self.folder / "kubeconfig", LocalVantage("here"))
 
     def apply(self, manifest: str) -> str:
-        for item in yaml.safe_load_all(manifest):
+        for item in yaml.load_all(manifest, yaml.CSafeLoader):
             if item:
                 self.objects.put(item)
         return ""

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from clusterspec.discovery import networks
-from clusterspec.discovery.draft import draft, written
+from clusterspec.discovery.draft import Draft, draft, written
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import Known
 from clusterspec.discovery.reading import Reading
@@ -28,8 +28,12 @@ def cluster(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFac
         yield found
 
 
-def test_most_keys_are_right_and_almost_none_is_wrong(cluster: Stranger) -> None:
-    made = draft(cluster.sources)
+@pytest.fixture(scope="module")
+def made(cluster: Stranger) -> Draft:
+    return draft(cluster.sources)
+
+
+def test_most_keys_are_right_and_almost_none_is_wrong(cluster: Stranger, made: Draft) -> None:
     assert (made.missing, made.notes) == ((), ())
     found = measure(confirmed(cluster.sources), cluster.truth)
     right, wrong = found.shares
@@ -40,8 +44,7 @@ def test_most_keys_are_right_and_almost_none_is_wrong(cluster: Stranger) -> None
     ] == []
 
 
-def test_the_cluster_is_only_read_and_no_secret_leaves_it(cluster: Stranger) -> None:
-    made = draft(cluster.sources)
+def test_the_cluster_is_only_read_and_no_secret_leaves_it(cluster: Stranger, made: Draft) -> None:
     assert {each.split()[0] for each in cluster.asked} == {"GET"}
     assert [each for each in cluster.asked if "/secrets" in each and "(metadata)" not in each] == []
     assert paper.CANARY not in made.text

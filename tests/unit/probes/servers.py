@@ -7,7 +7,7 @@ import socketserver
 import ssl
 import threading
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from ipaddress import ip_address
@@ -37,6 +37,9 @@ def serving(server: socketserver.BaseServer) -> Iterator[int]:
     try:
         yield int(cast("Any", server.server_address)[1])
     finally:
+        if isinstance(server, socketserver.TCPServer) and server.socket_type == socket.SOCK_STREAM:
+            with suppress(OSError):  # on Linux this wakes the thread, which would first wait out its interval
+                server.socket.shutdown(socket.SHUT_RDWR)
         server.shutdown()
         server.server_close()
         thread.join()

@@ -3,13 +3,13 @@
 import contextlib
 import errno
 import socket
-import threading
 from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 from clusterspec.probes.vantage import Completed
 from clusterspec.websites import asking
 from clusterspec.websites.visitor import Visitor
+from tests.unit.probes.servers import serving
 from tests.unit.websites.routes import LONG_AGO, item, snapshot
 
 WIKI = "wiki.example.org"
@@ -127,10 +127,7 @@ class World:
     def _serve(self, answer, context, requests):
         server = _Server(("127.0.0.1", 0), _Handler)
         server.answer, server.context, server.requests = answer, context, requests
-        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
-        self._stack.callback(server.server_close)
-        self._stack.callback(server.shutdown)
-        return server.server_address[1]
+        return self._stack.enter_context(serving(server))
 
     def proxy(self, answer, address=PUBLIC, port=443, *, names=("*.example.org",), days=60, by=None):
         context = (by or self.authority).server(*names, days=days) if port != 80 else None
