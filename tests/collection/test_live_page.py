@@ -19,17 +19,21 @@ DECIDED = re.compile(r"\d:\d\d the page has the bootstrap and smoke decided, at 
 HOT = 'assert kettle["degrees"] > 90'
 
 
-def test_a_killed_run_leaves_its_verdicts_on_a_page_that_is_unfinished(suite: Suite) -> None:
+@pytest.mark.parametrize("workers", ["0", "2"])
+def test_a_killed_run_leaves_its_verdicts_on_a_page_that_is_unfinished(suite: Suite, workers: str) -> None:
     suite.add("a/kettle", SMOKE)
     assert NAMED in suite.run().stdout.lines
     out = suite.root / "reports/out"
     (first,) = out.glob("runs/*")
-    suite.add("b/slow", FEATURE.replace("conformance", "disruptive"), STEPS.replace(HOT, f"input(); {HOT}"))
+    suite.add(
+        "b/slow",
+        FEATURE.replace("conformance", "disruptive"),
+        STEPS.replace(HOT, f"__import__('time').sleep(600); {HOT}"),
+    )
     with subprocess.Popen(
-        [sys.executable, "-m", "pytest", "-s"],
+        [sys.executable, "-m", "pytest", "-n", workers],
         cwd=suite.root,
         env=os.environ | suite.environment,
-        stdin=subprocess.PIPE,
         stdout=subprocess.DEVNULL,
     ) as process:
         try:
