@@ -80,7 +80,7 @@ def test_an_unknown_artifact_is_one_clear_error(capsys: pytest.CaptureFixture[st
 
 
 def test_an_unchanged_product_is_laid_out_already(tmp_path: Path) -> None:
-    assert build.laid_out("etcd", tmp_path) == pins.MODULES / "etcd"
+    assert build.laid_out("victoria-logs", tmp_path) == pins.MODULES / "victoria-logs"
     assert not list(tmp_path.iterdir())
 
 
@@ -89,7 +89,7 @@ def test_a_changed_product_is_laid_out_anew(tmp_path, monkeypatch):
     product.mkdir()
     (product / "dns.go").write_text("ttl := 60")
     module = replace(
-        pins.load().module("cert-manager"), edits=(pins.Edit("dns.go", "60", "5"),), unimported={}
+        pins.load().module("cert-manager"), edits=(pins.Edit("dns.go", "60", "5"),), unimported={}, beside=()
     )
     monkeypatch.setattr(pins.Pins, "module", lambda *_: module)
     monkeypatch.setattr(toolchain, "find", lambda _: None)
@@ -97,7 +97,7 @@ def test_a_changed_product_is_laid_out_anew(tmp_path, monkeypatch):
     for _ in range(2):
         folder = build.laid_out("cert-manager", tmp_path)
         assert (folder / "go.mod").resolve() == (module.folder / "go.mod").resolve()
-        assert (folder / "product/dns.go").read_text() == "ttl := 5"
+        assert (folder / "changed/cert-manager/dns.go").read_text() == "ttl := 5"
         assert not (folder / "go.work").exists()
         (folder / "go.work").touch()
     assert folder == tmp_path / "source" / "cert-manager"

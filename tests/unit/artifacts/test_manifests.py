@@ -35,9 +35,9 @@ def module(tmp_path: Path) -> GoModule:
     (source / "chart" / "tests").mkdir(parents=True)
     (source / "chart" / "tests" / "one.yaml").touch()
     (source / "chart" / "Chart.yaml").write_text("{name: made, version: 1.2.3}")
-    etcd = pins.load().module("etcd")
-    (tmp_path / "go.sum").write_text(f"{etcd.module} {etcd.version} h1:abc=\n")
-    return replace(etcd, name="product", folder=tmp_path, manifests=("deploy/*.yaml",), charts=(CHART,))
+    plain = pins.load().module("victoria-logs")
+    (tmp_path / "go.sum").write_text(f"{plain.module} {plain.version} h1:abc=\n")
+    return replace(plain, name="product", folder=tmp_path, manifests=("deploy/*.yaml",), charts=(CHART,))
 
 
 def export(modules: tuple[GoModule, ...], folder: Path) -> Path:

@@ -45,9 +45,9 @@ def test_pins_and_folders_agree() -> None:
     assert {module.folder for module in loaded.modules} == set(pins.MODULES.iterdir())
 
 
-def test_client_go_is_compiled_twice_and_no_client_of_a_cloud():
+def test_client_go_is_compiled_once_and_no_client_of_a_cloud():
     required = [(folder / "go.mod").read_text() for folder in pins.MODULES.iterdir()]
-    assert sum("\tk8s.io/client-go v" in text for text in required) == 2
+    assert sum("\tk8s.io/client-go v" in text for text in required) == 1
     clouds = r"(?m)^\t(?:github\.com/aws/|github\.com/Azure/azure-|cloud\.google\.com/|google\.golang\.org/api )\S*"
     assert [found for text in required for found in re.findall(clouds, text)] == []
 
@@ -123,12 +123,17 @@ def test_no_module_switches_off_checksums() -> None:
 @pytest.mark.parametrize(
     ("file", "old", "new", "complaint"),
     [
-        ("modules/etcd/go.sum", "h1:", "h2:", "go 'etcd': go_sum is"),
-        ("modules/etcd/go.mod", "server/v3 v3.7.3", "server/v3 v3.7.2", "does not require"),
-        ("modules/etcd/go.mod", "\tgo.etcd.io/etcd/etcdctl/v3\n", "", "no tool go.etcd.io/etcd/etcdctl/v3"),
+        ("modules/controllers/go.sum", "h1:", "h2:", "go 'etcd': go_sum is"),
+        ("modules/controllers/go.mod", "server/v3 v3.7.3", "server/v3 v3.7.2", "does not require"),
+        (
+            "modules/controllers/go.mod",
+            "\tgo.etcd.io/etcd/etcdctl/v3\n",
+            "",
+            "no tool go.etcd.io/etcd/etcdctl/v3",
+        ),
         ("pins.toml", 'version = "v3.7.3"', 'version = "v3.7.4"', "does not require"),
         ("pins.toml", 'name = "etcd"', 'name = "coredns"', "artifact 'coredns' is pinned twice"),
-        ("pins.toml", 'name = "etcd"', 'name = "etcdd"', "etcdd/go.mod cannot be read"),
+        ("pins.toml", 'name = "victoria-logs"', 'name = "logs"', "logs/go.mod cannot be read"),
         ("pins.toml", "etcdctl =", "kubectl =", "binary 'kubectl' is pinned twice"),
         ("pins.toml", "ldflags = [\n", "ldflag = [\n", "go 'metrics-server': unknown key 'ldflag'"),
         ("pins.toml", '["etcd", "--version"]', '["etc", "--version"]', "check runs 'etc'"),
@@ -140,8 +145,8 @@ def test_no_module_switches_off_checksums() -> None:
             "instead/none.go, to be used instead of",
         ),
         (
-            "modules/cert-manager/go.mod",
-            "cert-manager => ./product",
+            "modules/controllers/go.mod",
+            "cert-manager => ./changed/cert-manager",
             "cert-manager => ./other",
             "the product is changed, and go.mod does not replace it",
         ),
@@ -164,7 +169,7 @@ def test_disagreement_is_told(scratch: Path, file: str, old: str, new: str, comp
 
 
 def test_all_mistakes_are_told_at_once(scratch: Path) -> None:
-    rewrite(scratch / "modules/etcd/go.sum", "h1:", "h2:")
+    rewrite(scratch / "modules/controllers/go.sum", "h1:", "h2:")
     rewrite(scratch / "modules/controllers/go.mod", "coredns v1.14.7", "coredns v1.14.6")
     with pytest.raises(Problem) as raised:
         load(scratch)

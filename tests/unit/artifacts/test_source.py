@@ -35,10 +35,10 @@ def module(tmp_path: Path) -> GoModule:
     (folder / "go.mod").write_text("module ours\n")
     (folder / "go.sum").write_text("example.org/product v1.2.3 h1:abc=\n")
     (folder / "ours.go").write_text("package all // one")
-    etcd = pins.load().module("etcd")
+    plain = pins.load().module("victoria-logs")
     instead = {"all/providers.go": "ours.go"}
     return replace(
-        etcd,
+        plain,
         name="product",
         module="example.org/product",
         version="v1.2.3",
