@@ -16,7 +16,7 @@ import jinja2
 from clusterspec import paths
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.vantage import NamespaceVantage
-from clusterspec.provisioning.lab import machine, network, supervisor, variants
+from clusterspec.provisioning.lab import applying, machine, network, supervisor, variants
 from clusterspec.provisioning.lab.artifacts import tools
 from clusterspec.provisioning.lab.variants import composition
 
@@ -274,11 +274,13 @@ class Lab:
     def apply(self, manifest: str) -> str:
         """Apply a manifest by server-side apply as the field manager `bootstrap`; return kubectl's output."""
         # An error is the unit's to handle: this neither ignores nor retries it.
+        if objects := applying.plain(manifest):
+            return "\n".join(applying.apply(self.api(), each) for each in objects)
         done = self.kubectl(
             "apply",
             "--server-side",
             "--force-conflicts",
-            "--field-manager=bootstrap",
+            f"--field-manager={applying.MANAGER}",
             "-f",
             "-",
             stdin=manifest,

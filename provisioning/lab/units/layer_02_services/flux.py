@@ -37,9 +37,12 @@ def install(lab: Lab, values: Mapping[str, str]) -> None:
         "identity.pub": encoded(lab.persistent / "deploy.pub"),
         "known_hosts": encoded(repository.known_hosts(lab)),
     }
-    lab.apply(lab.kustomize("flux", *CONTROLLERS, controllers=CONTROLLERS))
-    lab.apply(lab.render("flux_settings.yaml", settings=values, access=access))
-    lab.apply(git_server.SYNC.read_text())
+    manifests = (
+        lab.kustomize("flux", *CONTROLLERS, controllers=CONTROLLERS),
+        lab.render("flux_settings.yaml", settings=values, access=access),
+        git_server.SYNC.read_text(),
+    )
+    lab.apply("\n---\n".join(manifests))
     _prompt(lab)
 
 

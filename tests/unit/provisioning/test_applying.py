@@ -1,0 +1,35 @@
+"""ConfigMaps and Secrets are applied without kubectl."""
+
+from types import SimpleNamespace
+
+import pytest
+
+from clusterspec.provisioning.lab import applying
+
+SECRET = "{apiVersion: v1, kind: Secret, metadata: {name: key, namespace: dns}, data: {a: Yg==}}"
+
+
+@pytest.mark.parametrize(
+    ("manifest", "number"),
+    [
+        (f"{SECRET}\n---\n---\n{SECRET.replace('Secret', 'ConfigMap')}", 2),
+        (f"{SECRET}\n---\n{SECRET.replace('Secret', 'Service')}", 0),
+        (SECRET.replace(", namespace: dns", ""), 0),
+        (SECRET[:-1], 0),
+    ],
+    ids=["both kinds", "another kind", "no namespace", "no YAML"],
+)
+def test_all_else_is_left_to_kubectl(manifest, number):
+    assert len(applying.plain(manifest)) == number
+
+
+@pytest.mark.parametrize(
+    ("status", "said", "error"),
+    [(500, "etcdserver: leader changed", ConnectionError), (403, "not for you", OSError)],
+)
+def test_only_an_api_that_did_not_answer_is_asked_again(status, said, error):
+    reply = SimpleNamespace(status=status, data=said.encode())
+    api = SimpleNamespace(unrecorded=lambda: api, request=lambda *_, **__: reply)
+    with pytest.raises(OSError, match=f"secret/key could not be applied: .*{said}") as raised:
+        applying.apply(api, *applying.plain(SECRET))
+    assert raised.type is error
