@@ -33,10 +33,7 @@ artifacts: setup-lab ## build the programs and images of the lab (cached by cont
 bench: artifacts ## measure builds and outage three times; print the medians
 	$(RUN) -m bench
 
-# The time left that the artifacts show includes the target that they are built for.
-bootstrap lab-up run: export CLUSTERSPEC_THEN = $(firstword $(MAKECMDGOALS))
-
-bootstrap: artifacts ## build the lab, destroy and rebuild it, run the whole specification, write reports/out/index.html
+bootstrap: setup-lab ## build the lab, destroy and rebuild it, run the whole specification, write reports/out/index.html
 	$(RUN) -m pytest $(OPTIONS)
 	$(FINISHED)
 
@@ -55,7 +52,7 @@ lab-down: ## remove the lab; keep layer 00
 lab-purge: ## remove every lab of this machine, with layer 00 and the cache
 	$(RUN) -m clusterspec lab purge --yes
 
-lab-up: artifacts ## build the lab and keep it running
+lab-up: setup-lab ## build the lab and keep it running
 	$(RUN) -m provisioning up
 
 lint: setup ## check style, types, spelling, imports between packages, and dead code

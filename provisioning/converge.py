@@ -1,12 +1,14 @@
 """Bring up a graph of units in parallel: each unit starts as soon as its needs are ready.
 
-A unit runs ``start`` and then waits for its gate. While gates wait, every supervised process is checked, so that a
-dead process ends the build at once and not after the gate's timeouts.
+A unit waits for its artifacts, runs ``start`` and then waits for its gate. While gates wait, every supervised process
+is checked, so that a dead process ends the build at once and not after the gate's timeouts.
 """
 
 from __future__ import annotations
 
+import contextlib
 import difflib
+import math
 import queue
 import threading
 import time
@@ -17,10 +19,18 @@ from typing import Any, Protocol, TypeVar
 from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import Problem
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.waiting import SYSTEM, Clock, NeverHappened, NeverObserved, Timeouts, eventually
+from clusterspec.probes.waiting import (
+    REPEAT,
+    SYSTEM,
+    Clock,
+    NeverHappened,
+    NeverObserved,
+    Timeouts,
+    eventually,
+)
 from clusterspec.provisioning.events import Listener, Outcome, PhaseEvent, Silence, Wait
 from clusterspec.provisioning.gates import Gate
-from clusterspec.provisioning.graph import Layer, PlanError, Unit, order, plan, sorter
+from clusterspec.provisioning.graph import Layer, PlanError, Unit, nothing, order, plan, sorter
 
 PARALLEL = 16
 """The maximum number of units in progress. Units mostly wait, so this exceeds the number of processors."""
@@ -60,6 +70,13 @@ class Context(Protocol):
 
 C = TypeVar("C", bound=Context)
 T = TypeVar("T")
+Lacking = Callable[[Sequence[str]], Sequence[str]]
+"""Waits a moment for artifacts, and returns those that are still missing. Raises if one cannot be built."""
+
+
+def all_there(_artifacts: Sequence[str]) -> tuple[()]:
+    """The `Lacking` of a build whose artifacts were made before it."""
+    return ()
 
 
 class ProvisioningFailed(Problem):
@@ -112,6 +129,10 @@ class _Abandoned(Exception):
     """Another unit failed, or the user interrupted, while this unit was waiting."""
 
 
+class _Unsupplied(_Abandoned):
+    """An artifact cannot be built; ``__cause__`` says why."""
+
+
 def converge(
     units: Iterable[Unit[C]],
     context: C,
@@ -120,6 +141,7 @@ def converge(
     listener: Listener | None = None,
     clock: Clock = SYSTEM,
     parallel: int = PARALLEL,
+    lacking: Lacking = all_there,
 ) -> None:
     """Bring all units up. After a failure, wait for the units in progress and raise the first error.
 
@@ -129,12 +151,13 @@ def converge(
     Raises:
         PlanError: the graph is invalid, or the inventory lacks a gate's timeouts; nothing was started.
         ProvisioningFailed: the first unit that failed.
+        Problem: that of ``lacking``, as it is.
 
     """
     units = tuple(units)
     plan(units)
     _check_timeouts(units, context.inventory.patience)
-    _Build(units, context, build, listener or Silence(), clock).run(parallel)
+    _Build(units, context, build, listener or Silence(), clock, lacking=lacking).run(parallel)
 
 
 def _check_timeouts(units: Iterable[Unit[Any]], table: Mapping[str, Timeouts]) -> None:
@@ -163,7 +186,14 @@ class _Build:
     """The state of one run. Only the thread that called ``run`` starts units and changes ``names``."""
 
     def __init__(
-        self, units: Sequence[Unit[C]], context: C, build: str, listener: Listener, clock: Clock
+        self,
+        units: Sequence[Unit[C]],
+        context: C,
+        build: str,
+        listener: Listener,
+        clock: Clock,
+        *,
+        lacking: Lacking,
     ) -> None:
         self.units = {unit.name: unit for unit in units}
         self.context = context
@@ -171,6 +201,7 @@ class _Build:
         self.listener = listener
         self.reporting = threading.Lock()
         self.clock = clock
+        self.lacking = lacking
         self.stopping = threading.Event()
         self.looking = threading.Lock()
         self.looked = clock.now() - LOOK_EVERY
@@ -195,7 +226,10 @@ class _Build:
             raise
         self._come_to_rest()
         if self.failures:
-            raise self._failure() from self.failures[0][1]
+            first = self.failures[0][1]
+            if isinstance(first, _Unsupplied) and first.__cause__:
+                raise first.__cause__
+            raise self._failure() from first
 
     def _launch(self, unit: Unit[Any]) -> None:
         self.running.add(unit.name)
@@ -222,7 +256,7 @@ class _Build:
         self.running.discard(unit.name)
         if failure is None:
             done(unit.name)
-        elif not isinstance(failure, _Abandoned):
+        elif isinstance(failure, _Unsupplied) or not isinstance(failure, _Abandoned):
             self.failures.append((unit, failure))
             self.stopping.set()
 
@@ -232,7 +266,9 @@ class _Build:
         failure: BaseException | None = None
         outcome, detail = Outcome.READY, ""
         try:
-            detail = self._start(unit)
+            waited = self._await_artifacts(unit)
+            started, begin = time.time(), self.clock.now()
+            detail = "; ".join(filter(None, (self._start(unit), waited)))
             self._pass(unit, unit.gate)
         except _Abandoned as abandoned:
             failure, outcome = abandoned, Outcome.ABANDONED
@@ -247,6 +283,33 @@ class _Build:
         finally:
             self.ended.put((unit, failure))
             self.over[unit.name].set()
+
+    def _await_artifacts(self, unit: Unit[Any]) -> str:
+        """Wait without a limit, since each download has its own. Return how long that took, in words, if it did."""
+        begin, reported = self.clock.now(), None
+
+        def report(missing: Sequence[str]) -> None:
+            expected, elapsed = "its artifacts are built", self.clock.now() - begin
+            seen = f"{', '.join(missing) or 'none'} missing"
+            with self.reporting:
+                self.listener.waiting(Wait(str(unit.layer), unit.name, expected, seen, elapsed, math.inf))
+
+        while missing := self._missing(unit):
+            if self.stopping.is_set():
+                raise _Abandoned
+            if reported is None or self.clock.now() - reported >= REPEAT:
+                reported = self.clock.now()
+                report(missing)
+        if reported is None:
+            return ""
+        report(())
+        return f"started after {self.clock.now() - begin:.0f} s of waiting for {', '.join(unit.artifacts)}"
+
+    def _missing(self, unit: Unit[Any]) -> Sequence[str]:
+        try:
+            return self.lacking(unit.artifacts)
+        except Exception as error:
+            raise _Unsupplied from error
 
     def _start(self, unit: Unit[Any]) -> str:
         """Run the unit's start; retry while a server that it needs does not answer."""
@@ -279,11 +342,17 @@ class _Build:
             with self.reporting:
                 self.listener.waiting(Wait(str(unit.layer), unit.name, expected, observed, elapsed, within))
 
+        timeouts = self.context.inventory.patience[gate.timeouts]
+        if timeouts.hold and unit.start is nothing:
+            # What was ready before the unit began, and what the unit does not touch, has had its time to settle.
+            with contextlib.suppress(CannotObserve):
+                if gate.until(self._asked(unit, observe)):
+                    return
         eventually(
             lambda: self._asked(unit, observe),
             gate.until,
             expected=gate.expected,
-            timeouts=self.context.inventory.patience[gate.timeouts],
+            timeouts=timeouts,
             abort_if=gate.abort_if,
             clock=self.clock,
             progress=progress,

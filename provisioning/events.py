@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import dataclasses
+import itertools
 import json
+import math
 import sys
-from collections.abc import Sequence
+import time
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 from pathlib import Path
@@ -42,7 +45,10 @@ class PhaseEvent:
 
 @dataclass(frozen=True, slots=True)
 class Wait:
-    """A gate that has waited for more than two seconds, and its last observation; times in seconds."""
+    """A gate that has waited for more than two seconds, and its last observation; times in seconds.
+
+    With an infinite ``within``, it is a unit that waits for its artifacts, and has not started.
+    """
 
     layer: str
     unit: str
@@ -50,6 +56,11 @@ class Wait:
     observed: object
     elapsed: float
     within: float
+
+    @property
+    def is_for_artifacts(self) -> bool:
+        """Whether the unit has not started, since an artifact is missing."""
+        return math.isinf(self.within)
 
 
 class Listener(Protocol):
@@ -104,6 +115,39 @@ class PhaseLog(Silence):
             file.write(json.dumps({formats.KEY: SCHEMA, **dataclasses.asdict(event)}) + "\n")
 
 
+class Pauses(Silence):
+    """Measures the time in which a build did nothing but wait for artifacts."""
+
+    def __init__(self, now: Callable[[], float] = time.time) -> None:
+        self._now = now
+        self._waits: dict[str, tuple[float, float]] = {}
+        self._work: list[tuple[float, float]] = []
+
+    def waiting(self, wait: Wait) -> None:
+        """Note since when a unit waits for its artifacts."""
+        if wait.is_for_artifacts:
+            now = self._now()
+            self._waits[wait.unit] = (now - wait.elapsed, now)
+
+    def finished(self, event: PhaseEvent) -> None:
+        """Note when a unit has worked."""
+        self._work.append((event.started, event.started + event.seconds))
+
+    def after(self, moment: float) -> float:
+        """Return the seconds of the pauses after a Unix time."""
+        spans = (*self._waits.values(), *self._work)
+        ends = sorted({moment, *(end for span in spans for end in span if end > moment)})
+        return sum(
+            end - start
+            for start, end in itertools.pairwise(ends)
+            if _covers(self._waits.values(), start) and not _covers(self._work, start)
+        )
+
+
+def _covers(spans: Iterable[tuple[float, float]], moment: float) -> bool:
+    return any(start <= moment < end for start, end in spans)
+
+
 class Console(Silence):
     """Prints a line for each finished unit and for each event of a long wait."""
 
@@ -113,9 +157,8 @@ class Console(Silence):
     def waiting(self, wait: Wait) -> None:
         """Print the expected and the current state."""
         seen = " ".join(describe(wait.observed, 120).split())
-        self._print(
-            wait.layer, wait.unit, wait.elapsed, f"of {wait.within:g} s for: {wait.expected}; now: {seen}"
-        )
+        limit = "" if wait.is_for_artifacts else f"of {wait.within:g} s "
+        self._print(wait.layer, wait.unit, wait.elapsed, f"{limit}for: {wait.expected}; now: {seen}")
 
     def finished(self, event: PhaseEvent) -> None:
         """Print the outcome."""

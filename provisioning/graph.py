@@ -49,6 +49,7 @@ class Unit(Generic[C]):
     start: does the work and may return a short summary. It must be idempotent: a second bootstrap runs it again, and
     it is retried after CannotObserve or ConnectionError.
     gate: the condition that shows that it is ready; without one it is ready when ``start`` returns.
+    artifacts: names of those that must be built before it starts, besides what the units that it needs wait for.
     """
 
     name: str
@@ -57,6 +58,7 @@ class Unit(Generic[C]):
     on: str = ANYWHERE
     start: Callable[[C], str | None] = nothing
     gate: Gate[C] | None = None
+    artifacts: tuple[str, ...] = ()
 
 
 class PlanError(Problem):

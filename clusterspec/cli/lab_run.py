@@ -58,7 +58,7 @@ def _run(given: argparse.Namespace) -> Answer | Status:
     from clusterspec.inventory import load
     from clusterspec.inventory.problem import Problem
     from clusterspec.provisioning.lab import fixed
-    from clusterspec.provisioning.lab.artifacts import build, watching
+    from clusterspec.provisioning.lab.artifacts import build
 
     given.inventory = inventory_of(given)
     inventory = load(given.inventory)
@@ -69,12 +69,8 @@ def _run(given: argparse.Namespace) -> Answer | Status:
     setup = ["bash", str(paths.ROOT / "setup.sh"), sys.executable, "-", "lab"]
     if subprocess.run(setup, stdout=sys.stderr.fileno(), check=False).returncode:
         return Status.USAGE
-    os.environ.setdefault(watching.THEN, "run")
-    with watching.shown() as progress:
-        made = build.ensure(
-            progress, kubernetes=inventory.cluster.kubernetes_version, variants=inventory.cluster.variants
-        )
-    # Scenarios use kubectl, which this machine need not have.
-    os.environ["PATH"] += f"{os.pathsep}{made.bin}"
+    # Scenarios use kubectl, which this machine need not have. The bootstrap builds what the cache lacks.
+    programs = build.programs(inventory.cluster.kubernetes_version, inventory.cluster.variants)
+    os.environ["PATH"] += f"{os.pathsep}{programs}"
     ended = session.run(["--no-header", *session.options_of(given), *selection(given)])
     return ended.short_answer if given.short else ended.answer

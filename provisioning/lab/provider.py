@@ -19,8 +19,8 @@ from clusterspec.inventory import Credential, Inventory, Strict, as_existing, wi
 from clusterspec.inventory.problem import Problem, Refusal
 from clusterspec.probes import kubernetes
 from clusterspec.provisioning import vantages
-from clusterspec.provisioning.converge import at_rest
-from clusterspec.provisioning.events import Everyone, PhaseLog
+from clusterspec.provisioning.converge import Lacking, all_there, at_rest
+from clusterspec.provisioning.events import Everyone, Pauses, PhaseLog
 from clusterspec.provisioning.graph import plan
 from clusterspec.provisioning.lab import (
     fixed,
@@ -50,6 +50,8 @@ if TYPE_CHECKING:
 
 NAME_VARIABLE = "CLUSTERSPEC_LAB_NAME"
 _NAME = re.compile(r"[a-z][a-z0-9-]{1,20}")
+_NICENESS = 5
+"""Of compilers beside a bootstrap. The machines precede them anyway, by the weight of their cgroup."""
 
 
 def lab_name() -> str:
@@ -284,9 +286,29 @@ class LabProvider:
                 sweep.sweep(self.name)
             if variants.standalone(self.variants):
                 self._operations().converge_all()
-            else:
+            elif self.variants or self.generation():
                 workspace.bootstrap(self._operations())
+            else:
+                self._bootstrap_beside_the_builds()
         return self.attach()
+
+    def _bootstrap_beside_the_builds(self) -> None:
+        """Build a new lab while its artifacts are made; remove it if one of them cannot be.
+
+        Only the default lab: the units of variants do not name their artifacts.
+        """
+        version, supply = self.inventory.cluster.kubernetes_version, None
+        try:
+            with artifacts.begun(progress.Console(), kubernetes=version, niceness=_NICENESS) as (
+                made,
+                supply,
+            ):
+                supply.wait(workspace.ARTIFACTS)
+                workspace.bootstrap(self._operations(made, supply.lacking))
+        except Exception as error:
+            if supply and error is supply.failure:
+                sweep.sweep(self.name)
+            raise
 
     def begin_rebuild(self, say: rehearsal.Say = rehearsal.unsaid) -> None:
         """Destroy the running lab as an owner's cluster is destroyed: by saved plans of its layers."""
@@ -324,17 +346,26 @@ class LabProvider:
                 "build it anew by `clusterspec lab down` and `clusterspec lab up`",
             )
 
-    def _operations(self) -> Operations:
-        """Prepare this machine for the layers, and check the graph of all units."""
+    def _operations(
+        self, coming: artifacts.Artifacts | None = None, lacking: Lacking = all_there
+    ) -> Operations:
+        """Prepare this machine for the layers, and check the graph of all units.
+
+        coming: artifacts that are being built; otherwise all are obtained first.
+        """
         self._check_variants()
         units = {unit.name: unit for batch in plan(self.units()) for unit in batch}
         host_settings.prepare()
-        lab = self._lab(verified=True)
-        listener = Everyone((PhaseLog(self.state / "phases.jsonl"), self.options.listener))
-        begun = time.monotonic()
-        return Operations(lab, units, self.options.build, listener, lambda: self._complete(lab, begun))
+        self._artifacts = coming or self._artifacts
+        lab, pauses, begun = self._lab(verified=not coming), Pauses(), time.time()
+        listener = Everyone((PhaseLog(self.state / "phases.jsonl"), pauses, self.options.listener))
 
-    def _complete(self, lab: Lab, begun: float) -> None:
+        def complete() -> None:
+            self._complete(lab, time.time() - begun - pauses.after(begun))
+
+        return Operations(lab, units, self.options.build, listener, complete, lacking=lacking)
+
+    def _complete(self, lab: Lab, seconds: float) -> None:
         """Write the files by which the lab counts as running and can be attached to."""
         identity = kubernetes.identity(lab.api())
         self._recorded.write_text(json.dumps(asdict(lab.artifacts), default=str))
@@ -348,7 +379,7 @@ class LabProvider:
                 namespaces={name: network.namespace(self.name, name) for name in self.inventory.vantages},
             )
             self.attached_inventory.write_text(write(attached))
-        self._remember(lab, time.monotonic() - begun)
+        self._remember(lab, seconds)
         if not self.generation():
             (self.state / "generation").write_text(uuid.uuid4().hex)
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import math
+
 from clusterspec.probes.describe import describe
 from clusterspec.provisioning.events import Outcome, PhaseEvent, Wait
 from clusterspec.provisioning.terminal import reference
@@ -28,7 +30,8 @@ def line(event: PhaseEvent) -> str:
 
 def awaited(expected: str, observed: object, within: float) -> str:
     """What a wait is for."""
-    return f"{expected} (at most {within:.0f} s); now: {describe(observed)}"
+    limit = f" (at most {within:.0f} s)" if math.isfinite(within) else ""
+    return f"{expected}{limit}; now: {describe(observed)}"
 
 
 class Watch:
@@ -42,14 +45,13 @@ class Watch:
     def waiting(self, wait: Wait) -> None:
         """Show what a gate waits for."""
         detail = awaited(wait.expected, wait.observed, wait.within)
-        self._resume()
-        self._display.waits(wait.unit, detail, wait.elapsed)
+        if not wait.is_for_artifacts:  # the display has a row for each artifact in progress
+            self._display.waits(wait.unit, detail, wait.elapsed)
         self._note(f"  … {wait.elapsed:4.0f} s, {wait.layer}/{wait.unit}: {detail}")
 
     def finished(self, event: PhaseEvent) -> None:
         """Show the outcome of a unit."""
         with self._display.lock:
-            self._resume()
             self._display.ends(event.unit)
             if event.outcome is not Outcome.READY:
                 self._display.say(line(event), "red" if event.outcome is Outcome.FAILED else "dim")
@@ -59,9 +61,3 @@ class Watch:
                 self._shown.add(event.unit)
                 self._units.ready(event.unit)
                 self._display.say(line(event))
-
-    def _resume(self) -> None:
-        """Return to the build, if it had to wait for artifacts."""
-        with self._display.lock:
-            if self._display.outlook.stage is not self._units:
-                self._display.stage(self._units)

@@ -46,7 +46,7 @@ def test_an_image_runs_from_a_planted_root(tmp_path: Path, system: Path) -> None
     prepared.mkdir()
     task = Task(silent, "busybox", 1, 1)
     layout.build(
-        images, Made(tmp_path, {}, system), versions, folder=archive, log=tmp_path / "umoci.log", task=task
+        images, Made(tmp_path, {}, system), versions, folder=archive, log=tmp_path / "images.log", task=task
     )
     seed.prepare(layout.tar(archive), prepared, tmp_path / "containerd.log", task, system)
     plant(seed.root(prepared), node)

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import shutil
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Generator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -26,9 +27,10 @@ from clusterspec.provisioning.lab.artifacts import (
 from clusterspec.provisioning.lab.artifacts import pins as pinned
 from clusterspec.provisioning.lab.artifacts import system as systems
 from clusterspec.provisioning.lab.artifacts.lanes import Lanes
-from clusterspec.provisioning.lab.artifacts.pins import GoModule, Pins, Wheel
+from clusterspec.provisioning.lab.artifacts.pins import CondaPrograms, GoModule, Pins, Wheel
 from clusterspec.provisioning.lab.artifacts.places import Place, obtain
 from clusterspec.provisioning.lab.artifacts.progress import Progress, Task, silent
+from clusterspec.provisioning.lab.artifacts.supply import Supply
 from clusterspec.provisioning.lab.images import definitions, layout, seed
 from clusterspec.provisioning.lab.images.staging import Made
 from clusterspec.provisioning.lab.variants import names as variant_names
@@ -36,6 +38,8 @@ from clusterspec.provisioning.lab.variants import names as variant_names
 Versions = Mapping[str, str]
 RECORD = "artifacts.json"
 """The file in a lab's folder with its `Artifacts`."""
+IMAGES, MANIFESTS = "image-seed", "manifests"
+"""The artifacts that have no entry in pins.toml. All images are one: Flux starts their pods at a time of its own."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -93,52 +97,77 @@ def ensure(
     cache. ``root`` is the cache folder, by default ``cache.default_root()``; ``kubernetes`` is a version of pins.toml,
     by default its first; ``variants`` are those of the lab.
     """
+    with begun(progress, root, kubernetes, variants) as (artifacts, _):
+        return artifacts
+
+
+@contextlib.contextmanager
+def begun(
+    progress: Progress = silent,
+    root: Path | None = None,
+    kubernetes: str | None = None,
+    variants: Sequence[str] = (),
+    *,
+    niceness: int = 0,
+) -> Generator[tuple[Artifacts, Supply]]:
+    """Obtain all artifacts during this block, as `ensure` does. Yields where they will be, and which are there.
+
+    The block begins when the Debian system is there, and ends when all are. After an error in it, the builds end.
+    """
     place = Place(root or cache.default_root())
     pins = pinned.load(variants=variants)
-    installed = pins.installed(kubernetes)
+    installed, images = pins.installed(kubernetes), definitions.load(variants=variants)
     go = toolchain.find(pins.toolchain)
     system = systems.folder_of(pins, place)
-    packages: dict[str, str] = {}
-
-    def with_its_series(task: Task) -> Path:
-        packages.update(debian.versions(pins.packages, _system(pins, place, task)))
-        return system
-
     folders = trees.of(pins, go, _series(pins), system)
+    made = Made(
+        _gather(pins, installed, go, place),
+        {tree.name: place.store.entry(tree.name, tree.key) for tree in folders},
+        system,
+    )
+    pinned_here = (*installed, *pins.modules, *pins.wheels, *pins.pythons, *pins.mavens, *pins.unpacked)
+    versions: dict[str, str] = {}
+
+    def with_its_series(task: Task) -> None:
+        versions.update(debian.versions(pins.packages, _system(pins, place, task)))
+        versions.update({pin.name: pin.version for pin in pinned_here})
+
+    def last() -> None:
+        supply.wait([*compiled, *fetched], supply.lanes.go_on)
+        gobuild.discard(place.build_cache)  # the images need its room
+        supply.job(IMAGES, partial(_seed, images, made, versions, place))()
+
+    def jobs(makers: Mapping[str, Callable[[Task], object]]) -> list[Callable[[], None]]:
+        return [supply.job(name, make) for name, make in makers.items()]
+
     compiled = {one.name: partial(program, one, go, place) for one in pins.modules}
     fetched = {
         systems.NAME: with_its_series,  # first: its programs build the folders
         **{one.name: partial(conda.obtain, one, place) for one in installed},
         **{one.name: partial(_carried, one, place) for one in pins.wheels},
+        MANIFESTS: partial(_manifests, pins, go, place),
         **{one.name: partial(one.obtain, place) for one in folders},
-        "manifests": partial(_manifests, pins, go, place),
     }
-    names = [*compiled, *fetched, "images", "image-seed"]
-    lanes = Lanes(progress)
-    entries: dict[str, Path] = {}
+    supply = Supply([*compiled, *fetched, IMAGES], progress)
+    downloads = _downloads(pins, go, place, supply.lanes)
+    with supply.running([*jobs(compiled), last], jobs(fetched), downloads, niceness=niceness):
+        supply.wait([systems.NAME])
+        artifacts = Artifacts(
+            bin=made.binaries,
+            image_seed=seed.root(place.store.entry(IMAGES, _seed_key(images, made, versions))),
+            images={image.name: image.reference(versions) for image in images},
+            versions=versions,
+            manifests=place.store.entry(MANIFESTS, manifests.key(pins)),
+            system=system,
+        )
+        yield artifacts, supply
 
-    def task(name: str) -> Task:
-        return Task(lanes.progress, name, names.index(name) + 1, len(names))
 
-    def jobs(makers: Mapping[str, Callable[[Task], Path]]) -> list[Callable[[], None]]:
-        return [lambda name=name: entries.update({name: makers[name](task(name))}) for name in makers]
-
-    lanes.run(jobs(compiled), jobs(fetched), _downloads(pins, go, place, lanes))
-    made = Made(_gather(pins, entries, place), {tree.name: entries[tree.name] for tree in folders}, system)
-    pinned_here = (*installed, *pins.modules, *pins.wheels, *pins.pythons, *pins.mavens, *pins.unpacked)
-    versions = {**packages, **{pin.name: pin.version for pin in pinned_here}}
-    images = definitions.load(variants=variants)
-    archive = _archive(images, made, versions, place, task("images"))
-    planted = _seed(archive, versions, system, place, task("image-seed"))
-    gobuild.discard(place.build_cache)
-    return Artifacts(
-        bin=made.binaries,
-        image_seed=planted,
-        images={image.name: image.reference(versions) for image in images},
-        versions=versions,
-        manifests=entries["manifests"],
-        system=system,
-    )
+def programs(kubernetes: str | None = None, variants: Sequence[str] = ()) -> Path:
+    """Return `Artifacts.bin` without building anything: its links lead to programs that may not exist yet."""
+    pins = pinned.load(variants=variants)
+    go = toolchain.find(pins.toolchain)
+    return _gather(pins, pins.installed(kubernetes), go, Place(cache.default_root()))
 
 
 def debian_system(progress: Progress = silent, root: Path | None = None) -> Path:
@@ -213,7 +242,7 @@ def status(root: Path | None = None) -> tuple[Status, ...]:
     keys += [(one.name, one.version, conda.key(one)) for one in pins.installed()]
     keys += [(wheel.name, wheel.version, wheels.key(wheel)) for wheel in pins.wheels]
     keys += [(tree.name, tree.version, tree.key) for tree in trees.of(pins, go, _series(pins), system)]
-    keys.append(("manifests", "", manifests.key(pins)))
+    keys.append((MANIFESTS, "", manifests.key(pins)))
     return tuple(
         Status(name, version, store.entry(name, key), store.holds(name, key)) for name, version, key in keys
     )
@@ -254,11 +283,14 @@ def _carried(wheel: Wheel, place: Place, task: Task) -> Path:
     return obtain(wheel.name, wheels.key(wheel), lambda folder: wheels.copy(wheel, folder), place, task)
 
 
-def _gather(pins: Pins, entries: Mapping[str, Path], place: Place) -> Path:
-    """Return a folder with a link to every program, for PATH."""
-    targets = {binary: entries[module.name] / binary for module in pins.modules for binary in module.binaries}
-    carried = (*pins.installed(), *pins.wheels)
-    targets |= {binary: entries[one.name] / binary for one in carried for binary in one.programs}
+def _gather(pins: Pins, installed: Sequence[CondaPrograms], go: toolchain.Go, place: Place) -> Path:
+    """Return a folder with a link to the place of every program, for PATH."""
+    keyed = (
+        *((one.name, gobuild.key(one, go), one.binaries) for one in pins.modules),
+        *((one.name, conda.key(one), one.programs) for one in installed),
+        *((one.name, wheels.key(one), one.programs) for one in pins.wheels),
+    )
+    targets = {each: place.store.entry(name, key) / each for name, key, named in keyed for each in named}
 
     def make(folder: Path) -> None:
         (folder / "bin").mkdir()
@@ -276,24 +308,21 @@ def _manifests(pins: Pins, go: toolchain.Go, place: Place, task: Task) -> Path:
     def make(folder: Path) -> None:
         manifests.export(pins, go, folder, build_cache=place.build_cache)
 
-    return obtain("manifests", manifests.key(pins), make, place, task)
+    return obtain(MANIFESTS, manifests.key(pins), make, place, task)
 
 
-def _archive(
-    images: tuple[definitions.Image, ...], made: Made, versions: Versions, place: Place, task: Task
+def _seed_key(images: Sequence[definitions.Image], made: Made, versions: Versions) -> str:
+    return seed.key_of(layout.key(images, made, versions).encode(), versions)
+
+
+def _seed(
+    images: Sequence[definitions.Image], made: Made, versions: Versions, place: Place, task: Task
 ) -> Path:
-    """Return the folder with the images as one OCI layout in a tar."""
+    """Return the folder with a containerd root, in which all images are imported and unpacked."""
 
     def make(folder: Path) -> None:
         layout.build(images, made, versions, folder=folder, log=place.log("images"), task=task)
+        seed.prepare(layout.tar(folder), folder, place.log(IMAGES), task, made.system)
+        layout.tar(folder).unlink()
 
-    return obtain("images", layout.key(images, made, versions), make, place, task)
-
-
-def _seed(archive: Path, versions: Versions, system: Path, place: Place, task: Task) -> Path:
-    """Return the containerd root with all images imported and unpacked."""
-
-    def make(folder: Path) -> None:
-        seed.prepare(layout.tar(archive), folder, place.log("image-seed"), task, system)
-
-    return seed.root(obtain("image-seed", seed.key(layout.tar(archive), versions), make, place, task))
+    return obtain(IMAGES, _seed_key(images, made, versions), make, place, task)

@@ -101,7 +101,7 @@ class Store:
         entry = self.entry(name, digest)
         if not self.holds(name, digest):
             return False
-        found = {path: (entry / path).lstat() for path in (MANIFEST, *walk(entry))}
+        found = {path: os.lstat(f"{entry}/{path}") for path in (MANIFEST, *walk(entry))}
         files = [(path, one.st_ino, one.st_mode, one.st_size, one.st_mtime_ns) for path, one in found.items()]
         state = hashlib.sha256(repr((digest, time.strftime("%F"), sorted(files))).encode()).hexdigest()
         verified = self.root / ".locks" / f"{entry.name}.verified"
@@ -139,9 +139,10 @@ def describe(folder: Path) -> dict[str, dict[str, Any]]:
 def walk(folder: Path) -> Iterator[str]:
     """Every path below ``folder`` except the manifest; links are not followed."""
     for parent, directories, files in os.walk(folder):
+        # Joined as texts: every build walks 60,000 paths.
+        below = "".join(f"{name}/" for name in Path(parent).relative_to(folder).parts)
         for name in (*directories, *files):
-            path = Path(parent, name).relative_to(folder).as_posix()
-            if path != MANIFEST:
+            if (path := below + name) != MANIFEST:
                 yield path
 
 

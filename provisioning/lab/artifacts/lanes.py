@@ -10,7 +10,7 @@ from clusterspec.provisioning.lab.artifacts.progress import Progress, Tick
 
 
 class _Ended(BaseException):
-    """Another lane has failed."""
+    """Another lane has failed, or nobody waits for the builds any more."""
 
 
 class Lanes:
@@ -24,6 +24,10 @@ class Lanes:
         """Pass a tick on, unless the lanes have ended."""
         self.go_on()
         self._progress(tick)
+
+    def end(self) -> None:
+        """Let every build end at its next tick."""
+        self._ended.set()
 
     def go_on(self) -> None:
         """Raise if the lanes have ended."""
@@ -44,5 +48,5 @@ class Lanes:
                 for finished in done:
                     finished.result()
             except BaseException:
-                self._ended.set()
+                self.end()
                 raise

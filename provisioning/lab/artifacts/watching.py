@@ -17,7 +17,7 @@ from clusterspec.provisioning.lab.artifacts import build, cache, progress, syste
 from clusterspec.provisioning.lab.artifacts.progress import Progress, State, Tick
 from clusterspec.provisioning.terminal import reference
 from clusterspec.provisioning.terminal.display import Display, minutes
-from clusterspec.provisioning.terminal.forecast import Outlook, Span
+from clusterspec.provisioning.terminal.forecast import Outlook, Span, Stage
 from clusterspec.provisioning.terminal.reference import Artifact
 
 THEN = "CLUSTERSPEC_THEN"
@@ -74,6 +74,11 @@ class Artifacts:
         """The artifacts that are there."""
         return f"{len(self._ended)} of {self._total} ready"
 
+    @property
+    def is_over(self) -> bool:
+        """Whether every artifact has ended."""
+        return len(self._ended) >= self._total
+
     def rest(self, elapsed: float, stretch: float) -> float:
         """Seconds of what is not built yet."""
         del elapsed
@@ -116,6 +121,7 @@ class Watch:
         self._cached: list[Tick] = []
         self._built: dict[str, Artifact] = {}
         self._noted: dict[str, float] = {}
+        self._interrupted: Stage | None = None
         self.stage: Artifacts | None = None
         """None until something has to be built."""
 
@@ -130,6 +136,8 @@ class Watch:
             if tick.state.final:
                 display.ends(tick.name)
                 self._ended(tick)
+                if self._interrupted and self.stage and self.stage.is_over:
+                    display.stage(self._interrupted)
             else:
                 if tick.name not in self._noted:
                     display.begins(tick.name)
@@ -149,7 +157,9 @@ class Watch:
             self.stage.hear(each)
         outlook = self._display.outlook
         if outlook.stage is not None:
-            outlook.ahead.insert(0, outlook.stage)  # the build of the lab, which has asked for them
+            # The build of the lab. Its first units run meanwhile, but most of it needs the last artifact.
+            self._interrupted = outlook.stage
+            outlook.ahead.insert(0, outlook.stage)
         self._display.stage(self.stage)
         return self.stage
 

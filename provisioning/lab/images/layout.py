@@ -1,23 +1,31 @@
-"""Build all images with umoci as one OCI layout, in a tar for `ctr images import`."""
+"""Build all images as one OCI layout, in a tar for `ctr images import`.
+
+The layers are not compressed: they are unpacked at once, on the same machine.
+"""
 
 from __future__ import annotations
 
 import hashlib
+import io
 import json
 import shutil
 import tarfile
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
+from typing import IO, Any
 
-from clusterspec.provisioning.lab.artifacts import cache, processes
+from clusterspec.provisioning.lab.artifacts import cache
 from clusterspec.provisioning.lab.artifacts import system as systems
 from clusterspec.provisioning.lab.artifacts.progress import State, Task
 from clusterspec.provisioning.lab.images import staging
 from clusterspec.provisioning.lab.images.definitions import Image
 from clusterspec.provisioning.lab.images.staging import Made
 
-_RECIPE = b"1"  # increase it when this module's output changes for the same inputs
+_RECIPE = b"2"  # increase it when the output of this module or of `staging` changes for the same inputs
 EPOCH = "1970-01-01T00:00:00Z"
+_TYPE = "application/vnd.oci.image."
+_BUFFER = 1 << 20
+_Descriptor = dict[str, Any]
 
 
 def tar(folder: Path) -> Path:
@@ -26,15 +34,29 @@ def tar(folder: Path) -> Path:
 
 
 def key(images: Sequence[Image], made: Made, versions: Mapping[str, str]) -> str:
-    """The cache key: definitions, content of every file, the images' references, umoci's version, this recipe."""
-    inputs: dict[str, bytes] = {"recipe": _RECIPE, "umoci": versions["umoci"].encode()}
-    planned = staging.plan(images, made)
+    """The cache key: definitions, the images' references, the sources of their files, this recipe.
+
+    Of the sources, only the system has to exist: the folders of the others have the hash of their inputs in the name.
+    """
+    inputs: dict[str, bytes] = {"recipe": _RECIPE, "system": _of_system(images, made)}
     for image in images:
-        inputs[image.name] = repr((image, image.reference(versions))).encode()
-        for copy in planned[image.name]:
-            content = _sha256(copy.source) if copy.known is None else copy.known
-            inputs[f"{image.name}:{copy.to}"] = content.encode()
+        inputs[image.name] = repr((image, image.reference(versions), *_folders(image, made))).encode()
     return cache.key(inputs)
+
+
+def _folders(image: Image, made: Made) -> Iterator[str]:
+    programs = (made.binaries / file.source for file in image.files if file.kind == "program")
+    yield from (program.resolve().parent.name for program in programs)
+    yield from (made.trees[name].name for name in made.trees if name in {tree.source for tree in image.trees})
+
+
+def _of_system(images: Sequence[Image], made: Made) -> bytes:
+    """The manifest of a system in the cache; of any other, the content of each file that an image takes from it."""
+    manifest = made.system.parent / cache.MANIFEST
+    if made.system != systems.HOST and manifest.exists():
+        return manifest.read_bytes()
+    copies = (copy for each in staging.plan(images, made).values() for copy in each if copy.known is None)
+    return repr([(str(copy.to), cache.content_hash(copy.source)) for copy in copies]).encode()
 
 
 def build(
@@ -46,43 +68,24 @@ def build(
     log: Path,
     task: Task,
 ) -> None:
-    """Build every image; ``folder`` then contains only the archive. Problem if umoci fails."""
+    """Build every image; ``folder`` then contains only the archive, and ``log`` the size of each layer."""
     log.parent.mkdir(parents=True, exist_ok=True)
-    log.write_text("")
-    layout = folder / "layout"
     planned = staging.plan(images, made)
-
-    def umoci(*arguments: str) -> None:
-        command = systems.command(made.system, ["umoci", *arguments])
-        processes.run(command, log=log, tick=lambda: task.says(State.BUILDING, arguments[0]))
-
-    umoci("init", "--layout", str(layout))
-    for image in images:
-        task.says(State.BUILDING, image.name)
-        tagged = f"{layout}:{image.name}"
-        if image.base:
-            umoci("tag", "--image", f"{layout}:{image.base}", image.name)
-        else:
-            umoci("new", "--image", tagged)
-        staged = folder / "staged"
-        staged.mkdir(mode=0o755)
-        staging.stage(image, planned[image.name], staged)
-        umoci("insert", "--no-history", "--image", tagged, str(staged), "/")
-        umoci("config", "--no-history", "--image", tagged, *settings(image, versions))
-        shutil.rmtree(staged)
-    _name(layout / "index.json", {image.name: image.reference(versions) for image in images})
-    umoci("gc", "--layout", str(layout))
-    _archive(layout, tar(folder))
-    shutil.rmtree(layout)
+    layers: dict[str, list[_Descriptor]] = {}
+    manifests: list[_Descriptor] = []
+    with log.open("w") as sizes, tarfile.TarFile(tar(folder), "w", copybufsize=_BUFFER) as archive:
+        for image in images:
+            task.says(State.BUILDING, image.name)
+            own = _layer(archive, image, planned[image.name], folder)
+            sizes.write(f"{image.name}: {own['size']} bytes\n")
+            layers[image.name] = [*(layers[image.base] if image.base else ()), own]
+            manifests.append(_manifest(archive, image, versions, layers[image.name]))
+        _add(archive, "index.json", _json({"schemaVersion": 2, "manifests": manifests}))
+        _add(archive, "oci-layout", _json({"imageLayoutVersion": "1.0.0"}))
 
 
 def settings(image: Image, versions: Mapping[str, str]) -> list[str]:
     """Return the options of `umoci config` for an image."""
-    labels = {
-        "org.opencontainers.image.description": image.description,
-        "org.opencontainers.image.title": image.name,
-        "org.opencontainers.image.version": versions[image.version_of],
-    }
     clear = ["--clear=config.entrypoint", "--clear=config.cmd", "--clear=config.env", "--clear=config.labels"]
     return [
         *clear,
@@ -90,32 +93,78 @@ def settings(image: Image, versions: Mapping[str, str]) -> list[str]:
         *(f"--config.entrypoint={word}" for word in image.entrypoint),
         *(f"--config.cmd={word}" for word in image.command),
         *(f"--config.env={setting}" for setting in image.environment),
-        *(f"--config.label={name}={value}" for name, value in labels.items()),
+        *(f"--config.label={name}={value}" for name, value in _labels(image, versions).items()),
     ]
 
 
-def _name(index: Path, references: Mapping[str, str]) -> None:
-    """Add each image's full reference to the index: umoci's tags cannot contain a registry's name."""
-    content = json.loads(index.read_bytes())
-    for manifest in content["manifests"]:
-        tag = manifest["annotations"]["org.opencontainers.image.ref.name"]
-        manifest["annotations"]["io.containerd.image.name"] = references[tag]
-    index.write_text(json.dumps(content, indent=1, sort_keys=True))
+def _labels(image: Image, versions: Mapping[str, str]) -> dict[str, str]:
+    return {
+        "org.opencontainers.image.description": image.description,
+        "org.opencontainers.image.title": image.name,
+        "org.opencontainers.image.version": versions[image.version_of],
+    }
 
 
-def _archive(layout: Path, to: Path) -> None:
-    with tarfile.open(to, "w") as archive:
-        for path in sorted(layout.rglob("*")):
-            member = archive.gettarinfo(path, path.relative_to(layout).as_posix())
-            member.mtime = member.uid = member.gid = 0
-            member.uname = member.gname = ""
-            if member.isfile():
-                with path.open("rb") as content:
-                    archive.addfile(member, content)
-            else:
-                archive.addfile(member)
+def _layer(
+    archive: tarfile.TarFile, image: Image, copies: Sequence[staging.Copy], folder: Path
+) -> _Descriptor:
+    staged, file = folder / "staged", folder / "layer.tar"
+    staged.mkdir(mode=0o755)
+    staging.stage(image, copies, staged)
+    with tarfile.TarFile(file, "w", format=tarfile.GNU_FORMAT, copybufsize=_BUFFER) as layer:
+        layer.add(staged, ".", filter=_of_root)
+    shutil.rmtree(staged)
+    with file.open("rb") as content:
+        file.unlink()
+        return _blob(archive, "layer.v1.tar", content)
 
 
-def _sha256(path: Path) -> str:
-    with path.open("rb") as file:
-        return hashlib.file_digest(file, "sha256").hexdigest()
+def _of_root(member: tarfile.TarInfo) -> tarfile.TarInfo:
+    member.uid = member.gid = 0
+    member.uname = member.gname = ""
+    return member
+
+
+def _manifest(
+    archive: tarfile.TarFile, image: Image, versions: Mapping[str, str], layers: Sequence[_Descriptor]
+) -> _Descriptor:
+    # A later setting of a variable replaces an earlier one.
+    environment = {setting.partition("=")[0]: setting for setting in image.environment}
+    run = {"Entrypoint": image.entrypoint, "Cmd": image.command, "Env": list(environment.values())}
+    config = {
+        "architecture": "amd64",
+        "os": "linux",
+        "created": EPOCH,
+        "config": {name: words for name, words in run.items() if words}
+        | {"Labels": _labels(image, versions)},
+        "rootfs": {"type": "layers", "diff_ids": [layer["digest"] for layer in layers]},
+    }
+    manifest = {
+        "schemaVersion": 2,
+        "mediaType": f"{_TYPE}manifest.v1+json",
+        "config": _blob(archive, "config.v1+json", _json(config)),
+        "layers": layers,
+    }
+    names = {
+        "org.opencontainers.image.ref.name": image.name,
+        "io.containerd.image.name": image.reference(versions),
+    }
+    return {**_blob(archive, "manifest.v1+json", _json(manifest)), "annotations": names}
+
+
+def _blob(archive: tarfile.TarFile, kind: str, content: io.BytesIO | io.BufferedReader) -> _Descriptor:
+    digest = hashlib.file_digest(content, "sha256").hexdigest()
+    size = _add(archive, f"blobs/sha256/{digest}", content)
+    return {"mediaType": _TYPE + kind, "digest": f"sha256:{digest}", "size": size}
+
+
+def _add(archive: tarfile.TarFile, path: str, content: IO[bytes]) -> int:
+    member = tarfile.TarInfo(path)
+    member.size = content.seek(0, io.SEEK_END)
+    content.seek(0)
+    archive.addfile(member, content)
+    return member.size
+
+
+def _json(value: object) -> io.BytesIO:
+    return io.BytesIO(json.dumps(value, sort_keys=True).encode())

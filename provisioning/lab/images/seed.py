@@ -18,8 +18,12 @@ def root(folder: Path) -> Path:
 
 
 def key(tar: Path, versions: Mapping[str, str]) -> str:
-    """The cache key: the images, containerd's version, and the script."""
-    images = cache.content_hash(tar)
+    """The cache key for the images of an archive that exists."""
+    return key_of(cache.content_hash(tar), versions)
+
+
+def key_of(images: bytes, versions: Mapping[str, str]) -> str:
+    """The cache key: a hash of the images, containerd's version, and the script."""
     inputs = {"images": images, "containerd": versions["containerd"].encode(), "script": SCRIPT.read_bytes()}
     return cache.key(inputs)
 

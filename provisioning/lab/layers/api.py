@@ -17,7 +17,7 @@ from urllib.parse import unquote
 from clusterspec.inventory.problem import Problem
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import eventually
-from clusterspec.provisioning.converge import STARTS, ProvisioningFailed, converge
+from clusterspec.provisioning.converge import STARTS, Lacking, ProvisioningFailed, all_there, converge
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab.layers.resources import KINDS
 from clusterspec.provisioning.lab.units.layer_02_services import repository
@@ -38,6 +38,7 @@ class Operations:
     ready: the units that ran for this apply; each runs once, however many resources it makes.
     failure: the first error of this apply.
     hurried: the script does not wait for the last layer. owed: it has asked for that, and not got it yet.
+    lacking: tells the units which of their artifacts are still being built.
     """
 
     lab: Lab
@@ -49,6 +50,7 @@ class Operations:
     failure: Exception | None = None
     hurried: bool = False
     owed: bool = False
+    lacking: Lacking = all_there
 
     def hurry(self) -> None:
         """Let the script end while Flux still works: the last gate answers at once."""
@@ -140,17 +142,29 @@ class Operations:
         names = left if only is None else left & only
         units = (self.units[name] for name in sorted(names))
         try:
-            converge(
-                (replace(unit, needs=tuple(need for need in unit.needs if need in names)) for unit in units),
-                self.lab,
-                build=self.build,
-                listener=self.listener,
-            )
+            with self._connections(layer):
+                converge(
+                    (
+                        replace(unit, needs=tuple(need for need in unit.needs if need in names))
+                        for unit in units
+                    ),
+                    self.lab,
+                    build=self.build,
+                    listener=self.listener,
+                    lacking=self.lacking,
+                )
         except ProvisioningFailed as failed:
             later = (name for name, unit in self.units.items() if layer < unit.layer)
             failed.never_started = tuple(sorted({*failed.never_started, *(left - names), *later}))
             raise
         self.ready |= names
+
+    def _connections(self, layer: Layer) -> contextlib.AbstractContextManager[None]:
+        """Let the gates share connections to an API that is up: a handshake costs both sides more than a look."""
+        if layer > Layer.INFRASTRUCTURE:
+            with contextlib.suppress(CannotObserve):  # each unit says so
+                return self.lab.api().burst
+        return contextlib.nullcontext()
 
 
 class _Server(socketserver.UnixStreamServer):

@@ -27,6 +27,8 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
 _PROVIDER = "terraform-provider-lab"
+ARTIFACTS = (_PROVIDER, "opentofu", "kubernetes")
+"""What the script runs, and kubeadm and kubectl, which most units do."""
 _ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
 _SAVING = 5.0
 """Seconds in which an interrupted command must end. It only has to save a state, which a later apply can do too."""

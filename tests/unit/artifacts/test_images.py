@@ -2,18 +2,18 @@
 
 from __future__ import annotations
 
-import errno
 import os
+import tempfile
 from pathlib import Path, PurePosixPath
 
 import pytest
 
 from clusterspec.inventory.problem import Problem
 from clusterspec.provisioning.lab.artifacts import conda, tools
-from clusterspec.provisioning.lab.images import definitions, layout, libraries, plant, planting, staging
+from clusterspec.provisioning.lab.images import definitions, layout, libraries, plant, staging
 from clusterspec.provisioning.lab.images.staging import Made
 
-VERSIONS = {"busybox-static": "1.35.0", "etcd": "v3.7.3", "umoci": "0.4.7"}
+VERSIONS = {"busybox-static": "1.35.0", "etcd": "v3.7.3"}
 
 
 def define(folder: Path, name: str, text: str) -> None:
@@ -199,7 +199,7 @@ def test_key_of_the_images_changes_with_definition_content_and_version(
     def key(**versions: str) -> str:
         return layout.key(definitions.load(tmp_path / "images"), Made(binaries, trees), VERSIONS | versions)
 
-    keys = [key(), key(etcd="v3.7.4"), key(umoci="0.4.8")]
+    keys = [key(), key(etcd="v3.7.4"), key(etcd="v3.7.5")]
     host.write_bytes(b"2")
     keys.append(key())
     define(tmp_path / "images", "a", 'command = ["/etcd"]\n' + files)
@@ -250,13 +250,22 @@ def test_a_root_that_is_in_use_is_left_alone(seed: Path, tmp_path: Path) -> None
     assert (tmp_path / "node" / "meta.db").read_bytes() == b""
 
 
-def test_across_file_systems_everything_is_copied(
-    seed: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    def refuse(*_: object, **__: object) -> None:
-        raise OSError(errno.EXDEV, "another file system")
+def test_across_file_systems_everything_is_copied(seed: Path) -> None:
+    with tempfile.TemporaryDirectory(dir="/dev/shm") as other:
+        node = Path(other, "node")
+        plant(seed, node)
+        assert node.stat().st_dev != seed.stat().st_dev
+        assert (node / "content/blobs/layer").read_bytes() == b"layer"
+        assert os.fspath((node / "snapshots/sh").readlink()) == "busybox"
 
-    monkeypatch.setattr(planting.os, "link", refuse)
-    plant(seed, tmp_path / "node")
-    assert (tmp_path / "node/content/blobs/layer").read_bytes() == b"layer"
-    assert os.fspath((tmp_path / "node/snapshots/sh").readlink()) == "busybox"
+
+def test_the_key_of_the_images_is_known_before_their_programs_are_built(tmp_path: Path) -> None:
+    (tmp_path / "bin").mkdir()
+    (tmp_path / "bin/etcd").symlink_to("../etcd-0123456789ab/etcd")
+    define(tmp_path, "a", 'files = [{ program = "etcd", to = "/etcd" }]')
+    made, manifest = Made(tmp_path / "bin", {}, tmp_path / "root"), tmp_path / "manifest.json"
+    keys = set()
+    for system in ("as installed", "with an update"):
+        manifest.write_text(system)
+        keys.add(layout.key(definitions.load(tmp_path), made, VERSIONS))
+    assert len(keys) == 2

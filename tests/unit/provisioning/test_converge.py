@@ -27,6 +27,7 @@ TABLE = {
     "short": Timeouts(within=0.2, every=0.01),
     "long": Timeouts(within=30, every=0.01),
     "slow": Timeouts(within=600, every=1),
+    "held": Timeouts(within=60, every=1, hold=2),
 }
 INVENTORY = dataclasses.replace(
     load(Path(__file__).parents[1] / "inventory" / "good" / "minimal.toml"), patience=TABLE
@@ -451,3 +452,15 @@ def test_the_console_tells_waits_and_ends_on_one_line_each() -> None:
         "01-infrastructure    etcd                      7.0 s  of 60 s for: 3 members; now: ['a', 'b\\n']",
         "01-infrastructure    etcd                      1.5 s  ready (first)",
     ]
+
+
+@pytest.mark.parametrize(
+    ("starts", "ready_at", "seconds"),
+    [(False, 0, 0), (False, 3, 5), (True, 0, 2)],
+    ids=["only looks, and finds it ready", "has to wait", "has changed something"],
+)
+def test_a_hold_is_left_out_only_for_what_was_ready_and_is_not_touched(starts, ready_at, seconds):
+    clock = Clock()
+    waits = Unit("a", Layer.SERVICES, gate=Gate(lambda _: clock.now() < ready_at, "ready", timeouts="held"))
+    converge([dataclasses.replace(waits, start=lambda _: None) if starts else waits], World(), clock=clock)
+    assert clock.now() == seconds

@@ -140,11 +140,24 @@ def test_a_unit_has_one_line_however_often_it_runs_and_waits():
         watch.waiting(Wait("01", "etcd", "3 members", 2, 7.0, 60.0))
         watch.finished(PhaseEvent("b", "01", "etcd", 0.0, 1.5, Outcome.READY))
     watch.finished(PhaseEvent("b", "01", "cni", 0.0, 2.0, Outcome.FAILED, "no route\nat all"))
-    assert [" ".join(each.split()) for each in stream.getvalue().splitlines()[2:]] == [
+    assert [" ".join(each.split()) for each in stream.getvalue().splitlines()[1:]] == [
         "01/etcd ready 1.5 s",
         "01/cni failed 2.0 s: no route",
     ]
     assert stage.count == "1 of 2 units ready"
+
+
+def test_the_forecast_stays_with_the_artifacts_while_the_first_units_run(tmp_path):
+    display, building = started(io.StringIO())[0], Units("building", 100.0, {}, 2)
+    display.stage(building)
+    artifacts = watching.Watch(display, lambda: watching.Artifacts({}), tmp_path)
+    artifacts(Tick("gitea", 1, 2, State.CACHED, 0))
+    artifacts(Tick("etcd", 2, 2, State.BUILDING, 1))
+    units.Watch(display, building).finished(PhaseEvent("b", "01", "pki", 0.0, 1.5, Outcome.READY))
+    assert (display.outlook.stage, display.outlook.ahead[:1]) == (artifacts.stage, [building])
+    artifacts(Tick("etcd", 2, 2, State.BUILT, 9))
+    assert (display.outlook.stage, building.count) == (building, "1 of 2 units ready")
+    assert building not in display.outlook.ahead
 
 
 def test_artifacts_of_many_threads_have_a_line_each_and_are_measured(tmp_path):
@@ -160,6 +173,6 @@ def test_artifacts_of_many_threads_have_a_line_each_and_are_measured(tmp_path):
         Console()(Tick("old", 1, 9, State.CACHED, 0))
         assert watch.stage is None
         list(threads.map(build, "abcdefgh"))
-    lines = sorted(each.split() for each in stream.getvalue().splitlines()[2:])
+    lines = sorted(each.split() for each in stream.getvalue().splitlines()[2:] if ":" not in each.split()[0])
     assert lines == [[name, "built", "1:01"] for name in "abcdefgh"]
     assert sorted(json.loads(watching.measured(tmp_path).read_text())) == list("abcdefgh")

@@ -67,6 +67,7 @@ UNIT: Unit[Lab] = Unit(
     name="sealed_files",
     layer=Layer.PERSISTENT_AUTH,
     needs=("operator_identity", "sealing_key_pair"),
+    artifacts=("sealed-secrets",),
     start=start,
     gate=Gate(
         observe=lambda lab: [name for name in (NAME, *BACKUPS) if not file(lab, name).exists()],

@@ -45,6 +45,7 @@ UNIT: Unit[Lab] = Unit(
     name="api_vip",
     layer=Layer.INFRASTRUCTURE,
     needs=("machines", "pki"),
+    artifacts=("etcd",),  # its gate waits for an API server
     start=start,
     gate=Gate(
         observe=lambda lab: health(lab, str(lab.inventory.vips.api)),

@@ -85,6 +85,7 @@ UNIT: Unit[Lab] = Unit(
     layer=Layer.INFRASTRUCTURE,
     # Without the etcd gate: an API server waits for etcd itself, so that both can start at the same time.
     needs=("machines", "pki"),
+    artifacts=("etcd",),
     start=start,
     gate=Gate(
         observe=unready,

@@ -10,6 +10,7 @@ from clusterspec.probes.web import http
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab.artifacts import charts, manifests
+from clusterspec.provisioning.lab.artifacts.build import MANIFESTS
 
 if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
@@ -36,6 +37,7 @@ UNIT: Unit[Lab] = Unit(
     layer=Layer.INFRASTRUCTURE,
     needs=("public_resolver",),
     on=HOST,
+    artifacts=(MANIFESTS,),
     start=start,
     gate=Gate(observe=offers, until=bool, expected="a node reaches the Helm repository", timeouts="machine"),
 )

@@ -68,6 +68,7 @@ UNIT: Unit[Lab] = Unit(
     name="cni",
     layer=Layer.INFRASTRUCTURE,
     needs=("pod_networks",),
+    artifacts=("flannel",),
     start=start,
     gate=Gate(
         observe=unrouted,

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab import images
+from clusterspec.provisioning.lab.artifacts.build import IMAGES
 
 if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
@@ -35,6 +36,7 @@ UNIT: Unit[Lab] = Unit(
     name="containerd",
     layer=Layer.INFRASTRUCTURE,
     needs=("machines",),
+    artifacts=(IMAGES,),
     start=start,
     gate=Gate(
         observe=lambda lab: [

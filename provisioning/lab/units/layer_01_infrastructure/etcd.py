@@ -70,6 +70,7 @@ UNIT: Unit[Lab] = Unit(
     name="etcd",
     layer=Layer.INFRASTRUCTURE,
     needs=("machines", "pki"),
+    artifacts=("etcd",),
     start=start,
     gate=Gate(
         observe=leaderless,

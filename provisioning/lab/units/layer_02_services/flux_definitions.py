@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.artifacts.build import MANIFESTS
 
 if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
@@ -37,6 +38,7 @@ UNIT: Unit[Lab] = Unit(
     name="flux_definitions",
     layer=Layer.SERVICES,
     needs=("operator_access",),
+    artifacts=(MANIFESTS,),
     start=start,
     gate=Gate(observe=served, until=bool, expected="the API serves Flux' objects", timeouts="apiserver"),
 )
