@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import json
 import os
+import shutil
 import signal
 import subprocess
 import sys
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -14,15 +16,17 @@ import pytest
 from clusterspec.faults import injection, journal
 from clusterspec.faults.injection import CannotInject, injected, revert_leftovers
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.waiting import Timeouts
+from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.target import Target
 from tests.unit.faults.made import Recording, fault, shows, target
+from tests.unit.probes.test_waiting import FakeClock
 
 ROOT = Path(__file__).parents[3]
 
 
 @pytest.fixture(autouse=True)
 def _impatient(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(injection, "eventually", partial(eventually, clock=FakeClock()))
     monkeypatch.setattr(injection, "SHOWS", Timeouts(within=1.0, every=0.01))
     monkeypatch.setattr(injection, "REVERTS", Timeouts(within=1.0, every=0.01))
 
@@ -134,21 +138,33 @@ def test_the_same_fault_twice_is_refused(tmp_path: Path) -> None:
     assert "mend 7" not in inner.done
 
 
-def _leave(folder: Path, slug: str, killed_by: int = signal.SIGKILL, identity: str = "") -> None:
-    """Have another process write an entry and die without reverting."""
-    script = (
-        "import os, sys; from pathlib import Path; from faults import journal\n"
-        f"with journal.entry(Path({str(folder)!r}), {slug!r}, {{'was': 7}}, {identity!r}):\n"
-        f"    os.kill(os.getpid(), {int(killed_by)})\n"
-    )
-    done = subprocess.run([sys.executable, "-c", script], cwd=ROOT, check=False)
-    assert done.returncode == -killed_by
+KILLED = """
+import os, signal, sys
+from pathlib import Path
+from faults import journal
+
+with (
+    journal.entry(Path(sys.argv[1], "known"), "something_broken", {"was": 7}, ""),
+    journal.entry(Path(sys.argv[1], "rebuilt"), "something_broken", {"was": 7}, "of the one before"),
+    journal.entry(Path(sys.argv[1], "unknown"), "of_another_checkout", {"was": 7}, ""),
+):
+    os.kill(os.getpid(), signal.SIGKILL)
+"""
+
+
+@pytest.fixture(scope="module")
+def left(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """The journals of a process that has died without reverting."""
+    folder = tmp_path_factory.mktemp("left")
+    done = subprocess.run([sys.executable, "-c", KILLED, folder], cwd=ROOT, check=False)
+    assert done.returncode == -signal.SIGKILL
+    return folder
 
 
 def test_what_a_killed_run_left_is_mended_by_the_next(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    tmp_path: Path, left: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    _leave(tmp_path, "something_broken")
+    shutil.copytree(left / "known", tmp_path, dirs_exist_ok=True)
     kind = Recording(broken=True)
     monkeypatch.setattr(injection, "discover", lambda: {"something_broken": fault(kind)})
     assert revert_leftovers(target(), tmp_path) == ("something_broken",)
@@ -158,9 +174,9 @@ def test_what_a_killed_run_left_is_mended_by_the_next(
 
 @pytest.mark.parametrize("lasting", [False, True])
 def test_of_a_target_that_was_built_anew_only_layer_00_is_mended(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, *, lasting: bool
+    tmp_path: Path, left: Path, monkeypatch: pytest.MonkeyPatch, *, lasting: bool
 ) -> None:
-    _leave(tmp_path, "something_broken", identity="of the one before")
+    shutil.copytree(left / "rebuilt", tmp_path, dirs_exist_ok=True)
     kind = Recording(broken=True, outlives_rebuild=lasting)
     monkeypatch.setattr(injection, "discover", lambda: {"something_broken": fault(kind)})
     assert revert_leftovers(target(), tmp_path) == (("something_broken",) if lasting else ())
@@ -169,9 +185,9 @@ def test_of_a_target_that_was_built_anew_only_layer_00_is_mended(
 
 
 def test_a_leftover_that_cannot_be_mended_is_said_in_words_and_kept(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    tmp_path: Path, left: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    _leave(tmp_path, "something_broken")
+    shutil.copytree(left / "known", tmp_path, dirs_exist_ok=True)
     kind = Recording(broken=True, mend_fails=1000)
     monkeypatch.setattr(injection, "discover", lambda: {"something_broken": fault(kind)})
     with pytest.raises(CannotInject, match=r"could not be mended[\s\S]*clusterspec lab down"):
@@ -187,8 +203,8 @@ def test_what_somebody_looks_after_is_left_alone(tmp_path: Path, monkeypatch: py
         assert kind.broken
 
 
-def test_a_fault_that_nobody_knows_is_said_and_kept(tmp_path: Path) -> None:
-    _leave(tmp_path, "of_another_checkout")
+def test_a_fault_that_nobody_knows_is_said_and_kept(tmp_path: Path, left: Path) -> None:
+    shutil.copytree(left / "unknown", tmp_path, dirs_exist_ok=True)
     with pytest.raises(CannotInject, match=r"of_another_checkout\.json"):
         revert_leftovers(target(), tmp_path)
     assert (tmp_path / "of_another_checkout.json").exists()

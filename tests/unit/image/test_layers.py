@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import subprocess
 import sys
 from collections.abc import Mapping
@@ -60,12 +61,14 @@ def test_every_package_that_a_run_imports_is_in_the_image() -> None:
     lock = (ROOT / "requirements.lock").read_text()
     inside = set(names(layers.packages(lock).inputs["lock"].decode()))
     known = packages_distributions()
-    imported = {name.partition(".")[0]: module.name for module in modules() for name, _ in module.imports()}
-    foreign = (
-        imported.keys()
-        - sys.stdlib_module_names
-        - {*PACKAGES, "clusterspec", *(file.stem for file in (ROOT / "clusterspec").glob("*.py"))}
-    )
+    own = {*PACKAGES, "clusterspec", *(file.stem for file in (ROOT / "clusterspec").glob("*.py"))}
+    imported: dict[str, str] = {}
+    for module in modules():
+        # To parse all of them takes seconds. ruff allows one import in a line.
+        mentioned = set(re.findall(r"(?m)^ *(?:import|from) (\w+)", module.text))
+        if mentioned - imported.keys() - sys.stdlib_module_names - own:
+            imported |= {name.partition(".")[0]: module.name for name, _ in module.imports()}
+    foreign = imported.keys() - sys.stdlib_module_names - own
     assert {"pytest", "playwright", "yaml"} <= foreign
     wanted = {name: {each.lower().replace("_", "-") for each in known[name]} for name in foreign}
     assert {name: imported[name] for name, any_of in wanted.items() if not any_of & inside} == {}

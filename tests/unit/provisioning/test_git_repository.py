@@ -47,10 +47,12 @@ def remote(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Remote]:
     settings = {
         "AuthorizedKeysFile": login.with_suffix(".pub"),
         "HostKey": host,
+        "KexAlgorithms": "curve25519-sha256",  # the post-quantum default takes most of a connection's time
         "ListenAddress": "127.0.0.1",
         "PasswordAuthentication": "no",
         "PidFile": "none",
         "Port": port,
+        "SetEnv": f"HOME={place}",  # or each connection would run the user's .bashrc
         "StrictModes": "no",
     }
     (place / "sshd_config").write_text("".join(f'{key} "{value}"\n' for key, value in settings.items()))

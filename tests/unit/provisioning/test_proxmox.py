@@ -8,6 +8,7 @@ import re
 import sys
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
+from functools import partial
 from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from urllib.parse import unquote
@@ -17,12 +18,13 @@ import pytest
 from clusterspec import cli, paths
 from clusterspec.inventory import PowerCommands, load
 from clusterspec.inventory.needs import forbidden
-from clusterspec.probes.waiting import NeverHappened, Timeouts
+from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
 from clusterspec.provisioning.existing import ExistingProvider
 from clusterspec.provisioning.power import CommandPower
 from clusterspec.provisioning.proxmox import Proxmox
 from clusterspec.provisioning.secret import Secret
 from tests.unit.probes.servers import Authority, Threaded, serving
+from tests.unit.probes.test_waiting import FakeClock
 
 EXAMPLE = paths.INVENTORIES / "example-live.toml"
 SECRET = "0d5c1c9e-77aa-4b6e-9d0f-3e1f0c2b8a41"
@@ -95,6 +97,11 @@ def host(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Host]:
     with serving(server) as port:
         made.url = f"https://127.0.0.1:{port}"
         yield made
+
+
+@pytest.fixture(autouse=True)
+def _without_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("clusterspec.provisioning.proxmox.eventually", partial(eventually, clock=FakeClock()))
 
 
 @pytest.fixture
