@@ -137,6 +137,15 @@ def test_what_is_not_promised_leaves_a_run_green(suite: Suite) -> None:
     assert (suite.root / "reports/out/index.html").exists()
 
 
+def test_no_traceback_is_formatted_for_what_is_unsupported(suite: Suite) -> None:
+    for name in ("holds", "needs_power", "says_unsupported", "looks_from_nowhere"):
+        suite.add(f"ends/{name}", feature(name, ENDS[name].tags), IMPORTS + ENDS[name].steps)
+    with pytest.MonkeyPatch.context() as patch:
+        patch.delattr(pytest.ExceptionInfo, "getrepr")
+        result = suite.run()
+    assert "green: 1 of 1 scenario passed; 3 unsupported" in result.stdout.lines
+
+
 def test_a_wait_and_the_inventory_are_in_the_results(suite: Suite) -> None:
     suite.add("water/kettle", FEATURE, then(WAIT.replace("20", "95").replace("quick", "vault")))
     assert suite.run().ret == 0

@@ -1,0 +1,26 @@
+"""pytest formats no traceback for an unsupported scenario, whose report has only the reason.
+
+On a cluster without the platform most scenarios end so, and their tracebacks would take a tenth of the run's work.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Generator
+from typing import Any
+
+import pytest
+
+from clusterspec.reports.model import Verdict
+from clusterspec.runner import scenarios, verdicts
+
+
+@pytest.hookimpl(wrapper=True, trylast=True)
+def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) -> Generator[None, Any, Any]:
+    """Let pytest take the reason for the traceback. That of a failed clean-up stays."""
+    error = call.excinfo.value if call.excinfo and call.when != "teardown" else None
+    if error is None or verdicts.of(error) is not Verdict.UNSUPPORTED or scenarios.template(item) is None:
+        return (yield)
+    with pytest.MonkeyPatch.context() as patch:
+        for method in ("repr_failure", "_repr_failure_py"):  # for the call, and for the setup
+            patch.setitem(vars(item), method, lambda *_, **__: verdicts.described(error))
+        return (yield)
