@@ -6,10 +6,7 @@ from collections import Counter
 
 import pytest
 
-from clusterspec import cli
 from clusterspec.health.checks import SUBJECTS
-from clusterspec.nightly import command
-from clusterspec.nightly.profiles import PROFILES
 from tests import warm
 from tests.apiserver.objects import RBAC, READY, Namespace, condition, crashing
 from tests.apiserver.site import ago
@@ -140,11 +137,9 @@ def test_a_run(ask):
 
 
 @pytest.mark.usefixtures("ask")
-def test_a_night(tmp_path, monkeypatch):
-    monkeypatch.setattr(command, "prepare", lambda: None)  # it would change this process
-    # Its other scenarios need kubelets and registries.
-    monkeypatch.setitem(PROFILES, "conformance", ("-m", "health", "--without-logs"))
-    assert cli.main(["nightly", f"--run-dir={tmp_path / 'nights'}"]) == 1
+def test_a_night(tmp_path):
+    done = warm.run(["tests.apiserver.night", f"--run-dir={tmp_path / 'nights'}"], cwd=tmp_path)
+    assert done.returncode == 1, done.stdout + done.stderr
     (results,) = (tmp_path / "nights").rglob("runs/*/results.json")
     assert findings(json.loads(results.read_text())) == EXPECTED
 
