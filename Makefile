@@ -12,7 +12,7 @@ RUN := $(VENV)/bin/python
 OPTIONS ?= -n auto
 # A process that was killed, or left by os._exit(0), cannot report its own end.
 FINISHED = $(RUN) -m reports --require-finished $(patsubst --run-dir=%,%,$(filter --run-dir=%,$(OPTIONS)))
-OWN := -n auto --dist loadfile --no-loadscope-reorder
+OWN := -n auto --forks --dist loadfile --no-loadscope-reorder
 # A running lab would only take processor time from these. The killed builds share a lab name, and so one process.
 WITHOUT_LAB := -n 2 --dist loadfile --no-loadscope-reorder -k 'not two_labs' tests/lab/test_kill.py tests/rebuild tests/root
 PROOF := -k 'not test_kill.py or two_labs' \

@@ -63,6 +63,9 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.getgroup("clusterspec").addoption(
         "--no-forks", action="store_true", help="with -n: let each worker import and collect by itself"
     )
+    parser.getgroup("clusterspec").addoption(
+        "--forks", action="store_true", help="with -n: fork the workers also for tests that are no scenarios"
+    )
 
 
 def are_possible(config: pytest.Config) -> bool:
@@ -153,7 +156,7 @@ class _Forks:
     def create_io(self, spec: Any, execmodel: Any) -> Any:
         """As execnet's function of this name."""
         self._is_from_nursery = False
-        if not options.asks_for_the_specification(self._config):
+        if not (options.asks_for_the_specification(self._config) or self._config.getoption("forks")):
             return self._start(spec, execmodel)
         if not self._made:
             self._made.append(self._first)
@@ -251,7 +254,6 @@ def pytest_runtestloop(session: pytest.Session) -> Generator[None, Any, Any]:
     """In the first worker, which has collected: fork the nursery. Its workers return from here too."""
     to_owner, _THIS.to_owner = _THIS.to_owner, None
     if to_owner is not None:
-        session.config.hook.pytest_clusterspec_before_forks(session=session)
         capture: Any = session.config.pluginmanager.getplugin("capturemanager")
         if capture:
             capture.stop_global_capturing()  # or all would share its files
@@ -265,19 +267,6 @@ def pytest_runtestloop(session: pytest.Session) -> Generator[None, Any, Any]:
             capture.start_global_capturing()
             capture.suspend_global_capture()
     return (yield)
-
-
-class Hooks:
-    """The hook for what all workers can share."""
-
-    @pytest.hookspec
-    def pytest_clusterspec_before_forks(self, session: pytest.Session) -> None:
-        """Import and compute what each worker would. It must leave no thread and no connection."""
-
-
-def pytest_addhooks(pluginmanager: pytest.PytestPluginManager) -> None:
-    """Register the hook."""
-    pluginmanager.add_hookspecs(Hooks)
 
 
 def _be_the_nursery(to_owner: socket.socket) -> list[int]:

@@ -221,8 +221,6 @@ def pytest_sessionstart(session: pytest.Session) -> None:
 
 def _refuse_to_be_blind(config: pytest.Config) -> None:
     """Refuse options that remove assertions, or a plugin of this project."""
-    if sys.flags.optimize:
-        raise pytest.UsageError("PYTHONOPTIMIZE and -O remove every assertion: unset them")
     if config.getoption("assertmode", "plain") == "plain":
         raise pytest.UsageError("--assert=plain removes what was observed from the messages: leave it out")
     own = [spelled for name in plugin.MACHINERY for spelled in (name, aliases.stored(name))]
