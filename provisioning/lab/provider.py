@@ -41,6 +41,7 @@ from clusterspec.provisioning.lab.layers.api import Operations
 from clusterspec.provisioning.lab.units import discovery
 from clusterspec.provisioning.lab.variants.tailnet import control
 from clusterspec.provisioning.target import Target
+from clusterspec.reports import store
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Sequence
@@ -368,9 +369,10 @@ class LabProvider:
     def _complete(self, lab: Lab, seconds: float) -> None:
         """Write the files by which the lab counts as running and can be attached to."""
         identity = kubernetes.identity(lab.api())
-        self._recorded.write_text(json.dumps(asdict(lab.artifacts), default=str))
-        (self.state / "identity").write_text(identity)
-        (self.state / "variants").write_text(" ".join(self.variants))
+        # At once each: scenarios attach while the second bootstrap runs.
+        store.write_unchecked(self._recorded, json.dumps(asdict(lab.artifacts), default=str).encode())
+        store.write_unchecked(self.state / "identity", identity.encode())
+        store.write_unchecked(self.state / "variants", " ".join(self.variants).encode())
         if not variants.standalone(self.variants):
             attached = as_existing(
                 self.inventory,
