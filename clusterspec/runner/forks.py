@@ -16,6 +16,7 @@ from __future__ import annotations
 import atexit
 import contextlib
 import gc
+import inspect
 import os
 import queue
 import signal
@@ -27,16 +28,18 @@ import warnings
 from collections.abc import Generator
 from dataclasses import dataclass, field, replace
 from pathlib import Path
+from types import ModuleType
 from typing import Any, NoReturn
 
 import pytest
+import xdist.remote
 from execnet import gateway_base, gateway_io
-from xdist.remote import getinfodict
 
 from clusterspec.runner import options
 
-_HAND_OVER = f"import {__name__} as forks; forks.hand_over(channel)"
-"""What a worker of the nursery gets to execute, in place of xdist's program, which would collect again."""
+_FIRST = f"import {__name__} as forks; forks.collect_and_work(channel)"
+_FURTHER = f"import {__name__} as forks; forks.hand_over(channel)"
+"""What the workers get to execute, in place of xdist's program."""
 _REFUSED, _LONGEST = b"!", 1 << 16
 """The owner's request is answered by a PID, or by this sign and the usage error that ended the collection."""
 
@@ -75,16 +78,7 @@ def are_possible(config: pytest.Config) -> bool:
 
 @pytest.hookimpl(wrapper=True)
 def pytest_cmdline_main(config: pytest.Config) -> Generator[None, Any, Any]:
-    """In the owner, fork the first worker. In a worker of the nursery, end the process."""
-    if hasattr(config, "workerinput"):
-        try:
-            return (yield)
-        except pytest.UsageError as refused:
-            if _THIS.to_owner is not None:
-                _THIS.to_owner.sendall(_REFUSED + "\n".join(map(str, refused.args)).encode(errors="replace"))
-            raise
-        finally:
-            _leave()
+    """In the owner, fork the first worker."""
     if not _may_fork(config):
         return (yield)
     forks = _Forks(config)
@@ -138,7 +132,7 @@ class _Forks:
     def __init__(self, config: pytest.Config) -> None:
         self._config, self._start = config, gateway_io.create_io
         self._made: list[_Pipes] = []
-        self._is_from_nursery = False
+        self._program: str | None = None
         self._to_nursery, its_end = socket.socketpair()
         (its_input, to_it), (from_it, its_output) = os.pipe(), os.pipe()
         sys.stdout.flush()
@@ -147,6 +141,7 @@ class _Forks:
             self._to_nursery.close()
             os.close(to_it)
             os.close(from_it)
+            _keep_conftests(config)
             _be_the_first(its_end, its_input, its_output)
         its_end.close()
         os.close(its_input)
@@ -155,13 +150,14 @@ class _Forks:
 
     def create_io(self, spec: Any, execmodel: Any) -> Any:
         """As execnet's function of this name."""
-        self._is_from_nursery = False
+        self._program = None
         if not (options.asks_for_the_specification(self._config) or self._config.getoption("forks")):
             return self._start(spec, execmodel)
         if not self._made:
+            self._program = _FIRST
             self._made.append(self._first)
         elif (forked := self._from_nursery()) is not None:
-            self._is_from_nursery = True
+            self._program = _FURTHER
             self._made.append(forked)
         else:
             return self._start(spec, execmodel)
@@ -188,7 +184,7 @@ class _Forks:
     @pytest.hookimpl(tryfirst=True)
     def pytest_xdist_getremotemodule(self) -> str | None:
         """The program of the worker that was started last."""
-        return _HAND_OVER if self._is_from_nursery else None
+        return self._program
 
     def close(self) -> None:
         """End the nursery and with it its workers, and the first worker if it still runs."""
@@ -199,6 +195,23 @@ class _Forks:
                 self._first.wait()
         if not self._made:
             self._first.close()
+
+
+def _keep_conftests(config: pytest.Config) -> None:
+    """Pytest would execute the owner's conftests a second time in this process, on top of what they have done."""
+    plugins = (each for each in config.pluginmanager.get_plugins() if inspect.ismodule(each))
+    loaded = {Path(each.__file__): each for each in plugins if each.__file__}
+    importing: Any = sys.modules[pytest.Config.__module__]
+    anew = importing.import_path
+
+    def import_path(path: Path, **how: Any) -> ModuleType:
+        return (
+            sys.modules.setdefault(loaded[path].__name__, loaded[path])
+            if path in loaded
+            else anew(path, **how)
+        )
+
+    importing.import_path = import_path
 
 
 def _be_the_first(to_owner: socket.socket, reads: int, writes: int) -> NoReturn:
@@ -225,7 +238,7 @@ def _serve(reads: int, writes: int) -> None:
     """Be the other end of one of the owner's gateways, until the owner closes it."""
     _THIS.pipes = [reads, writes]
     model = gateway_base.get_execmodel("main_thread_only")
-    pipes = gateway_base.Popen2IO(os.fdopen(writes, "wb"), os.fdopen(reads, "rb"), model)
+    pipes: Any = gateway_base.Popen2IO(os.fdopen(writes, "wb"), os.fdopen(reads, "rb"), model)
     # execnet's first line would import it, and waits for this answer.
     if pipes.infile.readline():
         pipes.write(b"1")
@@ -239,14 +252,23 @@ def _exit() -> NoReturn:
         os._exit(0)
 
 
-def _leave() -> None:
-    if _THIS.to_owner is not None:
-        _THIS.to_owner.close()  # it has not got as far as the nursery, for which the owner waits
-    if _THIS.gateway is not None:
-        _THIS.finished.set()
-        with contextlib.suppress(KeyboardInterrupt):
-            _THIS.gateway.join()
-        _exit()
+def collect_and_work(channel: Any) -> None:
+    """In the first worker: execute xdist's program. A worker of the nursery comes back here too, and ends."""
+    program = compile(inspect.getsource(xdist.remote), xdist.remote.__file__, "exec")
+    try:
+        exec(program, {"__name__": "__channelexec__", "channel": channel})  # noqa: S102 - as execnet does
+    except pytest.UsageError as refused:
+        if _THIS.to_owner is not None:
+            _THIS.to_owner.sendall(_REFUSED + "\n".join(map(str, refused.args)).encode(errors="replace"))
+        raise
+    finally:
+        if _THIS.to_owner is not None:
+            _THIS.to_owner.close()  # it has not got as far as the nursery, for which the owner waits
+        if _THIS.gateway is not None:
+            _THIS.finished.set()
+            with contextlib.suppress(KeyboardInterrupt):
+                _THIS.gateway.join()
+            _exit()
 
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)
@@ -316,7 +338,7 @@ def _become_a_worker(session: pytest.Session, reads: int, writes: int) -> None:
     if folder := chosen.get("basetemp"):
         config.option.basetemp = folder
         vars(config._tmp_path_factory).update(_given_basetemp=Path(folder), _basetemp=None)  # noqa: SLF001
-    worker.sendevent("workerready", workerinfo=getinfodict())
+    worker.sendevent("workerready", workerinfo=xdist.remote.getinfodict())
     worker.pytest_collection_finish(session)
 
 

@@ -52,7 +52,7 @@ def busy_seconds() -> float:
 def numbers(found: int, *, lab: bool, forked: bool) -> tuple[int, int]:
     """For so many processors: the scenarios that may always run at once, and the workers."""
     if not lab:
-        return (min(found, ON_A_CLUSTER),) * 2
+        return min(found, ON_A_CLUSTER), min(found, ON_A_CLUSTER)
     usual = min(_USUAL * found, _MOST // 2)
     return usual, min(_WORKERS * found, _MOST) if forked else usual
 

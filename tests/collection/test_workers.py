@@ -94,6 +94,26 @@ def test_one_worker_collects_and_each_has_its_own_name_files_and_output(suite: S
     assert sorted(each.name for each in suite.root.glob("off-*")) == sorted(f"off-{pid}" for pid in processes)
 
 
+def test_a_conftest_is_executed_once(suite: Suite) -> None:
+    ring(suite, "ab")
+    with (suite.root / "conftest.py").open("a") as file:
+        file.write("import os\nassert 'ONCE' not in os.environ\nos.environ['ONCE'] = ''\n")
+    assert suite.run_alone("-n", "2").ret == 0
+
+
+def test_a_first_worker_that_cannot_start_holds_up_nothing(suite: Suite) -> None:
+    add(suite, ("@conformance", "a", "a comes"))
+    suite.write(
+        "steps/conftest.py",
+        """
+        import os
+        def pytest_addoption():
+            assert os.environ.get("PYTEST_XDIST_WORKER") != "gw0", "the first is broken"
+        """,
+    )
+    assert "the first is broken" in suite.run_alone("-n", "2").stdout.str()
+
+
 def test_without_forks_each_worker_collects(suite: Suite) -> None:
     ring(suite, "ab")
     assert suite.run_alone("-n", "2", "--no-forks").ret == 0
