@@ -24,8 +24,6 @@ from typing import NamedTuple
 SHOWN = 15
 _EVERY = 3.0
 _TICKS = 100
-_WORKER = "import sys;exec(eval(sys.stdin.readline()))"
-"""The program that pytest-xdist gives to the interpreter of a worker."""
 _RECORD = struct.Struct("16xI12x2H12x16s")
 """Of `struct acct_v3`: the PID, the times in user and kernel mode, and the name."""
 
@@ -66,7 +64,7 @@ def _program(pid: int) -> str:
         words = Path(f"/proc/{pid}/cmdline").read_text().split("\0")
         if "-m" in words[:-1]:
             return f"python -m {words[words.index('-m') + 1]}"
-        return "pytest's workers" if _WORKER in words else "python"
+        return "python"
     return ""
 
 
