@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import tomllib
 from pathlib import Path
 from urllib.parse import urlsplit
@@ -48,7 +49,8 @@ def test_no_file_names_a_registry_or_this_machine() -> None:
         for path in tracked()
         for text in [path.read_bytes().decode("utf-8", "replace")]
         for word in forbidden
-        if word in text
+        # A checkout may have a name with which another one begins.
+        if word in text and re.search(rf"{re.escape(word)}(?!\w)", text)
     ]
     assert wrong == []
 
