@@ -28,6 +28,8 @@ from clusterspec.inventory.problem import Problem
 
 MANIFEST = "manifest.json"
 _DIGITS = 12
+_TICK = 0.05
+"""Seconds after which a file that changes gets another time. An entry that is read faster is cheap to read again."""
 _POLL = 1.0  # seconds between two calls of `waiting`
 
 Make = Callable[[Path], None]
@@ -90,10 +92,13 @@ class Store:
             remove(unfinished)  # left by a killed build, whose lock is free
             unfinished.mkdir(parents=True)
             make(unfinished)
+            made = time.monotonic()
             manifest = {"name": name, "key": digest, "files": describe(unfinished)}
             (unfinished / MANIFEST).write_text(json.dumps(manifest, indent=1, sort_keys=True))
             remove(entry)
             unfinished.rename(entry)
+            if time.monotonic() - made > _TICK:  # its files have just been read, for the manifest
+                self._verified(entry).write_text(_state(entry, digest))
         return entry
 
     def _sound(self, name: str, digest: str) -> bool:
@@ -101,15 +106,15 @@ class Store:
         entry = self.entry(name, digest)
         if not self.holds(name, digest):
             return False
-        found = {path: os.lstat(f"{entry}/{path}") for path in (MANIFEST, *walk(entry))}
-        files = [(path, one.st_ino, one.st_mode, one.st_size, one.st_mtime_ns) for path, one in found.items()]
-        state = hashlib.sha256(repr((digest, time.strftime("%F"), sorted(files))).encode()).hexdigest()
-        verified = self.root / ".locks" / f"{entry.name}.verified"
+        state, verified = _state(entry, digest), self._verified(entry)
         if not verified.exists() or verified.read_text() != state:
             if self.damage(name, digest) is not None:
                 return False
             verified.write_text(state)
         return True
+
+    def _verified(self, entry: Path) -> Path:
+        return self.root / ".locks" / f"{entry.name}.verified"
 
     @contextmanager
     def _locked(self, name: str, waiting: Waiting) -> Generator[None]:
@@ -122,6 +127,13 @@ class Store:
             while taken.join(_POLL) or taken.is_alive():
                 waiting()
             yield
+
+
+def _state(entry: Path, digest: str) -> str:
+    """A hash that changes with the day and with each file of an entry, for which no file is read."""
+    found = {path: os.lstat(f"{entry}/{path}") for path in (MANIFEST, *walk(entry))}
+    files = [(path, one.st_ino, one.st_mode, one.st_size, one.st_mtime_ns) for path, one in found.items()]
+    return hashlib.sha256(repr((digest, time.strftime("%F"), sorted(files))).encode()).hexdigest()
 
 
 def content_hash(file: Path) -> bytes:

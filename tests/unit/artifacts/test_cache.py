@@ -70,6 +70,15 @@ def test_a_verified_entry_is_read_again_only_after_a_change(
     assert file.read_bytes() == b"program"
 
 
+def test_an_entry_that_took_long_to_describe_is_not_read_a_second_time(
+    store: cache.Store, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(cache, "_TICK", -1.0)
+    entry = store.obtain("etcd", KEY, fill)
+    monkeypatch.setattr(cache, "_facts", never)
+    assert store.obtain("etcd", KEY, never) == entry
+
+
 def lose_a_file(entry: Path) -> None:
     (entry / "bin" / "etcd").unlink()
 
