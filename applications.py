@@ -1,5 +1,5 @@
 """The former name of `clusterspec.applications`."""
 
-from clusterspec import aliases
+from clusterspec.compat import imports
 
-aliases.serve(__name__, "applications")
+imports.serve(__name__, "applications")

@@ -1,5 +1,5 @@
 """The former name of `clusterspec.diagnosis`."""
 
-from clusterspec import aliases
+from clusterspec.compat import imports
 
-aliases.serve(__name__, "diagnosis")
+imports.serve(__name__, "diagnosis")

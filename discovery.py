@@ -1,5 +1,5 @@
 """The former name of `clusterspec.discovery`."""
 
-from clusterspec import aliases
+from clusterspec.compat import imports
 
-aliases.serve(__name__, "discovery")
+imports.serve(__name__, "discovery")

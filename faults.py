@@ -1,5 +1,5 @@
 """The former name of `clusterspec.faults`."""
 
-from clusterspec import aliases
+from clusterspec.compat import imports
 
-aliases.serve(__name__, "faults")
+imports.serve(__name__, "faults")

@@ -1,5 +1,5 @@
 """The former name of `clusterspec.inventory`."""
 
-from clusterspec import aliases
+from clusterspec.compat import imports
 
-aliases.serve(__name__, "inventory")
+imports.serve(__name__, "inventory")

@@ -1,5 +1,5 @@
 """The former name of `clusterspec.nightly`."""
 
-from clusterspec import aliases
+from clusterspec.compat import imports
 
-aliases.serve(__name__, "nightly")
+imports.serve(__name__, "nightly")

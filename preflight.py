@@ -1,5 +1,5 @@
 """The former name of `clusterspec.preflight`."""
 
-from clusterspec import aliases
+from clusterspec.compat import imports
 
-aliases.serve(__name__, "preflight")
+imports.serve(__name__, "preflight")

@@ -1,5 +1,5 @@
 """The former name of `clusterspec.probes`."""
 
-from clusterspec import aliases
+from clusterspec.compat import imports
 
-aliases.serve(__name__, "probes")
+imports.serve(__name__, "probes")

@@ -1,5 +1,5 @@
 """The former name of `clusterspec.repository`."""
 
-from clusterspec import aliases
+from clusterspec.compat import imports
 
-aliases.serve(__name__, "repository")
+imports.serve(__name__, "repository")

@@ -1,5 +1,5 @@
 """The former name of `clusterspec.resources`."""
 
-from clusterspec import aliases
+from clusterspec.compat import imports
 
-aliases.serve(__name__, "workbench")
+imports.serve(__name__, "workbench")

@@ -20,8 +20,8 @@ from typing import Any, cast
 import yaml
 
 from clusterspec import health
-from clusterspec.health.model import Defect
-from clusterspec.health.rules.conditions import KNOWN_STATE
+from clusterspec.findings.finding import Finding
+from clusterspec.health.operators.status_fields import KNOWN_STATE
 from clusterspec.health.snapshot import moment
 from clusterspec.probes.jsonobjects import JsonObject
 
@@ -43,7 +43,7 @@ class Case:
     item: JsonObject
 
 
-Judged = Sequence[tuple[Case, tuple[Defect, ...]]]
+Judged = Sequence[tuple[Case, tuple[Finding, ...]]]
 
 
 def cases(folder: Path) -> Iterator[Case]:
@@ -78,14 +78,14 @@ def _times(node: object) -> Iterator[datetime]:
         yield time
 
 
-def findings(case: Case) -> tuple[Defect, ...]:
+def findings(case: Case) -> tuple[Finding, ...]:
     """Return the findings of an object that is alone in a file."""
     last = max(_times([case.item["metadata"], case.item.get("status")]), default=datetime.now(UTC))
     # One object of a kind does not show that there is no other.
     return health.findings(health.of_objects([case.item], taken=last + _LATER, complete={}))
 
 
-def colour(found: Sequence[Defect]) -> str:
+def colour(found: Sequence[Finding]) -> str:
     """Return "red", "warning" or "green"."""
     if any(defect.level == "problem" for defect in found):
         return "red"

@@ -8,9 +8,9 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
 
 from clusterspec import paths
+from clusterspec.findings.finding import Finding
 from clusterspec.inventory import Planned, load
 from clusterspec.probes import kubernetes
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.observability import deliveries, logs, servers, shipping
 from clusterspec.probes.observability.shipping import Labels, Pipeline, Printed

@@ -13,7 +13,9 @@ from collections.abc import Iterable
 
 import pytest
 
-from clusterspec import aliases, paths
+from clusterspec import paths
+from clusterspec.compat import imports
+from clusterspec.compat import table as former
 
 
 def modules(*folders: str) -> tuple[str, ...]:
@@ -24,7 +26,7 @@ def modules(*folders: str) -> tuple[str, ...]:
         for file in (paths.PACKAGE / folder).glob("[!_]*.py")
     ]
     # It decides the order of hooks, which must not change when a module is renamed.
-    return tuple(sorted(names, key=lambda name: aliases.stored(name).rpartition(".")[2]))
+    return tuple(sorted(names, key=lambda name: former.stored(name).rpartition(".")[2]))
 
 
 MACHINERY = modules("fixtures", "runner")
@@ -37,7 +39,7 @@ def register(pluginmanager: pytest.PytestPluginManager, names: Iterable[str]) ->
     if sys.flags.optimize:  # before the imports, for which all modules would be compiled again
         raise pytest.UsageError("PYTHONOPTIMIZE and -O remove every assertion: unset them")
     for name in names:
-        if not pluginmanager.is_blocked(aliases.stored(name)):
+        if not pluginmanager.is_blocked(former.stored(name)):
             module = importlib.import_module(name)
             if not pluginmanager.is_registered(module):
                 pluginmanager.register(module, name)
@@ -47,4 +49,5 @@ def pytest_addhooks(pluginmanager: pytest.PytestPluginManager) -> None:
     """Register the plugins. For each name in ``pytest_plugins``, pytest would read all installed entry points."""
     # Shared steps import each other, so their assertions must be rewritten before the first import.
     pytest.register_assert_rewrite("clusterspec.steps")
+    imports.install()
     register(pluginmanager, (*MACHINERY, *SHARED_STEPS))

@@ -14,11 +14,11 @@ import pytest
 pytest.register_assert_rewrite("clusterspec.steps")
 
 from clusterspec import suites
+from clusterspec.findings.finding import Finding
 from clusterspec.inventory import LeftOut
 from clusterspec.inventory import Planned as Inventory
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import resources
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nameservers import dns, lookup
 from clusterspec.probes.network import tcp

@@ -1,5 +1,5 @@
 """Build a target from an inventory, or attach to it."""
 
-from clusterspec import aliases
+from clusterspec.compat import imports
 
-aliases.serve(__name__, "provisioning")
+imports.serve(__name__, "provisioning")

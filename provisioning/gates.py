@@ -8,12 +8,10 @@ from operator import not_
 from typing import Any, Generic, TypeVar
 
 from clusterspec.probes.waiting import never
-from clusterspec.renamed import formerly
 
 C = TypeVar("C")
 
 
-@formerly(patience="timeouts", hopeless="abort_if")
 @dataclass(frozen=True, slots=True)
 class Gate(Generic[C]):
     """An observation, the condition that it must meet, and how long that may take.

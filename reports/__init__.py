@@ -5,6 +5,6 @@
 ``clusterspec report`` judges and renders a saved run again.
 """
 
-from clusterspec import aliases
+from clusterspec.compat import imports
 
-aliases.serve(__name__, "reports")
+imports.serve(__name__, "reports")

@@ -442,8 +442,8 @@ class Run:
     """`CHECK`, or "" for a run with an inventory, which is held to its pins."""
     namespace: str = ""
     """The only one that a check has looked at."""
+    applications: tuple[Application, ...] = ()
     unpinned: tuple[str, ...] = ()
     """The ids of the scenarios, of any profile, that are newer than the pins."""
     vanished: tuple[str, ...] = ()
     """The ids in the pins that no scenario has any more."""
-    applications: tuple[Application, ...] = ()

@@ -1,5 +1,5 @@
 """What the sentences of `features/` mean: one module a feature, and one or two lines over a probe a sentence."""
 
-from clusterspec import aliases
+from clusterspec.compat import imports
 
-aliases.serve(__name__, "steps")
+imports.serve(__name__, "steps")

@@ -10,10 +10,10 @@ from typing import Any, NoReturn, Protocol, TypeAlias, TypeVar
 
 from testinfra.host import Host
 
-from clusterspec.health.model import Check
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.rule import Check
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.inventory import Inventory
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.nameservers.transfer import Record
 from clusterspec.probes.nodes.supervised import NodeService
 from clusterspec.probes.vantage import Vantage

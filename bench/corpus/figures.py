@@ -13,8 +13,9 @@ from bench.corpus.recording import Recording
 from bench.corpus.replay import RecordedApi
 from bench.corpus.scores import Result, Statement
 from clusterspec import health
+from clusterspec.findings import catalogue as findings_catalogue
 from clusterspec.health import analysis, catalogue
-from clusterspec.health.checks import SUBJECTS
+from clusterspec.health.scenarios.subjects import SUBJECTS
 
 
 @dataclass(slots=True)
@@ -88,7 +89,7 @@ def judge(recorded: Recording) -> Sequence[Statement]:
         judged = health.judge(snapshot, check, (), snapshot.taken.date())
         for finding in (*judged.open, *judged.warnings):
             defect = defects.get((finding.object, finding.reason))
-            rule = defect.rule if defect else catalogue.rule_of(finding.reason)
+            rule = defect.rule if defect else findings_catalogue.rule_of(finding.reason)
             statements[Statement(finding, rule.reason if rule else finding.reason, not finding.warning)] = (
                 None
             )

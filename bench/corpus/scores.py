@@ -10,8 +10,8 @@ from bench.blind import incidents, scoring
 from bench.blind.incidents import Incident
 from bench.corpus.recording import Recording
 from bench.corpus.replay import RecordedApi
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.cluster.listing import Listing
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.settings import holdings
 
 LOSSES = "nothing-lost"

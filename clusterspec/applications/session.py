@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Any
 
-from clusterspec.probes.findings import Finding, Found
+from clusterspec.findings.finding import Finding, Found
 from clusterspec.probes.jsonobjects import JsonObject, parsed
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import http

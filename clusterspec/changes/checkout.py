@@ -14,7 +14,7 @@ import yaml
 
 from clusterspec import userfiles
 from clusterspec.changes.model import SHORT_COMMIT
-from clusterspec.health import free_text
+from clusterspec.health.snapshots import free_text
 from clusterspec.probes.jsonobjects import JsonObject
 
 _GIT_SECONDS = 20

@@ -17,7 +17,7 @@ from clusterspec.changes.model import (
     State,
     generated_name,
 )
-from clusterspec.health.model import Ref
+from clusterspec.findings.ref import Ref
 
 _LONGEST_CHAIN = 6
 """Of appliers and owners, which may be a cycle."""

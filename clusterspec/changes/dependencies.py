@@ -6,12 +6,12 @@ import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 
-from clusterspec.health import routing
-from clusterspec.health.model import Ref
-from clusterspec.health.pod_references import of_pod
-from clusterspec.health.reading import containers, labels, owner, selects, template
-from clusterspec.health.references import ROUTES, References
-from clusterspec.health.services import Service
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import containers, labels, owner, selects, template
+from clusterspec.health.ingress import routes
+from clusterspec.health.network.services import Service
+from clusterspec.health.references.index import ROUTES, References
+from clusterspec.health.references.pods import of_pod
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
@@ -79,7 +79,7 @@ class Dependencies:
         if ref.kind == "Service":
             yield from Service(snapshot, ref).workloads()
         elif ref.kind in ROUTES or ref.kind == "Gateway":
-            yield from routing.entrances(snapshot, ref)
+            yield from routes.entrances(snapshot, ref)
         elif ref.kind == "ServiceAccount":
             yield from self._bindings.get(ref, ())
         if pod := template(item):

@@ -15,7 +15,7 @@ from typing import Any, cast
 
 from clusterspec.changes.key import Key
 from clusterspec.changes.model import HIDDEN, PRESENT, generated_name
-from clusterspec.health.model import Ref
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
 WRITTEN = "data (last written)"

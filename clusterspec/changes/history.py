@@ -96,6 +96,3 @@ def _is_during(stamp: str, run: Past) -> bool:
     """A run takes its fingerprint when it begins, and may fail by what is changed later."""
     then, began = text.moment(stamp), text.moment(run.started)
     return then is not None and began is not None and (then - began).total_seconds() <= run.seconds
-
-
-Earlier = PastRuns

@@ -10,7 +10,7 @@ from typing import Any, cast
 
 from clusterspec.changes.checkout import Checkout, Commit
 from clusterspec.changes.model import Difference, generated_name
-from clusterspec.health.model import Ref
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
 _KUSTOMIZATIONS = ("kustomization.yaml", "kustomization.yml", "Kustomization")

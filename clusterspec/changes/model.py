@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from typing import Literal
 
 from clusterspec import text
-from clusterspec.health.model import Ref
+from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import EVERYWHERE
 
 HIDDEN = "#"

@@ -12,8 +12,8 @@ from clusterspec.changes.key import Key
 from clusterspec.changes.model import Difference, Fingerprint
 from clusterspec.changes.relevance import is_inert as is_inert  # noqa: PLC0414 - released by this name
 from clusterspec.changes.relevance import relevant
-from clusterspec.health import catalogue
-from clusterspec.health.model import Ref
+from clusterspec.findings import catalogue as findings_catalogue
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.jsonobjects import JsonObject, table
 from clusterspec.reports.model import Cause
 
@@ -38,7 +38,7 @@ def changed_for(before: Fingerprint, after: Fingerprint, cause: Cause) -> list[D
         return []
     subject = as_ref(cause.object)
     found = [*paths.changed_on_path(before, after, [subject])]
-    rule = catalogue.rule_of(cause.reason)
+    rule = findings_catalogue.rule_of(cause.reason)
     if rule and rule.check == "references":
         users = (ref for ref, state in after.objects.items() if subject in state.uses)
         found += filter(None, (comparing.difference(before, after, user) for user in users))

@@ -9,8 +9,8 @@ from dataclasses import dataclass
 from clusterspec.changes.comparing import difference
 from clusterspec.changes.dependencies import CONTROLLING
 from clusterspec.changes.model import Difference, Fingerprint, State
-from clusterspec.health.model import Ref
-from clusterspec.health.references import covers
+from clusterspec.findings.ref import Ref
+from clusterspec.health.references.index import covers
 
 _MOST_CALLS = 2
 """From one program to the next: a proxy and its database. Beyond that, everything reaches everything."""

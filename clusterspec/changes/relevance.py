@@ -7,10 +7,19 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 
 from clusterspec.changes.model import Difference, Field, Fingerprint
-from clusterspec.health import catalogue
-from clusterspec.health.model import Ref
-from clusterspec.health.rules import containers
-from clusterspec.health.rules.scheduling import UNSCHEDULABLE
+from clusterspec.findings import catalogue as findings_catalogue
+from clusterspec.findings.ref import Ref
+from clusterspec.health.scheduling.rules import UNSCHEDULABLE
+from clusterspec.health.workloads.rules import (
+    CRASH_LOOP_BACK_OFF,
+    CREATE_CONTAINER_ERROR,
+    IMAGE_PULL_BACK_OFF,
+    INVALID_IMAGE_NAME,
+    LIVENESS_PROBE_FAILED,
+    OOM_KILLED,
+    READINESS_PROBE_FAILED,
+    STARTUP_PROBE_FAILED,
+)
 from clusterspec.probes.cluster.listing import quantity
 
 _Test = Callable[[Difference, Field], bool]
@@ -31,12 +40,12 @@ _MARKS = re.compile(
     r"annotations\..*(?i:restartedAt|checksum|reloader)|labels\.(?:helm\.sh/chart|.*/version)$"
 )
 _FAILURES_OF_A_PROGRAM = (
-    containers.CRASH_LOOP_BACK_OFF,
-    containers.CREATE_CONTAINER_ERROR,
-    containers.LIVENESS_PROBE_FAILED,
-    containers.OOM_KILLED,
-    containers.READINESS_PROBE_FAILED,
-    containers.STARTUP_PROBE_FAILED,
+    CRASH_LOOP_BACK_OFF,
+    CREATE_CONTAINER_ERROR,
+    LIVENESS_PROBE_FAILED,
+    OOM_KILLED,
+    READINESS_PROBE_FAILED,
+    STARTUP_PROBE_FAILED,
 )
 _LIMIT = re.compile(r"\.resources\.limits\.(?:cpu|memory)$")
 _OPTION_OR_VARIABLE = re.compile(r"\.(?:args|command|env)\[([^]]{4,})]")
@@ -78,13 +87,13 @@ def _tests(
     changes: Sequence[Difference], reason: str, message: str, now: Fingerprint | None
 ) -> Iterator[_Test]:
     """Yield what a field must pass to remain a suspect. A test that leaves no change is left out."""
-    rule = catalogue.rule_of(reason)
+    rule = findings_catalogue.rule_of(reason)
     if rule is None:
         return
     # About these failures Kubernetes itself decides, by fields that are known.
-    if rule is containers.INVALID_IMAGE_NAME:
+    if rule is INVALID_IMAGE_NAME:
         yield _one_of(_OF_IMAGE_NAMES)
-    elif rule is containers.IMAGE_PULL_BACK_OFF:
+    elif rule is IMAGE_PULL_BACK_OFF:
         yield _one_of(_OF_PULLS, of_data=lambda changed, _: _is_for_pulls(changed.object, now))
     elif rule is UNSCHEDULABLE:
         yield _one_of(_OF_SCHEDULING)

@@ -7,9 +7,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import zip_longest
 
 from clusterspec.changes.model import Revision
-from clusterspec.health import free_text, gitops
-from clusterspec.health.model import Ref
+from clusterspec.findings.ref import Ref
+from clusterspec.health.gitops import appliers as gitops
 from clusterspec.health.snapshot import Snapshot, kind_of, ref_of
+from clusterspec.health.snapshots import free_text
 from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
 # main@sha1:0a1b…, before Flux 2.0 main/0a1b…; an OCI artifact's sha256:… is no commit.

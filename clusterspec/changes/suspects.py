@@ -14,7 +14,7 @@ from clusterspec.changes.commits import Blame
 from clusterspec.changes.history import Onset, PastRuns
 from clusterspec.changes.model import Difference, Field, generated_name, read_ref
 from clusterspec.changes.paths import Start
-from clusterspec.health.model import Ref
+from clusterspec.findings.ref import Ref
 from clusterspec.reports import findings
 from clusterspec.reports.judge import is_planned
 from clusterspec.reports.model import Cause, Scenario, Verdict

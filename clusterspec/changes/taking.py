@@ -10,12 +10,13 @@ from clusterspec.changes import dependencies, fields, key, revisions
 from clusterspec.changes.dependencies import Dependencies, group_of
 from clusterspec.changes.key import Key
 from clusterspec.changes.model import Fingerprint, Revision, State
-from clusterspec.health import collecting, files, routing
-from clusterspec.health.collecting import Secrets
-from clusterspec.health.model import Ref
-from clusterspec.health.reading import is_scratch, owner
-from clusterspec.health.references import ROUTES, References, published
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import is_scratch, owner
+from clusterspec.health.ingress import routes
+from clusterspec.health.references.index import ROUTES, References, published
 from clusterspec.health.snapshot import Snapshot, ref_of
+from clusterspec.health.snapshots import files, live
+from clusterspec.health.snapshots.live import Secrets
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
@@ -40,7 +41,7 @@ def take(
 
     """
     declared = _Declared(key.of(api))
-    snapshot = collecting.take(api, namespace, secrets=secrets, logs=logs, before_scrubbing=declared.read)
+    snapshot = live.take(api, namespace, secrets=secrets, logs=logs, before_scrubbing=declared.read)
     return snapshot, declared.fingerprint(snapshot)
 
 
@@ -131,7 +132,7 @@ def _is_declared(item: JsonObject) -> bool:
 def _hosts(ref: Ref, item: JsonObject) -> list[str]:
     if ref.kind == "Service":
         return published(item)
-    return routing.hosts(item) if ref.kind in ROUTES else []
+    return routes.hosts(item) if ref.kind in ROUTES else []
 
 
 def _without_scaling(snapshot: Snapshot, ref: Ref, declared: Mapping[str, str]) -> Mapping[str, str]:

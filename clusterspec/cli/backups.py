@@ -14,11 +14,11 @@ from clusterspec.cli.answer import Answer, Failure, Status
 if TYPE_CHECKING:
     from datetime import datetime
 
-    from clusterspec.health.acceptance import Sorted
+    from clusterspec.findings.finding import Finding
     from clusterspec.health.backups.table import Copy, Row
-    from clusterspec.health.expectations import Expectations
+    from clusterspec.health.settings.acceptance import Sorted
+    from clusterspec.health.settings.expectations import Expectations
     from clusterspec.health.snapshot import Snapshot
-    from clusterspec.probes.findings import Finding
 
 _MORE = """\
 It reads VolSync, Kopiur, Velero, K8up, CloudNativePG, Longhorn, VolumeSnapshots and CronJobs, and changes nothing.
@@ -78,8 +78,8 @@ def _backups(given: argparse.Namespace) -> Answer:
 
     from clusterspec import health
     from clusterspec.cli import checked, owner
-    from clusterspec.health import unmatched
     from clusterspec.health.backups import table
+    from clusterspec.health.settings import unmatched
     from clusterspec.text import clean, counted
 
     live_only = ("kubeconfig", "context", "run_dir", "secrets", "no_logs", "forget")
@@ -109,8 +109,8 @@ def _backups(given: argparse.Namespace) -> Answer:
         "taken": snapshot.taken.isoformat(),
         "namespace": snapshot.namespace or None,
         "data": [asdict(row) for row in rows],
-        "problems": [asdict(finding) for finding in found.open],
-        "warnings": [asdict(finding) for finding in found.warnings],
+        "problems": [finding.as_json() for finding in found.open],
+        "warnings": [finding.as_json() for finding in found.warnings],
         "accepted": [f"{finding.object}: {finding.reason} ({why})" for finding, why in found.accepted],
         "remarks": [*notes, *unseen],
     }

@@ -13,8 +13,9 @@ from pathlib import Path
 
 from clusterspec import paths, text
 from clusterspec.cli.answer import Answer, Status
-from clusterspec.health import overview, unmatched, verdicts
-from clusterspec.health.acceptance import Acceptance, label
+from clusterspec.health.scenarios import overview, verdicts
+from clusterspec.health.settings import unmatched
+from clusterspec.health.settings.acceptance import Acceptance, label
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.reports import brief, console, results
 from clusterspec.reports.digest import digest

@@ -12,8 +12,8 @@ from clusterspec.cli.answer import Answer, Status
 from clusterspec.cli.session import Ended
 from clusterspec.diagnosis import facts
 from clusterspec.discovery.survey import Survey
-from clusterspec.health.judging import cause_of
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
+from clusterspec.health.scenarios.results import cause_of
 from clusterspec.probes.workloads.availability import Unhealthy
 from clusterspec.reports import console, store
 from clusterspec.reports.digest import Entry

@@ -49,7 +49,7 @@ def answer(given: argparse.Namespace, owner: Owner) -> Answer:
 def _unavailable(given: argparse.Namespace, snapshot: health.Snapshot) -> list[dict[str, object]]:
     if given.output != "json" or given.short:
         return []
-    from clusterspec.health.facts import availability
+    from clusterspec.health.scenarios.facts import availability
 
     return [asdict(workload) for workload in availability(snapshot).unavailable]
 

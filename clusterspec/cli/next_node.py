@@ -13,10 +13,10 @@ from clusterspec.cli.answer import Answer, Status
 
 if TYPE_CHECKING:
     from clusterspec.cli.owner import Owner
-    from clusterspec.health.checks import Check
+    from clusterspec.findings.finding import Finding
+    from clusterspec.findings.rule import Check
     from clusterspec.health.snapshot import Snapshot
     from clusterspec.probes.cluster.kubeapi import Api
-    from clusterspec.probes.findings import Finding
 
 _MORE = """\
 It judges only what a drain would break or would stop at, so a cluster that is red for something else can be green.
@@ -124,8 +124,8 @@ def _look(api: Api, stated: Owner) -> _Look:
     from dataclasses import replace
 
     from clusterspec import health
-    from clusterspec.health import unmatched
-    from clusterspec.health.risks.next_node import ANALYZERS
+    from clusterspec.health.nodes.next_node import ANALYZERS
+    from clusterspec.health.settings import unmatched
 
     snapshot = health.take(api, secrets="names").expecting(replace(stated.expectations, before_drain=True))
     return _Look([_result(snapshot, check, stated) for check in ANALYZERS], unmatched.notes(snapshot))
@@ -135,8 +135,8 @@ def _result(snapshot: Snapshot, check: Check, stated: Owner) -> _Result:
     from datetime import UTC, datetime
 
     from clusterspec import health
-    from clusterspec.health import coverage
-    from clusterspec.health.checks import subject_of
+    from clusterspec.health.scenarios import coverage
+    from clusterspec.health.scenarios.subjects import subject_of
 
     subject, seen = subject_of(check), coverage.of(snapshot, check)
     problems = health.judge(snapshot, check, stated.accepted, datetime.now(UTC).date()).open

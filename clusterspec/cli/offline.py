@@ -9,9 +9,9 @@ from pathlib import Path
 from clusterspec import health, text
 from clusterspec.cli import checked
 from clusterspec.cli.answer import Answer, Failure
-from clusterspec.health import coverage
-from clusterspec.health.acceptance import Acceptance
-from clusterspec.health.expectations import Expectations
+from clusterspec.health.scenarios import coverage
+from clusterspec.health.settings.acceptance import Acceptance
+from clusterspec.health.settings.expectations import Expectations
 from clusterspec.reports import store
 from clusterspec.reports.judge import judge
 from clusterspec.reports.model import Run

@@ -10,8 +10,11 @@ from typing import TYPE_CHECKING
 
 from clusterspec.cli import parsing
 from clusterspec.cli.answer import Failure
-from clusterspec.health import catalogue, knowledge, optional_nodes
-from clusterspec.health.expectations import Expectations
+from clusterspec.findings import catalogue as findings_catalogue
+from clusterspec.health import catalogue
+from clusterspec.health.nodes import optional_nodes
+from clusterspec.health.operators import descriptions
+from clusterspec.health.settings.expectations import Expectations
 from clusterspec.suites import INVENTORY
 
 if TYPE_CHECKING:
@@ -41,7 +44,7 @@ def of(given: argparse.Namespace, inventory: Path = Path(INVENTORY)) -> Owner:
             disabled=stated.disabled | known_reasons(given.disable),
             strict=given.strict,
         )
-        knowledge.load(expectations.operator_files)
+        descriptions.load(expectations.operator_files)
     except ValueError as error:
         raise Failure(str(error)) from None
     return Owner(from_file.accepted, expectations)
@@ -51,7 +54,7 @@ def known_reasons(options: Iterable[str]) -> frozenset[str]:
     """Return the reasons of ``--disable``, each of which may list several. Raises ``Failure`` for an unknown one."""
     reasons = [reason for option in options for reason in option.replace(",", " ").split()]
     for reason in reasons:
-        if catalogue.rule_of(reason) is None and reason not in _of_websites():
+        if findings_catalogue.rule_of(reason) is None and reason not in _of_websites():
             similar = parsing.meant(reason, (*catalogue.all_rules(), *_of_websites()))
             raise Failure(
                 f"no rule is called {reason}{similar or '; `clusterspec check --rules` lists them'}"

@@ -6,9 +6,10 @@ import textwrap
 
 from clusterspec.cli.answer import Answer
 from clusterspec.diagnosis import website_rules
+from clusterspec.findings import catalogue as findings_catalogue
+from clusterspec.findings.rule import Rule
 from clusterspec.health import catalogue, reference
-from clusterspec.health.expectations import Expectations
-from clusterspec.health.rule import Rule
+from clusterspec.health.settings.expectations import Expectations
 
 _WIDTH = 110
 _LABEL_WIDTH = 15
@@ -43,7 +44,7 @@ def explanation(reason: str) -> Answer | None:
     spelt = next(
         (known for known in reasons() if known.lower() == reason.lower() and not reason.islower()), reason
     )
-    rule = catalogue.rule_of(spelt)
+    rule = findings_catalogue.rule_of(spelt)
     if rule is None and not reason.islower():
         from clusterspec.diagnosis.request_rules import BY_REASON
 

@@ -10,7 +10,7 @@ from clusterspec.cli import parsing
 from clusterspec.cli.answer import Answer, Failure, Status
 
 if TYPE_CHECKING:
-    from clusterspec.health.risks.domains import Loss
+    from clusterspec.health.nodes.failure_domains import Loss
     from clusterspec.health.snapshot import Snapshot
 
 _MORE = """\
@@ -44,18 +44,18 @@ def add(commands: parsing.Commands) -> None:
 
 
 def _without(given: argparse.Namespace) -> Answer:
-    from clusterspec.health.risks import domains
+    from clusterspec.health.nodes import failure_domains
     from clusterspec.text import clean, listed
 
     snapshot = _snapshot(given)
     label, has_value, value = str(given.label).partition("=")
-    values = [*domains.domains(snapshot, label)]
+    values = [*failure_domains.domains(snapshot, label)]
     if not values:
         known = {key for node in snapshot.of("Node").values() for key in node["metadata"].get("labels") or ()}
         raise Failure(f"no node has the label {label}{parsing.meant(label, known)}")
     if has_value and value not in values:
         raise Failure(f"no node has {given.label}; the values are {listed(values)}")
-    losses = [domains.loss(snapshot, label, value) for value in ([value] if has_value else values)]
+    losses = [failure_domains.loss(snapshot, label, value) for value in ([value] if has_value else values)]
     lines = [*(line for loss in losses for line in (*_lines(loss), "")), f"note: {_LIMITS}"]
     is_red = any(
         loss.control_plane

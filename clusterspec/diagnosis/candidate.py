@@ -12,9 +12,9 @@ from dataclasses import dataclass, field, replace
 from fnmatch import fnmatchcase
 
 from clusterspec.diagnosis import request_rules
-from clusterspec.health import catalogue
-from clusterspec.health.model import Ref
-from clusterspec.health.rule import Rule
+from clusterspec.findings import catalogue as findings_catalogue
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.reports.model import Cause, Hop
 
 WORKLOADS = ("Deployment", "StatefulSet", "DaemonSet")
@@ -41,7 +41,7 @@ def is_among(ref: Ref, patterns: Iterable[str]) -> bool:
 
 def rule_of(reason: str) -> Rule | None:
     """Return the rule of a recorded reason; None for that of a step or a product."""
-    return request_rules.BY_REASON.get(reason) or catalogue.rule_of(reason)
+    return request_rules.BY_REASON.get(reason) or findings_catalogue.rule_of(reason)
 
 
 @dataclass(frozen=True, slots=True)

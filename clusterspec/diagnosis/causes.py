@@ -20,9 +20,8 @@ from clusterspec.diagnosis.chapters import identity
 from clusterspec.diagnosis.known_issue import ANY_SCENARIO, CHAPTER, NONE, Evidence, KnownIssue, nothing
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.diagnosis.snapshot import Unavailable, value_or
-from clusterspec.health.model import Ref
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
-from clusterspec.renamed import formerly
 from clusterspec.reports import model
 from clusterspec.reports.model import Cause, Scenario
 
@@ -214,7 +213,6 @@ def name_of(scenario: Scenario) -> Name:
     return Name(feature, known, row.removesuffix("]"))
 
 
-@formerly(looks="snapshots")
 def evidence_of(scenario: Scenario, snapshots: Mapping[type, object]) -> Evidence:
     """Return the recorded facts of a scenario, with these snapshots."""
     outside = (each.fact for each in scenario.observations if each.fact is not None)
@@ -245,7 +243,3 @@ def _look(text: str) -> object | None:
         return facts.decode(json.loads(text))
     except ValueError:
         return None
-
-
-# Former names.
-Verdict = model.Verdict

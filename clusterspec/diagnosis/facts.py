@@ -24,7 +24,7 @@ from typing import Any, TypeVar, cast
 
 from pydantic import PydanticUserError, TypeAdapter, ValidationError
 
-from clusterspec import aliases
+from clusterspec.compat import table as former
 from clusterspec.probes.outcomes import CannotObserve
 
 T = TypeVar("T")
@@ -88,7 +88,7 @@ def _composed(value: object, depth: int) -> JSON:
 
 
 def _typed(kind: type, fields: Mapping[str, JSON]) -> JSON:
-    module, name = aliases.stored(kind.__module__), kind.__qualname__
+    module, name = former.stored(kind.__module__), kind.__qualname__
     return {
         _TYPE: f"{module}.{_STORED.get(name, name) if module.startswith('diagnosis.') else name}",
         _FIELDS: fields,
@@ -163,7 +163,7 @@ def _resolved(name: str) -> type | None:
     if module.partition(".")[0] not in _ROOMS:
         return None
     try:
-        found = getattr(importlib.import_module(aliases.current(module)), kind, None)
+        found = getattr(importlib.import_module(former.current(module)), kind, None)
     except ImportError:
         return None
     if not isinstance(found, type):

@@ -10,7 +10,6 @@ from typing import TypeVar, cast
 from clusterspec.diagnosis import facts
 from clusterspec.diagnosis.candidate import Candidate, read_ref
 from clusterspec.diagnosis.scenario import Name
-from clusterspec.renamed import formerly
 from clusterspec.reports.model import Cause, Finding
 
 T = TypeVar("T")
@@ -22,7 +21,6 @@ EACH = "*"
 _KEY = re.compile(r"\{([\w.-]+)\}")
 
 
-@formerly(looks="snapshots", look="snapshot")
 @dataclass(frozen=True, slots=True)
 class Evidence:
     """The evidence of one failed scenario.
@@ -106,7 +104,6 @@ def either(*matches: Callable[[Evidence], bool]) -> Callable[[Evidence], bool]:
     return lambda evidence: any(each(evidence) for each in matches)
 
 
-@formerly(cure="remediation")
 @dataclass(frozen=True, slots=True)
 class KnownIssue:
     """One known cause.
@@ -237,7 +234,3 @@ def _breadth(pattern: str) -> int:
 
 
 Table = tuple[KnownIssue, ...]
-
-
-# Former names.
-Incident = KnownIssue

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from clusterspec.diagnosis import website_rules
-from clusterspec.health.rule import Rule
+from clusterspec.findings.rule import Rule
 
 NAME_NOT_RESOLVED = Rule(
     "NameNotResolved",

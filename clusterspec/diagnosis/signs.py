@@ -6,12 +6,23 @@ from dataclasses import dataclass
 from fnmatch import fnmatchcase
 
 from clusterspec.diagnosis.candidate import WORKLOADS, Candidate, Link, rule_of
-from clusterspec.health.model import Ref
-from clusterspec.health.rule import Rule
-from clusterspec.health.rules import containers, lifecycle, references, scheduling, workloads
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.nodes.evictions import BLOCKS_EVICTION
+from clusterspec.health.references.missing import KEY_NOT_FOUND
+from clusterspec.health.references.rules import NOT_FOUND
+from clusterspec.health.scheduling.rules import UNSCHEDULABLE
+from clusterspec.health.workloads.rules import (
+    CRASH_LOOP_BACK_OFF,
+    IMAGE_PULL_BACK_OFF,
+    INVALID_IMAGE_NAME,
+    OOM_KILLED,
+    READINESS_PROBE_FAILED,
+)
+from clusterspec.health.workloads.stalled_rollouts import SCALED_TO_ZERO
 from clusterspec.probes.nameservers.search_list import WILDCARD_ANSWERS, WILDCARD_SEARCHED
 
-_MISSING = (references.NOT_FOUND, references.KEY_NOT_FOUND)
+_MISSING = (NOT_FOUND, KEY_NOT_FOUND)
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,31 +113,29 @@ SIGNS = (
     # kustomization path not found: stat /tmp/kustomization-1/apps: no such file or directory
     Sign("kustomization-path-missing", ("Kustomization",), says=("path not found",)),
     Sign("manifests-not-built", ("Kustomization",), own_reasons=("BuildFailed",)),
-    Sign("dep-name-typo", ("Kustomization",), rules=(references.NOT_FOUND,)),
+    Sign("dep-name-typo", ("Kustomization",), rules=(NOT_FOUND,)),
     Sign(
         "store-unauthenticated",
         ("SecretStore", "ClusterSecretStore"),
         own_reasons=("InvalidProviderConfig", "InvalidStoreConfiguration"),
     ),
     Sign("secret-not-synced", ("ExternalSecret",), own_reasons=("SecretSyncedError",)),
-    Sign("issuer-missing", ("Issuer", "ClusterIssuer"), rules=(references.NOT_FOUND,)),
+    Sign("issuer-missing", ("Issuer", "ClusterIssuer"), rules=(NOT_FOUND,)),
     Sign("zone-has-wildcard", ("Name",), own_reasons=(WILDCARD_ANSWERS, WILDCARD_SEARCHED)),
     Sign("aggregated-api-dead", ("APIService",)),
-    Sign("budget-blocks-drain", ("PodDisruptionBudget",), rules=(lifecycle.BLOCKS_EVICTION,)),
-    Sign("workload-scaled-to-zero", rules=(workloads.SCALED_TO_ZERO,)),
-    Sign("out-of-memory", rules=(containers.OOM_KILLED,)),
-    Sign(
-        "cilium-bad-value-crash", ("DaemonSet",), names=("cilium",), rules=(containers.CRASH_LOOP_BACK_OFF,)
-    ),
-    Sign("workload-crashes", rules=(containers.CRASH_LOOP_BACK_OFF,)),
+    Sign("budget-blocks-drain", ("PodDisruptionBudget",), rules=(BLOCKS_EVICTION,)),
+    Sign("workload-scaled-to-zero", rules=(SCALED_TO_ZERO,)),
+    Sign("out-of-memory", rules=(OOM_KILLED,)),
+    Sign("cilium-bad-value-crash", ("DaemonSet",), names=("cilium",), rules=(CRASH_LOOP_BACK_OFF,)),
+    Sign("workload-crashes", rules=(CRASH_LOOP_BACK_OFF,)),
     Sign(
         "workload-image-missing",
-        rules=(containers.IMAGE_PULL_BACK_OFF, containers.INVALID_IMAGE_NAME),
+        rules=(IMAGE_PULL_BACK_OFF, INVALID_IMAGE_NAME),
         own_reasons=("ErrImagePull",),
     ),
     Sign("workload-lacks-configuration", ("Secret", "ConfigMap"), rules=_MISSING),
-    Sign("workload-not-ready", rules=(containers.READINESS_PROBE_FAILED,)),
-    Sign("workload-unschedulable", rules=(scheduling.UNSCHEDULABLE,)),
+    Sign("workload-not-ready", rules=(READINESS_PROBE_FAILED,)),
+    Sign("workload-unschedulable", rules=(UNSCHEDULABLE,)),
 )
 
 

@@ -29,7 +29,6 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nodes.supervised import NodeService
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import SYSTEM
-from clusterspec.renamed import formerly
 
 T = TypeVar("T")
 SECONDS = 30.0
@@ -159,7 +158,6 @@ def places() -> Mapping[str, Any]:
     return {name: module for name, module in found if hasattr(module, "COLLECTORS")}
 
 
-@formerly(subject="context")
 def snapshots(context: Context) -> Mapping[str, Any]:
     """Return the snapshots by the chapters' names, after ``SECONDS`` at most. Never raises."""
     return _snapshots(context, {name: (each.Snapshot, each.COLLECTORS) for name, each in places().items()})
@@ -203,7 +201,6 @@ def tried(ask: Callable[[], T]) -> T | Unavailable:
         return Unavailable(f"{type(error).__name__}: {error}")
 
 
-@formerly(look="snapshot")
 def described(snapshot: Any) -> str:
     """Return a snapshot as text, with one value per line below each field."""
     return "\n".join(
@@ -222,11 +219,3 @@ def _lines(name: str, value: object) -> Iterator[str]:
         yield from map(str, cast("frozenset[object]", value))
     else:
         yield str(value)
-
-
-# Former names.
-Unseen = Unavailable
-Subject = Context
-Sight = Collector
-looks = snapshots
-seen = value_or

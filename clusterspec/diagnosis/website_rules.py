@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from clusterspec.health.rule import Rule
+from clusterspec.findings.rule import Rule
 
 NO_LISTENER = Rule(
     "NoListener",

@@ -10,7 +10,7 @@ from clusterspec.discovery.products import PROVIDERS, recognised
 from clusterspec.discovery.reading import Reading
 from clusterspec.discovery.settings import Setting, settings, values
 from clusterspec.discovery.workloads import Workload, addresses_of, hosts_of, services_of, workloads
-from clusterspec.health.published import PublishedHost
+from clusterspec.health.ingress.hosts import PublishedHost
 from clusterspec.probes.jsonobjects import JsonObject
 
 

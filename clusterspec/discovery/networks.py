@@ -11,7 +11,7 @@ from urllib.parse import urlsplit
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import Known, is_ipv4
 from clusterspec.discovery.reading import place
-from clusterspec.health import node_roles
+from clusterspec.health.nodes import roles
 from clusterspec.inventory import CONTROLPLANE, WORKER
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
@@ -220,7 +220,7 @@ def _ranges(pool: JsonObject) -> list[str]:
 
 def is_control_plane(node: JsonObject) -> bool:
     """Return whether a Node has the role of the control plane."""
-    return node_roles.is_control_plane(node)
+    return roles.is_control_plane(node)
 
 
 def address_of(node: JsonObject) -> str:

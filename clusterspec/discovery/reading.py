@@ -6,8 +6,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property, partial
 
-from clusterspec.health import published
-from clusterspec.health.published import PublishedHost
+from clusterspec.health.ingress import hosts
+from clusterspec.health.ingress.hosts import PublishedHost
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeapi import Api, is_forbidden
@@ -69,7 +69,7 @@ class Reading:
     @cached_property
     def published(self) -> Mapping[str, PublishedHost]:
         """The hosts of Ingresses and of routes, by name."""
-        return published.of_objects(
+        return hosts.of_objects(
             {"apiVersion": f"{group}/v1", **item, "kind": kind}
             for group, plurals in routes.PLURALS.items()
             for kind, plural in plurals.items()

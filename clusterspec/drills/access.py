@@ -10,9 +10,9 @@ from clusterspec.drills import pods, scripts
 from clusterspec.drills.model import CannotDrill, Origin
 from clusterspec.drills.scripts import Call
 from clusterspec.drills.site import Site
+from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.model import CLAIM
-from clusterspec.health.model import Ref
-from clusterspec.health.reading import Pods, containers, created, template
+from clusterspec.health.fields import Pods, containers, created, template
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 GIVE_THE_COMMAND = "give the command that restores it in the scenario"

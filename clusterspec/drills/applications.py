@@ -10,9 +10,9 @@ from pathlib import PurePosixPath
 from clusterspec.drills import findings, isolation, pods, watch
 from clusterspec.drills.model import Files, Place, Watched
 from clusterspec.drills.site import Site, broken_container, is_running, statuses
+from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.model import CLAIM
-from clusterspec.health.model import Ref
-from clusterspec.health.reading import is_ready, labels, template
+from clusterspec.health.fields import is_ready, labels, template
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.waiting import Timeouts

@@ -27,7 +27,7 @@ from clusterspec.drills.model import CannotDrill, Copy, Files, Origin, Place, Se
 from clusterspec.drills.recovery_network import CLUSTER_LABEL, policy
 from clusterspec.drills.site import Site, statuses
 from clusterspec.drills.workshop import Workshop
-from clusterspec.health.model import Ref
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.cluster.listing import quantity
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve

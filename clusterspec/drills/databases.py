@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from clusterspec.drills import findings
 from clusterspec.drills.model import Dump, Engine
 from clusterspec.drills.site import NO_PROGRAM, Shell
-from clusterspec.health.model import Ref
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.vantage import Completed
 
 # The variables are those of the official images and of Bitnami's. Each may stand in a file.

@@ -12,12 +12,12 @@ from clusterspec.drills import applications, claims, databases, findings, restor
 from clusterspec.drills.applications import READER, Application
 from clusterspec.drills.model import CannotDrill, Copy, Origin, Place, Server
 from clusterspec.drills.site import NO_PROGRAM, Site
+from clusterspec.findings.finding import Found
+from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import data as all_data
 from clusterspec.health.backups.data import Data
-from clusterspec.health.model import Ref
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.cluster.listing import quantity
-from clusterspec.probes.findings import Found
 from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.text import listed

@@ -10,7 +10,7 @@ from clusterspec.drills import findings
 from clusterspec.drills.access import GIVE_THE_COMMAND
 from clusterspec.drills.model import CannotDrill, Dump, Engine
 from clusterspec.drills.site import NO_PROGRAM, Shell
-from clusterspec.health.model import Ref
+from clusterspec.findings.ref import Ref
 
 _NAME = re.compile(
     r"(?:\.(?:sql|psql|pgsql|dump|dmp|pgdump|backup)|/stdin)(?:\.(?:gz|zst|xz|bz2))?$|\.(?:gz|zst)$"

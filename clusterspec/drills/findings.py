@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from clusterspec.health.model import Ref
-from clusterspec.probes.findings import Finding, Found
+from clusterspec.findings.finding import Finding, Found
+from clusterspec.findings.ref import Ref
 
 PASSWORD_WRONG = "RepositoryPasswordWrong"  # noqa: S105 - a reason
 REPOSITORY_MISSING = "RepositoryMissing"

@@ -9,9 +9,9 @@ from operator import not_
 from clusterspec.drills import pods
 from clusterspec.drills.model import CannotDrill, Place
 from clusterspec.drills.site import NO_PROGRAM, Site
+from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.data import place
-from clusterspec.health.model import Ref
-from clusterspec.health.reading import is_ready, labels, selects
+from clusterspec.health.fields import is_ready, labels, selects
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.text import listed

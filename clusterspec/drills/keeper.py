@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from clusterspec.drills import exclusions, pods, watch
 from clusterspec.drills.model import Files, Place, Watched
 from clusterspec.drills.site import Site, is_running
-from clusterspec.health.model import Ref
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.jsonobjects import JsonObject
 from clusterspec.probes.outcomes import CannotObserve
 

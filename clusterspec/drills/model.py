@@ -5,10 +5,10 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Literal
 
+from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.data import Data
 from clusterspec.health.backups.model import Backup
-from clusterspec.health.backups.reading import Users
-from clusterspec.health.model import Ref
+from clusterspec.health.backups.objects import Users
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject
 

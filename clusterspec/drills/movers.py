@@ -12,8 +12,8 @@ from clusterspec.drills.access import GIVE_THE_COMMAND, Access
 from clusterspec.drills.model import CannotDrill, Origin
 from clusterspec.drills.scripts import Call
 from clusterspec.drills.site import Site
-from clusterspec.health.model import Ref
-from clusterspec.health.reading import containers, template
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import containers, template
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 _GOOGLE = "GOOGLE_APPLICATION_CREDENTIALS"

@@ -8,7 +8,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping
 
 from clusterspec.drills.site import Site
-from clusterspec.health.model import Ref
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 ROLE = "clusterspec/drill"

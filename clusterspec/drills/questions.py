@@ -12,8 +12,8 @@ from clusterspec.drills import applications, databases, findings, watch
 from clusterspec.drills.drill import Drill
 from clusterspec.drills.model import CannotDrill, Files, Place, Server
 from clusterspec.drills.site import NO_PROGRAM
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.cluster.forwarding import Forwarded
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.vantage import Completed
 from clusterspec.probes.web import pages
 

@@ -15,7 +15,7 @@ from clusterspec.drills.access import GIVE_THE_COMMAND, Access
 from clusterspec.drills.model import CannotDrill
 from clusterspec.drills.scripts import UNKNOWN, Call
 from clusterspec.drills.site import NO_PROGRAM, Shell
-from clusterspec.health.model import Ref
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.jsonobjects import JsonObject, listed, parsed, part
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed

@@ -13,7 +13,7 @@ from typing import Any, Protocol, TypeVar
 
 from clusterspec.drills import exclusions, findings
 from clusterspec.drills.model import CannotDrill, Place, Watched
-from clusterspec.health.model import Ref
+from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.inventory import Inventory
 from clusterspec.probes import sent

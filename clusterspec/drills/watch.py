@@ -12,7 +12,7 @@ from collections.abc import Collection, Sequence
 from clusterspec.drills import claims, findings
 from clusterspec.drills.model import Place, Watched
 from clusterspec.drills.site import Site, statuses
-from clusterspec.probes.findings import Found
+from clusterspec.findings.finding import Found
 from clusterspec.probes.jsonobjects import JsonObject, part
 from clusterspec.probes.outcomes import CannotObserve
 

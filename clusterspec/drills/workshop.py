@@ -11,8 +11,8 @@ from clusterspec.drills import claims, findings, pods, watch
 from clusterspec.drills.access import Access
 from clusterspec.drills.model import CannotDrill, Files, Origin, Place, Watched
 from clusterspec.drills.site import Shell, Site, is_running
-from clusterspec.health.model import Ref
-from clusterspec.health.reading import template
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import template
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 

@@ -15,7 +15,6 @@ from typing import Any, Protocol
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.target import Target
-from clusterspec.renamed import formerly
 
 SavedState = Mapping[str, Any]
 """What ``revert`` needs, as JSON: another process can revert the fault with it alone. Never contains a secret."""
@@ -34,7 +33,6 @@ _ANY_OBJECT = "platform/health"
 """Likewise for any other object, also one that nothing uses."""
 
 
-@formerly(break_="inject", mend="revert", mended="reverted")
 class Kind(Protocol):
     """One way to break a target. All methods but ``before`` are idempotent."""
 
@@ -80,7 +78,6 @@ class Kind(Protocol):
         ...
 
 
-@formerly(turns_red="must_fail", may_turn="may_fail", spares="must_pass")
 @dataclass(frozen=True, slots=True)
 class Fault:
     """One fault.
@@ -168,7 +165,3 @@ def _catalogue() -> Iterator[Fault]:
     for module in sorted(pkgutil.iter_modules(catalogue.__path__), key=lambda each: each.name):
         held = vars(importlib.import_module(f"{catalogue.__name__}.{module.name}"))
         yield from (value for value in held.values() if isinstance(value, Fault))
-
-
-# Former names.
-Memo = SavedState

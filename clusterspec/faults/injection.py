@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import TypeVar
 
+from clusterspec.compat.keywords import method
 from clusterspec.faults import former, reach
 from clusterspec.faults import journal as journals
 from clusterspec.faults.fault import Fault, SavedState, discover
@@ -19,7 +20,6 @@ from clusterspec.inventory.problem import Problem
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import SILENT, NeverHappened, Progress, Timeouts, eventually
 from clusterspec.provisioning.target import Target
-from clusterspec.renamed import method
 
 SHOWS = Timeouts(within=90.0)
 """How long the symptom of a fault may take to appear."""
@@ -244,9 +244,3 @@ def shows(fault: Fault, target: Target) -> bool:
         return fault.shows is not None and fault.shows.holds(target)
     except OSError as error:  # a program failed, as etcdctl does during an election
         raise CannotObserve(f"the symptom of {fault.slug}", "this machine", str(error)) from error
-
-
-# Former names.
-MENDS = REVERTS
-mend = revert
-mend_leftovers = revert_leftovers

@@ -2,23 +2,21 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
-from clusterspec.health.acceptance import Sorted, accept
+from clusterspec.findings.finding import Evidence
+from clusterspec.findings.ref import Ref
 from clusterspec.health.analysis import settled
-from clusterspec.health.collecting import take
-from clusterspec.health.files import Unreadable, from_json, load, of_objects, save, to_json
-from clusterspec.health.graph import backends
-from clusterspec.health.judging import judge
-from clusterspec.health.model import Cause, Change, Defect, Evidence, Ref
+from clusterspec.health.causes.graph import backends
+from clusterspec.health.causes.model import Cause, Change
+from clusterspec.health.causes.walk import explain, findings, roots, trace
+from clusterspec.health.scenarios.results import judge
+from clusterspec.health.settings.acceptance import Sorted, accept
 from clusterspec.health.snapshot import Log, Snapshot
-from clusterspec.health.walk import explain, findings, roots, trace
+from clusterspec.health.snapshots.files import Unreadable, from_json, load, of_objects, save, to_json
+from clusterspec.health.snapshots.live import take
 
-__path__ = [*__path__, str(Path(__file__).with_name("former"))]
 __all__ = [
     "Cause",
     "Change",
-    "Defect",
     "Evidence",
     "Log",
     "Ref",

@@ -6,58 +6,43 @@ from collections import defaultdict
 from collections.abc import Mapping
 from dataclasses import replace
 
-from clusterspec.health import (
-    autoscalers,
-    certificates,
-    clients,
-    conditions,
-    errors,
-    events,
-    ingresses,
-    jobs,
-    kubelets,
-    lifecycle,
-    local_traffic,
-    missing,
-    operators,
-    ownership_conflicts,
-    peers,
-    persistence,
-    ports,
-    proxied,
-    refused_names,
-    reloads,
-    risks,
-    services,
-    suspensions,
-    targets,
-    values,
-    workloads,
-)
-from clusterspec.health.backups import findings as backups
-from clusterspec.health.model import Defect, Ref
-from clusterspec.health.quota_suspects import with_quota
-from clusterspec.health.rules.references import NOT_FOUND
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.health import lifecycle, risks
+from clusterspec.health.backups import problems as backups
+from clusterspec.health.certificates import validity
+from clusterspec.health.gitops import ownership_conflicts
+from clusterspec.health.ingress import ingresses, proxy_settings
+from clusterspec.health.logs import controllers, errors, reloads
+from clusterspec.health.network import clients, local_traffic, peers, port_variables, refused_names, services
+from clusterspec.health.nodes import kubelets
+from clusterspec.health.operators import conditions, events, suspensions
+from clusterspec.health.references import missing, policy_targets
+from clusterspec.health.references.quotas import with_quota
+from clusterspec.health.references.rules import NOT_FOUND
+from clusterspec.health.secrets import values
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.storage import persistence
+from clusterspec.health.workloads import autoscalers, availability, jobs
 
 _ANALYZERS = (
     missing,
     ingresses,
-    proxied,
-    workloads,
+    proxy_settings,
+    availability,
     jobs,
     services,
     conditions,
     lifecycle,
     suspensions,
-    targets,
+    policy_targets,
     reloads,
-    certificates,
+    validity,
     ownership_conflicts,
     clients,
     persistence,
     values,
-    ports,
+    port_variables,
     kubelets,
     local_traffic,
     refused_names,
@@ -68,23 +53,23 @@ _OF_THE_REST = (errors, events, peers, backups)
 _MOST_QUOTES = 6
 
 
-def by_object(snapshot: Snapshot) -> Mapping[Ref, list[Defect]]:
+def by_object(snapshot: Snapshot) -> Mapping[Ref, list[Finding]]:
     """Return every finding, also the young ones and those of no scenario; of one object the gravest first."""
     first = [defect for analyzer in _ANALYZERS for defect in analyzer.analyze(snapshot)]
     rest = [defect for analyzer in _OF_THE_REST for defect in analyzer.analyze(snapshot, first)]
-    merged: dict[Defect, Defect] = {}
+    merged: dict[Finding, Finding] = {}
     for defect in (*first, *rest, *risks.analyze(snapshot, first)):
         if not snapshot.expectations.is_disabled(defect.reason, defect.rule):
             merged[defect] = _merged(merged[defect], defect) if defect in merged else defect
-    found = defaultdict[Ref, list[Defect]](list)
+    found = defaultdict[Ref, list[Finding]](list)
     for defect in sorted(merged.values(), key=lambda defect: (defect.object, _rank(defect), defect.reason)):
-        from_operator = operators.said_of(snapshot, defect.object) if defect.check == "conditions" else ()
+        from_operator = controllers.said_of(snapshot, defect.object) if defect.check == "conditions" else ()
         stated = with_quota(snapshot, defect) if defect.rule is NOT_FOUND else defect
         found[defect.object].append(replace(stated, evidence=(*defect.evidence, *from_operator)))
     return dict(found)
 
 
-def _rank(defect: Defect) -> tuple[bool, ...]:
+def _rank(defect: Finding) -> tuple[bool, ...]:
     """Sorts the findings of one object: the most certain and the nearest to the cause first."""
     return (
         defect.suspect,
@@ -99,7 +84,7 @@ def _rank(defect: Defect) -> tuple[bool, ...]:
     )
 
 
-def _merged(earlier: Defect, later: Defect) -> Defect:
+def _merged(earlier: Finding, later: Finding) -> Finding:
     """Return the graver of two findings with one object and reason, with what the other adds."""
     graver, other = sorted((earlier, later), key=_rank)
     sources = {quote.source.split()[0] for quote in graver.evidence}
@@ -114,7 +99,7 @@ def _merged(earlier: Defect, later: Defect) -> Defect:
     )
 
 
-def settled(finding: Defect) -> bool:
+def settled(finding: Finding) -> bool:
     """Whether a cause will not pass until somebody changes something. Pass the deepest finding of a walk."""
     if finding.young or finding.suspect:
         return False

@@ -4,18 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from clusterspec.health import claims, conversions, deletions, drains
-from clusterspec.health.model import Defect
-from clusterspec.health.rules.lifecycle import STUCK_TERMINATING
-from clusterspec.health.rules.volumes import CLAIM_PENDING
+from clusterspec.findings.finding import Finding
+from clusterspec.health.nodes import drains
+from clusterspec.health.operators import conversions, deletions
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.storage import claims
 
 
-def analyze(snapshot: Snapshot) -> Iterator[Defect]:
+def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield all their findings."""
     for analyzer in (deletions, claims, drains, conversions):
         yield from analyzer.analyze(snapshot)
-
-
-DELETION = STUCK_TERMINATING.grace
-PROVISIONING = CLAIM_PENDING.grace

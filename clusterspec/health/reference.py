@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from clusterspec import paths, text
+from clusterspec.findings.rule import Rule
 from clusterspec.health import catalogue
-from clusterspec.health.checks import subject_of
-from clusterspec.health.rule import Rule
+from clusterspec.health.scenarios.subjects import subject_of
 
 PAGE = paths.ROOT / "docs/findings.md"
 _INTRODUCTION = """\

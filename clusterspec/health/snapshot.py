@@ -10,9 +10,9 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import Any, TypeVar, cast
 
-from clusterspec.health.expectations import Expectations
-from clusterspec.health.model import Ref
-from clusterspec.health.omissions import LeftOut
+from clusterspec.findings.ref import Ref
+from clusterspec.health.settings.expectations import Expectations
+from clusterspec.health.snapshots.omissions import LeftOut
 from clusterspec.probes.jsonobjects import JsonObject, part
 
 T = TypeVar("T")

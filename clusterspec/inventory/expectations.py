@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from clusterspec.health.expectations import Expectations
+from clusterspec.health.settings.expectations import Expectations
 from clusterspec.inventory.cluster import Cluster
 
 KEYS = ("optional_nodes", "idle_workloads", "operators", "disabled_rules", "promised_backups")

@@ -27,7 +27,7 @@ from pydantic import (
 )
 from pydantic_core import PydanticCustomError
 
-from clusterspec.health import optional_nodes
+from clusterspec.health.nodes import optional_nodes
 
 _LABEL = r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?"
 _LONGEST_NAME = 253  # RFC 1035, without the root's dot

@@ -14,7 +14,6 @@ from typing import TYPE_CHECKING, Protocol, TypeVar
 from clusterspec.probes import refusals
 from clusterspec.probes.describe import describe
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.renamed import formerly
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -109,7 +108,6 @@ class Seen:
     value: object
 
 
-@formerly(patience="timeouts")
 @dataclass(frozen=True, slots=True)
 class WaitReport:
     """The observations of a wait. history: only those that changed; times in seconds."""
@@ -173,7 +171,6 @@ class NeverObserved(CannotObserve):
         return str(self.story)
 
 
-@formerly(patience="timeouts", hopeless="abort_if")
 def eventually(
     observe: Callable[[], T],
     until: Callable[[T], bool],
@@ -206,7 +203,6 @@ def eventually(
     return _Wait(expected, timeouts, clock, progress).run(observe, until, abort_if, abort_unseen)
 
 
-@formerly(patience="timeouts")
 def holds(
     observe: Callable[[], T],
     until: Callable[[T], bool],
@@ -316,7 +312,3 @@ class _Wait:
     def _failure(self) -> NeverHappened | NeverObserved:
         unseen = isinstance(self.history[-1].value, CannotObserve)
         return NeverObserved(self._report()) if unseen else NeverHappened(self._report())
-
-
-# Former names.
-Patience = Timeouts

@@ -8,7 +8,6 @@ from typing import Any, Generic, TypeVar
 
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import SILENT, Progress, Timeouts, eventually
-from clusterspec.renamed import formerly
 from clusterspec.resources.objects import Denied
 from clusterspec.resources.run import Run
 
@@ -53,7 +52,6 @@ class Named(Maker[T]):
         self.run = run
         self.made: list[str] = []
 
-    @formerly(patience="timeouts")
     def remove(self, progress: Progress = SILENT, timeouts: Timeouts | None = None) -> None:
         """Remove everything that this object created; retry, since a scenario may leave the cluster unhealthy.
 
@@ -108,7 +106,6 @@ class Named(Maker[T]):
             )
 
 
-@formerly(patience="timeouts")
 def retry_cleanup(
     work: Callable[[], object], expected: str, progress: Progress = SILENT, timeouts: Timeouts = REMOVED
 ) -> None:

@@ -17,7 +17,7 @@ from http import HTTPStatus
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from clusterspec.probes.findings import Finding, Found
+from clusterspec.findings.finding import Finding, Found
 from clusterspec.probes.jsonobjects import listed, parsed
 from clusterspec.probes.oidc.relying_party import Access, basic
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure

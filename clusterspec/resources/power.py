@@ -10,14 +10,12 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.provisioning.target import Power
-from clusterspec.renamed import formerly
 from clusterspec.resources.base import Named
 from clusterspec.resources.run import Run
 
 _ROUTER = "gateway"
 
 
-@formerly(patience="timeouts")
 class RestoringPower(Named[None]):
     """The power of machines. After an outage it switches them on, and waits until their status is current.
 

@@ -12,9 +12,9 @@ from http import HTTPStatus
 from pathlib import Path
 from typing import Any
 
+from clusterspec.findings.finding import Finding, Found
 from clusterspec.probes import memory
 from clusterspec.probes.browser.socks import Relay
-from clusterspec.probes.findings import Finding, Found
 from clusterspec.probes.gitops import git
 from clusterspec.probes.oidc.pages import elements, written
 from clusterspec.probes.oidc.walk import Page, Walker, host_of

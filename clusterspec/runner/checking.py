@@ -12,7 +12,7 @@ from typing import Any, get_args
 
 import pytest
 
-from clusterspec.health.collecting import Secrets
+from clusterspec.health.snapshots.live import Secrets
 from clusterspec.probes.cluster.kubeapi import Api, is_forbidden
 from clusterspec.probes.jsonobjects import JsonObject, parts
 from clusterspec.probes.outcomes import CannotObserve

@@ -6,8 +6,8 @@ from dataclasses import replace
 
 import pytest
 
-from clusterspec.health import knowledge
-from clusterspec.health.expectations import Expectations
+from clusterspec.health.operators import descriptions
+from clusterspec.health.settings.expectations import Expectations
 from clusterspec.inventory.expectations import expectations_of
 from clusterspec.runner import options
 
@@ -30,8 +30,8 @@ def pytest_sessionstart(session: pytest.Session) -> None:
     """Refuse a wrong file about operators before anything is built."""
     if options.asks_for_the_specification(session.config):
         try:
-            knowledge.load(of(session.config).operator_files)
-        except knowledge.BadOperatorFile as error:
+            descriptions.load(of(session.config).operator_files)
+        except descriptions.BadOperatorFile as error:
             raise pytest.UsageError(str(error)) from None
 
 

@@ -15,10 +15,10 @@ from pytest_bdd.parser import Step as BddStep
 
 from clusterspec import text
 from clusterspec.diagnosis import facts
-from clusterspec.health.acceptance import ACCEPTED, Sorted
-from clusterspec.health.judging import cause_of
-from clusterspec.probes.findings import Finding as ObjectFinding
-from clusterspec.probes.findings import Found
+from clusterspec.findings.finding import Finding as ObjectFinding
+from clusterspec.findings.finding import Found
+from clusterspec.health.scenarios.results import cause_of
+from clusterspec.health.settings.acceptance import ACCEPTED, Sorted
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import NeverHappened, NeverObserved
 from clusterspec.reports.model import Attachment, Finding, NotJudged, Observation, Scenario, Step, Verdict

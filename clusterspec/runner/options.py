@@ -18,14 +18,14 @@ from typing import Any
 
 import pytest
 
-from clusterspec import aliases, paths, plugin, suites
+from clusterspec import paths, plugin, suites
+from clusterspec.compat import table as former
 from clusterspec.inventory import Inventory, InventoryErrors, load
 from clusterspec.inventory.problem import Problem
 from clusterspec.probes.waiting import pause
 from clusterspec.provisioning import credentials
 from clusterspec.provisioning.consent import PLAN_OPTION, Consent
 from clusterspec.provisioning.lab.artifacts import tools as lab_tools
-from clusterspec.renamed import formerly
 from clusterspec.reports import ignoring, store
 from clusterspec.runner import layout
 
@@ -33,7 +33,6 @@ SPECIFICATION = "steps"
 """The folder of the specification's modules; everything else that pytest collects is an ordinary test."""
 
 
-@formerly(owns_the_run="is_controller")
 @dataclass(frozen=True, slots=True)
 class Settings:
     """The options of one run.
@@ -223,7 +222,7 @@ def _refuse_to_be_blind(config: pytest.Config) -> None:
     """Refuse options that remove assertions, or a plugin of this project."""
     if config.getoption("assertmode", "plain") == "plain":
         raise pytest.UsageError("--assert=plain removes what was observed from the messages: leave it out")
-    own = [spelled for name in plugin.MACHINERY for spelled in (name, aliases.stored(name))]
+    own = [spelled for name in plugin.MACHINERY for spelled in (name, former.stored(name))]
     if lost := [name for name in own if config.pluginmanager.is_blocked(name)]:
         raise pytest.UsageError(f"no verdict holds without {', '.join(lost)}: leave out -p no:{lost[0]}")
 

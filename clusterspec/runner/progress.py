@@ -115,7 +115,3 @@ def _line(what: str, expected: str, now: str, elapsed: float, within: float) -> 
 
 def _short(text: str, limit: int = _SHORT) -> str:
     return text if len(text) <= limit else f"{text[: limit - 2]} …"
-
-
-# Former names.
-send_to_the_owner = send_to_the_controller

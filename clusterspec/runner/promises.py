@@ -24,7 +24,7 @@ from clusterspec.changes.paths import Start
 from clusterspec.diagnosis import causes
 from clusterspec.diagnosis.known_issue import filled
 from clusterspec.faults import fault
-from clusterspec.health.model import Ref
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import needs
 from clusterspec.reports.model import Scenario
 from clusterspec.tracing.starts import Failure

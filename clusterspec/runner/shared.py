@@ -28,7 +28,6 @@ from pathlib import Path
 from typing import Any
 
 from clusterspec.probes.waiting import Progress, Timeouts, eventually
-from clusterspec.renamed import formerly
 from clusterspec.reports import codec, store
 from clusterspec.reports.model import Scenario
 
@@ -141,7 +140,6 @@ class Shared:
         return frozenset(line for line in lines if not line.startswith(STOPPED)), stopped
 
     @contextlib.contextmanager
-    @formerly(patience="timeouts")
     def turn(
         self, touches: frozenset[str] | None, *, timeouts: Timeouts, progress: Progress
     ) -> Iterator[None]:

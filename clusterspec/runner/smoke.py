@@ -6,8 +6,10 @@ from collections.abc import Iterable
 
 import pytest
 
-from clusterspec.health import Snapshot, verdicts
-from clusterspec.health.checks import SUBJECTS, Check
+from clusterspec.findings.rule import Check
+from clusterspec.health import Snapshot
+from clusterspec.health.scenarios import verdicts
+from clusterspec.health.scenarios.subjects import SUBJECTS
 from clusterspec.inventory import needs
 from clusterspec.runner import options
 

@@ -7,7 +7,7 @@ from functools import partial
 
 from clusterspec import changes
 from clusterspec.diagnosis.snapshot import tried, value_or
-from clusterspec.health.collecting import Secrets
+from clusterspec.health.snapshots.live import Secrets
 from clusterspec.probes.cluster import edits
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve

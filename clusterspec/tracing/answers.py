@@ -9,12 +9,15 @@ from urllib.parse import urlsplit
 
 from clusterspec import health
 from clusterspec.diagnosis.request_rules import ERROR_ANSWER
-from clusterspec.health import Defect, Evidence, Ref, Snapshot, errors
+from clusterspec.findings.finding import Finding
+from clusterspec.health import Evidence, Ref, Snapshot
 from clusterspec.health.analysis import by_object
-from clusterspec.health.graph import routes
-from clusterspec.health.reading import Pods, line, table
-from clusterspec.health.references import References
-from clusterspec.health.rules.ingresses import CLASS_NOT_SERVED, NO_INGRESS_CLASS, UNKNOWN_INGRESS_CLASS
+from clusterspec.health.causes.graph import routes
+from clusterspec.health.fields import Pods, line
+from clusterspec.health.ingress.rules import CLASS_NOT_SERVED, NO_INGRESS_CLASS, UNKNOWN_INGRESS_CLASS
+from clusterspec.health.logs import errors
+from clusterspec.health.references.index import References
+from clusterspec.probes.jsonobjects import table
 from clusterspec.probes.oidc.pages import written
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web.http import Response
@@ -27,7 +30,7 @@ _OF_THE_CLASS = (NO_INGRESS_CLASS, UNKNOWN_INGRESS_CLASS, CLASS_NOT_SERVED)
 _QUOTED_CHARACTERS = 4000
 
 
-def finding(url: str, trace: Trace, snapshot: Snapshot, ask: Ask) -> Defect | None:
+def finding(url: str, trace: Trace, snapshot: Snapshot, ask: Ask) -> Finding | None:
     """Repeat a request at a ready pod, and compare the answers. Raises CannotObserve or LookupError."""
     parts = urlsplit(trace.url or url)
     pod, address, port = health.backends(snapshot, parts.geturl())[0]
@@ -46,7 +49,7 @@ def finding(url: str, trace: Trace, snapshot: Snapshot, ask: Ask) -> Defect | No
     return _blame_route(snapshot, route, trace, direct) if answer.status < HTTPStatus.BAD_REQUEST else None
 
 
-def ingress_class_findings(snapshot: Snapshot, host: str) -> list[Defect]:
+def ingress_class_findings(snapshot: Snapshot, host: str) -> list[Finding]:
     """Return why the routes of an unpublished name have no address, from which its record would be made."""
     return [
         replace(defect, suspect=False)
@@ -57,7 +60,7 @@ def ingress_class_findings(snapshot: Snapshot, host: str) -> list[Defect]:
     ]
 
 
-def _blame_pod(snapshot: Snapshot, pod: Ref, answer: Response | NetworkFailure, direct: Evidence) -> Defect:
+def _blame_pod(snapshot: Snapshot, pod: Ref, answer: Response | NetworkFailure, direct: Evidence) -> Finding:
     message = f"its ready pod itself {_describe_response(answer)}"
     logged = errors.last_logged(snapshot, pod)
     if logged and not logged.suspect:
@@ -65,7 +68,7 @@ def _blame_pod(snapshot: Snapshot, pod: Ref, answer: Response | NetworkFailure, 
         evidence = (*logged.evidence, direct)
         return replace(logged, message=f"{message}; {logged.message}", evidence=evidence, level="problem")
     workload = snapshot.derived(Pods).top(pod)
-    return Defect.of(
+    return Finding.of(
         ERROR_ANSWER,
         workload,
         message,
@@ -87,7 +90,7 @@ def _describe_response(answer: Response | NetworkFailure) -> str:
     return f"answers HTTP {answer.status}: {page}" if page else f"answers HTTP {answer.status}"
 
 
-def _blame_route(snapshot: Snapshot, route: Ref, trace: Trace, direct: Evidence) -> Defect:
+def _blame_route(snapshot: Snapshot, route: Ref, trace: Trace, direct: Evidence) -> Finding:
     # A gateway's error may also come from the network between the controller and the pod.
     doubtful = not trace.status or trace.status >= HTTPStatus.BAD_GATEWAY
     for defect in snapshot.derived(by_object).get(route, ()):
@@ -98,7 +101,7 @@ def _blame_route(snapshot: Snapshot, route: Ref, trace: Trace, direct: Evidence)
     settings += (
         reference.where for reference in snapshot.derived(References).of.get(route, ()) if reference.path
     )
-    return Defect.of(
+    return Finding.of(
         ERROR_ANSWER,
         route,
         f"its pod serves the request, and its controller answers {trace.hops[-1].detail}",
@@ -107,7 +110,3 @@ def _blame_route(snapshot: Snapshot, route: Ref, trace: Trace, direct: Evidence)
         remediation="Check its paths and annotations, and read the log of the ingress controller.",
         suspect=doubtful,
     )
-
-
-# Former names.
-of_class = ingress_class_findings

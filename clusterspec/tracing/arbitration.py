@@ -10,16 +10,16 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
-from dataclasses import asdict, replace
+from dataclasses import replace
 
 from clusterspec.diagnosis import facts, signs
 from clusterspec.diagnosis.candidate import Candidate, is_among
 from clusterspec.diagnosis.causes import Naming, discover
 from clusterspec.diagnosis.known_issue import EACH, filled, never
 from clusterspec.diagnosis.request_rules import ERROR_ANSWER
-from clusterspec.health.missing import covers
-from clusterspec.health.rules.references import KEY_NOT_FOUND
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
+from clusterspec.health.references.missing import KEY_NOT_FOUND, covers
+from clusterspec.health.scenarios.results import cause_of
 from clusterspec.reports.model import Cause, Scenario
 
 _MOST_PLACES = 20
@@ -59,7 +59,7 @@ def handed(scenario: Scenario) -> tuple[Cause, ...]:
         # A warning that was only recorded has not failed the step.
         findings = [*facts.facts(step.fact, Finding)] or [found for found in recorded if not found.warning]
         if findings:
-            return tuple(Cause(**asdict(finding)) for finding in dict.fromkeys(findings))
+            return tuple(dict.fromkeys(map(cause_of, findings)))
     return ()
 
 

@@ -5,20 +5,22 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterspec.diagnosis.website_rules import NO_LISTENER
-from clusterspec.health import Defect, Ref, Snapshot, listeners
-from clusterspec.health.published import PublishedHost
+from clusterspec.findings.finding import Finding
+from clusterspec.health import Ref, Snapshot
+from clusterspec.health.ingress import listeners
+from clusterspec.health.ingress.hosts import PublishedHost
 from clusterspec.probes.jsonobjects import table, tables
 from clusterspec.text import listed
 
 
-def unaccepted(snapshot: Snapshot, host: PublishedHost, route: Ref) -> Defect | None:
+def unaccepted(snapshot: Snapshot, host: PublishedHost, route: Ref) -> Finding | None:
     """Return the finding of a route of Gateway API, if it is known that no listener accepts it for a host."""
     parents = [parent for parent, _ in listeners.parents(route, snapshot.get(route))]
     is_known = all(parent in snapshot.objects or snapshot.lacks(parent) for parent in parents)
     if not (parents and is_known) or any(path.listeners for path in host.paths if path.route == route):
         return None
     reasons = dict.fromkeys(_reasons(snapshot, host.name, route))
-    return Defect.of(NO_LISTENER, route, "; ".join(reasons), related=parents)
+    return Finding.of(NO_LISTENER, route, "; ".join(reasons), related=parents)
 
 
 def _reasons(snapshot: Snapshot, host: str, route: Ref) -> Iterator[str]:

@@ -10,7 +10,7 @@ from typing import Literal, TypeVar
 from urllib.parse import urlsplit
 
 from clusterspec.diagnosis import request_rules as rules
-from clusterspec.health.rule import Rule
+from clusterspec.findings.rule import Rule
 from clusterspec.probes.nameservers import lookup
 from clusterspec.probes.network import tcp
 from clusterspec.probes.network.pinned import Pinned

@@ -7,8 +7,10 @@ from dataclasses import replace
 
 from clusterspec import health
 from clusterspec.diagnosis.candidate import WORKLOADS, Candidate, Link, is_among
-from clusterspec.health import Defect, Ref, Snapshot
-from clusterspec.health.rules.references import KEY_NOT_FOUND, NOT_FOUND
+from clusterspec.findings.finding import Finding
+from clusterspec.health import Ref, Snapshot
+from clusterspec.health.references.missing import KEY_NOT_FOUND
+from clusterspec.health.references.rules import NOT_FOUND
 from clusterspec.probes.jsonobjects import part
 from clusterspec.tracing import starts
 from clusterspec.tracing.hops import AFFECTED, BROKEN, OK, UNKNOWN
@@ -19,7 +21,7 @@ def behind_named_objects(failure: Failure, snapshot: Snapshot) -> Iterator[healt
     """Yield the causes behind the objects that the failed step names."""
     for ref in starts.objects(failure, snapshot):
         if snapshot.lacks(ref):
-            missing = Defect.of(
+            missing = Finding.of(
                 NOT_FOUND, ref, "it does not exist", remediation="Create it, or correct its name."
             )
             yield health.Cause(ref, "cause", missing, (ref,))
@@ -53,7 +55,7 @@ def candidate(snapshot: Snapshot, walked: health.Cause, hops: Sequence[Link] = (
 
     A warning counts as any other finding here: the failure on whose path it lies is the second fact.
     """
-    finding = walked.finding or Defect(walked.start, "Unknown")
+    finding = walked.finding or Finding(walked.start, "Unknown")
     # The product's own words go before the list of who refers to a missing object.
     quoting = sorted(
         (finding, *reversed(walked.symptoms)), key=lambda defect: defect.rule in {NOT_FOUND, KEY_NOT_FOUND}

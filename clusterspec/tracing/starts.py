@@ -15,12 +15,12 @@ from typing import Literal, cast
 from urllib.parse import urlsplit
 
 from clusterspec.diagnosis import facts
+from clusterspec.findings.finding import Finding
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.analysis import by_object
-from clusterspec.health.published import ROUTE_KINDS, paths_of
+from clusterspec.health.ingress.hosts import ROUTE_KINDS, paths_of
 from clusterspec.probes.browser.outcomes import Refused
 from clusterspec.probes.describe import describe
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.oidc.relying_party import Refusal
 from clusterspec.probes.oidc.signin import Denied
 from clusterspec.reports.model import Observation, Scenario, Step

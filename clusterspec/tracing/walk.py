@@ -11,9 +11,10 @@ from clusterspec import health
 from clusterspec.diagnosis import request_rules
 from clusterspec.diagnosis.candidate import WORKLOADS, Candidate
 from clusterspec.diagnosis.request_rules import ERROR_ANSWER, LOGIN_REFUSED
-from clusterspec.health import Defect, Ref, Snapshot
-from clusterspec.health.acceptance import Acceptance
-from clusterspec.health.rules.conditions import NOT_RECONCILED
+from clusterspec.findings.finding import Finding
+from clusterspec.health import Ref, Snapshot
+from clusterspec.health.operators.reconciliation import NOT_RECONCILED
+from clusterspec.health.settings.acceptance import Acceptance
 from clusterspec.probes.together import at_once
 from clusterspec.reports.model import Cause
 from clusterspec.tracing import objects, starts, websites
@@ -135,7 +136,7 @@ def _is_a_problem(root: health.Cause) -> bool:
     return any(defect.level == "problem" for defect in (root.finding, *root.symptoms) if defect)
 
 
-def _stays(finding: Defect, snapshot: Snapshot, wait_seconds: float) -> bool:
+def _stays(finding: Finding, snapshot: Snapshot, wait_seconds: float) -> bool:
     """Whether a finding will outlast a wait. A warning never ends one: the wait has not failed yet."""
     if finding.level == "warning" or finding.latent or finding.young:
         return False

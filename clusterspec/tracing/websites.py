@@ -18,8 +18,8 @@ from clusterspec.diagnosis.request_rules import (
     TARGET_PORT_CLOSED,
 )
 from clusterspec.health import Ref, Snapshot
-from clusterspec.health.graph import routes
-from clusterspec.health.published import host_named, published_hosts
+from clusterspec.health.causes.graph import routes
+from clusterspec.health.ingress.hosts import host_named, published_hosts
 from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, Refused

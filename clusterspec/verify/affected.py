@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from contextlib import suppress
 
-from clusterspec.health.acceptance import Acceptance
-from clusterspec.health.model import Ref
-from clusterspec.health.published import ROUTE_KINDS, published_hosts
+from clusterspec.findings.ref import Ref
+from clusterspec.health.ingress.hosts import ROUTE_KINDS, published_hosts
+from clusterspec.health.settings.acceptance import Acceptance
 from clusterspec.probes.waiting import SILENT, NeverHappened, Progress, Timeouts, eventually
 from clusterspec.reports.model import Scenario
 from clusterspec.verify.novelty import Novelty

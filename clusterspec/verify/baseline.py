@@ -8,8 +8,8 @@ from pathlib import Path
 
 from clusterspec import changes
 from clusterspec.changes import Fingerprint
-from clusterspec.health.checks import SUBJECTS
-from clusterspec.health.model import Ref
+from clusterspec.findings.ref import Ref
+from clusterspec.health.scenarios.subjects import SUBJECTS
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import part
 from clusterspec.reports import store

@@ -11,10 +11,10 @@ from typing import Literal
 
 from clusterspec.changes import revisions
 from clusterspec.changes.model import SHORT_COMMIT
-from clusterspec.health.model import Ref
-from clusterspec.health.reading import condition, table, tables
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import condition
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
 Stage = Literal["applied", "checking", "syncing", "under way", "waiting", "failed", "held"]
 """checking: it has applied all, and waits for their health. syncing: an Application applies them wave by wave.

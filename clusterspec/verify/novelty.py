@@ -9,8 +9,8 @@ from typing import Literal
 
 from clusterspec import changes, text
 from clusterspec.changes import Difference, Fingerprint, origin, relevance
-from clusterspec.health.checks import SUBJECTS
-from clusterspec.health.model import Ref
+from clusterspec.findings.ref import Ref
+from clusterspec.health.scenarios.subjects import SUBJECTS
 from clusterspec.reports.findings import identity
 from clusterspec.reports.model import Cause, Scenario
 from clusterspec.verify.earlier import Earlier

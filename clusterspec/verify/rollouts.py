@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from clusterspec.health import absences
-from clusterspec.health.model import Defect, Ref
-from clusterspec.health.reading import condition, desired, is_scratch, labels, owner, table, tables
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import condition, desired, is_scratch, labels, owner
+from clusterspec.health.nodes import absent_pods
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
 from clusterspec.text import counted
 
 WORKLOADS = ("Deployment", "StatefulSet", "DaemonSet")
@@ -47,7 +48,7 @@ def _why(snapshot: Snapshot, ref: Ref, item: JsonObject) -> str:
     if status.get("observedGeneration", 0) < item["metadata"].get("generation", 0):
         return "its controller has not seen the change yet"
     outdated = _outdated_pods(ref, item)
-    if outdated > 0 and outdated > absences.excused_count(snapshot, ref):
+    if outdated > 0 and outdated > absent_pods.excused_count(snapshot, ref):
         return f"{counted(outdated, 'pod')} still to be replaced"
     return ""
 
@@ -63,7 +64,7 @@ def _outdated_pods(ref: Ref, item: JsonObject) -> int:
     return wanted - table(strategy, "rollingUpdate").get("partition", 0) - status.get("updatedReplicas", 0)
 
 
-def is_of_former_pods(snapshot: Snapshot, defect: Defect) -> bool:
+def is_of_former_pods(snapshot: Snapshot, defect: Finding) -> bool:
     """Whether a finding is only about pods that a rollout is going to replace, such as those that a fix is for."""
     pods = [ref for ref in defect.related if ref.kind == "Pod"]
     return bool(pods) and all(_is_former(snapshot, defect.object, pod) for pod in pods)

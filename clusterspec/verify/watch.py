@@ -10,11 +10,16 @@ from datetime import UTC, datetime
 from clusterspec import text
 from clusterspec.changes import Fingerprint, revisions
 from clusterspec.changes.origin import as_ref
-from clusterspec.health import analysis, catalogue, restarts, verdicts, walk
-from clusterspec.health.acceptance import Acceptance
-from clusterspec.health.model import Defect, Ref
-from clusterspec.health.reading import Pods
+from clusterspec.findings import catalogue as findings_catalogue
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.health import analysis
+from clusterspec.health.causes import walk
+from clusterspec.health.fields import Pods
+from clusterspec.health.scenarios import verdicts
+from clusterspec.health.settings.acceptance import Acceptance
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.workloads import restarts
 from clusterspec.probes.waiting import SILENT, SYSTEM, Clock, NeverHappened, Progress, Timeouts, eventually
 from clusterspec.reports.model import Cause, Scenario
 from clusterspec.verify import delivery, rollouts
@@ -231,7 +236,7 @@ def _stuck(snapshot: Snapshot) -> frozenset[Ref]:
     return frozenset({*own, *releases, *(appliers[ref] for ref in releases if ref in appliers)})
 
 
-def _ends_a_rollout(snapshot: Snapshot, defect: Defect) -> bool:
+def _ends_a_rollout(snapshot: Snapshot, defect: Finding) -> bool:
     is_failure = defect.level == "problem" and not (defect.aside or defect.suspect)
     of_itself = defect.check in {"workloads", "jobs", "conditions"} and defect.object.kind not in _APPLIERS
     return is_failure and of_itself and not rollouts.is_of_former_pods(snapshot, defect)
@@ -256,6 +261,6 @@ def _starting(snapshot: Snapshot) -> Iterator[tuple[Ref, str]]:
 
 
 def _is_permanent(snapshot: Snapshot, cause: Cause) -> bool:
-    rule = catalogue.rule_of(cause.reason)
+    rule = findings_catalogue.rule_of(cause.reason)
     own = snapshot.derived(analysis.by_object).get(as_ref(cause.object), ())
     return any(defect.rule is rule and (defect.permanent or analysis.settled(defect)) for defect in own)

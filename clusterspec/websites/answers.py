@@ -10,10 +10,12 @@ from urllib.parse import urlsplit
 
 from clusterspec.diagnosis.request_rules import ERROR_ANSWER, NO_CONNECTION, TARGET_PORT_CLOSED
 from clusterspec.diagnosis.website_rules import DEFAULT_PAGE, FAILS_SOMETIMES, REDIRECT_LOOP
-from clusterspec.health import Snapshot, errors, idle
-from clusterspec.health.published import Path, PublishedHost
-from clusterspec.health.reading import Pods, desired
-from clusterspec.health.services import Service
+from clusterspec.health import Snapshot
+from clusterspec.health.fields import Pods, desired
+from clusterspec.health.ingress.hosts import Path, PublishedHost
+from clusterspec.health.logs import errors
+from clusterspec.health.network.services import Service
+from clusterspec.health.workloads import idle
 from clusterspec.probes.network import tcp
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import TimedOut, TlsFailed

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 
+from clusterspec.findings.finding import Finding
 from clusterspec.health import Snapshot
-from clusterspec.health.published import ROUTE_KINDS, PublishedHost
-from clusterspec.probes.findings import Finding
+from clusterspec.health.ingress.hosts import ROUTE_KINDS, PublishedHost
 from clusterspec.reports.model import NotJudged
 from clusterspec.text import counted, listed
 from clusterspec.websites import answers, certificates, internal, logins, names, passing, promises

@@ -7,10 +7,10 @@ from dataclasses import dataclass, replace
 
 from clusterspec import health
 from clusterspec.health import Ref, Snapshot
-from clusterspec.health.model import Symptom
-from clusterspec.health.published import Path, PublishedHost
-from clusterspec.health.references import References
-from clusterspec.health.routing import entrances
+from clusterspec.health.causes.model import Symptom
+from clusterspec.health.ingress.hosts import Path, PublishedHost
+from clusterspec.health.ingress.routes import entrances
+from clusterspec.health.references.index import References
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.reports.model import Cause, Hop
 from clusterspec.tracing import gateways, objects

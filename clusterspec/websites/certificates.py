@@ -12,8 +12,8 @@ from clusterspec.diagnosis.website_rules import (
     SERVED_CERTIFICATE_INVALID,
 )
 from clusterspec.health import Ref, Snapshot
-from clusterspec.health.published import PublishedHost
-from clusterspec.health.references import References, covers
+from clusterspec.health.ingress.hosts import PublishedHost
+from clusterspec.health.references.index import References, covers
 from clusterspec.health.snapshot import moment
 from clusterspec.probes.jsonobjects import JsonObject, table
 from clusterspec.probes.pki.tls import Handshake

@@ -6,10 +6,11 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import UTC, datetime
 
-from clusterspec.health import Snapshot, judging, verdicts
-from clusterspec.health.acceptance import Acceptance
+from clusterspec.findings.finding import Finding
+from clusterspec.health import Snapshot
+from clusterspec.health.scenarios import results, verdicts
+from clusterspec.health.settings.acceptance import Acceptance
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.observability import firing
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.reports.model import Application, Observation, Scenario, Step, Verdict
@@ -83,7 +84,7 @@ def _judged(
     snapshot: Snapshot,
     accepted: Sequence[Acceptance],
 ) -> Scenario:
-    found = judging.sort(findings, snapshot.expectations, accepted, datetime.now(UTC).date())
+    found = results.sort(findings, snapshot.expectations, accepted, datetime.now(UTC).date())
     verdict = Verdict.FAIL if found.open else Verdict.PASS
     return verdicts.with_findings(
         _with_verdict(scenario, verdict, "\n".join(map(str, found.open)), seen), found

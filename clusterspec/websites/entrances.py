@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 
 from clusterspec.health import Ref
-from clusterspec.health.published import Path, PublishedHost
+from clusterspec.health.ingress.hosts import Path, PublishedHost
 from clusterspec.probes.oidc import offers
 from clusterspec.probes.oidc.entrances import Entrance
 from clusterspec.probes.oidc.walk import host_of

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 
-from clusterspec.health import published
+from clusterspec.health.ingress import hosts
 from clusterspec.probes.cluster.listing import Listing, called
 from clusterspec.probes.jsonobjects import parts
 from clusterspec.probes.settings import holdings
@@ -24,12 +24,12 @@ def held(listing: Listing) -> Settings:
     """Return `holdings.held`, with the routes and the schedules of backups. Raises CannotObserve."""
     found = routes.routing(listing.api, {**routes.PLURALS, **_BACKUPS})
     kept = {name: dict(values) for name, values in holdings.held(listing).items()}
-    watched = {*published.ROUTE_KINDS, *(kind for kinds in _BACKUPS.values() for kind in kinds)} - {"Ingress"}
+    watched = {*hosts.ROUTE_KINDS, *(kind for kinds in _BACKUPS.values() for kind in kinds)} - {"Ingress"}
     for item in found.items:
         if item["kind"] in watched and not parts(item, "metadata", "ownerReferences"):
             kept[called(item)] = {}
     by_route = defaultdict[str, defaultdict[str, set[str]]](lambda: defaultdict(set))
-    for host in published.of_objects(found.items).values():
+    for host in hosts.of_objects(found.items).values():
         for path in host.served:
             own, place = by_route[str(path.route)], f"{host.name}{path.value.rstrip('/') or '/'}"
             if path.route.kind != "Ingress":

@@ -12,7 +12,7 @@ from http import HTTPStatus
 from typing import TypeGuard
 
 from clusterspec.diagnosis.website_rules import INTERNAL_HOST_PUBLIC
-from clusterspec.health.published import Path, PublishedHost
+from clusterspec.health.ingress.hosts import Path, PublishedHost
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import exchange
 from clusterspec.probes.web.exchange import Endpoint

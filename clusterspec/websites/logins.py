@@ -8,7 +8,7 @@ from http import HTTPStatus
 from urllib.parse import urlsplit
 
 from clusterspec.diagnosis.website_rules import LOGIN_NOT_ASKED, PATH_WITHOUT_LOGIN
-from clusterspec.health.published import Path, PublishedHost
+from clusterspec.health.ingress.hosts import Path, PublishedHost
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.http import REDIRECTS, Response
 from clusterspec.probes.web.pages import Page

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from clusterspec import health
 from clusterspec.diagnosis.request_rules import NAME_NOT_RESOLVED
-from clusterspec.health.published import PublishedHost
+from clusterspec.health.ingress.hosts import PublishedHost
 from clusterspec.reports.model import Hop
 from clusterspec.tracing import answers, gateways, objects
 from clusterspec.tracing.hops import BROKEN

@@ -6,8 +6,8 @@ from collections import defaultdict
 from collections.abc import Iterable
 from dataclasses import dataclass, fields, replace
 
-from clusterspec.health.rule import Rule
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.rule import Rule
 from clusterspec.reports.model import Cause, NotJudged
 from clusterspec.text import counted, listed
 

@@ -14,10 +14,10 @@ from http import HTTPStatus
 
 from clusterspec.diagnosis.website_rules import ENCODED_PATH_REFUSED, UPLOAD_REFUSED, WEBSOCKET_REFUSED
 from clusterspec.health import Ref, Snapshot
-from clusterspec.health.published import Path, PublishedHost
-from clusterspec.health.reading import table
-from clusterspec.health.routing import entrances
-from clusterspec.health.services import Service
+from clusterspec.health.ingress.hosts import Path, PublishedHost
+from clusterspec.health.ingress.routes import entrances
+from clusterspec.health.network.services import Service
+from clusterspec.probes.jsonobjects import table
 from clusterspec.probes.outcomes import NetworkFailure, TimedOut
 from clusterspec.probes.together import at_once
 from clusterspec.probes.web import exchange

@@ -7,9 +7,9 @@ from dataclasses import dataclass, replace
 from http import HTTPStatus
 
 from clusterspec.health import Ref, Snapshot
-from clusterspec.health.graph import endpoints
-from clusterspec.health.published import Path
-from clusterspec.health.services import Service
+from clusterspec.health.causes.graph import endpoints
+from clusterspec.health.ingress.hosts import Path
+from clusterspec.health.network.services import Service
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.web import exchange
 from clusterspec.probes.web.exchange import Endpoint

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable
 
-from clusterspec.health import Ref, published
-from clusterspec.health.published import Path, PublishedHost
+from clusterspec.health import Ref
+from clusterspec.health.ingress import hosts as published
+from clusterspec.health.ingress.hosts import Path, PublishedHost
 from clusterspec.probes.cluster.kubeapi import NOT_OURS, Api
 from clusterspec.probes.web import ingresses, routes
 from clusterspec.probes.web.ingresses import Ingress, Route

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Mapping
 from functools import cached_property
 
 from clusterspec.health import Snapshot
-from clusterspec.health.published import Path, PublishedHost, published_hosts
+from clusterspec.health.ingress.hosts import Path, PublishedHost, published_hosts
 from clusterspec.probes.together import at_once
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.pages import Page

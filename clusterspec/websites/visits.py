@@ -9,9 +9,9 @@ from http import HTTPStatus
 from ipaddress import ip_network
 from urllib.parse import urlsplit
 
-from clusterspec.health.listeners import HTTP_PORT, HTTPS_PORT
-from clusterspec.health.protection import Guard
-from clusterspec.health.published import Path, PublishedHost
+from clusterspec.health.ingress.authentication import Guard
+from clusterspec.health.ingress.hosts import Path, PublishedHost
+from clusterspec.health.ingress.listeners import HTTP_PORT, HTTPS_PORT
 from clusterspec.probes.nameservers import lookup
 from clusterspec.probes.network import namespaces, tcp
 from clusterspec.probes.network.tcp import Connected

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from clusterspec.health import free_text
+from clusterspec.health.snapshots import free_text
 from clusterspec.inventory.problem import Problem
 
 _SECONDS = 120

@@ -7,8 +7,8 @@ from dataclasses import dataclass
 import pytest
 from pytest_bdd import given, scenarios, then, when
 
+from clusterspec.findings.finding import Finding
 from clusterspec.inventory import Acme, AcmeEnvironment, Planned
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.pki import accounts, tls

@@ -8,9 +8,9 @@ from functools import partial
 
 from pytest_bdd import given, parsers, scenarios, then
 
-from clusterspec.health import suspensions
-from clusterspec.health.checks import SUBJECTS
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
+from clusterspec.health.operators import suspensions
+from clusterspec.health.scenarios.subjects import SUBJECTS
 from clusterspec.probes.gitops import custom_resources, flux_history, git
 from clusterspec.probes.gitops import flux as probe
 from clusterspec.probes.gitops.flux import Kustomization, Reconciled, Source
@@ -44,7 +44,7 @@ def all_are_ready(
 def _by_hand(judged_objects: JudgedObjects, suspended: Collection[str]) -> list[Finding]:
     """Return those of these suspensions that no manifest has. None of them ends by waiting."""
     every = suspensions.analyze(judged_objects()) if suspended else ()
-    return [defect.stated() for defect in every if str(defect.object) in suspended]
+    return [defect for defect in every if str(defect.object) in suspended]
 
 
 def _holds_up(item: Reconciled, unaccepted: Unaccepted) -> bool:

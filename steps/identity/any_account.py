@@ -8,13 +8,13 @@ from dataclasses import dataclass
 import pytest
 from pytest_bdd import given, scenarios, then, when
 
+from clusterspec.findings.finding import Finding
 from clusterspec.inventory import Planned, signin
 from clusterspec.inventory.planned import as_written
 from clusterspec.probes.browser import any_login
 from clusterspec.probes.browser.any_login import THE_PROVIDER, Account, Outcome
 from clusterspec.probes.browser.outcomes import Arrived, NeedsPerson, Refused
 from clusterspec.probes.browser.session import Visitor
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.oidc import authorization, forgeries
 from clusterspec.probes.oidc.forgeries import Cookies
 from clusterspec.probes.oidc.walk import bare, host_of

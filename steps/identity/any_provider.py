@@ -9,9 +9,9 @@ from typing import TypeVar
 from pytest_bdd import scenarios, then, when
 
 from clusterspec.applications.catalogue import APPLICATIONS
+from clusterspec.findings.finding import Finding
 from clusterspec.inventory import Inventory
 from clusterspec.probes import refusals
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.oidc import authorization, forgeries, issuers
 from clusterspec.probes.oidc.authorization import ForeignRedirect, Reply
 from clusterspec.probes.oidc.entrances import Entrance, is_of_a_cluster

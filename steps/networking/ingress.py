@@ -18,7 +18,6 @@ from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import ingresses
 from clusterspec.probes.web.http import Response
-from clusterspec.steps.vocabulary import ingress_answers
 from clusterspec.steps.vocabulary.certificates import PORT, shown_at
 from clusterspec.steps.vocabulary.ingress import controller_pods, spread_as_planned
 from clusterspec.steps.vocabulary.ingress_answers import named, redirected
@@ -130,6 +129,3 @@ def paths_are_unique(api: Api, record: Recorder, some: Some) -> None:
 def clients_are_not_filtered(api: Api, record: Recorder) -> None:
     found = record("the Ingresses of the cluster", routes.every(api))
     assert [str(one) for one in existing("Ingress or route", found) if one.filtered] == []
-
-
-REDIRECTS = ingress_answers.REDIRECTS

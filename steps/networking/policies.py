@@ -8,8 +8,8 @@ from operator import not_
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
+from clusterspec.findings.finding import Finding
 from clusterspec.inventory import Planned
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.kubernetes import Pod
 from clusterspec.probes.network import greeting
 from clusterspec.probes.together import at_once

@@ -10,13 +10,13 @@ from pathlib import Path
 import pytest
 from pytest_bdd import scenarios, then
 
+from clusterspec.findings.finding import Finding
 from clusterspec.health import Snapshot
-from clusterspec.health.optional_nodes import may_be_away
-from clusterspec.health.risks import nodes as node_risks
+from clusterspec.health.nodes import conditions as node_risks
+from clusterspec.health.nodes.optional_nodes import may_be_away
 from clusterspec.inventory import Acme, Planned
 from clusterspec.inventory.planned import as_written
 from clusterspec.probes import kubernetes
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nameservers import resolvers
 from clusterspec.probes.network.pod_ranges import pod_ranges

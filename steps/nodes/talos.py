@@ -11,10 +11,10 @@ from typing import TYPE_CHECKING, TypeVar, cast
 import pytest
 from pytest_bdd import scenarios, then, when
 
+from clusterspec.findings.finding import Finding
 from clusterspec.inventory import Node, Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import stale_status
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nodes import boots, talos_api, talos_health
 from clusterspec.probes.nodes.talos_api import Diagnostic, Machine, Stranger, Unanswered

@@ -9,10 +9,10 @@ from dataclasses import dataclass
 import pytest
 from pytest_bdd import parsers, scenarios, then, when
 
+from clusterspec.findings.finding import Finding
 from clusterspec.inventory import Planned
 from clusterspec.inventory.needs import lacking
 from clusterspec.probes import kubernetes
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.observability import collection, flows, logs, retention, shipping
 from clusterspec.probes.observability.history import Past

@@ -9,9 +9,9 @@ from collections.abc import Iterator
 import pytest
 from pytest_bdd import scenarios, then
 
+from clusterspec.findings.finding import Finding
 from clusterspec.inventory import Planned
 from clusterspec.inventory.observability import NODE_JOBS
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.observability import flows, prometheus, retention, rules, series, shipping
 from clusterspec.probes.observability.history import Past

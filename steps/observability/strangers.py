@@ -7,8 +7,8 @@ from urllib.parse import urlsplit
 
 from pytest_bdd import parsers, scenarios, then
 
-from clusterspec.health import published
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
+from clusterspec.health.ingress import hosts as published
 from clusterspec.probes.observability import strangers
 from clusterspec.probes.observability.servers import Server
 from clusterspec.probes.web import routes

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 
 from pytest_bdd import scenarios, then, when
 
+from clusterspec.findings.finding import Finding
 from clusterspec.inventory import Planned
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.observability import traces
 from clusterspec.probes.observability.servers import Backend

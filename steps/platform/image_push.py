@@ -6,9 +6,9 @@ from collections.abc import Callable
 
 from pytest_bdd import parsers, scenarios, then, when
 
+from clusterspec.findings.finding import Finding
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.jsonobjects import part, parts
 from clusterspec.probes.kubernetes import Api
 from clusterspec.steps.vocabulary.images import PULLER

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from pytest_bdd import scenarios, then
 
-from clusterspec.health import facts
-from clusterspec.health.risks.rollouts import rollouts_of
+from clusterspec.health.scenarios import facts
+from clusterspec.health.workloads.stalled_rollouts import rollouts_of
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
 from clusterspec.probes.cluster.listing import Listing
 from clusterspec.probes.kubernetes import Api

@@ -10,16 +10,16 @@ from itertools import chain
 import pytest
 from pytest_bdd import parsers, scenarios, then
 
+from clusterspec.findings.finding import Finding
 from clusterspec.health import Snapshot
-from clusterspec.health.knowledge import is_transient
-from clusterspec.health.risks import capacity
+from clusterspec.health.nodes import capacity
+from clusterspec.health.operators.descriptions import is_transient
 from clusterspec.inventory import Planned
 from clusterspec.inventory.expectations import expectations_of
 from clusterspec.inventory.planned import as_written
 from clusterspec.probes.capacity import counts, credentials, levels, space
 from clusterspec.probes.capacity.levels import Expiry, Level
 from clusterspec.probes.cluster.listing import Listing, name_of
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.together import at_once
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary import etcd

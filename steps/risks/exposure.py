@@ -8,8 +8,8 @@ from functools import partial
 from pytest_bdd import scenarios, then
 
 from clusterspec.applications.catalogue import APPLICATIONS
+from clusterspec.findings.finding import Finding
 from clusterspec.inventory import Planned
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.oidc.walk import host_of
 from clusterspec.probes.strangers import providers, vault, visitor
 from clusterspec.probes.strangers.visitor import Visitor

@@ -9,10 +9,10 @@ from pathlib import Path
 import pytest
 from pytest_bdd import scenarios, then
 
+from clusterspec.findings.finding import Finding
 from clusterspec.inventory import Planned
 from clusterspec.inventory.needs import lacking
 from clusterspec.probes.cluster.listing import Listing, values_of
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.nameservers import dns
 from clusterspec.probes.outcomes import NetworkFailure

@@ -8,10 +8,10 @@ from dataclasses import dataclass
 import pytest
 from pytest_bdd import given, scenarios, then, when
 
+from clusterspec.findings.finding import Finding
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import storage
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.kubernetes import Api, Pod
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary.record import no_findings

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 import pytest
 from pytest_bdd import given, scenarios, then, when
 
-from clusterspec.health import facts
+from clusterspec.health.scenarios import facts
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import storage

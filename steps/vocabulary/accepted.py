@@ -7,7 +7,7 @@ from typing import Protocol
 
 import pytest
 
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
 from clusterspec.steps.vocabulary.record import COUNTING
 
 

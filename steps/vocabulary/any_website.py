@@ -10,7 +10,7 @@ from urllib.parse import urlsplit
 
 from pytest_bdd import given, parsers, then
 
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.nameservers import dns, lookup
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.pki import tls

@@ -7,11 +7,9 @@ from contextlib import ExitStack
 
 import pytest
 
-from clusterspec.renamed import formerly
 from clusterspec.steps.wiring import Inject
 
 
-@formerly(break_="inject", mend="revert")
 class Breaking:
     """Injects faults of the catalogue in one step, and reverts them in another."""
 

@@ -9,7 +9,7 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from clusterspec.health import published
+from clusterspec.health.ingress import hosts as published
 from clusterspec.inventory import Inventory, Planned, signin
 from clusterspec.inventory.planned import as_written
 from clusterspec.probes.kubernetes import Api

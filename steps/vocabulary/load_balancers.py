@@ -18,7 +18,6 @@ from clusterspec.probes.network.greeting import Greeting
 from clusterspec.probes.outcomes import NetworkFailure, TimedOut, Unreachable
 from clusterspec.probes.vantage import Completed, Vantage
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.renamed import formerly
 from clusterspec.steps.vocabulary.pods import Greeters
 from clusterspec.steps.wiring import Scratch, Wait
 
@@ -114,7 +113,6 @@ class LoadBalancers:
             vantage=vantage.name,
         )
 
-    @formerly(patience="timeouts")
     def answered(
         self, vantage: Vantage, address: str, greeters: Greeters, timeouts: str | Timeouts = "service_answers"
     ) -> Greeting | NetworkFailure:

@@ -12,8 +12,8 @@ from typing import Any
 
 import pytest
 
+from clusterspec.findings.finding import Finding
 from clusterspec.inventory import Planned
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.observability import logs, servers
 from clusterspec.probes.observability.history import Past, Reading

@@ -9,8 +9,8 @@ from functools import partial
 import pytest
 from pytest_bdd import given, when
 
+from clusterspec.findings.finding import Finding
 from clusterspec.inventory import Planned
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nameservers import dns, powerdns, published, search_list, serials, transfer
 from clusterspec.probes.nameservers.dns import Answer
@@ -21,7 +21,6 @@ from clusterspec.probes.nameservers.transfer import Record, Transfer
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import SYSTEM, Timeouts
-from clusterspec.renamed import formerly
 from clusterspec.steps.vocabulary import places
 from clusterspec.steps.vocabulary.places import AddressOf
 from clusterspec.steps.vocabulary.record import no_findings
@@ -194,7 +193,6 @@ def new_ingress_at_primary(
     return ingress
 
 
-@formerly(patience="timeouts")
 def await_at_primary(
     eventually: Wait, names: Names, hosts: Collection[str], timeouts: str | Timeouts = "record_written"
 ) -> Mapping[str, str]:
@@ -208,7 +206,6 @@ def await_at_primary(
     )
 
 
-@formerly(patience="timeouts")
 def await_at_vps(
     eventually: Wait, names: Names, hosts: Collection[str], timeouts: Timeouts
 ) -> Mapping[str, str]:
@@ -244,7 +241,6 @@ def is_nxdomain(answer: Answer | NetworkFailure) -> bool:
     return isinstance(answer, Answer) and answer.rcode == NXDOMAIN
 
 
-@formerly(patience="timeouts")
 def await_in_step(eventually: Wait, names: Names, inventory: Planned, timeouts: Timeouts) -> object:
     """Wait until the VPS has the primary's serial of now, or a later one; return its standing."""
     wanted, first_seen = names.soa(names.at_primary).serial, SYSTEM.now()

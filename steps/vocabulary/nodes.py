@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from clusterspec.health.optional_nodes import is_optional
+from clusterspec.health.nodes.optional_nodes import is_optional
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.kubeobjects import Node

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 import pytest
 
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.nameservers import resolvers, search_list
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.nameservers.search_list import Lookup

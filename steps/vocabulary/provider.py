@@ -19,7 +19,6 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import SYSTEM
 from clusterspec.probes.web.http import Response
-from clusterspec.renamed import formerly
 from clusterspec.steps.vocabulary.people import Person
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.relying_parties import Kept, Wrong
@@ -70,7 +69,6 @@ class AsClient:
         return tokens.exchange(self.internet, endpoint, self.client, callback.code, roots, verifier=verifier)
 
 
-@formerly(seen="record")
 class GetClient:
     """Returns the identity provider for a relying party's client, with ``[credentials.<party>-client]``."""
 

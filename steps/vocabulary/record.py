@@ -8,8 +8,8 @@ from typing import Protocol, TypeVar
 
 import pytest
 
+from clusterspec.findings.finding import Finding, Found
 from clusterspec.inventory import Planned
-from clusterspec.probes.findings import Finding, Found
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.wiring import Observed, SayUnsupported
 
@@ -74,7 +74,3 @@ def record(observed: Observed) -> Recorder:
 def seen(record: Recorder) -> Recorder:
     """The former name of ``record``."""
     return record
-
-
-# Former names.
-Seen = Recorder

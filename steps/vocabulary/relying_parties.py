@@ -21,7 +21,6 @@ from clusterspec.probes.oidc.walk import Page, Walker, host_of
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import SYSTEM, Timeouts
-from clusterspec.renamed import formerly
 from clusterspec.steps.vocabulary.people import People, Person
 from clusterspec.steps.vocabulary.rate_limits import admitted
 from clusterspec.steps.vocabulary.record import Recorder
@@ -187,7 +186,6 @@ def relying_party(
     return GetParty(inventory, internet, acme, credential, unsupported, eventually)
 
 
-@formerly(seen="record")
 class SignIn:
     """Signs users in at the identity provider, from a relying party; the callback is not followed."""
 

@@ -8,7 +8,7 @@ from pytest_bdd import given, parsers, then, when
 
 from clusterspec.drills import questions
 from clusterspec.drills.drill import Drill
-from clusterspec.health.model import Ref
+from clusterspec.findings.ref import Ref
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
 from clusterspec.steps.vocabulary.sentences import Sentence, quoted
 

@@ -17,7 +17,6 @@ from clusterspec.inventory.planned import as_written
 from clusterspec.inventory.write import flattened
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.renamed import formerly
 from clusterspec.steps.wiring import Target
 
 PLACES = {
@@ -40,7 +39,6 @@ def quoted(name: str) -> str:
     return rf'"(?P<{name}>[^"]+)"'
 
 
-@formerly(patience="timeouts")
 @dataclass(frozen=True, slots=True)
 class Sentence:
     """Gives the words of a sentence their meaning on this cluster."""

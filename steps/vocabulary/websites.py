@@ -12,8 +12,8 @@ from typing import Protocol
 import pytest
 from pytest_bdd import given
 
+from clusterspec.findings.finding import Finding
 from clusterspec.inventory import Acme, Planned
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nameservers import dns
 from clusterspec.probes.nameservers.dns import Answer

@@ -19,7 +19,7 @@ JUDGES = (
     "reports/judge.py",
     "repository/rules/*",
 )
-DATE_A_SNAPSHOT = {"health/collecting.py", "health/files.py"}
+DATE_A_SNAPSHOT = {"health/snapshots/live.py", "health/snapshots/files.py"}
 """Where neither the server nor an object tells the time."""
 MAKE_A_SNAPSHOT = {"Snapshot", "of_objects"}
 IN_LOCAL_TIME = {

@@ -16,10 +16,10 @@ import sys
 
 import pytest
 
-from clusterspec import aliases
+from clusterspec.compat import table as former
+from clusterspec.compat.keywords import formerly
 from clusterspec.fixtures.former import foreseen, reads
 from clusterspec.inventory import Planned, load
-from clusterspec.renamed import formerly
 from tests import warm
 from tests.architecture.code import ROOT
 from tests.architecture.former import record
@@ -41,14 +41,14 @@ UNPREFIXED = [name for name in NAMES if name.partition(".")[0] != "clusterspec"]
 
 
 def importable(name):
-    return name if name == "clusterspec" else aliases.current(name)
+    return name if name == "clusterspec" else former.current(name)
 
 
 def package_of(name):
     """The package of a module, or "clusterspec" for the modules directly in it."""
-    package = name.removeprefix(aliases.PREFIX).partition(".")[0]
+    package = name.removeprefix(former.PREFIX).partition(".")[0]
     return (
-        package if package in aliases.PACKAGES or (ROOT / "clusterspec" / package).is_dir() else "clusterspec"
+        package if package in former.PACKAGES or (ROOT / "clusterspec" / package).is_dir() else "clusterspec"
     )
 
 
@@ -67,6 +67,7 @@ def undefined(name):
     tree = ast.parse(source_of(name))
     defined = {entry.partition("(")[0] for entry in record.public_names(tree.body)}
     defined |= {node.asname or node.name for node in ast.walk(tree) if isinstance(node, ast.alias)}
+    defined |= set(former.NAMES.get(importable(name).removeprefix(former.PREFIX), ()))
     return [entry for entry in NAMES[name] if re.split(r"[.(]", entry)[0] not in defined]
 
 
@@ -79,7 +80,7 @@ def broken(module, entry):
     name, _, listed = entry.removesuffix(")").partition("(")
     found = module
     for part in name.split("."):
-        if has_field(found, part):
+        if has_field(found, part) or (part in getattr(found, "__slots__", ()) and isinstance(found, type)):
             return ""
         if not hasattr(found, part):
             return "is gone"
@@ -134,8 +135,8 @@ for name in sys.argv[1:]:
     package, _, last = name.rpartition(".")
     taken = getattr(__import__(package, fromlist=[last]), last) if package else None
     module = importlib.import_module(name)
-    from clusterspec import aliases
-    assert module is sys.modules[aliases.current(name)] and module.__spec__.name == aliases.current(name), name
+    from clusterspec.compat import table as former
+    assert module is sys.modules[former.current(name)] and module.__spec__.name == former.current(name), name
     assert taken in (None, module) or callable(taken), name
 """
 
@@ -147,7 +148,7 @@ def test_a_former_name_gives_the_module_itself(tmp_path):
 @pytest.mark.parametrize("entry", WORDS["entries"])
 def test_a_former_entry_starts(entry):
     # The name without the prefix starts the same module in a new interpreter.
-    run = warm.run if entry.removeprefix(aliases.PREFIX) in set(WORDS["entries"]) - {entry} else warm.run_cold
+    run = warm.run if entry.removeprefix(former.PREFIX) in set(WORDS["entries"]) - {entry} else warm.run_cold
     done = run([entry, "--help"], cwd=ROOT, env=os.environ | {"PYTHONDONTWRITEBYTECODE": ""})
     assert (done.returncode, done.stdout[:7]) == (0, "usage: "), done.stdout + done.stderr
 
@@ -174,9 +175,9 @@ def test_commands_options_markers_fixtures_and_make_targets_exist(request):
 
 
 def test_a_module_is_stored_by_one_name_wherever_it_is():
-    assert [name for name in UNPREFIXED if aliases.stored(aliases.current(name)) != name] == []
-    assert aliases.stored("clusterspec.probes.storage_new") == "probes.storage_new"
-    assert aliases.stored("steps.mine") == "steps.mine"
+    assert [name for name in UNPREFIXED if former.stored(former.current(name)) != name] == []
+    assert former.stored("clusterspec.probes.storage_new") == "probes.storage_new"
+    assert former.stored("steps.mine") == "steps.mine"
 
 
 def test_a_renamed_field_can_be_given_read_and_replaced():

@@ -19,8 +19,8 @@ import pytest
 from bench.corpus import recording
 from bench.corpus.replay import RecordedApi
 from clusterspec import health
-from clusterspec.health import coverage
-from clusterspec.health.reading import WORKLOADS, is_ready, template
+from clusterspec.health.fields import WORKLOADS, is_ready, template
+from clusterspec.health.scenarios import coverage
 from clusterspec.health.snapshot import ref_of
 from tests.apiserver.objects import waiting
 from tests.apiserver.site import Site

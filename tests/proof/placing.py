@@ -16,7 +16,7 @@ from functools import cached_property
 from pathlib import PurePosixPath
 from typing import Literal
 
-from clusterspec.health.rule import Rule
+from clusterspec.findings.rule import Rule
 from tests.proof import specification as spec
 from tests.proof.diff import Change
 from tests.proof.uses import BODY, Definition, Place, Uses, called, definitions, module_of

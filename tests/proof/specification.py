@@ -13,9 +13,9 @@ from pytest_bdd.steps import step_function_context_registry
 from clusterspec.diagnosis import causes, signs
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.faults.fault import relation
+from clusterspec.findings.rule import Rule
 from clusterspec.fixtures import pins
-from clusterspec.health.checks import FURTHER, SUBJECTS
-from clusterspec.health.rule import Rule
+from clusterspec.health.scenarios.subjects import FURTHER, SUBJECTS
 from clusterspec.reports.pins import UNSUPPORTED
 from clusterspec.runner import rows
 from tests.unit.faults.test_catalogue import FAULTS, LAB, ROOT, SCENARIOS

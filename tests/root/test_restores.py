@@ -11,8 +11,8 @@ from clusterspec.drills import databases, dumps, scripts
 from clusterspec.drills.access import Access
 from clusterspec.drills.model import CannotDrill
 from clusterspec.drills.restic import Repository
-from clusterspec.health.model import Ref
-from clusterspec.probes.findings import Found
+from clusterspec.findings.finding import Found
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab.artifacts import conda
 from tests.ports import free_port

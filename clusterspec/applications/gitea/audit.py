@@ -10,7 +10,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from clusterspec.applications.application import Administration
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.jsonobjects import ANY, JsonObject, Shape, parts
 from clusterspec.probes.oidc.relying_party import basic
 from clusterspec.probes.settings.recorded import Settings, flat

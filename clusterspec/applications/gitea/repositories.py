@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from urllib.parse import quote, urlsplit
 
 from clusterspec.applications.session import Session
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.oidc.walk import Page, Walker
 
 _BRANCH, _FILE, _TEXT = "topic/notes", "docs/notes #1.txt", b"written in Gitea\n"

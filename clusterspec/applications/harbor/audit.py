@@ -9,8 +9,8 @@ from typing import Any
 from urllib.parse import urlencode
 
 from clusterspec.applications.application import Administration
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.capacity.levels import Expiry
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.jsonobjects import JsonObject, Shape
 from clusterspec.probes.oidc.relying_party import basic
 from clusterspec.probes.settings.recorded import Settings, flat

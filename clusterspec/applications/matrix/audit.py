@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterspec.applications.application import Administration
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.jsonobjects import parsed, parts
 from clusterspec.probes.settings.recorded import Settings, flat
 from clusterspec.probes.strangers.visitor import Visitor

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from urllib.parse import quote
 
 from clusterspec.applications.session import Session
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 
 _CLIENT = "/_matrix/client/v3"

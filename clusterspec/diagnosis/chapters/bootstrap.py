@@ -23,8 +23,3 @@ def _needs(context: Context) -> Needs:
 
 
 COLLECTORS: Mapping[str, Collector] = {"needs": _needs}
-
-
-# Former names.
-Look = Snapshot
-SIGHTS = COLLECTORS

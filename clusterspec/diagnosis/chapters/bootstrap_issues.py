@@ -48,7 +48,3 @@ KNOWN_ISSUES = of(
     ),
     inspection="Run `flux get kustomizations -A`.",
 )
-
-
-# Former names.
-INCIDENTS = KNOWN_ISSUES

@@ -102,8 +102,3 @@ COLLECTORS: Mapping[str, Collector] = {
     "certificates": lambda context: context.ask(cert_manager.certificate_resources),
     "issuance": lambda context: context.ask(cert_manager.issuance_steps),
 }
-
-
-# Former names.
-Look = Snapshot
-SIGHTS = COLLECTORS

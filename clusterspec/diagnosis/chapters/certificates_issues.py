@@ -98,7 +98,3 @@ KNOWN_ISSUES = of(
     ),
     inspection="Run `kubectl get certificates,challenges -A`.",
 )
-
-
-# Former names.
-INCIDENTS = KNOWN_ISSUES

@@ -88,8 +88,3 @@ COLLECTORS: Mapping[str, Collector] = {
     "leaders": _leaders,
     "workloads": lambda context: context.ask(kubernetes.workloads),
 }
-
-
-# Former names.
-Look = Snapshot
-SIGHTS = COLLECTORS

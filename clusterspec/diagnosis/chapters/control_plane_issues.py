@@ -343,5 +343,4 @@ KNOWN_ISSUES = of(
 
 
 # Former names.
-INCIDENTS = KNOWN_ISSUES
 METRICS = "metrics-server"

@@ -22,7 +22,3 @@ KNOWN_ISSUES = of(
         reproduce="clusterspec lab run --profile conformance --fault owners_fighting",
     ),
 )
-
-
-# Former names.
-INCIDENTS = KNOWN_ISSUES

@@ -26,7 +26,6 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import cert_manager
 from clusterspec.probes.together import at_once
 from clusterspec.probes.vantage import Limited, Vantage
-from clusterspec.renamed import formerly
 
 PRIMARY, VPS, PARENT = "primary", "VPS", "parent"
 WORKSTATION, INTERNET = "workstation", "the public internet"
@@ -137,7 +136,6 @@ def _servers(context: Context) -> Mapping[str, tuple[str, str, bool]]:
     return {name: each for name, each in queries.items() if each[0] in context.vantages}
 
 
-@formerly(subject="context")
 def soa(context: Context, which: str) -> Answer | NetworkFailure:
     """Query one name server for the zone's SOA, without a TCP connection that would refresh its ARP entry."""
     place, server, over_tcp = _servers(context)[which]
@@ -198,7 +196,6 @@ def _transfers(context: Context) -> Mapping[str, Transfer]:
     )
 
 
-@formerly(subject="context")
 def pod(context: Context) -> Pod:
     """Return PowerDNS' pod. Raises CannotObserve."""
     return powerdns.pod(context.api(), _namespace(context), _vip(context))
@@ -213,13 +210,11 @@ def _inside(context: Context) -> Vantage:
     return Limited(context.in_pod(found.namespace, found.name), ON_NODE)
 
 
-@formerly(subject="context")
 def settings(context: Context) -> Mapping[str, str]:
     """Return PowerDNS' settings by name. Raises CannotObserve."""
     return powerdns.settings(_inside(context))
 
 
-@formerly(subject="context")
 def probing(context: Context) -> str:
     """Return the sysctl tcp_mtu_probing of PowerDNS' pod. Raises CannotObserve."""
     return powerdns.sysctl(_inside(context), powerdns.PROBING)
@@ -253,8 +248,3 @@ COLLECTORS: Mapping[str, Collector] = {
     "loops": lambda context: corefile.loops(context.api()),
     "tsig": _tsig,
 }
-
-
-# Former names.
-Look = Snapshot
-SIGHTS = COLLECTORS

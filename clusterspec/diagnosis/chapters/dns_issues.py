@@ -255,6 +255,4 @@ KNOWN_ISSUES = of(
 
 
 # Former names.
-INCIDENTS = KNOWN_ISSUES
-TAILNET = symptoms.TAILNET
 Matches = Callable[[Evidence], bool]

@@ -57,7 +57,3 @@ KNOWN_ISSUES = of(
     ),
     inspection="Read the arguments and the log of external-dns.",
 )
-
-
-# Former names.
-INCIDENTS = KNOWN_ISSUES

@@ -13,7 +13,6 @@ from clusterspec.probes.gitops import flux
 from clusterspec.probes.gitops import flux_troubles as troubles
 from clusterspec.probes.gitops.flux import Alert, HelmRelease, Kustomization, Source
 from clusterspec.probes.workloads.dependencies import Needs
-from clusterspec.renamed import formerly
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,17 +67,11 @@ def hasty(snapshot: Snapshot) -> list[Kustomization]:
 
 
 # Former names.
-@formerly(look="snapshot")
 def has_cycle(snapshot: Snapshot) -> bool:
     """Tell whether there is a `cycle`."""
     return bool(cycle(snapshot))
 
 
-@formerly(look="snapshot")
 def was_hasty(snapshot: Snapshot) -> bool:
     """Tell whether a Kustomization is `hasty`."""
     return bool(hasty(snapshot))
-
-
-Look = Snapshot
-SIGHTS = COLLECTORS

@@ -161,7 +161,3 @@ KNOWN_ISSUES = of(
         reproduce="clusterspec lab run --profile conformance --fault release_forced",
     ),
 )
-
-
-# Former names.
-INCIDENTS = KNOWN_ISSUES

@@ -29,7 +29,6 @@ from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.workloads import restarts
 from clusterspec.probes.workloads.restarts import Waiting
-from clusterspec.renamed import formerly
 
 T = TypeVar("T")
 DISABLED = "DISABLED"
@@ -173,7 +172,6 @@ def _shown(context: Context) -> Handshake | NetworkFailure:
     return tls.handshake(outside, host, _HTTPS, host, context.inventory.public_roots, timeout=QUICK)
 
 
-@formerly(subject="context")
 def described(context: Context) -> Mapping[str, Described | Response | NetworkFailure | Unavailable]:
     """Request the discovery document of each client's issuer at the provider's public name."""
     identity = _identity(context)
@@ -301,7 +299,6 @@ def _gitea_groups(context: Context) -> tuple[str, ...]:
     return gitea.admin_groups(context.api(), context.inventory.services["gitea"].namespace)
 
 
-@formerly(subject="context")
 def waiting(context: Context) -> tuple[Waiting, ...]:
     """Return the waiting pods, without those in namespaces of scenarios."""
     found = context.ask(restarts.waiting)
@@ -324,8 +321,3 @@ COLLECTORS: Mapping[str, Collector] = {
     "gitea_groups": _gitea_groups,
     "waiting": waiting,
 }
-
-
-# Former names.
-Look = Snapshot
-SIGHTS = COLLECTORS

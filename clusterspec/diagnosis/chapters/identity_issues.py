@@ -268,7 +268,3 @@ KNOWN_ISSUES = of(
     ),
     inspection="Sign in by hand, and read the log of the identity provider at {services.identity.host}.",
 )
-
-
-# Former names.
-INCIDENTS = KNOWN_ISSUES

@@ -35,8 +35,3 @@ COLLECTORS: Mapping[str, Collector] = {
         context.api(), ingresses.ingresses(context.api(), selector=NOT_OURS)
     ),
 }
-
-
-# Former names.
-Look = Snapshot
-SIGHTS = COLLECTORS

@@ -77,8 +77,3 @@ COLLECTORS: Mapping[str, Collector] = {
     "hops": _hops,
     "workloads": lambda context: context.workloads_called(*SPEAKERS, *DNS, *CNI),
 }
-
-
-# Former names.
-Look = Snapshot
-SIGHTS = COLLECTORS

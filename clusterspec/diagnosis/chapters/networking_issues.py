@@ -248,7 +248,3 @@ KNOWN_ISSUES = of(
     ),
     inspection="Run `kubectl get nodes -o wide`, and read the log of the CNI's agent.",
 )
-
-
-# Former names.
-INCIDENTS = KNOWN_ISSUES

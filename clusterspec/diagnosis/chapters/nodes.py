@@ -18,7 +18,7 @@ from clusterspec.diagnosis.snapshot import (
     Unavailable,
     value_or,
 )
-from clusterspec.health.optional_nodes import is_optional
+from clusterspec.health.nodes.optional_nodes import is_optional
 from clusterspec.inventory import Node as Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.kubeobjects import Node
@@ -32,7 +32,6 @@ from clusterspec.probes.secret_stores import printed
 from clusterspec.probes.together import at_once
 from clusterspec.probes.web import anonymous
 from clusterspec.probes.web.http import Response
-from clusterspec.renamed import formerly
 
 READY = "True"
 UNKNOWN = "Unknown"
@@ -110,7 +109,6 @@ def pod_range(one: Node) -> IPv4Network | None:
     return None
 
 
-@formerly(subject="context")
 def on_each_node(context: Context, ask: Callable[[str], T]) -> Mapping[str, T]:
     """Ask all planned nodes at the same time; those that do not answer are left out."""
 
@@ -188,8 +186,3 @@ COLLECTORS: Mapping[str, Collector] = {
     "clocks": lambda context: on_each_node(context, partial(node.rough_clock, context.api())),
     "optional": _optional,
 }
-
-
-# Former names.
-Look = Snapshot
-SIGHTS = COLLECTORS

@@ -12,7 +12,7 @@ from clusterspec.diagnosis.known_issue import (
     within,
 )
 from clusterspec.diagnosis.snapshot import value_or
-from clusterspec.health import node_roles
+from clusterspec.health.nodes import roles as node_roles
 from clusterspec.inventory.cluster import CONTROLPLANE
 from clusterspec.probes.cluster.kubeobjects import Pod
 from clusterspec.probes.nameservers.resolvers import Resolver
@@ -364,7 +364,3 @@ KNOWN_ISSUES = of(
     ),
     inspection="Run `{describe}`.",
 )
-
-
-# Former names.
-INCIDENTS = KNOWN_ISSUES

@@ -69,8 +69,3 @@ COLLECTORS: Mapping[str, Collector] = {
     "jobs": _jobs,
     "at": lambda _: datetime.now(tz=UTC),
 }
-
-
-# Former names.
-Look = Snapshot
-SIGHTS = COLLECTORS

@@ -115,7 +115,3 @@ KNOWN_ISSUES = of(
         reproduce="clusterspec lab run --profile conformance --fault backups_rare",
     ),
 )
-
-
-# Former names.
-INCIDENTS = KNOWN_ISSUES

@@ -16,7 +16,6 @@ from clusterspec.probes.pki import tls
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.web import http, ingresses
 from clusterspec.probes.web.http import Response
-from clusterspec.renamed import formerly
 
 NAME_SERVER, PROXY, WEB = "name server", "proxy", "web"
 VPS, INGRESS = "VPS", "ingress"
@@ -53,7 +52,6 @@ def _ports(context: Context) -> Mapping[str, Connected | NetworkFailure]:
     return {name: tcp.connect(outside, public, port, QUICK) for name, port in _PORTS.items()}
 
 
-@formerly(subject="context")
 def unknown_sni(context: Context) -> Mapping[str, Handshake | NetworkFailure]:
     """Shake hands with an unknown SNI, at the VPS and at the ingress VIP."""
     inside, outside = context.vantages["workstation"], context.vantages["internet"]
@@ -73,7 +71,6 @@ def forwarded(shown: Mapping[str, Handshake | NetworkFailure]) -> bool:
     return at_vps.issuer == at_vip.issuer or at_vps.fingerprints == at_vip.fingerprints
 
 
-@formerly(look="snapshot")
 def closed(snapshot: Snapshot, service: str) -> bool:
     """Return whether a service of the VPS accepted no connection."""
     connection = value_or(snapshot.ports, {}).get(service)
@@ -117,8 +114,3 @@ COLLECTORS: Mapping[str, Collector] = {
     "api": _api,
     "exposed": _exposed,
 }
-
-
-# Former names.
-Look = Snapshot
-SIGHTS = COLLECTORS

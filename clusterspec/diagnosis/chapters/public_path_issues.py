@@ -207,7 +207,3 @@ KNOWN_ISSUES = of(
     ),
     inspection="On the VPS, read the proxy's configuration (`nginx -T`) and its log.",
 )
-
-
-# Former names.
-INCIDENTS = KNOWN_ISSUES

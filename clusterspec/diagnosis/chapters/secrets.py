@@ -81,8 +81,3 @@ COLLECTORS: Mapping[str, Collector] = {
         context.api(), context.inventory.services["vault"].namespace
     ),
 }
-
-
-# Former names.
-Look = Snapshot
-SIGHTS = COLLECTORS

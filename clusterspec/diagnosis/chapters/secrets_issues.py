@@ -207,7 +207,3 @@ KNOWN_ISSUES = of(
     ),
     inspection="Run `{describe}`.",
 )
-
-
-# Former names.
-INCIDENTS = KNOWN_ISSUES

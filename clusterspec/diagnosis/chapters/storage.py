@@ -36,8 +36,3 @@ COLLECTORS: Mapping[str, Collector] = {
     "provisioners": lambda context: context.workloads("storage"),
     "pending": _pending,
 }
-
-
-# Former names.
-Look = Snapshot
-SIGHTS = COLLECTORS

@@ -73,7 +73,3 @@ KNOWN_ISSUES = of(
         reproduce="clusterspec lab run --profile conformance --fault claim_deleted_in_use",
     ),
 )
-
-
-# Former names.
-INCIDENTS = KNOWN_ISSUES

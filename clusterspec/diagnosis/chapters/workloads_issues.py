@@ -36,7 +36,3 @@ KNOWN_ISSUES = of(
         reproduce="clusterspec lab run --profile conformance --fault rollout_paused",
     ),
 )
-
-
-# Former names.
-INCIDENTS = KNOWN_ISSUES

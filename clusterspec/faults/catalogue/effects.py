@@ -12,8 +12,8 @@ from clusterspec.faults.kinds.kubernetes import ObjectAdded
 from clusterspec.faults.kinds.monitoring import Reconfigured, found
 from clusterspec.faults.kinds.patches import TextReplaced
 from clusterspec.faults.kinds.together import Together
+from clusterspec.findings.finding import Finding
 from clusterspec.inventory import Planned
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.observability import dispatch, flows, logs, notifications, series
 from clusterspec.probes.observability.history import Past
 from clusterspec.probes.observability.servers import Backend

@@ -14,8 +14,8 @@ from clusterspec.faults.kinds.monitoring import Reconfigured, Silenced, fires, f
 from clusterspec.faults.kinds.patches import EACH, Also, TextReplaced
 from clusterspec.faults.kinds.process import ProgramInterrupted
 from clusterspec.faults.kinds.together import Together
+from clusterspec.findings.finding import Finding
 from clusterspec.inventory import Planned
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.observability import alertmanager, prometheus, retention
 from clusterspec.provisioning.target import Target
 

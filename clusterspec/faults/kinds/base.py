@@ -13,10 +13,8 @@ from typing import Any
 from clusterspec.faults import reach
 from clusterspec.faults.fault import SavedState
 from clusterspec.provisioning.target import Target
-from clusterspec.renamed import formerly
 
 
-@formerly(break_="inject", mend="revert", mended="reverted")
 class FaultKind(ABC):
     """A change of one or more places. By default it needs a lab."""
 
@@ -137,7 +135,3 @@ class Change(FaultKind):
 
     def _undone(self, target: Target, at: str, was: Any, /) -> bool:
         return self._same(self._read(target, at), was) and self._settled(target, at)
-
-
-# Former names.
-Harm = FaultKind

@@ -13,8 +13,8 @@ from clusterspec.faults import reach
 from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.faults.kinds.kubernetes import NOT_FOUND, ObjectChanged, get, send
 from clusterspec.faults.words import filled
+from clusterspec.findings.finding import Finding
 from clusterspec.inventory import Planned
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.jsonobjects import part, parts
 from clusterspec.probes.network import tcp
 from clusterspec.probes.observability import rules, servers

@@ -5,12 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 
+from clusterspec.compat.keywords import method
 from clusterspec.faults.fault import Kind, SavedState
 from clusterspec.provisioning.target import Target
-from clusterspec.renamed import formerly, method
 
 
-@formerly(break_="inject", mend="revert", mended="reverted")
 @dataclass(frozen=True, slots=True)
 class Together:
     """Injects its parts in this order and reverts them in reverse."""

@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from clusterspec.health import jobs
+from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.model import CLAIM, ETCD, Backup, Needed, Run
-from clusterspec.health.backups.reading import Users, text_at, time_at
-from clusterspec.health.model import Ref
-from clusterspec.health.persistence import keeps_a_database
-from clusterspec.health.reading import Pods, containers, created, table, tables, template
-from clusterspec.health.references import References
+from clusterspec.health.backups.objects import Users, text_at, time_at
+from clusterspec.health.fields import Pods, containers, created, template
+from clusterspec.health.operators.suspensions import is_suspended
+from clusterspec.health.references.index import References
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.health.suspensions import is_suspended
-from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.health.storage.persistence import keeps_a_database
+from clusterspec.health.workloads import jobs
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
 
 def backups(snapshot: Snapshot) -> Iterator[Backup]:

@@ -6,12 +6,12 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
+from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import plans, postgres, tools
 from clusterspec.health.backups.cron_jobs import called_by
 from clusterspec.health.backups.model import CLAIM, ETCD, Backup
-from clusterspec.health.backups.reading import Users, is_made_by_a_tool, of_kind
-from clusterspec.health.model import Ref
-from clusterspec.health.reading import created, is_scratch, owner
+from clusterspec.health.backups.objects import Users, is_made_by_a_tool, of_kind
+from clusterspec.health.fields import created, is_scratch, owner
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.text import listed
 

@@ -6,9 +6,9 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from clusterspec.health import overdue
+from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.model import CLAIM, Backup
-from clusterspec.health.backups.reading import (
+from clusterspec.health.backups.objects import (
     backup_of,
     by_plan,
     is_redacted,
@@ -20,11 +20,11 @@ from clusterspec.health.backups.reading import (
     text_at,
     texts_at,
 )
-from clusterspec.health.model import Ref
-from clusterspec.health.node_fit import volume_of
-from clusterspec.health.reading import labels, table
+from clusterspec.health.fields import labels
+from clusterspec.health.operators import overdue
+from clusterspec.health.scheduling.node_fit import volume_of
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.probes.jsonobjects import JsonObject, table
 
 _GROUP = "longhorn.io"
 _BACKUP, _TARGET = (_GROUP, "Backup"), (_GROUP, "BackupTarget")

@@ -10,10 +10,10 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 
 from clusterspec import formats, text
+from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import data, restores
-from clusterspec.health.model import Ref
-from clusterspec.health.reading import table
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import table
 from clusterspec.reports import ignoring, store
 
 FOLDER = "backups"

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Literal
 
-from clusterspec.health.model import Ref
+from clusterspec.findings.ref import Ref
 
 CLAIM = "PersistentVolumeClaim"
 ETCD = Ref("Database", "", "etcd")

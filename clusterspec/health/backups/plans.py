@@ -6,9 +6,10 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import cron_jobs, longhorn, postgres, velero
 from clusterspec.health.backups.model import CLAIM, Backup
-from clusterspec.health.backups.reading import (
+from clusterspec.health.backups.objects import (
     backup_of,
     by_plan,
     is_made_by_a_tool,
@@ -19,11 +20,10 @@ from clusterspec.health.backups.reading import (
     text_at,
     texts_at,
 )
-from clusterspec.health.knowledge import values_at
-from clusterspec.health.model import Ref
-from clusterspec.health.reading import containers, labels, selects, table, tables, template
+from clusterspec.health.fields import containers, labels, selects, template
+from clusterspec.health.operators.descriptions import values_at
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject, duration
+from clusterspec.probes.jsonobjects import JsonObject, duration, table, tables
 
 CONTINUOUSLY = "continuously"
 """In place of a schedule: one run follows the other."""

@@ -6,9 +6,9 @@ from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import replace
 
-from clusterspec.health import idle
+from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.model import CLAIM, Backup
-from clusterspec.health.backups.reading import (
+from clusterspec.health.backups.objects import (
     backup_of,
     entry_of,
     is_redacted,
@@ -18,10 +18,10 @@ from clusterspec.health.backups.reading import (
     text_at,
     time_at,
 )
-from clusterspec.health.model import Ref
-from clusterspec.health.reading import condition, labels, table, tables
+from clusterspec.health.fields import condition, labels
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.health.workloads import idle
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
 _GROUP = "postgresql.cnpg.io"
 CLUSTER = (_GROUP, "Cluster")

@@ -8,17 +8,19 @@ from collections.abc import Iterator, Sequence
 from dataclasses import asdict, dataclass
 from typing import Literal
 
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Check
 from clusterspec.health.backups import data, longhorn
 from clusterspec.health.backups.data import Data
 from clusterspec.health.backups.model import CLAIM, Backup
-from clusterspec.health.backups.reading import Users, text_at
-from clusterspec.health.checks import Check
-from clusterspec.health.knowledge import values_at
-from clusterspec.health.model import Defect, Ref
-from clusterspec.health.node_fit import homes, volume_of
-from clusterspec.health.reading import created, table
-from clusterspec.health.reported import of_scenario
+from clusterspec.health.backups.objects import Users, text_at
+from clusterspec.health.fields import created
+from clusterspec.health.operators.descriptions import values_at
+from clusterspec.health.scenarios.selection import of_scenario
+from clusterspec.health.scheduling.node_fit import homes, volume_of
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import table
 from clusterspec.reports.backups import OBSERVATION
 from clusterspec.reports.model import Observation, Verdict
 from clusterspec.text import listed
@@ -129,7 +131,7 @@ def _row(snapshot: Snapshot, stored: Data) -> Row:
     )
 
 
-def _findings(snapshot: Snapshot) -> list[Defect]:
+def _findings(snapshot: Snapshot) -> list[Finding]:
     return of_scenario(snapshot, "backups")
 
 

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any, cast
 
 from clusterspec import userfiles
-from clusterspec.health.knowledge import Patterns
+from clusterspec.health.operators.descriptions import Patterns
 from clusterspec.probes.jsonobjects import JsonObject, table
 
 SHIPPED = Path(__file__).with_name("tools.toml")

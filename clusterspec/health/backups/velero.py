@@ -12,8 +12,9 @@ from dataclasses import replace
 from fnmatch import fnmatchcase
 from typing import Literal
 
+from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.model import CLAIM, Backup
-from clusterspec.health.backups.reading import (
+from clusterspec.health.backups.objects import (
     Users,
     backup_of,
     by_plan,
@@ -25,11 +26,10 @@ from clusterspec.health.backups.reading import (
     texts_at,
 )
 from clusterspec.health.backups.tools import VOLUME_LISTS
-from clusterspec.health.model import Ref
-from clusterspec.health.node_fit import volume_of
-from clusterspec.health.reading import labels, selects, table, tables, template
+from clusterspec.health.fields import labels, selects, template
+from clusterspec.health.scheduling.node_fit import volume_of
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.jsonobjects import JsonObject
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
 
 _GROUP = "velero.io"
 _BACKUP = (_GROUP, "Backup")

@@ -7,26 +7,21 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from clusterspec.health.model import Defect
-from clusterspec.health.risks import (
-    capacity,
-    components,
-    grants,
-    memory,
-    next_pods,
-    nodes,
-    rescheduling,
-    webhooks,
-)
+from clusterspec.findings.finding import Finding
+from clusterspec.health.access import grants
+from clusterspec.health.gitops import components
+from clusterspec.health.nodes import capacity, conditions
+from clusterspec.health.scheduling import rescheduling
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.workloads import memory_kills, next_pods, webhooks
 
 
-def analyze(snapshot: Snapshot, known: Sequence[Defect]) -> Iterator[Defect]:
+def analyze(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Finding]:
     """Yield those of ``clusterspec check``. known: the findings of the analyzers of present failures."""
-    yield from nodes.unknown_conditions(snapshot, known)
+    yield from conditions.unknown_conditions(snapshot, known)
     yield from components.idle_flux(snapshot)
     yield from components.unvalidated_stores(snapshot, known)
-    yield from memory.recent_kills(snapshot)
+    yield from memory_kills.recent_kills(snapshot)
     yield from next_pods.absent_storage_classes(snapshot)
     yield from rescheduling.unschedulable(snapshot)
     yield from rescheduling.infeasible_resizes(snapshot)

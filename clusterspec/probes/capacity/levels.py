@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from itertools import combinations, pairwise
 
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
 
 Series = list[tuple[float, float]]
 """Pairs of Unix time and use, oldest first."""

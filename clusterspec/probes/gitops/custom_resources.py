@@ -8,9 +8,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.gitops import flux
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 

@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 from ipaddress import ip_address
 from typing import TYPE_CHECKING
 
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.nameservers import dns
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure

@@ -10,8 +10,8 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
+from clusterspec.findings.finding import Finding
 from clusterspec.probes import kubernetes
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import at_once

@@ -9,8 +9,8 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from ipaddress import IPv4Address, IPv6Address, ip_address
 
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.cluster.listing import Listing, called, labels_of, namespace_of
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage

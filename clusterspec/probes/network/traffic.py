@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.nameservers.search_list import Lookup
 from clusterspec.probes.network.greeting import PORT
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure

@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.nodes.talos_api import OF_THE_CLIENT, talosctl
 from clusterspec.probes.outcomes import CannotObserve
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.observability import routing, rules
 from clusterspec.probes.observability.routing import Matcher

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, cast
 
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.observability import alertmanager
 from clusterspec.probes.observability.servers import Failed, Server, total
 

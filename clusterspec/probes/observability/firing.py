@@ -8,8 +8,8 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING, Any
 from urllib.parse import parse_qs, urlsplit
 
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.cluster.forwarding import Forwarded
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.jsonobjects import JsonObject, Shape, part, parts, shaped
 from clusterspec.probes.observability import rules
 from clusterspec.probes.observability.servers import SCENARIOS, Failed, Server, is_ready

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.observability.servers import SCENARIOS, Sample, Server, custom, loaded, seconds, span
 

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.jsonobjects import part
 from clusterspec.probes.observability import prometheus
 from clusterspec.probes.observability.logs import Loki, Question, Store, VictoriaLogs

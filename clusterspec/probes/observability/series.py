@@ -7,7 +7,7 @@ import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.jsonobjects import JsonObject, parts
 from clusterspec.probes.observability import prometheus, promql, relabelling, rules
 from clusterspec.probes.observability.prometheus import Target

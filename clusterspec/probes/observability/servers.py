@@ -13,8 +13,8 @@ from urllib.parse import urlencode
 
 import yaml
 
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.cluster.forwarding import Forwarded
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.web import http

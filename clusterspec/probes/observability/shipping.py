@@ -10,8 +10,8 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from typing import TYPE_CHECKING
 
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.cluster.forwarding import Forwarded
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.observability import retention
 from clusterspec.probes.observability.logs import Line, Question, Store, VictoriaLogs

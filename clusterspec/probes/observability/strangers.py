@@ -8,7 +8,7 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING
 from urllib.parse import quote
 
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.observability.servers import Server, custom
 from clusterspec.probes.together import at_once

@@ -10,8 +10,8 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING
 from urllib.parse import parse_qs, urlsplit
 
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.describe import describe
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.oidc import codes, offers, pages
 from clusterspec.probes.oidc.entrances import AS_A_BROWSER, MOST_REDIRECTS, is_outage, onward
 from clusterspec.probes.oidc.relying_party import start_of

@@ -12,7 +12,7 @@ from urllib.parse import quote, urlsplit
 from joserfc import jwk
 from joserfc.errors import JoseError
 
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.jsonobjects import JsonObject, parts
 from clusterspec.probes.oidc import discovery, keys, offers
 from clusterspec.probes.oidc.discovery import Discovery

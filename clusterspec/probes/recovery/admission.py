@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.cluster.listing import Listing, called
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.jsonobjects import JsonObject, parts
 from clusterspec.probes.workloads.rollouts import NextPod
 

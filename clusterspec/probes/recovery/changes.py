@@ -12,10 +12,10 @@ from base64 import b64decode
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.cluster import rights
 from clusterspec.probes.cluster.listing import Listing, called, namespace_of, values_of
 from clusterspec.probes.digests import digest
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.recovery.templates import Reading, Template, containers_of, readings

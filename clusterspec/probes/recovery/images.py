@@ -15,8 +15,8 @@ from http import HTTPStatus
 from pathlib import Path
 from urllib.parse import urlencode, urljoin, urlsplit
 
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.cluster.listing import Listing, name_of, values_of
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.jsonobjects import parsed, part, parts
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.recovery import scheduler

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from clusterspec.health.of_listings import snapshot_for, stated
-from clusterspec.health.risks import rescheduling
+from clusterspec.findings.finding import Finding
+from clusterspec.health.scenarios.of_listings import snapshot_for, stated
+from clusterspec.health.scheduling import rescheduling
 from clusterspec.probes.cluster.listing import Listing
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.recovery.templates import Template
 
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from clusterspec.health.of_listings import snapshot_for, stated
-from clusterspec.health.reported import of_scenario
+from clusterspec.findings.finding import Finding
+from clusterspec.health.scenarios.of_listings import snapshot_for, stated
+from clusterspec.health.scenarios.selection import of_scenario
 from clusterspec.probes.cluster.listing import Listing
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.recovery.admission import refusals, webhooks
 from clusterspec.probes.recovery.templates import Template
 

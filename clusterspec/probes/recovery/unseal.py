@@ -20,7 +20,7 @@ import urllib3
 from cryptography.exceptions import InvalidTag
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.secret_stores.vault_reader import Reader
 
 KINDS = frozenset({"shamir", "static"})

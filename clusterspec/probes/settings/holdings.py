@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.cluster.listing import Listing, called
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.recovery.templates import claims_of

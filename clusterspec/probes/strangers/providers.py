@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from http import HTTPStatus
 from urllib.parse import quote, urlencode
 
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.strangers.visitor import Visitor
 

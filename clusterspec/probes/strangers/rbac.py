@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from clusterspec.health.of_listings import snapshot_for, stated
-from clusterspec.health.risks import grants
+from clusterspec.findings.finding import Finding
+from clusterspec.health.access import grants
+from clusterspec.health.scenarios.of_listings import snapshot_for, stated
 from clusterspec.probes.cluster.listing import Listing
 from clusterspec.probes.cluster.roles import rule_text
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.jsonobjects import JsonObject
 
 __all__ = ["administering_pods", "bindings", "granted_to_anybody", "rule_text"]

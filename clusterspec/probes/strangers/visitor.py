@@ -15,8 +15,8 @@ from urllib.parse import urljoin, urlsplit
 
 from requests.cookies import RequestsCookieJar
 
+from clusterspec.findings.finding import Finding
 from clusterspec.probes import refusals
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.jsonobjects import ANY, Shape, shaped
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from ipaddress import ip_network
 
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.network.routes import Hop, NoRoute
 from clusterspec.probes.outcomes import NetworkFailure, Untrusted
 from clusterspec.probes.pki.tls import Handshake

@@ -7,7 +7,7 @@ import re
 from http import HTTPStatus
 from typing import TYPE_CHECKING
 
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.jsonobjects import parsed, part
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.web import http

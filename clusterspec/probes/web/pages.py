@@ -13,7 +13,6 @@ from urllib.parse import parse_qs, urljoin, urlsplit
 from requests.cookies import RequestsCookieJar
 
 from clusterspec.probes.outcomes import Malformed, NetworkFailure
-from clusterspec.probes.pki import authorities
 from clusterspec.probes.web import exposure, http
 from clusterspec.probes.web.http import REDIRECTS, Response
 
@@ -113,7 +112,3 @@ def follow(
         if leaves or page.loops or parts.scheme not in {"http", "https"}:
             return page
         url = location
-
-
-# Former names.
-trusted = authorities.trusted

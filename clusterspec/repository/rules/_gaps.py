@@ -8,10 +8,12 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import Any
 
-from clusterspec.health import missing, targets
-from clusterspec.health.model import Ref, Reference
-from clusterspec.health.references import References
-from clusterspec.health.rules.references import KEY_NOT_FOUND, NOT_FOUND, SERVICE_PORT_NOT_FOUND
+from clusterspec.findings.ref import Ref
+from clusterspec.health.causes.model import Reference
+from clusterspec.health.references import missing, policy_targets
+from clusterspec.health.references.index import References
+from clusterspec.health.references.missing import KEY_NOT_FOUND, SERVICE_PORT_NOT_FOUND
+from clusterspec.health.references.rules import NOT_FOUND
 from clusterspec.health.snapshot import Snapshot, kind_of
 from clusterspec.probes.jsonobjects import parts
 from clusterspec.repository.reading import argo
@@ -115,7 +117,7 @@ class Rendered:
     def gaps(self) -> Iterator[Gap]:
         """The required references that do not resolve."""
         yield from self._missing()
-        for defect in targets.analyze(self.snapshot):
+        for defect in policy_targets.analyze(self.snapshot):
             if isinstance(user := self.users.get(defect.object), Object):
                 yield from (Gap(user, Reference(target, "its target"), OBJECT) for target in defect.related)
         for user in self.users.values():

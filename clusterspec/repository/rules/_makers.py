@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cached_property
 
-from clusterspec.health.model import Ref
+from clusterspec.findings.ref import Ref
 from clusterspec.repository.reading.clusters import ENCRYPTED
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository

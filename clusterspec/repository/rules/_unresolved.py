@@ -6,7 +6,8 @@ import re
 from collections.abc import Iterator
 from functools import cached_property
 
-from clusterspec.health.model import CERTIFICATE, Ref
+from clusterspec.findings.ref import Ref
+from clusterspec.health.causes.model import CERTIFICATE
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.sources import SYSTEM, address
 from clusterspec.repository.repository import Repository

@@ -21,7 +21,6 @@ from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab.lab import REPOSITORY
 from clusterspec.provisioning.lab.units import login_start, outputs, readiness, rollout
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
-from clusterspec.renamed import formerly
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
@@ -36,7 +35,6 @@ _LATE = timedelta(seconds=60)
 _WORKLOADS = ("DaemonSet", "Deployment", "StatefulSet")
 
 
-@formerly(patience="timeouts")
 def units(
     more: Mapping[str, Callable[[Lab], tuple[str, ...]]],
     timeouts: Mapping[str, str],
@@ -132,7 +130,3 @@ def abort_if(lacks: tuple[str, ...]) -> str | None:
     # The condition may be from before the outputs existed.
     invalid = (phrase for phrase in lacks if INVALID in phrase and outputs.SUFFIX not in phrase)
     return next(invalid, None) or rollout.abort_if(lacks)
-
-
-# Former names.
-hopeless = abort_if

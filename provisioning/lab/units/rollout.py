@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING
 
 from clusterspec.probes.kubernetes import Workload, pods, workloads
 from clusterspec.provisioning.gates import Gate
-from clusterspec.renamed import formerly
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -23,7 +22,6 @@ An old one may have restarted as often because the API was away, and its next st
 _CRASHING = "crash-looping: "
 
 
-@formerly(patience="timeouts")
 def complete(namespace: str, *names: str, timeouts: str = "workload") -> Gate[Lab]:
     """Return a gate that passes when each workload ("deployment/name") has rolled out its newest template."""
     return Gate(
@@ -59,7 +57,3 @@ def _lacks(name: str, workload: Workload | None) -> str:
 def abort_if(found: Sequence[str]) -> str | None:
     """Return why waiting longer is pointless, or None."""
     return next((phrase for phrase in found if phrase.startswith(_CRASHING)), None)
-
-
-# Former names.
-hopeless = abort_if

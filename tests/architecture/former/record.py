@@ -18,7 +18,7 @@ import tomllib
 from collections.abc import Iterator
 from pathlib import Path
 
-from clusterspec import aliases
+from clusterspec.compat import table as former
 from tests.architecture.code import ROOT
 
 FOLDER = Path(__file__).parent
@@ -41,8 +41,8 @@ walk(parser(), "clusterspec")
 
 def modules(checkout: Path) -> dict[str, ast.Module]:
     """The modules of a checkout, by the name under which a program imports them."""
-    packages = [name for name in ("clusterspec", *aliases.PACKAGES) if (checkout / name).is_dir()]
-    prefix = aliases.PREFIX if "clusterspec" in packages else ""
+    packages = [name for name in ("clusterspec", *former.PACKAGES) if (checkout / name).is_dir()]
+    prefix = former.PREFIX if "clusterspec" in packages else ""
     trees = {}
     for package in packages:
         for file in sorted((checkout / package).rglob("*.py")):
@@ -140,7 +140,7 @@ def _fixtures(trees: dict[str, ast.Module]) -> Iterator[str]:
     """The fixtures that every scenario can use."""
     plugins = ("fixtures.", "runner.", "steps.vocabulary.")
     for module, tree in trees.items():
-        if module.removeprefix(aliases.PREFIX).startswith(plugins):
+        if module.removeprefix(former.PREFIX).startswith(plugins):
             for node in tree.body:
                 if isinstance(node, ast.FunctionDef) and "fixture" in _decorators(node):
                     named = re.search(r"name='(\w+)'", ast.unparse(node.decorator_list[0]))

@@ -15,7 +15,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab.artifacts import mirrors, system, tools
 from clusterspec.provisioning.lab.artifacts.system_path import SystemPath
 
@@ -194,7 +194,7 @@ def booted(debian: Path, scratch: Path, root: Path, shared: Mapping[str, Path]) 
                 lambda: port.connect_ex(str(scratch / "agent")),
                 lambda error: error == 0,
                 expected="qemu listens",
-                patience=Patience(within=60.0, every=0.2),
+                patience=Timeouts(within=60.0, every=0.2),
             )
             port.settimeout(3600)
             guest = Guest(port, scratch / "console")

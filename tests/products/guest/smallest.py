@@ -18,7 +18,7 @@ from clusterspec import paths
 from clusterspec.inventory import Strict, load
 from clusterspec.probes import kubernetes
 from clusterspec.probes.leftovers import leftovers
-from clusterspec.probes.waiting import Patience, eventually
+from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.converge import converge
 from clusterspec.provisioning.events import Console
 from clusterspec.provisioning.graph import Layer
@@ -30,7 +30,7 @@ from clusterspec.provisioning.lab.units import discovery
 from clusterspec.provisioning.provider import Options
 
 # The one emulated processor does a billion instructions a second.
-SLOW = Patience(within=600.0, every=5.0)
+SLOW = Timeouts(within=600.0, every=5.0)
 PORT = 8080
 SERVE = f"cat /sys/fs/cgroup/memory.max >/var/www/limit && exec httpd -f -p {PORT} -h /var/www"
 

@@ -10,7 +10,7 @@ from bench.blind import incidents
 from bench.corpus import figures, scores
 from bench.corpus.recording import Recording
 from bench.corpus.scores import Statement
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
 
 MEMORY = "014-memory-limit-too-low"
 KINDS = {

@@ -14,9 +14,9 @@ from typing import NamedTuple
 import pytest
 import requests
 
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.cluster import access
 from clusterspec.probes.cluster.apiserver import ApiHealth, WriteRefused
-from clusterspec.probes.findings import Finding
 from clusterspec.probes.gitops.flux import Download
 from clusterspec.probes.leftovers import Leftovers
 from clusterspec.probes.nameservers.dns import Answer

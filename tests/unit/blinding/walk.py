@@ -15,7 +15,8 @@ from typing import Any
 
 import dns.message
 
-from clusterspec import aliases, applications, probes
+from clusterspec import applications, probes
+from clusterspec.compat import table as former
 from clusterspec.inventory import RelyingParty
 from clusterspec.probes.cluster.access import Identity
 from clusterspec.probes.cluster.backups import Snapshot
@@ -149,7 +150,7 @@ def modules() -> Iterator[ModuleType]:
 def functions() -> Mapping[str, Callable[..., object]]:
     """All public functions that observe, by "MODULE.NAME"."""
     return {
-        f"{aliases.stored(module.__name__)}.{name}": function
+        f"{former.stored(module.__name__)}.{name}": function
         for module in modules()
         for name, function in vars(module).items()
         if inspect.isfunction(function)

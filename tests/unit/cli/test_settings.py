@@ -11,7 +11,7 @@ import tomli_w
 
 from clusterspec.cli import main
 from clusterspec.diagnosis import website_rules
-from clusterspec.health.acceptance import matching
+from clusterspec.health.settings.acceptance import matching
 from clusterspec.inventory.cluster import Accepted
 
 MADE = "2020-01-01T10:00:00Z"

@@ -8,10 +8,10 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 
 from clusterspec import health
-from clusterspec.health.expectations import Expectations
+from clusterspec.findings.finding import Finding
+from clusterspec.health.settings.expectations import Expectations
 from clusterspec.inventory.cluster import Accepted
 from clusterspec.probes.capacity import credentials, levels
-from clusterspec.probes.findings import Finding
 from clusterspec.repository.values import Place
 from clusterspec.repository.waivers import Waiver, Waivers
 from tests.apiserver.site import Site

@@ -4,7 +4,7 @@ import random
 
 import pytest
 
-from clusterspec.health.log_times import own_time
+from clusterspec.health.logs.timestamps import own_time
 from tests.unit.dates.year import DAY, HOUR, at, moments, written
 
 WITHOUT_YEAR = ("E%m%d %H:%M:%S.000000 1 x", "%b %e %H:%M:%S web x", "%b %d %H:%M:%S x")

@@ -10,7 +10,7 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from clusterspec.health import Snapshot
-from clusterspec.health.schedules import missed
+from clusterspec.health.workloads.schedules import missed
 from tests.unit.dates.year import CHANGES, HOUR, MINUTE, around, at, moments, unix, written
 
 STEP = 15 * MINUTE

@@ -16,7 +16,8 @@ from typing import Any
 
 import pytest
 
-from clusterspec import aliases, probes
+from clusterspec import probes
+from clusterspec.compat import table as former
 from clusterspec.diagnosis import facts
 from clusterspec.probes.cluster.apiserver import ApiHealth
 from clusterspec.probes.cluster.backups import NotRestored
@@ -78,7 +79,7 @@ def kinds() -> Iterator[type]:
 
 
 def name(kind: type) -> str:
-    return f"{aliases.stored(kind.__module__)}.{kind.__qualname__}"
+    return f"{former.stored(kind.__module__)}.{kind.__qualname__}"
 
 
 KINDS = [kind for kind in dict.fromkeys(kinds()) if name(kind) not in LEFT_OUT]

@@ -9,7 +9,7 @@ import pytest
 from clusterspec.diagnosis import facts
 from clusterspec.diagnosis.candidate import Candidate
 from clusterspec.diagnosis.causes import Naming, discover
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.reports.judge import judge
 from clusterspec.reports.model import Cause, Run, Scenario, Step, Verdict

@@ -6,7 +6,7 @@ import pytest
 
 from clusterspec.drills import cloudnative_pg, isolation, recovery_network
 from clusterspec.drills.model import CannotDrill, Server
-from clusterspec.probes.findings import Found
+from clusterspec.findings.finding import Found
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import Timeouts
 from tests.apiserver.site import Site

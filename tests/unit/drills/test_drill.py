@@ -6,8 +6,8 @@ import pytest
 
 from clusterspec.drills import isolation, questions
 from clusterspec.drills.model import CannotDrill
-from clusterspec.health.model import Ref
-from clusterspec.probes.findings import Found
+from clusterspec.findings.finding import Found
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.waiting import Timeouts
 from tests.apiserver.site import READY, Site
 from tests.unit.drills.paper import Paper, secret

@@ -7,8 +7,8 @@ import pytest
 
 from clusterspec.drills import dumps
 from clusterspec.drills.model import CannotDrill
-from clusterspec.health.model import Ref
-from clusterspec.probes.findings import Found
+from clusterspec.findings.finding import Found
+from clusterspec.findings.ref import Ref
 from tests.unit.drills.paper import local_shell
 
 PLAN = Ref("CronJob", "shop", "dump")

@@ -6,7 +6,7 @@ import pytest
 
 from clusterspec.drills import claims
 from clusterspec.drills.model import CannotDrill
-from clusterspec.probes.findings import Found
+from clusterspec.findings.finding import Found
 from tests.unit.drills import test_drill
 from tests.unit.drills.paper import Paper
 from tests.unit.drills.test_drill import reason, restic, with_restic

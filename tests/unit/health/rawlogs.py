@@ -8,10 +8,11 @@ from urllib.parse import parse_qsl
 import urllib3
 
 from clusterspec import health
-from clusterspec.health import Ref, log_excerpts
-from clusterspec.health.files import of_raw_logs
-from clusterspec.health.log_requests import ApiLogs
-from clusterspec.health.log_sources import Run
+from clusterspec.health import Ref
+from clusterspec.health.logs import excerpts
+from clusterspec.health.logs.requests import ApiLogs
+from clusterspec.health.logs.sources import Run
+from clusterspec.health.snapshots.files import of_raw_logs
 from tests.apiserver.site import ago
 
 GOES_ON = (125, 95, 65, 35, 5)
@@ -50,7 +51,7 @@ def with_answers(site, api):
     """The snapshot of a site whose logs come from this API."""
     objects = health.of_objects(site.items, taken=datetime.now(UTC))
     source = ApiLogs(api, objects)
-    logs, unread = log_excerpts.gather(objects, source)
+    logs, unread = excerpts.gather(objects, source)
     snapshot = health.of_objects(site.items, logs, objects.taken)
     snapshot.unread_logs = tuple(source.settled(unread))
     return snapshot

@@ -9,7 +9,7 @@ from datetime import date
 import yaml
 
 from clusterspec import health
-from clusterspec.health import verdicts
+from clusterspec.health.scenarios import verdicts
 from clusterspec.reports.model import Verdict
 from tests.apiserver.objects import READY
 from tests.apiserver.site import Site, ago, ended, said

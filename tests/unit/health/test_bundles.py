@@ -8,8 +8,8 @@ import pytest
 import yaml
 
 from clusterspec import health
-from clusterspec.health.log_sources import Why
-from clusterspec.health.log_times import own_time
+from clusterspec.health.logs.sources import Why
+from clusterspec.health.logs.timestamps import own_time
 from tests.apiserver.objects import READY
 from tests.apiserver.site import Site, ago, said
 from tests.unit.health.rawlogs import GOES_ON

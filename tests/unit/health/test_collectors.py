@@ -7,8 +7,8 @@ import pytest
 
 from clusterspec import health
 from clusterspec.cli import main
-from clusterspec.health import archives
-from clusterspec.health.omissions import Omitted
+from clusterspec.health.snapshots import archives
+from clusterspec.health.snapshots.omissions import Omitted
 from tests.apiserver.objects import READY
 from tests.apiserver.site import Site, ago
 from tests.unit.health.recordings import (

@@ -5,7 +5,7 @@ import copy
 import pytest
 
 from clusterspec import health
-from clusterspec.health import collecting
+from clusterspec.health.logs import excerpts
 from tests.apiserver.objects import READY
 from tests.apiserver.site import Site
 from tests.unit.health.test_latent import found
@@ -39,6 +39,6 @@ def test_a_repeated_error_counts_where_an_object_explains_it(address, lines, fin
         "web", READY, app=app, volumes=[{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}]
     )
     objects, pod = health.of_objects(copy.deepcopy(site.items)), health.Ref("Pod", "shop", "web-0")
-    kept = collecting.complaints(objects, pod, "\n".join(["GET /private 502", *lines]))
+    kept = excerpts.complaints(objects, pod, "\n".join(["GET /private 502", *lines]))
     site.log(kept)
     assert (kept.splitlines(), found(site)) == ((lines, [(*finding, "references")]) if finding else ([], []))

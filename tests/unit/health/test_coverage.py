@@ -5,7 +5,7 @@ from datetime import UTC, datetime
 import pytest
 
 from clusterspec import health
-from clusterspec.health import coverage
+from clusterspec.health.scenarios import coverage
 from tests.apiserver.objects import READY
 from tests.apiserver.site import Site, ago
 from tests.unit.health.examples.workloads import creating

@@ -5,7 +5,7 @@ from datetime import UTC, datetime
 import pytest
 
 from clusterspec import health
-from clusterspec.health.expectations import Expectations
+from clusterspec.health.settings.expectations import Expectations
 from tests.apiserver.site import ago
 
 HOUR, DAY = 3600, 86400

@@ -5,8 +5,8 @@ import json
 import pytest
 
 from clusterspec import cli, health
-from clusterspec.health.reported import on_request
-from clusterspec.health.risks import domains
+from clusterspec.health.nodes import failure_domains
+from clusterspec.health.scenarios.selection import on_request
 from tests.apiserver.site import Site
 from tests.unit.health.backups import objects
 from tests.unit.health.examples import domains as examples
@@ -21,7 +21,7 @@ def site():
 
 
 def without(site, zone):
-    return domains.loss(objects.taken(site), "zone", zone)
+    return failure_domains.loss(objects.taken(site), "zone", zone)
 
 
 def test_pods_move_as_far_as_there_is_room(site):

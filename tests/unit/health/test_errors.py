@@ -6,7 +6,8 @@ from datetime import UTC, datetime
 import pytest
 
 from clusterspec import health
-from clusterspec.health import collecting, loglines
+from clusterspec.health.logs import excerpts
+from clusterspec.health.logs import lines as loglines
 from tests.apiserver.objects import READY
 from tests.apiserver.site import Site, ago, ended, running, said
 
@@ -126,7 +127,7 @@ def test_a_job_that_succeeds_after_an_error(text, age, count):
     site.add("CronJob", "dump", spec={"schedule": "@daily"})
     site.add("Job", "dump-1", metadata=site.owned("CronJob", "dump"))
     site.add("Pod", "web-0", {"phase": "Succeeded"}, site.owned("Job", "dump-1"))
-    site.log("", errors=collecting.last_errors(log(text, [age], [(600, "all done")]), datetime.now(UTC)))
+    site.log("", errors=excerpts.last_errors(log(text, [age], [(600, "all done")]), datetime.now(UTC)))
     assert causes(site) == ["CronJob shop/dump: JobHidesError"] * count
 
 

@@ -9,7 +9,7 @@ import pytest
 from clusterspec import health
 from clusterspec.health import catalogue
 from clusterspec.health.analysis import by_object
-from clusterspec.health.reported import on_request
+from clusterspec.health.scenarios.selection import on_request
 from tests.apiserver.site import Site
 from tests.unit.health import examples
 

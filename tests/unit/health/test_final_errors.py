@@ -6,7 +6,8 @@ from datetime import UTC, datetime
 import pytest
 
 from clusterspec import health
-from clusterspec.health import Log, Ref, loglines
+from clusterspec.health import Log, Ref
+from clusterspec.health.logs import lines as loglines
 from tests.apiserver.objects import READY
 from tests.apiserver.site import Site, ago, said
 

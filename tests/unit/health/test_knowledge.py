@@ -5,14 +5,14 @@ import re
 import pytest
 
 from clusterspec import health
-from clusterspec.health import knowledge
+from clusterspec.health.operators import descriptions
 from tests.apiserver.site import Site
 
 HEAD = '[[operator]]\nname = "Mine"\ngroup = "unknown.example"\n'
 
 
 def test_every_shipped_entry_names_repository_file_and_version():
-    for entry in knowledge.load():
+    for entry in descriptions.load():
         assert re.fullmatch(r"[\w-]+/[\w-]+, \S+, [0-9a-f]{8}", entry.source), entry
 
 
@@ -42,15 +42,15 @@ def test_every_shipped_entry_names_repository_file_and_version():
 def test_a_bad_file_gets_one_error_that_names_the_cause(tmp_path, written, error):
     path = tmp_path / "mine.toml"
     path.write_text(written)
-    with pytest.raises(knowledge.BadOperatorFile) as raised:
-        knowledge.load([path])
+    with pytest.raises(descriptions.BadOperatorFile) as raised:
+        descriptions.load([path])
     assert str(raised.value).startswith(str(path))
     assert error in str(raised.value)
 
 
 def test_an_absent_file_is_named(tmp_path):
-    with pytest.raises(knowledge.BadOperatorFile, match=r"gone\.toml cannot be read: No such file"):
-        knowledge.load([tmp_path / "gone.toml"])
+    with pytest.raises(descriptions.BadOperatorFile, match=r"gone\.toml cannot be read: No such file"):
+        descriptions.load([tmp_path / "gone.toml"])
 
 
 @pytest.mark.parametrize(
@@ -64,4 +64,4 @@ def test_an_absent_file_is_named(tmp_path):
 )
 def test_the_runners_of_tofu_controller_and_their_certificate_are_transient(kind, labels, transient):
     item = Site("shop").add(kind, "one", metadata={"labels": labels})
-    assert knowledge.is_transient(health.of_objects([item]), item) is transient
+    assert descriptions.is_transient(health.of_objects([item]), item) is transient

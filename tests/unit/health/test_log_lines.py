@@ -4,8 +4,13 @@ import json
 
 import pytest
 
-from clusterspec.health import crash_logs, loglines, signatures
-from clusterspec.health.rules import logs as rules
+from clusterspec.health.logs import crashes, lines, signatures
+from clusterspec.health.logs.rules import (
+    CANNOT_CONNECT,
+    CREDENTIALS_REFUSED,
+    DATA_UNUSABLE,
+    PERMISSION_DENIED,
+)
 
 
 @pytest.mark.parametrize("signature", signatures.SIGNATURES, ids=lambda signature: signature.matches[:40])
@@ -61,7 +66,7 @@ def test_a_signature_finds_its_line_and_not_the_similar_one(signature):
     ],
 )
 def test_the_level_is_read_before_any_word(text, level):
-    assert loglines.level(text) == level
+    assert lines.level(text) == level
 
 
 @pytest.mark.parametrize(
@@ -87,31 +92,31 @@ def test_the_level_is_read_before_any_word(text, level):
     ],
 )
 def test_a_line_that_is_no_error_of_the_program(text):
-    assert not loglines.is_error(text)
+    assert not lines.is_error(text)
 
 
 @pytest.mark.parametrize(
     ("text", "rule"),
     [
         ('{"level":50,"msg":"queue is gone"}', None),
-        ("ERROR sync failed: connection refused", rules.CANNOT_CONNECT),
-        ("ERROR sync from 10.0.0.7 failed: connection refused", rules.CANNOT_CONNECT),
+        ("ERROR sync failed: connection refused", CANNOT_CONNECT),
+        ("ERROR sync from 10.0.0.7 failed: connection refused", CANNOT_CONNECT),
         ('ERROR cannot connect to database: FATAL: role "app" does not exist', None),
         ("FileNotFoundError: [Errno 2] No usable temporary directory found in ['/tmp']", None),
         ("Error: Cannot find module 'express'", None),
         ("error: 0 of 3 uploads were written", None),
-        ("ERROR replication from 10.0.0.7:5432: password authentication failed", rules.CREDENTIALS_REFUSED),
-        ("ERROR no token for client grafana: invalid_client", rules.CREDENTIALS_REFUSED),
+        ("ERROR replication from 10.0.0.7:5432: password authentication failed", CREDENTIALS_REFUSED),
+        ("ERROR no token for client grafana: invalid_client", CREDENTIALS_REFUSED),
         ("worker 0 failed to start", None),
         ("http: panic serving 10.42.0.1:41722: runtime error: nil pointer dereference", None),
         ("error: Post https://login/token: EOF", None),
-        ("error: read udp 10.42.0.7:41722->10.96.0.10:53: i/o timeout", rules.CANNOT_CONNECT),
-        ('level=error err="database is locked" remote_addr=192.0.2.7', rules.DATA_UNUSABLE),
-        ("[error] connect() failed (111: Connection refused), client: 192.0.2.7", rules.CANNOT_CONNECT),
+        ("error: read udp 10.42.0.7:41722->10.96.0.10:53: i/o timeout", CANNOT_CONNECT),
+        ('level=error err="database is locked" remote_addr=192.0.2.7', DATA_UNUSABLE),
+        ("[error] connect() failed (111: Connection refused), client: 192.0.2.7", CANNOT_CONNECT),
     ],
 )
 def test_an_error_is_named_only_by_a_sure_mechanism(text, rule):
-    assert (loglines.is_error(text), loglines.rule_of(text)) == (True, rule)
+    assert (lines.is_error(text), lines.rule_of(text)) == (True, rule)
 
 
 JAVA = """\
@@ -151,9 +156,9 @@ ADVICE = "[ERROR] Data folder '/data' doesn't exist.\n[ERROR] Create the data fo
 @pytest.mark.parametrize(
     ("log", "beginning", "rule"),
     [
-        (JAVA, "Caused by: java.sql.SQLException: Access denied", rules.CREDENTIALS_REFUSED),
-        (PYTHON, "ConnectionRefusedError", rules.CANNOT_CONNECT),
-        (GO, "panic: open /data/db", rules.PERMISSION_DENIED),
+        (JAVA, "Caused by: java.sql.SQLException: Access denied", CREDENTIALS_REFUSED),
+        (PYTHON, "ConnectionRefusedError", CANNOT_CONNECT),
+        (GO, "panic: open /data/db", PERMISSION_DENIED),
         (EARLIER, "ERROR port 80", None),
         (ADVICE, "[ERROR] Data folder", None),
         ("ERROR connection refused\nFATAL the key `port` is unknown\nbye", "FATAL the key", None),
@@ -163,8 +168,8 @@ ADVICE = "[ERROR] Data folder '/data' doesn't exist.\n[ERROR] Create the data fo
     ids=["Java", "Python", "Go", "an earlier trace", "advice", "fatal", "only information", "empty"],
 )
 def test_the_telling_line_of_a_crash(log, beginning, rule):
-    line = crash_logs.telling_line(log)
-    assert (line[: len(beginning)], crash_logs.mechanism_of(line)) == (beginning, rule)
+    line = crashes.telling_line(log)
+    assert (line[: len(beginning)], crashes.mechanism_of(line)) == (beginning, rule)
 
 
 @pytest.mark.parametrize(
@@ -187,4 +192,4 @@ def test_the_telling_line_of_a_crash(log, beginning, rule):
     ],
 )
 def test_the_help_of_a_program_is_not_its_complaint(log, telling):
-    assert crash_logs.telling_line(log) == telling
+    assert crashes.telling_line(log) == telling

@@ -3,10 +3,10 @@
 import pytest
 
 from clusterspec import health
-from clusterspec.health import log_choice
-from clusterspec.health.log_paths import LogPaths
-from clusterspec.health.log_sources import Why
-from clusterspec.health.omissions import Omitted
+from clusterspec.health.logs import selection
+from clusterspec.health.logs.paths import LogPaths
+from clusterspec.health.logs.sources import Why
+from clusterspec.health.snapshots.omissions import Omitted
 from tests.apiserver.objects import READY
 from tests.apiserver.site import Site, ago, ended
 from tests.unit.health.rawlogs import GOES_ON
@@ -98,7 +98,7 @@ def test_of_several_pods_one_is_read_whose_log_the_file_has(tmp_path):
 
 
 def test_logs_that_a_file_lacks_are_not_beyond_the_limit(tmp_path, monkeypatch):
-    monkeypatch.setattr(log_choice, "MOST_WORKING", 1)
+    monkeypatch.setattr(selection, "MOST_WORKING", 1)
     site = Site("shop")
     for name in "abcd":
         site.workload(name, READY)

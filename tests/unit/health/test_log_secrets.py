@@ -5,7 +5,7 @@ import json
 import pytest
 
 from clusterspec import health
-from clusterspec.health import free_text
+from clusterspec.health.snapshots import free_text
 from clusterspec.redaction import shapes
 from clusterspec.redaction.redactor import Redactor
 from tests.apiserver.site import Site, ended

@@ -5,7 +5,7 @@ from datetime import UTC, datetime
 import pytest
 
 from clusterspec import health
-from clusterspec.health.risks.next_node import ANALYZERS
+from clusterspec.health.nodes.next_node import ANALYZERS
 from clusterspec.nightly.profiles import covered
 from tests.apiserver.objects import READY, crashing
 from tests.apiserver.site import Site, said

@@ -5,8 +5,8 @@ from datetime import UTC, datetime
 import pytest
 
 from clusterspec.health import Ref, Snapshot
-from clusterspec.health.expectations import Expectations
-from clusterspec.health.optional_nodes import is_away, may_be_away, validate
+from clusterspec.health.nodes.optional_nodes import is_away, may_be_away, validate
+from clusterspec.health.settings.expectations import Expectations
 
 
 def cluster(selector, ready="Unknown", complete=("Node",)):

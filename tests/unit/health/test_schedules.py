@@ -3,7 +3,7 @@ from datetime import datetime
 import pytest
 
 from clusterspec.health import Snapshot
-from clusterspec.health.schedules import is_overdue, missed
+from clusterspec.health.workloads.schedules import is_overdue, missed
 
 OFFICE_HOURS = "*/10 9-16 * * *"
 

@@ -5,7 +5,8 @@ import json
 import pytest
 
 from clusterspec import health
-from clusterspec.health import errors, rights
+from clusterspec.health.access import rights
+from clusterspec.health.logs import errors
 from tests.apiserver.objects import READY
 from tests.apiserver.site import Site, ended, said
 from tests.unit.health.rawlogs import log, with_log

@@ -6,8 +6,8 @@ from datetime import date
 import pytest
 
 from clusterspec.cli import main
-from clusterspec.health import judging
-from clusterspec.health.checks import SUBJECTS
+from clusterspec.health.scenarios import results as judging
+from clusterspec.health.scenarios.subjects import SUBJECTS
 from tests.apiserver.objects import READY
 from tests.apiserver.site import Site, ago, ended, said
 from tests.unit.health.examples.services import corefile, endpoint_slice, local_only

@@ -5,9 +5,9 @@ import json
 import pytest
 
 from clusterspec import health
-from clusterspec.health import crash_logs, log_choice, log_excerpts
-from clusterspec.health.log_requests import NoLogs
-from clusterspec.health.log_sources import Why
+from clusterspec.health.logs import crashes, excerpts, selection
+from clusterspec.health.logs.requests import NoLogs
+from clusterspec.health.logs.sources import Why
 from clusterspec.probes.outcomes import TimedOut
 from tests.apiserver.objects import READY
 from tests.apiserver.site import Site, ended, said
@@ -54,7 +54,7 @@ def test_a_log_that_does_not_exist_is_not_unread(answer):
 def test_a_kubelet_that_does_not_answer_is_waited_for_once():
     api = Answering(lambda *_: TimedOut(10))
     assert len(with_answers(site_with(40), api).unread_logs) == 40
-    assert len(api.asked) <= log_excerpts.AT_ONCE
+    assert len(api.asked) <= excerpts.AT_ONCE
 
 
 def test_a_node_that_does_not_report_is_not_asked():
@@ -64,13 +64,13 @@ def test_a_node_that_does_not_report_is_not_asked():
 
 
 def test_logs_beyond_the_limit_are_counted(monkeypatch):
-    monkeypatch.setattr(log_choice, "MOST_WORKING", 2)
+    monkeypatch.setattr(selection, "MOST_WORKING", 2)
     unread = with_answers(site_with(5), Answering(lambda *_: "")).unread_logs
     assert [log.why for log in unread] == [Why.BEYOND_LIMIT] * 3
 
 
 def test_logs_that_are_switched_off_are_counted():
-    logs, unread = log_excerpts.gather(health.of_objects(site_with(2).items), NoLogs())
+    logs, unread = excerpts.gather(health.of_objects(site_with(2).items), NoLogs())
     assert (logs, [log.why for log in unread]) == ([], [Why.SWITCHED_OFF] * 2)
 
 
@@ -91,5 +91,5 @@ def test_the_cause_of_a_crash_is_among_the_lines_that_are_kept(lines):
     site = Site("shop")
     site.workload("web", ended())
     kept = with_answers(site, Answering(kubelet)).logs[0].text
-    assert crash_logs.telling_line(kept).endswith("no table users")
+    assert crashes.telling_line(kept).endswith("no table users")
     assert len(kept) < 40_000

@@ -3,7 +3,7 @@
 from datetime import UTC, datetime
 
 from clusterspec import health
-from clusterspec.health import walk
+from clusterspec.health.causes import walk
 
 
 def taken(site):

@@ -4,7 +4,7 @@ import pytest
 
 from clusterspec.applications import session
 from clusterspec.applications.session import Session
-from clusterspec.probes.findings import Found
+from clusterspec.findings.finding import Found
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.web.http import Response
 

@@ -5,7 +5,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
 from clusterspec.probes.network.routes import Hop, NoRoute
 from clusterspec.probes.outcomes import Refused, TimedOut
 from clusterspec.probes.pki.tls import Handshake

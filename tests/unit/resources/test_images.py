@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from clusterspec.probes.findings import Found
+from clusterspec.findings.finding import Found
 from clusterspec.probes.oidc.relying_party import Access
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.web import http

@@ -6,9 +6,9 @@ import pytest
 
 from clusterspec import health
 from clusterspec.diagnosis import facts
-from clusterspec.health import Defect, Ref, analysis
-from clusterspec.health.rules.logs import ERROR_LOGGED
-from clusterspec.probes.findings import Finding
+from clusterspec.findings.finding import Finding
+from clusterspec.health import Ref, analysis
+from clusterspec.health.logs.rules import ERROR_LOGGED
 from clusterspec.reports.model import Observation
 from clusterspec.tracing import arbitration, walk
 from tests.unit.tracing.test_walk import SNAPSHOT, THEN, WORKS, application, causes, failure, short
@@ -19,7 +19,7 @@ NAMES_IT = failure(fact="x", expected=f"the {WORKLOAD} has pods")
 
 def logging_errors(level):
     snapshot = health.of_objects(application("blog"), taken=SNAPSHOT.taken)
-    defect = Defect.of(ERROR_LOGGED, WORKLOAD, "it logs an error", level=level, since=THEN)
+    defect = Finding.of(ERROR_LOGGED, WORKLOAD, "it logs an error", level=level, since=THEN)
     snapshot.derived(analysis.by_object)[WORKLOAD] = [defect]
     return snapshot
 

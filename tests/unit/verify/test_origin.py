@@ -9,7 +9,7 @@ from clusterspec import changes
 from clusterspec.changes.model import Difference, Field
 from clusterspec.changes.origin import origin
 from clusterspec.changes.relevance import relevant
-from clusterspec.health.model import Ref
+from clusterspec.findings.ref import Ref
 from clusterspec.reports.model import Cause
 from tests.unit.verify.story import APPLIED_BY, Repository, shop, taken
 

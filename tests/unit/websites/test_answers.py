@@ -6,7 +6,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from clusterspec.health.expectations import Expectations
+from clusterspec.health.settings.expectations import Expectations
 from clusterspec.probes.pki import tls
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.websites import asking

@@ -2,7 +2,7 @@
 
 import pytest
 
-from clusterspec.health.published import published_hosts
+from clusterspec.health.ingress.hosts import published_hosts
 from clusterspec.websites.visits import is_for_the_inside
 from tests.unit.websites.routes import (
     gateway,

@@ -2,9 +2,10 @@
 
 import pytest
 
-from clusterspec.health import published, traefik_rules
-from clusterspec.health.model import Ref
-from clusterspec.health.published import host_named, published_hosts
+from clusterspec.findings.ref import Ref
+from clusterspec.health.ingress import hosts as published
+from clusterspec.health.ingress import traefik_rules
+from clusterspec.health.ingress.hosts import host_named, published_hosts
 from tests.unit.websites.routes import (
     gateway,
     ingress,

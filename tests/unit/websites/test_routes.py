@@ -4,7 +4,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from clusterspec.health import published, targets
+from clusterspec.health.ingress import hosts
+from clusterspec.health.references import policy_targets
 from clusterspec.probes.cluster import resources
 from clusterspec.probes.cluster.listing import Listing
 from clusterspec.probes.nameservers.published import hosts_of
@@ -34,9 +35,7 @@ BACKUP = item("volsync.backube/v1alpha1", "ReplicationSource", "shop/wiki")
 def test_route_has_what_an_ingress_has():
     edge = gateway("edge", listener(tls={"certificateRefs": [{"name": "all"}]}), listener("http", "HTTP", 80))
     redirect = route("redirect", rule(service=""), sectionName="http")
-    (found,) = routes.of_hosts(
-        published.of_objects([edge, redirect, route(sectionName="https"), OIDC]).values()
-    )
+    (found,) = routes.of_hosts(hosts.of_objects([edge, redirect, route(sectionName="https"), OIDC]).values())
     assert (found.covers(WIKI), found.secrets, found.paths) == (True, {("network", "all")}, (f"{WIKI}/",))
     assert (found.authenticated, found.rootless) == (True, ())
     assert [host.resource for host in hosts_of([found], "example.org")] == ["httproute/shop/wiki"]
@@ -109,7 +108,7 @@ def selecting(**labels):
 )
 def test_policy_without_a_target(attached, message):
     wiki = route("wiki", rule(name="admin"), labels={"login": "yes"})
-    found = list(targets.analyze(snapshot(gateway(), wiki, attached)))
+    found = list(policy_targets.analyze(snapshot(gateway(), wiki, attached)))
     assert [message in defect.message for defect in found] == ([True] if message else [])
 
 

@@ -3,7 +3,7 @@
 from datetime import UTC, datetime
 
 from clusterspec import health
-from clusterspec.health.expectations import Expectations
+from clusterspec.health.settings.expectations import Expectations
 from tests.apiserver.objects import READY
 from tests.apiserver.site import ago
 from tests.unit.health.backups import definitions

@@ -6,8 +6,9 @@ from fnmatch import fnmatchcase
 import pytest
 
 from clusterspec import health
-from clusterspec.health import coverage, knowledge
 from clusterspec.health.backups import table, tools
+from clusterspec.health.operators import descriptions
+from clusterspec.health.scenarios import coverage
 from tests.apiserver.site import Site, ago
 from tests.unit.health.backups import definitions, objects
 from tests.unit.health.backups.objects import DAY, HOUR, of_tool, taken
@@ -45,7 +46,7 @@ def test_every_path_of_the_entries_is_in_the_definition_of_its_kind():
         states = {**entry.succeeded, **entry.failed, **entry.running}
         paths = [*entry.kept, *entry.started, *entry.ended, *states, *(need.path for need in entry.needs)]
         for path in filter(None, (*paths, entry.schedule, entry.last_success)):
-            plain = ".".join(key for key, _ in knowledge.steps(path))
+            plain = ".".join(key for key, _ in descriptions.steps(path))
             assert any(fnmatchcase(field, plain) for field in known), (kind, path)
         for path, values in (*entry.succeeded.items(), *entry.failed.items(), *entry.running.items()):
             if allowed := known.get(path, ("", ""))[1]:

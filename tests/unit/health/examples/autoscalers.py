@@ -1,4 +1,4 @@
-from clusterspec.health.rules.capacity import AUTOSCALER_AT_MAXIMUM
+from clusterspec.health.workloads.autoscalers import AUTOSCALER_AT_MAXIMUM
 from tests.apiserver.objects import READY
 from tests.apiserver.site import said
 from tests.unit.health.examples import failing, harmless

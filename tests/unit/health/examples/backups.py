@@ -1,4 +1,11 @@
-from clusterspec.health.rules import backups as rules
+from clusterspec.health.backups.rules import (
+    BACKUP_DESTINATION_MISSING,
+    BACKUP_HANGS,
+    BACKUP_PROMISE_BROKEN,
+    BACKUP_REMOVED,
+    BACKUP_SOURCE_MISSING,
+    BACKUP_SOURCE_REPLACED,
+)
 from tests.unit.health.backups import objects
 from tests.unit.health.backups.objects import DAY, HOUR, taken
 from tests.unit.health.examples import failing, harmless
@@ -10,29 +17,29 @@ def in_progress(site, hours):
     objects.velero_run(site, hours * HOUR, "InProgress")
 
 
-@failing(rules.BACKUP_HANGS)
+@failing(BACKUP_HANGS)
 def after_twenty_hours(site):
     in_progress(site, 20)
 
 
-@harmless(rules.BACKUP_HANGS)
+@harmless(BACKUP_HANGS)
 def after_two_hours(site):
     in_progress(site, 2)
 
 
-@failing(rules.BACKUP_SOURCE_MISSING)
+@failing(BACKUP_SOURCE_MISSING)
 def source_renamed(site):
     objects.stored(site)
     objects.volsync(site, "former")
 
 
-@harmless(rules.BACKUP_SOURCE_MISSING)
+@harmless(BACKUP_SOURCE_MISSING)
 def paused_without_source(site):
     objects.stored(site)
     objects.volsync(site, "former", paused=True)
 
 
-@failing(rules.BACKUP_SOURCE_REPLACED)
+@failing(BACKUP_SOURCE_REPLACED)
 def moved_to_a_new_claim(site):
     objects.claim(site)
     objects.claim(site, "data-v2", age=DAY)
@@ -40,7 +47,7 @@ def moved_to_a_new_claim(site):
     objects.volsync(site)
 
 
-@harmless(rules.BACKUP_SOURCE_REPLACED)
+@harmless(BACKUP_SOURCE_REPLACED)
 def scaled_to_zero(site):
     objects.claim(site)
     objects.claim(site, "cache", age=DAY)
@@ -48,13 +55,13 @@ def scaled_to_zero(site):
     objects.volsync(site)
 
 
-@failing(rules.BACKUP_DESTINATION_MISSING)
+@failing(BACKUP_DESTINATION_MISSING)
 def secret_deleted(site):
     objects.stored(site)
     objects.volsync(site, restic={"repository": "deleted"})
 
 
-@harmless(rules.BACKUP_DESTINATION_MISSING)
+@harmless(BACKUP_DESTINATION_MISSING)
 def secrets_not_listed(site):
     secret_deleted(site)
     site.items.remove(site.item("Secret"))
@@ -63,26 +70,26 @@ def secrets_not_listed(site):
 FORMER = {"PersistentVolumeClaim shop/data": "ReplicationSource shop/web"}
 
 
-@failing(rules.BACKUP_REMOVED)
+@failing(BACKUP_REMOVED)
 def source_pruned(site):
     objects.stored(site)
     return taken(site, former_backups=FORMER)
 
 
-@harmless(rules.BACKUP_REMOVED)
+@harmless(BACKUP_REMOVED)
 def moved_to_another_tool(site):
     objects.stored(site)
     objects.k8up(site)
     return taken(site, former_backups=FORMER)
 
 
-@failing(rules.BACKUP_PROMISE_BROKEN)
+@failing(BACKUP_PROMISE_BROKEN)
 def promised_and_absent(site):
     objects.stored(site)
     return taken(site, promised_backups={"shop/*": 26 * HOUR})
 
 
-@harmless(rules.BACKUP_PROMISE_BROKEN)
+@harmless(BACKUP_PROMISE_BROKEN)
 def promised_elsewhere(site):
     objects.stored(site)
     objects.volsync(site)

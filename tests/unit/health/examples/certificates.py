@@ -6,7 +6,17 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
 from clusterspec import health
-from clusterspec.health.rules import certificates as rules
+from clusterspec.health.certificates.rules import (
+    AUTHORITY_ENDS_FIRST,
+    AUTHORITY_REPLACED,
+    CERTIFICATE_EXPIRED,
+    CERTIFICATE_FOR_OTHER_NAMES,
+    NOT_RENEWED,
+    REISSUED_OFTEN,
+    RENEWAL_LOOP,
+    STALE_CERTIFICATE,
+)
+from clusterspec.health.gitops.ownership_conflicts import WRITTEN_TWICE
 from tests.apiserver.objects import READY, container
 from tests.apiserver.site import Site, ago, said
 from tests.unit.health.examples import failing, harmless
@@ -36,22 +46,22 @@ def serves(site, data, **metadata):
     site.item("Ingress")["spec"]["tls"] = [{"hosts": [site.host], "secretName": "tls"}]
 
 
-@failing(rules.CERTIFICATE_EXPIRED)
+@failing(CERTIFICATE_EXPIRED)
 def ended_yesterday(site):
     serves(site, certificate(days=-1, age=timedelta(91)))
 
 
-@harmless(rules.CERTIFICATE_EXPIRED)
+@harmless(CERTIFICATE_EXPIRED)
 def ended_and_unused(site):
     site.add("Secret", "tls", data=certificate(days=-1, age=timedelta(91)))
 
 
-@failing(rules.CERTIFICATE_FOR_OTHER_NAMES)
+@failing(CERTIFICATE_FOR_OTHER_NAMES)
 def of_a_neighbour(site):
     serves(site, certificate(host="wiki.example.org"))
 
 
-@harmless(rules.CERTIFICATE_FOR_OTHER_NAMES)
+@harmless(CERTIFICATE_FOR_OTHER_NAMES)
 def wildcard(site):
     serves(site, certificate(host="*.example.org"))
 
@@ -61,31 +71,31 @@ def issued(site, *others):
     return health.of_objects([*site.items, *others], taken=datetime.now(UTC), complete={"Certificate": ["*"]})
 
 
-@failing(rules.NOT_RENEWED)
+@failing(NOT_RENEWED)
 def certificate_pruned(site):
     return issued(site)
 
 
-@failing(rules.NOT_RENEWED)
+@failing(NOT_RENEWED)
 def certificate_writes_another_secret(site):
     site.add("Certificate", "web", said("Ready", "True"), spec={"secretName": "renamed"})
     return issued(site)
 
 
-@harmless(rules.NOT_RENEWED)
+@harmless(NOT_RENEWED)
 def copied_from_another_namespace(site):
     return issued(
         site, Site("origin").add("Certificate", "web", said("Ready", "True"), spec={"secretName": "tls"})
     )
 
 
-@failing(rules.WRITTEN_TWICE)
+@failing(WRITTEN_TWICE)
 def two_certificates(site):
     for name in ("one", "two"):
         site.add("Certificate", name, said("Ready", "True"), spec={"secretName": "tls"})
 
 
-@harmless(rules.WRITTEN_TWICE)
+@harmless(WRITTEN_TWICE)
 def merged_by_an_external_secret(site):
     site.add("Certificate", "one", said("Ready", "True"), spec={"secretName": "tls"})
     site.add("ExternalSecret", "two", said("Ready", "True"), spec={"target": {"name": "tls"}})
@@ -99,22 +109,22 @@ def private(site, authority, renewal_in_days=60):
     site.add("Certificate", "web", status, spec={"secretName": "tls", "issuerRef": {"name": "own"}})
 
 
-@failing(rules.AUTHORITY_REPLACED)
+@failing(AUTHORITY_REPLACED)
 def authority_with_a_new_key(site):
     private(site, certificate(OTHER_KEY, OTHER_KEY))
 
 
-@harmless(rules.AUTHORITY_REPLACED)
+@harmless(AUTHORITY_REPLACED)
 def authority_renewed_with_its_key(site):
     private(site, certificate(days=900))
 
 
-@failing(rules.AUTHORITY_ENDS_FIRST)
+@failing(AUTHORITY_ENDS_FIRST)
 def renewed_too_late(site):
     private(site, certificate(days=9), renewal_in_days=200)
 
 
-@harmless(rules.AUTHORITY_ENDS_FIRST)
+@harmless(AUTHORITY_ENDS_FIRST)
 def renewed_in_time(site):
     private(site, certificate(days=9), renewal_in_days=5)
 
@@ -129,12 +139,12 @@ def mounts(site, **mount):
     )
 
 
-@failing(rules.STALE_CERTIFICATE)
+@failing(STALE_CERTIFICATE)
 def single_file(site):
     mounts(site, subPath="tls.crt")
 
 
-@harmless(rules.STALE_CERTIFICATE)
+@harmless(STALE_CERTIFICATE)
 def whole_folder(site):
     mounts(site)
 
@@ -162,27 +172,27 @@ def renewed(site, issuer, hours=2160, due_hours=None, *, metadata=None, revision
     )
 
 
-@failing(rules.RENEWAL_LOOP)
+@failing(RENEWAL_LOOP)
 def shorter_than_it_asked_for(site):
     renewed(site, LETS_ENCRYPT, due_hours=1, duration="8760h", renewBefore="2159h")
 
 
-@harmless(rules.RENEWAL_LOOP)
+@harmless(RENEWAL_LOOP)
 def renew_before_is_ignored(site):
     renewed(site, LETS_ENCRYPT, duration="8760h", renewBefore="2160h")
 
 
-@failing(rules.REISSUED_OFTEN)
+@failing(REISSUED_OFTEN)
 def secret_is_replaced(site):
     renewed(site, LETS_ENCRYPT, revision=40, metadata={"creationTimestamp": ago(2 * 86400)})
 
 
-@harmless(rules.REISSUED_OFTEN)
+@harmless(REISSUED_OFTEN)
 def due_every_day(site):
     renewed(site, {"selfSigned": {}}, 36, revision=40, metadata={"creationTimestamp": ago(40 * 86400)})
 
 
-@harmless(rules.CERTIFICATE_EXPIRED)
+@harmless(CERTIFICATE_EXPIRED)
 def ended_and_the_load_balancer_has_its_own(site):
     ended_yesterday(site)
     site.item("Ingress")["spec"].pop("ingressClassName", None)

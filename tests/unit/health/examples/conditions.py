@@ -1,4 +1,11 @@
-from clusterspec.health.rules import conditions as rules
+from clusterspec.health.operators.events import EVENT_REPEATS, FAILED_UPDATE
+from clusterspec.health.operators.overdue import OVERDUE
+from clusterspec.health.operators.reconciliation import NOT_RECONCILED, RENEWAL_OVERDUE, ROUTE_NOT_ACCEPTED
+from clusterspec.health.operators.rules import SUSPENDED
+from clusterspec.health.operators.status_conditions import CONDITION_FAILED, NODE_UNHEALTHY
+from clusterspec.health.operators.status_fields import KNOWN_STATE, STATUS_FAILED
+from clusterspec.health.references.policy_targets import TARGET_NOT_FOUND
+from clusterspec.health.workloads.stalled_rollouts import PAUSED
 from tests.apiserver.objects import READY, condition
 from tests.apiserver.site import ago, said
 from tests.unit.health.examples import failing, harmless
@@ -6,12 +13,12 @@ from tests.unit.health.examples import failing, harmless
 HOUR, DAY = 3600, 86400
 
 
-@failing(rules.CONDITION_FAILED)
+@failing(CONDITION_FAILED)
 def certificate_not_ready(site):
     site.add("Certificate", "web", said("Ready", "False", "Failed", "the order has failed"))
 
 
-@harmless(rules.CONDITION_FAILED)
+@harmless(CONDITION_FAILED)
 def hibernated(site):
     site.add("Widget", "db", said("Ready", "False", "Hibernated"))
 
@@ -21,24 +28,24 @@ def backup(site, day, phase):
     site.add("Backup", f"daily-2030010{day}", {"phase": phase}, metadata)["apiVersion"] = "velero.io/v1"
 
 
-@failing(rules.STATUS_FAILED)
+@failing(STATUS_FAILED)
 def last_backup_failed(site):
     backup(site, 8, "Completed")
     backup(site, 9, "PartiallyFailed")
 
 
-@harmless(rules.STATUS_FAILED)
+@harmless(STATUS_FAILED)
 def earlier_backup_failed(site):
     backup(site, 8, "PartiallyFailed")
     backup(site, 9, "Completed")
 
 
-@failing(rules.NODE_UNHEALTHY)
+@failing(NODE_UNHEALTHY)
 def disk_pressure(site):
     site.add("Node", "one", {"conditions": [condition("Ready", "True"), condition("DiskPressure", "True")]})
 
 
-@harmless(rules.NODE_UNHEALTHY)
+@harmless(NODE_UNHEALTHY)
 def etcd_voter(site):
     site.add("Node", "one", {"conditions": [condition("Ready", "True"), condition("EtcdIsVoter", "True")]})
 
@@ -48,22 +55,22 @@ def changed(site, seconds):
     site.add("Kustomization", "apps", {**said("Ready", "True"), "observedGeneration": 1}, metadata)
 
 
-@failing(rules.NOT_RECONCILED)
+@failing(NOT_RECONCILED)
 def changed_an_hour_ago(site):
     changed(site, HOUR)
 
 
-@harmless(rules.NOT_RECONCILED)
+@harmless(NOT_RECONCILED)
 def changed_just_now(site):
     changed(site, 5)
 
 
-@failing(rules.RENEWAL_OVERDUE)
+@failing(RENEWAL_OVERDUE)
 def renewal_yesterday(site):
     site.add("Certificate", "web", {**said("Ready", "True"), "renewalTime": ago(DAY), "notAfter": ago(-DAY)})
 
 
-@harmless(rules.RENEWAL_OVERDUE)
+@harmless(RENEWAL_OVERDUE)
 def renewal_tomorrow(site):
     site.add("Certificate", "web", {**said("Ready", "True"), "renewalTime": ago(-DAY)})
 
@@ -76,23 +83,23 @@ def switched(item, switch, manager, *other_fields):
     ]
 
 
-@failing(rules.SUSPENDED)
+@failing(SUSPENDED)
 def suspended_by_hand(site):
     switched(site.add("Kustomization", "apps"), "suspend", "flux")
 
 
-@harmless(rules.SUSPENDED)
+@harmless(SUSPENDED)
 def suspended_in_git(site):
     switched(site.add("Kustomization", "apps"), "suspend", "kustomize-controller", "path")
 
 
-@failing(rules.PAUSED)
+@failing(PAUSED)
 def paused_by_hand(site):
     site.workload("web", READY)
     switched(site.item("Deployment"), "paused", "kubectl-rollout")
 
 
-@harmless(rules.PAUSED)
+@harmless(PAUSED)
 def paused_in_its_manifest(site):
     site.workload("web", READY)
     switched(site.item("Deployment"), "paused", "kubectl-client-side-apply", "template")
@@ -105,12 +112,12 @@ def warned(site, last):
     site.item("Event").update(firstTimestamp=ago(last + 600), lastTimestamp=ago(last))
 
 
-@failing(rules.EVENT_REPEATS)
+@failing(EVENT_REPEATS)
 def events_go_on(site):
     warned(site, 5)
 
 
-@harmless(rules.EVENT_REPEATS)
+@harmless(EVENT_REPEATS)
 def events_have_ended(site):
     warned(site, HOUR)
 
@@ -120,12 +127,12 @@ def not_replaced(site, updated):
     site.warn("FailedUpdate", "pod updates may not change fields", "StatefulSet", "db")
 
 
-@failing(rules.FAILED_UPDATE)
+@failing(FAILED_UPDATE)
 def pods_outdated(site):
     not_replaced(site, 0)
 
 
-@harmless(rules.FAILED_UPDATE)
+@harmless(FAILED_UPDATE)
 def pods_up_to_date(site):
     not_replaced(site, 1)
 
@@ -137,12 +144,12 @@ def missing_application(site, **policy):
     )
 
 
-@failing(rules.KNOWN_STATE)
+@failing(KNOWN_STATE)
 def missing_despite_automatic_sync(site):
     missing_application(site, automated={})
 
 
-@harmless(rules.KNOWN_STATE)
+@harmless(KNOWN_STATE)
 def not_yet_synced_by_hand(site):
     missing_application(site)
 
@@ -153,12 +160,12 @@ def hourly_sync(site, seconds):
     source["apiVersion"] = "volsync.backube/v1alpha1"
 
 
-@failing(rules.OVERDUE)
+@failing(OVERDUE)
 def synced_five_days_ago(site):
     hourly_sync(site, 5 * DAY)
 
 
-@harmless(rules.OVERDUE)
+@harmless(OVERDUE)
 def next_sync_under_way(site):
     hourly_sync(site, 1.5 * HOUR)
 
@@ -167,13 +174,13 @@ def route(site, **metadata):
     site.add("HTTPRoute", "shop", metadata=metadata, spec={"parentRefs": [{"name": "main"}]})
 
 
-@failing(rules.ROUTE_NOT_ACCEPTED)
+@failing(ROUTE_NOT_ACCEPTED)
 def route_without_status(site):
     site.workload("web", READY)
     route(site, creationTimestamp=ago(HOUR))
 
 
-@harmless(rules.ROUTE_NOT_ACCEPTED)
+@harmless(ROUTE_NOT_ACCEPTED)
 def manifest_of_a_route(site):
     route(site)
 
@@ -185,12 +192,12 @@ def login_policy(site):
     )
 
 
-@failing(rules.TARGET_NOT_FOUND)
+@failing(TARGET_NOT_FOUND)
 def misnamed_route(site):
     route(site)
     login_policy(site)
 
 
-@harmless(rules.TARGET_NOT_FOUND)
+@harmless(TARGET_NOT_FOUND)
 def routes_unknown(site):
     login_policy(site)

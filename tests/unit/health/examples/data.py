@@ -1,4 +1,4 @@
-from clusterspec.health.rules import data as rules
+from clusterspec.health.storage.persistence import CLAIM_NOT_MOUNTED, CLAIM_REPLACED, DATA_NOT_PERSISTENT
 from tests.apiserver.objects import READY
 from tests.apiserver.site import ago
 from tests.unit.health.examples import failing, harmless
@@ -12,12 +12,12 @@ def on_empty_dir(site, folder, pods):
         pod["metadata"] |= site.owned("StatefulSet", "db")
 
 
-@failing(rules.DATA_NOT_PERSISTENT)
+@failing(DATA_NOT_PERSISTENT)
 def only_copy(site):
     on_empty_dir(site, "/var/lib/postgresql/data", pods=1)
 
 
-@harmless(rules.DATA_NOT_PERSISTENT)
+@harmless(DATA_NOT_PERSISTENT)
 def three_members(site):
     on_empty_dir(site, "/var/lib/etcd", pods=3)
 
@@ -27,12 +27,12 @@ def beside_claim(site, name):
     site.workload("web", READY)
 
 
-@failing(rules.CLAIM_NOT_MOUNTED)
+@failing(CLAIM_NOT_MOUNTED)
 def own_claim_waits(site):
     beside_claim(site, "web-data")
 
 
-@harmless(rules.CLAIM_NOT_MOUNTED)
+@harmless(CLAIM_NOT_MOUNTED)
 def claim_of_a_backup_waits(site):
     beside_claim(site, "web-backup")
 
@@ -48,11 +48,11 @@ def rolled_to_new_claim(site, **spec):
     site.workload("web", READY, volumes=volumes)
 
 
-@failing(rules.CLAIM_REPLACED)
+@failing(CLAIM_REPLACED)
 def new_claim_is_empty(site):
     rolled_to_new_claim(site)
 
 
-@harmless(rules.CLAIM_REPLACED)
+@harmless(CLAIM_REPLACED)
 def new_claim_is_a_clone(site):
     rolled_to_new_claim(site, dataSourceRef={"name": "old"})

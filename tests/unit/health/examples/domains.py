@@ -1,4 +1,4 @@
-from clusterspec.health.rules import domains as rules
+from clusterspec.health.nodes.rules import DATA_IN_ONE_DOMAIN, STOPS_WITH_DOMAIN
 from tests.unit.health.backups import objects
 from tests.unit.health.examples import failing, harmless
 from tests.unit.health.examples.risks import node, placed
@@ -20,7 +20,7 @@ def promised(site):
     return objects.taken(site, failure_domains=("zone",))
 
 
-@failing(rules.STOPS_WITH_DOMAIN, rules.DATA_IN_ONE_DOMAIN)
+@failing(STOPS_WITH_DOMAIN, DATA_IN_ONE_DOMAIN)
 def volume_and_backup_at_home(site):
     zones(site)
     local_claim(site, "data", "a")
@@ -30,14 +30,14 @@ def volume_and_backup_at_home(site):
     return promised(site)
 
 
-@harmless(rules.STOPS_WITH_DOMAIN)
+@harmless(STOPS_WITH_DOMAIN)
 def without_a_volume(site):
     zones(site)
     placed(site, "a")
     return promised(site)
 
 
-@harmless(rules.DATA_IN_ONE_DOMAIN)
+@harmless(DATA_IN_ONE_DOMAIN)
 def backed_up_elsewhere(site):
     zones(site)
     local_claim(site, "data", "a")

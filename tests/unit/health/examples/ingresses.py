@@ -1,7 +1,17 @@
 from datetime import UTC, datetime
 
 from clusterspec import health
-from clusterspec.health.rules import ingresses as rules
+from clusterspec.health.ingress.proxy_settings import PREFIX_STRIPPED, PUBLIC_URL_INTERNAL
+from clusterspec.health.ingress.rules import (
+    CERTIFICATE_NOT_CREATED,
+    CLASS_NOT_SERVED,
+    HOST_CLAIMED_TWICE,
+    HOST_NOT_ROUTED,
+    NO_INGRESS_CLASS,
+    UNKNOWN_AUTH_HOST,
+    UNKNOWN_INGRESS_CLASS,
+)
+from clusterspec.health.network.policies import BLOCKS_TRAFFIC
 from tests.apiserver.objects import READY
 from tests.apiserver.site import ago, said
 from tests.unit.health.examples import failing, harmless
@@ -28,12 +38,12 @@ def without_class(site, *options):
     site.workload("controller", READY, app={"args": ["--controller-class=k8s.io/ingress-nginx", *options]})
 
 
-@failing(rules.NO_INGRESS_CLASS)
+@failing(NO_INGRESS_CLASS)
 def controller_watches_only_its_class(site):
     without_class(site)
 
 
-@harmless(rules.NO_INGRESS_CLASS)
+@harmless(NO_INGRESS_CLASS)
 def controller_watches_all(site):
     without_class(site, "--watch-ingress-without-class=true")
 
@@ -45,23 +55,23 @@ def annotated(site):
     return ingress
 
 
-@failing(rules.UNKNOWN_INGRESS_CLASS)
+@failing(UNKNOWN_INGRESS_CLASS)
 def annotation_names_no_class(site):
     annotated(site)
 
 
-@harmless(rules.UNKNOWN_INGRESS_CLASS)
+@harmless(UNKNOWN_INGRESS_CLASS)
 def served_by_a_controller_without_class(site):
     annotated(site)["status"] = address("192.0.2.3")
 
 
-@harmless(rules.CLASS_NOT_SERVED)
+@harmless(CLASS_NOT_SERVED)
 def no_controller_writes_addresses(site):
     website(site)["spec"]["ingressClassName"] = "private"
     site.add("IngressClass", "private", spec={"controller": "example.org/private"})
 
 
-@failing(rules.CLASS_NOT_SERVED)
+@failing(CLASS_NOT_SERVED)
 def only_the_other_class_has_addresses(site):
     no_controller_writes_addresses(site)
     served_neighbour(site)
@@ -76,22 +86,22 @@ def copied(site, **annotations):
     copy["spec"]["rules"][0]["http"]["paths"][0]["backend"]["service"]["name"] = "next"
 
 
-@failing(rules.HOST_CLAIMED_TWICE)
+@failing(HOST_CLAIMED_TWICE)
 def copy_keeps_the_host(site):
     copied(site)
 
 
-@harmless(rules.HOST_CLAIMED_TWICE)
+@harmless(HOST_CLAIMED_TWICE)
 def canary(site):
     copied(site, **{"nginx.ingress.kubernetes.io/canary": "true"})
 
 
-@failing(rules.UNKNOWN_AUTH_HOST)
+@failing(UNKNOWN_AUTH_HOST)
 def login_server_renamed(site):
     website(site, {"nginx.ingress.kubernetes.io/auth-url": "https://login.example.org/check"})
 
 
-@harmless(rules.UNKNOWN_AUTH_HOST)
+@harmless(UNKNOWN_AUTH_HOST)
 def login_server_has_an_ingress(site):
     login_server_renamed(site)
     site.add(
@@ -106,12 +116,12 @@ def with_issuer(site):
     )
 
 
-@failing(rules.CERTIFICATE_NOT_CREATED)
+@failing(CERTIFICATE_NOT_CREATED)
 def tls_without_hosts(site):
     return with_issuer(site)
 
 
-@harmless(rules.CERTIFICATE_NOT_CREATED)
+@harmless(CERTIFICATE_NOT_CREATED)
 def certificate_issued(site):
     site.add("Certificate", "tls", said("Ready", "True"), spec={"secretName": "tls"})
     site.add("Secret", "tls", data=certificate())
@@ -124,45 +134,45 @@ def rewritten(site, probed):
     ingress["spec"]["rules"][0]["http"]["paths"][0]["path"] = "/maps(/|$)(.*)"
 
 
-@failing(rules.PREFIX_STRIPPED)
+@failing(PREFIX_STRIPPED)
 def serves_at_the_prefix(site):
     rewritten(site, "/maps/")
 
 
-@harmless(rules.PREFIX_STRIPPED)
+@harmless(PREFIX_STRIPPED)
 def serves_at_the_root(site):
     rewritten(site, "/")
 
 
-@failing(rules.PUBLIC_URL_INTERNAL)
+@failing(PUBLIC_URL_INTERNAL)
 def root_url(site):
     website(site, app={"env": [{"name": "ROOT_URL", "value": "http://localhost:3000"}]})
 
 
-@harmless(rules.PUBLIC_URL_INTERNAL)
+@harmless(PUBLIC_URL_INTERNAL)
 def local_root_url(site):
     website(site, app={"env": [{"name": "LOCAL_ROOT_URL", "value": "http://localhost:3000"}]})
 
 
-@failing(rules.HOST_NOT_ROUTED)
+@failing(HOST_NOT_ROUTED)
 def only_a_neighbour_has_an_ingress(site):
     website(site)["spec"]["rules"][0]["host"] = "wiki.example.org"
     return health.of_objects(site.items, taken=datetime.now(UTC), complete={"Ingress": ["*"]})
 
 
-@harmless(rules.HOST_NOT_ROUTED)
+@harmless(HOST_NOT_ROUTED)
 def the_cluster_serves_another_domain(site):
     website(site)["spec"]["rules"][0]["host"] = "wiki.example.net"
     return health.of_objects(site.items, taken=datetime.now(UTC), complete={"Ingress": ["*"]})
 
 
-@failing(rules.BLOCKS_TRAFFIC)
+@failing(BLOCKS_TRAFFIC)
 def admits_nothing(site):
     website(site)
     site.add("NetworkPolicy", "closed", spec={"podSelector": {}})
 
 
-@harmless(rules.BLOCKS_TRAFFIC)
+@harmless(BLOCKS_TRAFFIC)
 def admits_every_namespace(site):
     admits_nothing(site)
     site.item("NetworkPolicy")["spec"]["ingress"] = [

@@ -1,19 +1,19 @@
 from datetime import UTC, datetime
 
 from clusterspec import health
-from clusterspec.health.rules import jobs as rules
+from clusterspec.health.workloads.rules import BACKUP_INCOMPLETE, JOB_FAILED, JOBS_DO_NOT_END, SCHEDULE_MISSED
 from tests.apiserver import failures
 from tests.apiserver.site import ago, said
 from tests.unit.health.examples import failing, harmless
 
-failing(rules.JOB_FAILED)(failures.FAILURES["failed-backup"].build)
-harmless(rules.JOB_FAILED)(failures.HEALTHY["recovered"])
-failing(rules.SCHEDULE_MISSED)(failures.FAILURES["stalled-schedule"].build)
-failing(rules.JOBS_DO_NOT_END)(failures.FAILURES["jobs-pile-up"].build)
-harmless(rules.JOBS_DO_NOT_END)(failures.HEALTHY["long-jobs-overlap"])
+failing(JOB_FAILED)(failures.FAILURES["failed-backup"].build)
+harmless(JOB_FAILED)(failures.HEALTHY["recovered"])
+failing(SCHEDULE_MISSED)(failures.FAILURES["stalled-schedule"].build)
+failing(JOBS_DO_NOT_END)(failures.FAILURES["jobs-pile-up"].build)
+harmless(JOBS_DO_NOT_END)(failures.HEALTHY["long-jobs-overlap"])
 
 
-@harmless(rules.SCHEDULE_MISSED)
+@harmless(SCHEDULE_MISSED)
 def started_within_the_day(site):
     status = {"lastScheduleTime": ago(20 * 3600), "lastSuccessfulTime": ago(19 * 3600)}
     site.add("CronJob", "backup", status, spec={"schedule": "@daily"})
@@ -27,12 +27,12 @@ def skips_its_source(site, name):
     site.log("/data does not exist, skipping", pod=f"{name}-1-x")
 
 
-@failing(rules.BACKUP_INCOMPLETE)
+@failing(BACKUP_INCOMPLETE)
 def backup_skips_its_source(site):
     skips_its_source(site, "backup")
 
 
-@harmless(rules.BACKUP_INCOMPLETE)
+@harmless(BACKUP_INCOMPLETE)
 def cleaner_has_nothing_to_do(site):
     skips_its_source(site, "cleaner")
 
@@ -42,17 +42,17 @@ def failed_job(site, name, age, **metadata):
     site.add("Job", name, status, {"creationTimestamp": ago(age + 20), **metadata})
 
 
-@harmless(rules.JOB_FAILED)
+@harmless(JOB_FAILED)
 def job_of_an_operator_failed_long_ago(site):
     failed_job(site, "scan-56b45d9566", 180 * 86400, labels={"app.kubernetes.io/managed-by": "scanner"})
 
 
-@failing(rules.JOB_FAILED)
+@failing(JOB_FAILED)
 def job_in_git_failed_long_ago(site):
     failed_job(site, "migrate", 180 * 86400, labels={"kustomize.toolkit.fluxcd.io/name": "apps"})
 
 
-@harmless(rules.SCHEDULE_MISSED)
+@harmless(SCHEDULE_MISSED)
 def office_hours_in_another_zone(site):
     status = {"lastScheduleTime": "2026-01-05T15:50:00Z", "lastSuccessfulTime": "2026-01-05T15:51:00Z"}
     site.add("CronJob", "sync", status, spec={"schedule": "*/10 9-16 * * *"})

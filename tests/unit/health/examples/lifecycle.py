@@ -1,16 +1,19 @@
 from datetime import UTC, datetime
 
 from clusterspec.health import Snapshot
-from clusterspec.health.rules import lifecycle as rules
+from clusterspec.health.nodes.evictions import BLOCKS_EVICTION
+from clusterspec.health.nodes.rules import BUDGETS_OVERLAP, CORDONED
+from clusterspec.health.operators.conversions import CONVERSION_FAILS
+from clusterspec.health.operators.deletions import STUCK_TERMINATING
 from tests.apiserver import failures
 from tests.apiserver.objects import READY
 from tests.apiserver.site import ago
 from tests.unit.health.examples import failing, harmless
 
-failing(rules.BUDGETS_OVERLAP)(failures.FAILURES["two-budgets"].build)
+failing(BUDGETS_OVERLAP)(failures.FAILURES["two-budgets"].build)
 
 
-@harmless(rules.BUDGETS_OVERLAP)
+@harmless(BUDGETS_OVERLAP)
 def second_budget_selects_nothing(site):
     site.workload("web", READY)
     for app in ("web", "absent"):
@@ -21,12 +24,12 @@ def deleted(seconds, *finalizers):
     return {"deletionTimestamp": ago(seconds), "finalizers": list(finalizers)}
 
 
-@failing(rules.STUCK_TERMINATING)
+@failing(STUCK_TERMINATING)
 def waits_for_a_finalizer(site):
     site.add("Widget", "old", metadata=deleted(600, "example.org/cleanup"))
 
 
-@harmless(rules.STUCK_TERMINATING)
+@harmless(STUCK_TERMINATING)
 def just_deleted(site):
     site.add("Widget", "old", metadata=deleted(10, "example.org/cleanup"))
 
@@ -37,12 +40,12 @@ def volume_on_a_node(site, **node):
     site.item("PersistentVolume")["status"] = {"phase": "Bound"}
 
 
-@failing(rules.CORDONED)
+@failing(CORDONED)
 def only_node_of_a_volume_cordoned(site):
     volume_on_a_node(site, unschedulable=True)
 
 
-@harmless(rules.CORDONED)
+@harmless(CORDONED)
 def uncordoned(site):
     volume_on_a_node(site)
 
@@ -59,12 +62,12 @@ def drain(site, allowed):
     site.add("PodDisruptionBudget", "web", status, spec={"selector": {"matchLabels": {"app": "web"}}})
 
 
-@failing(rules.BLOCKS_EVICTION)
+@failing(BLOCKS_EVICTION)
 def drain_that_cannot_end(site):
     drain(site, 0)
 
 
-@harmless(rules.BLOCKS_EVICTION)
+@harmless(BLOCKS_EVICTION)
 def drain_that_can(site):
     drain(site, 1)
 
@@ -73,11 +76,11 @@ def unlisted(why):
     return Snapshot([], datetime.now(UTC), {}, unread={"Widget": why})
 
 
-@failing(rules.CONVERSION_FAILS)
+@failing(CONVERSION_FAILS)
 def webhook_without_endpoints(_site):
     return unlisted("conversion webhook for unknown.example/v1, Kind=Widget failed: no endpoints available")
 
 
-@harmless(rules.CONVERSION_FAILS)
+@harmless(CONVERSION_FAILS)
 def kind_forbidden(_site):
     return unlisted('widgets.unknown.example is forbidden: User "guest" cannot list resource "widgets"')

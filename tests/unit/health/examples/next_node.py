@@ -1,4 +1,6 @@
-from clusterspec.health.rules import next_node as rules
+from clusterspec.health.nodes.rules import BACKUP_RUNNING, LAST_REPLICA, SYSTEM_POD_NOT_READY, VERSION_SKEW
+from clusterspec.health.storage.redundancy import STORAGE_DEGRADED
+from clusterspec.health.workloads.webhooks import WEBHOOK_STOPS_PODS
 from tests.apiserver.objects import READY
 from tests.apiserver.site import running
 from tests.unit.health.backups import objects
@@ -15,7 +17,7 @@ def before_drain(site):
     return expecting(site, before_drain=True)
 
 
-@failing(rules.SYSTEM_POD_NOT_READY)
+@failing(SYSTEM_POD_NOT_READY)
 def etcd_is_not_back(site):
     node(site)
     spec = {"nodeName": "a", "containers": [{"name": "etcd"}]}
@@ -23,7 +25,7 @@ def etcd_is_not_back(site):
     return before_drain(site)
 
 
-@harmless(rules.SYSTEM_POD_NOT_READY)
+@harmless(SYSTEM_POD_NOT_READY)
 def log_collector_starts(site):
     node(site)
     placed(site, "a", kind="DaemonSet", pod=starting())
@@ -39,12 +41,12 @@ def members(site, *statuses):
     return before_drain(site)
 
 
-@failing(rules.LAST_REPLICA)
+@failing(LAST_REPLICA)
 def two_of_three(site):
     return members(site, READY, READY, starting())
 
 
-@harmless(rules.LAST_REPLICA)
+@harmless(LAST_REPLICA)
 def none_of_three(site):
     return members(site, starting(), starting(), starting())
 
@@ -64,12 +66,12 @@ def webhook_without_pods(site, **settings):
     webhook(site, "policy", **settings)
 
 
-@failing(rules.WEBHOOK_STOPS_PODS)
+@failing(WEBHOOK_STOPS_PODS)
 def fails_closed(site):
     webhook_without_pods(site)
 
 
-@harmless(rules.WEBHOOK_STOPS_PODS)
+@harmless(WEBHOOK_STOPS_PODS)
 def fails_open(site):
     webhook_without_pods(site, failurePolicy="Ignore")
 
@@ -82,23 +84,23 @@ def ceph(site, check):
     site.add("CephCluster", "ceph", status, apiVersion="ceph.rook.io/v1", spec={})
 
 
-@failing(rules.STORAGE_DEGRADED)
+@failing(STORAGE_DEGRADED)
 def placement_groups_degraded(site):
     ceph(site, "PG_DEGRADED")
 
 
-@harmless(rules.STORAGE_DEGRADED)
+@harmless(STORAGE_DEGRADED)
 def daemon_crashed_last_week(site):
     ceph(site, "RECENT_CRASH")
 
 
-@harmless(rules.BACKUP_RUNNING)
+@harmless(BACKUP_RUNNING)
 def in_an_ordinary_night(site):
     objects.velero(site)
     objects.velero_run(site, 600, "InProgress")
 
 
-@failing(rules.BACKUP_RUNNING)
+@failing(BACKUP_RUNNING)
 def before_a_drain(site):
     in_an_ordinary_night(site)
     return before_drain(site)
@@ -112,11 +114,11 @@ def versions(site, control_planes, workers):
             item["metadata"]["labels"]["node-role.kubernetes.io/control-plane"] = ""
 
 
-@failing(rules.VERSION_SKEW)
+@failing(VERSION_SKEW)
 def worker_first(site):
     versions(site, [33], [33, 34])
 
 
-@harmless(rules.VERSION_SKEW)
+@harmless(VERSION_SKEW)
 def control_plane_first(site):
     versions(site, [34, 33, 33], [33])

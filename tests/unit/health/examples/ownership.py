@@ -1,4 +1,4 @@
-from clusterspec.health.rules import ownership as rules
+from clusterspec.health.gitops.ownership_conflicts import APPLIED_TWICE
 from tests.apiserver.site import ago
 from tests.unit.health.examples import failing, harmless
 
@@ -11,11 +11,11 @@ def in_two_inventories(site, generation):
         site.add("Kustomization", name, status, spec={"interval": "10m"})
 
 
-@failing(rules.APPLIED_TWICE)
+@failing(APPLIED_TWICE)
 def manifests_differ(site):
     in_two_inventories(site, generation=17)
 
 
-@harmless(rules.APPLIED_TWICE)
+@harmless(APPLIED_TWICE)
 def manifests_are_equal(site):
     in_two_inventories(site, generation=1)

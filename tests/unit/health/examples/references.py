@@ -1,4 +1,5 @@
-from clusterspec.health.rules import references as rules
+from clusterspec.health.references.missing import KEY_NOT_FOUND, SERVICE_PORT_NOT_FOUND
+from clusterspec.health.references.rules import NOT_FOUND
 from tests.apiserver.objects import READY
 from tests.apiserver.site import said
 from tests.unit.health.examples import failing, harmless
@@ -10,33 +11,33 @@ def reads(site, secret, key, **more):
     site.workload("web", READY, app={"env": [{"name": "LOGIN", "valueFrom": source}]})
 
 
-@failing(rules.NOT_FOUND)
+@failing(NOT_FOUND)
 def absent_secret(site):
     reads(site, "gone", "pass")
 
 
-@harmless(rules.NOT_FOUND)
+@harmless(NOT_FOUND)
 def absent_optional_secret(site):
     reads(site, "gone", "pass", optional=True)
 
 
-@failing(rules.KEY_NOT_FOUND)
+@failing(KEY_NOT_FOUND)
 def absent_key(site):
     reads(site, "login", "password")
 
 
-@harmless(rules.KEY_NOT_FOUND)
+@harmless(KEY_NOT_FOUND)
 def absent_optional_key(site):
     reads(site, "login", "password", optional=True)
 
 
-@failing(rules.SERVICE_PORT_NOT_FOUND)
+@failing(SERVICE_PORT_NOT_FOUND)
 def ingress_to_another_port(site):
     site.web(READY)
     site.item("Service")["spec"]["ports"][0]["port"] = 8080
 
 
-@harmless(rules.SERVICE_PORT_NOT_FOUND)
+@harmless(SERVICE_PORT_NOT_FOUND)
 def another_port_of_a_headless_service(site):
     site.workload("web", READY, app={"env": [{"name": "PEER", "value": "http://web.shop.svc:7000"}]})
     site.service()["spec"]["clusterIP"] = "None"
@@ -48,11 +49,11 @@ def external_secret(site, entry):
     site.add("ExternalSecret", "login", said("Ready", "True"), spec=spec)
 
 
-@failing(rules.NOT_FOUND)
+@failing(NOT_FOUND)
 def absent_store(site):
     external_secret(site, {"extract": {"key": "login"}})
 
 
-@harmless(rules.NOT_FOUND)
+@harmless(NOT_FOUND)
 def absent_store_beside_a_generator(site):
     external_secret(site, {"sourceRef": {"generatorRef": {"kind": "Password", "name": "random"}}})

@@ -1,8 +1,33 @@
 from datetime import UTC, datetime
 
 from clusterspec import health
-from clusterspec.health.expectations import Expectations
-from clusterspec.health.rules import capacity, grants, next_pods, platform
+from clusterspec.health.access.grants import (
+    ANONYMOUS_ACCESS,
+    GRANTED_TO_EVERY_ACCOUNT,
+    POD_ADMINISTERS_CLUSTER,
+)
+from clusterspec.health.gitops.components import STORE_NOT_VALIDATED
+from clusterspec.health.nodes.conditions import NODE_CONDITION_RAISED
+from clusterspec.health.nodes.rules import (
+    OBJECT_NEARLY_TOO_LARGE,
+    POD_RANGE_NEARLY_FULL,
+    POOL_NEARLY_FULL,
+    QUOTA_NEARLY_FULL,
+    TOO_MANY_PODS,
+)
+from clusterspec.health.scheduling.rules import (
+    ALL_ON_ONE_NODE,
+    NEXT_POD_UNSCHEDULABLE,
+    NEXT_ROLLOUT_BLOCKED,
+    NO_SPARE_CAPACITY,
+    QUORUM_ON_ONE_NODE,
+    RESIZE_INFEASIBLE,
+)
+from clusterspec.health.settings.expectations import Expectations
+from clusterspec.health.workloads.memory_kills import OOM_KILLED_WITHIN_A_DAY
+from clusterspec.health.workloads.next_pods import NO_CONTROLLER
+from clusterspec.health.workloads.stalled_rollouts import ROLLOUT_UNFINISHED
+from clusterspec.health.workloads.webhooks import WEBHOOK_BLOCKS_ITSELF
 from tests.apiserver.objects import READY, condition, container
 from tests.apiserver.site import ago
 from tests.unit.health.examples import failing, harmless
@@ -45,76 +70,76 @@ def expecting(site, **expectations):
     return health.of_objects(site.items, taken=datetime.now(UTC)).expecting(Expectations(**expectations))
 
 
-@failing(platform.NODE_CONDITION_RAISED)
+@failing(NODE_CONDITION_RAISED)
 def clock_drift(site):
     node(site, "a", condition("ClockDrift", "True", "NtpUnreachable"))
 
 
-@harmless(platform.NODE_CONDITION_RAISED)
+@harmless(NODE_CONDITION_RAISED)
 def voter(site):
     node(site, "a", condition("EtcdIsVoter", "True"), condition("ClockDrift", "False"))
 
 
-@failing(platform.STORE_NOT_VALIDATED)
+@failing(STORE_NOT_VALIDATED)
 def store_without_status(site, age=3600):
     site.add("SecretStore", "vault", metadata={"creationTimestamp": ago(age)}, spec={})
 
 
-@harmless(platform.STORE_NOT_VALIDATED)
+@harmless(STORE_NOT_VALIDATED)
 def new_store(site):
     store_without_status(site, 10)
 
 
-@failing(platform.OOM_KILLED_WITHIN_A_DAY)
+@failing(OOM_KILLED_WITHIN_A_DAY)
 def killed_today(site, hours=10):
     last = {"reason": "OOMKilled", "exitCode": 137, "finishedAt": ago(hours * 3600)}
     status = container({"running": {"startedAt": last["finishedAt"]}}, ready=True, restarts=1, last=last)
     site.workload("web", {**READY, "containerStatuses": [status]})
 
 
-@harmless(platform.OOM_KILLED_WITHIN_A_DAY)
+@harmless(OOM_KILLED_WITHIN_A_DAY)
 def killed_days_ago(site):
     killed_today(site, 72)
 
 
-@failing(next_pods.NEXT_POD_UNSCHEDULABLE)
+@failing(NEXT_POD_UNSCHEDULABLE)
 def label_gone(site):
     node(site)
     placed(site, "a", nodeSelector={"zone": "x"})
 
 
-@failing(next_pods.NEXT_POD_UNSCHEDULABLE)
+@failing(NEXT_POD_UNSCHEDULABLE)
 def tainted_since(site):
     node(site, taints=[SANDBOX])
     placed(site, "a")
 
 
-@harmless(next_pods.NEXT_POD_UNSCHEDULABLE)
+@harmless(NEXT_POD_UNSCHEDULABLE)
 def runtime_class_tolerates(site):
     node(site, taints=[SANDBOX])
     of_cluster(site, "node.k8s.io/v1", "RuntimeClass", "gvisor", scheduling={"tolerations": [SANDBOX]})
     placed(site, "a", runtimeClassName="gvisor")
 
 
-@harmless(next_pods.NEXT_POD_UNSCHEDULABLE)
+@harmless(NEXT_POD_UNSCHEDULABLE)
 def runtime_class_not_in_the_file(site):
     node(site, taints=[SANDBOX])
     placed(site, "a", runtimeClassName="gvisor")
 
 
-@harmless(next_pods.NEXT_POD_UNSCHEDULABLE)
+@harmless(NEXT_POD_UNSCHEDULABLE)
 def webhook_adds_the_toleration(site):
     tainted_since(site)
     site.item("Pod")["spec"]["tolerations"] = [SANDBOX]
 
 
-@harmless(next_pods.NEXT_POD_UNSCHEDULABLE)
+@harmless(NEXT_POD_UNSCHEDULABLE)
 def its_node_not_in_the_file(site):
     node(site)
     placed(site, "b", nodeSelector={"host": "b"})
 
 
-@harmless(next_pods.NEXT_POD_UNSCHEDULABLE)
+@harmless(NEXT_POD_UNSCHEDULABLE)
 def job_for_a_laptop_that_is_away(site):
     node(site)
     placed(site, "a")
@@ -131,18 +156,18 @@ def job_for_a_laptop_that_is_away(site):
     return expecting(site, optional_nodes=("laptop",))
 
 
-@failing(next_pods.NEXT_ROLLOUT_BLOCKED)
+@failing(NEXT_ROLLOUT_BLOCKED)
 def host_port_on_the_only_node(site, strategy=ROLLING):
     node(site)
     placed(site, "a", app={"ports": [{"containerPort": 80, "hostPort": 80}]})["spec"]["strategy"] = strategy
 
 
-@harmless(next_pods.NEXT_ROLLOUT_BLOCKED)
+@harmless(NEXT_ROLLOUT_BLOCKED)
 def recreated(site):
     host_port_on_the_only_node(site, {"type": "Recreate"})
 
 
-@failing(next_pods.RESIZE_INFEASIBLE)
+@failing(RESIZE_INFEASIBLE)
 def resized(site, reason="Infeasible", memory="64Gi"):
     node(site)
     pending = condition("PodResizePending", "True", reason, "Node didn't have enough capacity: memory")
@@ -157,12 +182,12 @@ def resized(site, reason="Infeasible", memory="64Gi"):
     placed(site, "a", "other", app=asks("1Gi"))
 
 
-@harmless(next_pods.RESIZE_INFEASIBLE)
+@harmless(RESIZE_INFEASIBLE)
 def resize_deferred(site):
     resized(site, "Deferred", "2Gi")
 
 
-@failing(next_pods.WEBHOOK_BLOCKS_ITSELF)
+@failing(WEBHOOK_BLOCKS_ITSELF)
 def webhook_for_all_pods(site, **more):
     placed(site, "a")
     site.service()
@@ -174,7 +199,7 @@ def webhook_for_all_pods(site, **more):
     site.add("ValidatingWebhookConfiguration", "guard", webhooks=[webhook | more])
 
 
-@harmless(next_pods.WEBHOOK_BLOCKS_ITSELF)
+@harmless(WEBHOOK_BLOCKS_ITSELF)
 def webhook_spares_itself(site):
     webhook_for_all_pods(site, namespaceSelector={"matchLabels": {"guarded": "true"}})
 
@@ -185,55 +210,55 @@ def spread(site, nodes, homes, **more):
     placed(site, homes, **more)
 
 
-@failing(next_pods.ALL_ON_ONE_NODE)
+@failing(ALL_ON_ONE_NODE)
 def huddled(site):
     spread(site, "ab", "aa")
 
 
-@harmless(next_pods.ALL_ON_ONE_NODE)
+@harmless(ALL_ON_ONE_NODE)
 def only_node(site):
     spread(site, "a", "aa")
 
 
-@failing(next_pods.QUORUM_ON_ONE_NODE)
+@failing(QUORUM_ON_ONE_NODE)
 def majority_on_one_node(site):
     spread(site, "abc", "aab", kind="StatefulSet")
 
 
-@harmless(next_pods.QUORUM_ON_ONE_NODE)
+@harmless(QUORUM_ON_ONE_NODE)
 def one_on_each_node(site):
     spread(site, "abc", "abc", kind="StatefulSet")
 
 
-@failing(next_pods.NO_SPARE_CAPACITY)
+@failing(NO_SPARE_CAPACITY)
 def full_nodes(site):
     spread(site, "ab", "ab", app=asks("3Gi"))
 
 
-@harmless(next_pods.NO_SPARE_CAPACITY)
+@harmless(NO_SPARE_CAPACITY)
 def tied_to_its_node(site):
     spread(site, "ab", "a", app=asks("3Gi"), nodeSelector={"host": "a"})
 
 
-@failing(next_pods.NO_CONTROLLER)
+@failing(NO_CONTROLLER)
 def pod_by_hand(site, labels=None):
     spec = {"nodeName": "a", "containers": [{"name": "app", "image": "app"}]}
     site.add("Pod", "alone", READY, {"labels": labels or {}}, spec=spec)
 
 
-@harmless(next_pods.NO_CONTROLLER)
+@harmless(NO_CONTROLLER)
 def runner_of_tofu(site):
     pod_by_hand(
         site, {"app.kubernetes.io/name": "tf-runner", "infra.contrib.fluxcd.io/terraform": "flux-system"}
     )
 
 
-@failing(next_pods.ROLLOUT_UNFINISHED)
+@failing(ROLLOUT_UNFINISHED)
 def half_updated(site):
     placed(site, "ab")["status"]["updatedReplicas"] = 1
 
 
-@harmless(next_pods.ROLLOUT_UNFINISHED)
+@harmless(ROLLOUT_UNFINISHED)
 def old_pod_on_a_laptop(site):
     node(site)
     node(site, "laptop", ready="Unknown")
@@ -248,23 +273,23 @@ def quota(site, resource, used, hard):
     site.add("ResourceQuota", "limits", status, spec={"hard": status["hard"]})
 
 
-@failing(capacity.QUOTA_NEARLY_FULL)
+@failing(QUOTA_NEARLY_FULL)
 def all_services_used(site):
     quota(site, "services", "11", "11")
 
 
-@harmless(capacity.QUOTA_NEARLY_FULL)
+@harmless(QUOTA_NEARLY_FULL)
 def load_balancers_forbidden(site):
     quota(site, "services.loadbalancers", "0", "0")
 
 
-@failing(capacity.TOO_MANY_PODS)
+@failing(TOO_MANY_PODS)
 def three_of_three_pods(site):
     node(site, pods="3")
     placed(site, "aaa")
 
 
-@harmless(capacity.TOO_MANY_PODS)
+@harmless(TOO_MANY_PODS)
 def ended_pods(site):
     node(site, pods="3")
     placed(site, "a")
@@ -273,19 +298,19 @@ def ended_pods(site):
         site.add("Pod", name, {"phase": "Succeeded"}, spec=spec)
 
 
-@failing(capacity.POD_RANGE_NEARLY_FULL)
+@failing(POD_RANGE_NEARLY_FULL)
 def small_range(site):
     node(site, podCIDRs=["2001:db8::/64", "10.42.0.0/29"])
     placed(site, "aaaaa")
 
 
-@harmless(capacity.POD_RANGE_NEARLY_FULL)
+@harmless(POD_RANGE_NEARLY_FULL)
 def range_of_cilium(site):
     small_range(site)
     of_cluster(site, "cilium.io/v2", "CiliumNode", "a", spec={"ipam": {"podCIDRs": ["10.0.0.0/24"]}})
 
 
-@failing(capacity.POOL_NEARLY_FULL)
+@failing(POOL_NEARLY_FULL)
 def pool_used_up(site, addresses=("192.0.2.1", "192.0.2.2")):
     pool = site.add("IPAddressPool", "lan", spec={"addresses": [f"{addresses[0]}-{addresses[-1]}"]})
     pool["apiVersion"] = "metallb.io/v1beta1"
@@ -293,17 +318,17 @@ def pool_used_up(site, addresses=("192.0.2.1", "192.0.2.2")):
     site.service()["status"] = {"loadBalancer": {"ingress": [{"ip": address} for address in addresses]}}
 
 
-@harmless(capacity.POOL_NEARLY_FULL)
+@harmless(POOL_NEARLY_FULL)
 def pool_of_one_address(site):
     pool_used_up(site, ("192.0.2.1",))
 
 
-@failing(capacity.OBJECT_NEARLY_TOO_LARGE)
+@failing(OBJECT_NEARLY_TOO_LARGE)
 def swollen(site, lines=200_000):
     site.add("ConfigMap", "dashboards", data={"all": "line\n" * lines})
 
 
-@harmless(capacity.OBJECT_NEARLY_TOO_LARGE)
+@harmless(OBJECT_NEARLY_TOO_LARGE)
 def half_the_size(site):
     swollen(site, 100_000)
 
@@ -314,12 +339,12 @@ def bound(site, role, kind, name, **subject):
     of_cluster(site, RBAC, "ClusterRoleBinding", "open", roleRef=reference, subjects=subjects)
 
 
-@failing(grants.ANONYMOUS_ACCESS)
+@failing(ANONYMOUS_ACCESS)
 def anonymous_administrator(site):
     bound(site, "cluster-admin", "User", "system:anonymous")
 
 
-@harmless(grants.ANONYMOUS_ACCESS)
+@harmless(ANONYMOUS_ACCESS)
 def cluster_info(site):
     rule = {
         "apiGroups": [""],
@@ -331,22 +356,22 @@ def cluster_info(site):
     bound(site, "info", "User", "system:anonymous")
 
 
-@failing(grants.GRANTED_TO_EVERY_ACCOUNT)
+@failing(GRANTED_TO_EVERY_ACCOUNT)
 def every_account_edits(site):
     bound(site, "edit", "Group", "system:serviceaccounts")
 
 
-@harmless(grants.GRANTED_TO_EVERY_ACCOUNT)
+@harmless(GRANTED_TO_EVERY_ACCOUNT)
 def everybody_views(site):
     bound(site, "view", "Group", "system:authenticated")
 
 
-@failing(grants.POD_ADMINISTERS_CLUSTER)
+@failing(POD_ADMINISTERS_CLUSTER)
 def application_administers(site, name="web"):
     site.workload(name, READY, serviceAccountName=name)
     bound(site, "cluster-admin", "ServiceAccount", name, namespace=site.name)
 
 
-@harmless(grants.POD_ADMINISTERS_CLUSTER)
+@harmless(POD_ADMINISTERS_CLUSTER)
 def flux_administers(site):
     application_administers(site, "kustomize-controller")

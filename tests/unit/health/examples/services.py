@@ -1,4 +1,18 @@
-from clusterspec.health.rules import services as rules
+from clusterspec.health.network.load_balancers import NO_ADDRESS, NOT_A_LOAD_BALANCER, NOT_ADVERTISED
+from clusterspec.health.network.local_traffic import NO_LOCAL_ENDPOINT
+from clusterspec.health.network.refused_names import NAME_REFUSED
+from clusterspec.health.network.rules import SELECTOR_TOO_WIDE
+from clusterspec.health.network.service_ports import (
+    PROTOCOL_MISMATCH,
+    SCRAPE_PORT_NOT_FOUND,
+    TARGET_PORT_NOT_FOUND,
+)
+from clusterspec.health.network.services import (
+    ENDPOINTS_STALE,
+    NO_ENDPOINTS,
+    NO_READY_ENDPOINTS,
+    SELECTOR_MATCHES_NO_POD,
+)
 from tests.apiserver.objects import READY
 from tests.apiserver.site import ago, ended, running, said
 from tests.unit.health.examples import failing, harmless
@@ -6,13 +20,13 @@ from tests.unit.health.examples import failing, harmless
 ADDRESS = {"loadBalancer": {"ingress": [{"ip": "192.0.2.7"}]}}
 
 
-@failing(rules.NO_READY_ENDPOINTS)
+@failing(NO_READY_ENDPOINTS)
 def only_pod_crashes(site):
     site.workload("web", ended())
     site.service()
 
 
-@harmless(rules.NO_READY_ENDPOINTS)
+@harmless(NO_READY_ENDPOINTS)
 def one_pod_starts(site):
     site.workload("web", READY, running(5))
     site.service()
@@ -30,12 +44,12 @@ def without_selector(site, *addresses):
     endpoint_slice(site, *addresses)
 
 
-@failing(rules.NO_ENDPOINTS)
+@failing(NO_ENDPOINTS)
 def empty_slice(site):
     without_selector(site)
 
 
-@harmless(rules.NO_ENDPOINTS)
+@harmless(NO_ENDPOINTS)
 def machine_outside(site):
     without_selector(site, "192.0.2.9")
 
@@ -46,23 +60,23 @@ def not_yet_listed(site, seconds):
     endpoint_slice(site)
 
 
-@failing(rules.ENDPOINTS_STALE)
+@failing(ENDPOINTS_STALE)
 def ready_for_an_hour(site):
     not_yet_listed(site, 3600)
 
 
-@harmless(rules.ENDPOINTS_STALE)
+@harmless(ENDPOINTS_STALE)
 def just_ready(site):
     not_yet_listed(site, 5)
 
 
-@failing(rules.SELECTOR_MATCHES_NO_POD)
+@failing(SELECTOR_MATCHES_NO_POD)
 def other_version(site):
     site.workload("web", READY)
     site.service(version="v2")
 
 
-@harmless(rules.SELECTOR_MATCHES_NO_POD)
+@harmless(SELECTOR_MATCHES_NO_POD)
 def label_of_the_primary(site):
     site.workload("web", READY)
     site.item("Pod")["metadata"]["labels"] = {"app": "web", "version": "v1", "role": "primary"}
@@ -76,23 +90,23 @@ def two_workloads(site, second_port):
     site.ingress()
 
 
-@failing(rules.SELECTOR_TOO_WIDE)
+@failing(SELECTOR_TOO_WIDE)
 def selects_the_cache(site):
     two_workloads(site, 6379)
 
 
-@harmless(rules.SELECTOR_TOO_WIDE)
+@harmless(SELECTOR_TOO_WIDE)
 def both_have_the_port(site):
     two_workloads(site, 9090)
 
 
-@failing(rules.TARGET_PORT_NOT_FOUND)
+@failing(TARGET_PORT_NOT_FOUND)
 def other_port(site):
     site.workload("web", READY)
     site.service(target=8080)
 
 
-@harmless(rules.TARGET_PORT_NOT_FOUND)
+@harmless(TARGET_PORT_NOT_FOUND)
 def no_port_declared(site):
     site.workload("web", READY, app={"ports": [], "readinessProbe": {"tcpSocket": {"port": 9000}}})
     site.service(target=8080)
@@ -103,12 +117,12 @@ def scraped(site, port):
     site.service()["metadata"]["annotations"] = {"prometheus.io/scrape": "true", "prometheus.io/port": port}
 
 
-@failing(rules.SCRAPE_PORT_NOT_FOUND)
+@failing(SCRAPE_PORT_NOT_FOUND)
 def port_of_the_service(site):
     scraped(site, "80")
 
 
-@harmless(rules.SCRAPE_PORT_NOT_FOUND)
+@harmless(SCRAPE_PORT_NOT_FOUND)
 def port_of_the_pods(site):
     scraped(site, "9090")
 
@@ -118,23 +132,23 @@ def balancer(site, seconds, status=None, **annotations):
     site.add("Service", "public", status, metadata, spec={"type": "LoadBalancer"})
 
 
-@failing(rules.NO_ADDRESS)
+@failing(NO_ADDRESS)
 def waits_for_ten_minutes(site):
     balancer(site, 600)
 
 
-@harmless(rules.NO_ADDRESS)
+@harmless(NO_ADDRESS)
 def just_created(site):
     balancer(site, 5)
 
 
-@failing(rules.NOT_A_LOAD_BALANCER)
+@failing(NOT_A_LOAD_BALANCER)
 def annotation_without_type(site):
     site.workload("web", READY)
     site.service()["metadata"]["annotations"] = {"metallb.io/loadBalancerIPs": "192.0.2.7"}
 
 
-@harmless(rules.NOT_A_LOAD_BALANCER)
+@harmless(NOT_A_LOAD_BALANCER)
 def beside_a_balancer(site):
     annotation_without_type(site)
     balancer(site, 600, ADDRESS)
@@ -146,12 +160,12 @@ def advertised(site, *pools):
     site.add("L2Advertisement", "l2", spec={"ipAddressPools": [*pools]})["apiVersion"] = "metallb.io/v1beta1"
 
 
-@failing(rules.NOT_ADVERTISED)
+@failing(NOT_ADVERTISED)
 def other_pool(site):
     advertised(site, "office")
 
 
-@harmless(rules.NOT_ADVERTISED)
+@harmless(NOT_ADVERTISED)
 def all_pools(site):
     advertised(site)
 
@@ -161,12 +175,12 @@ def on_port_9090(site, *protocols):
     site.service()["spec"]["ports"] = [{"port": 9090, "protocol": protocol} for protocol in protocols]
 
 
-@failing(rules.PROTOCOL_MISMATCH)
+@failing(PROTOCOL_MISMATCH)
 def udp_before_tcp(site):
     on_port_9090(site, "UDP")
 
 
-@harmless(rules.PROTOCOL_MISMATCH)
+@harmless(PROTOCOL_MISMATCH)
 def both_protocols(site):
     on_port_9090(site, "UDP", "TCP")
 
@@ -180,12 +194,12 @@ def local_only(site, *, client_node, errors=""):
     site.log("", errors=errors)
 
 
-@failing(rules.NO_LOCAL_ENDPOINT)
+@failing(NO_LOCAL_ENDPOINT)
 def client_on_another_node(site):
     local_only(site, client_node="n2")
 
 
-@harmless(rules.NO_LOCAL_ENDPOINT)
+@harmless(NO_LOCAL_ENDPOINT)
 def client_on_the_same_node(site):
     local_only(site, client_node="n1")
 
@@ -198,17 +212,17 @@ def corefile(site, template, servers=""):
     site.add("ConfigMap", "coredns", metadata={"namespace": "kube-system"}, data={"Corefile": text})
 
 
-@failing(rules.NAME_REFUSED)
+@failing(NAME_REFUSED)
 def refuses_a_namespace(site):
     corefile(site, "template IN A shop.svc.cluster.local {\n rcode NXDOMAIN\n }")
 
 
-@harmless(rules.NAME_REFUSED)
+@harmless(NAME_REFUSED)
 def refuses_ipv6(site):
     corefile(site, "template IN AAAA cluster.local {\n rcode NXDOMAIN\n }")
 
 
-@harmless(rules.NAME_REFUSED)
+@harmless(NAME_REFUSED)
 def refuses_what_the_search_list_makes(site):
     match = r'match "\.(com|org)\.shop\.svc\.cluster\.local\.$"'
     corefile(site, f"template ANY ANY cluster.local {{\n {match}\n rcode NXDOMAIN\n fallthrough\n }}")

@@ -1,5 +1,13 @@
-from clusterspec.health.rules import settings as rules
-from clusterspec.health.rules.services import SELECTOR_TOO_WIDE
+from clusterspec.health.network.peers import MEMBER_ABSENT
+from clusterspec.health.network.rules import SELECTOR_TOO_WIDE
+from clusterspec.health.secrets.rules import (
+    EMPTY_VALUE,
+    ENCODED_TWICE,
+    NOT_DECODED,
+    NOT_DECRYPTED,
+    NOT_RENDERED,
+    TRAILING_NEWLINE,
+)
 from tests.apiserver.objects import READY
 from tests.apiserver.site import running
 from tests.unit.health.examples import failing, harmless
@@ -14,62 +22,62 @@ def reads(site, text="ready", **values):
     return with_log(site, log(text))
 
 
-@failing(rules.NOT_DECRYPTED)
+@failing(NOT_DECRYPTED)
 def encrypted(site):
     return reads(site, PASSWORD="ENC[AES256_GCM,data:abc,type:str]")
 
 
-@harmless(rules.NOT_DECRYPTED)
+@harmless(NOT_DECRYPTED)
 def encrypted_and_unused(site):
     site.add("Secret", "login", stringData={"PASSWORD": "ENC[AES256_GCM,data:abc,type:str]"})
 
 
-@failing(rules.NOT_RENDERED)
+@failing(NOT_RENDERED)
 def placeholder(site):
     return reads(site, PASSWORD="${DB_PASSWORD}")
 
 
-@harmless(rules.NOT_RENDERED)
+@harmless(NOT_RENDERED)
 def script(site):
     return reads(site, START="exec server --home ${HOME}")
 
 
-@failing(rules.NOT_DECODED)
+@failing(NOT_DECODED)
 def encoded_file(site):
     return reads(site, **{"store.p12": "MIIK" * 20})
 
 
-@harmless(rules.NOT_DECODED)
+@harmless(NOT_DECODED)
 def random_file(site):
     return reads(site, **{"session.key": "MIIK" * 20})
 
 
-@failing(rules.EMPTY_VALUE)
+@failing(EMPTY_VALUE)
 def empty(site):
     return reads(site, "error: API_KEY is not set", API_KEY="")
 
 
-@harmless(rules.EMPTY_VALUE)
+@harmless(EMPTY_VALUE)
 def empty_and_unused(site):
     return reads(site, REFUSED, API_KEY="", PASSWORD="hunter2")
 
 
-@failing(rules.TRAILING_NEWLINE)
+@failing(TRAILING_NEWLINE)
 def newline(site):
     return reads(site, REFUSED, PASSWORD="hunter2\n")
 
 
-@harmless(rules.TRAILING_NEWLINE)
+@harmless(TRAILING_NEWLINE)
 def newline_that_is_trimmed(site):
     return reads(site, PASSWORD="hunter2\n")
 
 
-@failing(rules.ENCODED_TWICE)
+@failing(ENCODED_TWICE)
 def encoded(site):
     return reads(site, REFUSED, PASSWORD="aHVudGVyMg==")
 
 
-@harmless(rules.ENCODED_TWICE)
+@harmless(ENCODED_TWICE)
 def random_key(site):
     return reads(site, REFUSED, PASSWORD="q83vEjRWeJA=")
 
@@ -100,11 +108,11 @@ def two_members_of_one(site, status):
     site.item("Pod")["metadata"].update(site.owned("StatefulSet", "web"))
 
 
-@failing(rules.MEMBER_ABSENT)
+@failing(MEMBER_ABSENT)
 def waits_for_a_member(site):
     two_members_of_one(site, running(600))
 
 
-@harmless(rules.MEMBER_ABSENT)
+@harmless(MEMBER_ABSENT)
 def does_without_a_member(site):
     two_members_of_one(site, READY)

@@ -1,10 +1,17 @@
-from clusterspec.health.rules import volumes as rules
+from clusterspec.health.storage.rules import (
+    CLAIM_LOST,
+    CLAIM_PENDING,
+    NO_NODE_AFFINITY,
+    NO_NODE_SELECTED,
+    NO_STORAGE_CLASS,
+    VOLUME_FAILED,
+)
 from tests.apiserver import failures
 from tests.apiserver.objects import READY, waiting
 from tests.unit.health.examples import failing, harmless
 
-failing(rules.CLAIM_LOST)(failures.FAILURES["claim-lost"].build)
-failing(rules.VOLUME_FAILED)(failures.FAILURES["unreclaimed"].build)
+failing(CLAIM_LOST)(failures.FAILURES["claim-lost"].build)
+failing(VOLUME_FAILED)(failures.FAILURES["unreclaimed"].build)
 
 
 def late_binding(site):
@@ -13,7 +20,7 @@ def late_binding(site):
     )
 
 
-@failing(rules.CLAIM_PENDING)
+@failing(CLAIM_PENDING)
 def free_volume_too_small(site):
     site.add("StorageClass", "local", provisioner="kubernetes.io/no-provisioner")
     spec = {"storageClassName": "local", "accessModes": ["ReadWriteOnce"], "capacity": {"storage": "1Mi"}}
@@ -21,39 +28,39 @@ def free_volume_too_small(site):
     failures.claim(site, "Pending", storageClassName="local")
 
 
-@harmless(rules.CLAIM_PENDING)
+@harmless(CLAIM_PENDING)
 def waits_for_its_first_pod(site):
     late_binding(site)
     failures.claim(site, "Pending", storageClassName="local")
 
 
-@failing(rules.NO_STORAGE_CLASS)
+@failing(NO_STORAGE_CLASS)
 def no_default_class(site):
     late_binding(site)
     failures.claim(site, "Pending")
 
 
-@harmless(rules.NO_STORAGE_CLASS, rules.CLAIM_LOST)
+@harmless(NO_STORAGE_CLASS, CLAIM_LOST)
 def bound_without_a_class(site):
     failures.volume(site, "east")
     site.item("PersistentVolumeClaim")["spec"]["storageClassName"] = ""
 
 
-@failing(rules.NO_NODE_SELECTED)
+@failing(NO_NODE_SELECTED)
 def pod_skips_the_scheduler(site):
     late_binding(site)
     failures.claim(site, "Pending", storageClassName="local")
     site.workload("web", waiting("ContainerCreating"), nodeName="east", **failures.mounts())
 
 
-@harmless(rules.NO_NODE_SELECTED)
+@harmless(NO_NODE_SELECTED)
 def claim_was_bound_before(site):
     late_binding(site)
     failures.claim(site, "Bound", storageClassName="local")
     site.workload("web", READY, nodeName="east", **failures.mounts())
 
 
-@harmless(rules.VOLUME_FAILED)
+@harmless(VOLUME_FAILED)
 def retained(site):
     site.add(
         "PersistentVolume", "disk", {"phase": "Released"}, spec={"persistentVolumeReclaimPolicy": "Retain"}
@@ -69,11 +76,11 @@ def folder(site, **pod):
     site.workload("web", READY, **failures.mounts(), **pod)
 
 
-@failing(rules.NO_NODE_AFFINITY)
+@failing(NO_NODE_AFFINITY)
 def folder_of_any_node(site):
     folder(site)
 
 
-@harmless(rules.NO_NODE_AFFINITY)
+@harmless(NO_NODE_AFFINITY)
 def folder_of_the_selected_node(site):
     folder(site, nodeSelector={"kubernetes.io/hostname": "east"})

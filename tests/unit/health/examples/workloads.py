@@ -1,8 +1,29 @@
 from datetime import UTC, datetime
 
 from clusterspec import health
-from clusterspec.health.expectations import Expectations
-from clusterspec.health.rules import workloads as rules
+from clusterspec.health.nodes.memory_pressure import NODE_STARVED
+from clusterspec.health.settings.expectations import Expectations
+from clusterspec.health.workloads.rollouts import ROLLOUT_BLOCKED
+from clusterspec.health.workloads.rules import (
+    ADMISSION_DENIED,
+    CONTAINER_CREATING,
+    EVICTED,
+    FAILED_ATTACH_VOLUME,
+    FAILED_CREATE,
+    FAILED_CREATE_POD_SAND_BOX,
+    FAILED_MOUNT,
+    NODE_NOT_READY,
+    POD_SECURITY_VIOLATION,
+    PROGRESS_DEADLINE_EXCEEDED,
+    QUOTA_EXCEEDED,
+    QUOTA_NEEDS_RESOURCES,
+    SELECTS_NO_NODE,
+    START_RETRIED,
+    UNAVAILABLE,
+    WEBHOOK_FAILS,
+)
+from clusterspec.health.workloads.shared_servers import CLIENTS_REFUSED
+from clusterspec.health.workloads.stalled_rollouts import SCALED_TO_ZERO
 from tests.apiserver import failures
 from tests.apiserver.objects import READY, waiting
 from tests.apiserver.site import ago, ended, said
@@ -10,16 +31,16 @@ from tests.unit.health.examples import failing, harmless
 from tests.unit.health.examples.containers import PROBE, restarted
 
 for rule, name in {
-    rules.UNAVAILABLE: "agent-missing-on-a-node",
-    rules.PROGRESS_DEADLINE_EXCEEDED: "rollout-stuck",
-    rules.SCALED_TO_ZERO: "database-scaled-down",
-    rules.FAILED_ATTACH_VOLUME: "attached-elsewhere",
-    rules.FAILED_CREATE_POD_SAND_BOX: "no-sandbox",
-    rules.FAILED_CREATE: "account-missing",
-    rules.QUOTA_NEEDS_RESOURCES: "limit-missing",
-    rules.POD_SECURITY_VIOLATION: "restricted",
-    rules.QUOTA_EXCEEDED: "quota-used-up",
-    rules.WEBHOOK_FAILS: "dead-webhook",
+    UNAVAILABLE: "agent-missing-on-a-node",
+    PROGRESS_DEADLINE_EXCEEDED: "rollout-stuck",
+    SCALED_TO_ZERO: "database-scaled-down",
+    FAILED_ATTACH_VOLUME: "attached-elsewhere",
+    FAILED_CREATE_POD_SAND_BOX: "no-sandbox",
+    FAILED_CREATE: "account-missing",
+    QUOTA_NEEDS_RESOURCES: "limit-missing",
+    POD_SECURITY_VIOLATION: "restricted",
+    QUOTA_EXCEEDED: "quota-used-up",
+    WEBHOOK_FAILS: "dead-webhook",
 }.items():
     failing(rule)(failures.FAILURES[name].build)
 
@@ -51,65 +72,65 @@ def creating(seconds):
     return {**waiting("ContainerCreating"), "startTime": ago(seconds)}
 
 
-@harmless(rules.UNAVAILABLE, rules.PROGRESS_DEADLINE_EXCEEDED, rules.SCALED_TO_ZERO)
+@harmless(UNAVAILABLE, PROGRESS_DEADLINE_EXCEEDED, SCALED_TO_ZERO)
 def just_scaled_up(site):
     status = said("Progressing", "True", "ReplicaSetUpdated", since=5)
     status["conditions"][0]["lastUpdateTime"] = ago(5)
     site.workload("web", READY, replicas=2, status=status)
 
 
-@failing(rules.SELECTS_NO_NODE)
+@failing(SELECTS_NO_NODE)
 def daemon_set_without_nodes(site):
     daemon_set(site, {}, nodeSelector={"gpu": "yes"})
 
 
-@harmless(rules.SELECTS_NO_NODE, rules.NODE_NOT_READY)
+@harmless(SELECTS_NO_NODE, NODE_NOT_READY)
 def daemon_set_on_a_ready_node(site):
     failures.node(site, "east")
     daemon_set(site, {"east": READY})
 
 
-@failing(rules.CONTAINER_CREATING)
+@failing(CONTAINER_CREATING)
 def creating_for_ten_minutes(site):
     site.workload("web", creating(600))
 
 
-@harmless(rules.CONTAINER_CREATING)
+@harmless(CONTAINER_CREATING)
 def pulling_a_large_image(site):
     site.workload("web", creating(120))
 
 
-@failing(rules.FAILED_MOUNT)
+@failing(FAILED_MOUNT)
 def mount_refused(site):
     site.workload("web", creating(120))
     site.warn("FailedMount", 'MountVolume.SetUp failed for volume "media" : access denied by server')
 
 
-@harmless(rules.FAILED_MOUNT, rules.FAILED_ATTACH_VOLUME, rules.FAILED_CREATE_POD_SAND_BOX)
+@harmless(FAILED_MOUNT, FAILED_ATTACH_VOLUME, FAILED_CREATE_POD_SAND_BOX)
 def started_at_the_second_attempt(site):
     site.workload("web", READY)
     for reason in ("FailedMount", "FailedAttachVolume", "FailedCreatePodSandBox"):
         site.warn(reason, "context deadline exceeded", count=1)
 
 
-@failing(rules.NODE_NOT_READY)
+@failing(NODE_NOT_READY)
 def pod_on_a_lost_node(site):
     failures.node(site, "lost", "Unknown")
     site.workload("web", {**READY, **said("Ready", "False")}, nodeName="lost")
 
 
-@failing(rules.ADMISSION_DENIED)
+@failing(ADMISSION_DENIED)
 def denied_by_a_policy(site):
     failures.refused(site, 'admission webhook "tags.example.org" denied the request: the tag is latest')
 
 
 @harmless(
-    rules.FAILED_CREATE,
-    rules.QUOTA_NEEDS_RESOURCES,
-    rules.POD_SECURITY_VIOLATION,
-    rules.ADMISSION_DENIED,
-    rules.QUOTA_EXCEEDED,
-    rules.WEBHOOK_FAILS,
+    FAILED_CREATE,
+    QUOTA_NEEDS_RESOURCES,
+    POD_SECURITY_VIOLATION,
+    ADMISSION_DENIED,
+    QUOTA_EXCEEDED,
+    WEBHOOK_FAILS,
 )
 def refused_once(site):
     site.workload("web", READY)
@@ -122,12 +143,12 @@ def evicted(site, times):
     )
 
 
-@failing(rules.EVICTED)
+@failing(EVICTED)
 def evicted_twice(site):
     evicted(site, 2)
 
 
-@harmless(rules.EVICTED)
+@harmless(EVICTED)
 def evicted_once(site):
     evicted(site, 1)
 
@@ -155,17 +176,17 @@ def agents_and_a_laptop(site, updated, **spec):
     return with_laptops(site)
 
 
-@failing(rules.ROLLOUT_BLOCKED)
+@failing(ROLLOUT_BLOCKED)
 def laptop_uses_up_what_may_be_unavailable(site):
     return agents_and_a_laptop(site, 0)
 
 
-@harmless(rules.ROLLOUT_BLOCKED, rules.NODE_NOT_READY, rules.UNAVAILABLE)
+@harmless(ROLLOUT_BLOCKED, NODE_NOT_READY, UNAVAILABLE)
 def only_the_laptop_is_outdated(site):
     return agents_and_a_laptop(site, 2)
 
 
-@harmless(rules.ROLLOUT_BLOCKED)
+@harmless(ROLLOUT_BLOCKED)
 def rollout_has_room_beside_the_laptop(site):
     return agents_and_a_laptop(site, 0, updateStrategy={"rollingUpdate": {"maxUnavailable": "50%"}})
 
@@ -187,23 +208,23 @@ Caused by: java.sql.SQLNonTransientConnectionException: Too many connections
 \tat com.zaxxer.hikari.pool.HikariPool.checkFailFast(HikariPool.java:561)"""
 
 
-@failing(rules.CLIENTS_REFUSED)
+@failing(CLIENTS_REFUSED)
 def database_has_no_connection_left(site):
     clients_of_a_database(site, ended(), TOO_MANY_CONNECTIONS)
 
 
-@harmless(rules.CLIENTS_REFUSED)
+@harmless(CLIENTS_REFUSED)
 def clients_work(site):
     clients_of_a_database(site, READY, "connected to mysql:80")
 
 
-@failing(rules.START_RETRIED)
+@failing(START_RETRIED)
 def registry_does_not_resolve_yet(site):
     error = "dial tcp: lookup example.org: no such host"
     site.workload("web", {**waiting("ErrImagePull", error), "startTime": ago(30)})
 
 
-@harmless(rules.START_RETRIED)
+@harmless(START_RETRIED)
 def first_mount_has_failed(site):
     site.workload("web", creating(5))
     site.warn("FailedMount", "failed to sync secret cache: timed out waiting for the condition", count=1)
@@ -222,9 +243,9 @@ def starved(site, *, since=None, limit=None):
         site.workload(name, again or ended(code, reason, lived=50), app=app, nodeName="east")
 
 
-failing(rules.NODE_STARVED)(starved)
+failing(NODE_STARVED)(starved)
 
 
-@harmless(rules.NODE_STARVED)
+@harmless(NODE_STARVED)
 def starved_yesterday(site):
     starved(site, since=86400)

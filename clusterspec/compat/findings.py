@@ -1,0 +1,76 @@
+"""The former ways to make a finding: from strings, and as a `Defect`."""
+
+from __future__ import annotations
+
+import functools
+import importlib
+from collections.abc import Callable
+from dataclasses import replace
+from typing import Any
+
+_AFTER_REASON = (
+    "message",
+    "remediation",
+    "evidence",
+    "suspect",
+    "warning",
+    "latent",
+    "since",
+    "affects",
+    "effects",
+)
+_OF_A_DEFECT = (
+    *("object", "reason", "message", "evidence", "remediation", "check", "related", "because", "needed_by"),
+    *("latent", "young", "suspect", "since", "aside", "rule", "level", "permanent", "outdated"),
+)
+
+
+@functools.cache
+def _module(name: str) -> Any:
+    """This module is imported while `Finding` is defined, so it cannot import that at the top."""
+    return importlib.import_module(f"clusterspec.findings.{name}")
+
+
+def from_strings(initialise: Callable[..., None]) -> Callable[..., None]:
+    """Let ``Finding("Deployment wiki/wiki", "IndexStale", warning=True)`` make a finding."""
+
+    def accept(self: Any, object: str, reason: str, *given: Any, **named: Any) -> None:  # noqa: A002 - its keyword
+        if len(given) > len(_AFTER_REASON):
+            raise TypeError("Finding() has too many positional arguments")
+        named.update(zip(_AFTER_REASON, given, strict=False))
+        if "warning" in named:
+            named["level"] = "warning" if named.pop("warning") else "problem"
+        ref, evidence = _module("ref").Ref, _module("finding").Evidence
+        quotes = named.get("evidence", ())
+        named["evidence"] = tuple(
+            each if isinstance(each, evidence) else evidence("", each) for each in quotes
+        )
+        initialise(self, object if isinstance(object, ref) else ref.read(object), reason, **named)
+
+    return accept
+
+
+class _LikeFinding(type):
+    """Makes findings, counts them as its instances, and has the attributes of their class."""
+
+    def __call__(cls, *given: Any, **named: Any) -> Any:
+        named.update(zip(_OF_A_DEFECT, given, strict=False))
+        named["rule"] = named.get("rule") or _module("catalogue").rule_of(named["reason"])
+        return _module("finding").Finding(**named)
+
+    def __instancecheck__(cls, instance: object) -> bool:
+        return isinstance(instance, _module("finding").Finding)
+
+    def __getattr__(cls, name: str) -> Any:
+        if name.startswith("__"):
+            raise AttributeError(name)
+        return getattr(_module("finding").Finding, name)
+
+
+class Defect(metaclass=_LikeFinding):
+    """A `Finding`, with its arguments in another order, and by default the rule of its reason."""
+
+
+def stated(self: Any, *, suspect: bool = False) -> Any:
+    """`Defect.stated`, which returned the finding of a step."""
+    return replace(self, suspect=suspect or self.suspect)

@@ -1,0 +1,184 @@
+"""Serves the former names when a program imports them.
+
+A moved module is the module itself, so no class loads twice. Only a checkout serves the names without the prefix, such
+as ``probes.dns``: in an installed package they would hide the user's own modules.
+"""
+
+from __future__ import annotations
+
+import importlib
+import runpy
+import sys
+from collections.abc import Sequence
+from functools import partial, reduce
+from importlib.machinery import ModuleSpec, PathFinder
+from importlib.util import find_spec
+from types import CodeType, ModuleType
+from typing import Any, cast
+
+from clusterspec.compat import keywords
+from clusterspec.compat.table import KEYWORDS, MOVED, NAMES, PREFIX, SPLIT, WRAPPERS, current, stored
+
+_FORMER_MODULES = frozenset({*MOVED, *SPLIT})
+_FORMER_PARENTS = frozenset(
+    current(name.rpartition(".")[0]).removeprefix(PREFIX) for name in _FORMER_MODULES if "." in name
+)
+_AMENDED = frozenset({*SPLIT, *NAMES, *KEYWORDS, *WRAPPERS, *_FORMER_PARENTS})
+_ABSENT = object()
+
+
+def install() -> None:
+    """Put the finder first: pytest's would load a second copy of a module, to rewrite its assertions."""
+    sys.meta_path[:] = [_FINDER, *(finder for finder in sys.meta_path if finder is not _FINDER)]
+
+
+def serve(name: str, package: str) -> None:
+    """Make a package at the top of a checkout an alias, or run it. name: the caller's ``__name__``."""
+    if name == "__main__":
+        runpy.run_module(current(package), run_name=name, alter_sys=True)
+    elif name == package:
+        _FINDER.packages.add(package)
+        install()
+        sys.modules[name] = importlib.import_module(current(package))
+
+
+class _Finder:
+    """Finds the modules that have moved or gone, and the living ones that had further names."""
+
+    def __init__(self) -> None:
+        self.packages: set[str] = set()
+
+    def find_spec(
+        self, fullname: str, path: Sequence[str] | None = None, target: ModuleType | None = None, /
+    ) -> ModuleSpec | None:
+        short = fullname.removeprefix(PREFIX)
+        if short == fullname:
+            is_served = "." in short and short.partition(".")[0] in self.packages
+            return _alias(fullname, current(short)) if is_served else None
+        if short not in MOVED and short not in _AMENDED:
+            return None
+        others = (finder for finder in sys.meta_path if finder is not self)
+        spec = next(filter(None, (finder.find_spec(fullname, path, target) for finder in others)), None)
+        # A folder without a loader is what Git leaves of a package: its __pycache__.
+        if spec and spec.loader:
+            spec.loader = cast("Any", _Amending(spec.loader))
+            return spec
+        if short in MOVED:
+            return _alias(fullname, current(short))
+        return ModuleSpec(fullname, cast("Any", _Gone()), is_package=short in _FORMER_PARENTS)
+
+
+def _alias(former: str, present: str) -> ModuleSpec | None:
+    try:
+        real = find_spec(present)
+    except ModuleNotFoundError:
+        return None
+    if real is None:
+        return None
+    alias = ModuleSpec(former, cast("Any", _Moved(real)), origin=real.origin)
+    alias.submodule_search_locations = real.submodule_search_locations
+    return alias
+
+
+class _Moved:
+    """Puts the real module in the place of its alias."""
+
+    def __init__(self, real: ModuleSpec) -> None:
+        self._real = real
+
+    def create_module(self, _spec: ModuleSpec) -> None:
+        return None
+
+    def exec_module(self, module: ModuleType) -> None:
+        sys.modules[module.__name__] = importlib.import_module(self._real.name)
+
+    def get_code(self, _name: str) -> CodeType:
+        """What ``python -m`` runs."""
+        return cast("Any", self._real.loader).get_code(self._real.name)
+
+
+class _Gone:
+    """Makes a module whose names are all in others now."""
+
+    def create_module(self, _spec: ModuleSpec) -> None:
+        return None
+
+    def exec_module(self, module: ModuleType) -> None:
+        _amend(module)
+        short = module.__name__.removeprefix(PREFIX)
+        heirs = (importlib.import_module(current(name)) for name in SPLIT.get(short, ()))
+        names = {*(name for heir in heirs for name in vars(heir)), *NAMES.get(short, ())}
+        vars(module)["__all__"] = sorted(name for name in names if not name.startswith("_"))
+
+
+class _Amending:
+    """Loads a living module by its own loader, and then gives it its former names."""
+
+    def __init__(self, loader: Any) -> None:
+        self._loader = loader
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._loader, name)
+
+    def exec_module(self, module: ModuleType) -> None:
+        module.__loader__ = cast("Any", module.__spec__).loader = self._loader
+        self._loader.exec_module(module)
+        _amend(module)
+
+
+def _amend(module: ModuleType) -> None:
+    short = module.__name__.removeprefix(PREFIX)
+    vars(module)["__getattr__"] = partial(_former, module, vars(module).get("__getattr__"))
+    for path, names in KEYWORDS.get(short, {}).items():
+        _decorate(module, path, keywords.formerly(**names))
+    for path, wrapper in WRAPPERS.get(short, {}).items():
+        _decorate(module, path, _named(wrapper))
+    for path, place in NAMES.get(short, {}).items():
+        if "." in path:
+            kind, _, member = path.partition(".")
+            setattr(getattr(module, kind), member, _Member(place))
+
+
+def _decorate(module: ModuleType, path: str, decorator: Any) -> None:
+    *owners, name = path.split(".")
+    owner = reduce(getattr, owners, module)
+    setattr(owner, name, decorator(getattr(owner, name)))
+
+
+class _Member:
+    """A former method, property or constant of a class. Its code is imported when it is first used."""
+
+    def __init__(self, place: str) -> None:
+        self._place = place
+
+    def __get__(self, instance: object, owner: type) -> Any:
+        found = _named(self._place)
+        return found.__get__(instance, owner) if hasattr(found, "__get__") else found
+
+
+def _named(place: str) -> Any:
+    """Return what "module:name" or "module:Class.name" is, or the module of "module"."""
+    module, _, path = place.partition(":")
+    return reduce(getattr, filter(None, path.split(".")), importlib.import_module(current(module)))
+
+
+def _former(module: ModuleType, own: Any, name: str) -> Any:
+    """Return what a module had by a name that it now lacks. own: the ``__getattr__`` that it has itself."""
+    short = module.__name__.removeprefix(PREFIX)
+    if name in NAMES.get(short, ()):
+        return _named(NAMES[short][name])
+    # "from package import module" asks here first, and must go on to import it.
+    if not name.startswith("__") and not PathFinder.find_spec(name, vars(module).get("__path__", [])):
+        for former in (f"{short}.{name}", f"{stored(module.__name__)}.{name}"):
+            if former in _FORMER_MODULES:
+                return importlib.import_module(current(former))
+        for heir in SPLIT.get(short, ()):
+            found = getattr(importlib.import_module(current(heir)), name, _ABSENT)
+            if found is not _ABSENT:
+                return found
+    if own:
+        return own(name)
+    raise AttributeError(f"module {module.__name__!r} has no attribute {name!r}")
+
+
+_FINDER = _Finder()

@@ -1,0 +1,66 @@
+"""The object that a finding is about."""
+
+from __future__ import annotations
+
+import re
+import shlex
+from dataclasses import dataclass
+from typing import Self
+
+_NAMESPACED = re.compile(r"([^\s/]+)/(.+)")  # shop/wiki
+
+
+@dataclass(frozen=True, slots=True, order=True, init=False)
+class Ref(str):  # noqa: SLOT000 - dataclass makes them
+    """An object, in Kubernetes or elsewhere. As a string it is "Deployment shop/wiki" or "Node worker-1".
+
+    Being a string, it can be printed and matched by users' patterns as it is. Code decides by its fields.
+
+    Attributes:
+        kind: "Deployment"; with its group if it has the name of a better known kind: "Node.longhorn.io". A host name or
+            an address is of the kind "Host".
+        namespace: "" for an object of the whole cluster, or outside it.
+        name: "" for the only one of its kind.
+
+    """
+
+    kind: str
+    namespace: str
+    name: str
+
+    def __new__(cls, kind: str, namespace: str, name: str) -> Self:
+        """Make the string from the fields."""
+        place = f"{namespace}/{name}" if namespace else name
+        ref = str.__new__(cls, f"{kind} {place}" if place else kind)
+        object.__setattr__(ref, "kind", kind)
+        object.__setattr__(ref, "namespace", namespace)
+        object.__setattr__(ref, "name", name)
+        return ref
+
+    __eq__ = str.__eq__
+    __hash__ = str.__hash__
+
+    def __reduce__(self) -> tuple[type[Self], tuple[str, str, str]]:
+        return type(self), (self.kind, self.namespace, self.name)
+
+    @classmethod
+    def read(cls, text: str) -> Ref:
+        """Return the object that a stored file or a user's program names. Every text names one."""
+        kind, _, place = text.partition(" ")
+        namespaced = _NAMESPACED.fullmatch(place)
+        return cls(kind, namespaced[1], namespaced[2]) if namespaced else cls(kind, "", place)
+
+    @classmethod
+    def parse(cls, text: str) -> Ref:
+        """Read what a person has typed. Raises ValueError unless it has a kind and a name."""
+        ref = cls.read(" ".join(text.split()))
+        if not ref.name or (not ref.namespace and "/" in (ref.name[0], ref.name[-1])):
+            raise ValueError(f'{text!r} is not like "Deployment shop/wiki" or "Node worker-1"')
+        return ref
+
+    def kubectl(self, verb: str, *options: str) -> str:
+        """Return a command for it, quoted for a shell: "kubectl -n shop describe deployment/wiki"."""
+        namespace = ("-n", self.namespace) if self.namespace else ()
+        return shlex.join(
+            ("kubectl", *namespace, *verb.split(), f"{self.kind.lower()}/{self.name}", *options)
+        )

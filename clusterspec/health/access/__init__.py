@@ -1,0 +1,1 @@
+"""What RBAC grants and refuses."""

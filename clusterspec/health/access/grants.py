@@ -1,0 +1,238 @@
+"""What RBAC grants to everybody, to every account, and to the accounts of pods."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.scenarios.subjects import SUBJECTS
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.cluster.roles import rule_text
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+
+ANONYMOUS_ACCESS = Rule(
+    "AnonymousAccess",
+    summary="A binding lets a client without credentials change objects or read Secrets; other reading is a warning.",
+    remediation="Bind the role only to the accounts that need it.",
+    failing="`cluster-admin` is bound to `system:anonymous`.",
+    harmless="Anonymous clients may get the ConfigMap `cluster-info`, as with kubeadm.",
+    check="grants",
+    needs=("RoleBinding", "ClusterRoleBinding"),
+    permanent=True,
+)
+GRANTED_TO_EVERY_ACCOUNT = Rule(
+    "GrantedToEveryAccount",
+    summary="A binding lets every pod, or a namespace's default account, change objects or read Secrets.",
+    remediation="Bind the role only to the accounts that need it.",
+    failing="`edit` is bound to `system:serviceaccounts`.",
+    harmless="`view` is bound to `system:authenticated`.",
+    check="grants",
+    needs=("RoleBinding", "ClusterRoleBinding"),
+    permanent=True,
+)
+POD_ADMINISTERS_CLUSTER = Rule(
+    "PodAdministersCluster",
+    summary="A pod outside kube-system and the namespace of Flux may do everything in the cluster.",
+    remediation="Bind a role with only what the application needs.",
+    failing="`cluster-admin` is bound to the account of an application.",
+    harmless="`cluster-admin` is bound to the account of kustomize-controller.",
+    check="administrators",
+    needs=("ClusterRoleBinding", "Pod"),
+    permanent=True,
+)
+
+_ANONYMOUS = frozenset({"system:anonymous", "system:unauthenticated"})
+_READING = frozenset({"get", "list", "watch"})
+_WRITING = frozenset(
+    {
+        "*",
+        "create",
+        "update",
+        "patch",
+        "delete",
+        "deletecollection",
+        "bind",
+        "escalate",
+        "impersonate",
+        "approve",
+    }
+)
+_ABOUT_A_PRODUCT = frozenset({"version", "versions", "healthz", "guestfs"})
+_MARKS_OF_A_DISTRIBUTION = frozenset(
+    {
+        "kubernetes.io/bootstrapping",
+        "rbac.authorization.kubernetes.io/autoupdate",
+        "addonmanager.kubernetes.io/mode",
+        "eks.amazonaws.com/component",
+        "include.release.openshift.io/self-managed-high-availability",
+    }
+)
+_SHIPPED_WITHOUT_A_MARK = frozenset(
+    {
+        ("minikube-rbac", "default"),
+        ("docker-for-desktop-binding", "system:serviceaccounts"),
+        ("docker-for-desktop-binding", "system:serviceaccounts:kube-system"),
+    }
+)
+"""Each binding with its subject."""
+_REVIEWS = frozenset({"selfsubjectaccessreviews", "selfsubjectrulesreviews", "selfsubjectreviews"})
+_SENSITIVE = frozenset(
+    {"*", "secrets", "pods/log", "pods/exec", "pods/attach", "pods/portforward", "pods/proxy", "nodes/proxy"}
+)
+"""Resources of which even reading reveals secrets, or runs commands."""
+_PUBLIC = ("/healthz", "/livez", "/readyz", "/version", "/api", "/openapi", "/openid", "/.well-known")
+_ESCALATING = frozenset({"*", "bind", "escalate", "impersonate"})
+_POWERFUL = frozenset({"*", "clusterroles", "users", "groups"})
+_EDITING: JsonObject = {
+    "apiGroups": [""],
+    "resources": ["pods", "secrets"],
+    "verbs": ["create", "delete", "get"],
+}
+_DEFAULT_ROLES: dict[str, JsonObject] = {
+    "cluster-admin": {"apiGroups": ["*"], "resources": ["*"], "verbs": ["*"]},
+    "admin": _EDITING,
+    "edit": _EDITING,
+    "view": {"apiGroups": [""], "resources": ["configmaps", "pods"], "verbs": ["get", "list"]},
+}
+"""A part of what the ClusterRoles of every cluster allow, for a file that has only their bindings."""
+_RULES_SHOWN = 10
+
+
+def granted_to_anybody(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the bindings by which an anonymous client may see or do anything, or any account do harm."""
+    # Of several findings about one binding the first is kept.
+    return iter(sorted(_granted(snapshot), key=lambda defect: defect.level != "problem"))
+
+
+def _granted(snapshot: Snapshot) -> Iterator[Finding]:
+    for ref, binding in (*snapshot.of("RoleBinding").items(), *snapshot.of("ClusterRoleBinding").items()):
+        role = _role(ref, binding)
+        for subject in parts(binding, "subjects"):
+            if not (who := _crowd(subject, ref.namespace)):
+                continue
+            anonymous = subject["name"] in _ANONYMOUS
+            granted = _rules(snapshot, role)
+            harmful = [rule for rule in granted if _does_harm(rule, anonymous=anonymous)]
+            if excess := harmful or [rule for rule in granted if _is_doubtful(rule, anonymous=anonymous)]:
+                shipped = _is_of_the_distribution(binding, subject, harmful)
+                yield Finding.of(
+                    ANONYMOUS_ACCESS if anonymous else GRANTED_TO_EVERY_ACCOUNT,
+                    ref,
+                    f"by the {role.kind} {role.name}, {who} may {_permitted(excess[0])}"
+                    + ("; the binding comes with the distribution" if shipped else ""),
+                    *(Evidence(f"rule of {role}", rule_text(rule)) for rule in excess[1:_RULES_SHOWN]),
+                    remediation="" if shipped else None,
+                    level="problem" if harmful and not shipped else "warning",
+                    latent=True,
+                    aside=True,
+                )
+
+
+def _role(ref: Ref, binding: JsonObject) -> Ref:
+    named = part(binding, "roleRef")
+    return Ref(named["kind"], ref.namespace if named["kind"] == "Role" else "", named["name"])
+
+
+def _rules(snapshot: Snapshot, role: Ref) -> list[JsonObject]:
+    if role not in snapshot.objects and role.kind == "ClusterRole" and role.name in _DEFAULT_ROLES:
+        return [_DEFAULT_ROLES[role.name]]
+    return parts(snapshot.get(role), "rules")
+
+
+def _crowd(subject: JsonObject, namespace: str) -> str:
+    """Who a subject is, if it is nobody in particular."""
+    name = subject["name"]
+    if subject.get("kind") == "ServiceAccount":
+        within = subject.get("namespace", namespace)
+        return f"each pod of {within} without an account of its own" if name == "default" else ""
+    if name in _ANONYMOUS:
+        return "a client without credentials"
+    if name in {"system:authenticated", "system:serviceaccounts"}:
+        return "every pod"
+    return f"every pod of {name.rpartition(':')[2]}" if name.startswith("system:serviceaccounts:") else ""
+
+
+def _does_harm(rule: JsonObject, *, anonymous: bool) -> bool:
+    """Whether it changes objects, or reveals secrets."""
+    verbs, resources = set(rule.get("verbs") or ()), set(rule.get("resources") or ())
+    # Products publish single objects so: sealed-secrets its certificate.
+    if rule.get("resourceNames") and resources == {"services/proxy"} and not anonymous:
+        return False
+    writes = not verbs.isdisjoint(_WRITING) and not all(map(_is_review, resources))
+    return writes or _is_secret(rule)
+
+
+def _is_secret(rule: JsonObject) -> bool:
+    core = not {"", "*"}.isdisjoint(rule.get("apiGroups") or ())
+    reads = not {"*", *_READING}.isdisjoint(rule.get("verbs") or ())
+    return core and reads and not _SENSITIVE.isdisjoint(rule.get("resources") or ())
+
+
+def _is_review(resource: str) -> bool:
+    """To create one asks a question, and stores nothing."""
+    return resource.endswith(("accessreviews", "rulesreviews", "subjectreviews", "tokenreviews"))
+
+
+def _is_doubtful(rule: JsonObject, *, anonymous: bool) -> bool:
+    """Whether a rule that does no harm by itself tells strangers too much, or lifts the limits of pods."""
+    resources, names = set(rule.get("resources") or ()), rule.get("resourceNames") or ()
+    if "use" in (rule.get("verbs") or ()):
+        return not names or any("privileged" in name and "unprivileged" not in name for name in names)
+    if not resources:
+        return anonymous and not all(url.startswith(_PUBLIC) for url in rule.get("nonResourceURLs") or ())
+    # kubeadm publishes its cluster-info by name, and KubeVirt its version as a resource.
+    return anonymous and not names and not resources <= _REVIEWS | _ABOUT_A_PRODUCT
+
+
+def _is_of_the_distribution(binding: JsonObject, subject: JsonObject, harmful: list[JsonObject]) -> bool:
+    """A subject that somebody has added to a shipped binding keeps its marks, so they do not excuse every power."""
+    metadata = binding["metadata"]
+    if (metadata["name"], subject["name"]) in _SHIPPED_WITHOUT_A_MARK:
+        return True
+    marks = {*part(metadata, "labels"), *part(metadata, "annotations")}
+    of_the_system = subject.get("kind") == "ServiceAccount" and subject.get("namespace") == "kube-system"
+    is_grave = any(_is_secret(rule) or _is_everything(rule) for rule in harmful)
+    return not marks.isdisjoint(_MARKS_OF_A_DISTRIBUTION) and (of_the_system or not is_grave)
+
+
+def administering_pods(snapshot: Snapshot, trusted: Collection[str] | None = None) -> Iterator[Finding]:
+    """Yield the bindings by which a pod may do everything in the cluster.
+
+    trusted: the namespaces whose pods may; by default kube-system and that of Flux.
+    """
+    if trusted is None:
+        of_flux = (ref for ref in snapshot.of("Deployment") if SUBJECTS["flux"].judges(snapshot, ref))
+        trusted = {"kube-system", *(ref.namespace for ref in of_flux)}
+    pod_of_account = {
+        (ref.namespace, part(pod, "spec").get("serviceAccountName", "default")): ref
+        for ref, pod in snapshot.of("Pod").items()
+        if ref.namespace not in trusted
+    }
+    for ref, binding in snapshot.of("ClusterRoleBinding").items():
+        role = _role(ref, binding)
+        powers = list(filter(_is_everything, _rules(snapshot, role)))
+        for subject in parts(binding, "subjects") if powers else ():
+            if pod := pod_of_account.get((subject.get("namespace", ""), subject["name"])):
+                yield Finding.of(
+                    POD_ADMINISTERS_CLUSTER,
+                    ref,
+                    f"the account {pod.namespace}/{subject['name']} may {_permitted(powers[0])}",
+                    Evidence(str(pod), f"has this account, to which {role.name} is bound"),
+                )
+
+
+def _permitted(rule: JsonObject) -> str:
+    """Return what a rule permits, as the end of "it may …"."""
+    unlimited = all("*" in (rule.get(field) or ()) for field in ("verbs", "resources", "apiGroups"))
+    return "do anything" if unlimited and not rule.get("resourceNames") else rule_text(rule)
+
+
+def _is_everything(rule: JsonObject) -> bool:
+    return (
+        not rule.get("resourceNames")
+        and not {"", "*", "rbac.authorization.k8s.io"}.isdisjoint(rule.get("apiGroups") or ())
+        and not _ESCALATING.isdisjoint(rule.get("verbs") or ())
+        and not _POWERFUL.isdisjoint(rule.get("resources") or ())
+    )

@@ -1,0 +1,73 @@
+"""What the roles of a cluster say of a request that the API has refused."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from typing import Literal
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
+
+FORBIDDEN = re.compile(r'User \\*"system:serviceaccount:([\w-]+):([\w.-]+)\\*" cannot .*')
+"""How the API refuses a pod."""
+# pods "web" is forbidden: User "…" cannot get resource "pods/log" in API group "" in the namespace "shop"
+_REQUEST = re.compile(
+    r'(?:"(?P<name>[^"\s]+)" is forbidden: )?User "system:serviceaccount:(?P<home>[\w-]+):(?P<account>[\w.-]+)" '
+    r'cannot (?P<verb>\w+) resource "(?P<resource>[^"]+)" in API group "(?P<group>[^"]*)"'
+    r'(?: in the namespace "(?P<namespace>[^"]+)"| at the cluster scope)'
+)
+
+
+def denial(snapshot: Snapshot, line: str) -> Literal["confirmed", "granted", "unknown"]:
+    """Return whether the roles confirm the refusal in a line, or grant that request by now."""
+    request = _REQUEST.search(line.replace("\\", ""))
+    if not request:
+        return "unknown"
+    if any(_allows(rule, request) for rule in _rules_of_account(snapshot, request)):
+        return "granted"
+    namespace = request["namespace"]
+    known = snapshot.knows("ClusterRole") and snapshot.knows("ClusterRoleBinding")
+    known_here = not namespace or all(snapshot.knows(kind, namespace) for kind in ("Role", "RoleBinding"))
+    return "confirmed" if known and known_here else "unknown"
+
+
+def _rules_of_account(snapshot: Snapshot, request: re.Match[str]) -> Iterator[JsonObject]:
+    home, account, namespace = request["home"], request["account"], request["namespace"] or ""
+    identities = {
+        ("ServiceAccount", home, account),
+        ("User", "", f"system:serviceaccount:{home}:{account}"),
+        ("Group", "", f"system:serviceaccounts:{home}"),
+        ("Group", "", "system:serviceaccounts"),
+        ("Group", "", "system:authenticated"),
+    }
+    for ref, binding in {
+        **snapshot.of("ClusterRoleBinding"),
+        **snapshot.of("RoleBinding", namespace),
+    }.items():
+        if any(_identity(subject, ref) in identities for subject in tables(binding.get("subjects"))):
+            role = table(binding, "roleRef")
+            place = namespace if role.get("kind") == "Role" else ""
+            yield from tables(
+                snapshot.get(Ref(role.get("kind", ""), place, role.get("name", ""))).get("rules")
+            )
+
+
+def _identity(subject: JsonObject, binding: Ref) -> tuple[str, str, str]:
+    kind = subject.get("kind", "")
+    namespace = subject.get("namespace") or binding.namespace if kind == "ServiceAccount" else ""
+    return kind, namespace, subject.get("name", "")
+
+
+def _allows(rule: JsonObject, request: re.Match[str]) -> bool:
+    subresource = request["resource"].partition("/")[2]
+    wanted = {
+        "verbs": {"*", request["verb"]},
+        "apiGroups": {"*", request["group"]},
+        "resources": {"*", request["resource"], f"*/{subresource}"},
+    }
+    names = rule.get("resourceNames")
+    return all(values.intersection(rule.get(key) or ()) for key, values in wanted.items()) and (
+        not names or request["name"] in names
+    )

@@ -1,0 +1,198 @@
+"""Reads the objects of any tool by its entry in ``tools.toml``."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping
+from datetime import UTC
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.backups import tools
+from clusterspec.health.backups.model import CLAIM, Backup, Needed, Run
+from clusterspec.health.backups.tools import GroupKind
+from clusterspec.health.fields import Pods, created, is_alive, labels, owner, template
+from clusterspec.health.operators import descriptions, overdue
+from clusterspec.health.operators.suspensions import is_suspended
+from clusterspec.health.scheduling.node_fit import claims_of
+from clusterspec.health.snapshot import Snapshot, moment
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
+
+_REDACTED = "[redacted"
+
+
+def of_kind(snapshot: Snapshot, kind: GroupKind) -> Mapping[Ref, JsonObject]:
+    """Return the objects of a kind of ``tools.toml``, without those that are being deleted."""
+    return snapshot.derived(_by_kind).get(kind, {})
+
+
+def _by_kind(snapshot: Snapshot) -> dict[GroupKind, dict[Ref, JsonObject]]:
+    found = defaultdict[GroupKind, dict[Ref, JsonObject]](dict)
+    known = tools.kinds()
+    for ref, item in snapshot.objects.items():
+        if (kind := tools.group_kind(item)) in known and "deletionTimestamp" not in item["metadata"]:
+            found[kind][ref] = item
+    return found
+
+
+def named(snapshot: Snapshot, kind: GroupKind, namespace: str, name: str) -> Ref:
+    """Return the name under which the snapshot has an object, or would have it."""
+    group, plain_kind = kind
+    with_group = Ref(f"{plain_kind}.{group}", namespace, name)
+    return with_group if with_group in snapshot.objects else Ref(plain_kind, namespace, name)
+
+
+def text_at(item: JsonObject, *paths: str) -> str:
+    """Return the first text at these paths; "" if there is none."""
+    return next(iter(texts_at(item, *paths)), "")
+
+
+def texts_at(item: JsonObject, *paths: str) -> list[str]:
+    """Return the texts at these paths."""
+    values = (value for path in paths for value in descriptions.values_at(item, path))
+    return [value for value in values if isinstance(value, str) and value]
+
+
+def time_at(item: JsonObject, *paths: str) -> str:
+    """Return the first time at these paths in UTC, so that times can be compared as text."""
+    times = filter(None, map(moment, texts_at(item, *paths)))
+    return next((f"{time.astimezone(UTC):%Y-%m-%dT%H:%M:%SZ}" for time in times), "")
+
+
+def is_redacted(text: str) -> bool:
+    """Whether a value was removed, as from a snapshot of an earlier release."""
+    return text.startswith(_REDACTED)
+
+
+def entry_of(item: JsonObject) -> tools.Kind:
+    """Return the entry about an object of a tool."""
+    return tools.kinds()[tools.group_kind(item)]
+
+
+def run_of(snapshot: Snapshot, ref: Ref) -> Run | None:
+    """Return the run that an object is or tells of; None if it is in none of the three states."""
+    item = snapshot.get(ref)
+    entry = entry_of(item)
+    for state in ("succeeded", "failed", "running"):
+        patterns = getattr(entry, state)
+        if patterns and descriptions.Entry(entry.tool, entry.group, when=patterns).holds_for(snapshot, item):
+            return Run(
+                ref, state, time_at(item, *entry.started) or created(item), time_at(item, *entry.ended)
+            )
+    return None
+
+
+def runs_of(snapshot: Snapshot, refs: Iterable[Ref]) -> tuple[Run, ...]:
+    """Return the runs among these objects, the oldest first."""
+    found = filter(None, (run_of(snapshot, ref) for ref in refs))
+    return tuple(sorted(found, key=lambda run: (run.started, run.object)))
+
+
+def by_plan(snapshot: Snapshot, kind: GroupKind) -> Mapping[tuple[str, str], list[Ref]]:
+    """Return the objects of a kind by the namespace and the name of what has made them; "" for those made by hand."""
+    found = defaultdict[tuple[str, str], list[Ref]](list)
+    for ref, item in of_kind(snapshot, kind).items():
+        above = owner(snapshot, ref)
+        name = labels(item).get(entry_of(item).plan_label) or (above.name if above else "")
+        found[ref.namespace, name].append(ref)
+    return found
+
+
+def last_success(runs: Iterable[Run]) -> str:
+    """Return when the last of these runs has succeeded; "" if none has."""
+    return max((run.ended or run.started for run in runs if run.state == "succeeded"), default="")
+
+
+def needs_of(snapshot: Snapshot, ref: Ref) -> Iterator[Needed]:
+    """Yield the destinations and credentials that an object names, and those that these name."""
+    item = snapshot.get(ref)
+    entry = tools.kinds().get(tools.group_kind(item))
+    for need in entry.needs if entry else ():
+        for name in dict.fromkeys(texts_at(item, need.path)):
+            if not is_redacted(name):
+                target = named(snapshot, (need.group, need.kind), ref.namespace, name)
+                yield from needing(snapshot, ref, target, need.what)
+
+
+def needing(snapshot: Snapshot, by: Ref, target: Ref, what: str = "destination") -> Iterator[Needed]:
+    """Yield that one object needs another, and what that one needs."""
+    yield Needed(target, what, by, snapshot.lacks(target))
+    yield from needs_of(snapshot, target)
+
+
+def backup_of(
+    snapshot: Snapshot,
+    plan: Ref,
+    data: Iterable[Ref],
+    run_kind: GroupKind | None = None,
+    runs: Iterable[Ref] = (),
+) -> Backup:
+    """Return a backup with all that the entry of its plan says. runs: its objects of the kind `run_kind`."""
+    item = snapshot.get(plan)
+    entry = entry_of(item)
+    attempts = runs_of(snapshot, runs)
+    succeeded = [run for run in attempts if run.state == "succeeded" and run.ended]
+    last = max(time_at(item, entry.last_success), last_success(attempts))
+    is_known = last or entry.last_success or not run_kind or snapshot.knows(run_kind[1], plan.namespace)
+    return Backup(
+        entry.tool,
+        plan,
+        tuple(data),
+        is_one_run=bool(entry.succeeded),
+        schedules=tuple(texts_at(item, entry.schedule) or overdue.declared_schedules(snapshot, item)),
+        is_suspended=is_suspended(item),
+        last_success=last if is_known else None,
+        runs=attempts,
+        usual_seconds=max(
+            (snapshot.age(run.started) - snapshot.age(run.ended) for run in succeeded),
+            default=overdue.last_duration_seconds(item),
+        ),
+        needs=tuple(needs_of(snapshot, plan)),
+    )
+
+
+class Users:
+    """Who mounts each claim: `snapshot.derived(Users)`.
+
+    Attributes:
+        pods: those that have not ended.
+        workloads: also those that have no pod now; without the Jobs of backup tools.
+
+    """
+
+    def __init__(self, snapshot: Snapshot) -> None:
+        self.pods = defaultdict[Ref, list[Ref]](list)
+        self.workloads = defaultdict[Ref, dict[Ref, None]](dict)
+        top = snapshot.derived(Pods).top
+        for kind in ("Deployment", "StatefulSet", "DaemonSet", "CronJob", "Pod"):
+            for ref, item in snapshot.of(kind).items():
+                if kind == "Pod" and not is_alive(item):
+                    continue
+                for claim in (
+                    *claims_of(ref.namespace, table(template(item), "spec")),
+                    *_own_claims(snapshot, ref),
+                ):
+                    if kind == "Pod":
+                        self.pods[claim].append(ref)
+                    if top(ref).kind != "Job" and not is_made_by_a_tool(snapshot, top(ref)):
+                        self.workloads[claim][top(ref)] = None
+
+    def claims(self, workload: Ref) -> list[Ref]:
+        """Return those that a workload mounts."""
+        return [claim for claim, users in self.workloads.items() if workload in users]
+
+
+def _own_claims(snapshot: Snapshot, ref: Ref) -> Iterator[Ref]:
+    """Yield the claims that a StatefulSet has made from its templates."""
+    for claim_template in tables(table(snapshot.get(ref), "spec").get("volumeClaimTemplates")):
+        prefix = f"{table(claim_template, 'metadata').get('name')}-{ref.name}-"
+        claims = snapshot.of(CLAIM, ref.namespace)
+        yield from (
+            claim for claim in claims if claim.name.startswith(prefix) and claim.name[len(prefix) :].isdigit()
+        )
+
+
+def is_made_by_a_tool(snapshot: Snapshot, ref: Ref) -> bool:
+    """Whether an object is a tool's cache, mover or passing copy. What a database owns is not."""
+    owners = tables(table(snapshot.get(ref), "metadata").get("ownerReferences"))
+    groups = {group for group, _ in tools.kinds()}
+    return any(group in groups and kind != "Cluster" for group, kind in map(tools.group_kind, owners))

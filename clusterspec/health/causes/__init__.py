@@ -1,0 +1,1 @@
+"""The walk from what failed to the deepest finding on its path."""

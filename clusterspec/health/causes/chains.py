@@ -1,0 +1,101 @@
+"""From a finding to the findings that explain it, by `Finding.because`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.health.analysis import by_object
+from clusterspec.health.causes.graph import Request, edges, routes
+from clusterspec.health.network import policies
+from clusterspec.health.network.load_balancers import NO_ADDRESS, NOT_ADVERTISED
+from clusterspec.health.network.services import NO_READY_ENDPOINTS
+from clusterspec.health.nodes.evictions import BLOCKS_EVICTION
+from clusterspec.health.nodes.rules import CORDONED, QUOTA_NEARLY_FULL
+from clusterspec.health.references import messages
+from clusterspec.health.references.missing import KEY_NOT_FOUND
+from clusterspec.health.references.rules import NOT_FOUND
+from clusterspec.health.scheduling.rules import UNSCHEDULABLE, VOLUME_NODE_CONFLICT
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.workloads.rules import QUOTA_EXCEEDED
+
+Chain = tuple[Finding, ...]
+"""A finding, then the one that explains it, and so on."""
+_LONGEST_CHAIN = 16
+_MOST_BRANCHES = 8
+
+
+def defects_at(snapshot: Snapshot, ref: Ref, user: Ref | None) -> list[Finding]:
+    """Return the findings of an object that concern one of its users; None: any."""
+    return [
+        defect
+        for defect in snapshot.derived(by_object).get(ref, ())
+        if not defect.needed_by or user is None or user.kind == "Host" or user in defect.needed_by
+    ]
+
+
+def chains_from(snapshot: Snapshot, chain: Chain) -> list[Chain]:
+    """Return the chain continued to each of its deepest findings."""
+    last = chain[-1]
+    candidates = [
+        defect
+        for ref in (last.because if len(chain) < _LONGEST_CHAIN else ())
+        for defect in _explaining(snapshot, last, ref)
+        if defect not in chain
+    ]
+    least_doubt = min(map(_doubt, candidates), default=0)
+    chosen = [defect for defect in dict.fromkeys(candidates) if _doubt(defect) == least_doubt]
+    chosen = chosen[:_MOST_BRANCHES] or [*_blocking_policies(snapshot, last)][:1]
+    by_root = {longer[-1]: longer for defect in chosen for longer in chains_from(snapshot, (*chain, defect))}
+    if by_root:
+        return list(by_root.values())[:_MOST_BRANCHES]
+    # A Service without endpoints explains nothing if it only leads back to where the chain has been.
+    leads_back = any(defect.object in last.because for defect in chain[:-1])
+    return [] if last.rule is NO_READY_ENDPOINTS and leads_back else [chain]
+
+
+def _doubt(defect: Finding) -> int:
+    """What is plainly broken goes before what is under way, and that before a suspect."""
+    return 2 * defect.suspect + defect.young
+
+
+def _explaining(snapshot: Snapshot, effect: Finding, ref: Ref) -> Iterator[Finding]:
+    """Yield the findings of an object, or behind a host, that can explain another finding."""
+    if ref.kind == "Host":
+        for route in routes(snapshot, ref.name):
+            for edge in edges(snapshot, route, Request.of(ref, "http")):
+                if edge.firm:
+                    yield from _explaining(snapshot, replace(effect, object=route), edge.target)
+        return
+    if effect.rule is QUOTA_NEARLY_FULL:
+        yield from (
+            told for told in defects_at(snapshot, ref, None) if told.rule in {QUOTA_EXCEEDED, NOT_FOUND}
+        )
+        return
+    same_object = ref == effect.object
+    for defect in defects_at(snapshot, ref, None if same_object else effect.object):
+        if (same_object and defect.check != "workloads") or not _can_explain(defect, effect):
+            continue
+        # A message that names an optional reference confirms it.
+        yield replace(defect, suspect=False) if defect.rule in {NOT_FOUND, KEY_NOT_FOUND} else defect
+
+
+def _can_explain(defect: Finding, effect: Finding) -> bool:
+    if defect.aside:
+        return False
+    if defect.latent and (defect.object.kind == "Service" or defect.rule is BLOCKS_EVICTION):
+        return False
+    if defect.rule is CORDONED:
+        return effect.rule in {UNSCHEDULABLE, VOLUME_NODE_CONFLICT}
+    # No pod needs the external address of a Service.
+    return not (defect.rule in {NO_ADDRESS, NOT_ADVERTISED} and effect.check == "workloads")
+
+
+def _blocking_policies(snapshot: Snapshot, defect: Finding) -> Iterator[Finding]:
+    """Yield the policies that forbid a connection of which a log says that it got no answer."""
+    log = "\n".join(quote.text for quote in defect.evidence if quote.is_log)
+    if messages.NO_ANSWER.search(log) or messages.NO_NAME.search(log):
+        for service in (ref for ref in defect.because if ref.kind == "Service"):
+            yield from policies.between(snapshot, defect.object, service)

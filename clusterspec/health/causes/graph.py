@@ -1,0 +1,233 @@
+"""What each object depends on: from a host through its route and Service to the pods and all that they use."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from urllib.parse import urlsplit
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.causes.model import Symptom
+from clusterspec.health.fields import Pods, containers, is_ready, labels, selects, template
+from clusterspec.health.gitops.appliers import applied
+from clusterspec.health.ingress.routes import entrances, hosts, routes
+from clusterspec.health.network.services import Service
+from clusterspec.health.references import messages
+from clusterspec.health.references.index import (
+    CERTIFICATE,
+    ROUTES,
+    SUPPLIERS,
+    Reference,
+    References,
+    covers,
+    published,
+    service_named,
+)
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, part, parts, table, tables
+
+__all__ = ["Edge", "Request", "backends", "edges", "endpoints", "entrances", "hosts", "routes"]
+_HOSTNAME_ANNOTATION = "external-dns.alpha.kubernetes.io/hostname"
+
+
+@dataclass(frozen=True, slots=True)
+class Request:
+    """What failed. host, path: "" if the start is an object, or no path is known."""
+
+    start: Ref
+    symptom: Symptom = ""
+    host: str = ""
+    path: str = ""
+
+    @classmethod
+    def of(cls, start: Ref | str, symptom: Symptom = "") -> Request:
+        """start: an object, or as text also a host, an address or a URL."""
+        if isinstance(start, str) and " " in start.strip():
+            start = Ref.parse(start)
+        if isinstance(start, Ref) and start.kind != "Host":
+            return cls(start, symptom)
+        text = start.name if isinstance(start, Ref) else start.strip()
+        url = urlsplit(text if "//" in text else f"//{text}")
+        host = (url.hostname or "").rstrip(".")
+        return cls(Ref("Host", "", host), symptom, host, url.path)
+
+
+@dataclass(frozen=True, slots=True)
+class Edge:
+    """firm: the request cannot succeed while the target is broken. port: of a Service."""
+
+    target: Ref
+    firm: bool
+    port: int | str = 0
+
+
+def edges(snapshot: Snapshot, ref: Ref, request: Request) -> Iterator[Edge]:
+    """Yield what an object depends on, the nearest first."""
+    if ref.kind == "Host":
+        yield from _of_host(snapshot, ref.name, request)
+    elif ref.kind in {*ROUTES, "Gateway"}:
+        yield from _of_route(snapshot, ref, request)
+    elif ref.kind == "Service":
+        yield from (Edge(workload, firm=True) for workload in Service(snapshot, ref).workloads())
+        yield from (Edge(reference.target, firm=True) for reference in _references(snapshot, ref))
+    elif ref.kind == "Pod" and (workload := snapshot.derived(Pods).top(ref)) != ref:
+        yield Edge(workload, firm=True)
+    elif ref.kind == "Namespace":
+        yield from (Edge(member, firm=False) for member in snapshot.objects if member.namespace == ref.name)
+    elif ref.kind == "Node":
+        if part(snapshot.get(ref), "spec").get("unschedulable"):
+            yield from (Edge(budget, firm=False) for budget in snapshot.of("PodDisruptionBudget"))
+    else:
+        yield from _of_any_object(snapshot, ref, request)
+
+
+def _references(snapshot: Snapshot, ref: Ref) -> tuple[Reference, ...]:
+    return snapshot.derived(References).of.get(ref, ())
+
+
+def _of_any_object(snapshot: Snapshot, ref: Ref, request: Request) -> Iterator[Edge]:
+    item, pods, references = snapshot.get(ref), snapshot.derived(Pods), snapshot.derived(References)
+    yield from (Edge(maker, request.symptom == "tls") for maker in references.makers.get(ref, ()))
+    for reference in _references(snapshot, ref):
+        # A Certificate that is itself in question fails by its issuer, however valid its Secret still is.
+        supplies_start = ref == request.start and reference.where in SUPPLIERS
+        yield Edge(reference.target, reference.need == "now" or supplies_start, reference.port)
+    owned = (child for child in pods.owned.get(ref, ()) if child.kind not in {"Pod", "ReplicaSet"})
+    node_names = {part(pod, "spec").get("nodeName", "") for _, pod in pods.alive(ref)}
+    nodes = (Ref("Node", "", name) for name in sorted(node_names) if name)
+    autoscalers = (user for user, use in references.to.get(ref, ()) if use.where == "its scaleTargetRef")
+    yield from (
+        Edge(other, firm=False) for other in (*applied(snapshot, ref, item), *owned, *nodes, *autoscalers)
+    )
+    if ref == request.start and template(item):
+        for budget, declared in snapshot.of("PodDisruptionBudget", ref.namespace).items():
+            if selects(part(declared, "spec", "selector"), labels(template(item))):
+                yield Edge(budget, firm=False)
+
+
+def _of_host(snapshot: Snapshot, host: str, request: Request) -> Iterator[Edge]:
+    unresolved = request.symptom == "dns"
+    serving = routes(snapshot, host)
+    if not serving and (service := service_named(snapshot, host, "")):
+        yield Edge(service, firm=True)
+        yield from (Edge(resolver, firm=True) for resolver in messages.resolvers(snapshot) if unresolved)
+    elif unresolved:
+        # What stands behind a name has no part in its resolution.
+        yield from (Edge(server, firm=False) for server in _name_servers(snapshot))
+    else:
+        yield from (Edge(route, firm=True) for route in serving)
+    named = () if unresolved else snapshot.derived(_services_by_hostname).get(host, ())
+    yield from (Edge(holder, firm=True) for holder in (*named, *snapshot.derived(_by_address).get(host, ())))
+
+
+def _name_servers(snapshot: Snapshot) -> Iterator[Ref]:
+    for service, item in snapshot.of("Service").items():
+        spec = part(item, "spec")
+        ports = {(port["port"], port.get("protocol")) for port in parts(spec, "ports")}
+        if spec.get("type") == "LoadBalancer" and (53, "UDP") in ports:
+            yield service
+
+
+def _services_by_hostname(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
+    by_name = defaultdict[str, list[Ref]](list)
+    for service, item in snapshot.of("Service").items():
+        for name in (
+            part(item, "metadata", "annotations").get(_HOSTNAME_ANNOTATION, "").replace(",", " ").split()
+        ):
+            by_name[name.rstrip(".")].append(service)
+    return by_name
+
+
+def _by_address(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
+    """Return the Services that ask for each address, and the nodes that have it."""
+    holders = defaultdict[str, list[Ref]](list)
+    for service, item in snapshot.of("Service").items():
+        annotations = part(item, "metadata", "annotations")
+        asked = (value for key, value in annotations.items() if key.endswith("/loadBalancerIPs"))
+        for address in filter(None, {part(item, "spec").get("loadBalancerIP"), *asked}):
+            holders[address].append(service)
+    for node, item in snapshot.of("Node").items():
+        for address in {entry.get("address", "") for entry in parts(item, "status", "addresses")} | {
+            *published(item)
+        }:
+            holders[address].append(node)
+    return holders
+
+
+def _of_route(snapshot: Snapshot, route: Ref, request: Request) -> Iterator[Edge]:
+    for_host = [
+        reference
+        for reference in _references(snapshot, route)
+        if not (request.host and reference.host) or covers(reference.host, request.host)
+    ]
+    # The backends come first, unless it is the certificate that has failed.
+    for_host.sort(key=lambda reference: (reference.target.kind == "Service") == (request.symptom == "tls"))
+    matching_path = _longest_matching_path(snapshot, request)
+    for reference in for_host:
+        is_certificate = reference.where == CERTIFICATE
+        if is_certificate and request.symptom in {"http", "timeout"}:
+            continue
+        if reference.target.kind == "Service" and request.symptom == "tls":
+            continue
+        gets_request = not (matching_path and reference.path) or reference.path == matching_path
+        if gets_request or not request.path:
+            of_other_host = (
+                is_certificate
+                and route.kind == "Gateway"
+                and not _serves_host_with(snapshot.get(route), request.host, reference.target)
+            )
+            firm = gets_request and reference.need == "now" and not of_other_host
+            yield Edge(reference.target, firm, reference.port)
+    yield from (Edge(service, firm=True) for service in entrances(snapshot, route))
+
+
+def _longest_matching_path(snapshot: Snapshot, request: Request) -> str:
+    """Return the path of the rule that gets the request, among all Ingresses of its host."""
+    paths = (
+        reference.path
+        for route in routes(snapshot, request.host)
+        for reference in _references(snapshot, route)
+        if reference.path and covers(reference.host, request.host)
+    )
+    return max(
+        (path for path in paths if (request.path or "/").startswith(path.rstrip("/"))), key=len, default=""
+    )
+
+
+def _serves_host_with(gateway: JsonObject, host: str, secret: Ref) -> bool:
+    return any(
+        (not host or covers(listener.get("hostname") or host, host))
+        and secret.name
+        in (named.get("name") for named in tables(table(listener, "tls").get("certificateRefs")))
+        for listener in tables(table(gateway, "spec").get("listeners"))
+    )
+
+
+def backends(snapshot: Snapshot, host: str) -> tuple[tuple[Ref, str, int], ...]:
+    """Return each ready pod behind a host or a URL, with its address and port."""
+    request = Request.of(host, "http")
+    return tuple(
+        dict.fromkeys(
+            endpoint
+            for route in routes(snapshot, request.host)
+            for edge in _of_route(snapshot, route, request)
+            if edge.port and edge.firm
+            for endpoint in endpoints(Service(snapshot, edge.target), edge.port)
+        )
+    )
+
+
+def endpoints(service: Service, service_port: int | str) -> Iterator[tuple[Ref, str, int]]:
+    """Yield each ready pod of a Service, with its address and the port behind one of the Service's."""
+    targets = [
+        port.get("targetPort") or port["port"]
+        for port in parts(service.spec, "ports")
+        if service_port in {port["port"], port.get("name")}
+    ]
+    for pod, item in service.pods().items():
+        if is_ready(item) and (address := part(item, "status").get("podIP")):
+            declared = (port for container in containers(item) for port in parts(container, "ports"))
+            by_name = {port.get("name"): port["containerPort"] for port in declared}
+            numbers = (by_name.get(target, target) for target in targets)
+            yield from ((pod, address, number) for number in numbers if isinstance(number, int))

@@ -1,0 +1,74 @@
+"""What the analyzers and the walk return."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Literal
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+
+Need = Literal["now", "start", "perhaps"]
+"""When a target is needed: all the time; at the next start or renewal; or it is optional, or may be an output."""
+CERTIFICATE = "its certificate"
+"""The `Reference.where` of the Secret that a route serves."""
+Certainty = Literal["cause", "suspect", "unknown"]
+Symptom = Literal["", "tls", "http", "timeout", "dns"]
+"""How a host failed: its certificate, an answer with an error, no answer, or its name. "": not known."""
+
+
+@dataclass(frozen=True, slots=True)
+class Reference:
+    """where: the field, in words. key: of a Secret or a ConfigMap. port: of a Service. path: of a route's rule."""
+
+    target: Ref
+    where: str
+    need: Need = "now"
+    key: str = ""
+    port: int | str = 0
+    host: str = ""
+    path: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Change:
+    """A change to an object. at: ISO 8601. by: its field manager. revision: the commit, if GitOps applied it."""
+
+    object: Ref
+    at: str
+    what: str
+    by: str = ""
+    revision: str = ""
+
+    def __str__(self) -> str:
+        by, revision = self.by and f" by {self.by}", self.revision and f", at revision {self.revision}"
+        return f"{self.object}: {self.what}{by} at {self.at}{revision}"
+
+
+@dataclass(frozen=True, slots=True)
+class Cause:
+    """The result of a walk.
+
+    Attributes:
+        start: what failed.
+        certainty: "cause": the finding breaks this path. "suspect": it may. "unknown": there is no finding.
+        finding: the deepest one on the path.
+        path: from the start to the finding's object; without a finding, the healthy path to the pods.
+        symptoms: the findings on the path above it, which it explains.
+        others: further causes that lie behind the same start.
+        apart: all other findings of the snapshot.
+        change: the last change on the path before it broke.
+
+    """
+
+    start: Ref
+    certainty: Certainty
+    finding: Finding | None = None
+    path: tuple[Ref, ...] = ()
+    symptoms: tuple[Finding, ...] = ()
+    others: tuple[Cause, ...] = ()
+    apart: tuple[Finding, ...] = ()
+    change: Change | None = None
+
+    def __str__(self) -> str:
+        return f"{self.certainty}: {self.finding or f'no object behind {self.start} shows a failure'}"

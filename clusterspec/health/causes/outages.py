@@ -1,0 +1,50 @@
+"""Which websites the objects show to be down, and why."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+
+from clusterspec.findings.finding import Finding
+from clusterspec.health.causes import walk
+from clusterspec.health.causes.graph import Request, edges, hosts, routes
+from clusterspec.health.causes.model import Cause
+from clusterspec.health.fields import is_scratch
+from clusterspec.health.references.index import ROUTES
+from clusterspec.health.snapshot import Snapshot
+
+
+def websites(snapshot: Snapshot) -> Mapping[str, tuple[Cause, ...]]:
+    """Return each host of an Ingress or a route with the causes that break it, or else with its healthy path."""
+    names = {
+        host
+        for kind in ROUTES
+        for route, item in snapshot.of(kind).items()
+        if snapshot.namespace in {"", route.namespace} and not is_scratch(snapshot, route)
+        for host in hosts(item)
+    }
+    return {host: walk.breaking(snapshot, host) for host in sorted(names)}
+
+
+def hosts_down(snapshot: Snapshot) -> Mapping[Finding, tuple[str, ...]]:
+    """Return the hosts that each finding takes down."""
+    down = defaultdict[Finding, list[str]](list)
+    for host, causes in snapshot.derived(websites).items():
+        broken = [cause for cause in causes if cause.finding]
+        if broken and not _has_working_backend(snapshot, host, broken):
+            for finding in dict.fromkeys(cause.finding for cause in broken if cause.finding):
+                down[finding].append(host)
+    return {finding: tuple(names) for finding, names in down.items()}
+
+
+def _has_working_backend(snapshot: Snapshot, host: str, causes: Sequence[Cause]) -> bool:
+    """Whether only some paths of the host fail: every cause lies behind a backend, and another backend has none."""
+    request = Request.of(host)
+    backends = {
+        edge.target
+        for route in routes(snapshot, host)
+        for edge in edges(snapshot, route, request)
+        if edge.firm and edge.port
+    }
+    broken = [backends.intersection(cause.path) for cause in causes]
+    return all(broken) and bool(backends.difference(*broken))

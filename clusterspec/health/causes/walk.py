@@ -1,0 +1,289 @@
+"""From what failed to the deepest finding on its path.
+
+The walk passes healthy objects by the graph. From a finding on it goes only where that finding itself points
+(`Finding.because`): that a Secret is out of date does not explain a failed probe.
+"""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Iterator
+from dataclasses import replace
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.health.analysis import by_object
+from clusterspec.health.causes.chains import Chain, chains_from, defects_at
+from clusterspec.health.causes.graph import Edge, Request, edges, entrances, hosts, routes
+from clusterspec.health.causes.model import Cause, Symptom
+from clusterspec.health.fields import Pods, is_ready, is_scratch
+from clusterspec.health.gitops.appliers import last_change
+from clusterspec.health.ingress.rules import HOST_NOT_ROUTED
+from clusterspec.health.network import policies
+from clusterspec.health.network.services import NO_READY_ENDPOINTS, Service
+from clusterspec.health.references import messages
+from clusterspec.health.references.index import ROUTES, SUPPLIERS, References
+from clusterspec.health.references.missing import SERVICE_PORT_NOT_FOUND
+from clusterspec.health.references.rules import NOT_FOUND
+from clusterspec.health.snapshot import Snapshot
+
+__all__ = ["Chain", "breaking", "explain", "findings", "roots", "trace", "within_grace"]
+Path = tuple[Ref, ...]
+_MOST_LOOSE_EDGES = 3
+"""Between the start and a suspect."""
+_MOST_FURTHER_CAUSES = 8
+_DNS_PORT = 53
+
+
+def findings(snapshot: Snapshot, *, scratch: bool = False) -> tuple[Finding, ...]:
+    """Return what is wrong, without what is under way or may be meant. scratch: also with the objects of scenarios."""
+    return snapshot.derived(_lasting if scratch else _lasting_of_the_owner)
+
+
+def within_grace(snapshot: Snapshot) -> tuple[Finding, ...]:
+    """Return the findings that do not count yet, because they may be a start or a rollout."""
+    defects = snapshot.derived(_of_scenarios)
+    return tuple(defect for defect in defects if defect.young and not _is_scratch(snapshot, defect))
+
+
+def _of_scenarios(snapshot: Snapshot) -> list[Finding]:
+    """Return the findings that some scenario reports, in the namespace of the snapshot."""
+    return [
+        defect
+        for defects in snapshot.derived(by_object).values()
+        for defect in defects
+        if defect.check != "other"
+        and snapshot.namespace in {"", *(ref.namespace for ref in (defect.object, *defect.needed_by))}
+    ]
+
+
+def _lasting(snapshot: Snapshot) -> tuple[Finding, ...]:
+    return tuple(defect for defect in snapshot.derived(_of_scenarios) if not _is_passing(snapshot, defect))
+
+
+def _lasting_of_the_owner(snapshot: Snapshot) -> tuple[Finding, ...]:
+    return tuple(defect for defect in snapshot.derived(_lasting) if not _is_scratch(snapshot, defect))
+
+
+def _is_passing(snapshot: Snapshot, defect: Finding) -> bool:
+    """A Service has no endpoints while its only pod starts, and a Secret is absent until it is first written."""
+    if defect.young or defect.rule not in {NO_READY_ENDPOINTS, NOT_FOUND}:
+        return defect.young
+    return all(
+        len(chain) > 1 and chain[1].young and chain[-1].young for chain in chains_from(snapshot, (defect,))
+    )
+
+
+def _is_scratch(snapshot: Snapshot, defect: Finding) -> bool:
+    """Whether a scenario has made its object, or all the objects that need a missing one."""
+    users = (defect.needed_by or defect.related) if defect.check == "references" else ()
+    only_scratch_users = bool(users) and all(is_scratch(snapshot, user) for user in users)
+    return only_scratch_users or is_scratch(snapshot, defect.object)
+
+
+def explain(snapshot: Snapshot, finding: Finding) -> Cause:
+    """Return the cause of a finding, which may be the finding itself; `Cause.apart` is empty."""
+    chains = chains_from(snapshot, (finding,))
+    first, *others = (_cause(snapshot, (finding.object,), chain, firm=True) for chain in chains)
+    return replace(first, others=tuple(others))
+
+
+def roots(snapshot: Snapshot) -> tuple[Cause, ...]:
+    """Return one cause for each independent failure, with all the findings that it explains as its symptoms."""
+    by_root: dict[Finding | None, Cause] = {}
+    for finding in findings(snapshot):
+        first = explain(snapshot, finding)
+        for cause in (first, *first.others):
+            earlier = by_root.get(cause.finding, cause)
+            symptoms = tuple(dict.fromkeys((*earlier.symptoms, *cause.symptoms)))
+            with_longer_path = cause if len(cause.path) > len(earlier.path) else earlier
+            by_root[cause.finding] = replace(with_longer_path, symptoms=symptoms, others=())
+    return tuple(sorted(by_root.values(), key=_gravest_first))
+
+
+def _gravest_first(cause: Cause) -> tuple[bool, int]:
+    return bool(cause.finding and cause.finding.latent), -len(cause.symptoms)
+
+
+def trace(snapshot: Snapshot, start: Ref | str, symptom: Symptom = "") -> Cause:
+    """Return why something fails.
+
+    Args:
+        snapshot: taken while it failed.
+        start: an object; as text also a host, an address, a name in the cluster's DNS, or a URL.
+        symptom: how a host failed, which rules out parts of its path.
+
+    Raises:
+        ValueError: the text is none of these.
+
+    """
+    request = Request.of(start, symptom)
+    found, healthy_path = _search(snapshot, request)
+    nearest: dict[Finding | None, Cause] = {}
+    for cause in found:
+        nearest.setdefault(cause.finding, cause)
+    confirmed = [cause for cause in nearest.values() if cause.certainty == "cause"]
+    first, *others = confirmed or [*nearest.values()] or [Cause(request.start, "unknown", path=healthy_path)]
+    explained = {defect for cause in (first, *others) for defect in (cause.finding, *cause.symptoms)}
+    unexplained = (defect for defect in findings(snapshot) if defect not in explained)
+    return replace(
+        first,
+        others=tuple(others[:_MOST_FURTHER_CAUSES]),
+        apart=tuple(defect for defect in unexplained if explain(snapshot, defect).finding not in explained),
+        change=first.change or last_change(snapshot, first.path, ""),
+    )
+
+
+def breaking(snapshot: Snapshot, host: str) -> tuple[Cause, ...]:
+    """Return the problems by which a host must fail, although no failure of it was observed.
+
+    Without any, there is one "unknown" cause with the healthy path to its pods.
+    """
+    request = Request.of(host)
+    found, healthy_path = _search(snapshot, request)
+    counting = snapshot.derived(_problems)
+    broken = (
+        cause
+        for cause in found
+        if cause.certainty == "cause" and (*cause.symptoms, cause.finding)[0] in counting
+    )
+    return tuple(broken) or (Cause(request.start, "unknown", path=healthy_path),)
+
+
+def _problems(snapshot: Snapshot) -> set[Finding]:
+    return {defect for defect in findings(snapshot) if defect.level == "problem" and not defect.latent}
+
+
+def _search(snapshot: Snapshot, request: Request) -> tuple[list[Cause], Path]:
+    """Return the causes and suspects behind a start, the nearest first, and the first firm path to a workload."""
+    found: list[Cause] = []
+    healthy_path: Path = ()
+    queue = deque[tuple[Path, int]]([((request.start,), 0)])
+    visited = set[tuple[Ref, Ref | None, bool]]()
+    while queue:
+        path, loose_edges = queue.popleft()
+        ref = path[-1]
+        causes, broken = _causes_at(snapshot, path, request, firm_path=not loose_edges)
+        found += causes
+        if not healthy_path and not loose_edges and ref in snapshot.derived(Pods).of:
+            healthy_path = path
+        # A route has several backends, and a finding may be about only one of them.
+        if broken and ref.kind not in ROUTES:
+            continue
+        for edge in edges(snapshot, ref, request):
+            further = loose_edges + (not edge.firm)
+            # A finding of one of these may concern only some of its users.
+            user = ref if edge.target.kind in {"Secret", "ConfigMap", "Service"} else None
+            visit = (edge.target, user, not further)
+            if visit in visited or edge.target in path or further > _MOST_LOOSE_EDGES:
+                continue
+            visited.add(visit)
+            queue.append(((*path, edge.target), further))
+            if not loose_edges and request.symptom != "tls":
+                blocking = _blocking_policies(snapshot, ref, edge)
+                found += (_cause(snapshot, path, (policy,), firm=False) for policy in blocking)
+    return found or [*_unrouted(snapshot, request)], healthy_path or (request.start,)
+
+
+def _causes_at(
+    snapshot: Snapshot, path: Path, request: Request, *, firm_path: bool
+) -> tuple[list[Cause], bool]:
+    """Return the causes and suspects at the end of a path, and whether one of them breaks it."""
+    causes: list[Cause] = []
+    broken = False
+    for defect in defects_at(snapshot, path[-1], path[-2] if len(path) > 1 else None):
+        breaks = firm_path and _breaks(snapshot, defect, path, request)
+        # What does no harm yet, to an object that works, cannot be why something has failed.
+        only_a_risk = defect.latent and defect.aside
+        if breaks or defect.suspect or (defect.check != "other" and not defect.young and not only_a_risk):
+            causes += (
+                _cause(snapshot, path, chain, firm=breaks) for chain in chains_from(snapshot, (defect,))
+            )
+        broken |= breaks
+    return causes, broken
+
+
+def _breaks(snapshot: Snapshot, defect: Finding, path: Path, request: Request) -> bool:
+    """Whether a finding at the end of a firm path makes its start fail."""
+    if defect.suspect or defect.aside:
+        return False
+    if len(path) == 1:
+        return True
+    if defect.rule is SERVICE_PORT_NOT_FOUND and request.host:
+        backends = edges(snapshot, defect.object, request)
+        return any(edge.firm and edge.target in defect.related for edge in backends)
+    previous = path[-2]
+    if previous.kind == "Service" and defect.object.kind != "Service":
+        return not _has_healthy_pod(snapshot, previous)
+    blocks_renewal = request.symptom == "tls" and defect.check == "conditions"
+    supplies_start = previous == request.start and any(
+        reference.target == defect.object and reference.where in SUPPLIERS
+        for reference in snapshot.derived(References).of.get(request.start, ())
+    )
+    # A workload that has pods is not broken by what may be meant.
+    may_be_meant = (
+        defect.check == "other" and defect.object in snapshot.derived(Pods).of and previous.kind != "Pod"
+    )
+    return blocks_renewal or supplies_start or not (defect.latent or may_be_meant)
+
+
+def _has_healthy_pod(snapshot: Snapshot, ref: Ref) -> bool:
+    """While another pod of a Service serves, a broken one is only a suspect."""
+    service = Service(snapshot, ref)
+    troubled = {
+        pod
+        for workload in service.workloads()
+        for defect in defects_at(snapshot, workload, None)
+        for pod in defect.related
+    }
+    return any(is_ready(item) and pod not in troubled for pod, item in service.pods().items())
+
+
+def _blocking_policies(snapshot: Snapshot, client: Ref, edge: Edge) -> Iterator[Finding]:
+    """Yield the NetworkPolicies between a route's controller or a workload, and the Service that it calls."""
+    if edge.target.kind != "Service" or not snapshot.of("NetworkPolicy"):
+        return
+    if client.kind in ROUTES and edge.port:
+        references = snapshot.derived(References).of.get(client, ())
+        gateways = [reference.target for reference in references if reference.target.kind == "Gateway"]
+        controllers = (
+            workload
+            for gate in (client, *gateways)
+            for entrance in entrances(snapshot, gate)
+            for workload in Service(snapshot, entrance).workloads()
+        )
+        yield from policies.between(snapshot, next(controllers, None), edge.target, edge.port)
+    elif client in snapshot.derived(Pods).of:
+        yield from policies.between(snapshot, client, edge.target, edge.port)
+        for resolver in messages.resolvers(snapshot):
+            yield from policies.between(snapshot, client, resolver, _DNS_PORT)
+
+
+def _unrouted(snapshot: Snapshot, request: Request) -> Iterator[Cause]:
+    """A host that no route names is a suspect if routes name its neighbours."""
+    domain = request.host.partition(".")[2]
+    answered = request.symptom in {"http", "tls"}
+    if not (domain and answered and snapshot.knows("Ingress")) or routes(snapshot, request.host):
+        return
+    routed = (host for kind in ROUTES for item in snapshot.of(kind).values() for host in hosts(item))
+    if any(host.partition(".")[2] == domain for host in routed):
+        defect = Finding.of(HOST_NOT_ROUTED, request.start, "no Ingress and no route names it", suspect=True)
+        yield Cause(request.start, "suspect", defect, (request.start,))
+
+
+def _cause(snapshot: Snapshot, path: Path, chain: Chain, *, firm: bool) -> Cause:
+    root = chain[-1]
+    references = snapshot.derived(References).of.get(root.object, ())
+    settings = (
+        reference.target for reference in references if reference.target.kind in {"Secret", "ConfigMap"}
+    )
+    nearest_first = (*(defect.object for defect in reversed(chain)), *root.related, *settings)
+    since = next((defect.since for defect in reversed(chain) if defect.since), "")
+    return Cause(
+        start=path[0],
+        certainty="cause" if firm and not any(defect.suspect for defect in chain) else "suspect",
+        finding=root,
+        path=tuple(dict.fromkeys((*path, *(defect.object for defect in chain)))),
+        symptoms=chain[:-1],
+        change=last_change(snapshot, nearest_first, since),
+    )

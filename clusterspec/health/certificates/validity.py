@@ -1,0 +1,174 @@
+"""Certificates that are in use and have expired, do not fit, or will fail although they are still Ready."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.certificates import renewal_loops
+from clusterspec.health.certificates.rules import (
+    AUTHORITY_ENDS_FIRST,
+    AUTHORITY_REPLACED,
+    CERTIFICATE_EXPIRED,
+    CERTIFICATE_FOR_OTHER_NAMES,
+    NOT_RENEWED,
+    STALE_CERTIFICATE,
+)
+from clusterspec.health.fields import Pods
+from clusterspec.health.references.index import CERTIFICATE, Reference, References, covers
+from clusterspec.health.references.missing import KEY_NOT_FOUND
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
+from clusterspec.text import listed
+
+_MONTH_SECONDS = 30 * 86400
+Uses = Sequence[tuple[Ref, Reference]]
+
+
+def analyze(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield all these findings. Most need the Secrets."""
+    yield from renewal_loops.analyze(snapshot)
+    for secret, uses in snapshot.derived(References).to.items():
+        if secret.kind in {"Secret", "ConfigMap"} and "data" in snapshot.get(secret):
+            yield from _in_use(snapshot, secret, uses)
+    for certificate, item in snapshot.of("Certificate").items():
+        secret = Ref("Secret", certificate.namespace, str(table(item, "spec").get("secretName")))
+        for issuer in _targets(snapshot, certificate, "its issuerRef"):
+            for authority in _targets(snapshot, issuer, "its ca"):
+                replaced = list(_authority_replaced(snapshot, certificate, secret, issuer, authority))
+                yield from replaced or _authority_ends_first(snapshot, certificate, authority)
+    for secret, item in snapshot.of("Secret").items():
+        if issued := table(item, "status").get("notBefore"):
+            yield from _stale_mounts(snapshot, secret, issued)
+
+
+def _targets(snapshot: Snapshot, ref: Ref, where: str) -> list[Ref]:
+    references = snapshot.derived(References).of.get(ref, ())
+    return [reference.target for reference in references if reference.where == where]
+
+
+def _in_use(snapshot: Snapshot, secret: Ref, uses: Uses) -> Iterator[Finding]:
+    """Yield the gravest flaw of the certificate in a Secret. Scrubbing has put its fields into the status."""
+    item = snapshot.get(secret)
+    certificate = table(item, "status")
+    names: list[str] = certificate.get("dnsNames") or []
+    required = [(user, reference) for user, reference in uses if reference.need != "perhaps"]
+    served = [(user, reference) for user, reference in uses if reference.where == CERTIFICATE]
+    uncovered = [
+        (user, reference)
+        for user, reference in served
+        if reference.host and not any(covers(name, reference.host) for name in names)
+    ]
+    issued_for = table(item, "metadata", "annotations").get("cert-manager.io/certificate-name")
+    if certificate and required and snapshot.age(certificate["notAfter"]) > 0:
+        message = f"its certificate expired at {certificate['notAfter']}"
+        yield _of_secret(snapshot, CERTIFICATE_EXPIRED, secret, message, required)
+    elif names and uncovered:
+        message = f"its certificate does not cover {uncovered[0][1].host}, only {listed(names)}"
+        yield _of_secret(snapshot, CERTIFICATE_FOR_OTHER_NAMES, secret, message, uncovered)
+    elif (
+        issued_for
+        and not snapshot.derived(References).makers.get(secret)
+        and _is_orphan(snapshot, secret, issued_for)
+    ):
+        message = f"nothing renews it, because its Certificate {issued_for} is gone or writes another Secret"
+        yield _of_secret(snapshot, NOT_RENEWED, secret, message, uses)
+    elif served and not all(table(item, "data").get(key) for key in ("tls.crt", "tls.key")):
+        yield _of_secret(snapshot, KEY_NOT_FOUND, secret, "it lacks tls.crt or tls.key", served)
+
+
+def _of_secret(snapshot: Snapshot, rule: Rule, secret: Ref, message: str, uses: Uses) -> Finding:
+    users = tuple(dict.fromkeys(user for user, _ in uses))
+    makers = snapshot.derived(References).makers.get(secret, ())
+    return Finding.of(
+        rule,
+        secret,
+        f"{message}; {users[0]} uses it",
+        remediation=f"Find out why it is not renewed: `{makers[0].kubectl('describe')}`"
+        if makers and rule is not CERTIFICATE_FOR_OTHER_NAMES
+        else None,
+        related=users,
+        because=makers,
+        needed_by=users,
+        latent=rule is NOT_RENEWED,
+    )
+
+
+def _is_orphan(snapshot: Snapshot, secret: Ref, certificate: str) -> bool:
+    """Whether a Secret that no Certificate beside it writes is no copy of one in another namespace."""
+    originals = (ref for ref in snapshot.of("Certificate") if ref.name == certificate)
+    return snapshot.knows("Certificate") and all(ref.namespace == secret.namespace for ref in originals)
+
+
+def _authority_replaced(
+    snapshot: Snapshot, certificate: Ref, secret: Ref, issuer: Ref, authority: Ref
+) -> Iterator[Finding]:
+    leaf = table(snapshot.get(secret), "status")
+    root = table(snapshot.get(authority), "status")
+    for what, signer, present in (
+        ("key", leaf.get("authorityKeyId"), root.get("subjectKeyId")),
+        ("name", leaf.get("issuer"), root.get("subject")),
+    ):
+        if signer and present and present != signer:
+            yield Finding.of(
+                AUTHORITY_REPLACED,
+                certificate,
+                f"it is signed by an earlier {what} of {issuer}, so whoever trusts {authority} rejects it",
+                Evidence(f"certificate in {secret}", f"{what} of the former authority: {signer}"),
+                Evidence(f"certificate in {authority}", f"its {what}: {present}"),
+                remediation=f"Have it issued again: `cmctl renew -n {certificate.namespace} {certificate.name}`",
+                related=(secret, issuer, authority),
+                latent=True,
+            )
+            return
+
+
+def _authority_ends_first(snapshot: Snapshot, certificate: Ref, authority: Ref) -> Iterator[Finding]:
+    """cert-manager renews a certificate by its own end alone. An authority that has ended is reported as expired."""
+    end = table(snapshot.get(authority), "status").get("notAfter")
+    renewal = table(snapshot.get(certificate), "status").get("renewalTime")
+    if end and renewal and end < renewal and -_MONTH_SECONDS < snapshot.age(end) <= 0:
+        message = (
+            f"its certificate expires at {end}, "
+            f"and {certificate}, which it has signed, is not renewed before {renewal}"
+        )
+        yield Finding.of(AUTHORITY_ENDS_FIRST, authority, message, related=(certificate,), latent=True)
+
+
+def _stale_mounts(snapshot: Snapshot, secret: Ref, issued: str) -> Iterator[Finding]:
+    """The kubelet never updates a file that is mounted by subPath."""
+    for workload in dict.fromkeys(user for user, _ in snapshot.derived(References).to.get(secret, ())):
+        for pod, item in snapshot.derived(Pods).alive(workload):
+            started = {
+                status["name"]: table(status, "state", "running").get("startedAt", issued)
+                for status in tables(table(item, "status").get("containerStatuses"))
+            }
+            for container in tables(table(item, "spec").get("containers")):
+                files = _mounted_by_subpath(item, container, secret)
+                if files and started.get(container["name"], issued) < issued:
+                    yield Finding.of(
+                        STALE_CERTIFICATE,
+                        workload,
+                        f"container {container['name']} mounts {files[0]} by subPath, so it has an earlier "
+                        f"certificate than {secret}, which was renewed at {issued}",
+                        related=(pod, secret),
+                        latent=True,
+                        young=snapshot.age(issued) < STALE_CERTIFICATE.grace,
+                        since=issued,
+                    )
+
+
+def _mounted_by_subpath(pod: JsonObject, container: JsonObject, secret: Ref) -> list[str]:
+    """Return the paths of the Secret's single files, but for ca.crt, which a renewal leaves as it is."""
+    volumes = {
+        volume["name"]
+        for volume in tables(table(pod, "spec").get("volumes"))
+        if table(volume, "secret").get("secretName") == secret.name
+    }
+    return [
+        mount["mountPath"]
+        for mount in tables(container.get("volumeMounts"))
+        if mount["name"] in volumes and mount.get("subPath", "ca.crt") != "ca.crt"
+    ]

@@ -1,0 +1,194 @@
+"""The parts of objects that several analyzers read."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from clusterspec.findings.finding import Evidence
+from clusterspec.findings.ref import Ref
+from clusterspec.health.snapshot import Snapshot, kind_of
+from clusterspec.probes.cluster import listing
+from clusterspec.probes.jsonobjects import JsonObject, part, parts, table, tables
+
+WORKLOADS = ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "ReplicationController")
+SCRATCH = re.compile(r"clusterspec-[0-9a-f]{8}-")
+_MANAGED_BY = "app.kubernetes.io/managed-by"
+_LONGEST_MESSAGE = 600
+_MOST_OWNERS = 8
+"""In a chain of owner references, which may be a cycle."""
+
+
+def line(text: object) -> str:
+    """Return a message as one line; of a long one the beginning and the end, where its reason stands."""
+    found = " ".join(str(text or "").split())
+    half = _LONGEST_MESSAGE // 2
+    return found if len(found) <= _LONGEST_MESSAGE else f"{found[:half]} … {found[-half:]}"
+
+
+def conditions(item: JsonObject) -> list[JsonObject]:
+    """Return the conditions of an object."""
+    return tables(table(item, "status").get("conditions"))
+
+
+def condition(item: JsonObject, name: str) -> JsonObject:
+    """Return a condition; empty if the object lacks it."""
+    return next((entry for entry in conditions(item) if entry.get("type") == name), dict[str, Any]())
+
+
+def of_condition(ref: Ref, said: JsonObject) -> Evidence:
+    """Quote a condition."""
+    state = "=".join(str(said[key]) for key in ("type", "status") if key in said)
+    return Evidence(f"condition {state} of {ref}", _words(said))
+
+
+def of_event(ref: Ref, event: JsonObject) -> Evidence:
+    """Quote an Event."""
+    return Evidence(f"event of {ref}", _words(event))
+
+
+def _words(said: JsonObject) -> str:
+    return line(": ".join(str(said[key]) for key in ("reason", "message") if said.get(key)))
+
+
+def created(item: JsonObject) -> str:
+    """Return when an object was created."""
+    return part(item, "metadata").get("creationTimestamp") or ""
+
+
+def labels(item: JsonObject) -> Mapping[str, str]:
+    """Return the labels of an object or a template."""
+    return table(item, "metadata", "labels")
+
+
+def selects(selector: JsonObject, found: Mapping[str, str]) -> bool:
+    """Whether a LabelSelector, or a term of a node's affinity, matches these labels."""
+    return listing.selects(selector, found)
+
+
+def template(item: JsonObject) -> JsonObject:
+    """Return a pod itself, or the template of a workload's pods; empty for other objects."""
+    if item.get("kind") == "Pod":
+        return item
+    found = table(table(item, "spec", "jobTemplate") or item, "spec", "template")
+    return found if tables(table(found, "spec").get("containers")) else {}
+
+
+def containers(pod: JsonObject) -> list[JsonObject]:
+    """Return the containers of a pod or a template, then its init containers."""
+    spec = table(pod, "spec")
+    return [*tables(spec.get("containers")), *tables(spec.get("initContainers"))]
+
+
+def is_alive(pod: JsonObject) -> bool:
+    """Whether a pod has neither ended nor been deleted."""
+    ended = part(pod, "status").get("phase") in {"Succeeded", "Failed"}
+    return not ended and "deletionTimestamp" not in pod["metadata"]
+
+
+def is_ready(pod: JsonObject) -> bool:
+    """Whether a pod gets the traffic of its Services."""
+    return condition(pod, "Ready").get("status") == "True" and is_alive(pod)
+
+
+def owner(snapshot: Snapshot, ref: Ref) -> Ref | None:
+    """Return the controller of an object, or else its first owner; the snapshot may not have it."""
+    owners = parts(snapshot.get(ref), "metadata", "ownerReferences")
+    if not owners:
+        return None
+    controller = max(owners, key=lambda reference: bool(reference.get("controller")))
+    kind, name = kind_of(controller["kind"], controller.get("apiVersion")), controller["name"]
+    # An owner may belong to no namespace, and its group may be misspelt by hand.
+    candidates = (
+        Ref(kind, ref.namespace, name),
+        Ref(kind, "", name),
+        Ref(controller["kind"], ref.namespace, name),
+    )
+    return next((candidate for candidate in candidates if candidate in snapshot.objects), candidates[0])
+
+
+class Pods:
+    """The pods of a snapshot by their workloads and labels: `snapshot.derived(Pods)`.
+
+    Attributes:
+        workload: of each pod; a pod that nothing in the snapshot controls is its own.
+        of: the pods of each workload, also those that have ended.
+        owned: the objects that each object owns.
+
+    """
+
+    def __init__(self, snapshot: Snapshot) -> None:
+        self._snapshot = snapshot
+        self._tops: dict[Ref, Ref] = {}
+        self._owners = {ref: owner(snapshot, ref) for ref in snapshot.objects}
+        self.workload: dict[Ref, Ref] = {}
+        self.of = defaultdict[Ref, list[Ref]](list)
+        self.owned = defaultdict[Ref, list[Ref]](list)
+        self._labelled = defaultdict[tuple[str, str, str], list[Ref]](list)
+        for ref, above in self._owners.items():
+            if above:
+                self.owned[above].append(ref)
+        for ref in sorted(snapshot.of("Pod")):
+            self.workload[ref] = self.top(ref)
+            self.of[self.workload[ref]].append(ref)
+        for ref, item in snapshot.objects.items():
+            if ref.kind in {"Pod", "CronJob", "Job"} or (ref.kind in WORKLOADS and self.top(ref) == ref):
+                for pair in labels(template(item)).items():
+                    self._labelled[ref.namespace, *pair].append(ref)
+
+    def top(self, ref: Ref) -> Ref:
+        """Return the workload of a pod, a ReplicaSet or a Job; any other object is its own."""
+        if ref not in self._tops:
+            self._tops[ref] = self._find_top(ref)
+        return self._tops[ref]
+
+    def _find_top(self, ref: Ref) -> Ref:
+        snapshot, above = self._snapshot, self._owners.get(ref)
+        if above is None or above.kind == "Node" or ref.kind not in {"Pod", "ReplicaSet", "Job"}:
+            return ref
+        if above in snapshot.objects:
+            return self.top(above) if above.kind != ref.kind else ref
+        # A Deployment names its ReplicaSets by itself and a hash.
+        own = labels(snapshot.get(ref))
+        name, _, suffix = above.name.rpartition("-")
+        deployment = Ref("Deployment", ref.namespace, name)
+        named = above.kind == "ReplicaSet" and own.get("pod-template-hash", suffix) == suffix
+        selector = part(snapshot.get(deployment), "spec", "selector")
+        return deployment if named and deployment in snapshot.objects and selects(selector, own) else ref
+
+    def labelled(self, namespace: str, wanted: Mapping[str, str]) -> Sequence[Ref]:
+        """Return the pods that have these labels, and the workloads whose templates have them."""
+        with_each_label = (self._labelled.get((namespace, *pair), ()) for pair in wanted.items())
+        fewest = min(with_each_label, key=len, default=())
+        return [ref for ref in fewest if wanted.items() <= labels(template(self._snapshot.get(ref))).items()]
+
+    def alive(self, workload: Ref) -> Iterator[tuple[Ref, JsonObject]]:
+        """Yield the pods of a workload that have neither ended nor been deleted."""
+        every = ((ref, self._snapshot.get(ref)) for ref in self.of.get(workload, ()))
+        return ((ref, pod) for ref, pod in every if is_alive(pod))
+
+
+def desired(ref: Ref, item: JsonObject) -> int:
+    """Return how many pods a workload should have."""
+    if ref.kind == "DaemonSet":
+        return part(item, "status").get("desiredNumberScheduled", 0)
+    replicas = table(item, "spec").get("replicas")
+    return replicas if isinstance(replicas, int) else 1
+
+
+def is_scratch(snapshot: Snapshot, ref: Ref) -> bool:
+    """Whether a scenario made an object, or a controller made it for such an object."""
+    found: Ref | None = ref
+    for _ in range(_MOST_OWNERS):
+        if found is None:
+            break
+        item = snapshot.get(found)
+        claim = table(item, "spec", "claimRef").get("namespace", "")
+        space = labels(snapshot.get(Ref("Namespace", "", found.namespace)))
+        ours = "clusterspec" in {labels(item).get(_MANAGED_BY), space.get(_MANAGED_BY)}
+        if ours or SCRATCH.search(f"{found.namespace} {found.name} {claim}"):
+            return True
+        found = owner(snapshot, found)
+    return False

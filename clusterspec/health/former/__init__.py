@@ -1,1 +1,0 @@
-"""Former names of modules. The package searches this folder too, so they import as they did."""

@@ -1,0 +1,128 @@
+"""Which object applies which, and the change that came just before a failure."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.causes.model import Change
+from clusterspec.health.fields import Pods, containers, created, labels, template
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, part, table, tables
+from clusterspec.text import listed
+
+_APPLIERS = {"HelmRelease": "helm.toolkit.fluxcd.io", "Kustomization": "kustomize.toolkit.fluxcd.io"}
+"""Each with the prefix of the labels that it puts on what it applies."""
+_JUST_BEFORE_SECONDS = 900
+"""A Deployment reports a failed rollout after ten minutes. What has worked for longer is no lead."""
+_SLACK_SECONDS = 30
+"""The steps of one change may be so far apart, so the last of them may come after the failure."""
+_PARTS_OF_AN_ID = 4
+
+
+def applier(item: JsonObject) -> Ref | None:
+    """Return the HelmRelease or Kustomization that applied an object."""
+    own = labels(item)
+    named = (
+        Ref(kind, own.get(f"{prefix}/namespace", ""), own[f"{prefix}/name"])
+        for kind, prefix in _APPLIERS.items()
+        if f"{prefix}/name" in own
+    )
+    return next(named, None)
+
+
+def _by_applier(snapshot: Snapshot) -> dict[Ref, list[Ref]]:
+    found = defaultdict[Ref, list[Ref]](list)
+    for ref, item in snapshot.objects.items():
+        if (above := applier(item)) and above != ref and not item["metadata"].get("ownerReferences"):
+            found[above].append(ref)
+    return found
+
+
+def inventory(item: JsonObject) -> list[Ref]:
+    """Return the objects that a Kustomization or a HelmRelease lists in its status."""
+    # An id is like shop_web_apps_Deployment.
+    ids = (
+        str(entry.get("id")).split("_") for entry in tables(table(item, "status", "inventory").get("entries"))
+    )
+    return [Ref(words[-1], words[0], words[1]) for words in ids if len(words) >= _PARTS_OF_AN_ID]
+
+
+def applied(snapshot: Snapshot, ref: Ref, item: JsonObject) -> list[Ref]:
+    """Return what a Kustomization, a HelmRelease or an Application of Argo CD has applied."""
+    of_argo = (
+        Ref(str(resource.get("kind")), str(resource.get("namespace") or ""), str(resource.get("name")))
+        for resource in tables(table(item, "status").get("resources"))
+    )
+    every = (*inventory(item), *of_argo, *snapshot.derived(_by_applier).get(ref, ()))
+    return [other for other in dict.fromkeys(every) if other != ref]
+
+
+def last_change(snapshot: Snapshot, refs: Iterable[Ref], since: str) -> Change | None:
+    """Return the last change of these objects shortly before a time; "": before now.
+
+    It has no revision: Flux tells only its newest one, whichever has changed an object. `clusterspec.changes` finds it.
+    """
+    age = snapshot.age(since) if since else 0
+    changes = (
+        change for ref in dict.fromkeys(refs) if ref.kind != "Pod" for change in _changes(snapshot, ref)
+    )
+    near = [
+        change
+        for change in changes
+        if age - _SLACK_SECONDS <= snapshot.age(change.at) <= age + _JUST_BEFORE_SECONDS
+    ]
+    return max(near, key=lambda change: change.at, default=None)
+
+
+def _changes(snapshot: Snapshot, ref: Ref) -> Iterator[Change]:
+    item = snapshot.get(ref)
+    for write in tables(part(item, "metadata").get("managedFields")):
+        fields = [
+            str(field)
+            for field in write.get("fields") or ()
+            if not field.startswith("metadata.") or field == "metadata.labels"
+        ]
+        time, manager = write.get("time"), str(write.get("manager", ""))
+        if not (fields and time) or write.get("subresource") == "status":
+            continue
+        what = (
+            "created"
+            if time == created(item)
+            else _rollout(snapshot, ref, time) or f"written ({listed(fields)})"
+        )
+        yield Change(ref, time, what, manager)
+    if ref.kind in _APPLIERS:
+        for latest in tables(table(item, "status").get("history"))[:1]:
+            if time := latest.get("firstReconciled") or latest.get("lastDeployed"):
+                yield Change(ref, str(time), "reconciled")
+
+
+def _rollout(snapshot: Snapshot, ref: Ref, time: str) -> str:
+    """Say how the last two templates of a Deployment differ, if the last one came at this time."""
+    owned = snapshot.derived(Pods).owned.get(ref, ())
+    replica_sets = sorted((snapshot.get(child) for child in owned if child.kind == "ReplicaSet"), key=created)
+    if (
+        len(replica_sets) <= 1
+        or abs(snapshot.age(created(replica_sets[-1])) - snapshot.age(time)) > _SLACK_SECONDS
+    ):
+        return ""
+    old, new = template(replica_sets[-2]), template(replica_sets[-1])
+    differences = [
+        key
+        for key in _differing(part(old, "spec"), part(new, "spec"))
+        if key not in {"containers", "initContainers"}
+    ]
+    for before, after in zip(containers(old), containers(new), strict=False):
+        differences += (
+            f"image {before.get(key)} to {after.get(key)}"
+            if key == "image"
+            else f"{key} of container {after['name']}"
+            for key in _differing(before, after)
+        )
+    return f"changed {listed(differences)}" if differences else ""
+
+
+def _differing(before: JsonObject, after: JsonObject) -> list[str]:
+    return [key for key in sorted({*before, *after}) if before.get(key) != after.get(key)]

@@ -1,0 +1,79 @@
+"""Objects that two others write, while both may report success."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.gitops.appliers import inventory
+from clusterspec.health.references.index import References
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import duration, table, tables
+from clusterspec.text import listed
+
+WRITTEN_TWICE = Rule(
+    "WrittenTwice",
+    summary="Several Certificates write the same Secret.",
+    remediation="Give each Certificate a secretName of its own.",
+    failing="Two Certificates of a namespace have `secretName: tls`.",
+    harmless="An ExternalSecret merges further keys into the Secret of a Certificate.",
+    check="references",
+    needs=("Certificate",),
+    own_reasons=("SeveralCertificates",),
+)
+APPLIED_TWICE = Rule(
+    "AppliedTwice",
+    summary="Several Kustomizations of Flux apply one object, and keep overwriting each other.",
+    remediation="Remove it from all but one, with prune switched off for that change.",
+    failing="An object is in two inventories, and was changed for the 17th time a moment ago.",
+    harmless="Both apply the same manifest, so its generation stays 1.",
+    check="conditions",
+    needs=("Kustomization",),
+)
+
+_GENERATION_AFTER_A_FIGHT = 3
+"""That of an object that was created, changed, and changed back. Equal manifests leave the generation alone."""
+
+
+def analyze(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the objects of two Kustomizations, and the Secrets of two Certificates."""
+    yield from _applied_twice(snapshot)
+    for secret, makers in snapshot.derived(References).makers.items():
+        # An ExternalSecret may merge into a Secret, and says itself when it cannot own one.
+        certificates = [maker for maker in makers if maker.kind == "Certificate"]
+        if len(certificates) > 1:
+            names = listed([*map(str, certificates)])
+            message = f"{names} have the same secretName, so it has the certificate of only one"
+            yield Finding.of(WRITTEN_TWICE, secret, message, related=certificates, latent=True)
+
+
+def _applied_twice(snapshot: Snapshot) -> Iterator[Finding]:
+    appliers = defaultdict[Ref, list[Ref]](list)
+    for kustomization, item in snapshot.of("Kustomization").items():
+        if not table(item, "spec").get("suspend"):
+            for applied in dict.fromkeys(inventory(item)):
+                appliers[applied].append(kustomization)
+    for ref, kustomizations in appliers.items():
+        generation = table(snapshot.get(ref), "metadata").get("generation", 0)
+        fought_over = len(kustomizations) > 1 and generation >= _GENERATION_AFTER_A_FIGHT
+        if fought_over and _was_just_written(snapshot, ref, kustomizations):
+            yield Finding.of(
+                APPLIED_TWICE,
+                ref,
+                f"{listed([*map(str, kustomizations)])} each apply it and overwrite each other; "
+                f"it is at generation {generation}",
+                *(Evidence(f"inventory of {kustomization}", str(ref)) for kustomization in kustomizations),
+                related=kustomizations,
+                latent=True,
+            )
+
+
+def _was_just_written(snapshot: Snapshot, ref: Ref, kustomizations: Sequence[Ref]) -> bool:
+    """Whether its last change lies within two intervals of the slowest Kustomization."""
+    writes = tables(table(snapshot.get(ref), "metadata").get("managedFields"))
+    ages = (snapshot.age(write.get("time")) for write in writes if not write.get("subresource"))
+    specs = (table(snapshot.get(kustomization), "spec") for kustomization in kustomizations)
+    return min(ages, default=0) < 2 * max(duration(spec.get("interval")) for spec in specs).total_seconds()

@@ -1,0 +1,1 @@
+"""Ingresses, routes and the way to a website."""

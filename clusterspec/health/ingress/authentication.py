@@ -1,0 +1,192 @@
+"""What a proxy demands before it passes a request on, by annotations, Traefik's middlewares, filters and policies."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from ipaddress import ip_network
+from typing import Literal
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import labels, selects
+from clusterspec.health.ingress.listeners import Listener
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
+
+Middlewares = Mapping[Ref, JsonObject]
+"""Traefik's middlewares with their specs, also those within a chain."""
+
+_LOGIN_ANNOTATIONS = ("auth-url", "auth-type", "auth-idp-oidc")
+_ADDRESS_ANNOTATIONS = ("whitelist-source-range", "allowlist-source-range", "allow-list")
+_LOGIN_MIDDLEWARES = ("forwardAuth", "basicAuth", "digestAuth")
+_ADDRESS_MIDDLEWARES = ("ipAllowList", "ipWhiteList")
+_PATH_MIDDLEWARES = frozenset(
+    {"stripPrefix", "stripPrefixRegex", "addPrefix", "replacePath", "replacePathRegex"}
+)
+_LOGIN_PLUGIN = re.compile(r"(?i)oidc|openid|oauth")
+_LOGIN_POLICIES = {
+    # Envoy Gateway
+    "SecurityPolicy": ("oidc", "basicAuth", "extAuth", "jwt", "apiKeyAuth"),
+    # kgateway
+    "TrafficPolicy": ("oauth2", "basicAuth", "extAuth", "jwtAuth", "apiKeyAuth"),
+}
+_BOT_FILTER = re.compile(r"(?i)crowdsec|bouncer|anubis|geoblock|geoip")
+"""These are called as a login server is, and let an ordinary stranger in."""
+
+
+@dataclass(frozen=True, slots=True)
+class Guard:
+    """A demand of the proxy.
+
+    object: the policy, the Middleware, or the route that has the annotation or filter. setting: its field.
+    demands: a login or a token, a client address from a list, or a client certificate.
+    ranges: that list; empty if it is not known.
+    """
+
+    object: Ref
+    setting: str
+    demands: Literal["login", "address", "certificate"] = "login"
+    ranges: tuple[str, ...] = ()
+
+    def __str__(self) -> str:
+        return f"{self.setting} of {self.object}"
+
+
+def _ranges(written: Iterable[object]) -> tuple[str, ...]:
+    try:
+        return tuple(str(ip_network(str(text).strip(), strict=False)) for text in written)
+    except ValueError:
+        return ()
+
+
+def of_annotations(ingress: Ref, annotations: JsonObject) -> Iterator[Guard]:
+    """Yield the guards in the annotations of an Ingress, as ingress-nginx, HAProxy and AWS spell them."""
+    for key, value in annotations.items():
+        name = key.rpartition("/")[2]
+        if name in _LOGIN_ANNOTATIONS and value not in ("", "none") and not _BOT_FILTER.search(str(value)):
+            yield Guard(ingress, name)
+        elif name in _ADDRESS_ANNOTATIONS:
+            yield Guard(ingress, name, "address", _ranges(str(value).split(",")))
+        elif name == "auth-tls-secret":
+            yield Guard(ingress, name, "certificate")
+
+
+def middlewares_of_ingress(snapshot: Snapshot, ingress: Ref) -> Middlewares:
+    """Return those in the annotation of an Ingress."""
+    if not snapshot.of("Middleware"):
+        return {}
+    annotation = table(snapshot.get(ingress), "metadata", "annotations").get(
+        "traefik.ingress.kubernetes.io/router.middlewares", ""
+    )
+    return middlewares_named(snapshot, "", [{"name": name.strip()} for name in str(annotation).split(",")])
+
+
+def middlewares_of_filters(snapshot: Snapshot, route: Ref, filters: Iterable[JsonObject]) -> Middlewares:
+    """Return those in the filters of a rule of an HTTPRoute."""
+    extensions = (table(entry, "extensionRef") for entry in filters)
+    named = [extension for extension in extensions if extension.get("kind") == "Middleware"]
+    return middlewares_named(snapshot, route.namespace, named)
+
+
+def middlewares_named(snapshot: Snapshot, namespace: str, references: Iterable[JsonObject]) -> Middlewares:
+    """Return those that exist, of references by name and namespace or as NAMESPACE-NAME@kubernetescrd."""
+    found: dict[Ref, JsonObject] = {}
+    pending = [(namespace, reference) for reference in references]
+    while pending:
+        within, reference = pending.pop(0)
+        name = str(reference.get("name"))
+        plain = Ref("Middleware", str(reference.get("namespace") or within), name)
+        middleware = snapshot.derived(_by_qualified_name).get(name, plain)
+        if middleware in snapshot.objects and middleware not in found:
+            found[middleware] = spec = table(snapshot.get(middleware), "spec")
+            pending += (
+                (middleware.namespace, link) for link in tables(table(spec, "chain").get("middlewares"))
+            )
+    return found
+
+
+def _by_qualified_name(snapshot: Snapshot) -> Mapping[str, Ref]:
+    return {f"{ref.namespace}-{ref.name}@kubernetescrd": ref for ref in snapshot.of("Middleware")}
+
+
+def of_middlewares(middlewares: Middlewares) -> Iterator[Guard]:
+    """Yield the guards among middlewares."""
+    for middleware, spec in middlewares.items():
+        if not _BOT_FILTER.search(f"{middleware.name} {table(spec, 'forwardAuth').get('address')}"):
+            yield from (Guard(middleware, field) for field in _LOGIN_MIDDLEWARES if field in spec)
+        yield from (Guard(middleware, name) for name in table(spec, "plugin") if _LOGIN_PLUGIN.search(name))
+        yield from (
+            Guard(middleware, field, "address", _ranges(table(spec, field).get("sourceRange") or ()))
+            for field in _ADDRESS_MIDDLEWARES
+            if field in spec
+        )
+
+
+def change_paths(middlewares: Middlewares) -> bool:
+    """Whether one of these gives the backend another path."""
+    return any(_PATH_MIDDLEWARES & spec.keys() for spec in middlewares.values())
+
+
+def of_filters(route: Ref, filters: Iterable[JsonObject]) -> Iterator[Guard]:
+    """Yield the guards among the filters of Gateway API itself, and NGINX Gateway Fabric's."""
+    for entry in filters:
+        if entry.get("type") == "ExternalAuth" and not _BOT_FILTER.search(str(entry)):
+            yield Guard(route, "the filter ExternalAuth")
+        elif (extension := table(entry, "extensionRef")).get("kind") == "AuthenticationFilter":
+            yield Guard(
+                Ref("AuthenticationFilter", route.namespace, str(extension.get("name"))), "the filter"
+            )
+
+
+def of_policies(snapshot: Snapshot, route: Ref, rule: str, listener: Listener | None) -> Iterator[Guard]:
+    """Yield the guards of the policies for a rule of a route at one listener.
+
+    The most specific policy replaces the others, unless it merges with them: rule, route, listener, Gateway.
+    """
+    above = [(listener.gateway, listener.name), (listener.gateway, "")] if listener else []
+    for kind in filter(snapshot.of, _LOGIN_POLICIES):
+        yield from _most_specific(snapshot, kind, [(route, rule), (route, ""), *above])
+
+
+def _most_specific(
+    snapshot: Snapshot, kind: str, targets: Sequence[tuple[Ref | None, str]]
+) -> Iterator[Guard]:
+    for target, section in dict.fromkeys(targets):
+        policies = {
+            policy: table(item, "spec")
+            for policy, item in snapshot.of(kind).items()
+            if target and _is_attached(snapshot, policy, target, section)
+        }
+        for policy, spec in policies.items():
+            yield from _of_policy(policy, spec)
+        if policies and not any(spec.get("mergeType") for spec in policies.values()):
+            return
+
+
+def _is_attached(snapshot: Snapshot, policy: Ref, target: Ref, section: str) -> bool:
+    spec = table(snapshot.get(policy), "spec")
+    by_name = any(
+        Ref(str(named.get("kind")), str(named.get("namespace") or policy.namespace), str(named.get("name")))
+        == target
+        and (named.get("sectionName") or "") == section
+        for named in tables([spec.get("targetRef"), *tables(spec.get("targetRefs"))])
+    )
+    selectable = not section and policy.namespace == target.namespace
+    return by_name or any(
+        selectable and selector.get("kind") == target.kind and selects(selector, labels(snapshot.get(target)))
+        for selector in tables(spec.get("targetSelectors"))
+    )
+
+
+def _of_policy(policy: Ref, spec: JsonObject) -> Iterator[Guard]:
+    for field in _LOGIN_POLICIES[policy.kind]:
+        setting = table(spec, field)
+        is_off = setting.get("optional") or "disable" in setting
+        if setting and not is_off and not (field == "extAuth" and _BOT_FILTER.search(str(setting))):
+            yield Guard(policy, field)
+    authorization = table(spec, "authorization")
+    principals = (table(rule, "principal") for rule in tables(authorization.get("rules")))
+    written = [text for principal in principals for text in principal.get("clientCIDRs") or ()]
+    if written and authorization.get("defaultAction") != "Allow":
+        yield Guard(policy, "authorization", "address", _ranges(written))

@@ -1,0 +1,306 @@
+"""The hosts that a cluster publishes by Ingress, HTTPRoute, GRPCRoute, TLSRoute or Traefik's IngressRoute.
+
+A host is published as soon as a route names it, whether or not a controller serves that route.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
+from datetime import UTC, datetime
+from typing import Literal
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import is_scratch, labels
+from clusterspec.health.ingress import authentication, listeners, traefik_rules
+from clusterspec.health.ingress.authentication import Guard
+from clusterspec.health.ingress.listeners import Listener
+from clusterspec.health.snapshot import Snapshot, kind_of
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
+
+ROUTE_KINDS = ("Ingress", "HTTPRoute", "GRPCRoute", "TLSRoute", "IngressRoute")
+Match = Literal["prefix", "exact", "pattern"]
+Protocol = Literal["http", "grpc", "tls"]
+
+_ACME_SOLVER_LABEL = "acme.cert-manager.io/http01-solver"
+_NGINX = "nginx.ingress.kubernetes.io/"
+_HOST_NAME = re.compile(r"(?:\*\.)?[a-z0-9_-]{1,63}(?:\.[a-z0-9_-]{1,63})+")
+_SPECIAL_IN_PATTERN = re.compile(r"[(*?+$|\[{\\]|\.[*+]")
+_MATCHES: Mapping[str, Match] = {"Exact": "exact", "RegularExpression": "pattern"}
+_PROTOCOLS: Mapping[str, Protocol] = {"TLSRoute": "tls", "GRPCRoute": "grpc"}
+
+
+@dataclass(frozen=True, slots=True)
+class Backend:
+    """A Service and its port, by number or by name."""
+
+    service: Ref
+    port: int | str = 0
+
+
+@dataclass(frozen=True, slots=True)
+class Path:
+    """One match of one rule of a route.
+
+    Attributes:
+        route: the Ingress or route.
+        value: the path as written; "/" if the rule names none.
+        match: how a request's path is compared with it.
+        protocol: "tls" if the proxy passes the connection on unopened.
+        backends: empty if the proxy itself answers, or the backend is no Service.
+        listeners: those that accept the route for this host; empty if none does.
+        guards: what the proxy demands before it passes a request on.
+        middlewares: Traefik's, also those within a chain.
+        conditional: it also asks for a header, a method, a query or a client address.
+        redirects: the proxy answers with a redirect.
+        rewrites: the backend may get another path than the one requested.
+
+    """
+
+    route: Ref
+    value: str = "/"
+    match: Match = "prefix"
+    protocol: Protocol = "http"
+    backends: tuple[Backend, ...] = ()
+    listeners: tuple[Listener, ...] = ()
+    guards: tuple[Guard, ...] = ()
+    middlewares: tuple[Ref, ...] = ()
+    conditional: bool = False
+    redirects: bool = False
+    rewrites: bool = False
+
+    @property
+    def logins(self) -> tuple[Guard, ...]:
+        """The guards that ask for a login."""
+        return tuple(guard for guard in self.guards if guard.demands == "login")
+
+    @property
+    def sample(self) -> str:
+        """A path that a plain GET can request to reach this rule; "" if none is known."""
+        if self.conditional or not self.value.removeprefix("^").startswith("/"):
+            return ""
+        if self.match != "pattern":
+            return self.value
+        literal = _SPECIAL_IN_PATTERN.split(self.value.removeprefix("^"))[0] or "/"
+        return next((path for path in (literal, f"{literal}a", f"{literal}/") if self.matches(path)), "")
+
+    def matches(self, path: str) -> bool:
+        """Whether the path of a request matches it."""
+        if self.match == "pattern":
+            try:
+                return path.startswith("/") and re.match(self.value, path) is not None
+            except (re.error, FutureWarning):  # Go's syntax has more
+                return False
+        if self.match == "exact":
+            return path == self.value
+        return f"{path}/".startswith(f"{self.value.rstrip('/')}/")
+
+
+@dataclass(frozen=True, slots=True)
+class PublishedHost:
+    """A host name, which may begin with "*.", and the paths of all routes that name it."""
+
+    name: str
+    paths: tuple[Path, ...]
+
+    @property
+    def is_wildcard(self) -> bool:
+        """Whether it stands for many names."""
+        return self.name.startswith("*")
+
+    @property
+    def routes(self) -> tuple[Ref, ...]:
+        """The Ingresses and routes that name it."""
+        return tuple(dict.fromkeys(path.route for path in self.paths))
+
+    @property
+    def listeners(self) -> tuple[Listener, ...]:
+        """Where its requests enter the cluster."""
+        return tuple(dict.fromkeys(listener for path in self.paths for listener in path.listeners))
+
+    @property
+    def gateways(self) -> tuple[Ref, ...]:
+        """Its Gateways and IngressClasses."""
+        return tuple(dict.fromkeys(listener.gateway for listener in self.listeners if listener.gateway))
+
+    @property
+    def addresses(self) -> tuple[str, ...]:
+        """The addresses, or host names, of its load balancers. Its name may resolve to a proxy in front of them."""
+        return tuple(dict.fromkeys(address for listener in self.listeners for address in listener.addresses))
+
+    @property
+    def services(self) -> tuple[Ref, ...]:
+        """The Services behind it."""
+        return tuple(dict.fromkeys(backend.service for path in self.paths for backend in path.backends))
+
+    @property
+    def tls(self) -> bool:
+        """Whether the cluster declares TLS for it. A default certificate or a proxy in front may give it TLS anyway."""
+        return any(listener.tls for listener in self.listeners)
+
+    @property
+    def protected(self) -> tuple[Path, ...]:
+        """The paths at which the proxy asks for a login."""
+        return tuple(path for path in self.paths if path.logins)
+
+    @property
+    def internal(self) -> bool:
+        """Whether all of its Gateways and IngressClasses are meant for the private network."""
+        return bool(self.listeners) and all(listener.internal for listener in self.listeners)
+
+    @property
+    def served(self) -> tuple[Path, ...]:
+        """The paths that a visitor gets: those of listeners with TLS if there are any, since HTTP leads there."""
+        secure = tuple(path for path in self.paths if any(listener.tls for listener in path.listeners))
+        of_ingresses = tuple(path for path in self.paths if path.route.kind == "Ingress")
+        return tuple(dict.fromkeys((*secure, *of_ingresses))) if secure else self.paths
+
+    def path_for(self, requested: str) -> Path | None:
+        """Return the rule that gets a plain GET: an exact match, else the longest."""
+        matching = (path for path in self.served if not path.conditional and path.matches(requested))
+        return max(matching, key=lambda path: (path.match == "exact", len(path.value)), default=None)
+
+
+def published_hosts(snapshot: Snapshot) -> Mapping[str, PublishedHost]:
+    """Return the hosts by name, sorted, without those of scenarios and of ACME challenges."""
+    return snapshot.derived(_published_hosts)
+
+
+def of_objects(items: Iterable[JsonObject]) -> Mapping[str, PublishedHost]:
+    """As `published_hosts`, for listed or rendered objects, each with its "kind"."""
+    return published_hosts(Snapshot(items, datetime.now(UTC), {}))
+
+
+def host_named(hosts: Mapping[str, PublishedHost], name: str) -> PublishedHost | None:
+    """Return the host with this name, or else the most specific wildcard for it."""
+    wildcards = (host for host in hosts.values() if listeners.includes(host.name, name))
+    return hosts.get(name) or max(wildcards, key=lambda host: len(host.name), default=None)
+
+
+def paths_of(snapshot: Snapshot, route: Ref) -> Iterator[tuple[str, Path]]:
+    """Yield each host of one route with each of its paths."""
+    if route.kind == "Ingress":
+        return _of_ingress(snapshot, route)
+    return _of_traefik(snapshot, route) if route.kind == "IngressRoute" else _of_gateway_api(snapshot, route)
+
+
+def _published_hosts(snapshot: Snapshot) -> Mapping[str, PublishedHost]:
+    by_host = defaultdict[str, list[Path]](list)
+    for route, item in sorted(entry for kind in ROUTE_KINDS for entry in snapshot.of(kind).items()):
+        is_leaving = "deletionTimestamp" in table(item, "metadata")
+        if is_leaving or _ACME_SOLVER_LABEL in labels(item) or is_scratch(snapshot, route):
+            continue
+        for host, path in paths_of(snapshot, route):
+            if _HOST_NAME.fullmatch(name := host.lower().rstrip(".")):
+                by_host[name].append(path)
+    return {name: PublishedHost(name, tuple(dict.fromkeys(by_host[name]))) for name in sorted(by_host)}
+
+
+def _of_ingress(snapshot: Snapshot, ingress: Ref) -> Iterator[tuple[str, Path]]:
+    item = snapshot.get(ingress)
+    spec, annotations = table(item, "spec"), table(item, "metadata", "annotations")
+    rewrites = f"{_NGINX}rewrite-target" in annotations
+    by_pattern = rewrites or annotations.get(f"{_NGINX}use-regex") == "true"
+    protocol: Protocol = "http"
+    if annotations.get(f"{_NGINX}ssl-passthrough") == "true":
+        protocol = "tls"
+    elif str(annotations.get(f"{_NGINX}backend-protocol")).upper().startswith("GRPC"):
+        protocol = "grpc"
+    middlewares = authentication.middlewares_of_ingress(snapshot, ingress)
+    guards = (
+        *authentication.of_annotations(ingress, annotations),
+        *authentication.of_middlewares(middlewares),
+    )
+    for rule in tables(spec.get("rules")):
+        host = str(rule.get("host") or "")
+        for entry in tables(table(rule, "http").get("paths")) or [{"backend": spec.get("defaultBackend")}]:
+            value, service = str(entry.get("path") or "/"), table(entry, "backend", "service")
+            port = table(service, "port").get("number") or table(service, "port").get("name") or 0
+            backend = Backend(Ref("Service", ingress.namespace, str(service.get("name"))), port)
+            is_pattern = _SPECIAL_IN_PATTERN.search(value) and (
+                by_pattern or entry.get("pathType") != "Prefix"
+            )
+            path = Path(
+                ingress,
+                value,
+                "pattern" if is_pattern else _MATCHES.get(str(entry.get("pathType")), "prefix"),
+                protocol,
+                # "use-annotation" is the AWS controller's word for a backend that is no Service.
+                backends=(backend,) if service and port != "use-annotation" else (),
+                listeners=(listeners.of_ingress(snapshot, ingress, host),),
+                guards=guards,
+                middlewares=tuple(middlewares),
+                conditional=annotations.get(f"{_NGINX}canary") == "true",
+                redirects=any(f"{_NGINX}{how}-redirect" in annotations for how in ("permanent", "temporal")),
+                rewrites=rewrites or authentication.change_paths(middlewares),
+            )
+            yield host, path
+
+
+def _of_gateway_api(snapshot: Snapshot, route: Ref) -> Iterator[tuple[str, Path]]:
+    for host, accepting in listeners.of_route(snapshot, route).items():
+        for rule in tables(table(snapshot.get(route), "spec").get("rules")) or [{}]:
+            # A policy may be attached to only one of the listeners.
+            by_guards = defaultdict[tuple[Guard, ...], list[Listener]](list)
+            for listener in accepting or [None]:
+                guards = authentication.of_policies(snapshot, route, str(rule.get("name") or ""), listener)
+                by_guards[tuple(guards)] += filter(None, [listener])
+            for path in _of_rule(snapshot, route, rule):
+                for guards, alike in by_guards.items():
+                    yield host, replace(path, listeners=tuple(alike), guards=(*path.guards, *guards))
+
+
+def _of_rule(snapshot: Snapshot, route: Ref, rule: JsonObject) -> Iterator[Path]:
+    references = [entry for entry in tables(rule.get("backendRefs")) if entry.get("weight") != 0]
+    filters = [entry for holder in (rule, *references) for entry in tables(holder.get("filters"))]
+    types = {entry.get("type") for entry in filters}
+    middlewares = authentication.middlewares_of_filters(snapshot, route, filters)
+    for match in tables(rule.get("matches")) or [{}]:
+        yield Path(
+            route,
+            str(table(match, "path").get("value") or "/"),
+            _MATCHES.get(str(table(match, "path").get("type")), "prefix"),
+            _PROTOCOLS.get(route.kind, "http"),
+            backends=_backends(route, references),
+            guards=(*authentication.of_filters(route, filters), *authentication.of_middlewares(middlewares)),
+            middlewares=tuple(middlewares),
+            conditional=any(match.get(key) for key in ("headers", "queryParams", "method")),
+            redirects="RequestRedirect" in types,
+            rewrites="URLRewrite" in types or authentication.change_paths(middlewares),
+        )
+
+
+def _of_traefik(snapshot: Snapshot, route: Ref) -> Iterator[tuple[str, Path]]:
+    listener = listeners.of_ingress_route(snapshot, route)
+    for rule in tables(table(snapshot.get(route), "spec").get("routes")):
+        middlewares = authentication.middlewares_named(
+            snapshot, route.namespace, tables(rule.get("middlewares"))
+        )
+        for match in traefik_rules.alternatives(str(rule.get("match") or "")):
+            path = Path(
+                route,
+                match.path,
+                match.how,
+                backends=_backends(route, tables(rule.get("services"))),
+                listeners=(listener,),
+                guards=tuple(authentication.of_middlewares(middlewares)),
+                middlewares=tuple(middlewares),
+                conditional=match.conditional,
+                redirects=any("redirectRegex" in spec for spec in middlewares.values()),
+                rewrites=authentication.change_paths(middlewares),
+            )
+            yield match.host, path
+
+
+def _backends(route: Ref, references: Iterable[JsonObject]) -> tuple[Backend, ...]:
+    backends: list[Backend] = []
+    for reference in references:
+        group, name, port = reference.get("group"), str(reference.get("name")), reference.get("port")
+        kind = kind_of(str(reference.get("kind") or "Service"), f"{group}/" if group else None)
+        # Traefik's api@internal is no object.
+        if kind == "Service" and "@" not in name:
+            service = Ref("Service", str(reference.get("namespace") or route.namespace), name)
+            backends.append(Backend(service, port if isinstance(port, int | str) else 0))
+    return tuple(backends)

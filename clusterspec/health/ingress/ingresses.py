@@ -1,0 +1,206 @@
+"""Ingresses that no controller serves or gives a certificate, and hosts that two of them claim."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.health.causes.graph import routes
+from clusterspec.health.fields import containers, created, of_event, template
+from clusterspec.health.ingress.rules import (
+    CERTIFICATE_NOT_CREATED,
+    CLASS_NOT_SERVED,
+    HOST_CLAIMED_TWICE,
+    NO_INGRESS_CLASS,
+    UNKNOWN_AUTH_HOST,
+    UNKNOWN_INGRESS_CLASS,
+)
+from clusterspec.health.logs import controllers as operators
+from clusterspec.health.network.addresses import addresses
+from clusterspec.health.references import messages
+from clusterspec.health.references.index import CERTIFICATE, References, published, service_named
+from clusterspec.health.references.rules import NOT_FOUND
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.text import listed
+
+_CLASS_ANNOTATION = "kubernetes.io/ingress.class"
+_DEFAULT_ANNOTATION = "ingressclass.kubernetes.io/is-default-class"
+_ISSUER_ANNOTATIONS = {"cert-manager.io/issuer", "cert-manager.io/cluster-issuer"}
+_INGRESS_NGINX = "k8s.io/ingress-nginx"
+# --controller-class=k8s.io/ingress-nginx
+_OWN_CLASS_OPTION = re.compile(r"(?i)--[\w.]*controller-?class\b")
+# --watch-ingress-without-class=true
+_WITHOUT_CLASS_OPTION = re.compile(r"(?i)--[\w.-]*without-?class(?!=false)")
+
+
+def analyze(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the findings of all Ingresses."""
+    for ingress, item in snapshot.of("Ingress").items():
+        if snapshot.of("IngressClass"):
+            yield from _with_class(snapshot, ingress) if _class(item) else _without_class(snapshot, ingress)
+        yield from _unknown_auth_hosts(snapshot, ingress, item)
+        yield from _without_certificate(snapshot, ingress, item)
+    yield from _hosts_claimed_twice(snapshot)
+
+
+def _annotations(item: JsonObject) -> JsonObject:
+    return part(item, "metadata", "annotations")
+
+
+def _class(item: JsonObject) -> str:
+    return part(item, "spec").get("ingressClassName") or _annotations(item).get(_CLASS_ANNOTATION, "")
+
+
+def _hosts_claimed_twice(snapshot: Snapshot) -> Iterator[Finding]:
+    claimed: dict[tuple[str, str, str], tuple[Ref, Ref]] = {}
+    for ingress in sorted(snapshot.of("Ingress"), key=lambda ref: (created(snapshot.get(ref)), ref)):
+        item = snapshot.get(ingress)
+        # A canary shares its host on purpose, and Traefik's routers may differ in entry point or priority.
+        if any(key.endswith("/canary") or "/router." in key for key in _annotations(item)):
+            continue
+        for backend in snapshot.derived(References).of.get(ingress, ()):
+            if not (backend.host and backend.path):
+                continue
+            place = (_class(item), backend.host, backend.path)
+            older, service = claimed.setdefault(place, (ingress, backend.target))
+            if older != ingress and service != backend.target:
+                message = (
+                    f"{backend.host}{backend.path} is also claimed by {older}, "
+                    f"which is older and leads to {service}"
+                )
+                yield Finding.of(HOST_CLAIMED_TWICE, ingress, message, related=(older,))
+
+
+def _unknown_auth_hosts(snapshot: Snapshot, ingress: Ref, item: JsonObject) -> Iterator[Finding]:
+    """The server that checks each request may be outside the cluster, so an unknown one is only a suspect."""
+    urls = (value for key, value in _annotations(item).items() if key.endswith("/auth-url"))
+    for host, _ in (address for url in urls for address in addresses(url)):
+        if not service_named(snapshot, host, "") and not routes(snapshot, host):
+            message = f"its auth-url has each request checked at {host}, which no Ingress and no Service has"
+            yield Finding.of(UNKNOWN_AUTH_HOST, ingress, message, suspect=True)
+
+
+def _without_certificate(snapshot: Snapshot, ingress: Ref, item: JsonObject) -> Iterator[Finding]:
+    """cert-manager says only in an Event or in its log why it makes no Certificate for an Ingress."""
+    references = snapshot.derived(References)
+    secrets = [
+        reference.target for reference in references.of.get(ingress, ()) if reference.where == CERTIFICATE
+    ]
+    absent = [secret for secret in secrets if snapshot.lacks(secret) and not references.makers.get(secret)]
+    names_issuer = _ISSUER_ANNOTATIONS & _annotations(item).keys()
+    if not (absent and names_issuer and snapshot.knows("Certificate", ingress.namespace)):
+        return
+    events = (of_event(ingress, event) for event in snapshot.events(ingress)[:1])
+    evidence = (*events, *operators.said_of(snapshot, ingress))
+    why = f": {evidence[0].text}" if evidence else ""
+    yield Finding.of(
+        CERTIFICATE_NOT_CREATED,
+        ingress,
+        f"it names an issuer, but cert-manager has made no Certificate for {absent[0]}{why}",
+        *evidence,
+        because=messages.blamed(snapshot, why, ingress.namespace),
+        young=snapshot.age(created(item)) < CERTIFICATE_NOT_CREATED.grace,
+    )
+    # Merged with the finding of `missing`, this leads the walk on to the Ingress.
+    for secret in absent:
+        yield Finding.of(NOT_FOUND, secret, "", check="other", because=(ingress,), needed_by=(ingress,))
+
+
+def _classes_with_an_address(snapshot: Snapshot) -> set[str]:
+    return {_class(item) for item in snapshot.of("Ingress").values() if published(item)}
+
+
+def _controller_arguments(snapshot: Snapshot) -> dict[Ref, list[str]]:
+    """Return the arguments of the workloads that are told which class is theirs."""
+    arguments = {
+        ref: [str(word) for container in containers(template(item)) for word in container.get("args") or ()]
+        for kind in ("Deployment", "StatefulSet", "DaemonSet")
+        for ref, item in snapshot.of(kind).items()
+    }
+    return {ref: words for ref, words in arguments.items() if any(map(_OWN_CLASS_OPTION.match, words))}
+
+
+def _is_passed_over(snapshot: Snapshot, item: JsonObject) -> bool:
+    """Whether its class has had time to get an address, as another class has. Not every controller writes one."""
+    served = snapshot.derived(_classes_with_an_address)
+    had_time = snapshot.age(created(item)) > CLASS_NOT_SERVED.grace
+    return bool(served) and _class(item) not in served and had_time
+
+
+def _has_own_address(snapshot: Snapshot, item: JsonObject) -> bool:
+    """An address that nothing else has comes from a controller without an IngressClass, such as that of a cloud."""
+    others = (
+        other for kind in ("Ingress", "Service") for other in snapshot.of(kind).values() if other is not item
+    )
+    return not {*published(item)} <= {address for other in others for address in published(other)}
+
+
+def _has_lost_its_class(snapshot: Snapshot, item: JsonObject) -> bool:
+    """Whether it was edited last by its owner, and alone has no class. A controller leaves the old address there."""
+    writes = sorted(parts(item, "metadata", "managedFields"), key=lambda write: write.get("time") or "")
+    edited = item["metadata"].get("generation", 1) > 1 and bool(writes) and not writes[-1].get("subresource")
+    classes = [_class(other) for other in snapshot.of("Ingress").values() if other is not item]
+    return edited and bool(classes) and all(classes)
+
+
+def _without_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
+    """Traefik and others serve such an Ingress, and ingress-nginx only if it is told to."""
+    item = snapshot.get(ingress)
+    classes = snapshot.of("IngressClass")
+    controllers = snapshot.derived(_controller_arguments)
+    told_to = any(_WITHOUT_CLASS_OPTION.match(word) for words in controllers.values() for word in words)
+    if told_to or _has_own_address(snapshot, item):
+        return
+    has_default = any(
+        _annotations(declared).get(_DEFAULT_ANNOTATION) == "true" for declared in classes.values()
+    )
+    only_nginx = bool(controllers) and all(
+        part(declared, "spec").get("controller") == _INGRESS_NGINX for declared in classes.values()
+    )
+    confirmed = only_nginx or _is_passed_over(snapshot, item)
+    lost = _has_lost_its_class(snapshot, item)
+    if has_default and published(item) and not (confirmed or lost):
+        return
+    likely = confirmed or (lost and not has_default)
+    why = (
+        "the default one is given only to new Ingresses" if has_default else "no IngressClass is the default"
+    )
+    yield Finding.of(
+        NO_INGRESS_CLASS,
+        ingress,
+        f"it names no class, and {why}" + (", so no controller serves it" if confirmed else ""),
+        *(
+            Evidence(f"arguments of {ref}", "none lets it watch Ingresses without a class")
+            for ref in controllers
+        ),
+        remediation=f"Set ingressClassName to {listed([ref.name for ref in classes])}.",
+        check=None if likely else "other",
+        level=None if confirmed else "warning",
+        suspect=not likely,
+    )
+
+
+def _with_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
+    """The annotation needs no IngressClass, and an IngressClass does not show whether its controller runs."""
+    item = snapshot.get(ingress)
+    name = _class(item)
+    declared = [ref.name for ref in snapshot.of("IngressClass")]
+    passed_over = _is_passed_over(snapshot, item)
+    if name in declared:
+        if passed_over:
+            message = f"no controller has given an address to any Ingress of its class {name}"
+            yield Finding.of(CLASS_NOT_SERVED, ingress, message, suspect=True)
+    elif not part(item, "spec").get("ingressClassName"):
+        confirmed = (
+            passed_over and sum(_class(other) == name for other in snapshot.of("Ingress").values()) == 1
+        )
+        yield Finding.of(
+            UNKNOWN_INGRESS_CLASS,
+            ingress,
+            f"its annotation {_CLASS_ANNOTATION} names the class {name}, and there is only {listed(declared)}",
+            check=None if confirmed else "other",
+            suspect=not confirmed,
+        )

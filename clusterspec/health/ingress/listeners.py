@@ -1,0 +1,224 @@
+"""Where the requests for a route enter the cluster: a listener of a Gateway, or an ingress controller."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import containers, labels, selects
+from clusterspec.health.ingress.routes import entrances
+from clusterspec.health.network.service_names import published
+from clusterspec.health.network.services import Service
+from clusterspec.health.references.index import covers
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
+
+HTTP_PORT, HTTPS_PORT = 80, 443
+_CLASS_ANNOTATION = "kubernetes.io/ingress.class"
+_DEFAULT_CLASS_ANNOTATION = "ingressclass.kubernetes.io/is-default-class"
+_TRAEFIK = "traefik.ingress.kubernetes.io/router."
+_INTERNAL_NAME = re.compile(r"(?:^|[-.])(?:internal|private|intranet|lan|vpn|tailscale|tailnet)(?:$|[-.])")
+_PUBLIC_NAME = re.compile(r"(?:^|[-.])(?:external|public|internet|wan)(?:$|[-.])")
+_PARENT_KINDS = ("Gateway", "ListenerSet", "XListenerSet")
+_PROTOCOLS = {"HTTPRoute": ("HTTP", "HTTPS"), "GRPCRoute": ("HTTP", "HTTPS"), "TLSRoute": ("TLS",)}
+
+
+@dataclass(frozen=True, slots=True)
+class Listener:
+    """A listener of a Gateway, or what an ingress controller has in its place.
+
+    Attributes:
+        gateway: the Gateway or IngressClass; None if an Ingress or IngressRoute has no class.
+        name: of a Gateway's listener.
+        tls: it is declared to speak TLS for the host.
+        port: at which its load balancer offers it.
+        addresses: of its load balancer, or their host names.
+        internal: its name, that of its class or an annotation says that it is for the private network.
+        public: likewise, for the internet.
+        certificate: the first Secret that a Gateway's listener or an IngressRoute names.
+
+    """
+
+    gateway: Ref | None
+    name: str = ""
+    tls: bool = False
+    port: int = HTTP_PORT
+    addresses: tuple[str, ...] = ()
+    internal: bool = False
+    public: bool = False
+    certificate: Ref | None = None
+
+    def __str__(self) -> str:
+        gateway = str(self.gateway or "the ingress controller")
+        return f"listener {self.name} of {gateway}" if self.name else gateway
+
+
+def includes(pattern: str, host: str) -> bool:
+    """Whether a host name of Gateway API stands for a host: its wildcard matches several labels, and "" all."""
+    return pattern in {"", host} or (pattern.startswith("*.") and host.endswith(pattern[1:]))
+
+
+def of_ingress(snapshot: Snapshot, ingress: Ref, host: str) -> Listener:
+    """Return the controller of an Ingress, as it serves one of its hosts."""
+    item = snapshot.get(ingress)
+    annotations = table(item, "metadata", "annotations")
+    secured = (names for entry in tables(table(item, "spec").get("tls")) for names in [entry.get("hosts")])
+    tls = annotations.get(f"{_TRAEFIK}tls") == "true" or any(
+        not names or any(covers(str(name), host) for name in names) for names in secured
+    )
+    services = (snapshot.get(service) for service in entrances(snapshot, ingress))
+    addresses = published(item) or [address for service in services for address in published(service)]
+    return _of_controller(snapshot, item, addresses, tls=tls)
+
+
+def of_ingress_route(snapshot: Snapshot, route: Ref) -> Listener:
+    """Return Traefik as it serves an IngressRoute, which has no status: with an address if there is one Traefik."""
+    item = snapshot.get(route)
+    found = {
+        tuple(published(service))
+        for service in snapshot.of("Service").values()
+        if labels(service).get("app.kubernetes.io/name") == "traefik" and published(service)
+    }
+    addresses = found.pop() if len(found) == 1 else ()
+    listener = _of_controller(snapshot, item, addresses, tls=table(item, "spec").get("tls") is not None)
+    secret = table(item, "spec", "tls").get("secretName")
+    return replace(listener, certificate=Ref("Secret", route.namespace, str(secret)) if secret else None)
+
+
+def _of_controller(snapshot: Snapshot, item: JsonObject, addresses: Iterable[str], *, tls: bool) -> Listener:
+    annotations = table(item, "metadata", "annotations")
+    defaults = (
+        ref.name
+        for ref, declared in snapshot.of("IngressClass").items()
+        if table(declared, "metadata", "annotations").get(_DEFAULT_CLASS_ANNOTATION) == "true"
+    )
+    named = table(item, "spec").get("ingressClassName") or annotations.get(_CLASS_ANNOTATION)
+    name = str(named or next(defaults, ""))
+    return Listener(
+        Ref("IngressClass", "", name) if name else None,
+        tls=tls,
+        port=HTTPS_PORT if tls else HTTP_PORT,
+        addresses=tuple(addresses),
+        internal=_is_internal([name], annotations),
+        public=bool(_PUBLIC_NAME.search(name)),
+    )
+
+
+def _is_internal(names: Iterable[str], annotations: JsonObject) -> bool:
+    """The most specific name decides. The clouds' annotations end in "scheme: internal" or "internal: true"."""
+    for name in names:
+        if _PUBLIC_NAME.search(name) or _INTERNAL_NAME.search(name):
+            return not _PUBLIC_NAME.search(name)
+    return any(
+        (key.endswith(("scheme", "load-balancer-type")) and str(value).lower() == "internal")
+        or (key.endswith("load-balancer-internal") and value == "true")
+        for key, value in annotations.items()
+    )
+
+
+def parents(route: Ref, item: JsonObject) -> Iterator[tuple[Ref, JsonObject]]:
+    """Yield the Gateways and ListenerSets that a route names, each with its reference. A mesh's Service is none."""
+    for reference in tables(table(item, "spec").get("parentRefs")):
+        if (kind := reference.get("kind") or "Gateway") in _PARENT_KINDS:
+            namespace = str(reference.get("namespace") or route.namespace)
+            yield Ref(kind, namespace, str(reference.get("name"))), reference
+
+
+def of_route(snapshot: Snapshot, route: Ref) -> Mapping[str, tuple[Listener, ...]]:
+    """Return the hosts of a route of Gateway API, each with the listeners that accept it.
+
+    A route without host names has those of its listeners. A host that no listener accepts has none.
+    """
+    item = snapshot.get(route)
+    named = [str(name) for name in table(item, "spec").get("hostnames") or ()]
+    by_host = defaultdict[str, list[Listener]](list)
+    taken = set[str]()
+    for parent, reference in parents(route, item):
+        for declared in tables(table(snapshot.get(parent), "spec").get("listeners")):
+            if not is_named_by(reference, declared) or refusal(snapshot, route, parent, declared):
+                continue
+            own = str(declared.get("hostname") or "")
+            for name in named or [""]:
+                if host := name if includes(own, name) else own if includes(name, own) else "":
+                    by_host[host].append(_listener(snapshot, parent, declared))
+                    taken.add(name)
+    unaccepted = [name for name in named if name not in taken] if any(parents(route, item)) else []
+    return {**dict.fromkeys(unaccepted, ()), **{host: tuple(found) for host, found in by_host.items()}}
+
+
+def is_named_by(reference: JsonObject, declared: JsonObject) -> bool:
+    """Whether a parentRef means a listener."""
+    by_name = reference.get("sectionName") in (None, "", declared.get("name"))
+    return by_name and reference.get("port") in (None, declared.get("port"))
+
+
+def refusal(snapshot: Snapshot, route: Ref, parent: Ref, declared: JsonObject) -> str:
+    """Return why a listener takes no route of this kind or namespace; "" if it does."""
+    allowed = table(declared, "allowedRoutes")
+    kinds = [entry.get("kind") for entry in tables(allowed.get("kinds"))]
+    if declared.get("protocol") not in _PROTOCOLS.get(route.kind, ()) or (kinds and route.kind not in kinds):
+        return f"takes no {route.kind}"
+    source = table(allowed, "namespaces").get("from") or "Same"
+    if source == "Same" and route.namespace != parent.namespace:
+        return f"takes only routes of the namespace {parent.namespace}"
+    namespace = snapshot.get(Ref("Namespace", "", route.namespace))
+    own_labels = {"kubernetes.io/metadata.name": route.namespace, **labels(namespace)}
+    if (
+        source == "Selector"
+        and namespace
+        and not selects(table(allowed, "namespaces", "selector"), own_labels)
+    ):
+        return f"does not select the namespace {route.namespace}"
+    return ""
+
+
+def _listener(snapshot: Snapshot, parent: Ref, declared: JsonObject) -> Listener:
+    gateway = parent
+    if above := table(snapshot.get(parent), "spec", "parentRef"):
+        gateway = Ref("Gateway", str(above.get("namespace") or parent.namespace), str(above.get("name")))
+    item = snapshot.get(gateway)
+    spec = table(item, "spec")
+    name, port = str(declared.get("name") or ""), declared.get("port")
+    names = (name, gateway.name, str(spec.get("gatewayClassName")))
+    addresses = published(item) or [str(entry.get("value")) for entry in tables(spec.get("addresses"))]
+    annotations = {**table(item, "metadata", "annotations"), **table(spec, "infrastructure", "annotations")}
+    internal = _is_internal(names, annotations)
+    secrets = (
+        Ref("Secret", str(reference.get("namespace") or parent.namespace), str(reference.get("name")))
+        for reference in tables(table(declared, "tls").get("certificateRefs"))
+    )
+    return Listener(
+        gateway,
+        name,
+        tls=declared.get("protocol") != "HTTP",
+        port=_offered_port(snapshot, addresses, port if isinstance(port, int) else 0),
+        addresses=tuple(addresses),
+        internal=internal,
+        public=not internal and any(map(_PUBLIC_NAME.search, names)),
+        certificate=next(secrets, None),
+    )
+
+
+def _offered_port(snapshot: Snapshot, addresses: Iterable[str], port: int) -> int:
+    """Traefik's listeners have the ports of its container, such as 8443, which its Service offers as others."""
+    if port in {HTTP_PORT, HTTPS_PORT}:
+        return port
+    by_address = snapshot.derived(_offered_ports)
+    return next((by_address[address, port] for address in addresses if (address, port) in by_address), port)
+
+
+def _offered_ports(snapshot: Snapshot) -> Mapping[tuple[str, int | str], int]:
+    """Return the ports of the load balancers, by their address and the port of the container."""
+    offered: dict[tuple[str, int | str], int] = {}
+    for service, item in snapshot.of("Service").items():
+        addresses = [*published(item), *(table(item, "spec").get("externalIPs") or ())]
+        pods = Service(snapshot, service).pods().values() if addresses else ()
+        declared = (port for pod in pods for entry in containers(pod) for port in tables(entry.get("ports")))
+        numbers = {port.get("name"): port["containerPort"] for port in declared}
+        for port in tables(table(item, "spec").get("ports")):
+            target = port.get("targetPort") or port["port"]
+            offered.update({(address, numbers.get(target, target)): port["port"] for address in addresses})
+    return offered

@@ -1,0 +1,101 @@
+"""Ingresses and the programs behind them that disagree about an address."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.fields import containers, template
+from clusterspec.health.network.addresses import addresses
+from clusterspec.health.network.services import Service
+from clusterspec.health.references.index import Reference, References
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
+
+PREFIX_STRIPPED = Rule(
+    "PrefixStripped",
+    summary="A rewrite of ingress-nginx strips the prefix at which its backend answers its probe.",
+    remediation="Remove the rewrite, or let the program serve at /.",
+    failing="`/maps` is rewritten to `/`, and the pod is probed at `/maps/`.",
+    harmless="`/maps` is rewritten to `/`, and the pod is probed at `/`.",
+    check="references",
+    level="warning",
+    needs=("Ingress", "Service"),
+)
+PUBLIC_URL_INTERNAL = Rule(
+    "PublicUrlInternal",
+    summary="A variable from which a website makes its links names an address within the cluster.",
+    remediation="Set the variable to the public address.",
+    failing="`ROOT_URL` is `http://localhost:3000` behind an Ingress.",
+    harmless="`LOCAL_ROOT_URL` is `http://localhost:3000`.",
+    check="references",
+    level="warning",
+    needs=("Ingress", "Service"),
+)
+
+_REWRITE_ANNOTATION = "nginx.ingress.kubernetes.io/rewrite-target"
+# /$2
+_TARGET_WITHOUT_PREFIX = re.compile(r"/(?:\$\d)?")
+# The "/maps" of /maps(/|$)(.*)
+_PREFIX = re.compile(r"(?:/[\w-]+)+")
+# GF_SERVER_ROOT_URL, but not GITEA__server__LOCAL_ROOT_URL
+_PUBLIC_URL_VARIABLE = re.compile(
+    r"(?i)(?!.*(?:LOCAL|INTERNAL))"
+    r"(?:.*_)?(?:(?:ROOT|EXTERNAL|PUBLIC|SITE|NEXTAUTH|REDIRECT)_UR[IL]|(?:OIDC|OAUTH2?)_CALLBACK_URL)|ORIGIN"
+)
+"""Variables from which a program makes its links and the callback of a sign-in."""
+
+
+def analyze(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield all these findings."""
+    for ingress in snapshot.of("Ingress"):
+        for backend in snapshot.derived(References).of.get(ingress, ()):
+            if not (backend.host and backend.path):
+                continue
+            for workload in Service(snapshot, backend.target).workloads():
+                for container in containers(template(snapshot.get(workload))):
+                    yield from _stripped_prefix(snapshot, ingress, backend, workload, container)
+                    yield from _internal_urls(ingress, backend, workload, container)
+
+
+def _stripped_prefix(
+    snapshot: Snapshot, ingress: Ref, backend: Reference, workload: Ref, container: JsonObject
+) -> Iterator[Finding]:
+    """A probe of the prefix itself shows that the pages are there. One below it may be the program's own path."""
+    target = table(snapshot.get(ingress), "metadata", "annotations").get(_REWRITE_ANNOTATION, "")
+    prefix = _PREFIX.match(backend.path)
+    probed = str(table(container, "readinessProbe", "httpGet").get("path", ""))
+    if prefix and _TARGET_WITHOUT_PREFIX.fullmatch(target) and f"{probed}/".startswith(f"{prefix[0]}/"):
+        serves_at_prefix = probed.rstrip("/") == prefix[0]
+        yield Finding.of(
+            PREFIX_STRIPPED,
+            ingress,
+            f"its rewrite-target {target} strips {prefix[0]}, but {workload} answers its probe at {probed}",
+            check=None if serves_at_prefix else "other",
+            related=(workload,),
+            suspect=not serves_at_prefix,
+        )
+
+
+def _internal_urls(
+    ingress: Ref, backend: Reference, workload: Ref, container: JsonObject
+) -> Iterator[Finding]:
+    service = backend.target
+    qualified = f"{service.name}.{service.namespace}.svc"
+    for variable in tables(container.get("env")):
+        if not _PUBLIC_URL_VARIABLE.fullmatch(variable.get("name", "")):
+            continue
+        hosts = [host for host, _ in addresses(str(variable.get("value", "")))]
+        if hosts and all(host in {"localhost", service.name} or host.startswith(qualified) for host in hosts):
+            yield Finding.of(
+                PUBLIC_URL_INTERNAL,
+                workload,
+                f"{variable['name']} sends links and callbacks to {hosts[0]}, "
+                f"but visitors reach it at {backend.host}",
+                remediation=f"Set {variable['name']} to an address at {backend.host}.",
+                related=(ingress,),
+                aside=True,
+            )

@@ -1,0 +1,66 @@
+"""The Services behind the routes of products that spell a backend in their own way."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.causes.model import Reference
+from clusterspec.health.network.service_names import service_named
+from clusterspec.health.operators import descriptions
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, table
+
+
+@dataclass(frozen=True, slots=True)
+class _Backends:
+    """paths: to the tables that name a Service. name, port: their keys; "" if they have none for the port."""
+
+    paths: tuple[str, ...]
+    name: str = "name"
+    port: str = "port"
+
+
+_OF_TRAEFIK = _Backends(("spec.routes.services",))
+_BY_GROUP_AND_KIND: Mapping[tuple[str, str], _Backends] = {
+    # Its `port.targetPort` is a port of the pods.
+    ("route.openshift.io", "Route"): _Backends(("spec.to", "spec.alternateBackends"), port=""),
+    ("projectcontour.io", "HTTPProxy"): _Backends(("spec.routes.services", "spec.tcpproxy.services")),
+    ("traefik.io", "IngressRouteTCP"): _OF_TRAEFIK,
+    ("traefik.io", "IngressRouteUDP"): _OF_TRAEFIK,
+    ("traefik.containo.us", "IngressRouteTCP"): _OF_TRAEFIK,
+    ("traefik.containo.us", "IngressRouteUDP"): _OF_TRAEFIK,
+    ("apisix.apache.org", "ApisixRoute"): _Backends(
+        ("spec.http.backends", "spec.stream.backend"), "serviceName", "servicePort"
+    ),
+}
+_WHERE = "its backend"
+
+
+def of_route(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Reference]:
+    """Yield the backends of such a route; none for any other object."""
+    kind = (str(item.get("apiVersion")).rpartition("/")[0], item["kind"])
+    if kind == ("networking.istio.io", "VirtualService"):
+        yield from _of_istio(snapshot, ref, item)
+    elif spelling := _BY_GROUP_AND_KIND.get(kind):
+        for backend in (
+            table(found) for path in spelling.paths for found in descriptions.values_at(item, path)
+        ):
+            name, port = backend.get(spelling.name), backend.get(spelling.port)
+            # Traefik's database@file is no object.
+            if isinstance(name, str) and name and "@" not in name:
+                yield Reference(
+                    Ref("Service", str(backend.get("namespace") or ref.namespace), name),
+                    _WHERE,
+                    "perhaps" if backend.get("weight") == 0 else "now",
+                    port=port if isinstance(port, int | str) else 0,
+                )
+
+
+def _of_istio(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Reference]:
+    """A mesh also knows hosts of other clusters and of ServiceEntries, so an absent Service is only a suspect."""
+    for protocol in ("http", "tcp", "tls"):
+        for host in descriptions.values_at(item, f"spec.{protocol}.route.destination.host"):
+            if service := service_named(snapshot, str(host), ref.namespace):
+                yield Reference(service, _WHERE, "perhaps")

@@ -1,0 +1,74 @@
+"""Which Ingresses and routes serve a host, and by which Service their controller is reached."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Mapping
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import labels
+from clusterspec.health.ingress import traefik_rules
+from clusterspec.health.references.index import ROUTES, published
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, part, parts, table, tables
+
+_WEB_PORTS = {80, 443}
+_CHART_LABELS = ("app.kubernetes.io/name", "app.kubernetes.io/instance")
+
+
+def hosts(item: JsonObject) -> list[str]:
+    """Return the hosts of an Ingress or a route."""
+    spec = table(item, "spec")
+    matches = (str(route.get("match")) for route in tables(spec.get("routes")))
+    return [
+        *(rule["host"] for rule in tables(spec.get("rules")) if rule.get("host")),
+        *(spec.get("hostnames") or ()),
+        *(way.host for match in matches for way in traefik_rules.alternatives(match)),
+    ]
+
+
+def routes(snapshot: Snapshot, host: str) -> list[Ref]:
+    """Return the Ingresses and routes of a host; those with a wildcard only if none names it."""
+    by_host = snapshot.derived(_routes_by_host)
+    return list(by_host.get(host) or by_host.get(f"*.{host.partition('.')[2]}", ()))
+
+
+def _routes_by_host(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
+    by_host = defaultdict[str, list[Ref]](list)
+    for route, item in (entry for kind in ROUTES for entry in snapshot.of(kind).items()):
+        for host in dict.fromkeys(hosts(item) or _of_listeners(snapshot, route, item)):
+            by_host[host].append(route)
+    return by_host
+
+
+def _of_listeners(snapshot: Snapshot, route: Ref, item: JsonObject) -> Iterator[str]:
+    """A route of Gateway API without host names has those of its listeners. One that only redirects serves none."""
+    spec = table(item, "spec")
+    serves = any(rule.get("backendRefs") for rule in tables(spec.get("rules")))
+    for parent in tables(spec.get("parentRefs")) if serves else ():
+        gateway = Ref("Gateway", str(parent.get("namespace") or route.namespace), str(parent.get("name")))
+        for listener in tables(table(snapshot.get(gateway), "spec").get("listeners")):
+            if listener.get("hostname") and parent.get("sectionName") in (None, listener.get("name")):
+                yield str(listener["hostname"])
+
+
+def entrances(snapshot: Snapshot, route: Ref) -> list[Ref]:
+    """Return the Service of a route's controller: that with its address, or else with the labels of its class."""
+    item = snapshot.get(route)
+    exposed = snapshot.derived(_exposed_web_services)
+    if same_address := [
+        service for service in exposed if {*published(exposed[service])} & {*published(item)}
+    ]:
+        return same_address
+    of_class = labels(snapshot.get(Ref("IngressClass", "", str(table(item, "spec").get("ingressClassName")))))
+    wanted = {key: of_class[key] for key in _CHART_LABELS if key in of_class}
+    return [service for service in exposed if wanted and wanted.items() <= labels(exposed[service]).items()]
+
+
+def _exposed_web_services(snapshot: Snapshot) -> Mapping[Ref, JsonObject]:
+    return {
+        service: item
+        for service, item in snapshot.of("Service").items()
+        if _WEB_PORTS & {port["port"] for port in parts(item, "spec", "ports")}
+        and (published(item) or part(item, "spec").get("type") in {"LoadBalancer", "NodePort"})
+    }

@@ -1,0 +1,1 @@
+"""What programs say in their logs."""

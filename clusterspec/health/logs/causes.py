@@ -1,0 +1,221 @@
+"""What the log of a failing container blames: a Service, a right, a full volume, a Secret or its name servers."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import LOGS, Level, Rule
+from clusterspec.health.access import rights
+from clusterspec.health.fields import containers, line
+from clusterspec.health.ingress.routes import routes
+from clusterspec.health.logs import crashes
+from clusterspec.health.logs.lines import FULL
+from clusterspec.health.network.addresses import addresses
+from clusterspec.health.network.name_servers import own_name_servers
+from clusterspec.health.references import messages
+from clusterspec.health.references.index import of_pod, service_named
+from clusterspec.health.references.rules import NOT_FOUND
+from clusterspec.health.secrets import values
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.workloads import restarts
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+
+INIT_CONTAINER_HANGS = Rule(
+    "InitContainerHangs",
+    summary="An init container does not end.",
+    remediation="Provide what it waits for.",
+    failing="An init container has waited for a database for five minutes.",
+    harmless="It started twenty seconds ago.",
+    check="workloads",
+    grace=45,
+    needs=("Pod",),
+)
+FORBIDDEN = Rule(
+    "Forbidden",
+    summary="The API refuses a ServiceAccount: a problem if no role grants that right, or if the container fails.",
+    remediation="If the program needs this right, bind a role that has it to the account.",
+    failing='A controller keeps logging that its account `cannot list resource "secrets"`.',
+    harmless="It said so once, before its RoleBinding was applied.",
+    check="references",
+    level="warning",
+    needs=(LOGS,),
+)
+VOLUME_FULL = Rule(
+    "VolumeFull",
+    summary="A container logs that the volume of a claim is full. It is a problem if the container fails.",
+    remediation="Enlarge the claim, or free space on it.",
+    failing="A pod with a claim at /data keeps logging `write /data/wal: no space left on device`.",
+    harmless="The path that is full is not on the claim.",
+    check="references",
+    level="warning",
+    needs=(LOGS,),
+)
+
+_QUOTED_LINES = 8
+_LAST_ERRORS = 3
+_REPEATS = 3
+_LOG_IS_GONE = "unable to retrieve container logs"
+"""What the kubelet sends in place of the log of a container that was removed."""
+_DIGITS = re.compile(r"\d+")
+# write /tmp/upload: no space left on device
+_A_PATH = re.compile(r"[ '\"]/\w")
+
+
+@dataclass(frozen=True, slots=True)
+class ContainerLog:
+    """The last lines of a container of a workload's pod. is_termination_message: its status has them."""
+
+    snapshot: Snapshot
+    workload: Ref
+    pod: Ref
+    container: str
+    text: str
+    is_termination_message: bool = False
+
+    @property
+    def _spec(self) -> JsonObject:
+        specs = containers(self.snapshot.get(self.pod))
+        return next((spec for spec in specs if spec["name"] == self.container), {"name": self.container})
+
+    def last_errors(self) -> str:
+        """Return the line that tells most, and the last errors."""
+        errors = crashes.error_lines(self.text)[-_LAST_ERRORS:]
+        return "\n".join(dict.fromkeys((*errors, crashes.telling_text(self.text)))) if errors else ""
+
+    def complaint(self) -> str:
+        """Return its error, or a last line that it keeps repeating; "" if it has neither."""
+        telling = crashes.telling_text(self.text)
+        repeated = _DIGITS.sub("", self.text).count(_DIGITS.sub("", telling)) >= _REPEATS
+        return line(telling) if repeated or crashes.error_lines(self.text) else ""
+
+    def called(self) -> list[Ref]:
+        """Return the Services that the container's settings name."""
+        spec = {**part(self.snapshot.get(self.pod), "spec"), "containers": [self._spec], "initContainers": []}
+        references = of_pod(self.snapshot, self.pod.namespace, {"spec": spec})
+        return [*dict.fromkeys(found.target for found in references if found.target.kind == "Service")]
+
+    def quoted(self) -> list[Evidence]:
+        """Return its last lines, after the one that tells most if that stands further up."""
+        lines = [line(text) for text in self.text.splitlines() if text.strip()][-_QUOTED_LINES:]
+        telling = crashes.telling_line(self.text)
+        chosen = dict.fromkeys(lines if telling in lines or not telling else (telling, *lines))
+        source = f"log of {self.pod}, container {self.container}"
+        source += ", as its termination message" if self.is_termination_message else ""
+        return [Evidence(source, "\n".join(chosen))] if lines else []
+
+    def explain(self, found: Finding, *, server_fails: bool = False) -> Iterator[Finding]:
+        """Yield a finding of the container with this log, and then the findings on other objects that the log proves.
+
+        server_fails: it answers its probe with 5xx, as a server does that lacks one of its own servers.
+        """
+        snapshot, errors = self.snapshot, replace(self, text=self.last_errors())
+        telling, hangs = crashes.telling_line(self.text), found.rule is INIT_CONTAINER_HANGS
+        because, called = list(messages.unreached(snapshot, errors.text, self.pod.namespace)), self.called()
+        lacks_a_server = server_fails or messages.NO_CONNECTION.search(telling)
+        if hangs or (not because and lacks_a_server and not self._names_a_stranger(telling)):
+            because += (service for service in called if hangs or service in snapshot.objects)
+        level: Level = "warning" if found.young else found.level
+        proved = [*errors.forbidden(level), *errors.full(level)]
+        for quote in replace(self, text=errors.text or telling).quoted():
+            proved += values.blamed(snapshot, self.pod, self.container, quote)
+        unresolved = bool(messages.NO_NAME.search(errors.text))
+        if unresolved or hangs:
+            proved += errors.absent([service for service in because if snapshot.lacks(service)], called)
+        if own := own_name_servers(snapshot, snapshot.get(self.pod)):
+            found = self._with_name_servers(found, own, because if unresolved else ())
+        elif unresolved:
+            because += messages.resolvers(snapshot)
+        yield replace(
+            found,
+            evidence=(*found.evidence, *self.quoted()),
+            because=tuple(dict.fromkeys((*(defect.object for defect in proved), *because))),
+        )
+        yield from map(self.of_workload, proved)
+
+    def _names_a_stranger(self, error: str) -> bool:
+        """Whether a failed connection went to a host outside the cluster, and so to no Service."""
+        hosts = [host for host, _ in addresses(error) if "." in host and host[-1].isalpha()]
+        inside = (
+            service_named(self.snapshot, host, self.pod.namespace) or routes(self.snapshot, host)
+            for host in hosts
+        )
+        return bool(hosts and messages.NO_CONNECTION.search(error)) and not any(inside)
+
+    def of_workload(self, defect: Finding) -> Finding:
+        """Return a finding on another object as one that concerns only this workload."""
+        return replace(defect, related=(self.workload,), needed_by=(self.workload,))
+
+    def _with_name_servers(self, found: Finding, own: str, unresolved: Sequence[Ref]) -> Finding:
+        spec = part(self.snapshot.get(self.pod), "spec")
+        if existing := [service for service in unresolved if service in self.snapshot.objects]:
+            policy = "ClusterFirstWithHostNet" if spec.get("hostNetwork") else "ClusterFirst"
+            return replace(
+                found,
+                message=f"{found.message}; {existing[0]} exists, but the pod asks {own}",
+                remediation=f"Set its dnsPolicy to {policy}: `{self.workload.kubectl('edit')}`",
+            )
+        # Every agent of a node asks the node's resolver, so that is a suspect only when a name has failed.
+        by_hand = spec.get("dnsPolicy") == "None"
+        if messages.NO_NAME.search(self.text) or (by_hand and self._may_lack_a_connection()):
+            return replace(found, message=f"{found.message}; suspect: it asks {own}, not the cluster's DNS")
+        return found
+
+    def _may_lack_a_connection(self) -> bool:
+        """The log tells of a failed connection, or names no other mechanism."""
+        telling = crashes.telling_line(self.text)
+        return bool(messages.NO_CONNECTION.search(self.text)) or crashes.mechanism_of(telling) is None
+
+    def forbidden(self, level: Level) -> Iterator[Finding]:
+        """Yield the account that the API refuses, unless a role grants that right by now."""
+        for text in reversed(self.text.splitlines()):
+            said = rights.FORBIDDEN.search(text)
+            if said and (denial := rights.denial(self.snapshot, text)) != "granted":
+                yield Finding.of(
+                    FORBIDDEN,
+                    Ref("ServiceAccount", said[1], said[2]),
+                    f"the API refuses {self.workload}: {line(said[0])}",
+                    *self.quoted(),
+                    level="problem" if denial == "confirmed" else level,
+                )
+                return
+
+    def full(self, level: Level) -> Iterator[Finding]:
+        """Yield the claim that is full: the one at the path in the error, or the only one if it names no path."""
+        said = next(filter(FULL.search, self.text.splitlines()), "")
+        if not said:
+            return
+        volumes = parts(self.snapshot.get(self.pod), "spec", "volumes")
+        claims = {
+            volume["name"]: part(volume, "persistentVolumeClaim").get("claimName") for volume in volumes
+        }
+        mounts = [mount for mount in parts(self._spec, "volumeMounts") if claims.get(mount["name"])]
+        if len(mounts) > 1 or _A_PATH.search(said):
+            mounts = [mount for mount in mounts if mount["mountPath"] in said]
+        for mount in mounts:
+            claim = Ref("PersistentVolumeClaim", self.pod.namespace, str(claims[mount["name"]]))
+            yield Finding.of(VOLUME_FULL, claim, line(said), *self.quoted(), level=level)
+
+    def absent(self, services: Sequence[Ref], called: Sequence[Ref]) -> Iterator[Finding]:
+        """Yield those absent Services that are surely meant: by a setting, or by a qualified or quoted name."""
+        for service in dict.fromkeys(services):
+            name = re.escape(service.name)
+            as_host = rf"lookup {name}\b|[\"']{name}[\"':]|{name}\.{re.escape(service.namespace)}"
+            if service in called or re.search(as_host, self.text):
+                message = f"it does not exist, and {self.workload} asks for it"
+                yield Finding.of(NOT_FOUND, service, message, *self.quoted(), check="other")
+
+
+def last_words(snapshot: Snapshot, workload: Ref, pod: Ref, status: JsonObject) -> ContainerLog:
+    """Return the log of a container's run that has ended, or its termination message if that tells more."""
+    name, runs, end = status["name"], "running" in part(status, "state"), restarts.last_end(status)
+    text = snapshot.log(pod, name, previous=runs) or snapshot.log(pod, name, previous=not runs)
+    message = "" if end.get("reason") in restarts.NOT_EXECUTED else str(end.get("message") or "")
+    is_lost = not text.strip() or text.startswith(_LOG_IS_GONE)
+    tells_more = crashes.error_lines(message) and not crashes.error_lines(text)
+    if message.strip() and (is_lost or tells_more):
+        return ContainerLog(snapshot, workload, pod, name, message, is_termination_message=True)
+    return ContainerLog(snapshot, workload, pod, name, text)

@@ -1,0 +1,67 @@
+"""Facts in the objects that confirm or explain the error of a ready container."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import condition, is_alive, of_event
+from clusterspec.health.logs import origins
+from clusterspec.health.network import peers
+from clusterspec.health.network.name_servers import own_name_servers
+from clusterspec.health.network.services import Service
+from clusterspec.health.references import messages
+from clusterspec.health.secrets import values
+from clusterspec.health.snapshot import Log, Snapshot, last_seen
+from clusterspec.probes.jsonobjects import table
+
+_FAILED_PROBES = 3
+_RECENT_SECONDS = 120
+
+
+def raised(snapshot: Snapshot, log: Log, defect: Finding) -> Finding:
+    """Return the finding of an error that goes on; as a problem if a Service or a probe confirms it."""
+    for text in filter(origins.cannot_connect, defect.evidence[0].text.splitlines()):
+        for service in messages.unreached(snapshot, text, log.pod.namespace, anywhere=False):
+            if fact := _why_unreachable(snapshot, service, text):
+                return replace(defect, level="problem", message=f"{defect.message}; {service} {fact}")
+    ready_for = snapshot.age(condition(snapshot.get(log.pod), "Ready").get("lastTransitionTime"))
+    for event in snapshot.events(log.pod, "Unhealthy"):
+        own = table(event, "involvedObject").get("fieldPath", "") in {
+            "",
+            f"spec.containers{{{log.container}}}",
+        }
+        # Probes also fail while a container starts.
+        recent = snapshot.age(last_seen(event)) < min(ready_for, _RECENT_SECONDS)
+        if own and recent and (event.get("count") or 1) >= _FAILED_PROBES:
+            return replace(defect, level="problem", evidence=(*defect.evidence, of_event(log.pod, event)))
+    return defect
+
+
+def _why_unreachable(snapshot: Snapshot, service: Ref, text: str) -> str:
+    if snapshot.lacks(service):
+        # A bare name may also be that of a machine outside the cluster.
+        qualified = f"{service.name}.{service.namespace}" in text
+        return "does not exist" if qualified and messages.NO_NAME.search(text) else ""
+    # Pods that are not ready have a finding of their own, or are still starting.
+    selects = table(snapshot.get(service), "spec", "selector") and snapshot.knows("Pod", service.namespace)
+    if selects and not any(map(is_alive, Service(snapshot, service).pods().values())):
+        return "has no pods"
+    return ""
+
+
+def with_causes(snapshot: Snapshot, log: Log, defect: Finding) -> Iterator[Finding]:
+    """Yield a finding, and those on the Secrets and Services that its log leads to."""
+    causes = [
+        *values.blamed(snapshot, log.pod, log.container, defect.evidence[0]),
+        *peers.misled(snapshot, defect.object, defect.evidence[0]),
+    ]
+    servers = own_name_servers(snapshot, snapshot.get(log.pod))
+    if servers and messages.NO_NAME.search(defect.evidence[0].text):
+        defect = replace(
+            defect, message=f"{defect.message}; suspect: it asks {servers}, not the cluster's DNS"
+        )
+    yield replace(defect, because=(*(cause.object for cause in causes), *defect.because))
+    yield from causes

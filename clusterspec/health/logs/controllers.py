@@ -1,0 +1,50 @@
+"""Controllers of the whole cluster, whose logs tell of other objects."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+
+from clusterspec.findings.finding import Evidence
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import Pods, line
+from clusterspec.health.logs import lines
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import table, tables
+
+_OBJECT_KEYS = (
+    # "key"="shop/web"
+    re.compile(r"[\"' =](?P<namespace>[a-z0-9-]+)/(?P<name>[a-z0-9.-]+)"),
+    # "Widget": {"name": "chat", "namespace": "shop"}
+    re.compile(r'"name": ?"(?P<name>[^"]+)", ?"namespace": ?"(?P<namespace>[^"]+)"'),
+)
+
+
+def is_one(snapshot: Snapshot, pod: Ref) -> bool:
+    """Whether a pod has rights in all namespaces."""
+    account = table(snapshot.get(pod), "spec").get("serviceAccountName") or "default"
+    return (pod.namespace, account) in snapshot.derived(_accounts)
+
+
+def _accounts(snapshot: Snapshot) -> set[tuple[str, str]]:
+    return {
+        (subject.get("namespace", ""), subject["name"])
+        for binding in snapshot.of("ClusterRoleBinding").values()
+        for subject in tables(binding.get("subjects"))
+    }
+
+
+def said_of(snapshot: Snapshot, ref: Ref) -> tuple[Evidence, ...]:
+    """Return the last error of a controller that names an object and its kind."""
+    errors = snapshot.derived(_errors).get((ref.namespace, ref.name), ())
+    return tuple(error for error in errors if ref.kind.lower() in error.text.lower())[-1:]
+
+
+def _errors(snapshot: Snapshot) -> dict[tuple[str, str], list[Evidence]]:
+    by_object = defaultdict[tuple[str, str], list[Evidence]](list)
+    for log in (log for log in snapshot.logs if log.errors and is_one(snapshot, log.pod)):
+        source = f"error of {snapshot.derived(Pods).top(log.pod)}"
+        for error in lines.stamped(log.errors):
+            for key in (key for pattern in _OBJECT_KEYS for key in pattern.finditer(error.text)):
+                by_object[key["namespace"], key["name"]].append(Evidence(source, line(error.text)))
+    return by_object

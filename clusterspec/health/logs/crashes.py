@@ -1,0 +1,127 @@
+"""The lines in the log of a failing container that say why it fails."""
+
+from __future__ import annotations
+
+import re
+from itertools import takewhile
+
+from clusterspec.findings.rule import Rule
+from clusterspec.health.fields import line
+from clusterspec.health.logs import levels, lines, origins, signatures
+from clusterspec.text import clean
+
+_FRAME = re.compile(
+    r"\s*at [\w$.<>/\[\] -]+(?:\(.*\)|:\d+)|"  # Java, .NET, Node.js: at a.B.fail(B.java:12)
+    r"\s+at |"
+    r"\s*\.\.\. \d+ (?:more|common frames)|"  # Java: ... 19 more
+    r"\s*File \".*\", line \d+|"  # Python: File "/app/main.py", line 3, in <module>
+    r"Traceback \(most recent|During handling of the above|The above exception was|"
+    r"goroutine \d+ |created by \S+|\[signal SIG|"  # Go
+    r"[\w./-]+\.[\w.()*\[\]{}-]+\(.*\)$|panic\(.*\)$|"  # Go: main.(*Server).fail(0xc000010000)
+    r"[\w.-]+/[\w./-]+\.[\w.()*]+$|"  # zap: go.uber.org/zap.(*Logger).Error
+    r"\s+\S+\.go:\d+|"  # Go: /app/main.go:12 +0x1d
+    r"\s+(?:from )?\S+\.rb:\d+:in |"  # Ruby: from /app/main.rb:3:in `fail'
+    r"#\d+ [/{]|\s+\d+: +(?:0x|\S+::)|"  # PHP: #0 /app/index.php(3); Rust: 3: core::panicking::panic
+    r"\s+throw "  # Node.js quotes the line of the source
+)
+_PYTHON_FRAME = re.compile(r"\s*File \".*\", line \d+")
+# Usage: app [flags]    Usage of app:    and its indented rows: --port int  the port (required)
+_HELP = re.compile(r"(?i)usage(?: of \S+)?:|\s+--?[a-z]")
+_OPTION = re.compile(r"(?<![\w-])--?[a-zA-Z]|\boption\b")
+_CAUSED_BY = re.compile(r"\s*Caused by: \S")
+# panic: runtime error: index out of range    thread 'main' panicked at src/main.rs:3:5
+_PANIC = re.compile(r"panic: |fatal error: |thread '.*' panicked")
+# django.db.utils.OperationalError: …    Exception in thread "main" java.lang.IllegalStateException: …
+_EXCEPTION = re.compile(r"(?:Exception in thread \S+ )?[\w.$:]*\w(?:Error|Exception)\b(?: \[\w+\])?(?::|$)")
+_COMPLAINT = re.compile(
+    r"(?i)\b(?:\w*error|\w*exception|fatal|fail(?:s|ed|ure)?|denied|forbidden|refused|not (?:found|set|defined)|"
+    r"undefined|missing|invalid|unknown|can(?:no|')t|could(?: no|n')t|unable to|does(?: no|n')t exist|no such|"
+    r"in use|timed? ?out|unavailable|unreachable|sealed|waiting for|no response|must be|required)\b"
+)
+"""In a container that is known to fail, more words count than in one that is ready."""
+_LEVEL_WORD = re.compile(r"\bERROR\b|(?i:level\W{1,3}error|\[error\])")
+_SAME_FAILURE_LINES = 10
+"""Two errors with more other lines between them belong to different failures."""
+_LAST_ERRORS = 3
+_LINE_CHARACTERS = 2000
+
+
+def telling_line(log: str) -> str:
+    """Return the line that most likely says why a container has failed; its last line if none does."""
+    return line(telling_text(log))
+
+
+def telling_text(log: str) -> str:
+    """As `telling_line`, but as it stands in the log."""
+    texts = _without_frames(log)
+    errors = _last_failure(texts)
+    for kind in (_CAUSED_BY.match, _PANIC.match):
+        if found := [text for text in errors if kind(text)]:
+            return found[-1]
+    if fatal := [text for text in errors if levels.is_fatal(text[:_LINE_CHARACTERS])]:
+        return fatal[-1]
+    exceptions = [text for text in errors if _EXCEPTION.match(text)]
+    grave = [text for text in errors if lines.level(text) != "warning"]
+    # The last error is often only advice, or an exception that wraps the one with the cause.
+    latest_first = (exceptions or grave or errors)[-_LAST_ERRORS:][::-1]
+    return min(latest_first, key=_vagueness, default=_refused_option(log) or _last_line(texts, log))
+
+
+def _last_line(texts: list[str], log: str) -> str:
+    """If a program has printed nothing but its help, its first line says most."""
+    return texts[-1] if texts else next(filter(_HELP.match, clean(log).splitlines()), "")
+
+
+def _refused_option(log: str) -> str:
+    """Return the line about an option with which a program begins its help; "" if it has printed none."""
+    texts = clean(log).splitlines()
+    before = [*takewhile(lambda text: not _HELP.match(text), texts)]
+    last = before[-_SAME_FAILURE_LINES:] if len(before) < len(texts) else []
+    return next((text for text in reversed(last) if _OPTION.search(text[:_LINE_CHARACTERS])), "")
+
+
+def error_lines(log: str) -> list[str]:
+    """Return the lines that tell of a failure, the oldest first: no frame of a stack, and no informational line."""
+    return [text for text in _without_frames(log) if _complains(text)]
+
+
+def mechanism_of(text: str) -> Rule | None:
+    """Return the rule whose mechanism a line names; None if that is not sure."""
+    rule = lines.rule_of(text)
+    return rule if lines.level(text) != "info" and not lines.fails_request(text) else None
+
+
+def _without_frames(log: str) -> list[str]:
+    texts: list[str] = []
+    in_block = False
+    for text in filter(str.strip, clean(log).splitlines()):
+        # Python quotes the source below each frame. A program's help says "required" and "invalid" of its options.
+        in_block = bool(_PYTHON_FRAME.match(text) or _HELP.match(text)) or (in_block and text[0].isspace())
+        if not in_block and not _FRAME.match(text[:_LINE_CHARACTERS]):
+            texts.append(text)
+    return texts
+
+
+def _complains(text: str) -> bool:
+    level, words = lines.level(text), levels.without_zero_counts(text[:_LINE_CHARACTERS])
+    if _CAUSED_BY.match(text) or _PANIC.match(text) or _EXCEPTION.match(text):
+        return True
+    if level == "info" or not (level == "error" or signatures.failure_in(words) or _COMPLAINT.search(words)):
+        return False
+    # A program may well end because it has lost a connection, or was cancelled; but not because of a visitor.
+    visitor = origins.is_inbound(words) and not origins.is_own(words)
+    return not visitor or levels.is_fatal(words)
+
+
+def _last_failure(texts: list[str]) -> list[str]:
+    """Return the last errors that stand together."""
+    places = [place for place, text in enumerate(texts) if _complains(text)]
+    first = len(places) - 1
+    while first > 0 and places[first] - places[first - 1] <= _SAME_FAILURE_LINES:
+        first -= 1
+    return [texts[place] for place in places[max(first, 0) :]]
+
+
+def _vagueness(text: str) -> tuple[bool, bool]:
+    message = _LEVEL_WORD.sub("", text[:_LINE_CHARACTERS])
+    return not signatures.failure_in(message), not _COMPLAINT.search(message)

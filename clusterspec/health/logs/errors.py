@@ -1,0 +1,156 @@
+"""Programs that Kubernetes takes for healthy, and that say themselves that they fail."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
+
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import LOGS, Rule
+from clusterspec.health.fields import SCRATCH, Pods, is_ready, line
+from clusterspec.health.logs import confirmations, controllers, final_errors, harmless_errors
+from clusterspec.health.logs import lines as loglines
+from clusterspec.health.logs.lines import Line
+from clusterspec.health.logs.rules import ERROR_LOGGED, JOB_HANGS
+from clusterspec.health.references import messages
+from clusterspec.health.snapshot import Log, Snapshot
+from clusterspec.probes.jsonobjects import table
+
+JOB_HIDES_ERROR = Rule(
+    "JobHidesError",
+    summary="The last Job of a CronJob ended with exit code 0, and its log ends with an error.",
+    remediation="If this error matters, let the script end at it: `set -eo pipefail`.",
+    failing="`pg_dump | gzip` succeeds after `pg_dump: error: server version mismatch`.",
+    harmless="A script waits for its database, and logs a refused connection before it succeeds.",
+    check="jobs",
+    level="warning",
+    needs=(LOGS,),
+)
+
+Times = Sequence[Line]
+"""The occurrences of one error."""
+
+# psql: error: connection refused, retrying    Fatal: repository master key and config already initialized
+_EXPECTED_BY_SCRIPT = re.compile(
+    r"(?i)retry|ignor|already (?:exists|initiali)|waiting|attempt \d|\(NotFound\)"
+)
+_WORD = re.compile(r"[a-z0-9][a-z0-9-]*")
+# controller-runtime: {"controllerKind": "Widget", "Widget": {"name": "chat", "namespace": "shop"}}
+_RECONCILED_OBJECT = re.compile(r'"controllerKind": ?"(\w+)".*?"name": ?"([^"]+)"')
+_CHECKS_OF_FAILURES = frozenset({"workloads", "services", "references", "jobs", "terminating", "conditions"})
+_JUST_NOW_SECONDS = 120
+
+
+def analyze(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[Finding]:
+    """Yield an error that goes on, and one of a Job that has succeeded, unless a known finding says it better."""
+    explained = _explained(known)
+    for log in (log for log in snapshot.logs if log.errors):
+        workload, pod = snapshot.derived(Pods).top(log.pod), snapshot.get(log.pod)
+        if workload in explained:
+            continue
+        errors = [
+            times for times in _errors(snapshot, log) if _is_own(snapshot, log.pod, times[-1].text, explained)
+        ]
+        grave = [times for times in errors if _is_grave(times[-1].text)]
+        if is_ready(pod) and (going_on := [times for times in errors if len(times) > 1]):
+            since = min(times[0].at for times in going_on)
+            state = f"is ready, and has kept failing since {since:%H:%M} UTC"
+            defect = _finding(snapshot, log, going_on, state)
+            yield from confirmations.with_causes(snapshot, log, confirmations.raised(snapshot, log, defect))
+        elif is_ready(pod) and log.ends_in_error:
+            yield from _final_error(snapshot, log, grave)
+        elif table(pod, "status").get("phase") == "Succeeded" and grave:
+            defect = _finding(snapshot, log, grave, "ended with exit code 0 after an error", JOB_HIDES_ERROR)
+            yield replace(defect, because=())
+
+
+def last_logged(snapshot: Snapshot, pod: Ref) -> Finding | None:
+    """Return the errors of a ready pod or its twin, for a request that it has just failed; older ones as a suspect.
+
+    That request is the second fact, so a recent error is a problem.
+    """
+    top = snapshot.derived(Pods).top
+    logs = [(log, _errors(snapshot, log)) for log in snapshot.logs if top(log.pod) == top(pod)]
+    logs = [(log, errors) for log, errors in logs if errors]
+    if not logs:
+        return None
+    log, errors = max(logs, key=lambda pair: pair[1][0][-1].at)
+    recent = [times for times in errors if snapshot.age(times[-1].at) < _JUST_NOW_SECONDS]
+    defect = _finding(snapshot, log, recent or errors, "logs")
+    return replace(defect, suspect=not recent, level="problem" if recent else "warning")
+
+
+def _explained(known: Collection[Finding]) -> set[Ref]:
+    """Return the objects that are known to fail, and the workloads whose logs another finding quotes."""
+    explained = set[Ref]()
+    for defect in (defect for defect in known if defect.check in _CHECKS_OF_FAILURES and not defect.suspect):
+        from_log = any(evidence.is_log for evidence in defect.evidence)
+        if from_log:
+            explained.update(defect.needed_by)
+        if from_log or defect.level == "problem":
+            explained.add(defect.object)
+    return explained
+
+
+def _errors(snapshot: Snapshot, log: Log) -> list[list[Line]]:
+    pod = snapshot.get(log.pod)
+    errors = loglines.repeated(log.errors)
+    return [times for times in errors if not harmless_errors.is_harmless(pod, log.container, times)]
+
+
+def _final_error(snapshot: Snapshot, log: Log, errors: Sequence[Times]) -> Iterator[Finding]:
+    workload, lines = snapshot.derived(Pods).top(log.pod), loglines.stamped(log.errors)
+    last = [times for times in errors if (lines[-1].at - times[-1].at).total_seconds() <= 1]
+    if workload.kind in {"CronJob", "Job"}:
+        if last and final_errors.hangs(snapshot, workload, last[0][-1]):
+            yield _finding(
+                snapshot, log, last, "still runs, and blocks the next Job, after the error", JOB_HANGS
+            )
+    # A controller's retry that succeeds is silent.
+    elif not controllers.is_one(snapshot, log.pod):
+        states = (final_errors.why_it_counts(snapshot, log.pod, times[-1]) for times in last)
+        if state := next(filter(None, states), ""):
+            yield from confirmations.with_causes(snapshot, log, _finding(snapshot, log, last, state))
+
+
+def _is_grave(text: str) -> bool:
+    return loglines.level(text) != "warning" and not _EXPECTED_BY_SCRIPT.search(text)
+
+
+def _is_own(snapshot: Snapshot, pod: Ref, text: str, broken: Collection[Ref]) -> bool:
+    """A controller also logs the failures of the objects that it serves, and an ingress those of its backends."""
+    if SCRATCH.search(text):
+        return False
+    served = _RECONCILED_OBJECT.search(text)
+    if (
+        served
+        and snapshot.knows(served[1], pod.namespace)
+        and not any(ref.name == served[2] for ref in snapshot.of(served[1]))
+    ):
+        return False  # its retries were minutes apart when it was deleted
+    if not controllers.is_one(snapshot, pod):
+        return True
+    others = {ref.name for ref in (*snapshot.of("Namespace"), *broken)} - {pod.namespace}
+    return others.isdisjoint(_WORD.findall(text)) and not loglines.fails_request(text)
+
+
+def _finding(
+    snapshot: Snapshot, log: Log, errors: Sequence[Times], state: str, rule: Rule | None = None
+) -> Finding:
+    """Quote all errors, and lead with one whose mechanism is known. rule: by default that of this mechanism."""
+    times = min(
+        errors,
+        key=lambda times: (loglines.fails_request(times[-1].text), not loglines.rule_of(times[-1].text)),
+    )
+    quoted = "\n".join(line(times[-1].text) for times in reversed(errors))
+    return Finding.of(
+        rule or loglines.rule_of(times[-1].text) or ERROR_LOGGED,
+        snapshot.derived(Pods).top(log.pod),
+        f"container {log.container} {state}: {line(times[-1].text)}",
+        Evidence(f"log of {log.pod}, container {log.container}", quoted),
+        because=dict.fromkeys(messages.unreached(snapshot, quoted, log.pod.namespace)),
+        since=f"{times[0].at:%Y-%m-%dT%H:%M:%SZ}",
+        aside=True,
+    )

@@ -1,0 +1,160 @@
+"""Reads the chosen logs from a cluster or a file, and keeps the few lines that the rules need."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection
+from datetime import datetime
+from functools import partial
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.access.rights import FORBIDDEN
+from clusterspec.health.fields import is_ready
+from clusterspec.health.logs import controllers, crashes, reloads, selection
+from clusterspec.health.logs import lines as loglines
+from clusterspec.health.logs.sources import LogSource, NotRead, Run, Why
+from clusterspec.health.network import clients
+from clusterspec.health.references.messages import NO_CONNECTION
+from clusterspec.health.snapshot import Log, Snapshot, UnreadLog
+from clusterspec.probes.cluster.objects import AT_ONCE
+from clusterspec.probes.together import at_once
+from clusterspec.text import clean
+
+TAIL = 40
+"""Lines that are kept of the log of a failing container."""
+_KEPT_CHARACTERS = 32_000
+_OF_FAILING = {"tailLines": 400, "limitBytes": 400_000}
+"""The cause of a crash may stand above hundreds of frames."""
+_OF_JOB = {"tailLines": 8, "limitBytes": 32_000}
+_SINCE_CHANGE = {"tailLines": 5000, "limitBytes": 2_000_000}
+"""The end of the log, since a later reload may have succeeded."""
+_WITHOUT_TIMES = {"tailLines": 100, "limitBytes": 200_000}
+_RECENT_SECONDS = 60
+_RECENT_LINES = 20
+"""In place of these seconds, where lines have no times."""
+_LAST_ERRORS = 3
+
+
+def gather(
+    snapshot: Snapshot, source: LogSource, present: Collection[Run] | None = None
+) -> tuple[list[Log], list[UnreadLog]]:
+    """Return what is kept of the logs, not yet redacted, and the containers whose logs were not judged.
+
+    present: the logs that a file has.
+    """
+    with_logs = {run.pod for run in present or ()}
+    failing = selection.failing(snapshot.objects.values(), with_logs)
+    working = selection.working(snapshot, with_logs)
+    changed = selection.reconfigured(snapshot)
+    reader = _Reader(
+        snapshot,
+        source,
+        failing=[run for runs in failing[: selection.MOST_FAILING] for run in runs],
+        working=working[: selection.MOST_WORKING],
+        changed=dict([*changed.items()][: selection.MOST_FAILING]),
+    )
+    answers = at_once(reader.answer, reader.runs, most=AT_ONCE)
+    unread = {
+        (run.pod, run.container): NotRead(
+            Why.BEYOND_LIMIT if present is None or run in present else Why.NOT_IN_FILE
+        )
+        for run in (*(runs[0] for runs in failing), *working, *changed)
+        if run not in answers
+    }
+    logs: list[Log] = []
+    for run, (log, failure) in answers.items():
+        if log.text.strip() or log.errors:
+            logs.append(log)
+        # Between two crashes, either run tells why.
+        other = answers.get(run._replace(previous=not run.previous))
+        if failure and not (other and other[0].text.strip()):
+            unread.setdefault((run.pod, run.container), failure)
+    return logs, [UnreadLog(*place, failure.why.value, failure.detail) for place, failure in unread.items()]
+
+
+class _Reader:
+    """Reads each log as the state of its container requires. changed: when its configuration was."""
+
+    def __init__(
+        self,
+        snapshot: Snapshot,
+        source: LogSource,
+        failing: list[Run],
+        working: list[Run],
+        changed: dict[Run, str],
+    ) -> None:
+        self._snapshot, self._source = snapshot, source
+        self._failing, self._working, self._changed = set(failing), set(working), changed
+        self.runs = [*dict.fromkeys((*failing, *working, *changed))]
+
+    def answer(self, run: Run) -> tuple[Log, NotRead | None]:
+        """Return what could be read, and why not all."""
+        read = partial(self._source.read, run)
+        tail, proofs, errors, ends_in_error, failure = "", [""], "", False, None
+        try:
+            if run in self._failing:
+                tail = _end_of_failure(read(**_OF_FAILING))
+            now = self._source.read_at(run) if run in self._working or run in self._changed else None
+            if run in self._working and now:
+                proofs[0], errors, ends_in_error = self._of_working(run.pod, read, now)
+            elif run in self._working:
+                proofs[0], failure = self._without_times(run.pod, read)
+            if run in self._changed and run not in self._failing:
+                proofs += reloads.rejection(read(sinceTime=self._changed[run], **_SINCE_CHANGE))
+        except NotRead as error:
+            failure = error
+        text = tail if run in self._failing else "\n".join(proofs).strip()
+        return Log(run.pod, run.container, text, run.previous, errors, ends_in_error), failure
+
+    def _of_working(self, pod: Ref, read: Callable[..., str], now: datetime) -> tuple[str, str, bool]:
+        if not is_ready(self._snapshot.get(pod)):
+            end = read(timestamps="true", **_OF_JOB)
+            return loglines.omissions(loglines.stamped(end)), last_errors(end, now), False
+        lines = loglines.latest(partial(read, timestamps="true"), now)
+        recent = "\n".join(line.text for line in lines if (now - line.at).total_seconds() < _RECENT_SECONDS)
+        errors = loglines.excerpt(lines, now, operator=controllers.is_one(self._snapshot, pod))
+        return complaints(self._snapshot, pod, recent), errors, bool(errors) and loglines.ends_in_error(lines)
+
+    def _without_times(self, pod: Ref, read: Callable[..., str]) -> tuple[str, NotRead | None]:
+        """Whether an error goes on cannot be told; only those count that an object explains, by their number."""
+        ready = is_ready(self._snapshot.get(pod))
+        texts = clean(read(**(_WITHOUT_TIMES if ready else _OF_JOB))).splitlines()
+        if ready:
+            kept = complaints(self._snapshot, pod, "\n".join(texts[-_RECENT_LINES:]))
+        else:
+            kept = next(filter(loglines.OMITTED.search, reversed(texts)), "")
+        return kept, NotRead(Why.NO_TIMES) if not kept and any(map(loglines.is_error, texts)) else None
+
+
+def _end_of_failure(log: str) -> str:
+    """Return the last lines of a log, after the errors that stand further up."""
+    texts = clean(log).splitlines()
+    tail = texts[-TAIL:]
+    while len(tail) > 1 and sum(map(len, tail)) > _KEPT_CHARACTERS:
+        del tail[0]
+    wanted = {crashes.telling_text(log), *crashes.error_lines(log)[-_LAST_ERRORS:]} - {*tail}
+    above = dict.fromkeys(text for text in texts[: -len(tail)] if text in wanted)
+    return "\n".join((*above, *tail))
+
+
+def last_errors(log: str, now: datetime) -> str:
+    """Return the errors at the end of a Job's log. A failed connection that it has outlasted was only an attempt."""
+    lines = loglines.stamped(log)
+    return loglines.excerpt(
+        [
+            line
+            for line in lines
+            if (lines[-1].at - line.at).total_seconds() < 1 or not NO_CONNECTION.search(line.text)
+        ],
+        now,
+    )
+
+
+def complaints(snapshot: Snapshot, pod: Ref, log: str) -> str:
+    """Return those lines of a ready container that can prove a finding about another object."""
+    calls = {text for _, texts in clients.failed_calls(snapshot, pod, log) for text in texts}
+    return "\n".join(
+        text
+        for text in log.splitlines()
+        if text in calls
+        or ((FORBIDDEN.search(text) or loglines.FULL.search(text)) and loglines.level(text) != "info")
+    )

@@ -1,0 +1,107 @@
+"""Logs from a support bundle or a dump, served as the API would serve them."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from datetime import datetime, timedelta
+
+from clusterspec.health.fields import containers
+from clusterspec.health.logs.lines import Line
+from clusterspec.health.logs.sources import NotRead, Run, Why
+from clusterspec.health.logs.timestamps import own_time
+from clusterspec.health.snapshot import Snapshot, moment
+from clusterspec.probes.jsonobjects import tables
+from clusterspec.text import clean
+
+_KUBELET_TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)")
+_STREAM = re.compile(r"std(?:out|err) ([FP])(?: |$)")
+"""After the time in a node's own file of a log. P: the line goes on in the next."""
+_MOST_LINES = 5000
+_ENTRY_LINES = 20
+"""So many lines without a time may belong to the line above them, as a traceback does."""
+_COLLECTION_SECONDS = 900
+"""A line without a zone that is later than the objects by more than this has the time of another zone."""
+
+
+class FileLogs:
+    """A `LogSource`. texts: the end of each log, with or without the kubelet's times."""
+
+    def __init__(self, snapshot: Snapshot, texts: Mapping[Run, str]) -> None:
+        self._snapshot, self._texts = snapshot, texts
+        self._parsed: dict[Run, tuple[list[str], list[Line] | None]] = {}
+
+    def read_at(self, run: Run) -> datetime | None:
+        """Return the time of the objects, or that of the last line: a log is saved after them."""
+        lines = self._lines(run)[1]
+        return None if lines is None else max([self._snapshot.taken, *(line.at for line in lines[-1:])])
+
+    def read(self, run: Run, **options: int | str) -> str:
+        """As in `LogSource`."""
+        texts, lines = self._lines(run)
+        tail = int(options["tailLines"])
+        if not options.keys() & {"timestamps", "sinceSeconds", "sinceTime"}:
+            return "\n".join(texts[-tail:])
+        now = self.read_at(run)
+        if lines is None or now is None:
+            raise NotRead(Why.NO_TIMES)
+        since = moment(options.get("sinceTime"))
+        if "sinceSeconds" in options:
+            since = now - timedelta(seconds=int(options["sinceSeconds"]))
+        chosen = (line for line in lines[-tail:] if since is None or line.at >= since)
+        stamped = "timestamps" in options
+        return "\n".join(f"{line.at.isoformat()} {line.text}" if stamped else line.text for line in chosen)
+
+    def unused(self) -> list[Run]:
+        """Return the logs that have lines, and were not read."""
+        return [run for run, text in self._texts.items() if run not in self._parsed and text.strip()]
+
+    def _lines(self, run: Run) -> tuple[list[str], list[Line] | None]:
+        """Return the lines of a log, and the same with their times if they have any."""
+        if run not in self._texts:
+            raise NotRead(Why.NOT_IN_FILE)
+        if run not in self._parsed:
+            texts = [text for text in clean(self._texts[run]).splitlines()[-_MOST_LINES:] if text.strip()]
+            lines = _with_kubelet_times(texts)
+            if lines is None:
+                self._parsed[run] = texts, self._with_own_times(run, texts)
+            else:
+                self._parsed[run] = [line.text for line in lines], lines
+        return self._parsed[run]
+
+    def _with_own_times(self, run: Run, texts: list[str]) -> list[Line] | None:
+        taken = self._snapshot.taken
+        lines: list[Line] = []
+        zoned, untimed = False, 0
+        for text in texts:
+            if stated := own_time(text, taken):
+                lines.append(Line(stated[0], text))
+                zoned, untimed = stated[1], 0
+            elif lines:
+                lines.append(Line(lines[-1].at, text))
+                untimed += not text[0].isspace()
+        if not lines or untimed > _ENTRY_LINES:
+            return None
+        local = self._has_own_zone(run) or self._snapshot.age(lines[-1].at) < -_COLLECTION_SECONDS
+        return lines if zoned or not local else None
+
+    def _has_own_zone(self, run: Run) -> bool:
+        """Without TZ, the clock of a container is UTC."""
+        specs = (spec for spec in containers(self._snapshot.get(run.pod)) if spec["name"] == run.container)
+        return any(variable.get("name") == "TZ" for spec in specs for variable in tables(spec.get("env")))
+
+
+def _with_kubelet_times(texts: list[str]) -> list[Line] | None:
+    lines: list[Line] = []
+    begun = ""
+    for text in texts:
+        stamp, _, rest = text.partition(" ")
+        at = moment(stamp) if _KUBELET_TIME.fullmatch(stamp) else None
+        if at is None:
+            return None
+        stream = _STREAM.match(rest)
+        begun += rest[stream.end() :] if stream else rest
+        if not stream or stream[1] == "F":
+            lines.append(Line(at, begun))
+            begun = ""
+    return lines

@@ -1,0 +1,75 @@
+"""An error that came only once, and is the last that its container has said.
+
+Healthy programs log errors too, so even a warning needs a circumstance beside it.
+"""
+
+from __future__ import annotations
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import Pods, condition, created, owner
+from clusterspec.health.logs import lines, origins, signatures
+from clusterspec.health.logs.lines import Line
+from clusterspec.health.logs.rules import JOB_HANGS
+from clusterspec.health.network.services import Service
+from clusterspec.health.references.index import of_pod
+from clusterspec.health.references.messages import NO_CONNECTION
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.workloads.jobs import is_overrun
+from clusterspec.probes.jsonobjects import table, tables
+
+_AFTER_ROLLOUT_SECONDS = 3600
+_AFTER_JOB_SECONDS = 60
+_START_SECONDS = 60
+"""How long a start is taken to last if no probe tells when it has ended."""
+
+
+def why_it_counts(snapshot: Snapshot, pod: Ref, error: Line) -> str:
+    """Return the state of a server, for a message; "" if the error may be harmless."""
+    age, level = snapshot.age(error.at), lines.level(error.text)
+    ready_for = snapshot.age(condition(snapshot.get(pod), "Ready").get("lastTransitionTime"))
+    # Many a start complains of what the program does without.
+    if age > ready_for or level == "warning":
+        return ""
+    if signatures.INCURABLE.search(error.text):
+        return "is ready, but its log ends with an error that no retry mends"
+    if level != "error" or NO_CONNECTION.search(error.text) or origins.may_be_inbound(error.text):
+        return ""
+    if job := _caller(snapshot, pod, age):
+        return f"is ready, but failed when {job} called it"
+    starting = ready_for - age < _START_SECONDS and not _is_probed(snapshot, pod)
+    refused = lines.REFUSED.search(error.text) or "password" in error.text.lower()
+    if _is_rolled_out(snapshot, pod) and not starting and not refused:
+        return "is ready after its rollout, but its log ends with an error"
+    return ""
+
+
+def hangs(snapshot: Snapshot, workload: Ref, error: Line) -> bool:
+    """Whether a running Job has been silent since an error, and its CronJob can start no other."""
+    forbids = table(snapshot.get(workload), "spec").get("concurrencyPolicy") == "Forbid"
+    return forbids and snapshot.age(error.at) > JOB_HANGS.grace and is_overrun(snapshot, workload)
+
+
+def _is_probed(snapshot: Snapshot, pod: Ref) -> bool:
+    specs = tables(table(snapshot.get(pod), "spec").get("containers"))
+    return any(spec.get("readinessProbe") or spec.get("startupProbe") for spec in specs)
+
+
+def _is_rolled_out(snapshot: Snapshot, pod: Ref) -> bool:
+    """Whether a new template has replaced an earlier one within the hour."""
+    pods, since = snapshot.derived(Pods), created(snapshot.get(owner(snapshot, pod) or pod))
+    replica_sets = (ref for ref in pods.owned.get(pods.top(pod), ()) if ref.kind == "ReplicaSet")
+    return snapshot.age(since) < _AFTER_ROLLOUT_SECONDS and any(
+        created(snapshot.get(ref)) < since for ref in replica_sets
+    )
+
+
+def _caller(snapshot: Snapshot, pod: Ref, age: float) -> Ref | None:
+    """Return a Job that names this server and ran at that time. It may only have asked for the work."""
+    for ref, job in snapshot.of("Job").items():
+        status = table(job, "status")
+        began, ended = snapshot.age(status.get("startTime")), snapshot.age(status.get("completionTime"))
+        if ended - _AFTER_JOB_SECONDS <= age <= began:
+            targets = (use.target for use in of_pod(snapshot, ref.namespace, table(job, "spec", "template")))
+            if any(pod in Service(snapshot, target).pods() for target in targets if target.kind == "Service"):
+                return ref
+    return None

@@ -1,0 +1,62 @@
+"""Errors in a log that the pod's own specification shows to be harmless."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+
+from clusterspec.health.fields import containers
+from clusterspec.health.logs import origins
+from clusterspec.health.logs.lines import Line
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
+
+_PROBES = ("readinessProbe", "livenessProbe")
+_DEFAULT_PERIOD_SECONDS = 10
+_JITTER_SECONDS = 2
+# dial tcp [::1]:4318    Failed to connect to localhost/127.0.0.1:4317    (host='localhost', port=4318)
+_LOOPBACK = re.compile(r"(?:localhost|127\.0\.0\.1|::1\]?|(?:0:){7}1\]?|0\.0\.0\.0)(?::|', port=)(\d{2,5})\b")
+_TELEMETRY_PORTS = frozenset({4317, 4318, 5778, 6831, 6832, 8125, 8126, 9411, 14250, 14268})
+"""The defaults of OTLP, Jaeger, StatsD, Datadog's agent and Zipkin."""
+_TELEMETRY = re.compile(r"(?i)\b(?:traces|tracing|spans?|otlp|telemetry|apm)\b")
+_EXPORT_VARIABLE = re.compile(r"OTEL_EXPORTER_\w*ENDPOINT")
+
+
+def is_harmless(pod: JsonObject, container: str, times: Sequence[Line]) -> bool:
+    """Whether the container's probes cause an error, or it is telemetry that nobody has asked for.
+
+    times: of one error, as `loglines.repeated` has them.
+    """
+    spec = next((spec for spec in containers(pod) if spec["name"] == container), JsonObject())
+    return _is_in_step_with_probe(spec, times) or _is_default_telemetry(pod, spec, times[-1].text)
+
+
+def _is_in_step_with_probe(spec: JsonObject, times: Sequence[Line]) -> bool:
+    """A TCP probe opens a connection and closes it; a command often logs in without a password."""
+    if len(times) <= 1:
+        return False
+    text, pause = times[-1].text, (times[-1].at - times[-2].at).total_seconds()
+    for probe in (table(spec, name) for name in _PROBES):
+        possible = (probe.get("tcpSocket") and origins.may_be_inbound(text)) or (
+            probe.get("exec") and origins.may_be_of_local_login(text)
+        )
+        # Two probes take turns, so a pause may be shorter than the period.
+        if possible and pause <= probe.get("periodSeconds", _DEFAULT_PERIOD_SECONDS) + _JITTER_SECONDS:
+            return True
+    return False
+
+
+def _is_default_telemetry(pod: JsonObject, spec: JsonObject, text: str) -> bool:
+    """A program that falls back to a database on localhost does fail."""
+    local = _LOOPBACK.search(text)
+    if not local or not (int(local[1]) in _TELEMETRY_PORTS or _TELEMETRY.search(text)):
+        return False
+    variables = tables(spec.get("env"))
+    settings = [*(variable.get("value", "") for variable in variables), *(spec.get("args") or ())]
+    ports = (
+        port.get("containerPort") for sidecar in containers(pod) for port in tables(sidecar.get("ports"))
+    )
+    return not (
+        int(local[1]) in ports
+        or any(re.search(rf":{local[1]}\b", str(setting)) for setting in settings)
+        or any(_EXPORT_VARIABLE.fullmatch(variable.get("name", "")) for variable in variables)
+    )

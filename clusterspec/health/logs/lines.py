@@ -1,0 +1,259 @@
+"""Tells the errors in a log from its other lines, and those that go on from those that have passed."""
+
+from __future__ import annotations
+
+import re
+import statistics
+from collections import defaultdict
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from functools import lru_cache
+from itertools import pairwise
+from typing import NamedTuple
+
+from clusterspec.findings.rule import Rule
+from clusterspec.health.logs import levels, origins, signatures
+from clusterspec.health.logs.rules import CREDENTIALS_REFUSED, ERROR_LOGGED, NO_SPACE_LEFT, REQUESTS_FAIL
+from clusterspec.health.snapshot import moment
+from clusterspec.text import clean
+
+FULL = signatures.meaning(NO_SPACE_LEFT)
+REFUSED = signatures.meaning(CREDENTIALS_REFUSED)
+OMITTED = signatures.meaning("omission")
+_METHOD = re.compile(r"\b(?:GET|HEAD|POST|PUT|PATCH|DELETE)\b")
+_FAILED_STATUS = re.compile(
+    r"HTTP/[\d.]+\" 50[024]\b|"  # "POST /upload HTTP/1.1" 500 12
+    r"\b[A-Z]{3,6} /\S* (?:for \S+ )?50[024]\b|"  # completed POST /upload for 10.42.0.1:0, 500 in 2ms
+    r"\| 50[024] \||"  # [GIN] 2030/01/02 - 03:04:05 | 500 | 2ms | 10.42.0.1 | POST "/upload"
+    r"\bstatus(?:_?[cC]ode)?\"?[=:] ?\"?50[024]\b"  # method=POST path=/upload status=500
+)
+"""In an access log. 503 is also what a standby answers to its probes."""
+# upload failed    ValueError: …    sh: mysqldump: not found
+_FAILURE_WORD = re.compile(
+    r"(?i)(?<![/_.=-])\b(?:(?:\w{1,40}\.){0,12}\w{0,60}(?:error|exception)|failed|failure|can(?:no|')t|"
+    r"could(?: no|n')t|unable to|permission denied)\b(?![/_-]|\.\w)|: (?:command )?not found|no such file"
+)
+"""These count only in a line without a level."""
+_QUERY = re.compile(r"\?[\w.%-]+=[^\s\"\\]*")
+"""Of a request in an access log: it may hold a credential under any name."""
+_NUMBERS = re.compile(r"\b[a-fA-F-]*\d[\w.:-]*|\d+")
+_REPETITIONS = 5
+"""An error goes on if it has come so often, for as long as the grace of its rule, and its next time is not overdue."""
+_LASTING_SECONDS = int(ERROR_LOGGED.grace)
+_OVERDUE_SECONDS = 10
+_BACKOFF_FACTOR = 3
+_ONE_IN_LINES = 5
+"""Since it began, errors are at least one in so many lines: a busy program that works logs errors too."""
+_LINE_CHARACTERS = 2000
+_KEPT_LASTING = 5
+_KEPT_OTHERS = 3
+_KEPT_OF_OPERATOR = 10
+_TAIL_LINES = 100
+_TAIL_SECONDS = 3600
+_FLOOD_LINES = 5000
+_FLOOD_SECONDS = 3 * _LASTING_SECONDS
+_REMEMBERED_LINES = 2 * _FLOOD_LINES
+"""Several passes ask the same of each line, and a verification reads most lines again at its next look."""
+
+
+@dataclass(frozen=True, slots=True)
+class Line:
+    """A line of a log, with its time."""
+
+    at: datetime
+    text: str
+
+    def __str__(self) -> str:
+        return f"{self.at:%Y-%m-%dT%H:%M:%SZ} {self.text}"
+
+
+def stamped(log: str) -> list[Line]:
+    """Return the lines of a log that was read with `timestamps`."""
+    split = (text.partition(" ") for text in clean(log).splitlines())
+    return [Line(at, text) for stamp, _, text in split if text.strip() and (at := moment(stamp))]
+
+
+def latest(read: Callable[..., str], now: datetime) -> list[Line]:
+    """Return the end of a log; more of it if it has errors, and is too brief to tell whether they go on.
+
+    read: takes the options of the API's `pods/log`.
+    """
+    log = read(tailLines=_TAIL_LINES, limitBytes=_TAIL_LINES * _LINE_CHARACTERS, sinceSeconds=_TAIL_SECONDS)
+    lines = stamped(log)
+    if len(log.splitlines()) < _TAIL_LINES or not _errors(lines):
+        return lines
+    if (now - lines[0].at).total_seconds() > _FLOOD_SECONDS:
+        return lines
+    log = read(
+        tailLines=_FLOOD_LINES, limitBytes=_FLOOD_LINES * _LINE_CHARACTERS, sinceSeconds=_FLOOD_SECONDS
+    )
+    return stamped(log) or lines
+
+
+def rule_of(text: str) -> Rule | None:
+    """Return the rule whose mechanism an error names; None if that is not sure."""
+    failure = signatures.failure_in(levels.without_zero_counts(text[:_LINE_CHARACTERS]))
+    if failure and failure.rule is not ERROR_LOGGED:
+        return failure.rule
+    return REQUESTS_FAIL if fails_request(text) else None
+
+
+def mechanism(text: str) -> tuple[str, str] | None:
+    """Return the reason and the remediation of `rule_of`."""
+    rule = rule_of(text)
+    return (rule.reason, rule.remediation) if rule else None
+
+
+def level(text: str) -> str:
+    """Return "error", "warning" or "info" as the program has marked a line; "" if it has not."""
+    return levels.level(text[:_LINE_CHARACTERS])
+
+
+def is_error(text: str) -> bool:
+    """Whether a program says that it has failed at something. An indented line continues another."""
+    if fails_request(text):
+        return True
+    marked = level(text)
+    if marked == "info" or text[:1].isspace():
+        return False
+    words = levels.without_zero_counts(text[:_LINE_CHARACTERS])
+    failed = marked == "error" or signatures.failure_in(words) or (not marked and _FAILURE_WORD.search(words))
+    return bool(failed) and not origins.is_excused(text[:_LINE_CHARACTERS])
+
+
+def fails_request(text: str) -> bool:
+    """Whether it is an access log's line of a failed request. A program's own error may quote a status too."""
+    text = text[:_LINE_CHARACTERS]
+    return bool(_FAILED_STATUS.search(text) and _METHOD.search(text)) and level(text) != "error"
+
+
+class _Wording(NamedTuple):
+    """What is equal in the repetitions of a line. A level, a status and a count of zero are numbers too."""
+
+    without_numbers: str
+    level: str
+    fails_request: bool
+
+
+@lru_cache(maxsize=_REMEMBERED_LINES)
+def _wording(text: str) -> _Wording:
+    return _Wording(_NUMBERS.sub("", levels.without_zero_counts(text)), level(text), fails_request(text))
+
+
+_is_error = lru_cache(maxsize=_REMEMBERED_LINES)(is_error)
+_is_excused = lru_cache(maxsize=_REMEMBERED_LINES)(origins.is_excused)
+_is_inbound = lru_cache(maxsize=_REMEMBERED_LINES)(origins.is_inbound)
+
+
+def _own(lines: Sequence[Line]) -> list[Line]:
+    """Return what a program says of itself: no requests, and nothing about its visitors."""
+    excused, visits = set[Line](), set[int]()
+    # A flood has thousands of lines that differ only in their numbers.
+    is_excused: dict[tuple[str, bool], bool] = {}
+    for line in lines:
+        text = line.text[:_LINE_CHARACTERS]
+        wording, inbound = _wording(text), _is_inbound(text)
+        key = (wording.without_numbers, inbound)
+        if key not in is_excused:
+            is_excused[key] = _is_excused(text)
+        if is_excused[key] or wording.fails_request:
+            excused.add(line)
+            if inbound:
+                visits.add(int(line.at.timestamp()))
+    # Of the several lines about one visit, often only one names the client.
+    return [
+        line
+        for line in lines
+        if line not in excused
+        and not (int(line.at.timestamp()) in visits and origins.may_be_inbound(line.text[:_LINE_CHARACTERS]))
+    ]
+
+
+def _errors(lines: Sequence[Line]) -> list[list[int]]:
+    """Return the places of each error, whatever its numbers; the latest error first."""
+    alike = defaultdict[_Wording, list[int]](list)
+    for place, line in enumerate(lines):
+        alike[_wording(line.text[:_LINE_CHARACTERS])].append(place)
+    errors = (places for places in alike.values() if _is_error(lines[places[-1]].text[:_LINE_CHARACTERS]))
+    return sorted(errors, key=lambda places: -places[-1])
+
+
+def _gaps(times: Sequence[Line]) -> list[float]:
+    return [(later.at - earlier.at).total_seconds() for earlier, later in pairwise(times)]
+
+
+def _last_outage(times: list[Line]) -> list[Line]:
+    """Two brief outages are not one that has lasted from the first to the second."""
+    gaps = _gaps(times)
+    pause = max(_LASTING_SECONDS, _REPETITIONS * statistics.median(gaps or [0]))
+    ends = (number for number, gap in enumerate(gaps, 1) if gap > pause and not _backs_off(gaps[:number]))
+    return times[max(ends, default=0) :]
+
+
+def _backs_off(gaps: Sequence[float]) -> bool:
+    """Whether the last pauses have grown as those between a client's retries do."""
+    return len(gaps) >= _REPETITIONS - 1 and all(
+        earlier < later <= _BACKOFF_FACTOR * earlier for earlier, later in pairwise(gaps[1 - _REPETITIONS :])
+    )
+
+
+def lasting(lines: Sequence[Line], now: datetime, *, operator: bool = False) -> Iterator[tuple[Line, ...]]:
+    """Yield the first time and the last two times of each error that goes on.
+
+    operator: it also retries at each change of an object, so its growing pauses do not tell when the next is due.
+    """
+    lines = [line for line in lines if not line.text[:1].isspace()]
+    yield from _lasting(_own(lines), now, operator=operator)
+    # Requests that fail are weighed against those that succeed.
+    if any(fails_request(line.text) for line in lines):
+        yield from (
+            times for times in _lasting(lines, now, operator=operator) if fails_request(times[0].text)
+        )
+
+
+def _lasting(lines: Sequence[Line], now: datetime, *, operator: bool) -> Iterator[tuple[Line, ...]]:
+    errors = _errors(lines)
+    for places in errors:
+        # A burst is one time.
+        by_second = {lines[place].at.replace(microsecond=0): lines[place] for place in places}
+        times = _last_outage([*by_second.values()])
+        gaps = _gaps(times)
+        if len(times) < _REPETITIONS or sum(gaps) < _LASTING_SECONDS:
+            continue
+        pause = gaps[-1] ** 2 / gaps[-2] if _backs_off(gaps) and not operator else statistics.median(gaps)
+        due = (now - times[-1].at).total_seconds() <= pause + _OVERDUE_SECONDS
+        recovered = len(lines) - places[-1] > max(later - earlier for earlier, later in pairwise(places))
+        failed = sum(place >= places[0] for error in errors for place in error)
+        if due and not recovered and _ONE_IN_LINES * failed >= len(lines) - places[0]:
+            yield times[0], *times[-2:]
+
+
+def excerpt(lines: Sequence[Line], now: datetime, *, operator: bool = False) -> str:
+    """Return a few errors: three times each that goes on, and the latest others once."""
+    if not _errors(lines):
+        return ""
+    going_on = (line for times in [*lasting(lines, now, operator=operator)][:_KEPT_LASTING] for line in times)
+    # That one request has failed says less than its answer, so these are left out.
+    own = _own(lines)
+    others = [own[places[-1]] for places in _errors(own)]
+    kept = {*going_on, *others[: _KEPT_OF_OPERATOR if operator else _KEPT_OTHERS]}
+    ordered = (line for line in dict.fromkeys(lines) if line in kept)
+    return "\n".join(_QUERY.sub("", str(line)) if fails_request(line.text) else str(line) for line in ordered)
+
+
+def ends_in_error(lines: Sequence[Line]) -> bool:
+    """Whether an error is within the last second of what a program has said of itself."""
+    own = _own(lines)
+    return any(is_error(line.text) for line in own if (own[-1].at - line.at).total_seconds() < 1)
+
+
+def omissions(lines: Sequence[Line]) -> str:
+    """Return the last line in which a backup says that it has left out data; "" if there is none."""
+    return next((line.text for line in reversed(lines) if OMITTED.search(line.text[:_LINE_CHARACTERS])), "")
+
+
+def repeated(errors: str) -> list[list[Line]]:
+    """Return the times of each error in an excerpt; the latest error first."""
+    lines = stamped(errors)
+    return [[lines[place] for place in places] for places in _errors(lines)]

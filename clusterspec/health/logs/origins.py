@@ -1,0 +1,92 @@
+"""Whose doing an error in a log is. A server also logs what its visitors and its probes do.
+
+The direction of a connection decides: a failure of one that the program has opened is its own.
+"""
+
+from __future__ import annotations
+
+import re
+
+from clusterspec.health.logs import signatures
+from clusterspec.health.logs.rules import CANNOT_CONNECT
+
+_FIRST_EPHEMERAL_PORT = 32768
+"""Of Linux: the port of the end that has opened a connection."""
+_INBOUND = signatures.meaning("inbound")
+_HANG_UP = signatures.meaning("hang-up")
+_ROUTINE = signatures.meaning("routine")
+_ADDRESS = r"(?:\d{1,3}(?:\.\d{1,3}){3}|\[[\da-f:.]+\]|::ffff:[\d.]+)"
+# read tcp 10.42.0.8:8443->10.42.0.1:28318: i/o timeout
+_SOCKET = re.compile(rf"{_ADDRESS}:(?P<local>\d+)\S{{0,2}}(?: \w+=\")?->{_ADDRESS}:\d+")
+# ssl:10.42.0.1:43980: receive error    Connection closed by 10.42.0.1 port 51012
+_PEER = re.compile(rf"{_ADDRESS}(?::| port )(?P<port>\d{{5}})\b")
+# Post "https://login/token": EOF    cannot connect to database    while reading response header from upstream
+_OUTBOUND = re.compile(
+    r"(?i)\b(?:get|post|put|head|patch|delete) \\*\"?https?://|\bdial(?:ing)?\b|\bupstream\b|"
+    r"\bconnect(?:ing|ion)? to (?!client)|(?:cannot|can't|could not|failed to|unable to) (?:connect|reach)"
+)
+# client: 10.42.0.1    remote_addr=10.42.0.1    "ipAddress":"10.42.0.1"
+_NAMED_CLIENT = re.compile(
+    r"(?i)\b(?:client|ip_?address|(?:remote|client|source|src)[ _.-]?(?:addr(?:ess)?|ip|host))"
+    rf"\W{{1,4}}{_ADDRESS}"
+)
+# Socket error on client <unknown>    Client 7f disconnected    could not send data to client
+_CLIENT = re.compile(
+    r"(?i)\b(?:to|from|on|by) (?:the |a )?client\b(?![.=_-]| (?:library|id|secret|config))|"
+    r"\bclient(?: \S+)? (?:has )?(?:disconnect(?!ed from)|closed|sent|abort|timed out|exceeded)|\bclient connection\b"
+)
+# Failed password for root from 10.42.0.1; a short port is that of a server: failed to fetch from 10.96.0.7:443
+_FROM_ADDRESS = re.compile(rf"(?i)\bfrom (?:\W{{1,2}}|ip=)?{_ADDRESS}(?!\d|:\d{{1,4}}\b)")
+_REQUEST = re.compile(r"(?i)\brequest from\b")
+_CONNECTION = re.compile(
+    r"(?i)socket|\b(?:dis)?connect|\bconn\b|ssl|\btls|handshake|\beof\b|\bpeer|packet|protocol|\btcp\b|i/o timeout"
+)
+_LOCAL = re.compile(r"localhost|127\.0\.0\.1|\[local\]")
+_LOGIN = re.compile(r"(?i)\blog.?in\b|\bauth|password|\buser\b")
+# 10.42.0.1 - - [02/Jan/2030:03:04:05 +0000] "GET / HTTP/1.1" 200 6
+_ACCESS_LOG = re.compile(r'"[A-Z]{3,8} \S+ HTTP/[\d.]+" \d{3}\b')
+
+
+def is_excused(text: str) -> bool:
+    """Whether a line is about a visitor, a connection that the other end has closed, or cancelled work."""
+    if _ACCESS_LOG.search(text) or _ROUTINE.search(text):
+        return True
+    return (is_inbound(text) or _HANG_UP.search(text) is not None) and not is_own(text)
+
+
+def is_inbound(text: str) -> bool:
+    """Whether a line names a client, or a connection that one has opened."""
+    if socket := _SOCKET.search(text):
+        return int(socket["local"]) < _FIRST_EPHEMERAL_PORT
+    if _INBOUND.search(text) or _NAMED_CLIENT.search(text) or _CLIENT.search(text):
+        return True
+    if _FROM_ADDRESS.search(text):
+        return bool(_CONNECTION.search(text) or _LOGIN.search(text) or _REQUEST.search(text))
+    ephemeral = any(int(peer["port"]) >= _FIRST_EPHEMERAL_PORT for peer in _PEER.finditer(text))
+    return ephemeral and _CONNECTION.search(text) is not None
+
+
+def is_own(text: str) -> bool:
+    """Whether no visitor can be the cause: the program has opened the connection, or lacks something itself."""
+    socket, failure = _SOCKET.search(text), signatures.failure_in(text)
+    if failure and not failure.visitors:
+        return True
+    if socket:
+        return int(socket["local"]) >= _FIRST_EPHEMERAL_PORT
+    return _OUTBOUND.search(text) is not None
+
+
+def may_be_inbound(text: str) -> bool:
+    """Whether a line is about a connection, and does not tell who has opened it."""
+    return _CONNECTION.search(text) is not None and not is_own(text)
+
+
+def may_be_of_local_login(text: str) -> bool:
+    """Whether a line is about a login from within the pod, as a probe's command makes it."""
+    return bool(_LOCAL.search(text) and _LOGIN.search(text)) and not is_own(text)
+
+
+def cannot_connect(text: str) -> bool:
+    """Whether the mechanism of a line is a server that is not reached."""
+    failure = signatures.failure_in(text)
+    return failure is not None and failure.rule is CANNOT_CONNECT

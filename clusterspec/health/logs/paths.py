@@ -1,0 +1,150 @@
+"""Whose log a file is, by the names of a pod and its container anywhere in its path.
+
+Each collector has its own layout: POD/CONTAINER.log, logs-POD-CONTAINER-TIME-prev.log, POD/logs/CONTAINER.txt,
+POD/CONTAINER/CONTAINER/logs/current.log, …_logs_POD_-c_CONTAINER, and the kubelet's NAMESPACE_POD_UID/CONTAINER/0.log.
+A name may be a part of another, so all that stands next to it must be explained.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator
+from typing import NamedTuple
+
+from clusterspec.health.fields import containers
+from clusterspec.health.logs.sources import Run
+from clusterspec.health.snapshot import ref_of
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
+
+_FIELD_END = re.compile(r"[/_\s]")
+"""No name has these characters."""
+_FIELD = re.compile(r"[^/_\s]+")
+_WORD = re.compile(r"[A-Za-z0-9]+")
+_LONGEST_NAME = 253
+_NAMED = "\0"
+"""In place of a name that is known."""
+_LOG_WORD = re.compile(r"(?i)(?<![a-z])(?:pod|container)?logs?(?![a-z])")
+_FILLER = re.compile(
+    r"(?i)(?:pod|container)?logs?|pods?|containers?|c|txt|out|stdout|current|insecure|prev|previous|"
+    r"\d{6,}|[0-9a-f]{12,}"
+)
+_TIME = re.compile(r"(?<![0-9a-z])(?:\d{4}-\d\d-\d\d|\d{8}(?=T))(?:[T_ -]\d\d(?:[:._-]?\d\d){1,2}Z?)?")
+_PREVIOUS = re.compile(r"(?i)(?<![a-z])prev(?:ious)?(?![a-z])|_-p(?:_|$)|\.log\.1$")
+_NUMBERED_RUN = re.compile(r"/(\d+)\.log$")
+_NO_WHOLE_LOG = re.compile(r"(?i)(?<![a-z])(?:errors?|describe|rotated)(?![a-z])|\.log\.\d\d")
+_STATED_NAMESPACE = re.compile(r"(?:pods/logs/|(?:^|/)(?:namespaces|ns)/|--namespace_|_-n_)([a-z0-9-]+)[/_]")
+_GENERATED = re.compile(r"-[bcdfghjklmnpqrstvwxz2456789]{5}$")
+"""The random end of a pod's name. Such a name is not the end of another."""
+
+
+class Match(NamedTuple):
+    """doubt: the lower, the better the path fits."""
+
+    doubt: tuple[int, ...]
+    run: Run
+
+
+def names_a_log(path: str) -> bool:
+    """Whether a word in the last parts of a path says that it is a log."""
+    return bool(_LOG_WORD.search("/".join(path.split("/")[-3:])))
+
+
+class LogPaths:
+    """The pods of a recording, by name."""
+
+    def __init__(self, items: Iterable[JsonObject]) -> None:
+        self._pods = defaultdict[str, list[JsonObject]](list)
+        self._namespaces = set[str]()
+        for item in items:
+            metadata = item["metadata"]
+            self._namespaces.add(
+                metadata["name"] if item["kind"] == "Namespace" else metadata.get("namespace")
+            )
+            if item["kind"] == "Pod":
+                self._pods[metadata["name"]].append(item)
+
+    def match(self, path: str) -> Match | None:
+        """Return the run whose log has this path; None if there is none, or if two fit equally well."""
+        found = sorted(set(self._matches(path)))
+        best = [match for match in found if match.doubt == found[0].doubt]
+        return best[0] if len(best) == 1 else None
+
+    def _matches(self, path: str) -> Iterator[Match]:
+        for start, name in self._pod_names(path):
+            for pod in self._pods[name]:
+                for container in ("", *(spec["name"] for spec in containers(pod))):
+                    if (not container or container in path[start + len(name) :]) and (
+                        match := self._match(path, start, pod, container)
+                    ):
+                        yield match
+
+    def _pod_names(self, path: str) -> Iterator[tuple[int, str]]:
+        for field in _FIELD.finditer(path):
+            words = [
+                *_WORD.finditer(path, field.start(), min(field.end(), field.start() + 2 * _LONGEST_NAME))
+            ]
+            for number, first in enumerate(words):
+                names = (path[first.start() : last.end()] for last in words[number:])
+                yield from ((first.start(), name) for name in names if name in self._pods)
+
+    def _match(self, path: str, start: int, pod: JsonObject, container: str) -> Match | None:
+        """start: of the pod's name. container: "" for the only one of the pod, which the path need not name."""
+        ref, specs = ref_of(pod), tables(table(pod, "spec").get("containers"))
+        before = path[:start]
+        known = (ref.name, container, ref.namespace, table(pod, "metadata").get("uid") or "")
+        after, named = _masked(path[start + len(ref.name) :], known)
+        if not (named[container] if container else len(specs) == 1):
+            return None
+        named[container] -= 1
+        prefix, named_before = _masked(_FIELD_END.split(before)[-1], (ref.namespace,))
+        in_namespace = (
+            named[ref.namespace] > 0 or bool(named_before) or ref.namespace in _FIELD.findall(before)
+        )
+        if self._is_elsewhere(path, f"{before} {after}", ref.namespace, named=in_namespace):
+            return None
+        after = _TIME.sub("", after)
+        previous = _is_previous(after, pod, container)
+        fields = _FIELD.findall(_NAMED + _PREVIOUS.sub(" ", _NUMBERED_RUN.sub("/log", after)))
+        unexplained = [field for field in fields if not _is_filler(field)]
+        if (
+            previous is None
+            or _NO_WHOLE_LOG.search(prefix + after)
+            or "describe" in before.rpartition("/")[2]
+            or any(_NAMED in field for field in unexplained)
+            or not (_is_filler(prefix) or _GENERATED.search(ref.name))
+            or (unexplained and not (container and _LOG_WORD.search(before.rpartition("/")[2] + after)))
+            or not (container or names_a_log(path))
+        ):
+            return None
+        length = len(ref.name) + len(container) + bool(container)
+        doubt = (len(unexplained), not in_namespace, not _is_filler(prefix), -length)
+        return Match(doubt, Run(ref, container or specs[0]["name"], previous))
+
+    def _is_elsewhere(self, path: str, rest: str, namespace: str, *, named: bool) -> bool:
+        """Whether a path is in another namespace, whose pod of this name the recording may lack."""
+        if stated := _STATED_NAMESPACE.findall(path):
+            return namespace not in stated
+        return not named and not self._namespaces.isdisjoint(_FIELD.findall(rest))
+
+
+def _masked(text: str, names: Iterable[str]) -> tuple[str, Counter[str]]:
+    """Return a text without these names where they are whole words, and how often it has each."""
+    longest_first = "|".join(map(re.escape, sorted(filter(None, names), key=len, reverse=True))) or "(?!)"
+    name = re.compile(rf"(?<![A-Za-z0-9])(?:{longest_first})(?![A-Za-z0-9])")
+    return name.sub(_NAMED, text), Counter(name.findall(text))
+
+
+def _is_filler(field: str) -> bool:
+    return all(map(_FILLER.fullmatch, _WORD.findall(field)))
+
+
+def _is_previous(rest: str, pod: JsonObject, container: str) -> bool | None:
+    """Whether the rest of a path names the run before the present one; None for any other run."""
+    if not (numbered := _NUMBERED_RUN.search(rest)):
+        return bool(_PREVIOUS.search(rest))
+    # The kubelet names a log by the number of restarts before it.
+    status = table(pod, "status")
+    statuses = (*tables(status.get("containerStatuses")), *tables(status.get("initContainerStatuses")))
+    restarts = next((one.get("restartCount", 0) for one in statuses if one.get("name") == container), 0)
+    return {restarts: False, restarts - 1: True}.get(int(numbered[1][:9]))

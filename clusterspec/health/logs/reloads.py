@@ -1,0 +1,105 @@
+"""Containers that have rejected their changed configuration: they serve with the old one, and would not start again."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator
+
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import LOGS, Rule
+from clusterspec.health.fields import Pods, containers, is_ready, line
+from clusterspec.health.logs import lines
+from clusterspec.health.logs.levels import without_zero_counts
+from clusterspec.health.snapshot import Snapshot, ref_of
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
+
+RELOAD_FAILED = Rule(
+    "ReloadFailed",
+    summary="A mounted ConfigMap or Secret was changed, and the running container has rejected the change.",
+    remediation="Correct what the log names before the next start of the pod.",
+    failing="After a change of its ConfigMap, Prometheus logs `Error reloading config`.",
+    harmless="A later reload has succeeded.",
+    check="references",
+    needs=(LOGS,),
+)
+
+_SETTINGS = r"(?:config\w*|corefile|rules?|settings)"
+# Corefile changed but reload failed    Error reloading config    Loading configuration file failed    [emerg] 1#1: …
+_REJECTED = re.compile(
+    r"(?i)reload\w*\W+(?:\w+\W+){0,3}(?:failed|error)\b(?!\W*(?:null|nil|<nil>))|"
+    r"(?:error|failed|unable|cannot|could not)\W+(?:\w+\W+){0,2}reload|"
+    rf"(?:error|failed|unable)\W+(?:\w+\W+)?(?:load|pars|apply)\w*\W+(?:\w+\W+)?{_SETTINGS}|"
+    rf"load\w* {_SETTINGS}(?: file)? failed|\[emerg\]"
+)
+# Reloading complete    Completed loading of configuration file    start worker processes
+_ACCEPTED = re.compile(
+    r"(?i)reload(?:ed\b|ing complete| triggered| succe)|completed loading|successfully loaded|start worker process"
+)
+
+
+def changed(get: Callable[[Ref], JsonObject], pod: JsonObject, container: str) -> dict[Ref, str]:
+    """Return the ConfigMaps and Secrets of a container's volumes that were written after its start, with the time."""
+    statuses = {status["name"]: status for status in tables(table(pod, "status").get("containerStatuses"))}
+    started = table(statuses.get(container), "state", "running").get("startedAt")
+    spec = next((spec for spec in containers(pod) if spec["name"] == container), None)
+    # The kubelet never updates a file that is mounted by subPath.
+    mounted = {mount["name"] for mount in tables(table(spec).get("volumeMounts")) if not mount.get("subPath")}
+    sources = [
+        source
+        for volume in tables(table(pod, "spec").get("volumes"))
+        if started and volume["name"] in mounted
+        for source in (volume, *tables(table(volume, "projected").get("sources")))
+    ]
+    refs = (
+        Ref(kind, ref_of(pod).namespace, named.get("name") or named.get("secretName") or "")
+        for source in sources
+        for field, kind in (("configMap", "ConfigMap"), ("secret", "Secret"))
+        if (named := table(source, field))
+    )
+    return {ref: at for ref in refs if (at := _written(get(ref))) > str(started)}
+
+
+def _written(item: JsonObject) -> str:
+    writes = tables(table(item, "metadata").get("managedFields"))
+    return max(
+        (
+            write.get("time") or ""
+            for write in writes
+            if any(field.startswith(("data.", "binaryData.")) for field in write.get("fields") or ())
+        ),
+        default="",
+    )
+
+
+def rejection(log: str) -> list[str]:
+    """Return the lines in which a program rejects its configuration, unless it has accepted one since."""
+    rejections: list[str] = []
+    for text in log.splitlines():
+        if _REJECTED.search(text) and _is_failure(text):
+            rejections.append(text)
+        elif _ACCEPTED.search(text):
+            rejections.clear()
+    return rejections[-2:]
+
+
+def _is_failure(text: str) -> bool:
+    return lines.level(text) != "info" and _REJECTED.search(without_zero_counts(text)) is not None
+
+
+def analyze(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the object that was changed last, for each ready container whose log rejects it."""
+    for log in (log for log in snapshot.logs if not log.previous and is_ready(snapshot.get(log.pod))):
+        said, written = rejection(log.text), changed(snapshot.get, snapshot.get(log.pod), log.container)
+        if said and written:
+            source, workload = max(written, key=written.__getitem__), snapshot.derived(Pods).top(log.pod)
+            yield Finding.of(
+                RELOAD_FAILED,
+                source,
+                f"{workload} has rejected its change, and runs with the earlier content: {line(said[-1])}",
+                *(Evidence(f"log of {log.pod}, container {log.container}", line(text)) for text in said),
+                related=(workload,),
+                needed_by=(workload,),
+                latent=True,
+                since=written[source],
+            )

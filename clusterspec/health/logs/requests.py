@@ -1,0 +1,126 @@
+"""Logs from the API server, which fetches each from the kubelet of its node."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterable
+from dataclasses import replace
+from datetime import datetime
+from http import HTTPStatus
+from urllib.parse import urlencode
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import condition
+from clusterspec.health.logs.sources import NotRead, Run, Why
+from clusterspec.health.snapshot import Snapshot, UnreadLog
+from clusterspec.probes.cluster.kubeapi import Api, refusal
+from clusterspec.probes.jsonobjects import table
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut
+from clusterspec.redaction import shapes
+
+_OF_KUBELET = "( pods/log "
+"""Ends a message in which the API server passes on the kubelet's answer."""
+# Get "https://192.0.2.10:10250/containerLogs/…": tls: failed to verify certificate: x509: …
+_BAD_CERTIFICATE = re.compile(r"x509: |remote error: tls: ")
+# Get "https://192.0.2.10:10250/containerLogs/…": dial tcp 192.0.2.10:10250: connect: no route to host
+_NOT_REACHED = re.compile(r"/containerLogs/|no preferred addresses found")
+_REFUSALS_PER_NODE = 2
+_SHORTENINGS = 4
+_OF_NODE = (Why.KUBELET_REFUSES, Why.KUBELET_UNREACHABLE)
+
+
+class NoLogs:
+    """The source for a snapshot that is to have no logs."""
+
+    def read(self, run: Run, **options: int | str) -> str:  # noqa: ARG002
+        """Raises `NotRead`."""
+        raise NotRead(Why.SWITCHED_OFF)
+
+    def read_at(self, run: Run) -> datetime | None:  # noqa: ARG002
+        """Raises `NotRead`."""
+        raise NotRead(Why.SWITCHED_OFF)
+
+
+class ApiLogs:
+    """A `LogSource`. A kubelet that has served no log is not asked again after it was not reached, or has refused."""
+
+    def __init__(self, api: Api, snapshot: Snapshot) -> None:
+        self._api, self._snapshot = api, snapshot
+        self._serving: set[str] = set()
+        self._failures = defaultdict[str, list[NotRead]](list)
+
+    def read_at(self, run: Run) -> datetime:  # noqa: ARG002
+        """Return the time of the snapshot."""
+        return self._snapshot.taken
+
+    def read(self, run: Run, **options: int | str) -> str:
+        """As in `LogSource`."""
+        data = self._from_node(run, options)
+        # The kubelet counts limitBytes from the beginning of the tail, and so cuts off the last lines.
+        for _ in range(_SHORTENINGS):
+            if len(data) < int(options["limitBytes"]) or options["tailLines"] == 1:
+                break
+            options["tailLines"] = max(1, data.count(b"\n") // 2)
+            data = self._from_node(run, options)
+        if data.startswith(b"unable to retrieve container logs"):
+            raise NotRead(Why.REMOVED)
+        return data.decode(errors="replace")
+
+    def settled(self, unread: Iterable[UnreadLog]) -> list[UnreadLog]:
+        """Return them without blame for a kubelet that has served other logs."""
+        return [
+            replace(log, why=Why.FAILED.value)
+            if log.why in _OF_NODE and self._node(log.pod) in self._serving
+            else log
+            for log in unread
+        ]
+
+    def _node(self, pod: Ref) -> str:
+        return table(self._snapshot.get(pod), "spec").get("nodeName") or ""
+
+    def _from_node(self, run: Run, options: dict[str, int | str]) -> bytes:
+        node = self._node(run.pod)
+        if condition(self._snapshot.get(Ref("Node", "", node)), "Ready").get("status") == "Unknown":
+            raise NotRead(Why.NODE_NOT_READY)
+        failures = [] if node in self._serving else self._failures[node]
+        if failures and (failures[-1].why is Why.KUBELET_UNREACHABLE or len(failures) >= _REFUSALS_PER_NODE):
+            raise NotRead(failures[-1].why, failures[-1].detail)
+        try:
+            data = self._request(run, options)
+        except NotRead as error:
+            if error.why in _OF_NODE:
+                failures.append(error)
+            raise
+        if data is not None:
+            self._serving.add(node)
+        return data or b""
+
+    def _request(self, run: Run, options: dict[str, int | str]) -> bytes | None:
+        """Return None if there has been no such run, or its pod is gone."""
+        query = urlencode({"container": run.container, "previous": str(run.previous).lower(), **options})
+        path = f"/api/v1/namespaces/{run.pod.namespace}/pods/{run.pod.name}/log?{query}"
+        try:
+            reply = self._api.request("GET", path, what=f"the log of {run.pod}", extra={"Accept": "*/*"})
+        except CannotObserve as error:
+            raise NotRead(Why.FAILED, error.because) from None
+        if isinstance(reply, NetworkFailure):
+            # The API server, which has just listed the pods, waits longer for a kubelet than we wait for it.
+            raise NotRead(Why.KUBELET_UNREACHABLE if isinstance(reply, TimedOut) else Why.FAILED, str(reply))
+        if reply.status == HTTPStatus.OK:
+            return reply.data
+        message = shapes.redacted(refusal(reply))
+        gone = reply.status == HTTPStatus.NOT_FOUND and run.pod.name in message
+        if gone or reply.status in {HTTPStatus.BAD_REQUEST, HTTPStatus.NO_CONTENT}:
+            return None
+        raise NotRead(_why(reply.status, message), message)
+
+
+def _why(status: int, message: str) -> Why:
+    if status in {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN} and _OF_KUBELET in message:
+        return Why.KUBELET_REFUSES
+    if status == HTTPStatus.FORBIDDEN:
+        return Why.FORBIDDEN
+    if _NOT_REACHED.search(message):
+        return Why.KUBELET_REFUSES if _BAD_CERTIFICATE.search(message) else Why.KUBELET_UNREACHABLE
+    return Why.FAILED

@@ -1,0 +1,115 @@
+"""The rules of this subject that several modules apply."""
+
+from __future__ import annotations
+
+from clusterspec.findings.rule import LOGS, Rule
+
+NO_SPACE_LEFT = Rule(
+    "NoSpaceLeft",
+    summary="A ready container logs that a file system is full.",
+    remediation="Free space on that file system, or enlarge it.",
+    failing="A pod keeps logging `write /tmp/upload: no space left on device`.",
+    harmless="The same words stand in a line of the level info.",
+    check="workloads",
+    level="warning",
+    grace=60,
+    needs=(LOGS,),
+)
+CERTIFICATE_REJECTED = Rule(
+    "CertificateRejected",
+    summary="A ready container logs that it does not trust the certificate of a server.",
+    remediation="Compare that server's certificate with the name that is asked for and with the trusted authorities.",
+    failing="A pod keeps logging `x509: certificate signed by unknown authority`.",
+    harmless="A server logs that it has rejected the certificate of a visitor.",
+    check="workloads",
+    level="warning",
+    grace=60,
+    needs=(LOGS,),
+)
+PERMISSION_DENIED = Rule(
+    "PermissionDenied",
+    summary="A ready container logs that it may not use a file.",
+    remediation="Compare the owner and the mount of that file with the container's securityContext.",
+    failing="A pod keeps logging `can't create /data/state: Read-only file system`.",
+    harmless="A program says so once while it starts, and does without the file.",
+    check="workloads",
+    level="warning",
+    grace=60,
+    needs=(LOGS,),
+)
+DATA_UNUSABLE = Rule(
+    "DataUnusable",
+    summary="A ready container logs that it cannot read or lock its data.",
+    remediation="",
+    failing="A pod keeps logging `database disk image is malformed`.",
+    harmless="A pod logs `scrub done: 0 corrupt blocks`.",
+    check="workloads",
+    level="warning",
+    grace=60,
+    needs=(LOGS,),
+)
+REQUESTS_FAIL = Rule(
+    "RequestsFail",
+    summary="By its access log, a ready container answers at least one request in five with 500, 502 or 504.",
+    remediation="Repeat this request, and read its answer.",
+    failing="For two minutes every second upload has been answered with 500.",
+    harmless="A standby answers its probe with 503.",
+    check="workloads",
+    level="warning",
+    grace=60,
+    needs=(LOGS,),
+)
+JOB_HANGS = Rule(
+    "JobHangs",
+    summary="A Job has been silent since an error, and keeps its CronJob from starting the next one.",
+    remediation="Set activeDeadlineSeconds in the CronJob's jobTemplate, so that a Job that hangs is ended.",
+    failing="With `concurrencyPolicy: Forbid`, a Job still runs minutes after its last line, an error.",
+    harmless="The Job overruns its schedule, and its last line says that it is copying.",
+    check="jobs",
+    grace=60,
+    needs=(LOGS,),
+)
+ERROR_LOGGED = Rule(
+    "ErrorLogged",
+    summary="A ready container keeps logging an error of its own, whose mechanism is not known.",
+    remediation="",
+    failing='For two minutes a pod has logged `{"level":50,"msg":"queue is gone"}`, and little else.',
+    harmless="A server logs an error for each connection that its TCP probe opens and closes.",
+    check="workloads",
+    level="warning",
+    grace=60,
+    needs=(LOGS,),
+)
+CREDENTIALS_REFUSED = Rule(
+    "CredentialsRefused",
+    summary="A ready container logs that a credential is refused.",
+    remediation="Compare the credential in its Secret with the one that the other side expects.",
+    failing="A pod keeps logging `password authentication failed` of its database.",
+    harmless="A server logs the wrong password of a client, and names the client's address.",
+    check="workloads",
+    level="warning",
+    grace=60,
+    needs=(LOGS,),
+)
+CANNOT_CONNECT = Rule(
+    "CannotConnect",
+    summary="A ready container logs that it cannot reach a server, or resolve its name.",
+    remediation="Check that this server runs, and that the container's settings have its name and port.",
+    failing="A pod keeps logging `dial tcp 192.0.2.1:25: connection refused`.",
+    harmless="A program exports traces to localhost by default, and no setting asks for that.",
+    check="workloads",
+    level="warning",
+    grace=60,
+    needs=(LOGS,),
+)
+RESOURCE_EXHAUSTED = Rule(
+    "ResourceExhausted",
+    summary="A ready container logs that it has reached a limit of memory, files, connections or requests.",
+    remediation="Find what uses up that limit, or raise it.",
+    failing="A pod keeps logging `accept: too many open files`.",
+    harmless="It said so for a few seconds, and has worked since.",
+    check="workloads",
+    level="warning",
+    grace=60,
+    needs=(LOGS,),
+)

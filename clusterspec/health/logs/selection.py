@@ -1,0 +1,89 @@
+"""The containers whose logs are read: one of each workload and name, up to a limit."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import Pods, condition, created, is_ready
+from clusterspec.health.logs import reloads
+from clusterspec.health.logs.sources import Run
+from clusterspec.health.snapshot import Snapshot, ref_of
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+
+MOST_FAILING = 40
+"""Containers that are not ready or restart; likewise those whose configuration has changed."""
+MOST_WORKING = 150
+"""Containers that are ready or have succeeded."""
+_MANY_RESTARTS = 3
+
+
+def failing(items: Iterable[JsonObject], preferred: Collection[Ref] = ()) -> list[list[Run]]:
+    """Return the runs of each container whose log may explain a finding; those that are not ready first.
+
+    preferred: the pods to choose before their siblings, and to put before all others.
+    """
+    pods = [
+        item for item in items if item["kind"] == "Pod" and part(item, "status").get("phase") != "Succeeded"
+    ]
+    chosen: dict[object, tuple[Ref, JsonObject]] = {}
+    for pod in sorted(pods, key=lambda pod: (ref_of(pod) in preferred, created(pod)), reverse=True):
+        # The kubelet of a lost node does not answer.
+        if "deletionTimestamp" in pod["metadata"] or condition(pod, "Ready").get("reason") == "NodeNotReady":
+            continue
+        owner = next((owner.get("name") for owner in parts(pod, "metadata", "ownerReferences")), None)
+        for status in filter(_has_failed, _statuses(pod)):
+            ref = ref_of(pod)
+            chosen.setdefault((ref.namespace, owner or ref.name, status["name"]), (ref, status))
+    return [
+        [
+            Run(ref, status["name"]),
+            *([Run(ref, status["name"], previous=True)] if status.get("restartCount") else ()),
+        ]
+        for ref, status in sorted(
+            chosen.values(), key=lambda pair: (pair[0] not in preferred, bool(pair[1].get("ready")), pair[0])
+        )
+    ]
+
+
+def _statuses(pod: JsonObject) -> Iterator[JsonObject]:
+    yield from parts(pod, "status", "initContainerStatuses")
+    yield from parts(pod, "status", "containerStatuses")
+
+
+def _has_failed(status: JsonObject) -> bool:
+    restarts = status.get("restartCount", 0)
+    has_run = "waiting" not in part(status, "state") or bool(part(status, "lastState"))
+    done = part(status, "state", "terminated").get("exitCode") == 0 and not restarts
+    return has_run and not done and (not status.get("ready") or restarts >= _MANY_RESTARTS)
+
+
+def working(snapshot: Snapshot, preferred: Collection[Ref] = ()) -> list[Run]:
+    """Return the containers of each workload's newest ready pod, and of each CronJob's last pod, the newest first.
+
+    preferred: as in `failing`; but an earlier Job does not stand for the last one.
+    """
+    chosen: dict[Ref, Ref] = {}
+    for ref, pod in sorted(snapshot.of("Pod").items(), key=lambda pair: created(pair[1]), reverse=True):
+        workload = snapshot.derived(Pods).top(ref)
+        done = workload.kind == "CronJob" and part(pod, "status").get("phase") == "Succeeded"
+        if done or is_ready(pod):
+            newer = chosen.setdefault(workload, ref)
+            if ref in preferred and newer not in preferred and workload.kind != "CronJob":
+                chosen[workload] = ref
+    return [
+        Run(ref, spec["name"])
+        for ref in sorted(chosen.values(), key=lambda ref: ref not in preferred)
+        for spec in parts(snapshot.get(ref), "spec", "containers")
+    ]
+
+
+def reconfigured(snapshot: Snapshot) -> dict[Run, str]:
+    """Return when the files of ready containers were last changed after their start, the latest change first."""
+    chosen: dict[object, tuple[str, Run]] = {}
+    for ref, pod in snapshot.of("Pod").items():
+        owner = next((owner.get("uid") for owner in parts(pod, "metadata", "ownerReferences")), ref)
+        for spec in parts(pod, "spec", "containers") if is_ready(pod) else ():
+            if written := reloads.changed(snapshot.get, pod, spec["name"]):
+                chosen.setdefault((owner, spec["name"]), (max(written.values()), Run(ref, spec["name"])))
+    return {run: at for at, run in sorted(chosen.values(), reverse=True)}

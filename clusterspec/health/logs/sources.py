@@ -1,0 +1,55 @@
+"""What the collector asks of the API or of a file, to get a log."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from enum import StrEnum
+from typing import NamedTuple, Protocol
+
+from clusterspec.findings.ref import Ref
+
+
+class Run(NamedTuple):
+    """One run of a container, which has one log. previous: the run before the present one."""
+
+    pod: Ref
+    container: str
+    previous: bool = False
+
+
+class Why(StrEnum):
+    """Why a log was not judged. Snapshots store these phrases."""
+
+    SWITCHED_OFF = "logs were not asked for"
+    FORBIDDEN = "the user may not get pods/log"
+    BEYOND_LIMIT = "more containers than are read at once"
+    NODE_NOT_READY = "the node does not report"
+    KUBELET_REFUSES = "the kubelet refuses the API server"
+    KUBELET_UNREACHABLE = "the API server does not reach the kubelet"
+    FAILED = "the request for it failed"
+    REMOVED = "the node no longer has it"
+    NOT_IN_FILE = "not in the file"
+    NO_TIMES = "the lines have errors, but no times"
+
+
+class NotRead(Exception):
+    """A log exists, and cannot be had. detail: the API's own words."""
+
+    def __init__(self, why: Why, detail: str = "") -> None:
+        super().__init__(why.value)
+        self.why, self.detail = why, detail
+
+
+class LogSource(Protocol):
+    """The logs of a cluster. Several threads read at once."""
+
+    def read(self, run: Run, **options: int | str) -> str:
+        """Return the end of a log; "" if there has been no such run. Raises `NotRead`.
+
+        options: those of the API's `pods/log`: tailLines, limitBytes, timestamps, sinceSeconds, sinceTime.
+        """
+        ...
+
+    def read_at(self, run: Run) -> datetime | None:
+        """Return when a log was read; None if its lines cannot be had with times. Raises `NotRead`."""
+        ...

@@ -1,0 +1,1 @@
+"""Services, their addresses and their names."""

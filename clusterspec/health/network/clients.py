@@ -1,0 +1,66 @@
+"""Ready pods that keep failing to reach a Service, or a port of one, that their settings name and the cluster lacks.
+
+Neither is a problem by itself: a setting may be unused, and healthy programs log errors.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import Pods, is_ready, line
+from clusterspec.health.logs import lines
+from clusterspec.health.references.index import Reference, of_pod
+from clusterspec.health.references.messages import NO_CONNECTION
+from clusterspec.health.references.missing import SERVICE_PORT_NOT_FOUND, lacks_port
+from clusterspec.health.references.rules import NOT_FOUND
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import table
+
+
+def failed_calls(snapshot: Snapshot, pod: Ref, log: str) -> Iterator[tuple[Reference, list[str]]]:
+    """Yield each such setting of a pod, with the last two lines of its log that say so."""
+    for setting in of_pod(snapshot, pod.namespace, snapshot.get(pod)):
+        service = snapshot.get(setting.target)
+        if setting.target.kind == "Service" and (
+            snapshot.lacks(setting.target) or lacks_port(service, setting)
+        ):
+            names = filter(None, (setting.target.name, table(service, "spec").get("clusterIP")))
+            named = re.compile(rf"(?<![\w.-])(?:{'|'.join(map(re.escape, names))})(?![\w-])")
+            failures = [
+                text
+                for text in filter(named.search, log.splitlines())
+                if NO_CONNECTION.search(text) and lines.level(text) != "info"
+            ]
+            if len(failures) > 1:
+                yield setting, failures[-2:]
+
+
+def analyze(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the findings that confirm the suspects of `missing`."""
+    for log in (log for log in snapshot.logs if not log.previous and is_ready(snapshot.get(log.pod))):
+        client = snapshot.derived(Pods).top(log.pod)
+        for setting, failures in failed_calls(snapshot, log.pod, log.text):
+            service = setting.target
+            quote = Evidence(f"log of {log.pod}, container {log.container}", line(failures[-1]))
+            if snapshot.lacks(service):
+                yield Finding.of(
+                    NOT_FOUND,
+                    service,
+                    f"it does not exist, and {client} keeps calling it by {setting.where}: {quote.text}",
+                    quote,
+                    remediation=f"Create it, or correct the name in {client}.",
+                    related=(client,),
+                    needed_by=(client,),
+                )
+            else:
+                yield Finding.of(
+                    SERVICE_PORT_NOT_FOUND,
+                    client,
+                    f"{setting.where} is port {setting.port} of {service}, which has no such port: {quote.text}",
+                    quote,
+                    remediation=f"Name a port of {service}, or add this one to it.",
+                    related=(service,),
+                )

@@ -1,0 +1,121 @@
+"""The names of Services for which a `template` of CoreDNS answers with an error.
+
+That plugin is asked before `kubernetes`, wherever it stands in its block (coredns/coredns, plugin.cfg and
+plugin/template/template.go). A snapshot keeps no Corefile, so the scrubber stores the result in `FIELD`.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, field
+
+from clusterspec.findings.ref import Ref
+from clusterspec.probes.jsonobjects import JsonObject, part
+
+FIELD = "refusedServices"
+"""Of a ConfigMap: the response code for each Service, by "namespace/name"."""
+_WORD = re.compile(r'"((?:[^"\\]|\\.)*)"|(#.*)|(\S+)')
+_RESPONSE_CODES = frozenset({"FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"})
+# Go matches in linear time, and Python does not: a pattern that could take long is not judged.
+_REPEATED_GROUP = re.compile(r"\)[*+{]")
+_MOST_REPETITIONS = 4
+
+
+@dataclass
+class _Directive:
+    words: list[str]
+    block: list[_Directive] = field(default_factory=list["_Directive"])
+
+    def named(self, name: str) -> list[_Directive]:
+        return [inner for inner in self.block if inner.words[:1] == [name]]
+
+
+def refused_services(config_map: JsonObject, services: Iterable[Ref]) -> dict[str, str]:
+    """Return the value of `FIELD`; empty for any ConfigMap that is no such Corefile."""
+    text = str(part(config_map, "data").get("Corefile", ""))
+    if "template" not in text:
+        return {}
+    servers = _parsed(text).block
+    domains = {
+        zone
+        for server in servers
+        for plugin in server.named("kubernetes")
+        for zone in _zones(plugin.words[1:] or server.words)
+        if zone != "." and not zone.endswith(".arpa.")
+    }
+    codes = {
+        f"{service.namespace}/{service.name}": _response_code(
+            servers, f"{service.name}.{service.namespace}.svc.{domain}"
+        )
+        for service in services
+        for domain in sorted(domains)[:1]
+    }
+    return {service: code for service, code in codes.items() if code in _RESPONSE_CODES}
+
+
+def _parsed(text: str) -> _Directive:
+    open_blocks = [_Directive([])]
+    for row in text.splitlines():
+        current = None
+        for quoted, comment, word in _WORD.findall(row):
+            if word == "}":
+                current, open_blocks = None, open_blocks[:-1] or open_blocks
+            elif not comment:
+                if current is None:
+                    current = _Directive([])
+                    open_blocks[-1].block.append(current)
+                if word == "{":
+                    open_blocks.append(current)
+                    current = None
+                else:
+                    current.words.append(quoted or word)
+    return open_blocks[0]
+
+
+def _zones(words: Iterable[str]) -> Iterator[str]:
+    """Yield each zone that is served on port 53, with its last dot: "dns://cluster.local:53" is "cluster.local."."""
+    for word in words:
+        zone, _, port = word.removeprefix("dns://").removesuffix(",").lower().partition(":")
+        if port in {"", "53"}:
+            yield f"{zone.rstrip('.')}."
+
+
+def _closeness(words: Iterable[str], name: str) -> int:
+    """Return the length of the longest of some zones that has a name; 0 if none has it."""
+    return max(
+        (len(zone) for zone in _zones(words) if zone == "." or f".{name}".endswith(f".{zone}")), default=0
+    )
+
+
+def _response_code(servers: list[_Directive], name: str) -> str:
+    """Return what a template answers when it is asked for the IPv4 address of a name; "" if none is known to."""
+    server = max(servers, key=lambda server: _closeness(server.words, name))
+    if server.named("view"):
+        return ""
+    for template in server.named("template"):
+        query, zones = template.words[1:3], template.words[3:]
+        is_asked = len(query) == 2 and query[0] in {"IN", "ANY"} and query[1] in {"A", "ANY"}  # noqa: PLR2004
+        if not is_asked or not _closeness(zones or server.words, name):
+            continue
+        patterns = [word for match in template.named("match") for word in match.words[1:]]
+        matches = _matches(patterns or [""], name)
+        if matches is None or template.named("expr"):
+            return ""
+        if matches:
+            return next((code.words[-1] for code in template.named("rcode")), "NOERROR")
+        if not any(_closeness(onward.words[1:] or ["."], name) for onward in template.named("fallthrough")):
+            return "SERVFAIL"
+    return ""
+
+
+def _matches(patterns: list[str], name: str) -> bool | None:
+    """Whether one of the patterns finds a name; None if Python cannot tell."""
+    for pattern in patterns:
+        repetitions = sum(map(pattern.count, "*+?{"))
+        if _REPEATED_GROUP.search(pattern) or repetitions > _MOST_REPETITIONS or "[[:" in pattern:
+            return None
+    try:
+        return any(re.search(pattern, name) for pattern in patterns)
+    except re.error:
+        return None

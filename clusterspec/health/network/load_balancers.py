@@ -1,0 +1,212 @@
+"""The outer address of a Service: none is given, or MetalLB has given one that no node announces."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.fields import (
+    conditions,
+    created,
+    is_ready,
+    labels,
+    line,
+    of_condition,
+    of_event,
+    selects,
+)
+from clusterspec.health.operators import descriptions
+from clusterspec.health.references import messages
+from clusterspec.health.references.index import published
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.text import listed
+
+NO_ADDRESS = Rule(
+    "NoAddress",
+    summary="A Service of the type LoadBalancer has no address.",
+    remediation="Free or add an address in the pool, or mend the load balancer's controller.",
+    failing="It has had none for ten minutes.",
+    harmless="It was created five seconds ago.",
+    check="services",
+    grace=60,
+    needs=("Service",),
+)
+NOT_A_LOAD_BALANCER = Rule(
+    "NotALoadBalancer",
+    summary="An annotation of a Service asks for an address, but its type is ClusterIP.",
+    remediation="Set its type to LoadBalancer, or remove the annotation.",
+    failing="The only Service of a namespace has `metallb.io/loadBalancerIPs` and no type.",
+    harmless="A chart has given the annotation to all its Services, and one is a LoadBalancer.",
+    check="services",
+    level="warning",
+    needs=("Service",),
+)
+NOT_ADVERTISED = Rule(
+    "NotAdvertised",
+    summary="MetalLB has given a Service an address that no node announces.",
+    remediation="Add the pool to an advertisement.",
+    failing="The only L2Advertisement names another pool.",
+    harmless="It names no pool, and so holds for all.",
+    check="services",
+    needs=("Service", "IPAddressPool", "L2Advertisement"),
+)
+
+_ADVERTISEMENTS = ("L2Advertisement", "BGPAdvertisement")
+# metallb.universe.tf/address-pool, metallb.io/loadBalancerIPs, lbipam.cilium.io/ips
+_ASKS_FOR_ADDRESS = re.compile(r"metallb\.[a-z.]+/(?:address-pool|loadBalancerIPs)|lbipam\.cilium\.io/ips")
+
+
+def of_address(snapshot: Snapshot, ref: Ref, pods: Mapping[Ref, JsonObject]) -> Iterator[Finding]:
+    """Yield what is wrong with the outer address of a Service. pods: those that it selects."""
+    item = snapshot.get(ref)
+    spec = part(item, "spec")
+    if published(item):
+        yield from unannounced(snapshot, ref, pods)
+    elif spec.get("type") == "LoadBalancer" and not spec.get("externalIPs"):
+        yield _without_address(snapshot, ref)
+    if spec.get("type", "ClusterIP") == "ClusterIP":
+        yield from _not_a_balancer(snapshot, ref)
+
+
+def _without_address(snapshot: Snapshot, ref: Ref) -> Finding:
+    item = snapshot.get(ref)
+    refusals = [said for said in conditions(item) if said.get("status") == "False" and said.get("message")]
+    events, empty_pools, balancers = (
+        snapshot.events(ref)[:1],
+        _empty_pools(snapshot, ref),
+        _balancers(snapshot, ref),
+    )
+    message, remediation = "no load balancer has given it an address", NO_ADDRESS.remediation
+    if empty_pools:
+        message += f", and no free address is left in {listed([*map(str, empty_pools)])}"
+    if balancers:
+        message += f"; it gets one when a pod of {balancers[0]} is ready"
+        remediation = f"Find out why that has no ready pod: `{balancers[0].kubectl('describe')}`"
+    elif refusals:
+        remediation = "Read its status and Events: `kubectl describe`"
+    explained = bool(refusals or events)
+    controllers = (
+        [] if explained or empty_pools else messages.controllers(snapshot, "", "services/status", "update")
+    )
+    return Finding.of(
+        NO_ADDRESS,
+        ref,
+        ": ".join((message, *(line(said.get("message")) for said in refusals[:1] or events))),
+        *(of_condition(ref, said) for said in refusals),
+        *(of_event(ref, event) for event in events),
+        remediation=remediation,
+        because=balancers or controllers,
+        young=not explained and snapshot.age(created(item)) < NO_ADDRESS.grace,
+        since=created(item),
+    )
+
+
+def _balancers(snapshot: Snapshot, service: Ref) -> list[Ref]:
+    """Return the workloads that an operator has made as the load balancer of this one Service, as k3s does."""
+    return [
+        ref
+        for kind in ("DaemonSet", "Deployment", "StatefulSet")
+        for ref, item in snapshot.of(kind).items()
+        for entry in descriptions.entries_for(snapshot, item)
+        if [labels(item).get(key) for key in entry.balances] == [service.namespace, service.name]
+    ]
+
+
+def _annotation(item: JsonObject, name: str) -> str | None:
+    """MetalLB has used two prefixes."""
+    annotations = part(item, "metadata", "annotations")
+    return next((value for key, value in annotations.items() if key.endswith(f"/{name}")), None)
+
+
+def _empty_pools(snapshot: Snapshot, service: Ref) -> list[Ref]:
+    """Return the pools of MetalLB that may serve a Service, if all say that they are used up."""
+    name = _annotation(snapshot.get(service), "address-pool")
+    statuses = {
+        ref: part(pool, "status")
+        for ref, pool in snapshot.of("IPAddressPool").items()
+        if (ref.name == name if name else part(pool, "spec").get("autoAssign", True))
+    }
+    used_up = (
+        status.get("availableIPv4") == status.get("availableIPv6") == 0 for status in statuses.values()
+    )
+    return [*statuses] if all(used_up) else []
+
+
+def _not_a_balancer(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
+    asking = [
+        key for key in part(snapshot.get(ref), "metadata", "annotations") if _ASKS_FOR_ADDRESS.fullmatch(key)
+    ]
+    # Charts give all their Services the same annotations.
+    types = (part(service, "spec").get("type") for service in snapshot.of("Service", ref.namespace).values())
+    if asking and "LoadBalancer" not in types:
+        message = f"its annotation {asking[0]} asks for an address, but its type is ClusterIP"
+        yield Finding.of(NOT_A_LOAD_BALANCER, ref, message, aside=True)
+
+
+def unannounced(snapshot: Snapshot, ref: Ref, pods: Mapping[Ref, JsonObject]) -> Iterator[Finding]:
+    """Yield that no advertisement names the pool of a Service, or none allows a node that could serve it."""
+    item = snapshot.get(ref)
+    name = _annotation(item, "ip-allocated-from-pool")
+    for pool in snapshot.of("IPAddressPool"):
+        if pool.name != name or not published(item) or not snapshot.knows("L2Advertisement", pool.namespace):
+            continue
+        advertisements = {
+            advertisement: part(written, "spec")
+            for kind in _ADVERTISEMENTS
+            for advertisement, written in snapshot.of(kind).items()
+            if _is_for_pool(part(written, "spec"), pool, snapshot.get(pool))
+        }
+        why = (
+            _without_node(snapshot, item, pods, advertisements)
+            if advertisements
+            else f"no advertisement names its {pool}"
+        )
+        if why:
+            yield Finding.of(
+                NOT_ADVERTISED,
+                ref,
+                f"{why}, so nobody announces {published(item)[0]}",
+                remediation="Let the advertisement select such a node." if advertisements else None,
+                related=(pool, *advertisements),
+            )
+
+
+def _without_node(
+    snapshot: Snapshot,
+    service: JsonObject,
+    pods: Mapping[Ref, JsonObject],
+    advertisements: Mapping[Ref, JsonObject],
+) -> str:
+    """Say why none of the nodes that the advertisements allow can announce a Service; "" if one can."""
+    if not snapshot.of("Node"):
+        return ""
+    allowed = {
+        ref.name
+        for ref, node in snapshot.of("Node").items()
+        for spec in advertisements.values()
+        if any(selects(selector, labels(node)) for selector in parts(spec, "nodeSelectors") or [{}])
+    }
+    nodes_of_pods = {part(pod, "spec").get("nodeName", "") for pod in pods.values() if is_ready(pod)}
+    named = listed([*map(str, advertisements)])
+    if not allowed:
+        return f"the nodeSelectors of {named} match no node"
+    local = part(service, "spec").get("externalTrafficPolicy") == "Local"
+    if local and nodes_of_pods and nodes_of_pods.isdisjoint(allowed):
+        return (
+            f"its externalTrafficPolicy is Local and its pods are on {listed(sorted(nodes_of_pods))}, "
+            f"but {named} selects only {listed(sorted(allowed))}"
+        )
+    return ""
+
+
+def _is_for_pool(advertisement: JsonObject, pool: Ref, item: JsonObject) -> bool:
+    names, selectors = advertisement.get("ipAddressPools"), parts(advertisement, "ipAddressPoolSelectors")
+    return (
+        not (names or selectors)
+        or pool.name in (names or ())
+        or any(selects(selector, labels(item)) for selector in selectors)
+    )

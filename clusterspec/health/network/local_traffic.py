@@ -1,0 +1,82 @@
+"""Services with `internalTrafficPolicy: Local`, which drop the connections from a node without one of their pods."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.fields import Pods, is_ready, line
+from clusterspec.health.network.services import Service
+from clusterspec.health.references import messages
+from clusterspec.health.references.index import References
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import part
+from clusterspec.text import listed
+
+NO_LOCAL_ENDPOINT = Rule(
+    "NoLocalEndpoint",
+    summary="A Service with `internalTrafficPolicy: Local` has no pod on its client's node; a log makes it a problem.",
+    remediation="Set its internalTrafficPolicy to Cluster, or run one of its pods on each node that has a client.",
+    failing="Its only pod is on another node than the client, whose connections time out.",
+    harmless="Its pod and the client are on one node.",
+    check="services",
+    level="warning",
+    needs=("Service", "Pod"),
+)
+
+
+def analyze(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield each such Service that a pod on another node calls; as a problem if its log says that this fails."""
+    for ref, item in snapshot.of("Service").items():
+        spec = part(item, "spec")
+        # The clients of a headless Service connect to its pods themselves.
+        is_local = spec.get("internalTrafficPolicy") == "Local" and spec.get("clusterIP") != "None"
+        if is_local and any(map(is_ready, Service(snapshot, ref).pods().values())):
+            yield from _of_service(snapshot, ref)
+
+
+def _of_service(snapshot: Snapshot, service: Ref) -> Iterator[Finding]:
+    pods = snapshot.derived(Pods)
+    # A pod that starts, ends or fails there is the business of its workload.
+    selected = pods.labelled(service.namespace, part(snapshot.get(service), "spec", "selector"))
+    served = {_node(snapshot, pod) for pod in selected if pod.kind == "Pod"} - {""}
+
+    def is_cut_off(pod: Ref) -> bool:
+        return _node(snapshot, pod) not in {"", *served}
+
+    failures = {pod: quote for pod, quote in _failures(snapshot, service).items() if is_cut_off(pod)}
+    configured = (
+        pod for user, _ in snapshot.derived(References).to.get(service, ()) for pod, _ in pods.alive(user)
+    )
+    callers = [*failures] or [*filter(is_cut_off, configured)]
+    if not callers:
+        return
+    clients = tuple(dict.fromkeys(map(pods.top, callers)))
+    nodes = sorted({_node(snapshot, pod) for pod in callers})
+    yield Finding.of(
+        NO_LOCAL_ENDPOINT,
+        service,
+        f"its internalTrafficPolicy is Local and its pods are on {listed(sorted(served))}, but the pods of "
+        f"{listed([*map(str, clients)])} on {listed(nodes)} {'fail to reach' if failures else 'name'} it",
+        *[*failures.values()][:1],
+        level="problem" if failures else "warning",
+        related=clients,
+        needed_by=clients,
+    )
+
+
+def _node(snapshot: Snapshot, pod: Ref) -> str:
+    return part(snapshot.get(pod), "spec").get("nodeName", "")
+
+
+def _failures(snapshot: Snapshot, service: Ref) -> Mapping[Ref, Evidence]:
+    """Return the pods that have resolved a Service's name and did not reach it, each with its last such line."""
+    return {
+        log.pod: Evidence(f"log of {log.pod}, container {log.container}", line(text))
+        for log in snapshot.logs
+        for text in (log.errors if is_ready(snapshot.get(log.pod)) else log.text).splitlines()
+        if not messages.NO_NAME.search(text)
+        and service in messages.unreached(snapshot, text, log.pod.namespace, anywhere=False)
+    }

@@ -1,0 +1,26 @@
+"""Pods that do not ask the cluster's DNS."""
+
+from __future__ import annotations
+
+from clusterspec.health.references import messages
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, part
+from clusterspec.text import listed
+
+
+def own_name_servers(snapshot: Snapshot, pod: JsonObject) -> str:
+    """Return whom a pod asks for names, and by which setting; "" if it asks the cluster's DNS."""
+    spec = part(pod, "spec")
+    policy = spec.get("dnsPolicy") or "ClusterFirst"
+    if policy == "None":
+        servers: list[str] = part(spec, "dnsConfig").get("nameservers") or []
+        of_cluster = {
+            part(snapshot.get(ref), "spec").get("clusterIP") for ref in messages.resolvers(snapshot)
+        }
+        if of_cluster.isdisjoint(servers[:1]):
+            return f"its own name servers {listed(servers)} (dnsPolicy: None)"
+    elif policy == "Default":
+        return "the resolver of its node (dnsPolicy: Default)"
+    elif policy == "ClusterFirst" and spec.get("hostNetwork"):
+        return "the resolver of its node (hostNetwork without dnsPolicy: ClusterFirstWithHostNet)"
+    return ""

@@ -1,0 +1,85 @@
+"""Programs that fail because of whom a name leads them to. Either may be meant, so each needs a failure beside it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator
+
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.fields import Pods, desired, is_ready, template
+from clusterspec.health.network.addresses import addresses
+from clusterspec.health.network.rules import SELECTOR_TOO_WIDE
+from clusterspec.health.network.services import Service
+from clusterspec.health.references.index import service_named
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.workloads.rules import (
+    LIVENESS_PROBE_FAILED,
+    READINESS_PROBE_FAILED,
+    STARTUP_PROBE_FAILED,
+)
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
+from clusterspec.text import listed
+
+MEMBER_ABSENT = Rule(
+    "MemberAbsent",
+    summary="A StatefulSet fails its probes, and a variable lists more members than it has replicas.",
+    remediation="Scale it up, or shorten that list.",
+    failing="NODES names web-0 and web-1, there is one replica, and it is not ready.",
+    harmless="The list names an absent member, and the pods are ready.",
+    check="workloads",
+    level="warning",
+    needs=("StatefulSet", "Pod"),
+)
+
+# error: http://store/push answers 404
+_ANSWER_OF_ANOTHER_PROGRAM = re.compile(r"(?i)\b40[45]\b|connection refused|unimplemented")
+_FAILED_PROBES = (LIVENESS_PROBE_FAILED, READINESS_PROBE_FAILED, STARTUP_PROBE_FAILED)
+_TAG_OR_DIGEST = re.compile(r"[:@][^/]*$")
+
+
+def misled(snapshot: Snapshot, client: Ref, log: Evidence) -> Iterator[Finding]:
+    """Yield the Services in a client's errors that spread its requests over different programs."""
+    answers = "\n".join(filter(_ANSWER_OF_ANOTHER_PROGRAM.search, log.text.splitlines()))
+    neighbours = {service.name for service in snapshot.of("Service", client.namespace)}
+    named = {service_named(snapshot, host, client.namespace) for host, _ in addresses(answers, neighbours)}
+    for service in sorted(filter(None, named)):
+        pods = Service(snapshot, service).pods().items()
+        programs = {snapshot.derived(Pods).top(ref): _program(pod) for ref, pod in pods if is_ready(pod)}
+        if len({*programs.values()}) > 1:
+            message = (
+                f"it selects {listed(sorted(map(str, programs)))}, which run different programs, "
+                f"and {client} fails at it"
+            )
+            yield Finding.of(
+                SELECTOR_TOO_WIDE,
+                service,
+                message,
+                log,
+                check="other",
+                level="warning",
+                related=programs,
+                needed_by=(client,),
+            )
+
+
+def _program(pod: JsonObject) -> str:
+    """Return the image and the command of the first container, without the version, in which a canary differs."""
+    first = tables(table(pod, "spec").get("containers"))[:1]
+    return str([(_TAG_OR_DIGEST.sub("", spec.get("image", "")), spec.get("command")) for spec in first])
+
+
+def analyze(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[Finding]:
+    """Yield the StatefulSets that fail their probes, and whose variables list more members than they have."""
+    failing = {defect.object for defect in known if defect.rule in _FAILED_PROBES and not defect.young}
+    for ref in sorted(failing & snapshot.of("StatefulSet").keys()):
+        item = snapshot.get(ref)
+        replicas = desired(ref, item)
+        end = table(item, "spec", "ordinals").get("start", 0) + replicas
+        specs = tables(table(template(item), "spec").get("containers"))
+        for variable in (variable for spec in specs for variable in tables(spec.get("env"))):
+            ordinals = re.findall(rf"//{re.escape(ref.name)}-(\d+)\.", variable.get("value", ""))
+            if absent := [f"{ref.name}-{ordinal}" for ordinal in ordinals if int(ordinal) >= end]:
+                message = f"{variable['name']} names {listed(absent)}, but its replicas are {replicas}"
+                yield Finding.of(MEMBER_ABSENT, ref, message)

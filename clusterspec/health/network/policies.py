@@ -1,0 +1,121 @@
+"""NetworkPolicies that forbid a connection. They are only suspects: the network plugin may not enforce them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from ipaddress import ip_address, ip_network
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.fields import Pods, containers, labels, selects
+from clusterspec.health.network.services import Service
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.text import listed
+
+BLOCKS_TRAFFIC = Rule(
+    "BlocksTraffic",
+    summary="A NetworkPolicy forbids a connection that has failed. The network plugin may not enforce it.",
+    remediation="Check whether this traffic should be allowed.",
+    failing="A website fails, and a policy of its pods admits nothing.",
+    harmless="The policy admits every namespace on that port.",
+    level="warning",
+    needs=("NetworkPolicy", "Pod"),
+)
+
+
+def between(snapshot: Snapshot, client: Ref | None, service: Ref, port: int | str = 0) -> Iterator[Finding]:
+    """Yield the policies that keep a workload from a port of a Service (0: from all of them).
+
+    client: None for one in another namespace that is not known.
+    """
+    server = next(iter(Service(snapshot, service).pods().values()), None)
+    if server is None or not snapshot.of("NetworkPolicy"):
+        return
+    source = next((pod for _, pod in snapshot.derived(Pods).alive(client)), None) if client else None
+    ports = [
+        offered
+        for offered in parts(snapshot.get(service), "spec", "ports")
+        if port in {0, offered["port"], offered.get("name")}
+    ]
+    for direction, pod, peer in (("Egress", source, server), ("Ingress", server, source)):
+        if pod is None or part(pod, "spec").get("hostNetwork") or not ports:
+            continue
+        rules_by_policy = _rules_for(snapshot, pod, direction)
+        allowed = any(
+            _admits_peer(snapshot, policy, rule, peer) and _opens_port(rule, ports, server)
+            for policy, rules in rules_by_policy.items()
+            for rule in rules
+        )
+        if rules_by_policy and not allowed:
+            # One with rules was meant to allow something, and is the likelier mistake.
+            first, *others = sorted(rules_by_policy, key=lambda policy: (not rules_by_policy[policy], policy))
+            numbers = listed([str(offered.get("targetPort") or offered["port"]) for offered in ports])
+            who = client or "other namespaces"
+            message = f"no {direction.lower()} rule lets {who} reach port {numbers} of the pods of {service}"
+            related = (*others, service, *filter(None, [client]))
+            yield Finding.of(BLOCKS_TRAFFIC, first, message, related=related, suspect=True)
+
+
+def _rules_for(snapshot: Snapshot, pod: JsonObject, direction: str) -> dict[Ref, list[JsonObject]]:
+    """Return the policies that select a pod for "Ingress" or "Egress", each with its rules."""
+    return {
+        policy: parts(spec, direction.lower())
+        for policy, item in snapshot.of("NetworkPolicy", pod["metadata"]["namespace"]).items()
+        if direction in ((spec := part(item, "spec")).get("policyTypes") or ["Ingress"])
+        and selects(part(spec, "podSelector"), labels(pod))
+    }
+
+
+def _admits_peer(snapshot: Snapshot, policy: Ref, rule: JsonObject, pod: JsonObject | None) -> bool:
+    peers = parts(rule, "from") or parts(rule, "to")
+    if not peers:
+        return True
+    if pod is None or part(pod, "spec").get("hostNetwork"):
+        return any(peer.keys() & {"ipBlock", "namespaceSelector"} for peer in peers)
+    return any(_matches_peer(snapshot, policy, peer, pod) for peer in peers)
+
+
+def _matches_peer(snapshot: Snapshot, policy: Ref, peer: JsonObject, pod: JsonObject) -> bool:
+    if block := part(peer, "ipBlock"):
+        address = part(pod, "status").get("podIP")
+        return not address or (
+            _is_within(address, [block["cidr"]]) and not _is_within(address, block.get("except") or [])
+        )
+    namespace = pod["metadata"]["namespace"]
+    if "namespaceSelector" in peer:
+        own_labels = labels(snapshot.get(Ref("Namespace", "", namespace)))
+        in_namespace = selects(
+            peer["namespaceSelector"] or {}, {"kubernetes.io/metadata.name": namespace, **own_labels}
+        )
+    else:
+        in_namespace = namespace == policy.namespace
+    return in_namespace and selects(part(peer, "podSelector"), labels(pod))
+
+
+def _is_within(address: str, networks: Sequence[str]) -> bool:
+    return any(ip_address(address) in ip_network(network, strict=False) for network in networks)
+
+
+def _opens_port(rule: JsonObject, service_ports: Sequence[JsonObject], server: JsonObject) -> bool:
+    numbers = {
+        port.get("name"): port["containerPort"]
+        for container in containers(server)
+        for port in parts(container, "ports")
+    }
+    # A resolver is asked by UDP.
+    for port in [port for port in service_ports if port.get("protocol") == "UDP"] or service_ports:
+        target = port.get("targetPort") or port["port"]
+        number = numbers.get(target, target)
+        protocol = port.get("protocol", "TCP")
+        for opened in parts(rule, "ports") or [{"protocol": protocol}]:
+            first = numbers.get(opened["port"], opened["port"]) if "port" in opened else number
+            in_range = (
+                isinstance(first, int)
+                and isinstance(number, int)
+                and first <= number <= opened.get("endPort", first)
+            )
+            if opened.get("protocol", "TCP") == protocol and (first == number or in_range):
+                return True
+    return False

@@ -1,0 +1,132 @@
+"""Variables that give a Service a port which it does not have. Of a Secret, a snapshot has only that verdict."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import Pods, containers
+from clusterspec.health.logs import origins
+from clusterspec.health.network.addresses import addresses
+from clusterspec.health.network.services import Service
+from clusterspec.health.references import messages
+from clusterspec.health.references.index import Reference, service_named
+from clusterspec.health.references.missing import SERVICE_PORT_NOT_FOUND, lacks_port
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
+
+FIELD = "wrongPorts"
+"""Of a Secret in a snapshot: for each key with such a port, the Service."""
+_PORT_NAME = re.compile(r"(?i)(.*)port")
+_HOST_ENDINGS = ("host", "hostname", "server", "addr", "address")
+# 192.0.2.1    example.org:25
+_ANY_ADDRESS = re.compile(r"\d+\.\d+\.\d+\.\d+|[a-z\]](?<!\.go)(?<!\.java)(?<!\.js)(?<!\.py):\d{2,5}\b")
+
+
+def wrong_ports(snapshot: Snapshot, namespace: str, settings: Mapping[str, str]) -> dict[str, Ref]:
+    """Return the settings with a wrong port: in an address, or as DB_PORT beside DB_HOST."""
+    neighbours = snapshot.derived(_service_names).get(namespace, ())
+    by_name = {name.lower(): value for name, value in settings.items()}
+    wrong: dict[str, Ref] = {}
+    for name, value in ((name, value.strip()) for name, value in settings.items()):
+        named = addresses(value, neighbours) if "\n" not in value and ":" in value else ()
+        if (prefix := _PORT_NAME.fullmatch(name)) and re.fullmatch(r"[0-9]{1,5}", value):
+            hosts = (by_name.get(prefix[1].lower() + ending, "").strip() for ending in _HOST_ENDINGS)
+            named = [
+                (host, port or int(value)) for text in hosts for host, port in addresses(text, neighbours)
+            ]
+        for host, port in named:
+            target = service_named(snapshot, host, namespace)
+            if target and _lacks(snapshot.get(target), target, port):
+                wrong[name] = target
+    return wrong
+
+
+def _service_names(snapshot: Snapshot) -> dict[str, set[str]]:
+    """Return the short names by which the pods of each namespace reach Services."""
+    qualified = {f"{service.name}.{service.namespace}" for service in snapshot.of("Service")}
+    namespaces = {ref.namespace for ref in snapshot.objects}
+    return {
+        namespace: qualified | {service.name for service in snapshot.of("Service", namespace)}
+        for namespace in namespaces
+    }
+
+
+def _lacks(service: JsonObject, ref: Ref, port: int) -> bool:
+    alias = table(service, "spec").get("type") == "ExternalName"
+    return not alias and lacks_port(service, Reference(ref, "", "perhaps", port=port))
+
+
+def _of_container(snapshot: Snapshot, pod: Ref, spec: JsonObject) -> Iterator[tuple[Ref, str, Ref]]:
+    """Yield the object that has a wrong port, the setting in words, and the Service."""
+    plain: dict[str, str] = {}
+    keys: list[tuple[Ref, str]] = []
+    for source in tables(spec.get("envFrom")):
+        secret = Ref("Secret", pod.namespace, table(source, "secretRef").get("name", ""))
+        keys += ((secret, key) for key in table(snapshot.get(secret), FIELD))
+        config = Ref("ConfigMap", pod.namespace, table(source, "configMapRef").get("name", ""))
+        plain |= {
+            source.get("prefix", "") + key: value
+            for key, value in table(snapshot.get(config), "data").items()
+        }
+    for variable in tables(spec.get("env")):
+        if source := table(variable, "valueFrom", "secretKeyRef"):
+            keys.append((Ref("Secret", pod.namespace, source.get("name", "")), source["key"]))
+        source = table(variable, "valueFrom", "configMapKeyRef")
+        data = table(snapshot.get(Ref("ConfigMap", pod.namespace, source.get("name", ""))), "data")
+        plain[variable["name"]] = str(variable.get("value") or data.get(source.get("key", "")) or "")
+    for secret, key in keys:
+        if service := table(snapshot.get(secret), FIELD).get(key):
+            yield secret, f"its key {key}", Ref.parse(service)
+    for name, target in wrong_ports(snapshot, pod.namespace, plain).items():
+        yield snapshot.derived(Pods).top(pod), f"the variable {name} of container {spec['name']}", target
+
+
+def _findings(snapshot: Snapshot, pod: Ref, spec: JsonObject, log: Evidence | None) -> Iterator[Finding]:
+    workload = snapshot.derived(Pods).top(pod)
+    for holder, where, service in _of_container(snapshot, pod, spec):
+        # A server's own name often stands beside the port on which it listens.
+        if pod in Service(snapshot, service).pods() or (log and not _fails_at(snapshot, pod, service, log)):
+            continue
+        offered = ", ".join(
+            str(port["port"]) for port in tables(table(snapshot.get(service), "spec").get("ports"))
+        )
+        yield Finding.of(
+            SERVICE_PORT_NOT_FOUND,
+            holder,
+            f"{where} names a port that {service} lacks: it has only {offered}"
+            + (f", and {workload} cannot connect" if log else ""),
+            *filter(None, (log,)),
+            remediation=f"Name a port of {service}, or add this one to it.",
+            check="workloads" if log and holder == workload else "references",
+            level="problem" if log else "warning",
+            related=(service,),
+            needed_by=() if holder == workload else (workload,),
+            aside=not log,
+        )
+
+
+def _fails_at(snapshot: Snapshot, pod: Ref, service: Ref, log: Evidence) -> bool:
+    """Whether a log tells of a failed connection to a Service, or to a server that it does not name."""
+    return any(
+        service in messages.unreached(snapshot, text, pod.namespace) or not _ANY_ADDRESS.search(text)
+        for text in log.text.splitlines()
+        if origins.cannot_connect(text) and not messages.NO_NAME.search(text)
+    )
+
+
+def analyze(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield each wrong port as a warning: the variable may be unused."""
+    pods = snapshot.derived(Pods)
+    for workload in pods.of:
+        for ref, pod in [*pods.alive(workload)][:1]:
+            for spec in containers(pod):
+                yield from _findings(snapshot, ref, spec, None)
+
+
+def blamed(snapshot: Snapshot, pod: Ref, container: str, log: Evidence) -> Iterator[Finding]:
+    """Yield the wrong ports of a container whose log says that it cannot connect, as problems."""
+    for spec in (spec for spec in containers(snapshot.get(pod)) if spec["name"] == container):
+        yield from _findings(snapshot, pod, spec, log)

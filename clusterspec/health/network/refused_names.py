@@ -1,0 +1,85 @@
+"""Services whose names the cluster's DNS is told to refuse."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Mapping
+
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.fields import Pods, is_ready, line
+from clusterspec.health.network import corefile
+from clusterspec.health.network.services import Service
+from clusterspec.health.references import messages
+from clusterspec.health.references.index import References
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import part
+from clusterspec.text import listed
+
+NAME_REFUSED = Rule(
+    "NameRefused",
+    summary="A `template` of CoreDNS answers a Service's name with an error; a problem if a log confirms it.",
+    remediation="Remove that template, or narrow its zone and match.",
+    failing="The Corefile has `template IN A shop.svc.cluster.local` with `rcode NXDOMAIN`.",
+    harmless="The template refuses only IPv6 addresses, or the names that a search list makes of outside ones.",
+    check="services",
+    level="warning",
+    needs=("Service", "ConfigMap"),
+)
+
+_NAMES_SHOWN = 3
+
+
+def analyze(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield such a Corefile, and as its effect each of these Services that a pod has failed to resolve."""
+    for config_map in _of_the_resolver(snapshot):
+        codes: Mapping[str, str] = part(snapshot.get(config_map), corefile.FIELD)
+        if not codes:
+            continue
+        failures = _failed_lookups(snapshot)
+        refused = [Ref.parse(f"Service {name}") for name in sorted(codes)]
+        refused.sort(key=lambda service: service not in failures)
+        answers = listed(sorted({*codes.values()}))
+        names = listed([*map(str, refused)], _NAMES_SHOWN)
+        yield Finding.of(
+            NAME_REFUSED,
+            config_map,
+            f"a template in its Corefile answers {answers} for {names}",
+            remediation=f"Remove that template, or narrow its zone and match: `{config_map.kubectl('edit')}`",
+        )
+        for service in filter(failures.__contains__, refused):
+            yield Finding.of(
+                NAME_REFUSED,
+                service,
+                "the cluster's DNS refuses its name",
+                next(iter(failures[service].values())),
+                level="problem",
+                because=(config_map,),
+                needed_by=failures[service],
+            )
+
+
+def _of_the_resolver(snapshot: Snapshot) -> list[Ref]:
+    """Return the ConfigMaps of the cluster's DNS. Another CoreDNS may serve other clients, with other names."""
+    workloads = [
+        workload
+        for service in messages.resolvers(snapshot)
+        for workload in Service(snapshot, service).workloads()
+    ]
+    if not workloads:
+        return [Ref("ConfigMap", "kube-system", "coredns")]
+    references = (use for workload in workloads for use in snapshot.derived(References).of.get(workload, ()))
+    return list(dict.fromkeys(use.target for use in references if use.target.kind == "ConfigMap"))
+
+
+def _failed_lookups(snapshot: Snapshot) -> Mapping[Ref, Mapping[Ref, Evidence]]:
+    """Return for each Service the workloads that have not resolved its name, each with its last such line."""
+    found = defaultdict[Ref, dict[Ref, Evidence]](dict)
+    for log in snapshot.logs:
+        said = log.errors if is_ready(snapshot.get(log.pod)) else log.text
+        for text in filter(messages.NO_NAME.search, said.splitlines()):
+            quote = Evidence(f"log of {log.pod}, container {log.container}", line(text))
+            for service in messages.unreached(snapshot, text, log.pod.namespace, anywhere=False):
+                found[service][snapshot.derived(Pods).top(log.pod)] = quote
+    return dict(found)

@@ -1,0 +1,60 @@
+"""The Service that a name or an address means."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.causes.model import Reference
+from clusterspec.health.network.addresses import addresses
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, part, table, tables
+
+
+def published(item: JsonObject) -> list[str]:
+    """Return the addresses in the status of a Service, an Ingress or a Gateway."""
+    status = table(item, "status")
+    entries = (*tables(table(status, "loadBalancer").get("ingress")), *tables(status.get("addresses")))
+    return [str(entry.get("ip") or entry.get("hostname") or entry.get("value")) for entry in entries]
+
+
+def service_named(snapshot: Snapshot, host: str, namespace: str) -> Ref | None:
+    """Return the Service that a pod of a namespace means by a name or an address, even if it does not exist."""
+    if host in snapshot.derived(_by_address):
+        return snapshot.derived(_by_address)[host]
+    labels = host.rstrip(".").split(".")
+    # db.shop.svc.cluster.local, db-0.db.shop.svc
+    if "svc" in labels[2:]:
+        end = labels.index("svc", 2)
+        return Ref("Service", labels[end - 1], labels[end - 2])
+    match labels:
+        case [name] if namespace and name[:1].isalpha() and name != "localhost":
+            return Ref("Service", namespace, host)
+        # db.shop
+        case [name, other] if Ref("Namespace", "", other) in snapshot.objects or snapshot.of(
+            "Service", other
+        ):
+            return Ref("Service", other, name)
+        # db-0.db
+        case [_pod, name] if Ref("Service", namespace, name) in snapshot.objects:
+            return Ref("Service", namespace, name)
+        case _:
+            return None
+
+
+def _by_address(snapshot: Snapshot) -> dict[str, Ref]:
+    return {
+        address: service
+        for service, item in snapshot.of("Service").items()
+        for address in (*published(item), part(item, "spec").get("clusterIP"))
+        if address and address != "None"
+    }
+
+
+def called_in(snapshot: Snapshot, namespace: str, value: object, where: str) -> Iterator[Reference]:
+    """Yield the Services that a setting names. A program need not call them."""
+    # Scrubbing has left of a value only its addresses, each as "//host:port".
+    if isinstance(value, str) and "//" in value:
+        for host, port in addresses(value):
+            if service := service_named(snapshot, host, namespace):
+                yield Reference(service, where, "perhaps", port=port)

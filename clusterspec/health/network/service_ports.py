@@ -1,0 +1,275 @@
+"""Ports of a Service that its pods do not have.
+
+A container need not declare the ports on which it listens. So a number that is not declared is a problem only if a
+second fact fits: the port that the container does declare gets no traffic from any Service.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Mapping
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.fields import Pods, containers, is_ready, labels
+from clusterspec.health.network.addresses import listening
+from clusterspec.health.network.rules import SELECTOR_TOO_WIDE
+from clusterspec.health.references.index import of_pod
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.text import listed
+
+TARGET_PORT_NOT_FOUND = Rule(
+    "TargetPortNotFound",
+    summary="A port of a Service leads to a port that its pods do not have.",
+    remediation="Correct its targetPort.",
+    failing="The targetPort is 8080, and the container declares only 9090.",
+    harmless="The container declares no port, and its probe asks another one.",
+    check="services",
+    needs=("Service", "Pod"),
+    permanent=True,
+)
+PROTOCOL_MISMATCH = Rule(
+    "ProtocolMismatch",
+    summary="A port of a Service is UDP and its pods have it only for TCP, or the reverse.",
+    remediation="Give both ports the protocol that the program speaks.",
+    failing="The only port of a website's Service has `protocol: UDP`.",
+    harmless="A name server's Service has port 53 for both, and its container declares only TCP.",
+    check="services",
+    needs=("Service", "Pod"),
+    permanent=True,
+)
+SCRAPE_PORT_NOT_FOUND = Rule(
+    "ScrapePortNotFound",
+    summary="The annotation `prometheus.io/port` names the port of a Service, but Prometheus goes to the pods.",
+    remediation="Set the annotation to the port of the container.",
+    failing="The annotation is 80, and the pods listen on 9090.",
+    harmless="The annotation is 9090.",
+    check="services",
+    level="warning",
+    needs=("Service", "Pod"),
+)
+
+Port = tuple[int | str, str]
+"""A number or a name, and a protocol."""
+# Names of ports: metrics, http-metrics, healthz, pprof
+_AUXILIARY = re.compile(r"metrics|prom|health|probe|pprof|debug")
+
+
+def _target(port: JsonObject) -> Port:
+    return port.get("targetPort") or port["port"], port.get("protocol", "TCP")
+
+
+def _spellings(declared: JsonObject) -> set[Port]:
+    """Return a port of a container by its number and by its name."""
+    return {
+        (declared[key], declared.get("protocol", "TCP"))
+        for key in ("containerPort", "name")
+        if key in declared
+    }
+
+
+def _declared(pod: JsonObject) -> set[Port]:
+    return {
+        port
+        for container in containers(pod)
+        for declared in parts(container, "ports")
+        for port in _spellings(declared)
+    }
+
+
+def _probed(pod: JsonObject) -> set[Port]:
+    asked = (
+        part(container, probe, how).get("port")
+        for container in containers(pod)
+        for probe in ("readinessProbe", "livenessProbe", "startupProbe")
+        for how in ("httpGet", "tcpSocket", "grpc")
+    )
+    return {(number, "TCP") for number in asked if isinstance(number, int)}
+
+
+def _main_ports(pod: JsonObject) -> list[JsonObject]:
+    """Return the ports that the first container declares for its work."""
+    declared = [port for container in containers(pod)[:1] for port in parts(container, "ports")]
+    return [port for port in declared if not _AUXILIARY.search(port.get("name", ""))]
+
+
+def _config_maps(snapshot: Snapshot, namespace: str, pod: JsonObject) -> set[Ref]:
+    needs = of_pod(snapshot, namespace, pod)
+    return {reference.target for reference in needs if reference.target.kind == "ConfigMap"}
+
+
+def _is_in_settings(snapshot: Snapshot, namespace: str, pod: JsonObject, number: int) -> bool:
+    settings: list[str] = []
+    for container in containers(pod):
+        settings += (*(container.get("command") or ()), *(container.get("args") or ()))
+        settings += (variable.get("value", "") for variable in parts(container, "env"))
+    for config_map in _config_maps(snapshot, namespace, pod):
+        settings += part(snapshot.get(config_map), "data").values()
+    return any(str(number) == text.rpartition("=")[2] or number in listening(text) for text in settings)
+
+
+def _has(snapshot: Snapshot, namespace: str, pod: JsonObject, target: Port) -> bool | None:
+    """Whether a pod has a port; None if nothing tells. A probe may confirm a port, and never excludes one."""
+    number, declared = target[0], _declared(pod)
+    if target in declared or target in _probed(pod):
+        return True
+    if isinstance(number, str) or any(number == other for other, _ in declared):
+        return False
+    if _is_in_settings(snapshot, namespace, pod, number):
+        return True
+    unread = any(
+        config_map not in snapshot.objects and not snapshot.lacks(config_map)
+        for config_map in _config_maps(snapshot, namespace, pod)
+    )
+    return False if _main_ports(pod) and not unread else None
+
+
+class Ports:
+    """The ports of a Service beside those of its pods. users: returns the objects that use one of its ports."""
+
+    def __init__(
+        self,
+        snapshot: Snapshot,
+        ref: Ref,
+        pods: Mapping[Ref, JsonObject],
+        users: Callable[[JsonObject], tuple[Ref, ...]],
+    ) -> None:
+        self._snapshot, self._ref, self._users = snapshot, ref, users
+        self._spec = part(snapshot.get(ref), "spec")
+        self._ports = parts(self._spec, "ports")
+        # One pod stands for all of its workload that declare the same ports.
+        versions = {
+            (snapshot.derived(Pods).top(name), frozenset(_declared(pod))): pod for name, pod in pods.items()
+        }
+        self._pods = [(workload, pod) for (workload, _), pod in versions.items()]
+
+    def _has(self, pod: JsonObject, target: Port) -> bool | None:
+        return _has(self._snapshot, self._ref.namespace, pod, target)
+
+    def findings(self) -> Iterator[Finding]:
+        """Yield what is wrong with each port."""
+        for port in self._ports:
+            yield from self._of_port(port)
+            yield from self._scraped(port)
+
+    def _of_port(self, port: JsonObject) -> Iterator[Finding]:
+        target = _target(port)
+        answers = [(workload, pod, self._has(pod, target)) for workload, pod in self._pods]
+        having = {workload for workload, _, has in answers if has}
+        lacking = [(workload, pod, has) for workload, pod, has in answers if workload not in having]
+        if not lacking or (having and isinstance(target[0], str)):
+            # Kubernetes leaves out the pods that lack a port's name.
+            return
+        workload, pod, has = min(lacking, key=lambda answer: answer[2] is None)
+        if having:
+            yield self._too_wide(port, workload, pod, certain=has is False)
+        elif (target[0], "TCP" if target[1] == "UDP" else "UDP") in _declared(pod):
+            yield from self._other_protocol(port, workload, pod)
+        elif has is False or _declared(pod) or _probed(pod):
+            yield self._not_found(port, workload, pod, certain=has is False)
+
+    def _described(self, port: JsonObject, workload: Ref, pod: JsonObject) -> str:
+        ports = sorted(
+            {
+                f"{number}{'' if protocol == 'TCP' else f'/{protocol}'}"
+                for number, protocol in _declared(pod) | _probed(pod)
+            }
+        )
+        return (
+            f"its port {port['port']} leads to targetPort {_target(port)[0]}, but it selects the pods of {workload}, "
+            + (f"whose ports are {listed(ports)}" if ports else "which declare no port")
+        )
+
+    def _needed_by(self, port: JsonObject) -> tuple[Ref, ...]:
+        return (self._users(port) or (self._ref,)) if len(self._ports) > 1 else ()
+
+    def _too_wide(self, port: JsonObject, workload: Ref, pod: JsonObject, *, certain: bool) -> Finding:
+        """Callers need not be named by any object, so only a spare port is left unreported."""
+        used = bool(self._users(port))
+        is_member = any(self._has(pod, _target(other)) for other in self._ports)
+        is_spare = (is_member and _AUXILIARY.search(port.get("name", ""))) or self._spec.get(
+            "clusterIP"
+        ) == "None"
+        # The pod of a Job is soon gone.
+        reported = used or (is_ready(pod) and not is_spare and workload.kind not in {"Job", "CronJob"})
+        has_own_service = not is_member and any(
+            self._is_reached(pod, _spellings(declared)) for declared in _main_ports(pod)
+        )
+        return Finding.of(
+            SELECTOR_TOO_WIDE,
+            self._ref,
+            self._described(port, workload, pod),
+            check=None if reported else "other",
+            level="problem" if certain and (used or has_own_service) else "warning",
+            related=(workload,),
+            needed_by=self._needed_by(port),
+            suspect=not reported,
+        )
+
+    def _other_protocol(self, port: JsonObject, workload: Ref, pod: JsonObject) -> Iterator[Finding]:
+        number, protocol = _target(port)
+        other = "TCP" if protocol == "UDP" else "UDP"
+        # A name server answers on both, and its container often declares only one. A name must fit exactly.
+        if isinstance(number, str) or not self._is_reached(pod, {(number, other)}):
+            yield Finding.of(
+                PROTOCOL_MISMATCH,
+                self._ref,
+                f"its port {port['port']} has the protocol {protocol}, "
+                f"but the pods of {workload} have port {number} only for {other}",
+                remediation=f"Give both ports the protocol that the program speaks: `{self._ref.kubectl('edit')}`",
+                related=(workload,),
+                needed_by=self._needed_by(port),
+            )
+
+    def _not_found(self, port: JsonObject, workload: Ref, pod: JsonObject, *, certain: bool) -> Finding:
+        by_name = isinstance(_target(port)[0], str)
+        another_works = any(self._has(pod, _target(other)) for other in self._ports)
+        # Charts add ports that nothing uses, and a headless Service is only a name for its pods.
+        spare = not self._users(port) and (another_works or self._spec.get("clusterIP") == "None")
+        reported = certain and not (spare and (len(self._ports) > 1 or not by_name))
+        unreached = any(not self._is_reached(pod, _spellings(declared)) for declared in _main_ports(pod))
+        return Finding.of(
+            TARGET_PORT_NOT_FOUND,
+            self._ref,
+            self._described(port, workload, pod),
+            check=None if reported else "other",
+            level="problem"
+            if by_name or (certain and (unreached or self._is_meant_for(port, pod)))
+            else "warning",
+            related=(workload,),
+            needed_by=self._needed_by(port),
+            suspect=not reported,
+        )
+
+    @staticmethod
+    def _is_meant_for(port: JsonObject, pod: JsonObject) -> bool:
+        """Whether a port has the number or the name of one that the pod declares, and leads elsewhere."""
+        own = {(port.get(key), port.get("protocol", "TCP")) for key in ("port", "name")}
+        return not own.isdisjoint(_declared(pod))
+
+    def _is_reached(self, pod: JsonObject, spellings: set[Port]) -> bool:
+        """Whether this Service, or another one with an address, leads to a port of a pod."""
+        for ref, service in self._snapshot.of("Service", self._ref.namespace).items():
+            spec = part(service, "spec")
+            selector = part(spec, "selector")
+            selects = selector and selector.items() <= labels(pod).items()
+            counts = ref == self._ref or spec.get("clusterIP") != "None"
+            if selects and counts and any(_target(port) in spellings for port in parts(spec, "ports")):
+                return True
+        return False
+
+    def _scraped(self, port: JsonObject) -> Iterator[Finding]:
+        """By this annotation Prometheus goes to the pods, so a port that only the Service has refuses it."""
+        annotations = part(self._snapshot.get(self._ref), "metadata", "annotations")
+        scraped = annotations.get("prometheus.io/scrape") == "true" and annotations.get("prometheus.io/port")
+        target = _target(port)[0]
+        if scraped != str(port["port"]) or target == port["port"]:
+            return
+        if all(self._has(pod, (port["port"], "TCP")) is False for _, pod in self._pods):
+            message = (
+                f"its annotation prometheus.io/port is its own port {scraped}, "
+                f"but Prometheus asks its pods, which listen on {target}"
+            )
+            yield Finding.of(SCRAPE_PORT_NOT_FOUND, self._ref, message, latent=True)

@@ -1,0 +1,340 @@
+"""Services that lead to no ready pod. `announcing` judges their addresses, and `service_ports` their ports."""
+
+from __future__ import annotations
+
+import difflib
+import re
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
+
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.fields import Pods, condition, desired, is_alive, is_ready, labels, line, template
+from clusterspec.health.network import load_balancers
+from clusterspec.health.network.service_ports import Ports
+from clusterspec.health.nodes import absent_pods
+from clusterspec.health.references import messages
+from clusterspec.health.references.index import References
+from clusterspec.health.snapshot import Snapshot, moment
+from clusterspec.health.workloads import idle
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.text import listed
+
+NO_READY_ENDPOINTS = Rule(
+    "NoReadyEndpoints",
+    summary="A Service has no ready pod; only a warning if nothing needs it and its workload is scaled to zero.",
+    remediation="Get its pods ready.",
+    failing="The only pod behind a Service crashes.",
+    harmless="One of its two pods is ready, and the other is starting.",
+    check="services",
+    needs=("Service", "Pod"),
+)
+NO_ENDPOINTS = Rule(
+    "NoEndpoints",
+    summary="A Service that is in use has neither a selector nor a ready endpoint.",
+    remediation="Give it a selector, or an EndpointSlice.",
+    failing="An Ingress leads to a Service without a selector, whose EndpointSlice is empty.",
+    harmless="Its EndpointSlice has the address of a machine outside the cluster.",
+    check="services",
+    needs=("Service", "EndpointSlice"),
+)
+ENDPOINTS_STALE = Rule(
+    "EndpointsStale",
+    summary="The pods of a Service are ready, and its EndpointSlices have none of them.",
+    remediation="Check kube-controller-manager.",
+    failing="A pod has been ready for an hour, and the EndpointSlice is empty.",
+    harmless="The pod has been ready for five seconds.",
+    check="services",
+    grace=60,
+    needs=("Service", "Pod", "EndpointSlice"),
+)
+SELECTOR_MATCHES_NO_POD = Rule(
+    "SelectorMatchesNoPod",
+    summary="No pod has the labels that a Service selects; only a warning after a week in which nothing has needed it.",
+    remediation="Correct its selector, or the labels of its pods.",
+    failing="A Service selects `version=v2`, and the pods have `version=v1`.",
+    harmless="It selects a label that the template lacks, and that an operator has given to a pod.",
+    check="services",
+    needs=("Service", "Pod"),
+)
+
+_API_SERVER = Ref("Service", "default", "kubernetes")
+# A client that asks a registry: "No instances available for orders", "no healthy upstream"
+_NO_SERVER = re.compile(r"(?i)\bno (?:\w+ )?(?:instance|server|upstream|provider|host)s?\b")
+# app, k8s-app, app.kubernetes.io/name, app.kubernetes.io/component
+_NAMES_A_PROGRAM = re.compile(r"(?:.*[/.-])?(?:app|name|component|service)")
+_ALIKE = 0.7
+_LAST_CHANGE = "endpoints.kubernetes.io/last-change-trigger-time"
+_LEFTOVER_SECONDS = 7 * 24 * 3600
+
+
+def analyze(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the findings of all Services."""
+    for ref, item in snapshot.of("Service").items():
+        if part(item, "spec").get("type") != "ExternalName" and "deletionTimestamp" not in item["metadata"]:
+            yield from Service(snapshot, ref).findings()
+
+
+def _slices(snapshot: Snapshot) -> Mapping[Ref, list[JsonObject]]:
+    found = defaultdict[Ref, list[JsonObject]](list)
+    for ref, item in snapshot.of("EndpointSlice").items():
+        found[Ref("Service", ref.namespace, labels(item).get("kubernetes.io/service-name", ""))].append(item)
+    return found
+
+
+@dataclass(frozen=True)
+class Service:
+    """A Service of a snapshot."""
+
+    snapshot: Snapshot
+    ref: Ref
+
+    @property
+    def spec(self) -> JsonObject:
+        """Its specification."""
+        return part(self.snapshot.get(self.ref), "spec")
+
+    def pods(self) -> dict[Ref, JsonObject]:
+        """Return the living pods that it selects."""
+        selected = self.snapshot.derived(Pods).labelled(self.ref.namespace, part(self.spec, "selector"))
+        return {ref: pod for ref in selected if ref.kind == "Pod" and is_alive(pod := self.snapshot.get(ref))}
+
+    def workloads(self) -> list[Ref]:
+        """Return the workloads whose pods it selects, or would."""
+        pods = self.snapshot.derived(Pods)
+        selected = pods.labelled(self.ref.namespace, part(self.spec, "selector"))
+        living = (ref for ref in selected if ref.kind != "Pod" or is_alive(self.snapshot.get(ref)))
+        return list(dict.fromkeys(map(pods.top, living)))
+
+    def slices(self) -> list[JsonObject]:
+        """Return its EndpointSlices."""
+        return self.snapshot.derived(_slices).get(self.ref, [])
+
+    def _users(self, port: JsonObject | None = None) -> tuple[Ref, ...]:
+        """Return the objects that refer to it, or to one of its ports, apart from its own workloads."""
+        spellings = {0, port["port"], port.get("name")} if port else None
+        own = {*self.workloads()}
+        return tuple(
+            dict.fromkeys(
+                user
+                for user, reference in self.snapshot.derived(References).to.get(self.ref, ())
+                if user not in own and (spellings is None or reference.port in spellings)
+            )
+        )
+
+    def _is_used(self) -> bool:
+        return bool(self._users()) or self.spec.get("type") in {"LoadBalancer", "NodePort"}
+
+    def _has_ready_endpoint(self) -> bool:
+        endpoints = (endpoint for listing in self.slices() for endpoint in parts(listing, "endpoints"))
+        return any(part(endpoint, "conditions").get("ready") is not False for endpoint in endpoints)
+
+    def findings(self) -> Iterator[Finding]:
+        """Yield all that is wrong with it."""
+        pods = self.pods()
+        yield from load_balancers.of_address(self.snapshot, self.ref, pods)
+        if not self.spec.get("selector"):
+            yield from self._without_selector()
+            return
+        if pods:
+            yield from Ports(self.snapshot, self.ref, pods, self._users).findings()
+        ready = [pod for pod in pods.values() if is_ready(pod) or self.spec.get("publishNotReadyAddresses")]
+        if ready:
+            yield from self._not_listed(ready)
+        elif self._is_on_absent_nodes():
+            return
+        elif pods:
+            yield from self._none_ready(pods)
+        elif self.snapshot.knows("Pod", self.ref.namespace) and not idle.is_at_rest(self.snapshot, self.ref):
+            yield from self._without_pods()
+
+    def _is_on_absent_nodes(self) -> bool:
+        workloads = self.workloads()
+        return bool(workloads) and all(absent_pods.rests(self.snapshot, workload) for workload in workloads)
+
+    def _without_selector(self) -> Iterator[Finding]:
+        known = self.snapshot.knows("EndpointSlice", self.ref.namespace) and self.ref != _API_SERVER
+        if known and not self._has_ready_endpoint() and not idle.is_at_rest(self.snapshot, self.ref):
+            check = None if self._is_used() else "other"
+            yield Finding.of(NO_ENDPOINTS, self.ref, "it has no selector and no ready endpoint", check=check)
+
+    def _not_listed(self, ready: list[JsonObject]) -> Iterator[Finding]:
+        if not self.slices() or self._has_ready_endpoint():
+            return
+        ages = (self.snapshot.age(condition(pod, "Ready").get("lastTransitionTime")) for pod in ready)
+        yield Finding.of(
+            ENDPOINTS_STALE,
+            self.ref,
+            "its pods are ready, and its EndpointSlices have none of them",
+            because=self.snapshot.derived(Pods).labelled(
+                "kube-system", {"component": "kube-controller-manager"}
+            ),
+            young=min(ages) < ENDPOINTS_STALE.grace,
+        )
+
+    def _none_ready(self, pods: Mapping[Ref, JsonObject]) -> Iterator[Finding]:
+        workloads = self.workloads()
+        unneeded = self._wants_no_pods(workloads) and not self._is_used()
+        yield Finding.of(
+            NO_READY_ENDPOINTS,
+            self.ref,
+            f"none of its {len(pods)} pods is ready",
+            check="other" if unneeded else None,
+            related=workloads,
+            because=workloads,
+        )
+
+    def _wants_no_pods(self, workloads: Iterable[Ref]) -> bool:
+        return all(
+            workload.kind in {"Job", "CronJob"} or not desired(workload, self.snapshot.get(workload))
+            for workload in workloads
+        )
+
+    def _without_pods(self) -> Iterator[Finding]:
+        workloads, pods = self.workloads(), self.snapshot.derived(Pods)
+        outdated = [pod for workload in workloads for pod, _ in pods.alive(workload)]
+        if not workloads:
+            yield self._selects_nothing()
+        elif outdated:
+            yield self._selects_only_the_template(outdated[0])
+        elif self._wants_no_pods(workloads):
+            yield from self._scaled_to_zero(workloads)
+        else:
+            message = f"{listed([*map(str, workloads)])} has no pod"
+            yield Finding.of(NO_READY_ENDPOINTS, self.ref, message, related=workloads, because=workloads)
+
+    def _scaled_to_zero(self, workloads: list[Ref]) -> Iterator[Finding]:
+        """Its callers may find it through a registry, so that no object refers to it."""
+        if any(idle.zero_is_meant(self.snapshot, workload) for workload in workloads):
+            return
+        scaled = [workload for workload in workloads if workload.kind in {"Deployment", "StatefulSet"}]
+        autoscalers = [ref for workload in scaled for ref in idle.autoscalers_of(self.snapshot, workload)]
+        naming, failing = self._complaints() if scaled else ([], [])
+        needed = self._is_used() or bool(naming)
+        yield Finding.of(
+            NO_READY_ENDPOINTS,
+            self.ref,
+            f"{listed([*map(str, workloads)])} has no pod" + ", since it is scaled to zero" * bool(scaled),
+            *(naming or failing)[-1:],
+            remediation=f"If that is not meant: `{scaled[0].kubectl('scale', '--replicas=1')}`"
+            if scaled
+            else None,
+            check=None if needed or scaled else "other",
+            level="problem" if needed else "warning",
+            related=workloads,
+            because=(*autoscalers, *workloads),
+            suspect=bool(failing) and not needed,
+            since=self._empty_since(),
+        )
+
+    def _complaints(self) -> tuple[list[Evidence], list[Evidence]]:
+        """Return the errors of the pods beside it that name it as a server, and those of other failed connections."""
+        name = re.compile(rf"(?<![\w.-]){re.escape(self.ref.name)}(?![\w-])")
+        errors = [
+            Evidence(f"log of {log.pod}, container {log.container}", line(error))
+            for log in self.snapshot.logs
+            if log.pod.namespace == self.ref.namespace
+            for error in log.errors.splitlines()
+        ]
+        failing = [
+            error
+            for error in errors
+            if messages.NO_CONNECTION.search(error.text) or _NO_SERVER.search(error.text)
+        ]
+        return [error for error in failing if name.search(error.text)], failing
+
+    def _selects_only_the_template(self, pod: Ref) -> Finding:
+        workload = self.snapshot.derived(Pods).top(pod)
+        selector, has = part(self.spec, "selector"), labels(self.snapshot.get(pod))
+        differing = (
+            f"{key}={has[key]} instead of {value}" if key in has else f"no label {key}"
+            for key, value in selector.items()
+            if has.get(key) != value
+        )
+        return Finding.of(
+            SELECTOR_MATCHES_NO_POD,
+            self.ref,
+            f"it selects the template of {workload}, but the running pod {pod.name} has {listed([*differing])}",
+            remediation=f"Find out why the pod is not replaced: `{workload.kubectl('describe')}`",
+            related=(workload, pod),
+            because=(workload,),
+        )
+
+    def _nearest_pod(self) -> Ref | None:
+        """Return a pod of the workload with its name, or else the one with the most labels of its selector."""
+        pods = self.snapshot.derived(Pods)
+        votes = Counter(
+            ref
+            for key, value in part(self.spec, "selector").items()
+            for ref in pods.labelled(self.ref.namespace, {key: value})
+            if ref.kind == "Pod"
+        )
+        of_namesakes = (pods.of[workload][0] for workload in self._namesakes())
+        candidates = sorted(votes, key=lambda ref: (-votes[ref], ref))
+        return next(of_namesakes, None) or next(filter(self._may_mean, candidates), None)
+
+    def _may_mean(self, pod: Ref) -> bool:
+        """All parts of a release share some labels; those that name a program tell them apart."""
+        selector, has = part(self.spec, "selector"), labels(self.snapshot.get(pod))
+        alike = [
+            difflib.SequenceMatcher(None, selector[key], has[key]).ratio() >= _ALIKE
+            for key in selector.keys() & has.keys()
+            if _NAMES_A_PROGRAM.fullmatch(key)
+        ]
+        selectors = (
+            part(service, "spec", "selector")
+            for service in self.snapshot.of("Service", pod.namespace).values()
+        )
+        return all(alike) if alike else not any(other and other.items() <= has.items() for other in selectors)
+
+    def _empty_since(self) -> str:
+        """Return when its last endpoint went, or when it was created without one; "" if that is not known."""
+        changes = (
+            part(listing, "metadata", "annotations").get(_LAST_CHANGE)
+            or max(
+                (write.get("time", "") for write in parts(listing, "metadata", "managedFields")), default=""
+            )
+            for listing in self.slices()
+        )
+        return max((change for change in changes if moment(change)), default="")
+
+    def _namesakes(self) -> list[Ref]:
+        workloads = self.snapshot.derived(Pods).of
+        return [ref for ref in workloads if (ref.namespace, ref.name) == (self.ref.namespace, self.ref.name)]
+
+    def _selects_nothing(self) -> Finding:
+        snapshot, selector = self.snapshot, part(self.spec, "selector")
+        message, related, by_role = f"no pod has the labels {_shown(selector)}", list[Ref](), False
+        if nearest := self._nearest_pod():
+            has, workload = labels(snapshot.get(nearest)), snapshot.derived(Pods).top(nearest)
+            differing = [key for key in selector if has.get(key) != selector[key]]
+            shown = {key: has[key] for key in differing if key in has} or {
+                key: value for key, value in has.items() if "hash" not in key
+            }
+            message, related = f"{message}; the pods of {workload} have {_shown(shown)}", [workload]
+            # An operator gives these labels to a primary or a standby, and there may be no standby.
+            of_template = labels(template(snapshot.get(workload)))
+            by_role = all(key in has and key not in of_template for key in differing)
+        owned = parts(snapshot.get(self.ref), "metadata", "ownerReferences")
+        optional = by_role or owned or (self.spec.get("clusterIP") == "None" and not self._namesakes())
+        since = self._empty_since()
+        is_leftover = (
+            bool(since) and snapshot.age(since) > _LEFTOVER_SECONDS and not (related or self._is_used())
+        )
+        return Finding.of(
+            SELECTOR_MATCHES_NO_POD,
+            self.ref,
+            message,
+            remediation="Delete it if it is left over; no object refers to it." if is_leftover else None,
+            check="other" if optional and not self._is_used() else None,
+            level="warning" if is_leftover else None,
+            since=since,
+            related=related,
+            because=related if by_role else (),
+        )
+
+
+def _shown(found: Mapping[str, str]) -> str:
+    return ", ".join(f"{key}={value}" for key, value in found.items()) or "no labels"

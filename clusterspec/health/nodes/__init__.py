@@ -1,0 +1,1 @@
+"""Nodes, their capacity and their drains."""

@@ -1,0 +1,83 @@
+"""The pods that cannot run because an optional node is away, which is no finding."""
+
+from __future__ import annotations
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import WORKLOADS, Pods, desired, is_ready, template
+from clusterspec.health.nodes.optional_nodes import is_away
+from clusterspec.health.scheduling import node_fit
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, part
+
+
+def is_excused(snapshot: Snapshot, ref: Ref) -> bool:
+    """Whether a pod belongs to a node that is away: as that of a DaemonSet, or because it can run nowhere else."""
+    if not snapshot.expectations.optional_nodes:
+        return False
+    pod, workload = snapshot.get(ref), snapshot.derived(Pods).top(ref)
+    node = node_fit.node_of(pod)
+    if node.name and not is_away(snapshot, node):
+        return False
+    # Nothing moves a pod without a controller, such as a static one.
+    if node.name and workload.kind in {"DaemonSet", "Pod"}:
+        return True
+    # The scheduler has written the nodeName of a pod, unless its template has one.
+    named = part(template(snapshot.get(workload)), "spec").get("nodeName")
+    return _is_pinned_away(snapshot, ref.namespace, {**part(pod, "spec"), "nodeName": named})
+
+
+def _is_pinned_away(snapshot: Snapshot, namespace: str, spec: JsonObject) -> bool:
+    # A node that has left the cluster is known only by its name.
+    if is_away(
+        snapshot, spec.get("nodeName") or part(spec, "nodeSelector").get("kubernetes.io/hostname", "")
+    ):
+        return True
+    nodes = [
+        node
+        for node in node_fit.eligible(snapshot, namespace, spec)
+        if not node_fit.deliberate_taints(snapshot.get(node), spec)
+    ]
+    return not spec.get("nodeName") and bool(nodes) and all(is_away(snapshot, node) for node in nodes)
+
+
+def excused_count(snapshot: Snapshot, workload: Ref) -> int:
+    """Return how many of the pods that a workload wants are missing only because their nodes are away."""
+    if not snapshot.expectations.optional_nodes:
+        return 0
+    item = snapshot.get(workload)
+    pods = [ref for ref in snapshot.derived(Pods).of.get(workload, ()) if is_excused(snapshot, ref)]
+    if workload.kind == "DaemonSet":
+        spec = part(template(item), "spec")
+        nodes = {node_fit.node_of(snapshot.get(ref)) for ref in pods} - {Ref("Node", "", "")}
+        nodes |= {
+            node
+            for node in node_fit.selected(snapshot, spec)
+            if is_away(snapshot, node) and not node_fit.deliberate_taints(snapshot.get(node), spec)
+        }
+        # Unless it tolerates an unreachable node, it does not want a pod there, and counts that pod as misplaced.
+        return max(0, len(nodes) - part(item, "status").get("numberMisscheduled", 0))
+    if _is_template_pinned_away(snapshot, workload):
+        return desired(workload, item)
+    # A Deployment has already replaced a deleted pod; a StatefulSet waits for it to go.
+    return sum(
+        workload.kind == "StatefulSet" or "deletionTimestamp" not in snapshot.get(ref)["metadata"]
+        for ref in pods
+    )
+
+
+def _is_template_pinned_away(snapshot: Snapshot, workload: Ref) -> bool:
+    spec = part(template(snapshot.get(workload)), "spec")
+    return bool(spec) and _is_pinned_away(snapshot, workload.namespace, spec)
+
+
+def rests(snapshot: Snapshot, workload: Ref) -> bool:
+    """Whether a workload has no ready pod only because its nodes are away; then nor is its Service a finding."""
+    if not snapshot.expectations.optional_nodes:
+        return False
+    alive = dict(snapshot.derived(Pods).alive(workload))
+    if any(is_ready(pod) or not is_excused(snapshot, ref) for ref, pod in alive.items()):
+        return False
+    if workload.kind not in WORKLOADS:
+        return bool(alive) or _is_template_pinned_away(snapshot, workload)
+    excused = excused_count(snapshot, workload)
+    return bool(alive or excused) and excused >= desired(workload, snapshot.get(workload))

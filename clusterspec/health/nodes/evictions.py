@@ -1,0 +1,69 @@
+"""The budgets at which a drain would stop now."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.fields import Pods, is_alive, is_ready, labels, owner, selects
+from clusterspec.health.operators import descriptions
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import table
+from clusterspec.probes.workloads.rollouts import budget_of
+
+BLOCKS_EVICTION = Rule(
+    "BlocksEviction",
+    summary="A PodDisruptionBudget allows no eviction. It counts while one of its pods is on a cordoned node.",
+    remediation="Add a replica, so that one pod can be evicted.",
+    failing="The only pod of a budget with minAvailable 1 is on a cordoned node.",
+    harmless="The budget allows one disruption.",
+    needs=("PodDisruptionBudget", "Pod"),
+)
+
+
+def is_lifted_for_a_drain(snapshot: Snapshot, budget: Ref) -> bool:
+    """Whether an operator gets a budget out of the way when its node is cordoned. It cannot move a single instance."""
+    above = owner(snapshot, budget)
+    is_alone = above and table(snapshot.get(above), "spec").get("instances") == 1
+    return descriptions.is_transient(snapshot, snapshot.get(budget)) and not is_alone
+
+
+def blocked(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the budgets that allow no eviction of a pod which a drain would evict."""
+    for ref, item in snapshot.of("PodDisruptionBudget").items():
+        budget, status = budget_of(item), table(item, "status")
+        is_exhausted = (
+            snapshot.expectations.before_drain and budget.pods and status.get("disruptionsAllowed") == 0
+        )
+        if not (budget.blocks or is_exhausted) or is_lifted_for_a_drain(snapshot, ref):
+            continue
+        if held := _held(snapshot, ref):
+            workloads = tuple(dict.fromkeys(map(snapshot.derived(Pods).top, held)))
+            yield Finding.of(
+                BLOCKS_EVICTION,
+                ref,
+                f"it wants {budget.needed} of {budget.pods} pods healthy and has {status.get('currentHealthy', 0)}, "
+                f"so a drain would stop at {held[0]}",
+                remediation=None if budget.blocks else "Get all its pods ready.",
+                related=workloads,
+                because=() if budget.blocks else workloads,
+            )
+
+
+def _held(snapshot: Snapshot, budget: Ref) -> list[Ref]:
+    """Return the pods that the API refuses to evict. A drain leaves static pods and those of DaemonSets."""
+    spec, status = table(snapshot.get(budget), "spec"), table(snapshot.get(budget), "status")
+    has_enough = status.get("currentHealthy", 0) >= status.get("desiredHealthy", 0) > 0
+    unready_may_go = spec.get("unhealthyPodEvictionPolicy") == "AlwaysAllow" or has_enough
+    return [
+        ref
+        for ref, pod in snapshot.of("Pod", budget.namespace).items()
+        if spec.get("selector") is not None
+        and selects(spec["selector"], labels(pod))
+        and is_alive(pod)
+        and table(pod, "status").get("phase") != "Pending"
+        and (is_ready(pod) or not unready_may_go)
+        and (owner(snapshot, ref) or ref).kind not in {"DaemonSet", "Node"}
+    ]

@@ -1,0 +1,194 @@
+"""What the loss of all nodes with one value of a label takes along: a zone, a site, a hypervisor."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.health.backups import data, longhorn
+from clusterspec.health.backups.data import Data
+from clusterspec.health.backups.objects import Users
+from clusterspec.health.fields import Pods, is_ready, is_scratch, labels
+from clusterspec.health.nodes.optional_nodes import is_away
+from clusterspec.health.nodes.roles import is_control_plane
+from clusterspec.health.nodes.rules import DATA_IN_ONE_DOMAIN, STOPS_WITH_DOMAIN
+from clusterspec.health.scheduling.listing import SnapshotObjects
+from clusterspec.health.scheduling.node_fit import claims_of, homes, node_of, volume_of
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, part
+from clusterspec.probes.recovery.scheduler import Cluster, Pod
+from clusterspec.text import listed
+
+_SMALLEST_QUORUM = 3
+_NOT_MOVED = frozenset({"DaemonSet", "Job", "CronJob", "Pod"})
+
+
+@dataclass(frozen=True, slots=True)
+class GoneData:
+    """A claim or a database that is only there.
+
+    backup: the last success of one that is not known to be there too; "" if there is none.
+    has_peers: its StatefulSet has other claims elsewhere, which may be replicas.
+    """
+
+    ref: Ref
+    backup: str
+    has_peers: bool
+
+
+@dataclass(frozen=True, slots=True)
+class Loss:
+    """The effects of losing the nodes with one value of a label.
+
+    Attributes:
+        domain: "topology.kubernetes.io/zone=home".
+        nodes: their names.
+        control_plane: why it stops; "" if it keeps its majority, or is not on the nodes.
+        stopped: the workloads that stay down, each with the reason.
+        moved: those that have all their pods there, and could start elsewhere.
+        data: what is stored only there.
+
+    """
+
+    domain: str
+    nodes: tuple[str, ...]
+    control_plane: str
+    stopped: dict[Ref, str]
+    moved: tuple[Ref, ...]
+    data: tuple[GoneData, ...]
+
+
+def domains(snapshot: Snapshot, label: str) -> dict[str, list[Ref]]:
+    """Return the nodes by their value of a label."""
+    found = defaultdict[str, list[Ref]](list)
+    for ref, node in sorted(snapshot.of("Node").items()):
+        if label in labels(node):
+            found[labels(node)[label]].append(ref)
+    return dict(sorted(found.items()))
+
+
+def loss(snapshot: Snapshot, label: str, value: str) -> Loss:
+    """Return what the loss of these nodes takes along. What a stopped workload causes in others is not followed."""
+    lost = set(domains(snapshot, label)[value])
+    gone = {claim for claim in snapshot.of("PersistentVolumeClaim") if _is_only_on(snapshot, claim, lost)}
+    rest = (
+        item
+        for ref, item in snapshot.objects.items()
+        if ref not in lost and not (ref.kind == "Pod" and node_of(item) in lost)
+    )
+    cluster = Cluster(SnapshotObjects(Snapshot(rest, snapshot.taken, snapshot.complete)))
+    cluster.begin(())
+    stopped: dict[Ref, str] = {}
+    moved: list[Ref] = []
+    pods = snapshot.derived(Pods)
+    for workload in pods.of:
+        ready = [pod for _, pod in pods.alive(workload) if is_ready(pod)]
+        hit = [pod for pod in ready if node_of(pod) in lost or _gone_claims(workload, pod, gone)]
+        if not hit or workload.kind in _NOT_MOVED or is_scratch(snapshot, workload):
+            continue
+        obstacles = [why for pod in hit if (why := _obstacle(cluster, workload, pod, gone))]
+        left = len(ready) - len(obstacles)
+        if not left:
+            stopped[workload] = obstacles[0]
+        elif workload.kind == "StatefulSet" and len(ready) >= _SMALLEST_QUORUM and left <= len(ready) // 2:
+            stopped[workload] = f"{left} of its {len(ready)} pods remain, which are no majority"
+        elif len(hit) == len(ready):
+            moved.append(workload)
+    return Loss(
+        f"{label}={value}",
+        tuple(sorted(node.name for node in lost)),
+        _control_plane(snapshot, lost),
+        stopped,
+        tuple(moved),
+        tuple(
+            _gone_data(snapshot, stored, gone)
+            for stored in data.every(snapshot)
+            if stored.claims and gone.issuperset(stored.claims) and not stored.destination_of
+        ),
+    )
+
+
+def _is_only_on(snapshot: Snapshot, claim: Ref, nodes: set[Ref]) -> bool:
+    if on_disks := longhorn.nodes_with_replicas(snapshot, claim):
+        return nodes.issuperset(on_disks)
+    volume = volume_of(snapshot, claim)
+    reachable = homes(snapshot, volume) if part(snapshot.get(volume), "spec", "nodeAffinity") else []
+    return bool(reachable) and nodes.issuperset(reachable)
+
+
+def _gone_claims(workload: Ref, pod: JsonObject, gone: Collection[Ref]) -> list[Ref]:
+    return [claim for claim in claims_of(workload.namespace, pod["spec"]) if claim in gone]
+
+
+def _obstacle(cluster: Cluster, workload: Ref, pod: JsonObject, gone: Collection[Ref]) -> str:
+    """Return why the successor of a pod could not start; "" after placing it."""
+    if claims := _gone_claims(workload, pod, gone):
+        return f"its volume {claims[0].name} is there"
+    successor = {**pod, "spec": {key: value for key, value in pod["spec"].items() if key != "nodeName"}}
+    names = [claim.name for claim in claims_of(workload.namespace, pod["spec"])]
+    reasons = cluster.place(Pod.of(workload.namespace, successor, names))
+    return f"no other node accepts it: {listed(sorted(set(reasons.values())), 3)}" if reasons else ""
+
+
+def _control_plane(snapshot: Snapshot, lost: Collection[Ref]) -> str:
+    every = [ref for ref, node in snapshot.of("Node").items() if is_control_plane(node)]
+    there = sum(node in lost for node in every)
+    has_majority = len(every) - there > len(every) // 2
+    return "" if not there or has_majority else f"{there} of the {len(every)} control-plane nodes are there"
+
+
+def _gone_data(snapshot: Snapshot, stored: Data, gone: set[Ref]) -> GoneData:
+    elsewhere = (
+        backup
+        for backup in stored.backups
+        if not (backup.is_snapshot or backup.writes_to_node)
+        and gone.isdisjoint(data.destination_claims(snapshot, backup))
+    )
+    last = max((data.last_copy(snapshot, stored, backup) or "" for backup in elsewhere), default="")
+    users = snapshot.derived(Users)
+    # data-vault-0 and data-vault-1
+    stem = stored.ref.name.rstrip("0123456789")
+    peers = (
+        claim
+        for workload in users.workloads.get(stored.ref, ())
+        for claim in (users.claims(workload) if workload.kind == "StatefulSet" else ())
+        if claim.name.rstrip("0123456789") == stem
+    )
+    return GoneData(stored.ref, last, not gone.issuperset(peers))
+
+
+def lost_with_one_domain(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield what does not survive the loss of one value of each label in `Expectations.failure_domains`."""
+    for label in snapshot.expectations.failure_domains:
+        by_value = domains(snapshot, label)
+        if len(by_value) <= 1 and snapshot.of("Node"):
+            message = (
+                f"the nodes have only the value {listed([*by_value])}"
+                if by_value
+                else "no node has this label"
+            )
+            remediation = "Label the nodes, or correct `cluster.failure_domains`."
+            yield Finding.of(STOPS_WITH_DOMAIN, Ref("Label", "", label), message, remediation=remediation)
+            continue
+        for value, nodes in by_value.items():
+            if not all(is_away(snapshot, node) for node in nodes):
+                yield from _of_loss(loss(snapshot, label, value))
+
+
+def _of_loss(found: Loss) -> Iterator[Finding]:
+    if found.control_plane:
+        yield Finding.of(
+            STOPS_WITH_DOMAIN,
+            Ref("Node", "", found.nodes[0]),
+            f"without {found.domain} etcd has no majority, and no pod moves: {found.control_plane}",
+            remediation="Spread the control-plane nodes over three such places.",
+        )
+    for workload, why in found.stopped.items():
+        yield Finding.of(STOPS_WITH_DOMAIN, workload, f"it stops without {found.domain}: {why}")
+    for stored in found.data:
+        if not (stored.backup or stored.has_peers):
+            message = f"it is stored only in {found.domain}, and has no backup elsewhere"
+            yield Finding.of(DATA_IN_ONE_DOMAIN, stored.ref, message)

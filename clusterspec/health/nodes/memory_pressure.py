@@ -1,0 +1,145 @@
+"""Containers that ended together when their node ran out of memory have one cause, which is that node."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.fields import Pods, condition, is_alive, of_condition, of_event
+from clusterspec.health.logs import crashes
+from clusterspec.health.references import messages
+from clusterspec.health.scheduling.node_fit import node_of
+from clusterspec.health.snapshot import Snapshot, last_seen
+from clusterspec.health.workloads import restarts
+from clusterspec.health.workloads.containers import Container
+from clusterspec.health.workloads.rules import (
+    CRASH_LOOP_BACK_OFF,
+    LIVENESS_PROBE_FAILED,
+    OOM_KILLED,
+    STARTUP_PROBE_FAILED,
+)
+from clusterspec.probes.jsonobjects import part
+from clusterspec.text import counted
+
+NODE_STARVED = Rule(
+    "NodeStarved",
+    summary="A node ran out of memory, and containers of three or more workloads ended within ten minutes of that.",
+    remediation="See which of its pods use more memory than they request: `kubectl describe`",
+    failing="A container without a limit was OOMKilled, and two others were killed for their probes.",
+    harmless="The three ended together yesterday, and have run since.",
+    check="workloads",
+    needs=("Pod",),
+)
+
+_TOGETHER_SECONDS = 600
+_FEWEST_WORKLOADS = 3
+_ENDS = (CRASH_LOOP_BACK_OFF, OOM_KILLED, LIVENESS_PROBE_FAILED, STARTUP_PROBE_FAILED)
+_NODE_EVENTS = ("SystemOOM", "EvictionThresholdMet")
+
+
+@dataclass(frozen=True, slots=True)
+class _Sign:
+    """That a node lacked memory, from `oldest` to `newest` seconds ago."""
+
+    quote: Evidence
+    oldest: float
+    newest: float
+
+    def covers(self, age: float) -> bool:
+        return self.newest - _TOGETHER_SECONDS <= age <= self.oldest + _TOGETHER_SECONDS
+
+
+def folded(snapshot: Snapshot, found: Sequence[Finding]) -> Iterator[Finding]:
+    """Yield these findings, those of a starved node's containers with the node as their cause, and that cause."""
+    failing = {pod for defect in found if _is_an_end(defect) for pod in defect.related}
+    ended = _ended_by_node(snapshot, {node_of(snapshot.get(pod)) for pod in failing})
+    starved: dict[Ref, Ref] = {}
+    for node, containers in ended.items():
+        victims = [container for container in containers if _may_be_a_victim(container)]
+        for sign in _signs(snapshot, node, victims):
+            near = [one for one in victims if sign.covers(snapshot.age(one.ended.get("finishedAt")))]
+            pods = {one.ref for one in near} & failing
+            if len({one.workload for one in near}) >= _FEWEST_WORKLOADS and len(pods) > 1:
+                starved.update(dict.fromkeys(pods, node))
+                # A node that reports the pressure itself has its finding already.
+                if condition(snapshot.get(node), "MemoryPressure").get("status") != "True":
+                    yield _finding(node, sign, near)
+                break
+    for defect in found:
+        nodes = [starved[pod] for pod in defect.related if pod in starved and _is_an_end(defect)]
+        yield replace(defect, because=(*defect.because, *nodes)) if nodes else defect
+
+
+def _is_an_end(defect: Finding) -> bool:
+    return defect.rule in _ENDS and not defect.young
+
+
+def _ended_by_node(snapshot: Snapshot, nodes: set[Ref]) -> dict[Ref, list[Container]]:
+    found = defaultdict[Ref, list[Container]](list)
+    for ref, pod in snapshot.of("Pod").items() if nodes else ():
+        if (node := node_of(pod)).name and node in nodes and is_alive(pod):
+            found[node] += (
+                Container(snapshot, snapshot.derived(Pods).top(ref), ref, status, 0)
+                for status in restarts.statuses(pod)
+                if status.get("restartCount") and restarts.last_end(status).get("finishedAt")
+            )
+    return found
+
+
+def _may_be_a_victim(container: Container) -> bool:
+    """Whether it was killed or has timed out, and shows no reason of its own."""
+    ended = container.ended
+    if ended.get("reason") == "OOMKilled":
+        return not restarts.memory_limit(container.pod, container.spec)
+    if probe := container.killer() or container.suspected_killer():
+        return not probe.is_hopeless and not probe.asks_undeclared_port
+    if errors := container.last_words().last_errors():
+        return bool(messages.NO_ANSWER.search(errors)) and "refused" not in crashes.telling_line(errors)
+    return ended.get("exitCode") in restarts.SIGNALLED
+
+
+def _signs(snapshot: Snapshot, node: Ref, victims: Sequence[Container]) -> Iterator[_Sign]:
+    pressure = condition(snapshot.get(node), "MemoryPressure")
+    if pressure.get("status") == "True":
+        yield _Sign(of_condition(node, pressure), snapshot.age(pressure.get("lastTransitionTime")), 0)
+    elif _is_over(snapshot, node):
+        age = snapshot.age(pressure["lastTransitionTime"])
+        words = f"the pressure ended at {pressure['lastTransitionTime']}"
+        yield _Sign(Evidence(f"condition MemoryPressure of {node}", words), age, age)
+    for event in snapshot.events(node, *_NODE_EVENTS):
+        if event["reason"] == "SystemOOM" or "memory" in str(event.get("message")):
+            age = snapshot.age(last_seen(event))
+            yield _Sign(of_event(node, event), age, age)
+    for container in victims:
+        if container.ended.get("reason") == "OOMKilled":
+            age = snapshot.age(container.ended["finishedAt"])
+            words = f"container {container.status['name']} was OOMKilled, and has no memory limit"
+            yield _Sign(Evidence(f"last state of {container.ref}", words), age, age)
+
+
+def _is_over(snapshot: Snapshot, node: Ref) -> bool:
+    """Whether a node has had memory pressure: at its start, or its return, that condition changes along with Ready."""
+    item = snapshot.get(node)
+    changed = condition(item, "MemoryPressure").get("lastTransitionTime")
+    others = (condition(item, name).get("lastTransitionTime") for name in ("Ready", "PIDPressure"))
+    return restarts.seconds_between(max(filter(None, others), default=""), changed) > _TOGETHER_SECONDS
+
+
+def _finding(node: Ref, sign: _Sign, victims: Sequence[Container]) -> Finding:
+    times = sorted(str(container.ended["finishedAt"]) for container in victims)
+    workloads = dict.fromkeys(container.workload for container in victims)
+    unrequested = sum(not part(one.spec, "resources", "requests").get("memory") for one in victims)
+    message = f"it ran out of memory, and {counted(len(victims), 'container')} ended between {times[0]} and {times[-1]}"
+    return Finding.of(
+        NODE_STARVED,
+        node,
+        f"{message}, {unrequested} of them without a memory request" if unrequested else message,
+        sign.quote,
+        related=workloads,
+        needed_by=workloads,
+        since=times[0],
+    )

@@ -1,0 +1,211 @@
+"""What makes it unsafe to drain and restart the next node, whichever that is.
+
+A workload that is down already loses nothing by a drain, so only what works now is judged. What passes by itself, such
+as a running backup, counts only when a node is about to be taken (`Expectations.before_drain`).
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Callable, Iterable, Iterator, Mapping
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Check
+from clusterspec.health.backups import plans
+from clusterspec.health.backups.problems import hangs
+from clusterspec.health.causes.walk import findings
+from clusterspec.health.fields import (
+    Pods,
+    condition,
+    containers,
+    desired,
+    is_alive,
+    is_ready,
+    is_scratch,
+    of_condition,
+    owner,
+)
+from clusterspec.health.nodes import evictions
+from clusterspec.health.nodes.optional_nodes import is_away
+from clusterspec.health.nodes.roles import advice_on_cordon, is_control_plane
+from clusterspec.health.nodes.rules import (
+    BACKUP_RUNNING,
+    BUDGETS_OVERLAP,
+    CORDONED,
+    LAST_REPLICA,
+    SYSTEM_POD_NOT_READY,
+    VERSION_SKEW,
+)
+from clusterspec.health.operators.status_conditions import NODE_UNHEALTHY
+from clusterspec.health.references.missing import KEY_NOT_FOUND
+from clusterspec.health.references.rules import NOT_FOUND
+from clusterspec.health.scheduling import rescheduling
+from clusterspec.health.scheduling.node_fit import node_of
+from clusterspec.health.scheduling.rules import NEXT_POD_UNSCHEDULABLE, NO_SPARE_CAPACITY
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.storage import redundancy
+from clusterspec.health.workloads import webhooks
+from clusterspec.probes.jsonobjects import table
+
+_SMALLEST_QUORUM = 3
+_OLDEST_KUBELET_MINORS = 3
+"""By so many minor versions a kubelet may be older than an API server: kubernetes.io/releases/version-skew-policy."""
+# v1.34.3+k3s1; registry.k8s.io/kube-apiserver:v1.34.3@sha256:…
+_MINOR = re.compile(r"(?:^|:)v1\.(\d+)\.")
+_NEEDED_AT_START = frozenset({"ConfigMap", "Secret", "ServiceAccount", "PriorityClass", "RuntimeClass"})
+
+
+def _present_nodes(snapshot: Snapshot) -> list[Ref]:
+    return [node for node in snapshot.of("Node") if not is_away(snapshot, node)]
+
+
+def nodes_out_of_service(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the nodes that could not take over: unhealthy, cordoned, or without a part of their own."""
+    for node in _present_nodes(snapshot):
+        item = snapshot.get(node)
+        ready = condition(item, "Ready")
+        if ready.get("status") != "True":
+            # Within its grace too: a node that has just restarted is not back yet.
+            yield Finding.of(
+                NODE_UNHEALTHY, node, "it is not Ready", of_condition(node, ready), reason="NotReady"
+            )
+        elif table(item, "spec").get("unschedulable"):
+            remediation = advice_on_cordon(snapshot, node)
+            yield Finding.of(CORDONED, node, "it is cordoned, and takes no new pods", remediation=remediation)
+    yield from (defect for defect in findings(snapshot) if defect.rule is NODE_UNHEALTHY)
+    if snapshot.expectations.before_drain:
+        yield from _system_pods_not_ready(snapshot)
+
+
+def _system_pods_not_ready(snapshot: Snapshot) -> Iterator[Finding]:
+    """Static pods are etcd and the control plane; the critical DaemonSets are those of the network and the storage."""
+    present = set(_present_nodes(snapshot))
+    for ref, pod in snapshot.of("Pod").items():
+        above, node = owner(snapshot, ref), node_of(pod)
+        is_critical = table(pod, "spec").get("priorityClassName") == "system-node-critical"
+        is_of_node = above and (above.kind == "Node" or (above.kind == "DaemonSet" and is_critical))
+        if is_of_node and node in present and is_alive(pod) and not is_ready(pod):
+            workload = snapshot.derived(Pods).top(ref)
+            message = f"its {ref} is not ready"
+            yield Finding.of(SYSTEM_POD_NOT_READY, node, message, related=(ref,), because=(workload,))
+
+
+def evictions_unsafe(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the budgets that would stop a drain, and the workloads whose last replicas it would take."""
+    yield from evictions.blocked(snapshot)
+    yield from (defect for defect in findings(snapshot) if defect.rule is BUDGETS_OVERLAP)
+    if snapshot.expectations.before_drain:
+        yield from _last_replicas(snapshot)
+
+
+def _last_replicas(snapshot: Snapshot) -> Iterator[Finding]:
+    pods = snapshot.derived(Pods)
+    for workload in pods.of:
+        item = snapshot.get(workload)
+        instances = table(item, "spec").get("instances")
+        wanted = instances if isinstance(instances, int) else desired(workload, item)
+        ready = Counter(node_of(pod).name for _, pod in pods.alive(workload) if is_ready(pod))
+        if workload.kind in {"DaemonSet", "Job", "CronJob"} or not 0 < ready.total() < wanted:
+            continue
+        node, most = ready.most_common(1)[0]
+        left = ready.total() - most
+        has_quorum = (
+            workload.kind == "StatefulSet" and wanted >= _SMALLEST_QUORUM and ready.total() > wanted // 2
+        )
+        if not left or (has_quorum and left <= wanted // 2):
+            effect = "its majority" if left else "all of them"
+            message = f"only {ready.total()} of its {wanted} pods are ready, and the node {node} would take {effect}"
+            yield Finding.of(LAST_REPLICA, workload, message, because=(workload,))
+
+
+def would_not_come_back(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield why a pod that works would not start again: no node, no room, or an object that is gone."""
+
+    def works(workload: Ref) -> bool:
+        is_lasting = workload.kind in {"Deployment", "StatefulSet", "DaemonSet"} and not is_scratch(
+            snapshot, workload
+        )
+        return is_lasting and any(is_ready(pod) for _, pod in snapshot.derived(Pods).alive(workload))
+
+    for defect in findings(snapshot):
+        is_needed = defect.rule in {NOT_FOUND, KEY_NOT_FOUND} and defect.object.kind in _NEEDED_AT_START
+        if (is_needed or defect.rule is NEXT_POD_UNSCHEDULABLE) and any(
+            map(works, (defect.object, *defect.related))
+        ):
+            yield defect
+    yield from (
+        defect for defect in rescheduling.lost_with_one_node(snapshot) if defect.rule is NO_SPARE_CAPACITY
+    )
+
+
+def running_backups(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the runs that a drain would break off. It is no use to wait for one that hangs."""
+    for backup in plans.backups(snapshot) if snapshot.expectations.before_drain else ():
+        # A snapshot is taken by the storage, and a sync without a trigger never rests.
+        if (
+            backup.is_suspended
+            or backup.schedules == (plans.CONTINUOUSLY,)
+            or backup.tool == "VolumeSnapshot"
+        ):
+            continue
+        for run in backup.under_way:
+            if not hangs(snapshot, backup, run):
+                message = f"a run of {backup.plan} is in progress"
+                yield Finding.of(BACKUP_RUNNING, run.object, message, since=run.started)
+
+
+def version_skew(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the kubelets and API servers whose versions may not work together."""
+    kubelets = {
+        node: int(found[1])
+        for node in _present_nodes(snapshot)
+        if (
+            found := _MINOR.search(str(table(snapshot.get(node), "status", "nodeInfo").get("kubeletVersion")))
+        )
+    }
+    # Without their pods, as in k3s, the API servers have the version of their nodes.
+    servers = _api_servers(snapshot) or {
+        node: minor for node, minor in kubelets.items() if is_control_plane(snapshot.get(node))
+    }
+    if not servers:
+        # A provider's control plane is at least as new as the newest kubelet.
+        servers = {node: minor for node, minor in kubelets.items() if minor == max(kubelets.values())}
+    oldest, newest = min(servers.values(), default=0), max(servers.values(), default=0)
+    if newest - oldest > 1:
+        for server in (server for server, minor in servers.items() if minor == oldest):
+            message = f"its API server has version 1.{oldest} and another 1.{newest}; they may differ by one"
+            yield Finding.of(VERSION_SKEW, server, message, remediation="Upgrade this API server first.")
+        return
+    for node, minor in kubelets.items():
+        if minor > oldest and node not in servers:
+            message = f"its kubelet has version 1.{minor}, and is newer than an API server with 1.{oldest}"
+            yield Finding.of(VERSION_SKEW, node, message, remediation="Upgrade the control plane first.")
+        elif newest - minor > _OLDEST_KUBELET_MINORS:
+            message = (
+                f"its kubelet has version 1.{minor}, which an API server with 1.{newest} does not support"
+            )
+            yield Finding.of(VERSION_SKEW, node, message, remediation="Upgrade this node first.")
+
+
+def _api_servers(snapshot: Snapshot) -> dict[Ref, int]:
+    return {
+        ref: int(found[1])
+        for ref, pod in snapshot.of("Pod", "kube-system").items()
+        for container in containers(pod)
+        if container["name"] == "kube-apiserver" and is_alive(pod)
+        if (found := _MINOR.search(str(container.get("image"))))
+    }
+
+
+ANALYZERS: Mapping[Check, Callable[[Snapshot], Iterable[Finding]]] = {
+    "in-service": nodes_out_of_service,
+    "evictions": evictions_unsafe,
+    "comeback": would_not_come_back,
+    "admission": webhooks.stopping_moved_pods,
+    "redundancy": redundancy.degraded,
+    "running-backups": running_backups,
+    "skew": version_skew,
+}
+"""The findings of each scenario of the profile ``next-node``."""

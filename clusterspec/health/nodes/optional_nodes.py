@@ -1,0 +1,66 @@
+"""The nodes that may be away, such as laptops: their absence is no finding."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping
+from fnmatch import fnmatchcase
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import condition, labels
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, parts
+
+_FORMS = 'a name such as "laptop-*", "label:KEY[=VALUE]" or "taint:KEY[=VALUE]"'
+# laptop-*, worker-[12].example.org
+_NAME_PATTERN = re.compile(r"[a-z0-9.*?\[\]!-]+")
+# example.org/roaming=true
+_KEY_AND_VALUE = re.compile(r"([a-z0-9][a-z0-9.-]*/)?[A-Za-z0-9][\w.-]*(=[\w.-]*)?", re.ASCII)
+
+
+def validate(selector: str) -> str:
+    """Return a selector of optional nodes unchanged. Raises ValueError if it can match no node."""
+    kind, colon, rest = selector.partition(":")
+    if colon:
+        valid = kind in {"label", "taint"} and _KEY_AND_VALUE.fullmatch(rest)
+    else:
+        valid = _NAME_PATTERN.fullmatch(selector)
+    if not valid:
+        raise ValueError(f"{selector!r} is not {_FORMS}")
+    return selector
+
+
+def is_optional(selectors: Iterable[str], name: str, node: JsonObject) -> bool:
+    """Whether one of the selectors matches a node. node: its object; empty if the cluster has none."""
+    return any(_matches(selector, name, node) for selector in selectors)
+
+
+def _matches(selector: str, name: str, node: JsonObject) -> bool:
+    kind, colon, rest = selector.partition(":")
+    if not colon:
+        return fnmatchcase(name, selector)
+    key, equals, value = rest.partition("=")
+    pairs: list[Mapping[str, str]] = [labels(node)]
+    if kind == "taint":
+        pairs = [{taint["key"]: taint.get("value") or ""} for taint in parts(node, "spec", "taints")]
+    return any(key in pair and (not equals or pair[key] == value) for pair in pairs)
+
+
+def may_be_away(snapshot: Snapshot, node: Ref | str) -> bool:
+    """Whether the owner has declared a node optional. node: it, or its name, as in a pod's ``nodeName``."""
+    ref = _ref(node)
+    return bool(ref.name) and is_optional(snapshot.expectations.optional_nodes, ref.name, snapshot.get(ref))
+
+
+def is_away(snapshot: Snapshot, node: Ref | str) -> bool:
+    """Whether an optional node is not Ready, or is known to have left the cluster."""
+    ref = _ref(node)
+    if not may_be_away(snapshot, ref):
+        return False
+    if ref not in snapshot.objects:
+        return snapshot.lacks(ref)
+    return condition(snapshot.get(ref), "Ready").get("status") != "True"
+
+
+def _ref(node: Ref | str) -> Ref:
+    return node if isinstance(node, Ref) else Ref("Node", "", node)

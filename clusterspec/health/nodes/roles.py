@@ -1,0 +1,78 @@
+"""Which nodes belong to the control plane, and the advice about a node that takes no pods."""
+
+from __future__ import annotations
+
+import re
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import Pods, labels
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+
+_ROLE = r"(?:control-?plane|master)"
+_DECLARED = re.compile(
+    # kubeadm, k3s and Talos; `controlplane` in RKE; `microk8s-controlplane`
+    rf"(?:node-role|node)\.kubernetes\.io/(?:\w+-)?{_ROLE}=(?!false$).*"
+    # kops and kubeasz, as `kubectl get nodes` reads it; k0s
+    rf"|(?:kubernetes\.io|node\.k0sproject\.io)/role={_ROLE}"
+)
+_ANY_ROLE = rf"(?:{_ROLE}|etcd|controller)"
+_HINTED = re.compile(
+    rf"(?i)(?:[\w.-]*(?:kubernetes|k8s)\.io/)?{_ANY_ROLE}=(?!false$).*"
+    rf"|(?:[\w.-]+/)?(?:dedicated|(?:node[-_]?)?(?:role|type))={_ANY_ROLE}"
+)
+"""Owners also mark these nodes by hand. That is reason enough to withhold advice, but not to count a quorum."""
+_OF_SYSTEM_PODS = "CriticalAddonsOnly"
+_COMPONENTS = ("kube-apiserver", "etcd")
+
+
+def is_control_plane(node: JsonObject) -> bool:
+    """Whether a node has this role, by a label or a taint of its distribution."""
+    return any(map(_DECLARED.fullmatch, _marks(node)))
+
+
+def reserves(key: str, value: str = "") -> bool:
+    """Whether a label or a taint sets a node apart for the cluster's own programs."""
+    mark = f"{key}={value}"
+    return key == _OF_SYSTEM_PODS or bool(_DECLARED.fullmatch(mark) or _HINTED.fullmatch(mark))
+
+
+def reserved(snapshot: Snapshot) -> frozenset[Ref]:
+    """Return the nodes that no advice may open to other pods: by their labels, their taints or their static pods."""
+    return snapshot.derived(_reserved)
+
+
+def _reserved(snapshot: Snapshot) -> frozenset[Ref]:
+    marked = (
+        ref
+        for ref, node in snapshot.of("Node").items()
+        if any(reserves(*mark.split("=", 1)) for mark in _marks(node))
+    )
+    hosting = (
+        Ref("Node", "", part(snapshot.get(pod), "spec").get("nodeName", ""))
+        for component in _COMPONENTS
+        for pod in snapshot.derived(Pods).labelled("kube-system", {"component": component})
+    )
+    return frozenset((*marked, *hosting))
+
+
+def _marks(node: JsonObject) -> list[str]:
+    taints = ((taint["key"], taint.get("value")) for taint in parts(node, "spec", "taints"))
+    return [f"{key}={value or ''}" for key, value in (*labels(node).items(), *taints)]
+
+
+def advice_on_cordon(snapshot: Snapshot, node: Ref) -> str:
+    """Return what to do about a cordoned node."""
+    return _if_reserved(snapshot, node) or f"If its maintenance is over: `kubectl uncordon {node.name}`"
+
+
+def advice_on_taint(snapshot: Snapshot, node: Ref) -> str:
+    """Return what to do about a taint that keeps pods off the only node that otherwise fits them."""
+    return (
+        _if_reserved(snapshot, node) or "If these pods are meant to run there, let them tolerate the taint."
+    )
+
+
+def _if_reserved(snapshot: Snapshot, node: Ref) -> str:
+    advice = f"A control-plane node may be closed on purpose. Find out why: `{node.kubectl('describe')}`"
+    return advice if node in reserved(snapshot) else ""

@@ -1,0 +1,1 @@
+"""What objects of any kind say of themselves, and what their controllers leave undone."""

@@ -1,0 +1,107 @@
+"""Objects of any kind that say themselves that they do not work, or on which their controller does not act."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import WORKLOADS
+from clusterspec.health.nodes import optional_nodes
+from clusterspec.health.operators import (
+    dependencies,
+    overdue,
+    reconciliation,
+    status_conditions,
+    status_fields,
+    suspensions,
+    tasks,
+)
+from clusterspec.health.operators.rules import SUSPENDED
+from clusterspec.health.operators.status_parts import Status
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.workloads import idle
+from clusterspec.health.workloads.admission import refusers
+from clusterspec.probes.jsonobjects import table
+
+_JUDGED_ELSEWHERE = frozenset(
+    {*WORKLOADS, "Pod", "Job", "CronJob", "Namespace", "PersistentVolume", "PodDisruptionBudget", "Secret"}
+)
+
+
+def analyze(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the findings of all objects that have a status."""
+    for ref, item in snapshot.objects.items():
+        if "deletionTimestamp" in item["metadata"]:
+            continue
+        if ref.kind in {"Deployment", "StatefulSet", "DaemonSet"}:
+            yield from reconciliation.findings(snapshot, ref)
+        elif ref.kind == "Node":
+            yield from _of_node(snapshot, ref)
+        elif ref.kind in _JUDGED_ELSEWHERE or _is_of_an_absent_node(snapshot, ref):
+            continue
+        elif suspensions.is_suspended(item):
+            yield _possibly_suspended(ref)
+        else:
+            yield from _of_object(snapshot, ref)
+
+
+def _of_node(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
+    found = status_conditions.failure(snapshot, ref, Status(snapshot, snapshot.get(ref)), at_rest=False)
+    if found and not optional_nodes.may_be_away(snapshot, ref):
+        yield found
+
+
+def _is_of_an_absent_node(snapshot: Snapshot, ref: Ref) -> bool:
+    """Storage and network plugins keep objects for each node, and these fail while a laptop is away."""
+    if not snapshot.expectations.optional_nodes:
+        return False
+    spec = table(snapshot.get(ref), "spec")
+    names = (spec.get("nodeName"), spec.get("nodeID"), ref.name if "Node" in ref.kind else None)
+    return any(isinstance(name, str) and optional_nodes.is_away(snapshot, name) for name in names)
+
+
+def _possibly_suspended(ref: Ref) -> Finding:
+    """No scenario reports this, since it may be meant; it is a suspect when something waits for the object."""
+    return Finding.of(
+        SUSPENDED,
+        ref,
+        "it is not reconciled",
+        remediation="Resume it, if that is not meant.",
+        check="other",
+        suspect=True,
+    )
+
+
+def _of_object(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
+    if not table(snapshot.get(ref), "status"):
+        yield from reconciliation.findings(snapshot, ref)
+        return
+    at_rest = idle.is_at_rest(snapshot, ref)
+    found = _own_failure(snapshot, ref, at_rest=at_rest)
+    if found and tasks.is_history(snapshot, ref):
+        return
+    if found:
+        yield replace(found, because=dependencies.by(snapshot, found))
+        for evidence in found.evidence[:1]:
+            yield from refusers(snapshot, ref, found.message, evidence)
+    if not at_rest and (not found or found.level == "warning"):
+        yield from reconciliation.findings(snapshot, ref)
+    if not at_rest and (not found or found.level == "warning" or found.young):
+        yield from filter(None, [overdue.finding(snapshot, ref)])
+
+
+def _own_failure(snapshot: Snapshot, ref: Ref, *, at_rest: bool) -> Finding | None:
+    """Return the gravest of all that the status says; of equals, a condition, which has a time and a reason."""
+    status = Status(snapshot, snapshot.get(ref))
+    candidates = [
+        status_conditions.failure(snapshot, ref, status, at_rest=at_rest),
+        status_fields.known_failure(snapshot, ref),
+    ]
+    # The phase of a claim is judged with its volume, and the results in a scanner's report are about other objects.
+    if ref.kind != "PersistentVolumeClaim" and not ref.kind.endswith("Report"):
+        candidates += status_fields.failures(snapshot, ref, status, at_rest=at_rest)
+    return min(
+        filter(None, candidates), key=lambda found: (found.young, found.level == "warning"), default=None
+    )

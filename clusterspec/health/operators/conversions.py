@@ -1,0 +1,35 @@
+"""Custom kinds that the API cannot list, because their conversion webhook fails."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.fields import line
+from clusterspec.health.references import messages
+from clusterspec.health.snapshot import Snapshot
+
+CONVERSION_FAILS = Rule(
+    "ConversionFails",
+    summary="The objects of a custom kind cannot be listed, because its conversion webhook fails.",
+    remediation="Mend its conversion webhook.",
+    failing="The Service of the webhook has no endpoints.",
+    harmless="The user may not list the kind.",
+    check="conditions",
+)
+
+
+def analyze(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the definition of each such kind."""
+    for kind, why in snapshot.unread.items():
+        if "conversion webhook" not in why:
+            continue
+        # The plural may change the last letter: Policy, policies.example.org.
+        stem = kind.lower()[:-1]
+        definitions = (ref for ref in snapshot.of("CustomResourceDefinition") if ref.name.startswith(stem))
+        definition = next(definitions, Ref("CustomResourceDefinition", "", kind))
+        yield Finding.of(
+            CONVERSION_FAILS, definition, line(why), because=messages.unreached(snapshot, why, "")
+        )

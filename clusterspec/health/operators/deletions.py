@@ -1,0 +1,130 @@
+"""Deletions that do not end."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.fields import Pods, conditions, of_condition, of_event
+from clusterspec.health.nodes.optional_nodes import is_away
+from clusterspec.health.references.index import References
+from clusterspec.health.scheduling import node_fit
+from clusterspec.health.snapshot import Snapshot, last_seen
+from clusterspec.health.storage.binding import claim_of
+from clusterspec.probes.jsonobjects import part
+from clusterspec.text import listed
+
+STUCK_TERMINATING = Rule(
+    "StuckTerminating",
+    summary="The deletion of an object does not end.",
+    remediation="Mend what it waits for.",
+    failing="An object has waited for a finalizer for ten minutes.",
+    harmless="It was deleted ten seconds ago.",
+    check="terminating",
+    grace=60,
+)
+
+
+def analyze(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield what is Terminating, unless it waits for a node that may be away, or is the volume of such a claim."""
+    for ref in snapshot.derived(_terminating):
+        follows_its_claim = ref.kind == "PersistentVolume" and _bound_claim(
+            snapshot, ref
+        ) in snapshot.derived(_terminating)
+        if not follows_its_claim and not _waits_for_away_node(snapshot, ref):
+            yield _stuck(snapshot, ref)
+
+
+def _terminating(snapshot: Snapshot) -> dict[Ref, str]:
+    return {
+        ref: item["metadata"]["deletionTimestamp"]
+        for ref, item in snapshot.objects.items()
+        if "deletionTimestamp" in item["metadata"]
+    }
+
+
+def _bound_claim(snapshot: Snapshot, ref: Ref) -> Ref | None:
+    volume = snapshot.get(ref)
+    return claim_of(volume) if part(volume, "status").get("phase") == "Bound" else None
+
+
+def _awaited(snapshot: Snapshot, ref: Ref) -> list[Ref]:
+    """Return the Terminating objects that must go before a namespace or a claim can."""
+    others = snapshot.derived(_terminating)
+    if ref.kind == "Namespace":
+        return [other for other in others if other.namespace == ref.name]
+    if ref.kind == "PersistentVolumeClaim":
+        pods = (other for other in others if other.kind == "Pod")
+        return [
+            pod for pod in pods if ref in node_fit.claims_of(pod.namespace, part(snapshot.get(pod), "spec"))
+        ]
+    return []
+
+
+def _waits_for_away_node(snapshot: Snapshot, ref: Ref) -> bool:
+    if ref.kind in {"Pod", "VolumeAttachment"}:
+        return is_away(snapshot, node_fit.node_of(snapshot.get(ref)))
+    awaited = _awaited(snapshot, ref)
+    return (
+        bool(awaited)
+        and not _users(snapshot, ref)
+        and all(_waits_for_away_node(snapshot, other) for other in awaited)
+    )
+
+
+def _users(snapshot: Snapshot, ref: Ref) -> list[Ref]:
+    """Return what keeps a deleted claim or volume by using it."""
+    if ref.kind == "PersistentVolume" and (claim := _bound_claim(snapshot, ref)):
+        return [claim]
+    uses = snapshot.derived(References).to.get(ref, ()) if ref.kind == "PersistentVolumeClaim" else ()
+    return [user for user, _ in uses if any(snapshot.derived(Pods).alive(user))]
+
+
+def _stuck(snapshot: Snapshot, ref: Ref) -> Finding:
+    item, since = snapshot.get(ref), snapshot.derived(_terminating)[ref]
+    finalizers: list[str] = item["metadata"].get("finalizers") or []
+    # The conditions of a namespace say what remains in it, or why that cannot be found out.
+    holding = [said for said in conditions(item) if ref.kind == "Namespace" and said.get("status") == "True"]
+    events = [
+        event for event in snapshot.events(ref)[:1] if snapshot.age(last_seen(event)) <= snapshot.age(since)
+    ]
+    evidence = [*(of_condition(ref, said) for said in holding), *(of_event(ref, event) for event in events)]
+    because, users = _awaited(snapshot, ref), _users(snapshot, ref)
+    undiscovered = " ".join(
+        str(said.get("message")) for said in holding if said.get("reason") == "DiscoveryFailed"
+    )
+    because += (
+        api
+        for api in snapshot.of("APIService")
+        if (group := api.name.partition(".")[2]) and group in undiscovered
+    )
+    if ref.kind == "Pod" and not finalizers:
+        because.append(node_fit.node_of(item))
+
+    notes = [f"it has been Terminating since {since}"]
+    if finalizers:
+        notes.append(f"it waits for the finalizer {listed(finalizers)}")
+    if users:
+        notes.append(f"{users[0]} still uses it")
+        remediation = "Save its data now: it goes when it is no longer used."
+    elif finalizers and not because:
+        remediation = f"Check that the controller behind {finalizers[0]} runs, and read its log."
+    else:
+        remediation = f"Find out what it waits for: `{ref.kubectl('describe')}`"
+    notes += (quoted.text for quoted in evidence[-1:])
+    workload = snapshot.derived(Pods).top(ref)
+    has_failed = any(str(said.get("type")).endswith("Failure") for said in holding)
+    return Finding.of(
+        STUCK_TERMINATING,
+        ref,
+        "; ".join(notes),
+        *evidence,
+        remediation=remediation,
+        related=(*users, *([workload] if workload != ref else ())),
+        because=because,
+        latent=ref.kind != "Pod",
+        young=snapshot.age(since) < STUCK_TERMINATING.grace and not users and not has_failed,
+        since=since,
+    )

@@ -1,0 +1,79 @@
+"""The objects whose own failure would explain why an object says that it does not work."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import WORKLOADS, Pods, conditions
+from clusterspec.health.gitops.appliers import applied
+from clusterspec.health.operators import descriptions, polarity, reconciliation
+from clusterspec.health.operators.status_parts import SUMMARIES
+from clusterspec.health.references import messages
+from clusterspec.health.references.index import SUPPLIERS, References
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import table
+
+_BUILT_IN = frozenset({*WORKLOADS, "Pod", "Job", "CronJob", "PodDisruptionBudget", "Secret"})
+# health check failed after 5m0s: timeout waiting for: [Deployment/shop/web status: 'InProgress']
+_TIMED_OUT = re.compile(
+    r"(?i)timeout waiting|timed out waiting|deadline exceeded|health check|stalled resources"
+)
+# Source 'GitRepository/flux-system/home' is not ready; source artifact not found
+_SOURCE_NOT_READY = re.compile(r"(?i)source\W*(?:\w+ )?(?:is )?not|artifact|chart.*not ready")
+_SOURCES = frozenset({"its sourceRef", "its chartRef", "its chart"})
+
+
+def by(snapshot: Snapshot, found: Finding) -> tuple[Ref, ...]:
+    """Return what its messages blame, what it cannot work without, and what it has made and waits for."""
+    ref = found.object
+    item = snapshot.get(ref)
+    text = "\n".join((found.reason, found.message, *(evidence.text for evidence in found.evidence)))
+    blamed = messages.blamed(snapshot, text, ref.namespace)
+    because = [*blamed, *_needed(snapshot, ref, text), *_made(snapshot, ref), *_repeated(snapshot, ref)]
+    timed_out = _TIMED_OUT.search(text) and all(other.kind == "Service" for other in blamed)
+    # Argo CD gives an Application the worst health of what it has applied.
+    if timed_out or table(item, "status", "health").get("status") in ("Degraded", "Progressing"):
+        because += applied(snapshot, ref, item)
+    if ref in snapshot.derived(Pods).of:
+        because.append(ref)
+    undecided = any(
+        said.get("status") == "Unknown" for said in conditions(item) if said.get("type") in SUMMARIES
+    )
+    if undecided and not because and not snapshot.events(ref):
+        because += reconciliation.controllers_of(snapshot, ref)
+    return tuple(dict.fromkeys(because))
+
+
+def _needed(snapshot: Snapshot, ref: Ref, text: str) -> Iterator[Ref]:
+    for reference in snapshot.derived(References).of.get(ref, ()):
+        target = reference.target
+        if (
+            reference.need == "now"
+            or reference.where in SUPPLIERS
+            or re.search(rf"[\"'/]{re.escape(target.name)}[\"']", text)
+            or (reference.where in _SOURCES and _SOURCE_NOT_READY.search(text))
+            or (target.kind == "Service" and messages.NO_CONNECTION.search(text))
+            or (reference.where == "its scaleTargetRef" and polarity.NO_METRICS_YET.search(text))
+        ):
+            yield target
+
+
+def _made(snapshot: Snapshot, ref: Ref) -> Iterator[Ref]:
+    owned = snapshot.derived(Pods).owned
+    children = [child for child in owned.get(ref, ()) if child.kind not in {"Pod", "Secret", "Service"}]
+    yield from children
+    for child in children:
+        # What is between them may say nothing, as an Order between a CertificateRequest and its Challenge.
+        if child.kind not in _BUILT_IN and not conditions(snapshot.get(child)):
+            yield from (below for below in owned.get(child, ()) if below.kind not in _BUILT_IN)
+
+
+def _repeated(snapshot: Snapshot, ref: Ref) -> Iterator[Ref]:
+    """Yield the objects that a summary names, such as the Bundles in that of a Cluster of Fleet."""
+    item = snapshot.get(ref)
+    names = {name for said in conditions(item) for name in re.findall(r"[\w.-]+", str(said.get("message")))}
+    for entry in descriptions.entries_for(snapshot, item):
+        yield from (other for kind in entry.repeats for other in snapshot.of(kind) if other.name in names)

@@ -1,0 +1,252 @@
+"""What is known of single operators, as data: the entries of ``operators.toml``, and those of the owner's files."""
+
+from __future__ import annotations
+
+import difflib
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from fnmatch import fnmatchcase
+from functools import cache
+from pathlib import Path
+from typing import Any, cast
+
+from clusterspec import userfiles
+from clusterspec.health.fields import labels
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, duration, table
+
+SHIPPED = Path(__file__).with_name("operators.toml")
+MEANINGS = ("problem", "warning", "idle", "transient")
+# One step of a path: ceph, *, or conditions[Ready]
+_STEP = r"([\w*-]+)(?:\[([^\[\]]+)\])?"
+_PATH = re.compile(rf"{_STEP}(?:\.{_STEP})*")
+# [0], [*], [type=Ready] and JSONPath's filters
+_NO_CONDITION = re.compile(r"^-?\d+$|[*?=\"']")
+# example.org, *.solo.io; but not the version v1, nor "core"
+_GROUP = re.compile(r"(?!(?:v\d+|core)$)[a-z0-9.*?\[\]!-]*")
+_KIND = re.compile(r"[A-Za-z0-9*?\[\]!-]+")
+_LONGEST_QUOTE = 60
+# 1h30m
+_DURATION = re.compile(r"(?:\d{1,6}[hms])+")
+_TEXT_KEYS = ("name", "source", "group", "means", "why", "since", "after", "schedule", "last_success")
+_LIST_KEYS = ("kinds", "quote", "ignore", "repeats", "balances")
+_TABLE_KEYS = ("when", "labels", "annotations")
+_STATEMENTS = ("means", "ignore", "schedule", "repeats", "balances")
+
+Patterns = Mapping[str, tuple[str, ...]]
+
+
+class BadOperatorFile(ValueError):
+    """A file of entries cannot be used. The message names the file, the entry and the cause."""
+
+
+@dataclass(frozen=True, slots=True)
+class Entry:
+    """One ``[[operator]]``. The head of ``operators.toml`` explains the keys."""
+
+    name: str
+    group: str
+    source: str = ""
+    kinds: tuple[str, ...] = ("*",)
+    when: Patterns = field(default_factory=dict[str, tuple[str, ...]])
+    labels: Patterns = field(default_factory=dict[str, tuple[str, ...]])
+    annotations: Patterns = field(default_factory=dict[str, tuple[str, ...]])
+    since: str = ""
+    after: str = ""
+    means: str = ""
+    why: str = ""
+    quote: tuple[str, ...] = ()
+    ignore: tuple[str, ...] = ()
+    schedule: str = ""
+    last_success: str = ""
+    repeats: tuple[str, ...] = ()
+    balances: tuple[str, ...] = ()
+
+    def is_about(self, group: str, kind: str) -> bool:
+        """Whether objects of a kind can match."""
+        return fnmatchcase(group, self.group) and any(fnmatchcase(kind, pattern) for pattern in self.kinds)
+
+    def holds_for(self, snapshot: Snapshot, item: JsonObject) -> bool:
+        """Whether an object of its kinds has the values, labels and annotations that it asks for, long enough."""
+        annotations = table(item, "metadata", "annotations")
+        return (
+            all(_fits(values_at(item, path), patterns) for path, patterns in self.when.items())
+            and all(_fits([labels(item).get(key)], patterns) for key, patterns in self.labels.items())
+            and all(_fits([annotations.get(key)], patterns) for key, patterns in self.annotations.items())
+            and (not self.after or snapshot.age(self.began(item)) >= duration(self.after).total_seconds())
+        )
+
+    def began(self, item: JsonObject) -> str:
+        """Return the time at `since`; that of the object's creation if there is none."""
+        times = [*values_at(item, self.since), table(item, "metadata").get("creationTimestamp")]
+        return next((time for time in times if isinstance(time, str)), "")
+
+
+def _fits(values: Sequence[object], patterns: Sequence[str]) -> bool:
+    return any(fnmatchcase(as_text(value), pattern) for value in values or [None] for pattern in patterns)
+
+
+def as_text(value: object) -> str:
+    """Return a value as patterns are compared with it."""
+    if isinstance(value, bool):
+        return str(value).lower()
+    return "" if value is None else str(value)
+
+
+def steps(path: str) -> list[tuple[str, str]]:
+    """Return the keys of a path, each with the type of condition that it selects or ""."""
+    return re.findall(_STEP, path)
+
+
+def values_at(item: JsonObject, path: str) -> list[Any]:
+    """Return the values at a path such as "status.conditions[Ready].reason". A list stands for all its members."""
+    nodes: list[Any] = [item] if path else []
+    for key, condition_type in steps(path):
+        found = [value for node in nodes for name, value in table(node).items() if fnmatchcase(name, key)]
+        nodes = [member for value in found for member in _members(value)]
+        if condition_type:
+            nodes = [node for node in nodes if table(node).get("type") == condition_type]
+    return nodes
+
+
+def _members(value: object) -> list[Any]:
+    return cast("list[Any]", value) if isinstance(value, list) else [value]
+
+
+def load(paths: Iterable[Path] = ()) -> tuple[Entry, ...]:
+    """Return the entries of the owner's files, then the shipped ones. Raises `BadOperatorFile`."""
+    return (*of_owner(paths), *_shipped())
+
+
+def of_owner(paths: Iterable[Path]) -> tuple[Entry, ...]:
+    """Return the entries of these files alone. Raises `BadOperatorFile`."""
+    return tuple(entry for path in paths for entry in _read(path))
+
+
+@cache
+def _shipped() -> tuple[Entry, ...]:
+    return tuple(_read(SHIPPED))
+
+
+def _read(path: Path) -> Iterator[Entry]:
+    try:
+        document = userfiles.toml(path)
+    except OSError as error:
+        raise BadOperatorFile(f"{path} cannot be read: {error.strerror}") from None
+    except userfiles.Unreadable as error:
+        raise BadOperatorFile(f"{path}: expected tables [[operator]], found {error}") from None
+    if set(document) != {"operator"} or not isinstance(document["operator"], list):
+        others = "".join(
+            f"; it has {key[:_LONGEST_QUOTE]!r}" for key in [*document.keys() - {"operator"}][:1]
+        )
+        raise BadOperatorFile(f"{path}: expected one or more tables [[operator]], and nothing else{others}")
+    for number, written in enumerate(_members(cast("object", document["operator"])), start=1):
+        try:
+            yield _entry(table(written))
+        except ValueError as error:
+            raise BadOperatorFile(f"{path}: [[operator]] number {number}: {error}") from None
+
+
+def _entry(written: JsonObject) -> Entry:
+    fields = {key: _field(key, value) for key, value in written.items()}
+    for key in ("name", "group"):
+        if key not in fields:
+            raise ValueError(f"it has no {key}")
+    entry = Entry(**fields)
+    _validate(entry)
+    return entry
+
+
+def _field(key: str, value: object) -> Any:
+    if key in _TEXT_KEYS:
+        if not isinstance(value, str):
+            raise ValueError(f"{key} must be a string")
+        return value
+    if key in _LIST_KEYS:
+        if not value or not all(isinstance(member, str) for member in _members(value)):
+            raise ValueError(f"{key} must be a string, or a list of strings that is not empty")
+        return tuple(_members(value))
+    if key in _TABLE_KEYS:
+        wanted = {name: _members(patterns) for name, patterns in table(value).items()}
+        plain = all(isinstance(pattern, str | int) for patterns in wanted.values() for pattern in patterns)
+        if not (wanted and all(wanted.values()) and plain):
+            raise ValueError(f'{key} must be like {{ "a.b" = "value" }}, with a key that has dots in quotes')
+        return {name: tuple(map(as_text, patterns)) for name, patterns in wanted.items()}
+    known = (*_TEXT_KEYS, *_LIST_KEYS, *_TABLE_KEYS)
+    alike = difflib.get_close_matches(key, known, 1)
+    hint = f"did you mean {alike[0]}?" if alike else f"the keys are {', '.join(known)}"
+    raise ValueError(f"the key {key!r} is not known; {hint}")
+
+
+def _validate(entry: Entry) -> None:
+    paths = (*entry.when, *entry.quote, *entry.ignore, entry.since, entry.schedule, entry.last_success)
+    for path in filter(None, paths):
+        if not _PATH.fullmatch(path) or steps(path)[0][0] not in {"metadata", "spec", "status"}:
+            raise ValueError(
+                f'{path!r} is not a path like "status.health" or "status.conditions[Ready].reason"'
+            )
+        if any(_NO_CONDITION.search(selected) for _, selected in steps(path)):
+            raise ValueError(
+                f"{path!r} can match nothing: brackets take the type of a condition, as in conditions[Ready]; "
+                "without them a list stands for all its members"
+            )
+    if not _GROUP.fullmatch(entry.group):
+        group = entry.group.partition("/")[0].strip().lower()
+        meant = f'; did you mean "{group if _GROUP.fullmatch(group) else ""}"?'
+        raise ValueError(
+            f"the group {entry.group!r} can match nothing: it is apiVersion before its slash{meant}"
+        )
+    for kind in (kind for kind in entry.kinds if not _KIND.fullmatch(kind)):
+        raise ValueError(f'the kind {kind!r} can match nothing: write kinds = ["Mirror", "Backup"]')
+    selective = bool(entry.when or entry.labels or entry.annotations)
+    flaws = {
+        f"it says nothing; give it one of {', '.join(_STATEMENTS)}": not any(
+            getattr(entry, key) for key in _STATEMENTS
+        ),
+        f"means must be one of {', '.join(MEANINGS)}": entry.means not in {"", *MEANINGS},
+        "means needs a why": entry.means and not entry.why,
+        "a problem or a warning needs when, labels or annotations": entry.means in {"problem", "warning"}
+        and not selective,
+        'after must be like "1h30m"': entry.after and not _DURATION.fullmatch(entry.after),
+        "since needs after": entry.since and not entry.after,
+        "schedule and last_success need each other": bool(entry.schedule) != bool(entry.last_success),
+        "ignore takes only paths below status": not all(path.startswith("status.") for path in entry.ignore),
+        "balances takes two labels: of the Service's namespace, and of its name": len(entry.balances)
+        not in {0, 2},
+    }
+    for flaw, present in flaws.items():
+        if present:
+            raise ValueError(flaw)
+
+
+class _ByKind:
+    """The entries that a snapshot is judged by, sorted out once for each kind."""
+
+    def __init__(self, snapshot: Snapshot) -> None:
+        self._entries = load(snapshot.expectations.operator_files)
+        self._about = defaultdict[str, dict[str, list[Entry]]](dict)
+
+    def about(self, group: str, kind: str) -> list[Entry]:
+        kinds = self._about[group]
+        if kind not in kinds:
+            kinds[kind] = [entry for entry in self._entries if entry.is_about(group, kind)]
+        return kinds[kind]
+
+
+def entries_for(snapshot: Snapshot, item: JsonObject) -> list[Entry]:
+    """Return the entries that hold for an object, the owner's first."""
+    group = str(item.get("apiVersion") or "").rpartition("/")[0]
+    about = snapshot.derived(_ByKind).about(group, str(item.get("kind"))) if item else []
+    return [entry for entry in about if entry.holds_for(snapshot, item)]
+
+
+def meaning(snapshot: Snapshot, item: JsonObject) -> Entry | None:
+    """Return the first entry that says what the state of an object means."""
+    return next((entry for entry in entries_for(snapshot, item) if entry.means), None)
+
+
+def is_transient(snapshot: Snapshot, item: JsonObject) -> bool:
+    """Whether an operator makes and replaces this pod or Secret by itself, although it names no owner."""
+    return any(entry.means == "transient" for entry in entries_for(snapshot, item))

@@ -1,0 +1,109 @@
+"""Failures that a controller tells only by Events, since the object has no condition for them."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.fields import WORKLOADS, condition, line, of_event
+from clusterspec.health.operators import suspensions
+from clusterspec.health.references import messages
+from clusterspec.health.snapshot import Snapshot, last_seen
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
+
+EVENT_REPEATS = Rule(
+    "EventRepeats",
+    summary="A controller keeps reporting a failure by Events, for an object without a Ready condition.",
+    remediation="Read its status and Events: `kubectl describe`",
+    failing="A Service has had the Event `SyncLoadBalancerFailed` nine times in ten minutes, and still gets it.",
+    harmless="The last of these Events is an hour old.",
+    check="conditions",
+    grace=60,
+    needs=("Event",),
+)
+FAILED_UPDATE = Rule(
+    "FailedUpdate",
+    summary="The controller of a StatefulSet cannot replace its pods, so they keep an earlier template.",
+    remediation="Read its status and Events: `kubectl describe`",
+    failing="A StatefulSet has outdated pods, and repeated Events `FailedUpdate`.",
+    harmless="It has such Events, and all its pods are up to date.",
+    check="workloads",
+    needs=("StatefulSet", "Event"),
+    own_reasons=("FailedDelete",),
+)
+
+_JUDGED_ELSEWHERE = frozenset({*WORKLOADS, "Pod", "Job", "CronJob", "Node", "HorizontalPodAutoscaler"})
+# Reasons: SyncLoadBalancerFailed, ErrRegisterACMEAccount, BadConfig, Rejected
+_FAILED = re.compile(r"(?i)fail|err|invalid|bad|reject")
+_FEWEST_REPEATS = 3
+_IMMUTABLE = "pod updates may not change"
+
+
+def analyze(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[Finding]:
+    """Yield the warnings that keep coming for an object without another finding."""
+    explained = {ref for found in known if found.check != "other" for ref in (found.object, *found.needed_by)}
+    for ref, item in snapshot.objects.items():
+        if ref in explained:
+            continue
+        if ref.kind == "StatefulSet":
+            yield from _not_updated(snapshot, ref)
+        elif not (
+            ref.kind in _JUDGED_ELSEWHERE or condition(item, "Ready") or suspensions.is_suspended(item)
+        ):
+            yield from _repeating(snapshot, ref)
+
+
+def _count(event: JsonObject) -> int:
+    return table(event, "series").get("count") or event.get("count") or 1
+
+
+def _repeating(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
+    for event in snapshot.events(ref)[:1]:
+        since = str(event.get("firstTimestamp") or event.get("eventTime") or "")
+        if since and _FAILED.search(str(event.get("reason"))) and _goes_on(snapshot, ref, event, since):
+            message = line(event.get("message"))
+            yield Finding.of(
+                EVENT_REPEATS,
+                ref,
+                f"{_count(event)} times since {since}: {message}",
+                of_event(ref, event),
+                reason=event["reason"],
+                because=messages.blamed(snapshot, message, ref.namespace),
+                since=since,
+                aside=True,
+            )
+
+
+def _goes_on(snapshot: Snapshot, ref: Ref, event: JsonObject, since: str) -> bool:
+    """Whether an Event has repeated for a while, and the pause since the last one is no longer than usual."""
+    silent_seconds = snapshot.age(last_seen(event))
+    span_seconds = snapshot.age(since) - silent_seconds
+    if _count(event) < _FEWEST_REPEATS or span_seconds < EVENT_REPEATS.grace:
+        return False
+    # What was written afterwards may have mended it.
+    writes = tables(snapshot.get(ref)["metadata"].get("managedFields"))
+    unchanged = all(snapshot.age(write.get("time")) > silent_seconds for write in writes)
+    return unchanged and silent_seconds <= 2 * span_seconds / (_count(event) - 1)
+
+
+def _not_updated(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
+    """Its retries become rare, so the pods that are still outdated show that it goes on."""
+    status = table(snapshot.get(ref), "status")
+    outdated = status.get("updatedReplicas", 0) < status.get("replicas", 0)
+    for event in snapshot.events(ref, "FailedUpdate", "FailedDelete")[:1]:
+        if outdated and _count(event) >= _FEWEST_REPEATS:
+            yield Finding.of(
+                FAILED_UPDATE,
+                ref,
+                f"its pods keep an earlier template: {line(event.get('message'))}",
+                of_event(ref, event),
+                reason=event["reason"],
+                # A webhook or a quota that refuses the change would refuse the new pod too.
+                remediation="Delete these pods, one at a time."
+                if event["reason"] == "FailedUpdate" and _IMMUTABLE in str(event.get("message"))
+                else None,
+                latent=True,
+            )

@@ -1,0 +1,128 @@
+"""Objects with a schedule, such as that of a backup, whose last run or last success is too long ago."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.fields import Pods, created
+from clusterspec.health.operators import descriptions, reconciliation
+from clusterspec.health.snapshot import Snapshot, moment
+from clusterspec.health.workloads import schedules
+from clusterspec.probes.jsonobjects import JsonObject, duration, table
+
+OVERDUE = Rule(
+    "Overdue",
+    summary="An object with a schedule has let two starts pass since its last run or its last success.",
+    remediation="Find out what holds up its run.",
+    failing="An hourly ReplicationSource of VolSync last synced five days ago.",
+    harmless="It last synced ninety minutes ago, and the next sync is under way.",
+    check="conditions",
+    grace=3600,
+)
+
+_SCHEDULE_PATHS = ("spec.schedule", "spec.schedules", "spec.schedule.cron", "spec.cron", "spec.cronSchedule")
+_ZONE_PATHS = ("spec.timeZone", "spec.timezone")
+_OFF_PATHS = ("spec.disabled", "spec.schedule.suspend")
+# lastSuccessfulTime, lastSuccessfulBackup
+_LAST_SUCCESS = re.compile(r"last\w*Succe\w*")
+# lastScheduleTime, lastExecutionTime, Velero's lastBackup and lastSkipped
+_LAST_RUN = re.compile(r"last(?:Scheduled?|Backup|Snapshot|Run|Execution|Skipped)(?:Time|Timestamp|Ts|At)?")
+_MISSED_STARTS = 2
+"""One start may be lost to a reboot, or to a run that outlasts it."""
+
+
+@dataclass(frozen=True, slots=True)
+class Timetable:
+    """When something should run, and when it last did.
+
+    Attributes:
+        schedules: cron expressions.
+        last: "" if it has never run.
+        of_success: `last` is that of a success, and not merely of a start.
+        not_before: the schedule is known to hold only since this time.
+        late_seconds: by which a run may be late, beyond the rule's grace.
+
+    """
+
+    schedules: list[str]
+    last: str
+    of_success: bool
+    not_before: str = ""
+    late_seconds: float = 0
+
+
+def schedules_of(item: JsonObject) -> list[str]:
+    """Return the cron expressions of an object that has them where most kinds do."""
+    return _texts(item, *_SCHEDULE_PATHS)
+
+
+def declared_schedules(snapshot: Snapshot, item: JsonObject) -> list[str]:
+    """Return the cron expressions of an object, also where only an entry about its operator finds them."""
+    paths = [entry.schedule for entry in descriptions.entries_for(snapshot, item) if entry.schedule]
+    return _texts(item, paths[0]) if paths else schedules_of(item)
+
+
+def last_duration_seconds(item: JsonObject) -> float:
+    """Return how long the last run of an object took; 0 if it does not say."""
+    return max((duration(time).total_seconds() for time in _texts(item, "status.last*Duration")), default=0)
+
+
+def _texts(item: JsonObject, *paths: str) -> list[str]:
+    values = (value for path in paths for value in descriptions.values_at(item, path))
+    return [value for value in values if isinstance(value, str) and value]
+
+
+def _timetable(snapshot: Snapshot, item: JsonObject) -> Timetable | None:
+    for entry in descriptions.entries_for(snapshot, item):
+        if entry.schedule:
+            last = max(_texts(item, entry.last_success), default="")
+            return Timetable(_texts(item, entry.schedule), last, of_success=True)
+    status = table(item, "status")
+    for pattern in (_LAST_SUCCESS, _LAST_RUN):
+        if times := [str(time) for key, time in status.items() if pattern.fullmatch(key) and moment(time)]:
+            return Timetable(schedules_of(item), max(times), of_success=pattern is _LAST_SUCCESS)
+    return None
+
+
+def finding(snapshot: Snapshot, ref: Ref) -> Finding | None:
+    """Return that an object has let two starts of its schedule pass."""
+    item = snapshot.get(ref)
+    timetable = _timetable(snapshot, item) if table(item, "status") else None
+    if timetable is None or any(True in descriptions.values_at(item, path) for path in _OFF_PATHS):
+        return None
+    return of_timetable(snapshot, ref, timetable)
+
+
+def of_timetable(snapshot: Snapshot, ref: Ref, timetable: Timetable) -> Finding | None:
+    """Likewise, where the schedule or the last success stands in other objects."""
+    item = snapshot.get(ref)
+    # It may have been resumed, or given another schedule, since it last ran.
+    start = max(timetable.last or created(item), reconciliation.last_edit(item), timetable.not_before)
+    late_seconds = max(OVERDUE.grace, 2 * last_duration_seconds(item)) + timetable.late_seconds
+    zone = next(iter(_texts(item, *_ZONE_PATHS)), "")
+    for schedule in timetable.schedules:
+        if due := schedules.missed(
+            snapshot, schedule, start, zone, starts=_MISSED_STARTS, late_seconds=late_seconds
+        ):
+            verb = "succeeded" if timetable.of_success else "run"
+            history = f"not {verb} since {timetable.last}" if timetable.last else f"never {verb}"
+            return Finding.of(
+                OVERDUE,
+                ref,
+                f'it has {history}, although its schedule is "{schedule}"',
+                Evidence(f"status of {ref}", f"it has {history}"),
+                remediation=f"Find out what holds up its run: `{ref.kubectl('describe')}`",
+                # A first copy may take days.
+                level="problem" if timetable.last else "warning",
+                because=(
+                    *snapshot.derived(Pods).owned.get(ref, ()),
+                    *reconciliation.controllers_of(snapshot, ref),
+                ),
+                latent=True,
+                since=due.strftime("%Y-%m-%dT%H:%M:%SZ"),
+            )
+    return None

@@ -1,0 +1,107 @@
+"""Whether a condition of a kind that nobody has described reports a failure, by the conventions for its names."""
+
+from __future__ import annotations
+
+import re
+
+from clusterspec.health.operators.failure_words import names_failure
+from clusterspec.health.operators.status_parts import SUMMARIES, truth_of, type_of
+from clusterspec.probes.jsonobjects import JsonObject
+
+# Types: Ready, DeploymentsAvailable, LastBackupSucceeded
+_GOOD = re.compile(
+    r"(?:Ready|Available|Healthy|Synced|Reconciled|Succeeded|Successful|Success)$|^(?:Established|Accepted|"
+    r"NamesAccepted|Programmed|ResolvedRefs|Valid|Admitted|AbleToScale|ScalingActive)$"
+)
+# Types: Degraded, DiskPressure, ComparisonError, FailedScale, InvalidSpec, ReadonlyFilesystem
+_BAD = re.compile(
+    r"(?:Stalled|Failing|Failure|Errored|Pressure|Unavailable|Unhealthy|Problem|Denied|Deadlock|Conflicted|"
+    r"Dangling|Orphan|Orphaned)$|^(?:Readonly|Corrupt|Frequent)|(?:Failed|Errors?|Degraded|Invalid)(?![a-z])"
+)
+# Types: NoErrors, NotReady
+_NEGATED = re.compile(r"(?:^No|Not)(?=[A-Z])")
+_AWAITED = frozenset({*SUMMARIES, "Accepted", "Programmed"})
+"""Types for which Unknown is no answer. The Gateway API's schemas give it to the last two until a controller acts."""
+_INDEPENDENT = re.compile(r"^(?:Synced|Accepted|Programmed|ResolvedRefs)$")
+_OF_A_BACKUP = re.compile(r"Backup|Archive|Archiving")
+# Reasons: ScalingDisabled, Hibernated, NotRequired, Completed, KubeVirt's VMINotExists for a stopped machine
+_MEANT = re.compile(
+    r"(?i)disabled|not(?:required|requested|configured|enabled|needed|applicable)|suspended|paused|hibernat|"
+    r"^stopped|^completed?$|^succeeded$|^cancel|scaled(?:down|tozero)|VMINotExists"
+)
+# Reasons: ProgressDeadlineExceeded, BackoffLimitExceeded, RolloutAborted
+_GIVEN_UP = re.compile(r"(?:Deadline|BackoffLimit)Exceeded|Aborted$")
+# Reasons: Progressing, Reconciling, BackupStarted, DependencyNotReady
+_UNDER_WAY = re.compile(
+    r"(?i)progress|pending|reconcil|creating|provisioning|issuing|initiali[sz]|starting|started|updating|"
+    r"upgrading|installing|deploying|scaling|rolling|waiting|running|DoesNotExist|DependencyNotReady|SourceNotReady|"
+    r"SomePodsNotReady|ClusterIsNotReady|NewGeneration"
+)
+# the HPA was unable to compute the replica count: did not receive metrics for targeted pods
+NO_METRICS_YET = re.compile(r"did not receive metrics|no metrics returned")
+
+
+def is_good_type(said: JsonObject) -> bool:
+    """Whether a condition is named after something that should hold."""
+    return bool(_GOOD.search(type_of(said)))
+
+
+def is_bad_type(said: JsonObject) -> bool:
+    """Whether a condition is named after a failure."""
+    return bool(_BAD.search(type_of(said))) and not is_good_type(said)
+
+
+def is_of_a_backup(said: JsonObject) -> bool:
+    """Whether a condition tells of a backup, which says nothing of the object's other work, nor that of it."""
+    return bool(_OF_A_BACKUP.search(type_of(said)))
+
+
+def is_meant(said: JsonObject) -> bool:
+    """Whether its reason says that somebody wants it so."""
+    reason = str(said.get("reason") or "")
+    return bool(_MEANT.search(reason)) and not names_failure(reason)
+
+
+def has_failed_reason(said: JsonObject) -> bool:
+    """Whether its reason names a failure, or its message does so in a single word."""
+    reason, message = str(said.get("reason") or ""), str(said.get("message") or "")
+    return (
+        names_failure(reason)
+        or bool(_GIVEN_UP.search(reason))
+        or (message.isalpha() and names_failure(message))
+    )
+
+
+def is_failing(said: JsonObject) -> bool:
+    """Whether a condition says that something is wrong, or not yet right."""
+    name, truth = type_of(said), truth_of(said)
+    # Knative and Cluster API mark the conditions that do not bear on readiness.
+    if is_meant(said) or (said.get("severity") == "Info" and name not in SUMMARIES):
+        return False
+    negated = bool(_NEGATED.search(name))
+    if is_bad_type(said):
+        return truth == ("False" if negated else "True")
+    if is_good_type(said) and (negated or name.startswith("Partially")):
+        return truth == "True"
+    if is_good_type(said):
+        return truth == "False" or (truth == "Unknown" and name in _AWAITED)
+    # Progressing=False with ProgressDeadlineExceeded, or Complete=True with JobFailed
+    return bool(name) and "status" in said and truth in {"True", "False"} and has_failed_reason(said)
+
+
+def counts_beside_ready(said: JsonObject) -> bool:
+    """Whether a failing condition matters although its object says that it is Ready."""
+    return (
+        is_bad_type(said)
+        or is_of_a_backup(said)
+        or has_failed_reason(said)
+        or bool(_INDEPENDENT.search(type_of(said)))
+    )
+
+
+def is_under_way(said: JsonObject) -> bool:
+    """Whether a failing condition says only that its controller has not finished."""
+    if NO_METRICS_YET.search(str(said.get("message"))):
+        return True
+    busy = truth_of(said) == "Unknown" or bool(_UNDER_WAY.search(str(said.get("reason") or "")))
+    return busy and not has_failed_reason(said)

@@ -1,0 +1,184 @@
+"""Objects on which no controller acts: a change that nobody has seen, a late renewal, a route that nobody serves."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.fields import WORKLOADS, Pods, conditions, created
+from clusterspec.health.references import messages
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
+from clusterspec.text import listed
+
+NOT_RECONCILED = Rule(
+    "NotReconciled",
+    summary="No controller has acted on an object, or on its last change.",
+    remediation="Check that its controller runs, and read its log.",
+    failing="A Kustomization of generation 2 has had `observedGeneration: 1` for an hour.",
+    harmless="It was changed five seconds ago.",
+    check="conditions",
+    grace=90,
+)
+RENEWAL_OVERDUE = Rule(
+    "RenewalOverdue",
+    summary="The time at which a certificate was to be renewed has passed.",
+    remediation="Check that its controller runs, and read its log.",
+    failing="The `renewalTime` of a Certificate was yesterday.",
+    harmless="Its `renewalTime` is tomorrow.",
+    check="conditions",
+    grace=90,
+)
+ROUTE_NOT_ACCEPTED = Rule(
+    "RouteNotAccepted",
+    summary="No controller has written a status for a Gateway that a route names.",
+    remediation="Check that a controller serves the class of that Gateway.",
+    failing="An HTTPRoute of an hour ago has no status.",
+    harmless="The file has only manifests, so nothing in it has a status.",
+    check="conditions",
+    grace=90,
+)
+
+_GATEWAY_API = "gateway.networking.k8s.io"
+
+
+def findings(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
+    """Yield what the controller of an object should have done by now."""
+    return iter(
+        [*_unobserved(snapshot, ref)] or [*_not_renewed(snapshot, ref)] or [*_unserved(snapshot, ref)]
+    )
+
+
+def _writes(item: JsonObject, *, of_subresource: bool) -> list[JsonObject]:
+    every = tables(item["metadata"].get("managedFields"))
+    return [write for write in every if bool(write.get("subresource")) == of_subresource]
+
+
+def _latest(writes: list[JsonObject]) -> str:
+    return max((str(write.get("time") or "") for write in writes), default="")
+
+
+def last_edit(item: JsonObject) -> str:
+    """Return when the spec of an object was last written; "" if the snapshot does not say."""
+    writes = _writes(item, of_subresource=False)
+    return _latest(
+        [write for write in writes if any(name.startswith("spec.") for name in write.get("fields", ()))]
+    )
+
+
+def _status_writer(item: JsonObject) -> str:
+    writes = [write for write in _writes(item, of_subresource=True) if write["subresource"] == "status"]
+    return str(max(writes, key=lambda write: str(write.get("time") or "")).get("manager")) if writes else ""
+
+
+def controllers_of(snapshot: Snapshot, ref: Ref) -> list[Ref]:
+    """Return the workloads that may be the controller of an object, by their rights."""
+    if ref.kind in WORKLOADS:
+        # Operators may write the status of workloads too, but none of them is its controller.
+        return [*snapshot.derived(Pods).labelled("kube-system", {"component": "kube-controller-manager"})]
+    item = snapshot.get(ref)
+    group, kind = str(item.get("apiVersion")).rpartition("/")[0], item["kind"].lower()
+    plural = f"{kind}es" if kind.endswith("s") else re.sub(r"(?<![aeiou])ys$", "ies", f"{kind}s")
+    entitled = [*dict.fromkeys(messages.controllers(snapshot, group, f"{plural}/status", "update"))]
+    # All controllers of Flux share one role.
+    writer = _status_writer(item)
+    return [workload for workload in entitled if workload.name == writer] or entitled
+
+
+def naming_controller(snapshot: Snapshot, ref: Ref) -> str:
+    """Return the end of a message that names the controller of an object; "" if nothing tells it."""
+    item = snapshot.get(ref)
+    if name := table(item, "spec").get("controllerName"):
+        return f"; it names the controller {name}"
+    workloads = controllers_of(snapshot, ref)
+    name = str(workloads[0]) if len(workloads) == 1 else _status_writer(item)
+    return f"; its controller is {name}" if name else ""
+
+
+def advice(snapshot: Snapshot, ref: Ref) -> str:
+    """Return the next step for an object that waits for its controller."""
+    workloads = controllers_of(snapshot, ref)
+    if len(workloads) == 1:
+        return f"Read the log of its controller: `{workloads[0].kubectl('logs')}`"
+    return NOT_RECONCILED.remediation
+
+
+def _unobserved(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
+    item = snapshot.get(ref)
+    observed, generation = (
+        table(item, "status").get("observedGeneration"),
+        item["metadata"].get("generation", 0),
+    )
+    changed = _latest(_writes(item, of_subresource=False)) or (created(item) if generation == 1 else "")
+    if not (isinstance(observed, int) and observed < generation and changed):
+        return
+    # Scaling leaves no time, so a workload counts only if its controller has written nothing since the change.
+    if ref.kind in WORKLOADS and _latest(_writes(item, of_subresource=True)) > changed:
+        return
+    # Flux's schemas have the default -1, which an OCI HelmRepository keeps for good.
+    awaits_first_status = observed == -1 and table(item, "spec").get("type") != "oci"
+    if conditions(item) or ref.kind in WORKLOADS or awaits_first_status:
+        yield Finding.of(
+            NOT_RECONCILED,
+            ref,
+            f"no controller has acted on its generation {generation} of {changed}",
+            remediation=advice(snapshot, ref),
+            because=controllers_of(snapshot, ref),
+            # The pods of a workload go on serving.
+            latent=ref.kind in WORKLOADS,
+            young=snapshot.age(changed) < NOT_RECONCILED.grace,
+            since=changed,
+        )
+
+
+def _not_renewed(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
+    status = table(snapshot.get(ref), "status")
+    due = str(status.get("renewalTime") or "")
+    if due and snapshot.age(due) > 0:
+        yield Finding.of(
+            RENEWAL_OVERDUE,
+            ref,
+            f"it was due for renewal at {due}, and is valid until {status.get('notAfter')}",
+            remediation=advice(snapshot, ref),
+            because=(*snapshot.derived(Pods).owned.get(ref, ()), *controllers_of(snapshot, ref)),
+            young=snapshot.age(due) < RENEWAL_OVERDUE.grace,
+            since=due,
+        )
+
+
+def _has_statuses(snapshot: Snapshot) -> bool:
+    return any(table(item, "status") for item in snapshot.objects.values())
+
+
+def _unserved(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
+    """The controller of a Gateway writes an entry into the status of each route that names the Gateway."""
+    item = snapshot.get(ref)
+    is_route = str(item.get("apiVersion")).startswith(f"{_GATEWAY_API}/") and ref.kind.endswith("Route")
+    # A manifest has neither a time of creation nor a status.
+    if not (is_route and created(item) and snapshot.derived(_has_statuses)):
+        return
+    answered = {
+        _gateway(ref, table(parent, "parentRef")) for parent in tables(table(item, "status").get("parents"))
+    }
+    named = (_gateway(ref, parent) for parent in tables(table(item, "spec").get("parentRefs")))
+    if silent := [gateway for gateway in dict.fromkeys(named) if gateway and gateway not in answered]:
+        since = last_edit(item) or created(item)
+        yield Finding.of(
+            ROUTE_NOT_ACCEPTED,
+            ref,
+            f"no controller has accepted or refused it for {listed([*map(str, silent)])}",
+            remediation=f"Check that a controller serves the class of that Gateway: `{silent[0].kubectl('describe')}`",
+            because=silent,
+            young=snapshot.age(since) < ROUTE_NOT_ACCEPTED.grace,
+            since=since,
+        )
+
+
+def _gateway(route: Ref, parent: JsonObject) -> Ref | None:
+    """Return the Gateway that a parentRef names; None for the Service of a mesh."""
+    if parent.get("kind", "Gateway") != "Gateway" or parent.get("group", _GATEWAY_API) != _GATEWAY_API:
+        return None
+    return Ref("Gateway", str(parent.get("namespace") or route.namespace), str(parent.get("name")))

@@ -1,0 +1,244 @@
+"""The condition that tells best why an object does not work."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Level, Rule
+from clusterspec.health.fields import Pods, condition, created, line, of_condition, of_event
+from clusterspec.health.gitops.appliers import applied
+from clusterspec.health.operators import polarity, reconciliation, tasks
+from clusterspec.health.operators.failure_words import names_failure
+from clusterspec.health.operators.status_parts import Part, Status, truth_of, type_of
+from clusterspec.health.references.index import References
+from clusterspec.health.snapshot import Snapshot, last_seen
+from clusterspec.probes.jsonobjects import JsonObject, duration, table, tables
+
+CONDITION_FAILED = Rule(
+    "ConditionFailed",
+    summary="A condition of an object, or of a part of it, reports a failure; the finding has its reason.",
+    remediation="Read its status and Events: `kubectl describe`",
+    failing="A Certificate has `Ready=False` for an hour.",
+    harmless="A database has `Ready=False` with the reason `Hibernated`.",
+    check="conditions",
+    grace=90,
+    under_way=("Progressing", "ProgressingWithRetry"),
+)
+NODE_UNHEALTHY = Rule(
+    "NodeUnhealthy",
+    summary="A node is not Ready, or reports pressure or another problem; the finding is named after the condition.",
+    remediation="Read the conditions of the node, and the log of its kubelet.",
+    failing="A node has `DiskPressure=True`.",
+    harmless="A node of k3s has `EtcdIsVoter=True`.",
+    check="conditions",
+    needs=("Node",),
+    own_reasons=("DiskPressure", "MemoryPressure", "PIDPressure", "NetworkUnavailable"),
+)
+
+# "No network interface has been specified yet", "backup target URL is empty", "alerting is not configured"
+_NOT_SET_UP = re.compile(
+    r"(?i)(?:^no (?:\w+ ){1,6}|\bnot (?:yet |been )*)(?:specified|configured|set up|enabled)\b|\bis (?:empty|not set)$"
+)
+_ONE_WORD = re.compile(r"[A-Za-z]\w*")
+_DEPENDENT_GRACE_SECONDS = 600
+_BACKUP_GRACE_SECONDS = 6 * 3600
+_RECENT_EVENT_SECONDS = 600
+_OLDEST_EVENT_SECONDS = 3600
+_TERSE_CHARACTERS = 80
+_QUOTED_CONDITIONS = 4
+_QUOTED_EVENTS = 3
+_BEFORE_FAILURE_SECONDS = 1800
+_OF_MEMORY = ("SystemOOM", "EvictionThresholdMet")
+"""A starved node goes on to warn of much else."""
+
+
+@dataclass(frozen=True, slots=True)
+class _Failing:
+    said: JsonObject
+    part: Part
+
+    @property
+    def place(self) -> str:
+        """Where in the status it is, with the name of a listener or a parent: "listeners https"."""
+        fields = self.part.fields
+        name = fields.get("name") or table(fields, "parentRef").get("name") or ""
+        return f"{'.'.join(self.part.path)} {name}".strip() if self.part.path else ""
+
+
+def failure(snapshot: Snapshot, ref: Ref, status: Status, *, at_rest: bool) -> Finding | None:
+    """Return the finding of an object's conditions. at_rest: it is meant to be unready, so only errors count."""
+    if status.summary and not status.is_ready and polarity.is_meant(status.summary):
+        return None
+    failing = [
+        found
+        for found in _failing(snapshot.get(ref), status)
+        if not at_rest or polarity.has_failed_reason(found.said) or names_failure(type_of(found.said))
+    ]
+    # The summary says it best, unless it only says that the controller tries again.
+    failing.sort(
+        key=lambda found: (
+            _is_advice(found.said),
+            polarity.is_under_way(found.said),
+            not found.said.get("message"),
+            found.said != status.summary,
+        )
+    )
+    if not failing:
+        return None
+    return (
+        _of_node(snapshot, ref, failing) if ref.kind == "Node" else _of_object(snapshot, ref, status, failing)
+    )
+
+
+def _failing(item: JsonObject, status: Status) -> Iterator[_Failing]:
+    generation = table(item, "metadata").get("generation")
+    every = [(part, said) for part in status.parts for said in part.conditions()]
+    current = {(part.path, type_of(said)) for part, said in every if _is_of(generation, said)}
+    ready_now = status.is_ready and _is_of(generation, status.summary or {})
+    for part, said in every:
+        if not polarity.is_failing(said) or _is_of_a_former_parent(item, part):
+            continue
+        superseded = (part.path, type_of(said)) in current or (
+            ready_now and not polarity.is_of_a_backup(said)
+        )
+        if superseded and _is_before(generation, said):
+            continue
+        summary = part.summary()
+        ready = truth_of(summary) == "True" if summary else status.is_ready
+        if not ready or polarity.counts_beside_ready(said):
+            yield _Failing(said, part)
+
+
+def _is_of(generation: object, said: JsonObject) -> bool:
+    return generation is not None and said.get("observedGeneration") == generation
+
+
+def _is_before(generation: object, said: JsonObject) -> bool:
+    observed = said.get("observedGeneration")
+    return isinstance(observed, int) and isinstance(generation, int) and 0 < observed < generation
+
+
+def _is_of_a_former_parent(item: JsonObject, part: Part) -> bool:
+    """A controller that is no longer responsible for a route does not remove what it wrote."""
+    parents = [parent.get("name") for parent in tables(table(item, "spec").get("parentRefs"))]
+    name = table(part.fields, "parentRef").get("name")
+    return bool(parents and name) and name not in parents
+
+
+def _is_advice(said: JsonObject) -> bool:
+    return type_of(said).endswith("Warning")
+
+
+def _named_after_type(said: JsonObject) -> tuple[str, str]:
+    """Return a reason and a message: "NotReady" for Ready=False, and the condition's own reason in the message."""
+    name = type_of(said)
+    negate = polarity.is_good_type(said) and truth_of(said) != "True"
+    words = (str(said.get("reason") or ""), line(said.get("message")))
+    return f"Not{name}" if negate else name, ": ".join(filter(None, words))
+
+
+def _recent_events(snapshot: Snapshot, ref: Ref, since: str) -> list[JsonObject]:
+    oldest = max(_RECENT_EVENT_SECONDS, min(snapshot.age(since), _OLDEST_EVENT_SECONDS))
+    return [event for event in snapshot.events(ref)[:1] if snapshot.age(last_seen(event)) < oldest]
+
+
+def _last_warnings(snapshot: Snapshot, node: Ref, since: str) -> list[JsonObject]:
+    """Return the last Event of each reason, from shortly before a node failed, however long ago that was."""
+    oldest = (snapshot.age(since) if since else 0) + _BEFORE_FAILURE_SECONDS
+    last: dict[object, JsonObject] = {}
+    for event in snapshot.events(node):
+        if snapshot.age(last_seen(event)) <= oldest:
+            last.setdefault(event.get("reason"), event)
+    return sorted(last.values(), key=lambda event: event.get("reason") not in _OF_MEMORY)[:_QUOTED_EVENTS]
+
+
+def _of_node(snapshot: Snapshot, ref: Ref, failing: Sequence[_Failing]) -> Finding:
+    said = failing[0].said
+    since = str(said.get("lastTransitionTime") or "")
+    reason, message = _named_after_type(said)
+    message = message or f"{said.get('type')} is {said.get('status')}"
+    events = _last_warnings(snapshot, ref, since)
+    if events and truth_of(said) == "Unknown":
+        last = events[0]
+        message = f"{message.rstrip('.')}; at {last_seen(last)} it warned of {of_event(ref, last).text}"
+    first, *further = (of_condition(ref, found.said) for found in failing[:_QUOTED_CONDITIONS])
+    return Finding.of(
+        NODE_UNHEALTHY,
+        ref,
+        message,
+        first,
+        *(of_event(ref, event) for event in events),
+        *further,
+        reason=reason,
+        remediation=f"Read its conditions and Events: `{ref.kubectl('describe')}`",
+        since=since,
+    )
+
+
+def _of_object(snapshot: Snapshot, ref: Ref, status: Status, failing: Sequence[_Failing]) -> Finding:
+    item, first = snapshot.get(ref), failing[0]
+    said = first.said
+    since = str(said.get("lastTransitionTime") or "")
+    # The default of a schema has the year 1970.
+    since = created(item) if since.startswith(("1970", "0001")) else since
+    events = _recent_events(snapshot, ref, since)
+    event_message = line(events[0].get("message")) if events else ""
+    reason, message = str(said.get("reason") or ""), line(said.get("message"))
+    if not _ONE_WORD.fullmatch(reason):
+        reason, message = _named_after_type(said)
+    retries = bool(events) and condition(item, "Reconciling").get("reason") == "ProgressingWithRetry"
+    under_way = polarity.is_under_way(said) and not retries
+    if retries and polarity.is_under_way(said):
+        reason, message = str(events[0].get("reason")), event_message
+    elif event_message not in message and len(message) < _TERSE_CHARACTERS:
+        message = "; ".join(filter(None, (message, event_message)))
+    message = ": ".join(filter(None, (first.place, message or f"{said.get('type')} is {said.get('status')}")))
+    young = under_way and snapshot.age(since) < _grace_seconds(snapshot, ref, said)
+    remediation = f"Read its whole status: `{ref.kubectl('describe')}`"
+    if under_way and not young and since:
+        message += f"; it has been so since {since}"
+    if under_way and truth_of(said) == "Unknown" and not events:
+        message += reconciliation.naming_controller(snapshot, ref)
+        remediation = reconciliation.advice(snapshot, ref)
+    references = snapshot.derived(References).of.get(ref, ())
+    return Finding.of(
+        CONDITION_FAILED,
+        ref,
+        message,
+        *(of_condition(ref, found.said) for found in failing[:_QUOTED_CONDITIONS]),
+        *(of_event(ref, event) for event in events),
+        reason=reason,
+        remediation=remediation,
+        level=_level(snapshot, ref, said),
+        related=(reference.target for reference in references if reference.where == "its scaleTargetRef"),
+        latent=status.is_ready and not first.part.path and not polarity.is_bad_type(said),
+        young=young,
+        since=since,
+        # Flux tries again only after a change.
+        permanent=reason == "BuildFailed" or condition(item, "Stalled").get("status") == "True",
+    )
+
+
+def _level(snapshot: Snapshot, ref: Ref, said: JsonObject) -> Level:
+    """What nothing uses, and says only that it is not set up or served, may be an optional feature."""
+    if _is_advice(said):
+        return "warning"
+    if ref in snapshot.derived(References).to or polarity.has_failed_reason(said):
+        return "problem"
+    unused_class = ref.kind == "GatewayClass" and snapshot.knows("Gateway") and truth_of(said) == "Unknown"
+    return "warning" if unused_class or _NOT_SET_UP.search(line(said.get("message"))) else "problem"
+
+
+def _grace_seconds(snapshot: Snapshot, ref: Ref, said: JsonObject) -> float:
+    """What has a time limit, or waits for others, is judged by that; what goes wrong below it is reported itself."""
+    item = snapshot.get(ref)
+    spec = table(item, "spec")
+    if polarity.is_of_a_backup(said) or tasks.copies_data(ref):
+        return _BACKUP_GRACE_SECONDS
+    timeout = duration(spec.get("timeout")).total_seconds()
+    waits = ref in snapshot.derived(Pods).of or applied(snapshot, ref, item) or spec.get("dependsOn")
+    return max(timeout, _DEPENDENT_GRACE_SECONDS) if timeout or waits else CONDITION_FAILED.grace

@@ -1,0 +1,173 @@
+"""Failures that a status tells without a condition: by a phase, a state, a health, a result or an error."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Level, Rule
+from clusterspec.health.fields import created, line, of_event
+from clusterspec.health.operators import descriptions
+from clusterspec.health.operators.failure_words import camel_case, names_failure, names_ill_state, words
+from clusterspec.health.operators.status_parts import Part, Status
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import table
+
+STATUS_FAILED = Rule(
+    "StatusFailed",
+    summary="A phase, state, health or result in the status of an object is a failure; the finding has that word.",
+    remediation="Correct what its status names.",
+    failing="Last night's Backup has the phase `PartiallyFailed`.",
+    harmless="A later Backup of the same schedule has completed.",
+    check="conditions",
+    grace=90,
+)
+KNOWN_STATE = Rule(
+    "KnownState",
+    summary="An object is in a state that an entry about its operator calls a problem or a warning.",
+    remediation="Correct what its status names.",
+    failing="An Application of Argo CD that syncs automatically has been `Missing` for days.",
+    harmless="It is synced by hand, and nobody has done so yet.",
+    check="conditions",
+)
+
+_ERROR_KEYS = (
+    "error",
+    "attachError",
+    "detachError",
+    "errorMessage",
+    "errorMsg",
+    "errMsg",
+    "errorDescription",
+    "failureMessage",
+)
+_TEXT_KEYS = (*_ERROR_KEYS, "message", "failureReason", "reason", "lastError", "description", "logs")
+_MEASURED = frozenset({"health", "robustness", "result", "sync", "backup", "last", "latest"})
+"""Words of a field that says how the work goes, while Ready may only say that the operator has set it all up."""
+# Warning, HEALTH_WARN
+_WARNS = re.compile(r"(?i)(?:health_)?warn(?:ing)?")
+_WAITS = re.compile(r"(?i)pending|not ?ready")
+_LONGEST_REASON_WORDS = 4
+_QUOTED_TEXTS = 3
+
+
+def failures(snapshot: Snapshot, ref: Ref, status: Status, *, at_rest: bool) -> Iterator[Finding]:
+    """Yield the findings of an object's fields, the outermost first. at_rest: only errors count."""
+    for part in status.parts:
+        for key, state in part.states().items():
+            if names_failure(state) or (not at_rest and (names_ill_state(state) or _WARNS.fullmatch(state))):
+                yield _of_state(ref, part, key, _level(status, part, key))
+    if not (status.works or at_rest):
+        yield from _waiting(snapshot, ref, status.top)
+    if not status.works:
+        yield from _of_error(snapshot, ref, status.top)
+
+
+def _level(status: Status, part: Part, key: str) -> Level:
+    """A field against the object's own verdict is only a warning, unless it measures the work itself."""
+    if _WARNS.fullmatch(part.fields[key]):
+        return "warning"
+    contradicted = status.works if part.path else status.is_ready
+    measured = not _MEASURED.isdisjoint(words(" ".join((*part.path[:1], key))))
+    return "problem" if measured or not contradicted else "warning"
+
+
+def _of_state(ref: Ref, part: Part, key: str, level: Level) -> Finding:
+    state = line(part.fields[key])
+    text = _text(part) or (_texts_below(part) if part.path else "")
+    # "its health is Degraded" reads better than "its health.status is Degraded".
+    field = ".".join(part.path if part.path and key == "status" else (*part.path, key))
+    return Finding.of(
+        STATUS_FAILED,
+        ref,
+        ": ".join(filter(None, (f"its {field} is {state}", text))),
+        Evidence(f"status of {ref}", text or state),
+        reason=camel_case(state) if len(words(state)) <= _LONGEST_REASON_WORDS else "",
+        remediation=_advice(ref),
+        level=level,
+        since=part.ended(),
+    )
+
+
+def _advice(ref: Ref) -> str:
+    return f"Read its whole status: `{ref.kubectl('describe')}`"
+
+
+def _text(part: Part, keys: Iterable[str] = _TEXT_KEYS) -> str:
+    """Return the first explanation among its fields; an error may be a table with a message."""
+    texts = (table(part.fields, key).get("message") or part.fields.get(key) for key in keys)
+    return line(next((text for text in texts if isinstance(text, str) and text), ""))
+
+
+def _texts_below(part: Part) -> str:
+    """Return the messages of a table of details, such as Ceph's ``details.OSD_FULL.message``."""
+    return _joined(descriptions.values_at(part.fields, "*.*.message"))
+
+
+def _joined(values: Iterable[object]) -> str:
+    texts = [*dict.fromkeys(value for value in values if isinstance(value, str) and value)]
+    return line("; ".join(texts[:_QUOTED_TEXTS]))
+
+
+def _waiting(snapshot: Snapshot, ref: Ref, top: Part) -> Iterator[Finding]:
+    """To be pending is no failure, unless the status or an Event says what is in the way."""
+    events = snapshot.events(ref)[:1]
+    for key in ("phase", "state"):
+        state = top.states().get(key, "")
+        if not _WAITS.fullmatch(state) or not (_text(top) or events):
+            continue
+        text = _text(top) or line(events[0].get("message"))
+        yield Finding.of(
+            STATUS_FAILED,
+            ref,
+            f"its {key} is {state}: {text}",
+            Evidence(f"status of {ref}", text) if _text(top) else of_event(ref, events[0]),
+            reason=camel_case(state),
+            remediation=_advice(ref),
+            young=not events and _is_new(snapshot, ref),
+        )
+
+
+def _of_error(snapshot: Snapshot, ref: Ref, top: Part) -> Iterator[Finding]:
+    if text := _text(top, _ERROR_KEYS):
+        evidence = Evidence(f"status of {ref}", text)
+        yield Finding.of(STATUS_FAILED, ref, text, evidence, reason="Error", remediation=_advice(ref))
+    elif top.fields.get("healthy") is False:
+        yield Finding.of(
+            STATUS_FAILED,
+            ref,
+            ": ".join(filter(None, ("its status says that it is not healthy", _text(top)))),
+            reason="Unhealthy",
+            remediation=_advice(ref),
+            young=_is_new(snapshot, ref),
+        )
+
+
+def _is_new(snapshot: Snapshot, ref: Ref) -> bool:
+    return snapshot.age(created(snapshot.get(ref))) < STATUS_FAILED.grace
+
+
+def known_failure(snapshot: Snapshot, ref: Ref) -> Finding | None:
+    """Return the finding of an entry about the object's operator."""
+    item = snapshot.get(ref)
+    entry = descriptions.meaning(snapshot, item)
+    if entry is None or entry.means not in {"problem", "warning"}:
+        return None
+    text = _joined(value for path in entry.quote for value in descriptions.values_at(item, path))
+    fields = (
+        Evidence(f"{path} of {ref}", line(value))
+        for path in entry.when
+        for value in descriptions.values_at(item, path)[:1]
+        if path.startswith("status.") and isinstance(value, str | int)
+    )
+    return Finding.of(
+        KNOWN_STATE,
+        ref,
+        ": ".join(filter(None, (entry.why, text))),
+        *fields,
+        remediation=_advice(ref),
+        level="problem" if entry.means == "problem" else "warning",
+        since=entry.began(item) if entry.since else "",
+    )

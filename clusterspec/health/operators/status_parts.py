@@ -1,0 +1,145 @@
+"""The status of an object of any kind, taken apart: which of its parts tell of the present, and its own verdict."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from fnmatch import fnmatchcase
+from typing import Any, cast
+
+from clusterspec.health.operators import descriptions
+from clusterspec.health.operators.failure_words import camel_case
+from clusterspec.health.snapshot import Snapshot, moment
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
+
+SUMMARIES = ("Ready", "Available", "Healthy")
+"""The conditions that speak for a whole object, the most telling first."""
+# history, previousHealth, recentMaintenance, desiredState, lastState, lastAppliedSpec, Crossplane's atProvider
+_NOT_THE_PRESENT = re.compile(
+    r"(?i:histor|^(?:prev|recent|past|deprecated|desire|expected|requested|target(?:state|phase|status)))|"
+    r"^last(?:State|Phase)$|(?:Spec|Template)$|^(?:spec|template|events|log|inventory|atProvider|conditions)$"
+)
+# phase, syncStatus, currentState, overall_health
+_STATE_KEY = re.compile(
+    r"(?:^|[_-])(?:status|state|phase|health|result|robustness)$|(?:Status|State|Phase|Health|Result)$"
+)
+# finishedAt, completionTime, completeTimestamp, terminationTime, stoppedAt
+_END_KEY = re.compile(
+    r"(?i)(?:finish(?:ed)?|complet(?:ed?|ion)|end(?:ed)?|termination|stopped)(?:at|time|timestamp)?"
+)
+_SUCCEEDED = re.compile(r"(?i)succe(?:eded|ss|ssful)|completed?")
+_WORKING = re.compile(
+    r"(?i)ready|running|healthy|available|active|attached|ok|green|bound|deployed|operational"
+)
+_DEEPEST = 4
+
+
+@dataclass(frozen=True, slots=True)
+class Part:
+    """A table in a status. path: the keys that lead to it, without places in lists; empty for the status itself."""
+
+    path: tuple[str, ...]
+    fields: JsonObject
+
+    def conditions(self) -> list[JsonObject]:
+        """Return its conditions, from a list or a map. Some controllers append, so of each type the last."""
+        written = self.fields.get("conditions")
+        every = tables(written) or [
+            {"type": name, **table(said)} for name, said in table(written).items() if table(said)
+        ]
+        return list({str(said.get("type")): said for said in every}.values())
+
+    def summary(self) -> JsonObject | None:
+        """Return the condition that speaks for all of it."""
+        by_type = {type_of(said): said for said in self.conditions()}
+        return next((by_type[name] for name in SUMMARIES if name in by_type), None)
+
+    def states(self) -> dict[str, str]:
+        """Return its fields that are named as a state, a phase, a health or a result."""
+        return {
+            key: value
+            for key, value in self.fields.items()
+            if isinstance(value, str) and _STATE_KEY.search(key) and not _NOT_THE_PRESENT.search(key)
+        }
+
+    def ended(self) -> str:
+        """Return when the task that it describes ended; "" if it does not say."""
+        times = (value for key, value in self.fields.items() if _END_KEY.fullmatch(key))
+        return next((str(time) for time in times if moment(time)), "")
+
+
+class Status:
+    """The status of an object, without what the entries about its operator say to ignore.
+
+    Attributes:
+        top: the status itself.
+        parts: it, and the tables in it that tell of the object's present.
+        summary: its condition Ready, Available or Healthy.
+        is_ready: that condition is true.
+        has_succeeded: it is a task that says so.
+        works: by a condition, a phase or a switch it says that as a whole it is well.
+
+    """
+
+    def __init__(self, snapshot: Snapshot, item: JsonObject) -> None:
+        fields: object = table(item, "status")
+        for entry in descriptions.entries_for(snapshot, item):
+            for path in entry.ignore:
+                fields = _without(fields, descriptions.steps(path)[1:])
+        self.top = Part((), table(fields))
+        self.summary = self.top.summary()
+        self.is_ready = self.summary is not None and truth_of(self.summary) == "True"
+        overall = [value for key, value in self.top.states().items() if key in {"phase", "state", "status"}]
+        self.has_succeeded = any(map(_SUCCEEDED.fullmatch, overall))
+        self.works = (
+            self.is_ready
+            or self.has_succeeded
+            or any(map(_WORKING.fullmatch, self.top.states().values()))
+            or any(self.top.fields.get(key) is True for key in ("ready", "readyToUse", "healthy"))
+        )
+        # The attempts that failed on the way to a success no longer matter.
+        self.parts = [self.top] if self.has_succeeded else [*_parts(self.top)]
+
+
+def type_of(said: JsonObject) -> str:
+    """Return the type of a condition as Kubernetes would spell it: "AppReady" for "example.org/app-ready"."""
+    return camel_case(str(said.get("type") or "").rpartition("/")[2])
+
+
+def truth_of(said: JsonObject) -> str:
+    """Return "True", "False" or "Unknown". Argo CD's conditions have no status, and exist only while they hold."""
+    return str(said.get("status", "True")).title()
+
+
+def _parts(part: Part) -> Iterator[Part]:
+    yield part
+    for key, value in part.fields.items() if len(part.path) < _DEEPEST else ():
+        if not isinstance(value, dict | list) or _NOT_THE_PRESENT.search(key):
+            continue
+        listed = tables(cast("object", value))
+        for fields in listed or [table(cast("object", value))]:
+            inner = Part((*part.path, key), fields)
+            # Among several, a task that has ended is a record. Another object speaks for itself.
+            is_record = (listed or part.path) and inner.ended()
+            if fields and not is_record and not ("kind" in fields and "name" in fields):
+                yield from _parts(inner)
+
+
+def _without(node: object, steps: Sequence[tuple[str, str]]) -> object:
+    if isinstance(node, list):
+        return [_without(member, steps) for member in cast("list[Any]", node)]
+    if not isinstance(node, dict):
+        return node
+    (pattern, condition_type), below = steps[0], steps[1:]
+    kept: JsonObject = {}
+    for key, value in cast("JsonObject", node).items():
+        if not fnmatchcase(key, pattern):
+            kept[key] = value
+        elif condition_type and isinstance(value, list):
+            kept[key] = [said for said in tables(cast("object", value)) if said.get("type") != condition_type]
+        elif condition_type:
+            kept[key] = {name: said for name, said in table(value).items() if name != condition_type}
+        elif below:
+            kept[key] = _without(value, below)
+    return kept

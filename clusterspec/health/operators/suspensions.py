@@ -1,0 +1,73 @@
+"""What a person has suspended or paused, and not resumed."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.operators.rules import SUSPENDED
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.workloads.stalled_rollouts import PAUSED
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
+
+# kubectl-patch, kubectl-rollout, flux; a dashboard passes on the name of the browser
+_MANAGER_OF_A_PERSON = re.compile(r"kubectl.*|flux|k9s|Mozilla")
+_SWITCHES = {"suspend": SUSPENDED, "paused": PAUSED}
+
+
+def analyze(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the objects whose switch was set apart from their manifests. One that a manifest has is meant."""
+    for ref, item in snapshot.objects.items():
+        for switch, rule in _SWITCHES.items():
+            if write := _write_by_hand(item, switch):
+                yield _stopped(rule, ref, switch, write)
+
+
+def is_suspended(item: JsonObject) -> bool:
+    """Whether its controller is told to leave an object alone, so that its status says nothing of the present."""
+    return any(table(item, "spec").get(switch) is True for switch in _SWITCHES)
+
+
+def is_suspended_by_hand(item: JsonObject) -> bool:
+    """Whether a person has suspended or paused an object apart from its manifest.
+
+    item: of a snapshot, or as the API returns it.
+    """
+    return any(_write_by_hand(item, switch) for switch in _SWITCHES)
+
+
+def _write_by_hand(item: JsonObject, switch: str) -> JsonObject | None:
+    if table(item, "spec").get(switch) is not True or "deletionTimestamp" in item["metadata"]:
+        return None
+    writes = [
+        write for write in tables(item["metadata"].get("managedFields")) if switch in _spec_fields(write)
+    ]
+    # kubectl that applies a whole manifest owns other fields too.
+    by_hand = all(
+        _MANAGER_OF_A_PERSON.fullmatch(str(write.get("manager"))) and _spec_fields(write) == [switch]
+        for write in writes
+    )
+    return writes[0] if writes and by_hand else None
+
+
+def _spec_fields(write: JsonObject) -> list[str]:
+    """Return the fields of the spec that a manager owns. A snapshot has them as "spec.path", the API as "f:path"."""
+    named = [name.removeprefix("spec.") for name in write.get("fields") or () if name.startswith("spec.")]
+    return named or [name[2:] for name in table(write, "fieldsV1", "f:spec") if name.startswith("f:")]
+
+
+def _stopped(rule: Rule, ref: Ref, switch: str, write: JsonObject) -> Finding:
+    since = str(write.get("time") or "")
+    effect = "it starts no Jobs" if ref.kind == "CronJob" else "no change of it takes effect"
+    return Finding.of(
+        rule,
+        ref,
+        f"it was {rule.reason.lower()} by hand{since and f' at {since}'}, so {effect}",
+        Evidence(f"managed fields of {ref}", f"{write['manager']} has set spec.{switch}"),
+        check="jobs" if ref.kind == "CronJob" else "conditions",
+        latent=True,
+        since=since,
+    )

@@ -1,0 +1,128 @@
+"""Objects that stand for one run of something, such as a Backup, and when their failure has become history."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Hashable
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import condition, conditions, created, labels, owner
+from clusterspec.health.gitops.appliers import applier
+from clusterspec.health.operators import overdue
+from clusterspec.health.operators.polarity import has_failed_reason
+from clusterspec.health.operators.status_parts import Part, Status
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, table
+
+# Kinds: Backup, PipelineRun, CertificateRequest, VirtualMachineInstanceMigration, DataUpload
+_TASK_KIND = re.compile(
+    r"(?:Run|Backup|Restore|Request|Order|Workflow|Snapshot|Job|Migration|Upload|Download)$"
+)
+_COPYING_KIND = re.compile(r"(?:Backup|Restore|Upload|Download)$")
+# daily-20260310010000, web-1-2817364521
+_NUMBERED_NAME = re.compile(r"(.*-)(?:\d{8,}|\d+-\d{6,})")
+# Labels: velero.io/schedule-name, cnpg.io/scheduled-backup, RecurringJob, workflows.argoproj.io/cron-workflow
+_SCHEDULE_LABEL = re.compile(r"(?i)(?:^|/)(?:schedule|recurring|cron)(?!r)[\w-]*$")
+_REPLACED_SECONDS = 86400
+"""A single task counts for so long if a later one of its kind has succeeded,"""
+_EXPIRY_SECONDS = 14 * 86400
+"""and for so long if none has."""
+
+
+def _plain_kind(ref: Ref) -> str:
+    return ref.kind.partition(".")[0]
+
+
+def copies_data(ref: Ref) -> bool:
+    """Whether an object is a backup or a restore, which may rightly take hours."""
+    return bool(_COPYING_KIND.search(_plain_kind(ref)))
+
+
+def _is_task(ref: Ref, item: JsonObject) -> bool:
+    named_so = _TASK_KIND.search(_plain_kind(ref)) or Part((), table(item, "status")).ended()
+    return bool(item and named_so) and ref.kind not in {"Job", "CronJob"} and not overdue.schedules_of(item)
+
+
+def is_history(snapshot: Snapshot, ref: Ref) -> bool:
+    """Whether the failure of a task no longer counts.
+
+    The last run of a schedule always counts. An earlier one does not, nor a step of a task that is over, nor a single
+    task that is old.
+    """
+    item, parent = snapshot.get(ref), owner(snapshot, ref)
+    above = snapshot.get(parent) if parent else {}
+    if above.get("kind") == "Certificate" and not condition(above, "Issuing"):
+        return condition(above, "Ready").get("status") == "True"
+    if parent and _is_task(parent, above) and (_has_succeeded(snapshot, above) or _is_over(snapshot, parent)):
+        return True
+    return _is_task(ref, item) and _is_over(snapshot, ref)
+
+
+def _is_over(snapshot: Snapshot, ref: Ref) -> bool:
+    item = snapshot.get(ref)
+    series = _series_of(snapshot, ref)
+    if series and snapshot.derived(_newest_of_series)[series] > created(item):
+        return True
+    scheduled = _schedule_label(item) or _NUMBERED_NAME.fullmatch(ref.name) or owner(snapshot, ref)
+    # What Git declares is still wanted.
+    if scheduled or applier(item) or not _ended(item):
+        return False
+    replaced = snapshot.derived(_newest_success).get((ref.kind, ref.namespace), "") > created(item)
+    return snapshot.age(_ended(item)) > (_REPLACED_SECONDS if replaced else _EXPIRY_SECONDS)
+
+
+def _ended(item: JsonObject) -> str:
+    """Return when a task ended; "" if its controller still tries, as for KEDA's ScaledJob, which is no single run."""
+    status = Part((), table(item, "status"))
+    summary = status.summary()
+    if summary and summary.get("status") != "True":
+        return status.ended()
+    changes = (str(said.get("lastTransitionTime") or "") for said in conditions(item))
+    return status.ended() or max((*changes, created(item)))
+
+
+def _has_succeeded(snapshot: Snapshot, item: JsonObject) -> bool:
+    ends = [condition(item, name) for name in ("Succeeded", "Complete", "Completed")]
+    return Status(snapshot, item).has_succeeded or any(
+        said.get("status") == "True" and not has_failed_reason(said) for said in ends
+    )
+
+
+def _schedule_label(item: JsonObject) -> str:
+    return next((value for key, value in labels(item).items() if _SCHEDULE_LABEL.search(key)), "")
+
+
+def _series_of(snapshot: Snapshot, ref: Ref) -> Hashable:
+    """Return what the runs of one task share: the stem of their names, or else their schedule. None for no series."""
+    item = snapshot.get(ref)
+    numbered = _NUMBERED_NAME.fullmatch(ref.name)
+    if ref.kind.endswith("Request"):
+        numbered = numbered or re.fullmatch(r"(.*-)\w+", ref.name)
+    stem = item["metadata"].get("generateName") or (numbered[1] if numbered else "")
+    shared = re.sub(r"\d+-$", "", stem) or _schedule_label(item) or owner(snapshot, ref)
+    # One schedule may copy several volumes.
+    source = str(
+        table(item, "spec", "source").get("persistentVolumeClaimName") or labels(item).get("backup-volume")
+    )
+    return (ref.kind, ref.namespace, shared, source) if shared else None
+
+
+def _tasks(snapshot: Snapshot) -> dict[Ref, JsonObject]:
+    return {ref: item for ref, item in snapshot.objects.items() if _is_task(ref, item)}
+
+
+def _newest_of_series(snapshot: Snapshot) -> dict[Hashable, str]:
+    newest = defaultdict[Hashable, str](str)
+    for ref, item in snapshot.derived(_tasks).items():
+        series = _series_of(snapshot, ref)
+        newest[series] = max(newest[series], created(item))
+    return newest
+
+
+def _newest_success(snapshot: Snapshot) -> dict[tuple[str, str], str]:
+    newest = defaultdict[tuple[str, str], str](str)
+    for ref, item in snapshot.derived(_tasks).items():
+        if _has_succeeded(snapshot, item):
+            newest[ref.kind, ref.namespace] = max(newest[ref.kind, ref.namespace], created(item))
+    return newest

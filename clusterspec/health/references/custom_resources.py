@@ -1,0 +1,134 @@
+"""What a custom resource refers to, by the conventions that most of them share."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from typing import Any, cast
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.causes.model import CERTIFICATE, Need, Reference
+from clusterspec.health.fields import condition, template
+from clusterspec.health.ingress import route_backends
+from clusterspec.health.network.service_names import called_in
+from clusterspec.health.references.pods import of_pod, of_present_pods
+from clusterspec.health.snapshot import Snapshot, kind_of
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
+
+_KINDS_BY_FIELD = (
+    # secretRef, passwordSecretKeyRef
+    (re.compile(r"(?i).*secret(?:key)?refs?|certificateRefs"), "Secret"),
+    (re.compile(r"(?i).*configmap(?:key)?refs?"), "ConfigMap"),
+    (re.compile(r"serviceAccountRef"), "ServiceAccount"),
+    (re.compile(r"issuerRef"), "Issuer"),
+    (re.compile(r"(?:secretS|s)toreRef"), "SecretStore"),
+    (re.compile(r"backendRefs?"), "Service"),
+    (re.compile(r"parentRefs"), "Gateway"),
+    (re.compile(r"middlewares"), "Middleware"),
+    (re.compile(r"providerRef"), "Provider"),
+)
+"""The kind of a reference that names none."""
+_NEEDED_BY_EACH_REQUEST = frozenset(
+    {"backendRefs", "parentRefs", "certificateRefs", "middlewares", "extensionRef"}
+)
+# writeConnectionSecretToRef, privateKeySecretRef
+_OUTPUT_FIELD = re.compile(
+    r"(?i)privateKeySecretRef|write|publish|output|destination|toRef$|claimRef|^target"
+)
+_CLUSTER_SCOPED = frozenset({"IngressClass", "GatewayClass", "StorageClass", "Node", "Namespace"})
+_RECORDS_OF_THE_PAST = frozenset({"CertificateRequest", "Order", "Challenge"})
+
+
+def of_custom(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Reference]:
+    """Yield the references of any object for whose kind nothing more is known."""
+    if ref.kind in _RECORDS_OF_THE_PAST or "deletionTimestamp" in item["metadata"]:
+        return
+    spec = table(item, "spec")
+    yield from of_present_pods(snapshot, ref)
+    yield from route_backends.of_route(snapshot, ref, item)
+    if template(item):
+        yield from of_pod(snapshot, ref.namespace, template(item))
+    if ref.kind == "Gateway":
+        yield Reference(Ref("GatewayClass", "", str(spec.get("gatewayClassName"))), "its class")
+    if ref.kind == "IngressRoute":
+        if name := table(spec, "tls").get("secretName"):
+            yield Reference(Ref("Secret", ref.namespace, name), CERTIFICATE)
+        spec = {
+            "routes": [
+                {**route, "backendRefs": route.get("services")} for route in tables(spec.get("routes"))
+            ]
+        }
+    if ref.kind == "ExternalSecret" and not _reads_its_store(spec):
+        spec = {key: value for key, value in spec.items() if key != "secretStoreRef"}
+    if chart := table(item, "status").get("helmChart"):
+        namespace, _, name = str(chart).partition("/")
+        yield Reference(Ref("HelmChart", namespace, name), "its chart", "perhaps")
+    yield from _in_field(snapshot, ref, "spec", spec)
+
+
+def _reads_its_store(spec: JsonObject) -> bool:
+    """An entry of an ExternalSecret with a sourceRef comes from a generator, or from a store of its own."""
+    entries = [*tables(spec.get("data")), *tables(spec.get("dataFrom"))]
+    return not entries or not all(table(entry, "sourceRef") for entry in entries)
+
+
+def _in_field(snapshot: Snapshot, ref: Ref, field: str, value: object) -> Iterator[Reference]:
+    """Yield the references in the value of a field, at any depth."""
+    if isinstance(value, list):
+        for element in cast("list[Any]", value):
+            yield from _in_field(snapshot, ref, field, element)
+    elif isinstance(value, dict):
+        mapping = cast("JsonObject", value)
+        if target := _target(snapshot, ref, field, mapping):
+            key, port = mapping.get("key") or mapping.get("valuesKey") or "", mapping.get("port")
+            yield Reference(
+                target,
+                where=CERTIFICATE if field == "certificateRefs" else f"its {field}",
+                need=_need(snapshot, ref, field, mapping, target),
+                key=str(key) if target.kind in {"Secret", "ConfigMap"} else "",
+                port=port if isinstance(port, int | str) else 0,
+            )
+        for inner_field, inner in mapping.items():
+            # A template's references are those of the objects that are made from it.
+            if inner_field != "template" and not inner_field.endswith(("Template", "Spec")):
+                yield from _in_field(snapshot, ref, inner_field, inner)
+    else:
+        yield from called_in(snapshot, ref.namespace, value, f"its {field}")
+
+
+def _need(snapshot: Snapshot, ref: Ref, field: str, mapping: JsonObject, target: Ref) -> Need:
+    if mapping.get("optional") or mapping.get("weight") == 0 or _OUTPUT_FIELD.search(field):
+        return "perhaps"
+    is_ready = condition(snapshot.get(ref), "Ready").get("status") == "True"
+    if is_ready and target.kind == "Secret" and target not in snapshot.objects and "namespace" not in mapping:
+        # An operator may mean its own namespace.
+        return "perhaps" if any(secret.name == target.name for secret in snapshot.of("Secret")) else "start"
+    return "now" if field in _NEEDED_BY_EACH_REQUEST else "start"
+
+
+def _target(snapshot: Snapshot, ref: Ref, field: str, mapping: JsonObject) -> Ref | None:
+    """Return the object that a mapping names, if it is a reference."""
+    if field == "ca" and mapping.get("secretName"):
+        mapping, field = {"name": mapping["secretName"]}, "secretRef"
+    elif mapping.get("type") in ("Secret", "ConfigMap"):
+        mapping, field = {**mapping, "kind": mapping["type"]}, "Ref"
+    name = mapping.get("name")
+    # Traefik's auth@file is no object.
+    if not isinstance(name, str) or not name or "@" in name:
+        return None
+    implied = ref.kind if field == "dependsOn" else _kind_of_field(field)
+    if not (implied or (mapping.get("kind") and field.endswith(("Ref", "Refs", "From")))):
+        return None
+    group = mapping.get("group") or mapping.get("apiGroup")
+    version = f"{group}/" if group and group != "core" else mapping.get("apiVersion")
+    kind = kind_of(str(mapping.get("kind") or implied), str(version) if version else None)
+    if kind in _CLUSTER_SCOPED or kind.startswith("Cluster") or Ref(kind, "", name) in snapshot.objects:
+        return Ref(kind, "", name)
+    if namespace := str(mapping.get("namespace") or ref.namespace):
+        return Ref(kind, namespace, name)
+    # An object without a namespace means that of its controller.
+    return next((other for other in snapshot.of(kind) if other.name == name), Ref(kind, "", name))
+
+
+def _kind_of_field(field: str) -> str:
+    return next((kind for pattern, kind in _KINDS_BY_FIELD if pattern.fullmatch(field)), "")

@@ -1,0 +1,172 @@
+"""What each object refers to, and who refers to it."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterator
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.causes.model import CERTIFICATE, Need, Reference
+from clusterspec.health.fields import WORKLOADS
+from clusterspec.health.ingress.classes import serves_its_secrets
+from clusterspec.health.network.addresses import addresses
+from clusterspec.health.network.service_names import published, service_named
+from clusterspec.health.references.custom_resources import of_custom
+from clusterspec.health.references.pods import of_pod, of_workload
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, part, parts, table
+
+__all__ = [
+    "CERTIFICATE",
+    "NAMES_A_SECRET",
+    "ROUTES",
+    "SUPPLIERS",
+    "WEBHOOKS",
+    "Need",
+    "Reference",
+    "References",
+    "covers",
+    "of_pod",
+    "published",
+    "service_named",
+]
+ROUTES = ("Ingress", "HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute", "IngressRoute")
+WEBHOOKS = ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration")
+# nginx.ingress.kubernetes.io/auth-tls-secret: shop/clients
+NAMES_A_SECRET = re.compile(r"nginx\.ingress\.kubernetes\.io/(auth|auth-tls|proxy-ssl)-secret")
+"""Annotations of an Ingress whose value is the name of a Secret."""
+SUPPLIERS = frozenset({"its issuerRef", "its secretStoreRef", "its storeRef"})
+"""References to what an object gets its content from."""
+_MIDDLEWARES_ANNOTATION = "traefik.ingress.kubernetes.io/router.middlewares"
+# shop-login@kubernetescrd
+_MIDDLEWARE = re.compile(r"([\w.-]+)@kubernetescrd")
+_WITH_PODS = frozenset({*WORKLOADS, "Pod", "Job", "CronJob"})
+
+
+class References:
+    """`snapshot.derived(References)`.
+
+    Attributes:
+        of: the references of each object. Pods have none but for their claims, if their workload has a template.
+        to: who refers to each object.
+        makers: the objects that write each Secret.
+
+    """
+
+    def __init__(self, snapshot: Snapshot) -> None:
+        self.of: dict[Ref, tuple[Reference, ...]] = {}
+        self.to = defaultdict[Ref, list[tuple[Ref, Reference]]](list)
+        self.makers = defaultdict[Ref, list[Ref]](list)
+        for ref, item in snapshot.objects.items():
+            if references := tuple(dict.fromkeys(_references(snapshot, ref, item))):
+                self.of[ref] = references
+            for reference in references:
+                self.to[reference.target].append((ref, reference))
+            if name := _secret_written_by(ref, item):
+                self.makers[Ref("Secret", ref.namespace, name)].append(ref)
+
+
+def covers(pattern: str, host: str) -> bool:
+    """Whether a name, which may begin with a wildcard, stands for a host."""
+    return pattern == host or (pattern.startswith("*.") and host.partition(".")[2] == pattern[2:])
+
+
+def _secret_written_by(ref: Ref, item: JsonObject) -> str:
+    """Return the name of the Secret that a Certificate, an ExternalSecret, a SealedSecret or the like writes."""
+    spec = table(item, "spec")
+    if ref.kind == "Certificate":
+        return str(spec.get("secretName") or "")
+    if ref.kind.endswith("Secret") and ref.kind not in {"Secret", "PushSecret"}:
+        return str(table(spec, "target").get("name") or table(spec, "destination").get("name") or ref.name)
+    return ""
+
+
+def _references(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Reference]:
+    spec = table(item, "spec")
+    if ref.kind in _WITH_PODS:
+        yield from of_workload(snapshot, ref, item)
+    elif ref.kind == "Ingress":
+        yield from _of_ingress(ref, spec, has_secrets=serves_its_secrets(snapshot, item))
+        yield from _of_annotations(snapshot, ref, part(item, "metadata", "annotations"))
+    elif ref.kind in WEBHOOKS:
+        for webhook in parts(item, "webhooks"):
+            yield from _of_server(part(webhook, "clientConfig", "service"), f"the webhook {webhook['name']}")
+    elif ref.kind == "APIService":
+        yield from _of_server(part(spec, "service"), "its server")
+    elif ref.kind in {"RoleBinding", "ClusterRoleBinding"}:
+        role = part(item, "roleRef")
+        yield Reference(
+            Ref(role["kind"], ref.namespace if role["kind"] == "Role" else "", role["name"]), "its role"
+        )
+    elif ref.kind == "PersistentVolumeClaim":
+        yield from _of_claim(spec)
+    elif ref.kind == "Service":
+        yield from _of_service(snapshot, spec)
+    elif ref.kind not in {"PersistentVolume", "Node", "CustomResourceDefinition"}:
+        yield from of_custom(snapshot, ref, item)
+
+
+def _of_service(snapshot: Snapshot, spec: JsonObject) -> Iterator[Reference]:
+    if target := service_named(snapshot, spec.get("externalName") or "", ""):
+        yield Reference(target, "its externalName")
+
+
+def _of_claim(spec: JsonObject) -> Iterator[Reference]:
+    if spec.get("volumeName"):
+        yield Reference(Ref("PersistentVolume", "", spec["volumeName"]), "its volume")
+    elif spec.get("storageClassName"):
+        yield Reference(Ref("StorageClass", "", spec["storageClassName"]), "its class")
+
+
+def _of_server(service: JsonObject, where: str) -> Iterator[Reference]:
+    if service:
+        yield Reference(
+            Ref("Service", service["namespace"], service["name"]), where, port=service.get("port", 443)
+        )
+
+
+def _of_ingress(ingress: Ref, spec: JsonObject, *, has_secrets: bool) -> Iterator[Reference]:
+    rules = [
+        (rule.get("host", ""), path) for rule in parts(spec, "rules") for path in parts(rule, "http", "paths")
+    ]
+    for host, rule in (*rules, ("", {"backend": spec.get("defaultBackend")})):
+        service, path = part(rule, "backend", "service"), rule.get("path") or "/"
+        port = part(service, "port").get("number") or part(service, "port").get("name") or 0
+        # The AWS controller's word for a backend that is no Service.
+        if service and port != "use-annotation":
+            target = Ref("Service", ingress.namespace, service["name"])
+            yield Reference(target, f"the backend of {host or '*'}{path}", port=port, host=host, path=path)
+    if spec.get("ingressClassName"):
+        yield Reference(Ref("IngressClass", "", spec["ingressClassName"]), "its class")
+    for tls in parts(spec, "tls") if has_secrets else ():
+        if tls.get("secretName"):
+            secret = Ref("Secret", ingress.namespace, tls["secretName"])
+            yield from (Reference(secret, CERTIFICATE, host=host) for host in tls.get("hosts") or [""])
+
+
+def _of_annotations(snapshot: Snapshot, ingress: Ref, annotations: JsonObject) -> Iterator[Reference]:
+    for key, value in annotations.items():
+        where = f"its annotation {key.rpartition('/')[2]}"
+        # A snapshot of an earlier release has no names here.
+        if NAMES_A_SECRET.fullmatch(key) and not value.startswith("[redacted"):
+            namespace, _, name = value.rpartition("/")
+            yield Reference(Ref("Secret", namespace or ingress.namespace, name), where)
+        for host, port in addresses(value) if key.endswith("/auth-url") else ():
+            if ".svc" in host and (target := service_named(snapshot, host, "")):
+                yield Reference(target, where, port=port)
+    if snapshot.knows("Middleware"):
+        for name in _MIDDLEWARE.findall(annotations.get(_MIDDLEWARES_ANNOTATION, "")):
+            yield Reference(_middleware(snapshot, ingress, name), "its annotation router.middlewares")
+
+
+def _middleware(snapshot: Snapshot, ingress: Ref, name: str) -> Ref:
+    """Return the Middleware that Traefik knows as NAMESPACE-NAME, or the absent one that was most likely meant."""
+    known = {
+        f"{middleware.namespace}-{middleware.name}": middleware for middleware in snapshot.of("Middleware")
+    }
+    if name in known:
+        return known[name]
+    beside_it = Ref("Middleware", ingress.namespace, name.removeprefix(f"{ingress.namespace}-"))
+    # If that one exists, the annotation lacks its namespace.
+    return Ref("Middleware", "", name) if beside_it in snapshot.objects else beside_it

@@ -1,0 +1,126 @@
+"""The objects that a message or a log blames."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterator
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import template
+from clusterspec.health.logs import signatures
+from clusterspec.health.network.addresses import addresses
+from clusterspec.health.references.index import WEBHOOKS, service_named
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import part, parts, table
+
+NO_NAME = re.compile(rf"{signatures.UNRESOLVED.pattern}|\bnxdomain\b")
+# dial tcp 10.96.0.7:6379: i/o timeout
+NO_ANSWER = re.compile(
+    r"(?i)timed? ?out|etimedout|deadline exceeded|no route to host|unreachable|no response"
+)
+# waiting for db:5432    no endpoints available for service "webhook"
+NO_CONNECTION = re.compile(
+    rf"(?i)refused|no endpoints|(?:can'?t|cannot|could not|failed to|unable to) (?:connect|reach)|waiting for|"
+    rf"unavailable|\b50[234]\b|sealed|{NO_NAME.pattern[4:]}|{NO_ANSWER.pattern[4:]}"
+)
+# failed calling webhook "validate.example.org"
+_WEBHOOK = re.compile(r'(?:failed calling|admission) webhook \\?"([^"\\]+)')
+_QUOTA = re.compile(r"exceeded quota: ([\w.-]+)")
+# secrets "login" not found
+_ABSENT = re.compile(
+    r"(?i)\b(secret|configmap|serviceaccount|persistentvolumeclaim)s? "
+    r"\\?[\"'](?:([\w-]+)/)?([\w.-]+)\\?[\"']:? not found"
+)
+# Flux: timeout waiting for: [Deployment/shop/web status: 'InProgress']
+_AWAITED = re.compile(r"\b([A-Z]\w+)/(?:([\w.-]+)/)?([\w.:-]+) status: ")
+_ADDRESS = re.compile(r"(?<![\d.])\d{1,3}(?:\.\d{1,3}){3}(?![\d.])")
+# lookup cache on 10.96.0.10:53: no such host
+_LOOKUP = re.compile(r"lookup (\S+) on \S+: no such host")
+# wget: bad address 'cache'    getaddrinfo ENOTFOUND cache
+_UNRESOLVED = re.compile(
+    r"(?i)(?:lookup|resolve(?: host)?:?|find|bad address|host name|enotfound|unknownhostexception:|upstream)"
+    r" \\?[\"']?([a-z][a-z0-9.-]*[a-z0-9])(?![a-z0-9.-]*://)"
+)
+_DNS_PORT = 53
+_KINDS = {kind.lower(): kind for kind in ("Secret", "ConfigMap", "ServiceAccount", "PersistentVolumeClaim")}
+
+
+def blamed(snapshot: Snapshot, message: str, namespace: str) -> tuple[Ref, ...]:
+    """Return what a message says is absent, awaited, exceeded or out of reach."""
+    found = [
+        Ref(_KINDS[kind.lower()], space or namespace, name) for kind, space, name in _ABSENT.findall(message)
+    ]
+    found += (Ref(*awaited) for awaited in _AWAITED.findall(message))
+    found += (Ref("ResourceQuota", namespace, name) for name in _QUOTA.findall(message))
+    found += webhooks(snapshot, message)
+    if "unable to handle the request" in message or "unable to fetch metrics" in message:
+        found += (
+            ref
+            for ref in snapshot.of("APIService")
+            if (group := ref.name.partition(".")[2]) and group in message
+        )
+    return tuple(dict.fromkeys((*found, *unreached(snapshot, message, namespace))))
+
+
+def webhooks(snapshot: Snapshot, message: str) -> list[Ref]:
+    """Return the configurations of the webhooks that a message names."""
+    names = _WEBHOOK.findall(message)
+    return [
+        ref
+        for kind in (WEBHOOKS if names else ())
+        for ref, item in snapshot.of(kind).items()
+        if any(webhook["name"] in names for webhook in parts(item, "webhooks"))
+    ]
+
+
+def unreached(snapshot: Snapshot, text: str, namespace: str, *, anywhere: bool = True) -> Iterator[Ref]:
+    """Yield the Services in those lines that tell of a failed connection, the last line first.
+
+    anywhere: a word that is the name of a Service counts, even if it does not stand where a host does.
+    """
+    neighbours = {service.name for service in snapshot.of("Service", namespace)}
+    for said in filter(NO_CONNECTION.search, reversed(text.splitlines())):
+        # A resolver that answers "no such host" works.
+        failure = _LOOKUP.sub(r"lookup \1: no such host", said)
+        hosts = [host for host, _ in addresses(failure, neighbours, anywhere=anywhere)]
+        hosts += _ADDRESS.findall(failure)
+        hosts += _UNRESOLVED.findall(failure) if NO_NAME.search(failure) else ()
+        yield from filter(None, (service_named(snapshot, host, namespace) for host in hosts))
+
+
+def resolvers(snapshot: Snapshot) -> list[Ref]:
+    """Return the Service of the cluster's DNS."""
+    return [
+        ref
+        for ref, service in snapshot.of("Service", "kube-system").items()
+        if any(port["port"] == _DNS_PORT for port in parts(service, "spec", "ports"))
+    ]
+
+
+def controllers(snapshot: Snapshot, group: str, resource: str, verb: str) -> list[Ref]:
+    """Return the workloads whose accounts have a right by its name, which marks the controller of a kind."""
+    roles = {
+        ref.name
+        for ref, role in snapshot.of("ClusterRole").items()
+        for rule in parts(role, "rules")
+        if group in (rule.get("apiGroups") or ())
+        and {resource, "*" if group else resource} & {*(rule.get("resources") or ())}
+        and {verb, "*"} & {*(rule.get("verbs") or ())}
+    }
+    return [
+        workload
+        for binding in snapshot.of("ClusterRoleBinding").values()
+        if part(binding, "roleRef").get("name") in roles
+        for subject in parts(binding, "subjects")
+        for workload in snapshot.derived(_by_account).get((subject.get("namespace", ""), subject["name"]), ())
+    ]
+
+
+def _by_account(snapshot: Snapshot) -> dict[tuple[str, str], list[Ref]]:
+    workloads = defaultdict[tuple[str, str], list[Ref]](list)
+    for kind in ("Deployment", "StatefulSet", "DaemonSet"):
+        for ref, item in snapshot.of(kind).items():
+            account = table(template(item), "spec").get("serviceAccountName") or "default"
+            workloads[ref.namespace, account].append(ref)
+    return workloads

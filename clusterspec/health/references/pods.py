@@ -1,0 +1,109 @@
+"""What a pod, or the pods of a workload, refer to."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.causes.model import Reference
+from clusterspec.health.fields import Pods, condition, containers, desired, template
+from clusterspec.health.network.service_names import called_in
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, part, table, tables
+from clusterspec.probes.recovery.templates import Reading, readings
+
+_NAMED_IN_THE_SPEC = {
+    "serviceAccountName": "ServiceAccount",
+    "priorityClassName": "PriorityClass",
+    "runtimeClassName": "RuntimeClass",
+}
+
+
+def of_workload(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Reference]:
+    """Yield the references of a workload that has pods or will start some; its ReplicaSets and pods have none."""
+    if snapshot.derived(Pods).top(ref) != ref or not _is_active(ref, item):
+        return
+    selects_no_node = (
+        ref.kind == "DaemonSet" and not desired(ref, item) and part(item, "status").get("observedGeneration")
+    )
+    if not selects_no_node:
+        yield from of_pod(snapshot, ref.namespace, template(item))
+    yield from of_present_pods(snapshot, ref)
+    if ref.kind == "StatefulSet" and (name := part(item, "spec").get("serviceName")):
+        # Only peers need the names that it gives them.
+        need = "start" if desired(ref, item) > 1 else "perhaps"
+        yield Reference(Ref("Service", ref.namespace, name), "its serviceName", need)
+
+
+def _is_active(ref: Ref, item: JsonObject) -> bool:
+    job_ended = any(condition(item, name).get("status") == "True" for name in ("Complete", "Failed"))
+    pod_ended = part(item, "status").get("phase") in {"Succeeded", "Failed"}
+    at_zero = ref.kind != "DaemonSet" and not desired(ref, item)
+    deleted = "deletionTimestamp" in item["metadata"]
+    return not (job_ended or pod_ended or at_zero or deleted or part(item, "spec").get("suspend"))
+
+
+def of_present_pods(snapshot: Snapshot, workload: Ref) -> Iterator[Reference]:
+    """Yield what the template does not tell: the claims of a StatefulSet, and all of a pod that may differ from it."""
+    item = snapshot.get(workload)
+    spec = table(item, "spec")
+    keeps_old_pods = spec.get("paused") is True or table(spec, "updateStrategy").get("type") == "OnDelete"
+    for _, pod in snapshot.derived(Pods).alive(workload):
+        if keeps_old_pods or part(pod, "status").get("phase") == "Pending" or not template(item):
+            yield from of_pod(snapshot, workload.namespace, pod)
+        elif workload.kind == "StatefulSet":
+            yield from _claims(workload.namespace, table(pod, "spec"))
+
+
+def of_pod(snapshot: Snapshot, namespace: str, pod: JsonObject) -> Iterator[Reference]:
+    """Yield the references of a pod or a template."""
+    spec = table(pod, "spec")
+    for reading in readings(spec, whole_volumes=True):
+        yield from _of_reading(snapshot, namespace, reading)
+    for container in containers(pod):
+        yield from _services_called(snapshot, namespace, container)
+    yield from _claims(namespace, spec)
+    for secret in tables(spec.get("imagePullSecrets")):
+        if secret.get("name"):
+            yield Reference(Ref("Secret", namespace, secret["name"]), "its imagePullSecrets", "start")
+    for field, kind in _NAMED_IN_THE_SPEC.items():
+        if (name := spec.get(field)) and name != "default":
+            yield Reference(
+                Ref(kind, namespace if kind == "ServiceAccount" else "", name), f"its {field}", "start"
+            )
+
+
+def _claims(namespace: str, spec: JsonObject) -> Iterator[Reference]:
+    for volume in tables(spec.get("volumes")):
+        if claim := table(volume, "persistentVolumeClaim").get("claimName"):
+            yield Reference(
+                Ref("PersistentVolumeClaim", namespace, claim), f"the volume {volume.get('name')}", "start"
+            )
+
+
+def _of_reading(snapshot: Snapshot, namespace: str, reading: Reading) -> Iterator[Reference]:
+    """Yield a Secret or ConfigMap that a pod reads, and the Services that such a ConfigMap names."""
+    # Kubernetes publishes it for the account's token.
+    if reading.name == "kube-root-ca.crt":
+        return
+    if reading.how != "variable":
+        where = f"the volume {reading.volume}"
+    elif reading.key:
+        where = f"the variable {reading.target} of container {reading.container}"
+    else:
+        where = f"envFrom of container {reading.container}"
+    source = Ref(reading.kind, namespace, reading.name)
+    yield Reference(source, where, "perhaps" if reading.optional else "start", reading.key)
+    if reading.container and source.kind == "ConfigMap":
+        for key, value in part(snapshot.get(source), "data").items():
+            if reading.key in {"", key}:
+                yield from called_in(snapshot, namespace, value, f"the key {key} of {source}")
+
+
+def _services_called(snapshot: Snapshot, namespace: str, container: JsonObject) -> Iterator[Reference]:
+    name = container.get("name")
+    for variable in tables(container.get("env")):
+        where = f"the variable {variable.get('name')} of container {name}"
+        yield from called_in(snapshot, namespace, variable.get("value"), where)
+    for word in (*(container.get("command") or ()), *(container.get("args") or ())):
+        yield from called_in(snapshot, namespace, word, f"the command of container {name}")

@@ -1,0 +1,62 @@
+"""The quotas that may have kept an absent object from being created. The refusal itself leaves no trace."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from dataclasses import replace
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.health.references.rules import NOT_FOUND
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.workloads.rules import QUOTA_EXCEEDED
+from clusterspec.probes.cluster.listing import quantity
+from clusterspec.probes.jsonobjects import part
+
+
+def with_quota(snapshot: Snapshot, absent: Finding) -> Finding:
+    """Return the finding that an object is absent, with the first quota that is a suspect for it."""
+    for quota, figures in _suspects(snapshot, absent.object):
+        return replace(
+            absent,
+            message=f"{absent.message}; suspect: {quota} may refuse it ({figures})",
+            remediation=f"Before you create it, see whether the quota has room for it: `{quota.kubectl('describe')}`",
+        )
+    return absent
+
+
+def told_by(snapshot: Snapshot, quota: Ref, known: Iterable[Finding]) -> Iterator[Ref]:
+    """Yield the objects whose findings already say that a quota is full: itself, or what it keeps from existing."""
+    for defect in known:
+        is_firm = defect.level == "problem" and not (defect.suspect or defect.latent)
+        if defect.rule is QUOTA_EXCEEDED and defect.object == quota:
+            yield quota
+        elif defect.rule is NOT_FOUND and is_firm and not defect.because:
+            yield from (
+                defect.object for suspect, _ in _suspects(snapshot, defect.object) if suspect == quota
+            )
+
+
+def _suspects(snapshot: Snapshot, absent: Ref) -> Iterator[tuple[Ref, str]]:
+    """Yield each such quota with its figures, such as "services: 11 of 11 used".
+
+    A count is a suspect when it is used up. A limit on storage always is, as the size of an absent claim is unknown.
+    """
+    kind = absent.kind.partition(".")[0].lower()
+    plurals = {f"{kind}s", f"{kind}es", f"{kind[:-1]}ies"}
+    for ref, quota in snapshot.of("ResourceQuota", absent.namespace).items():
+        used = part(quota, "status", "used")
+        for resource, limit in part(quota, "status", "hard").items():
+            # services.loadbalancers, count/deployments.apps, fast.storageclass.storage.k8s.io/requests.storage
+            counted = resource.rpartition("/")[2]
+            is_storage = absent.kind == "PersistentVolumeClaim" and counted == "requests.storage"
+            is_count = counted.partition(".")[0] in plurals
+            if is_storage or (is_count and _is_used_up(used.get(resource, 0), limit)):
+                yield ref, f"{resource}: {used.get(resource, 0)} of {limit} used"
+
+
+def _is_used_up(used: str | int, limit: str | int) -> bool:
+    with suppress(ValueError):
+        return quantity(used) >= quantity(limit)
+    return False

@@ -1,0 +1,1 @@
+"""The scenarios that judge a snapshot, and what each reports of it."""

@@ -1,0 +1,256 @@
+"""What a scenario could not judge in a snapshot, and what it may say if it has found no problem."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from typing import Literal
+
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Check
+from clusterspec.health.analysis import by_object
+from clusterspec.health.causes import walk
+from clusterspec.health.fields import Pods, is_ready, is_scratch
+from clusterspec.health.references.index import References
+from clusterspec.health.scenarios.selection import reports
+from clusterspec.health.scenarios.subjects import Subject, subject_of
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import table
+from clusterspec.reports.model import NotJudged
+from clusterspec.text import counted, listed
+
+Extent = Literal["all", "part", "none", "refused", "unknown"]
+"""How much of its subject a scenario has seen.
+
+all: what could have been a problem now. part: some of that was not read. none: there is no such object.
+refused: it lies outside the namespace, the user's rights or the file. unknown: it should have been seen, and was not.
+"""
+_NAMES_KEPT = 20
+_FORBIDDEN = "the user may not list"
+_UNDER_WAY = {
+    "workloads": "may still be starting",
+    "terminating": "is being deleted, which may still be in time",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Coverage:
+    """judged: the number of objects. why: the reason for any extent but "all".
+
+    lacks_needed_kind: a kind that was not read is one without which the scenario cannot pass (`Subject.needs`).
+    """
+
+    extent: Extent
+    why: str = ""
+    judged: int = 0
+    gaps: tuple[NotJudged, ...] = ()
+    lacks_needed_kind: bool = False
+
+
+def of(snapshot: Snapshot, check: Check) -> Coverage:
+    """Return how far a snapshot lets a scenario see."""
+    seen = _of_objects(snapshot, check)
+    if check == "references":
+        # This scenario is about all objects, so no recording lacks its subject.
+        left_out = (
+            NotJudged(part.count, counted(part.count, part.noun), part.why, tuple(dict.fromkeys(part.names)))
+            for part in snapshot.left_out
+        )
+        seen = replace(seen, gaps=(*left_out, *seen.gaps))
+    if snapshot.incomplete and seen.extent != "refused":
+        return replace(seen, extent="unknown", why=f"the recording is incomplete: {snapshot.incomplete}")
+    return seen
+
+
+def _of_objects(snapshot: Snapshot, check: Check) -> Coverage:
+    subject = subject_of(check)
+    if unseen := _out_of_reach(snapshot, check, subject):
+        return unseen
+    objects = _objects(snapshot, subject)
+    if not objects:
+        return _without_objects(snapshot, subject)
+    unread = tuple(_unread(snapshot, check, subject, objects))
+    starting = _starting(snapshot, check)
+    logs = tuple(_unread_logs(snapshot)) if check == "workloads" else ()
+    gaps = (*unread, *_as_gap(check, starting), *logs)
+    top = snapshot.derived(Pods).top
+    judged = sum(top(ref) not in starting for ref in objects) if starting else len(objects)
+    if why := _why_undecided(snapshot, check, objects, starting):
+        return Coverage("unknown", why, judged, gaps)
+    # A log alone is only a warning, so an unread one hides a problem only if warnings count.
+    if hiding := (*unread, *(logs if snapshot.expectations.strict else ())):
+        lacks_needed_kind = any(kind in snapshot.unread for kind in subject.needs)
+        return Coverage("part", f"it was judged only in part: {hiding[0]}", judged, gaps, lacks_needed_kind)
+    return Coverage("all", "", judged, gaps)
+
+
+def _why_undecided(
+    snapshot: Snapshot, check: Check, objects: Sequence[Ref], starting: dict[Ref, None]
+) -> str:
+    if check == "services" and _lacks_all_pods(snapshot, objects):
+        return "the file has Services without their pods and workloads, and nothing that runs"
+    if not starting:
+        return ""
+    if snapshot.clock_inferred:
+        state = _UNDER_WAY.get(check, "is not ready yet, which may still be in time")
+        return f"{_some(starting)} {state}, and the file does not say when it was made"
+    top = snapshot.derived(Pods).top
+    if any(top(ref) not in starting and _shows_health(snapshot, check, ref) for ref in objects):
+        return ""
+    if check == "workloads":
+        return f"{_some(starting)} is still starting, and nothing else runs"
+    state = "is still being deleted" if check == "terminating" else "is not ready yet"
+    return f"{_some(starting)} {state}, and there is nothing else without a finding"
+
+
+def _shows_health(snapshot: Snapshot, check: Check, ref: Ref) -> bool:
+    """Whether an object lets a scenario pass while others start. One that only brings a fault must not."""
+    item = snapshot.get(ref)
+    if check != "workloads":
+        return all(defect.young or defect.suspect for defect in snapshot.derived(by_object).get(ref, ()))
+    counts = ("readyReplicas", "availableReplicas", "numberReady")
+    return is_ready(item) if ref.kind == "Pod" else any(map(table(item, "status").get, counts))
+
+
+def unknown_kinds(snapshot: Snapshot) -> list[str]:
+    """Return the kinds that objects need, and of which the snapshot cannot say whether they exist."""
+    return sorted(snapshot.derived(_unknown_targets))
+
+
+def _forbidden_kinds(snapshot: Snapshot) -> list[str]:
+    return sorted(kind for kind, why in snapshot.unread.items() if why.startswith("forbidden"))
+
+
+def _out_of_reach(snapshot: Snapshot, check: Check, subject: Subject) -> Coverage | None:
+    if snapshot.namespace and subject.whole_cluster:
+        return Coverage("refused", f"the check is limited to the namespace {snapshot.namespace}")
+    forbidden = _forbidden_kinds(snapshot)
+    for kind, why in snapshot.unread.items():
+        failed = kind not in forbidden and not why.startswith("not found")
+        needed = kind in {*subject.kinds, *subject.needs} or check == "conditions"
+        # Without the workloads a green check would say nothing.
+        if (failed and needed) or (check == "workloads" and kind in subject.kinds):
+            return Coverage("unknown", f"the objects of the kind {kind} could not be listed: {why}")
+    if subject.kinds and {*subject.kinds} <= {*forbidden}:
+        return Coverage("refused", f"{_FORBIDDEN} any {subject.noun}")
+    return None
+
+
+def _objects(snapshot: Snapshot, subject: Subject) -> list[Ref]:
+    every = (
+        (ref for kind in subject.kinds for ref in snapshot.of(kind)) if subject.kinds else snapshot.objects
+    )
+    return [
+        ref for ref in every if snapshot.namespace in {"", ref.namespace} and subject.judges(snapshot, ref)
+    ]
+
+
+def _without_objects(snapshot: Snapshot, subject: Subject) -> Coverage:
+    unlisted = [kind for kind in subject.kinds if kind not in snapshot.complete]
+    if unlisted and snapshot.clock_inferred:
+        return Coverage("refused", f"the file has no {subject.noun}")
+    if refused := [kind for kind in unlisted if kind in snapshot.unread]:
+        return Coverage("refused", f"{_FORBIDDEN} any {listed(refused)}")
+    if subject.may_be_empty and not unlisted:
+        return Coverage("all")
+    return Coverage("none", f"there is no {subject.noun}")
+
+
+def _why_unknown(snapshot: Snapshot, kind: str) -> str:
+    if kind in _forbidden_kinds(snapshot):
+        return f"{_FORBIDDEN} the kind {kind}"
+    if kind in snapshot.unread:
+        return f"the kind {kind} could not be listed"
+    if not snapshot.clock_inferred:
+        return f"the kind {kind} was not read there"
+    if snapshot.of(kind) or kind in snapshot.complete:
+        return f"the file has the kind {kind}, but no whole list of it for that namespace"
+    return f"the file lacks the kind {kind}"
+
+
+def _gap(noun: str, why: str, names: Sequence[object]) -> NotJudged:
+    kept = tuple(map(str, names[:_NAMES_KEPT]))
+    return NotJudged(
+        len(names), counted(len(names), noun), why, kept, is_about_objects=isinstance(names[0], Ref)
+    )
+
+
+def _unread(
+    snapshot: Snapshot, check: Check, subject: Subject, objects: Sequence[Ref]
+) -> Iterator[NotJudged]:
+    forbidden = [kind for kind in _forbidden_kinds(snapshot) if not subject.kinds or kind in subject.kinds]
+    if forbidden:
+        yield _gap("kind", f"{_FORBIDDEN} {listed(forbidden)}", forbidden)
+    for kind in subject.needs:
+        if lacking := [ref for ref in objects if not _is_known(snapshot, kind, ref.namespace)]:
+            yield _gap("object", _why_unknown(snapshot, kind), lacking)
+    if check == "references":
+        for kind, targets in sorted(snapshot.derived(_unknown_targets).items()):
+            yield _gap("reference", _why_unknown(snapshot, kind), targets)
+
+
+def _is_known(snapshot: Snapshot, kind: str, namespace: str) -> bool:
+    return snapshot.knows(kind, namespace) if namespace else kind in snapshot.complete
+
+
+def _unknown_targets(snapshot: Snapshot) -> dict[str, list[Ref]]:
+    """Return, by kind, the objects that are needed and neither in the snapshot nor known to be absent."""
+    targets = defaultdict[str, list[Ref]](list)
+    for target, uses in snapshot.derived(References).to.items():
+        if target in snapshot.objects or snapshot.lacks(target):
+            continue
+        if any(
+            reference.need != "perhaps"
+            and snapshot.namespace in {"", user.namespace}
+            and not is_scratch(snapshot, user)
+            for user, reference in uses
+        ):
+            targets[target.kind].append(target)
+    return targets
+
+
+def _lacks_all_pods(snapshot: Snapshot, services: Sequence[Ref]) -> bool:
+    """Whether nothing runs, and the file says nothing of what some Service selects."""
+    selectors = ((ref.namespace, table(snapshot.get(ref), "spec", "selector")) for ref in services)
+    unseen = any(
+        selector
+        and not snapshot.knows("Pod", namespace)
+        and not snapshot.derived(Pods).labelled(namespace, selector)
+        for namespace, selector in selectors
+    )
+    workloads = (ref for kind in subject_of("workloads").kinds for ref in snapshot.of(kind))
+    return unseen and not any(_shows_health(snapshot, "workloads", ref) for ref in workloads)
+
+
+def _starting(snapshot: Snapshot, check: Check) -> dict[Ref, None]:
+    """Return the objects that have a finding within its grace period, and no problem. A warning decides nothing."""
+    problems = (
+        defect for defect in walk.findings(snapshot) if defect.level == "problem" and not defect.suspect
+    )
+    judged = {defect.object for defect in problems}
+    within_grace = (defect for defect in walk.within_grace(snapshot) if reports(snapshot, check, defect))
+    return dict.fromkeys(defect.object for defect in within_grace if defect.object not in judged)
+
+
+def _as_gap(check: Check, starting: dict[Ref, None]) -> Iterator[NotJudged]:
+    if starting and check == "workloads":
+        yield _gap("workload", "still starting", list(starting))
+    elif starting and check == "terminating":
+        yield _gap("object", "being deleted, and within the time that this may take", list(starting))
+    elif starting:
+        yield _gap("object", "not ready yet, and within the time that this may take", list(starting))
+
+
+def _some(refs: dict[Ref, None]) -> str:
+    first = next(iter(refs))
+    return f"{first} (and {len(refs) - 1} more)" if len(refs) > 1 else str(first)
+
+
+def _unread_logs(snapshot: Snapshot) -> Iterator[NotJudged]:
+    containers = defaultdict[str, list[str]](list)
+    for log in snapshot.unread_logs:
+        if snapshot.namespace in {"", log.pod.namespace}:
+            containers[log.why].append(f"{log.pod}, container {log.container}")
+    for why, names in containers.items():
+        yield _gap("log", why, names)

@@ -1,0 +1,53 @@
+"""A snapshot's objects as the typed facts that a run records, and by which `diagnosis` recognises known issues."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from dataclasses import replace
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import WORKLOADS, is_scratch
+from clusterspec.health.scenarios.selection import of_scenario
+from clusterspec.health.scenarios.subjects import SUBJECTS
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.cluster.storage import Claim, claim_of
+from clusterspec.probes.workloads.availability import (
+    Availability,
+    Trouble,
+    Unhealthy,
+    counted_pods,
+    kind_of_trouble,
+)
+
+
+def availability(snapshot: Snapshot) -> Availability:
+    """Return the workloads that have a problem, each with its findings as troubles."""
+    problems = defaultdict[Ref, list[Finding]](list)
+    for defect in of_scenario(snapshot, "workloads"):
+        if defect.level == "problem":
+            problems[defect.object].append(defect)
+    unavailable = (
+        replace(_counted(snapshot, ref), troubles=tuple(map(_trouble, problems[ref])))
+        for ref in sorted(problems, key=lambda ref: (ref.namespace, ref.name, ref.kind))
+    )
+    return Availability(SUBJECTS["workloads"].count(snapshot), tuple(unavailable))
+
+
+def _counted(snapshot: Snapshot, ref: Ref) -> Unhealthy:
+    key = ref.kind, ref.namespace, ref.name
+    return counted_pods(key, snapshot.get(ref)) if ref.kind in WORKLOADS else Unhealthy(*key)
+
+
+def _trouble(defect: Finding) -> Trouble:
+    pod = next((ref.name for ref in defect.related if ref.kind == "Pod"), "")
+    return Trouble(kind_of_trouble(defect.reason), defect.reason, pod, message=defect.message)
+
+
+def deleted_claims(snapshot: Snapshot) -> list[Claim]:
+    """Return the claims that are being deleted, without those of scenarios."""
+    return [
+        claim_of(claim)
+        for ref, claim in snapshot.of("PersistentVolumeClaim").items()
+        if "deletionTimestamp" in claim["metadata"] and not is_scratch(snapshot, ref)
+    ]

@@ -1,0 +1,102 @@
+"""Each website and workload with its state, for the page of a check."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.causes import outages, walk
+from clusterspec.health.causes.model import Cause
+from clusterspec.health.fields import Pods, desired, is_ready, is_scratch
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.reports.model import Application, Hop, Scenario
+
+_WORKLOAD_KINDS = ("Deployment", "StatefulSet", "DaemonSet", "CronJob")
+States = Mapping[tuple[str, str], str]
+"""By object and reason: "problem", "warning" or "accepted"."""
+
+
+def applications(snapshot: Snapshot, scenarios: Sequence[Scenario]) -> tuple[Application, ...]:
+    """Return the websites, then the workloads. scenarios: as they have judged this snapshot."""
+    states: dict[tuple[str, str], str] = {}
+    for scenario in scenarios:
+        states |= {(cause.object, cause.reason): "accepted" for cause in scenario.accepted}
+        states |= {(cause.object, cause.reason): "warning" for cause in scenario.warnings}
+    states |= {
+        (cause.object, cause.reason): "problem" for scenario in scenarios for cause in scenario.diagnosis
+    }
+    return (*_websites(snapshot, states), *_workloads(snapshot, states))
+
+
+def _state(cause: Cause, states: States) -> str:
+    """A chain with an accepted link is accepted as a whole."""
+    chain = (defect for defect in (cause.finding, *cause.symptoms) if defect)
+    return next(filter(None, (states.get((str(defect.object), defect.reason)) for defect in chain)), "")
+
+
+def _path(cause: Cause) -> tuple[Hop, ...]:
+    if cause.finding is None:
+        return tuple(Hop(str(ref), "ok") for ref in cause.path)
+    symptoms = {defect.object: defect.reason for defect in cause.symptoms}
+
+    def hop(ref: Ref) -> Hop:
+        if cause.finding and ref == cause.finding.object:
+            return Hop(str(ref), "broken", cause.finding.reason)
+        fails = ref in symptoms or ref == cause.start
+        return Hop(str(ref), "affected" if fails else "ok", symptoms.get(ref, ""))
+
+    return tuple(map(hop, cause.path))
+
+
+def _with_cause(kind: str, name: str, namespace: str, state: str, detail: str, cause: Cause) -> Application:
+    root = cause.finding
+    named = (str(root.object), root.reason) if root else ("", "")
+    return Application(kind, name, namespace, state, detail, *named, path=_path(cause))
+
+
+def _websites(snapshot: Snapshot, states: States) -> Iterator[Application]:
+    pods = snapshot.derived(Pods)
+    for host, causes in snapshot.derived(outages.websites).items():
+        cause = min(causes, key=lambda cause: _state(cause, states) != "problem")
+        namespace = cause.path[1].namespace if len(cause.path) > 1 else ""
+        if cause.finding is not None:
+            down = (
+                "down" if host in snapshot.derived(outages.hosts_down).get(cause.finding, ()) else "failing"
+            )
+            state = "accepted" if _state(cause, states) == "accepted" else down
+            yield _with_cause("Website", host, namespace, state, "", cause)
+        elif any(is_ready(pod) for _, pod in pods.alive(next(reversed(cause.path), cause.start))):
+            yield _with_cause("Website", host, namespace, "ok", "it leads to a ready pod", cause)
+        else:
+            yield _with_cause("Website", host, namespace, "unknown", "no ready pod is known behind it", cause)
+
+
+def _workloads(snapshot: Snapshot, states: States) -> Iterator[Application]:
+    pods = snapshot.derived(Pods)
+    causes: dict[Ref, list[Cause]] = {}
+    for finding in walk.findings(snapshot):
+        if finding.object.kind in _WORKLOAD_KINDS or finding.object in pods.of:
+            causes.setdefault(finding.object, []).append(walk.explain(snapshot, finding))
+    starting = {defect.object for defect in walk.within_grace(snapshot)}
+    refs = {*(ref for kind in _WORKLOAD_KINDS for ref in snapshot.of(kind)), *causes}
+    for ref in sorted(refs, key=lambda ref: (ref.namespace, ref.name, ref.kind)):
+        if snapshot.namespace not in {"", ref.namespace} or is_scratch(snapshot, ref):
+            continue
+        wanted = desired(ref, snapshot.get(ref))
+        ready = sum(is_ready(pod) for _, pod in pods.alive(ref))
+        keeps_running = ref.kind not in {"CronJob", "Job"}
+        detail = f"{ready} of {wanted} ready" if keeps_running else ""
+        by_state = {_state(cause, states): cause for cause in reversed(causes.get(ref, ()))}
+        if found := next((state for state in ("problem", "warning", "accepted") if state in by_state), ""):
+            problem = "down" if keeps_running and wanted and not ready else "failing"
+            state = problem if found == "problem" else found
+            yield _with_cause(ref.kind, ref.name, ref.namespace, state, detail, by_state[found])
+        else:
+            state = (
+                "starting"
+                if ref in starting
+                else "idle"
+                if keeps_running and not (wanted and ready)
+                else "ok"
+            )
+            yield Application(ref.kind, ref.name, ref.namespace, state, detail)

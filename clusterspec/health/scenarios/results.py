@@ -1,0 +1,139 @@
+"""What a scenario reports of a snapshot: for each of its findings the cause, once, as a problem or as a warning."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Sequence
+from dataclasses import replace
+from datetime import date
+
+from clusterspec.findings import catalogue as findings_catalogue
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.rule import Check
+from clusterspec.health.causes.model import Cause
+from clusterspec.health.causes.outages import hosts_down
+from clusterspec.health.causes.walk import explain
+from clusterspec.health.nodes.rules import QUOTA_NEARLY_FULL
+from clusterspec.health.scenarios.selection import of_scenario
+from clusterspec.health.scenarios.subjects import SUBJECTS, Subject
+from clusterspec.health.settings.acceptance import Acceptance, Sorted, accept
+from clusterspec.health.settings.expectations import Expectations
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.workloads.stalled_rollouts import SCALED_TO_ZERO
+from clusterspec.reports import model as record
+
+__all__ = ["SUBJECTS", "UNREAD", "Subject", "cause_of", "judge", "sort"]
+UNREAD = "what the user may not list"
+"""The name of this observation in the record of a run."""
+_EFFECTS_SHOWN = 3
+
+
+def judge(
+    snapshot: Snapshot,
+    check: Check,
+    acceptances: Sequence[Acceptance],
+    today: date,
+    idle: Collection[str] = (),
+) -> Sorted[Finding]:
+    """Return the causes of the findings of a scenario. An accepted finding takes with it what it causes.
+
+    idle: "namespace/name" of workloads that are meant to have no pods, beyond those of the snapshot's expectations.
+    """
+    idle = {*idle, *snapshot.expectations.idle_workloads}
+    causes_by_root = defaultdict[Finding, list[Cause]](list)
+    accepted: dict[Finding, str] = {}
+    matched = set[str]()
+    for finding in of_scenario(snapshot, check):
+        first = explain(snapshot, finding)
+        for cause in (first, *first.others):
+            root = cause.finding or finding
+            chain = accept((*cause.symptoms, root), acceptances, today)
+            accepted.update(chain.accepted)
+            matched |= chain.matched
+            meant = root.rule is SCALED_TO_ZERO and f"{root.object.namespace}/{root.object.name}" in idle
+            if not chain.accepted and not meant:
+                causes_by_root[chain.open[-1]].append(cause)
+    stated = [_stated(snapshot, root, causes) for root, causes in causes_by_root.items()]
+    problems, warnings = _by_level(stated, snapshot.expectations)
+    return Sorted(
+        problems,
+        tuple((defect, why) for defect, why in accepted.items()),
+        warnings,
+        frozenset(matched),
+    )
+
+
+def sort(
+    found: Iterable[Finding], expectations: Expectations, acceptances: Sequence[Acceptance], today: date
+) -> Sorted[Finding]:
+    """Sort the findings of any scenario, as `judge` does those of a snapshot."""
+    enabled = (
+        finding
+        for finding in found
+        if not expectations.is_disabled(finding.reason, findings_catalogue.rule_of(finding.reason))
+    )
+    remaining = accept(enabled, acceptances, today)
+    problems, warnings = _by_level(remaining.open, expectations)
+    return replace(remaining, open=problems, warnings=warnings)
+
+
+def cause_of(finding: Finding, accepted: str = "") -> record.Cause:
+    """Return a finding as the record of a run has it. accepted: why and until when."""
+    return record.Cause(
+        str(finding.object),
+        finding.reason,
+        finding.message,
+        finding.remediation,
+        tuple(map(str, finding.evidence)),
+        suspect=finding.suspect,
+        affects=finding.affects,
+        warning=finding.warning,
+        latent=finding.latent,
+        since=finding.since,
+        effects=finding.effects,
+        accepted=accepted,
+    )
+
+
+def _by_level(
+    found: Sequence[Finding], expectations: Expectations
+) -> tuple[tuple[Finding, ...], tuple[Finding, ...]]:
+    if expectations.strict:
+        return tuple(found), ()
+    return (
+        tuple(finding for finding in found if not finding.warning),
+        tuple(finding for finding in found if finding.warning),
+    )
+
+
+def _is_confirmed(cause: Cause) -> bool:
+    """Whether a finding of the chain is a problem by itself: a log that names a broken Service has its second fact."""
+    return any(
+        defect.level == "problem" and defect.check != "other" and not (defect.suspect or defect.young)
+        for defect in (*cause.symptoms, cause.finding)
+        if defect is not None
+    )
+
+
+def _stated(snapshot: Snapshot, root: Finding, causes: Sequence[Cause]) -> Finding:
+    symptoms = dict.fromkeys(symptom for cause in causes for symptom in reversed(cause.symptoms))
+    # A full quota is told by the finding that names it, and is no effect of that.
+    effects = [symptom for symptom in symptoms if symptom.rule is not QUOTA_NEARLY_FULL]
+    stated = replace(root, suspect=root.suspect or all(cause.certainty != "cause" for cause in causes))
+    evidence = [*stated.evidence, *(f"it causes: {effect}" for effect in effects[:_EFFECTS_SHOWN])]
+    if len(effects) > _EFFECTS_SHOWN:
+        evidence.append(f"it causes {len(effects) - _EFFECTS_SHOWN} more findings")
+    if causes[0].change:
+        evidence.append(f"just before: {causes[0].change}")
+    confirmed = any(map(_is_confirmed, causes))
+    return replace(
+        stated,
+        evidence=tuple(evidence),
+        level="problem" if confirmed else "warning",
+        latent=all(defect.latent for defect in (root, *effects)),
+        since=next((defect.since for defect in (root, *effects) if defect.since), ""),
+        effects=tuple(
+            dict.fromkeys(str(effect.object) for effect in effects if effect.object != root.object)
+        ),
+        affects=snapshot.derived(hosts_down).get(root, ()) if confirmed else (),
+    )

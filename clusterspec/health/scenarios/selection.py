@@ -1,0 +1,119 @@
+"""Which findings a scenario reports: its own, those that it shares with a wider scenario, and those of nobody else."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import replace
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.rule import Check
+from clusterspec.health.access import grants
+from clusterspec.health.backups.problems import concerns_a_backup
+from clusterspec.health.causes.walk import findings
+from clusterspec.health.certificates.rules import NOT_RENEWED
+from clusterspec.health.fields import condition, is_scratch
+from clusterspec.health.gitops.ownership_conflicts import WRITTEN_TWICE
+from clusterspec.health.nodes import failure_domains, next_node
+from clusterspec.health.operators.deletions import STUCK_TERMINATING
+from clusterspec.health.operators.status_conditions import NODE_UNHEALTHY
+from clusterspec.health.references.missing import KEY_NOT_FOUND
+from clusterspec.health.references.rules import NOT_FOUND
+from clusterspec.health.scenarios.subjects import subject_of
+from clusterspec.health.scheduling import rescheduling
+from clusterspec.health.scheduling.listing import pod_templates
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.workloads import next_pods, stalled_rollouts
+from clusterspec.health.workloads.rules import OOM_KILLED
+
+_IN_TEMPLATES = frozenset(
+    {"ConfigMap", "PersistentVolumeClaim", "PriorityClass", "RuntimeClass", "ServiceAccount", "StorageClass"}
+)
+
+
+def of_scenario(snapshot: Snapshot, check: Check) -> list[Finding]:
+    """Return the findings that a scenario reports, before the walk to their causes."""
+    shared = (defect for defect in findings(snapshot) if reports(snapshot, check, defect))
+    return list(dict.fromkeys((*shared, *on_request(snapshot, check))))
+
+
+def reports(snapshot: Snapshot, check: Check, defect: Finding) -> bool:
+    """Whether a scenario reports a finding of the analysis, which may be that of another scenario too."""
+    return defect.check == check or (check in _SHARED and _SHARED[check](snapshot, defect))
+
+
+def on_request(snapshot: Snapshot, check: Check) -> list[Finding]:
+    """Return the findings that only this scenario asks for: they may be meant, so no walk meets them."""
+    known = snapshot.derived(_requested)
+    if check not in known:
+        known[check] = [
+            replace(defect, check=check)
+            for defect in (_ON_REQUEST[check](snapshot) if check in _ON_REQUEST else ())
+            if snapshot.namespace in {"", defect.object.namespace}
+            and not is_scratch(snapshot, defect.object)
+            and not snapshot.expectations.is_disabled(defect.reason, defect.rule)
+        ]
+    return known[check]
+
+
+def _requested(_snapshot: Snapshot) -> dict[Check, list[Finding]]:
+    return {}
+
+
+def _about_subject(check: Check, wider: Check) -> Callable[[Snapshot, Finding], bool]:
+    """All that a wider scenario says of the objects of this one."""
+    return lambda snapshot, defect: (
+        defect.check == wider and subject_of(check).judges(snapshot, defect.object)
+    )
+
+
+def _node_is_down(snapshot: Snapshot, defect: Finding) -> bool:
+    ready = condition(snapshot.get(defect.object), "Ready")
+    return defect.rule is NODE_UNHEALTHY and ready.get("status") != "True"
+
+
+def _claim_is_deleted(_snapshot: Snapshot, defect: Finding) -> bool:
+    return defect.rule is STUCK_TERMINATING and defect.object.kind == "PersistentVolumeClaim"
+
+
+def _lacked_by_template(*kinds: str) -> Callable[[Snapshot, Finding], bool]:
+    return lambda snapshot, defect: (
+        defect.rule in {NOT_FOUND, KEY_NOT_FOUND}
+        and defect.object.kind in kinds
+        and not snapshot.derived(pod_templates).keys().isdisjoint(defect.related)
+    )
+
+
+def _several_certificates(snapshot: Snapshot) -> list[Finding]:
+    """Inventories accept the findings of this scenario by its own word for them."""
+    written_twice = (defect for defect in findings(snapshot) if defect.rule is WRITTEN_TWICE)
+    return [replace(defect, reason="SeveralCertificates") for defect in written_twice]
+
+
+_SHARED: Mapping[Check, Callable[[Snapshot, Finding], bool]] = {
+    "nodes": _node_is_down,
+    "node-conditions": lambda _, defect: defect.rule is NODE_UNHEALTHY,
+    "flux": _about_subject("flux", "workloads"),
+    "stores": _about_subject("stores", "conditions"),
+    "claims": _claim_is_deleted,
+    "apis": _about_subject("apis", "conditions"),
+    "memory": lambda _, defect: defect.rule is OOM_KILLED,
+    "next-pods": _lacked_by_template(*_IN_TEMPLATES),
+    "next-secrets": _lacked_by_template("Secret"),
+    "backups": concerns_a_backup,
+    "renewal": lambda _, defect: defect.rule is NOT_RENEWED,
+}
+_ON_REQUEST: Mapping[Check, Callable[[Snapshot], Iterable[Finding]]] = {
+    "next-pods": next_pods.absent_services,
+    "renewal": _several_certificates,
+    "spreading": lambda snapshot: (
+        *rescheduling.lost_with_one_node(snapshot),
+        *failure_domains.lost_with_one_domain(snapshot),
+    ),
+    "controllers": next_pods.without_controller,
+    "administrators": grants.administering_pods,
+    "replicas": stalled_rollouts.without_replicas,
+    "budgets": stalled_rollouts.strict_budgets,
+    "rollouts": stalled_rollouts.unfinished,
+    "paused": stalled_rollouts.paused,
+    **next_node.ANALYZERS,
+}

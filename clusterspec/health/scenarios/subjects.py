@@ -1,0 +1,319 @@
+"""The scenarios that judge a snapshot, and what each needs of it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from clusterspec.findings.rule import Check
+from clusterspec.probes.jsonobjects import part
+
+if TYPE_CHECKING:
+    from clusterspec.findings.ref import Ref
+    from clusterspec.health.snapshot import Snapshot
+
+
+@dataclass(frozen=True, slots=True)
+class Subject:
+    """A scenario, and what it judges.
+
+    Attributes:
+        id: of the scenario in its feature file.
+        title: likewise.
+        noun: for one of the objects that it judges.
+        kinds: of these objects; empty for all.
+        optional: even this platform may have none of them.
+        needs: other kinds without which it cannot pass, as a Service cannot be judged without the pods.
+        reads: further kinds that its rules use where the snapshot has them; the read-only role may list these too.
+        whole_cluster: a snapshot of one namespace cannot answer it.
+        may_be_empty: it passes without any such object if their kinds were listed: without a quota none is full.
+        selects: which objects of these kinds it judges; None for all.
+        custom_kinds: those of operators that it reads, which a cluster need not have.
+
+    """
+
+    id: str
+    title: str
+    noun: str
+    kinds: tuple[str, ...] = ()
+    optional: bool = False
+    needs: tuple[str, ...] = ()
+    reads: tuple[str, ...] = ()
+    whole_cluster: bool = False
+    may_be_empty: bool = False
+    selects: Callable[[Snapshot, Ref], bool] | None = None
+    custom_kinds: tuple[str, ...] = ()
+
+    def judges(self, snapshot: Snapshot, ref: Ref) -> bool:
+        """Whether an object is one of those that it judges."""
+        of_its_kinds = not self.kinds or ref.kind in self.kinds
+        return of_its_kinds and (self.selects is None or self.selects(snapshot, ref))
+
+    def unread_in(self, snapshot: Snapshot) -> list[str]:
+        """Return the kinds that it is about or cannot do without, and that the API has not listed."""
+        return [kind for kind in (*self.kinds, *self.needs, *self.custom_kinds) if kind in snapshot.unread]
+
+    def count(self, snapshot: Snapshot) -> int:
+        """Return how many of its objects a snapshot has."""
+        within = (ref for ref in snapshot.objects if snapshot.namespace in {"", ref.namespace})
+        return sum(self.judges(snapshot, ref) for ref in within)
+
+
+_CONTROLLERS_OF_FLUX = frozenset(
+    {"source-controller", "kustomize-controller", "helm-controller", "notification-controller"}
+)
+_WITH_TEMPLATE = ("Deployment", "StatefulSet", "DaemonSet", "CronJob")
+_FOR_SCHEDULING = ("CSINode", "PersistentVolume", "PersistentVolumeClaim", "RuntimeClass")
+
+
+def _is_of_flux(snapshot: Snapshot, ref: Ref) -> bool:
+    labels = part(snapshot.get(ref), "metadata", "labels")
+    return labels.get("app.kubernetes.io/part-of") == "flux" or ref.name in _CONTROLLERS_OF_FLUX
+
+
+def _has_server(snapshot: Snapshot, ref: Ref) -> bool:
+    return bool(part(snapshot.get(ref), "spec", "service"))
+
+
+def _has_webhooks(snapshot: Snapshot, ref: Ref) -> bool:
+    return bool(snapshot.get(ref).get("webhooks"))
+
+
+def _is_a_backup(snapshot: Snapshot, ref: Ref) -> bool:
+    from clusterspec.health.backups import plans  # noqa: PLC0415 - every rule imports this module
+
+    return plans.declares_a_backup(snapshot, ref)
+
+
+def _is_replicated_storage(snapshot: Snapshot, ref: Ref) -> bool:
+    from clusterspec.health.storage import redundancy  # noqa: PLC0415 - likewise
+
+    return redundancy.is_replicated_storage(snapshot, ref)
+
+
+SUBJECTS: Mapping[Check, Subject] = {
+    "workloads": Subject(
+        "workloads-available",
+        "Every workload is available",
+        "workload or pod",
+        ("Deployment", "StatefulSet", "DaemonSet", "Pod"),
+    ),
+    "services": Subject(
+        "services-have-endpoints",
+        "Every Service leads to a ready pod",
+        "Service",
+        ("Service",),
+        needs=("Pod",),
+    ),
+    "references": Subject("references-resolve", "Every reference resolves", "Kubernetes object"),
+    "jobs": Subject(
+        "jobs-succeeded",
+        "The last Job of every CronJob succeeded",
+        "CronJob or Job",
+        ("CronJob", "Job"),
+        # The platform's only CronJobs are its backups, which an owner may do without.
+        optional=True,
+    ),
+    "terminating": Subject("nothing-terminating", "Nothing is stuck Terminating", "Kubernetes object"),
+    "conditions": Subject("objects-ready", "Every object with conditions is Ready", "Kubernetes object"),
+    "nodes": Subject("nodes-ready", "All planned nodes are Ready", "node", ("Node",), whole_cluster=True),
+    "node-conditions": Subject(
+        "nodes-without-pressure", "No node reports a problem", "node", ("Node",), whole_cluster=True
+    ),
+    "flux": Subject(
+        "flux-running",
+        "Flux runs",
+        "Deployment of Flux",
+        ("Deployment",),
+        reads=("Pod",),
+        selects=_is_of_flux,
+    ),
+    "stores": Subject(
+        "secret-stores-ready",
+        "Secret stores are Ready",
+        "secret store",
+        ("SecretStore", "ClusterSecretStore"),
+    ),
+    "claims": Subject(
+        "claims-not-deleted",
+        "No PersistentVolumeClaim in use is being deleted",
+        "PersistentVolumeClaim",
+        ("PersistentVolumeClaim",),
+        reads=("Pod",),
+    ),
+    "apis": Subject(
+        "aggregated-apis-available",
+        "Every aggregated API is Available",
+        "aggregated API",
+        ("APIService",),
+        whole_cluster=True,
+        selects=_has_server,
+    ),
+    "memory": Subject("none-out-of-memory", "No container runs out of memory", "pod", ("Pod",)),
+    "next-pods": Subject(
+        "next-pods-have-objects",
+        "The next pod of every workload finds what it names",
+        "workload",
+        _WITH_TEMPLATE,
+        needs=("ConfigMap", "ServiceAccount"),
+        reads=(
+            "PersistentVolume",
+            "PersistentVolumeClaim",
+            "PriorityClass",
+            "RuntimeClass",
+            "Service",
+            "StorageClass",
+        ),
+    ),
+    "scheduling": Subject(
+        "next-pods-schedulable",
+        "The next pod of every workload finds a node",
+        "workload",
+        _WITH_TEMPLATE,
+        needs=("Node", "Pod"),
+        reads=_FOR_SCHEDULING,
+        whole_cluster=True,
+    ),
+    "webhooks": Subject(
+        "webhooks-restartable",
+        "No admission webhook stands in the way of its own pods",
+        "admission webhook",
+        ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"),
+        needs=("Namespace", "Pod", "Service"),
+        whole_cluster=True,
+        selects=_has_webhooks,
+    ),
+    "grants": Subject(
+        "nothing-granted-to-all",
+        "RBAC grants nothing of value to everybody",
+        "binding",
+        ("RoleBinding", "ClusterRoleBinding"),
+        needs=("ClusterRole", "Role"),
+        whole_cluster=True,
+    ),
+    "quotas": Subject(
+        "quotas-left", "Quotas have room", "ResourceQuota", ("ResourceQuota",), may_be_empty=True
+    ),
+    "addresses": Subject(
+        "addresses-left",
+        "There are pods and addresses left",
+        "node",
+        ("Node",),
+        needs=("ConfigMap", "Pod", "Service"),
+        reads=("CiliumNode", "IPAddressPool"),
+        whole_cluster=True,
+    ),
+    "backups": Subject("backups-work", "Every backup works", "backup", optional=True, selects=_is_a_backup),
+}
+"""As in the feature files, which a check of a file does not run."""
+FURTHER: Mapping[Check, Subject] = {
+    "next-secrets": Subject(
+        "next-pods-have-secrets",
+        "The next pod of every workload finds its Secrets",
+        "workload",
+        _WITH_TEMPLATE,
+        needs=("Secret",),
+    ),
+    "renewal": Subject(
+        "renewals-possible",
+        "Every certificate could be renewed now",
+        "Secret",
+        ("Secret",),
+        needs=("Certificate",),
+        reads=("Ingress", "Pod"),
+        may_be_empty=True,
+    ),
+    "spreading": Subject(
+        "one-node-dispensable",
+        "The loss of one node takes nothing along that has replicas",
+        "workload",
+        _WITH_TEMPLATE,
+        needs=("Node", "Pod"),
+        reads=_FOR_SCHEDULING,
+        whole_cluster=True,
+    ),
+    "controllers": Subject("pods-have-controllers", "Every pod would be created again", "pod", ("Pod",)),
+    "administrators": Subject(
+        "no-pod-administers",
+        "No application administers the cluster",
+        "binding",
+        ("ClusterRoleBinding",),
+        needs=("ClusterRole", "Deployment", "Pod"),
+        whole_cluster=True,
+    ),
+    "replicas": Subject(
+        "workloads-have-pods", "No workload is scaled to 0", "workload", ("Deployment", "StatefulSet")
+    ),
+    "budgets": Subject(
+        "budgets-allow-eviction", "Every node can be drained", "PodDisruptionBudget", ("PodDisruptionBudget",)
+    ),
+    "rollouts": Subject(
+        "rollouts-finished",
+        "No rollout is stuck or paused",
+        "workload",
+        ("Deployment", "StatefulSet", "DaemonSet"),
+        reads=("Node", "Pod"),
+    ),
+    "paused": Subject(
+        "rollouts-finished", "No rollout is stuck or paused", "Deployment", ("Deployment",), may_be_empty=True
+    ),
+    "in-service": Subject(
+        "nodes-in-service", "Every node is in service", "node", ("Node",), needs=("Pod",), whole_cluster=True
+    ),
+    "evictions": Subject(
+        "evictions-safe",
+        "Pods can be evicted now",
+        "pod",
+        ("Pod",),
+        needs=("Deployment", "PodDisruptionBudget", "StatefulSet"),
+    ),
+    "comeback": Subject(
+        "moved-pods-start",
+        "Every pod that works would start again",
+        "workload",
+        ("Deployment", "StatefulSet", "DaemonSet"),
+        needs=("Node", "Pod"),
+        reads=(*_FOR_SCHEDULING, "ConfigMap", "PriorityClass", "ServiceAccount"),
+        whole_cluster=True,
+    ),
+    "admission": Subject(
+        "moved-pods-admitted",
+        "No admission webhook would refuse an evicted pod",
+        "admission webhook",
+        ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"),
+        needs=("Namespace", "Pod", "Service"),
+        whole_cluster=True,
+        may_be_empty=True,
+    ),
+    "redundancy": Subject(
+        "storage-not-degraded",
+        "Replicated storage has all its copies",
+        "volume of Longhorn or cluster of Ceph",
+        optional=True,
+        selects=_is_replicated_storage,
+        custom_kinds=("CephCluster", "Volume"),
+    ),
+    "running-backups": Subject(
+        "no-backup-running",
+        "No backup would be broken off",
+        "backup",
+        optional=True,
+        selects=_is_a_backup,
+        custom_kinds=("Backup", "CronJob", "Job", "ReplicationSource", "Snapshot"),
+    ),
+    "skew": Subject(
+        "versions-compatible",
+        "The versions of kubelets and API servers go together",
+        "node",
+        ("Node",),
+        needs=("Pod",),
+        whole_cluster=True,
+    ),
+}
+"""Scenarios that also need only objects, and are no part of ``clusterspec check``."""
+
+
+def subject_of(check: Check) -> Subject:
+    """Return the scenario of a check, whether or not ``clusterspec check`` runs it."""
+    return SUBJECTS.get(check) or FURTHER[check]

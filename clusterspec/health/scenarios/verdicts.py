@@ -1,0 +1,128 @@
+"""The scenarios with the tag ``@health``, decided on one snapshot without pytest: what `clusterspec check` does."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from datetime import date
+from functools import cache
+from typing import Any
+
+from gherkin.parser import Parser
+
+from clusterspec import paths
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.rule import Check
+from clusterspec.health.backups import table
+from clusterspec.health.scenarios import coverage
+from clusterspec.health.scenarios.results import cause_of, judge
+from clusterspec.health.scenarios.subjects import SUBJECTS
+from clusterspec.health.settings.acceptance import Acceptance, Sorted
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.reports.model import Observation, Scenario, Step, Verdict
+from clusterspec.text import first_line
+
+_TAG = "health"
+_WITHOUT_PROBLEMS: Mapping[coverage.Extent, Verdict] = {
+    "all": Verdict.PASS,
+    "part": Verdict.UNSUPPORTED,
+    "none": Verdict.UNSUPPORTED,
+    "refused": Verdict.UNSUPPORTED,
+    "unknown": Verdict.UNKNOWN,
+}
+
+
+def scenarios(snapshot: Snapshot, acceptances: Sequence[Acceptance], today: date) -> tuple[Scenario, ...]:
+    """Return the record of each scenario."""
+    return tuple(_decided(snapshot, check, acceptances, today) for check in SUBJECTS)
+
+
+def _decided(snapshot: Snapshot, check: Check, acceptances: Sequence[Acceptance], today: date) -> Scenario:
+    subject = SUBJECTS[check]
+    scenario = written()[subject.id]
+    seen = coverage.of(snapshot, check)
+    if snapshot.namespace and subject.whole_cluster:
+        return replace(scenario, verdict=Verdict.UNSUPPORTED, reason=seen.why)
+    found = judge(snapshot, check, acceptances, today)
+    verdict = Verdict.FAIL if found.open else _WITHOUT_PROBLEMS[seen.extent]
+    error = "\n".join(map(str, found.open)) or seen.why
+    count = Observation(f"how many were judged, each a {subject.noun}", str(seen.judged), fact=seen.judged)
+    observations = (count, *table.overviews(snapshot, check))
+    first, *further = (replace(step, verdict=verdict) for step in scenario.steps)
+    steps = (replace(first, error=error, observed=first_line(error), observations=observations), *further)
+    decided = replace(scenario, verdict=verdict, reason=first_line(error), steps=steps, not_judged=seen.gaps)
+    return with_findings(decided, found)
+
+
+def with_findings(scenario: Scenario, found: Sorted[Finding]) -> Scenario:
+    """Return the record of a scenario with its problems, its warnings, and what is accepted."""
+    return replace(
+        scenario,
+        diagnosis=tuple(map(cause_of, found.open)),
+        causes=tuple(dict.fromkeys(finding.reason for finding in found.open)),
+        root=found.open[0].reason if found.open else "",
+        warnings=tuple(map(cause_of, found.warnings)),
+        accepted=tuple(cause_of(finding, why) for finding, why in found.accepted),
+        matched=tuple(sorted(found.matched)),
+    )
+
+
+@cache
+def written() -> Mapping[str, Scenario]:
+    """Return the scenarios with the tag as their feature files have them, by id."""
+    found: dict[str, Scenario] = {}
+    for file in sorted(paths.FEATURES.glob("*/*.feature")):
+        if f"@{_TAG}" in file.read_text(encoding="utf-8"):
+            every = of_feature(file.relative_to(paths.FEATURES).as_posix()).values()
+            found |= {scenario.id: scenario for scenario in every if _TAG in scenario.tags}
+    return found
+
+
+def of_feature(name: str) -> Mapping[str, Scenario]:
+    """Return the scenarios of a feature file, such as "platform/health.feature", by id."""
+    file = paths.FEATURES / name
+    feature: Any = Parser().parse(file.read_text(encoding="utf-8")).get("feature")
+    inherited = Scenario(
+        "",
+        feature["name"],
+        "",
+        chapter=file.parent.name,
+        feature_file=file.relative_to(paths.ROOT).as_posix(),
+        feature_description=_dedented(feature["description"]),
+        tags=_tags(feature),
+    )
+    return {scenario.id: scenario for scenario in _within(feature, inherited)}
+
+
+def _within(parent: Any, inherited: Scenario) -> Iterator[Scenario]:
+    """Yield the scenarios of a feature or of a rule."""
+    for child in parent["children"]:
+        if rule := child.get("rule"):
+            yield from _within(
+                rule, replace(inherited, rule=rule["name"], tags=(*inherited.tags, *_tags(rule)))
+            )
+        elif scenario := child.get("scenario"):
+            tags = {*inherited.tags, *_tags(scenario)}
+            ids = {tag for tag in tags if tag.startswith("id:")}
+            yield replace(
+                inherited,
+                id="".join(ids).removeprefix("id:"),
+                name=scenario["name"],
+                description=_dedented(scenario["description"]),
+                tags=tuple(sorted(tags - ids)),
+                line=scenario["location"]["line"],
+                steps=tuple(
+                    Step(
+                        step["keyword"].strip(), step["text"], Verdict.NOT_RUN, line=step["location"]["line"]
+                    )
+                    for step in scenario["steps"]
+                ),
+            )
+
+
+def _tags(node: Any) -> tuple[str, ...]:
+    return tuple(tag["name"].removeprefix("@") for tag in node["tags"])
+
+
+def _dedented(description: str) -> str:
+    return "\n".join(line.strip() for line in description.splitlines())

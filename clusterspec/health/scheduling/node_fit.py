@@ -1,0 +1,134 @@
+"""Which nodes a pod may run on, by its selectors, tolerations, requests and volumes."""
+
+from __future__ import annotations
+
+import re
+from contextlib import suppress
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import condition
+from clusterspec.health.nodes.roles import (
+    reserves,
+)
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.cluster.listing import quantity
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.recovery.scheduler import objections
+
+STATE_TAINTS = (
+    "node.kubernetes.io/",
+    "node.cilium.io/",
+    "node.cloudprovider.kubernetes.io/",
+    "karpenter.sh/",
+    "ToBeDeletedByClusterAutoscaler",
+)
+"""The beginnings of taints that tell the state of a node, and no decision about its use."""
+CONTROL_PLANE_ROLES = ("node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master")
+"""The two that Kubernetes itself has used; `node_roles` knows the others."""
+# ebs.csi.aws.com/agent-not-ready
+_NOT_STARTED = re.compile(r"(?i)not-?ready$|uninitialized$")
+_CORDON = {"key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule"}
+
+
+def node_of(pod: JsonObject) -> Ref:
+    """Return the node of a pod; its name is "" if the pod has none."""
+    return Ref("Node", "", part(pod, "spec").get("nodeName", ""))
+
+
+def claims_of(namespace: str, spec: JsonObject) -> list[Ref]:
+    """Return the claims among the volumes of a pod's specification."""
+    names = (part(volume, "persistentVolumeClaim").get("claimName") for volume in parts(spec, "volumes"))
+    return [Ref("PersistentVolumeClaim", namespace, name) for name in names if name]
+
+
+def volume_of(snapshot: Snapshot, claim: Ref) -> Ref:
+    """Return the volume of a claim; its name is "" if the claim has none."""
+    return Ref("PersistentVolume", "", part(snapshot.get(claim), "spec").get("volumeName", ""))
+
+
+def homes(snapshot: Snapshot, volume: Ref) -> list[Ref]:
+    """Return the nodes from which a volume can be used."""
+    required = part(snapshot.get(volume), "spec", "nodeAffinity", "required")
+    return selected(
+        snapshot, {"affinity": {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": required}}}
+    )
+
+
+def selected(snapshot: Snapshot, spec: JsonObject) -> list[Ref]:
+    """Return the nodes that match the nodeSelector and the node affinity of a pod, whatever their taints."""
+    wishes = {field: part(spec, field) for field in ("nodeSelector", "affinity")}
+    return [
+        ref
+        for ref, node in snapshot.of("Node").items()
+        if not any(objections(wishes, {"metadata": node["metadata"]}))
+    ]
+
+
+def eligible(snapshot: Snapshot, namespace: str, spec: JsonObject) -> list[Ref]:
+    """Return the selected nodes from which all volumes of a pod can be used."""
+    places = [set(homes(snapshot, volume_of(snapshot, claim))) for claim in claims_of(namespace, spec)]
+    return [node for node in selected(snapshot, spec) if all(node in nodes for nodes in places)]
+
+
+def would_take(node: JsonObject, spec: JsonObject) -> bool:
+    """Whether the taints and the size of a node would let a pod run there, if the node were open and empty."""
+    return not deliberate_taints(node, spec) and has_room(node, spec)
+
+
+def tolerates_all(node: JsonObject, spec: JsonObject) -> bool:
+    """Whether no taint keeps a pod off a node, not even one of its state."""
+    return not _untolerated(node, spec)
+
+
+def deliberate_taints(node: JsonObject, spec: JsonObject) -> list[JsonObject]:
+    """Return the taints that somebody has given a node, and that keep a pod off it."""
+    return [taint for taint in _untolerated(node, spec) if not tells_state(taint["key"])]
+
+
+def state_taints(node: JsonObject, spec: JsonObject) -> list[JsonObject]:
+    """Return the taints that tell the state of a node, and that keep a pod off it."""
+    return [taint for taint in _untolerated(node, spec) if tells_state(taint["key"])]
+
+
+def tells_state(key: str) -> bool:
+    """Whether a controller sets a taint while a node cannot run pods, so that no pod should tolerate it."""
+    return (key.startswith(STATE_TAINTS) or bool(_NOT_STARTED.search(key))) and not reserves(key)
+
+
+def closed_since(node: JsonObject, spec: JsonObject) -> str | None:
+    """Return since when a cordon or its state has kept a pod off a node: "" if unknown, None if the node is open."""
+    ready = condition(node, "Ready")
+    times = [taint.get("timeAdded") or "" for taint in state_taints(node, spec)]
+    if ready.get("status") != "True":
+        times.append(ready.get("lastTransitionTime") or "")
+    if part(node, "spec").get("unschedulable") and not _is_tolerated(_CORDON, spec):
+        times.append("")
+    return min(filter(None, times), default="") if times else None
+
+
+def _untolerated(node: JsonObject, spec: JsonObject) -> list[JsonObject]:
+    return [taint for taint in parts(node, "spec", "taints") if not _is_tolerated(taint, spec)]
+
+
+def _is_tolerated(taint: JsonObject, spec: JsonObject) -> bool:
+    node = {"metadata": {"name": ""}, "spec": {"taints": [taint]}}
+    return not any(objections({"tolerations": parts(spec, "tolerations")}, node))
+
+
+def has_room(node: JsonObject, spec: JsonObject) -> bool:
+    """Whether a node is large enough for a pod, if it were empty."""
+    return not lacking(node, spec)
+
+
+def lacking(node: JsonObject, spec: JsonObject) -> list[str]:
+    """Return the resources of which a container requests more than a node has."""
+    allocatable = part(node, "status", "allocatable")
+    requests = (part(container, "resources", "requests") for container in parts(spec, "containers"))
+    with suppress(ValueError):
+        return [
+            resource
+            for request in requests
+            for resource, amount in request.items()
+            if allocatable and quantity(amount) > quantity(allocatable.get(resource, 0))
+        ]
+    return []

@@ -1,0 +1,299 @@
+"""What keeps a pod off the nodes: by the Node objects where they tell, and otherwise by the scheduler's words."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import condition, labels
+from clusterspec.health.nodes import roles
+from clusterspec.health.scheduling import node_fit
+from clusterspec.health.scheduling.rules import VOLUME_NODE_CONFLICT
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.text import listed
+
+_JUST_BEFORE_SECONDS = 900
+"""A node that closed so shortly before a pod began to wait has displaced it; eviction alone takes five minutes."""
+_CLOCK_SLACK_SECONDS = 60
+_REQUIRED = ("affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution")
+
+
+@dataclass(frozen=True, slots=True)
+class Obstacle:
+    """A kind of reason for which a node is ruled out. pattern: of the scheduler's words for it."""
+
+    pattern: str
+    remediation: str
+
+
+# pod has unbound immediate PersistentVolumeClaims
+CLAIM = Obstacle(r"persistentvolumeclaim|persistent volumes to bind|volumebinding", "Get its claim bound.")
+# 3 Insufficient memory
+ROOM = Obstacle(r"insufficient|too many pods", "Lower its requests, or add room on a node.")
+# 2 node(s) didn't match pod anti-affinity rules
+_SPREAD = Obstacle(
+    r"anti-affinity|topology spread", "Lower its replicas, relax the rule that spreads them, or add a node."
+)
+# 1 node(s) didn't have free ports for the requested pod ports
+_PORT = Obstacle(r"free ports", "Free its host port, or replace its pods by the strategy Recreate.")
+# 1 node(s) didn't match pod affinity rules
+_NEIGHBOUR = Obstacle(r"pod affinity", "Start the pod that its podAffinity asks for, or correct that rule.")
+# 2 node(s) had volume node affinity conflict
+VOLUME = Obstacle(r"volume node affinity|volume's node affinity", VOLUME_NODE_CONFLICT.remediation)
+# 3 node(s) didn't match Pod's node affinity/selector
+_SELECTOR = Obstacle(r"affinity|selector", "Correct its nodeSelector or affinity, or label a node.")
+# 1 node(s) had untolerated taint {dedicated: gpu}; since Kubernetes 1.34 only: untolerated taint(s)
+_TAINT = Obstacle(r"taint", "If the pod is meant for these nodes, let it tolerate their taint.")
+# 1 node(s) were unschedulable
+_CLOSED = Obstacle(r"unschedulable", "")
+_UNKNOWN = Obstacle("", "")
+_NO_WORKER = Obstacle("", "Add a worker node, or find out why none takes pods: `kubectl get nodes`")
+_UNSEEN_LABELS = Obstacle(
+    "",
+    "Compare its nodeSelector and affinity with the labels of the nodes: `kubectl get nodes --show-labels`",
+)
+_OF_OTHER_PODS = (ROOM, _SPREAD, _PORT, _NEIGHBOUR)
+_OF_THE_NODE = (_SELECTOR, _TAINT, _CLOSED)
+_MOST_TELLING_FIRST = (CLAIM, *_OF_OTHER_PODS, _UNKNOWN, VOLUME, *_OF_THE_NODE)
+"""The scheduler names the first filter that a node fails, so a late filter is about the nodes that came nearest."""
+_NAMED_TAINT = re.compile(r"taint \{([^:}]+): ?([^}]*)\}")
+_COUNTED_NODES = re.compile(r"\d+/(\d+) nodes")
+
+
+@dataclass(frozen=True, slots=True)
+class Verdict:
+    """facts: for a message, the most telling first. closed: the nodes whose state is the cause."""
+
+    obstacle: Obstacle
+    facts: Sequence[str]
+    closed: Sequence[Ref] = ()
+
+
+def verdict(snapshot: Snapshot, namespace: str, spec: JsonObject, message: str, since: str) -> Verdict:
+    """Return why no node takes a pod. message: the scheduler's. since: when the pod began to wait."""
+    reasons, nodes = _reasons(message), _Nodes(snapshot, namespace, spec)
+    said = reasons[0][0]
+    counted = _COUNTED_NODES.search(message)
+    # A node that the scheduler has found full may be one that a file lacks.
+    lacks_nodes = said in _OF_OTHER_PODS and counted and int(counted[1]) > len(snapshot.of("Node"))
+    if said is CLAIM or not snapshot.of("Node"):
+        return _by_words(spec, reasons)
+    closed = nodes.closed_to_blame(since)
+    if nodes.fitting or lacks_nodes:
+        told = [text for kind, text in reasons if kind not in _OF_THE_NODE]
+        if nodes.fitting and not any(node_fit.has_room(snapshot.get(node), spec) for node in nodes.fitting):
+            told = told if said is ROOM else [nodes.too_small(nodes.fitting), *told]
+            taints = nodes.only_taints()
+            said, told = _TAINT if taints else ROOM, [*taints, *told]
+        elif said in _OF_THE_NODE:
+            # The objects contradict it: it is outdated, or the scheduler has rules of its own.
+            said, told = _UNKNOWN, [text for _, text in reasons]
+        facts = [", ".join(told)]
+        facts += _selector(spec) if any(kind is _SELECTOR for kind, _ in reasons) else ()
+    else:
+        said, facts = nodes.ruled_out()
+        facts += (text for kind, text in reasons if kind in _OF_OTHER_PODS)
+    states = nodes.states(closed or [node for node in nodes.closed if node not in nodes.reserved])
+    ordered = (*states, *facts) if closed else (*facts, *states)
+    return Verdict(said, [*filter(None, dict.fromkeys(ordered))], closed)
+
+
+def _by_words(spec: JsonObject, reasons: Sequence[tuple[Obstacle, str]]) -> Verdict:
+    """Without the nodes, a taint may be the control plane's, or that of a node which the pod does not select."""
+    obstacle, kinds = reasons[0][0], {kind for kind, _ in reasons}
+    told = [text for kind, text in reasons if kind is not _CLOSED or obstacle is _CLOSED]
+    if obstacle in {_SELECTOR, _TAINT} and _TAINT in kinds and _wishes(spec):
+        obstacle = _UNSEEN_LABELS
+    elif obstacle is _TAINT and not _NAMED_TAINT.search(reasons[0][1]):
+        obstacle = _UNKNOWN
+    selector = _selector(spec) if _SELECTOR in kinds else ()
+    return Verdict(obstacle, [*filter(None, [", ".join(told)]), *selector])
+
+
+def _reasons(message: str) -> list[tuple[Obstacle, str]]:
+    """Return the parts of the scheduler's message, the most telling first.
+
+    0/4 nodes are available: 1 node(s) were unschedulable, 3 Insufficient memory. preemption: 0/4 nodes are …
+    """
+    message = re.split(r" (?:no new claims to deallocate|preemption:)", message)[0]
+    texts = re.split(r", (?=\d+ )", message.split("nodes are available: ")[-1].rstrip("., "))
+    found = [(_obstacle(text), text) for text in texts]
+    return sorted(found, key=lambda reason: _MOST_TELLING_FIRST.index(reason[0]))
+
+
+def _obstacle(text: str) -> Obstacle:
+    if taint := _NAMED_TAINT.search(text):
+        return _CLOSED if node_fit.tells_state(taint[1]) or roles.reserves(*taint.groups()) else _TAINT
+    known = (obstacle for obstacle in _MOST_TELLING_FIRST if obstacle.pattern)
+    return next((kind for kind in known if re.search(kind.pattern, text, re.IGNORECASE)), _UNKNOWN)
+
+
+def _selector(spec: JsonObject) -> list[str]:
+    pairs = ", ".join(f"{key}={value}" for key, value in part(spec, "nodeSelector").items())
+    return [f"its nodeSelector is {pairs}"] if pairs else []
+
+
+def _wishes(spec: JsonObject) -> list[str]:
+    """Return its nodeSelector and its required node affinity, in words."""
+    terms = (
+        " and ".join(map(_expression, (*parts(term, "matchExpressions"), *parts(term, "matchFields"))))
+        for term in parts(spec, *_REQUIRED, "nodeSelectorTerms")
+    )
+    affinity = ", or ".join(filter(None, terms))
+    return [*_selector(spec), *([f"its node affinity is {affinity}"] if affinity else ())]
+
+
+def _expression(expression: JsonObject) -> str:
+    values = ", ".join(map(str, expression.get("values") or ()))
+    return f"{expression.get('key')} {expression.get('operator')}{f' ({values})' if values else ''}"
+
+
+def _without_exclusions(spec: JsonObject) -> JsonObject:
+    """Return what a pod asks of a node, without what it only avoids."""
+    terms = [
+        {
+            field: [one for one in parts(term, field) if one.get("operator") not in {"NotIn", "DoesNotExist"}]
+            for field in ("matchExpressions", "matchFields")
+        }
+        for term in parts(spec, *_REQUIRED, "nodeSelectorTerms")
+    ]
+    required = {"nodeSelectorTerms": terms} if terms else {}
+    return {
+        "nodeSelector": part(spec, "nodeSelector"),
+        "affinity": {"nodeAffinity": {_REQUIRED[-1]: required}},
+    }
+
+
+def _names(nodes: Sequence[Ref]) -> str:
+    return listed([node.name for node in nodes])
+
+
+class _Nodes:
+    """The nodes of a snapshot, as they are to one pod.
+
+    Attributes:
+        selected: those that match its nodeSelector and affinity.
+        eligible: those of them from which its volumes can be used.
+        fitting: those of them that are open and whose taints it tolerates.
+        closed: the eligible ones that would take it but for their state, with the time since when; "" if unknown.
+        usable: all that are open, but for a control plane whose taint it does not tolerate.
+
+    """
+
+    def __init__(self, snapshot: Snapshot, namespace: str, spec: JsonObject) -> None:
+        self._snapshot, self._spec = snapshot, spec
+        nodes = snapshot.of("Node")
+        times = {ref: node_fit.closed_since(node, spec) for ref, node in nodes.items()}
+        self._taints = {ref: node_fit.deliberate_taints(node, spec) for ref, node in nodes.items()}
+        self.reserved = roles.reserved(snapshot)
+        self.selected = node_fit.selected(snapshot, spec)
+        self.eligible = node_fit.eligible(snapshot, namespace, spec)
+        self.fitting = [ref for ref in self.eligible if times[ref] is None and not self._taints[ref]]
+        self.closed = {
+            ref: time
+            for ref in self.eligible
+            if (time := times[ref]) is not None and node_fit.would_take(nodes[ref], spec)
+        }
+        self.usable = {
+            ref for ref in nodes if times[ref] is None and not (ref in self.reserved and self._taints[ref])
+        }
+
+    def closed_to_blame(self, since: str) -> list[Ref]:
+        """Return the closed nodes that closed just before the pod began to wait, or without which it has none."""
+        age = self._snapshot.age
+        has_another = any(node_fit.has_room(self._snapshot.get(ref), self._spec) for ref in self.fitting)
+        asked = set(node_fit.selected(self._snapshot, _without_exclusions(self._spec)))
+        # Those that only its volume rules out are no alternative.
+        far = set(self.selected).difference(self.eligible)
+        others = self.usable - far
+        only_reserved = self.reserved.issuperset(self.eligible)
+
+        def is_needed(ref: Ref, time: str) -> bool:
+            is_cordon = self._state(ref) == "cordoned"
+            if ref in self.reserved:
+                # It is often cordoned for good, so whatever is wrong with the other nodes comes first.
+                return only_reserved and not has_another and not (is_cordon and others)
+            # A cordon of unknown age may be as old as the cluster, unless the pod asks for just such a node.
+            return not has_another and (bool(time) or not is_cordon or others.isdisjoint(asked))
+
+        return [
+            ref
+            for ref, time in self.closed.items()
+            if is_needed(ref, time) or -_CLOCK_SLACK_SECONDS <= age(time) - age(since) <= _JUST_BEFORE_SECONDS
+        ]
+
+    def ruled_out(self) -> tuple[Obstacle, list[str]]:
+        """Return what rules out the nodes that came nearest, when none is fitting."""
+        if not self.selected:
+            return _SELECTOR, [*_wishes(self._spec), self._unmatched()]
+        if not self.eligible:
+            return VOLUME, ["its volumes are on none of the nodes that it selects"]
+        if taints := self.only_taints():
+            return _TAINT, taints
+        if small := [ref for ref in self.eligible if ref in self.usable]:
+            return ROOM, [self.too_small(small), *self._untolerated(small)]
+        return self._all_closed()
+
+    def only_taints(self) -> list[str]:
+        """Return the taints of the open workers that nothing else rules out."""
+        nodes = (ref for ref in self.eligible if ref in self.usable)
+        return [
+            *self._untolerated(
+                [ref for ref in nodes if node_fit.has_room(self._snapshot.get(ref), self._spec)]
+            )
+        ]
+
+    def _all_closed(self) -> tuple[Obstacle, list[str]]:
+        workers = [ref for ref in self.eligible if ref not in self.reserved]
+        facts = [*self._untolerated(workers), *self.states(workers)]
+        if not workers:
+            facts.append(f"the control plane ({_names(self.eligible)}) is closed to it")
+        if set(self.selected).intersection(self.usable):
+            return _UNKNOWN, ["its volumes are on no open node", *facts]
+        if self.usable:
+            return _SELECTOR, [*_wishes(self._spec), f"that rules out {_names(sorted(self.usable))}", *facts]
+        return _UNKNOWN if workers else _NO_WORKER, facts
+
+    def _unmatched(self) -> str:
+        present = {pair for node in self._snapshot.of("Node").values() for pair in labels(node).items()}
+        wanted = part(self._spec, "nodeSelector").items()
+        absent = [f"{key}={value}" for key, value in wanted if (key, value) not in present]
+        return f"no node has the label {listed(absent)}" if absent else "no node matches that"
+
+    def _untolerated(self, nodes: Sequence[Ref]) -> Iterator[str]:
+        having = defaultdict[str, list[Ref]](list)
+        for ref in nodes:
+            for taint in self._taints[ref]:
+                pair = "=".join(filter(None, (taint["key"], taint.get("value"))))
+                having[f"{pair}:{taint['effect']}"].append(ref)
+        for taint, refs in having.items():
+            yield f"{_names(refs)} {'have' if len(refs) > 1 else 'has'} the untolerated taint {taint}"
+
+    def too_small(self, nodes: Sequence[Ref]) -> str:
+        """Return that these nodes could not hold it even if they were empty."""
+        lacking = {name for ref in nodes for name in node_fit.lacking(self._snapshot.get(ref), self._spec)}
+        return f"it requests more {listed(sorted(lacking))} than there is on {_names(nodes)}"
+
+    def states(self, nodes: Sequence[Ref]) -> list[str]:
+        """Return why those of these nodes that are closed are so."""
+        by_state = defaultdict[str, list[Ref]](list)
+        for ref in nodes:
+            by_state[self._state(ref)].append(ref)
+        by_state.pop("", None)
+        return [
+            f"{_names(refs)} {'are' if len(refs) > 1 else 'is'} {state}" for state, refs in by_state.items()
+        ]
+
+    def _state(self, ref: Ref) -> str:
+        node = self._snapshot.get(ref)
+        if node_fit.closed_since(node, self._spec) is None:
+            return ""
+        if condition(node, "Ready").get("status") != "True":
+            return "not Ready"
+        keys = [taint["key"] for taint in node_fit.state_taints(node, self._spec)]
+        others = [key for key in keys if not key.endswith("/unschedulable")]
+        return f"closed by the taint {others[0]}" if others else "cordoned"

@@ -1,0 +1,178 @@
+"""Why a pod has no node."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import Pods, condition, created, line, of_condition
+from clusterspec.health.scheduling import node_fit, obstacles
+from clusterspec.health.scheduling.node_fit import homes
+from clusterspec.health.scheduling.rules import (
+    NOT_SCHEDULED,
+    SCHEDULER_DOWN,
+    SCHEDULING_GATED,
+    UNSCHEDULABLE,
+    VOLUME_NODE_CONFLICT,
+)
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.storage.claims import adrift
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.text import listed
+
+__all__ = ["SCHEDULER", "adrift", "homes", "unscheduled"]
+SCHEDULER = Ref("Lease", "kube-system", "kube-scheduler")
+"""Stands for the cluster's own scheduler, which may be several pods or none."""
+_DEFAULT_SCHEDULER = "default-scheduler"
+
+
+def unscheduled(snapshot: Snapshot, workload: Ref, ref: Ref, pod: JsonObject) -> Iterator[Finding]:
+    """Yield why a pod has no node."""
+    said = condition(pod, "PodScheduled")
+    if not said:
+        yield from _not_looked_at(snapshot, workload, ref, pod)
+    elif said.get("reason") == "SchedulingGated":
+        since = said.get("lastTransitionTime") or created(pod)
+        may_be_queued = part(pod, "spec").get("restartPolicy", "Always") != "Always"
+        gates = listed([gate["name"] for gate in parts(pod, "spec", "schedulingGates")])
+        yield Finding.of(
+            SCHEDULING_GATED,
+            workload,
+            f"pod {ref.name} is held back by the scheduling gate {gates}".strip(),
+            of_condition(ref, said),
+            related=(ref,),
+            young=may_be_queued or snapshot.age(since) < SCHEDULING_GATED.grace,
+            since=since,
+        )
+    else:
+        yield _rejected(snapshot, workload, ref, said)
+
+
+def _not_looked_at(snapshot: Snapshot, workload: Ref, ref: Ref, pod: JsonObject) -> Iterator[Finding]:
+    spec, since = part(pod, "spec"), created(pod)
+    young = snapshot.age(since) < NOT_SCHEDULED.grace
+    scheduler = spec.get("schedulerName") or _DEFAULT_SCHEDULER
+    message = f"the scheduler {scheduler} has not looked at pod {ref.name}"
+    # The scheduler writes nothing while it waits for a volume on the node that it has chosen.
+    because = [claim for claim in node_fit.claims_of(ref.namespace, spec) if _is_awaited(snapshot.get(claim))]
+    remediation = None
+    if because:
+        message, remediation = f"pod {ref.name} waits for {because[0]}", obstacles.CLAIM.remediation
+    elif scheduler != _DEFAULT_SCHEDULER:
+        because = [other for other in snapshot.of("Deployment") if other.name == scheduler]
+    elif young or _has_scheduled_since(snapshot, since):
+        remediation = f"Read its Events: `{ref.kubectl('describe')}`"
+    else:
+        because = [SCHEDULER]
+        yield Finding.of(
+            SCHEDULER_DOWN,
+            SCHEDULER,
+            f"the scheduler has looked at no new pod since {since or 'some time ago'}",
+            related=(workload,),
+            because=snapshot.derived(Pods).labelled("kube-system", {"component": "kube-scheduler"}),
+            needed_by=(workload,),
+            since=since,
+        )
+    yield Finding.of(
+        NOT_SCHEDULED,
+        workload,
+        message,
+        remediation=remediation,
+        related=(ref,),
+        because=because,
+        young=young,
+        since=since,
+    )
+
+
+def _is_awaited(claim: JsonObject) -> bool:
+    chosen = "volume.kubernetes.io/selected-node" in part(claim, "metadata", "annotations")
+    return chosen and part(claim, "status").get("phase") == "Pending"
+
+
+def _has_scheduled_since(snapshot: Snapshot, since: str) -> bool:
+    return snapshot.derived(_seconds_since_last_decision) + NOT_SCHEDULED.grace < snapshot.age(since)
+
+
+def _seconds_since_last_decision(snapshot: Snapshot) -> float:
+    """Of the default scheduler. The kubelet writes the same condition for pods that came with a node."""
+    decided = (
+        created(pod)
+        for pod in snapshot.of("Pod").values()
+        if condition(pod, "PodScheduled").get("reason") != "SchedulingGated"
+        and condition(pod, "PodScheduled")
+        and part(pod, "spec").get("schedulerName", _DEFAULT_SCHEDULER) == _DEFAULT_SCHEDULER
+        and any(owner["kind"] != "Node" for owner in parts(pod, "metadata", "ownerReferences"))
+    )
+    return snapshot.age(max(decided, default=""))
+
+
+def _rejected(snapshot: Snapshot, workload: Ref, ref: Ref, said: JsonObject) -> Finding:
+    spec, since = part(snapshot.get(ref), "spec"), said.get("lastTransitionTime") or ""
+    eligible = node_fit.eligible(snapshot, ref.namespace, spec)
+    verdict = obstacles.verdict(snapshot, ref.namespace, spec, line(said.get("message")), since)
+    obstacle, closed = verdict.obstacle, verdict.closed
+    claims = node_fit.claims_of(ref.namespace, spec)
+    local = [claim for claim in claims if _node_affinity(snapshot, claim)]
+    apart = bool(node_fit.selected(snapshot, spec)) and not eligible
+    conflict = apart or (obstacle is obstacles.VOLUME and not closed)
+
+    facts = [*(verdict.facts or ["the scheduler gives no reason"])]
+    facts += (_where_volume_is(snapshot, claim) for claim in local)
+    if obstacle is obstacles.ROOM:
+        facts += _requests(spec, verdict.facts)
+    if conflict:
+        remediation = obstacles.VOLUME.remediation
+    elif closed:
+        remediation = f"Find out why it takes no pods: `{closed[0].kubectl('describe')}`"
+    else:
+        remediation = obstacle.remediation or f"Read its Events: `{ref.kubectl('describe')}`"
+
+    siblings = (snapshot.get(pod)["metadata"] for pod in snapshot.derived(Pods).of[workload])
+    # Tasks queue for room, unless no node is large enough for them.
+    is_task = spec.get("restartPolicy", "Always") != "Always"
+    queues = (
+        is_task
+        and obstacle is obstacles.ROOM
+        and any(node_fit.would_take(snapshot.get(node), spec) for node in eligible)
+    )
+    may_pass = (
+        obstacle is obstacles.CLAIM or queues or any("deletionTimestamp" in metadata for metadata in siblings)
+    )
+    return Finding.of(
+        VOLUME_NODE_CONFLICT if conflict else UNSCHEDULABLE,
+        workload,
+        f"no node takes pod {ref.name}: {'; '.join(facts)}",
+        of_condition(ref, said),
+        remediation=remediation,
+        related=(ref, *local, *(node_fit.volume_of(snapshot, claim) for claim in local)),
+        because=claims if obstacle is obstacles.CLAIM else closed,
+        young=may_pass and snapshot.age(since) < UNSCHEDULABLE.grace,
+        since=since,
+    )
+
+
+def _requests(spec: JsonObject, facts: Sequence[str]) -> Iterator[str]:
+    words = " ".join(facts).replace(",", " ").split()
+    for container in parts(spec, "containers"):
+        for resource, amount in part(container, "resources", "requests").items():
+            if resource in words:
+                yield f"container {container['name']} requests {resource} {amount}"
+
+
+def _node_affinity(snapshot: Snapshot, claim: Ref) -> JsonObject:
+    return part(snapshot.get(node_fit.volume_of(snapshot, claim)), "spec", "nodeAffinity", "required")
+
+
+def _where_volume_is(snapshot: Snapshot, claim: Ref) -> str:
+    volume = node_fit.volume_of(snapshot, claim)
+    if nodes := homes(snapshot, volume):
+        return f"{volume} of {claim} is on {listed([node.name for node in nodes])}"
+    names = [
+        name
+        for term in parts(_node_affinity(snapshot, claim), "nodeSelectorTerms")
+        for expression in parts(term, "matchExpressions")
+        for name in expression.get("values") or ()
+    ]
+    return f"{volume} of {claim} is on {listed(names)}{', and there is no such node' if snapshot.knows('Node') else ''}"

@@ -1,0 +1,194 @@
+"""Whether pods would find a node again, and what the loss of one node takes along."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.fields import Pods, labels, line
+from clusterspec.health.nodes import roles
+from clusterspec.health.nodes.optional_nodes import is_away
+from clusterspec.health.scheduling import node_fit
+from clusterspec.health.scheduling.listing import SnapshotObjects, pod_templates
+from clusterspec.health.scheduling.rules import (
+    ALL_ON_ONE_NODE,
+    NEXT_POD_UNSCHEDULABLE,
+    NEXT_ROLLOUT_BLOCKED,
+    NO_SPARE_CAPACITY,
+    QUORUM_ON_ONE_NODE,
+    RESIZE_INFEASIBLE,
+)
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.cluster.listing import occupies_node
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.probes.recovery import scheduler
+from clusterspec.probes.recovery.scheduler import Cluster, Pod
+from clusterspec.probes.recovery.templates import Template, claims_of
+from clusterspec.text import counted, listed
+
+_SMALLEST_QUORUM = 3
+_AUTOSCALER_STATUS = Ref("ConfigMap", "kube-system", "cluster-autoscaler-status")
+
+
+def unschedulable(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the workloads whose pods would not find a node again, or the tainted nodes that are the reason."""
+    if snapshot.namespace or not snapshot.of("Node"):
+        return
+    # A node that is down has its own finding, or may be away; its taints go when it is back.
+    cluster = Cluster(
+        snapshot.derived(SnapshotObjects), returning={node.name for node in snapshot.of("Node")}
+    )
+    stranded = defaultdict[tuple[str, str], list[Ref]](list)
+    for workload, template in snapshot.derived(pod_templates).items():
+        if not _can_be_simulated(snapshot, workload, template):
+            continue
+        own = _running(snapshot, workload)
+        admitted = _admitted(snapshot, template, own)
+        pods = [
+            Pod.of(workload.namespace, admitted, template.claims(number))
+            for number in range(template.replicas)
+        ]
+        cluster.begin(own)
+        reasons = next((refused for pod in pods if (refused := cluster.place(pod))), dict[str, str]())
+        homes = (pod["spec"]["nodeName"] for pod in own)
+        if home := next((node for node in homes if reasons.get(node, "").startswith(scheduler.TAINT)), ""):
+            stranded[home, reasons[home]].append(workload)
+        elif reasons:
+            message = "no node would accept its next pod"
+            yield _refused(snapshot, NEXT_POD_UNSCHEDULABLE, workload, message, reasons)
+        elif _surges_first(template) and (reasons := cluster.place(pods[0])):
+            message = "its next update starts a pod before it stops one, and no node accepts it"
+            yield _refused(snapshot, NEXT_ROLLOUT_BLOCKED, workload, message, reasons)
+    for (node, taint), workloads in stranded.items():
+        yield _stranded(snapshot, Ref("Node", "", node), taint, workloads)
+
+
+def _can_be_simulated(snapshot: Snapshot, workload: Ref, template: Template) -> bool:
+    """Whether the snapshot has all that the scheduler would read. Of a pod that waits already, it has said why."""
+    pods = [pod for _, pod in snapshot.derived(Pods).alive(workload)]
+    homes = (Ref("Node", "", pod["spec"]["nodeName"]) for pod in pods if occupies_node(pod))
+    runtime_class = template.spec.get("runtimeClassName")
+    companions = parts(
+        template.spec, "affinity", "podAffinity", "requiredDuringSchedulingIgnoredDuringExecution"
+    )
+    namespaces = (workload.namespace, *(name for term in companions for name in term.get("namespaces") or ()))
+    return (
+        template.replicas > 0
+        and all(snapshot.knows("Pod", namespace) for namespace in namespaces)
+        and all(home in snapshot.objects for home in homes)
+        and (not runtime_class or Ref("RuntimeClass", "", runtime_class) in snapshot.objects)
+        and all(part(pod, "status").get("phase") != "Pending" for pod in pods)
+    )
+
+
+def _running(snapshot: Snapshot, workload: Ref) -> list[JsonObject]:
+    return [pod for _, pod in snapshot.derived(Pods).alive(workload) if occupies_node(pod)]
+
+
+def _admitted(snapshot: Snapshot, template: Template, own: Sequence[JsonObject]) -> JsonObject:
+    runtime_class = snapshot.get(Ref("RuntimeClass", "", template.spec.get("runtimeClassName") or ""))
+    return scheduler.admitted(template.pod, runtime_class, own[:1])
+
+
+def _surges_first(template: Template) -> bool:
+    """Whether it is a Deployment whose maxUnavailable, rounded down, is 0."""
+    update = part(template.item, "spec", "strategy", "rollingUpdate")
+    if not update or str(update.get("maxSurge")).rstrip("%") == "0":
+        return False
+    most = str(update.get("maxUnavailable", "25%"))
+    return (int(most[:-1]) * template.replicas // 100 if most.endswith("%") else int(most)) == 0
+
+
+def _by_reason(reasons: Mapping[str, str]) -> str:
+    nodes = defaultdict[str, list[str]](list)
+    for node, reason in sorted(reasons.items()):
+        nodes[reason].append(node)
+    return "; ".join(f"{listed(names)}: {reason}" for reason, names in nodes.items())
+
+
+def _refused(
+    snapshot: Snapshot, rule: Rule, workload: Ref, message: str, reasons: Mapping[str, str]
+) -> Finding:
+    # The cluster autoscaler or Karpenter may add a node that accepts it.
+    grows = _AUTOSCALER_STATUS in snapshot.objects or bool(snapshot.of("NodePool"))
+    level = "warning" if grows else "problem"
+    return Finding.of(
+        rule, workload, f"{message} ({_by_reason(reasons)})", level=level, latent=True, aside=True
+    )
+
+
+def _stranded(snapshot: Snapshot, node: Ref, taint: str, workloads: Sequence[Ref]) -> Finding:
+    if taint == scheduler.CORDONED:
+        remediation = roles.advice_on_cordon(snapshot, node)
+    elif node_fit.tells_state(taint.removeprefix(scheduler.TAINT)):
+        remediation = f"Find out why it takes no pods: `{node.kubectl('describe')}`"
+    else:
+        remediation = roles.advice_on_taint(snapshot, node)
+    return Finding.of(
+        NEXT_POD_UNSCHEDULABLE,
+        node,
+        f"no other node accepts the pods of {listed([*map(str, workloads)])}, and they would not come back: {taint}",
+        remediation=remediation,
+        related=workloads,
+        latent=True,
+        aside=True,
+    )
+
+
+def infeasible_resizes(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the workloads with a pod that its node can never resize as asked."""
+    for ref, pod in snapshot.of("Pod").items():
+        if occupies_node(pod) and (refusal := scheduler.infeasible_resize(pod)):
+            why = f": {line(refusal['message'])}" if refusal.get("message") else ""
+            yield Finding.of(
+                RESIZE_INFEASIBLE,
+                snapshot.derived(Pods).top(ref),
+                f"the node {pod['spec']['nodeName']} cannot resize {ref}{why}",
+                related=(ref,),
+                since=str(refusal.get("lastTransitionTime") or ""),
+                latent=True,
+                aside=True,
+            )
+
+
+def lost_with_one_node(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the replicated workloads that one node takes along, and the nodes whose pods have no room elsewhere."""
+    present = [node for node in snapshot.of("Node") if not is_away(snapshot, node)]
+    movable = defaultdict[str, list[tuple[Ref, Pod]]](list)
+    for workload, template in snapshot.derived(pod_templates).items():
+        own = _running(snapshot, workload) if workload.kind != "CronJob" else []
+        if len(present) > 1:
+            yield from _concentrated(workload, template, own)
+        for pod in own if template.replicas else ():
+            successor = Pod.of(workload.namespace, _admitted(snapshot, template, own), claims_of(pod["spec"]))
+            movable[pod["spec"]["nodeName"]].append((workload, successor))
+    cluster = Cluster(snapshot.derived(SnapshotObjects))
+    for node in present:
+        cluster.begin((), lost=node.name)
+        homeless: list[Evidence] = []
+        for workload, successor in sorted(
+            movable[node.name], key=lambda pair: -pair[1].requests.get("memory", 0)
+        ):
+            reasons = cluster.place(successor)
+            # A pod that is tied to its node was never promised another one.
+            if any(reason.startswith(scheduler.INSUFFICIENT) for reason in reasons.values()):
+                homeless.append(Evidence(str(workload), _by_reason(reasons)))
+        if homeless:
+            message = f"without it the other nodes have no room for {len(homeless)} of its pods"
+            yield Finding.of(NO_SPARE_CAPACITY, node, message, *homeless)
+
+
+def _concentrated(workload: Ref, template: Template, own: Sequence[JsonObject]) -> Iterator[Finding]:
+    nodes, replicas = Counter(pod["spec"]["nodeName"] for pod in own), template.replicas
+    # Several replicas are a promise; so is the cluster's DNS, which everything needs.
+    if not nodes or (replicas <= 1 and labels(template.pod).get("k8s-app") != "kube-dns"):
+        return
+    node, most = nodes.most_common(1)[0]
+    if len(nodes) == 1:
+        yield Finding.of(ALL_ON_ONE_NODE, workload, f"it has {counted(most, 'pod')}, all on the node {node}")
+    elif workload.kind == "StatefulSet" and replicas >= _SMALLEST_QUORUM and replicas - most <= replicas // 2:
+        message = f"{most} of its {replicas} pods are on the node {node}: the others are no majority"
+        yield Finding.of(QUORUM_ON_ONE_NODE, workload, message)

@@ -1,0 +1,1 @@
+"""The values of Secrets, and their stores."""

@@ -1,0 +1,121 @@
+"""Values of Secrets that cannot be what was meant. A snapshot has only the name of the flaw."""
+
+from __future__ import annotations
+
+import base64
+import re
+from collections.abc import Iterator, Mapping
+
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Level, Rule
+from clusterspec.health.fields import Pods, containers
+from clusterspec.health.logs.lines import REFUSED
+from clusterspec.health.network import port_variables
+from clusterspec.health.references.index import References
+from clusterspec.health.secrets.rules import (
+    EMPTY_VALUE,
+    ENCODED_TWICE,
+    NOT_DECODED,
+    NOT_DECRYPTED,
+    NOT_RENDERED,
+    TRAILING_NEWLINE,
+)
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import table, tables
+
+FIELD = "flaws"
+"""Of a Secret in a snapshot: the keys that have each flaw, by the reason of its rule."""
+_FORMS: Mapping[Rule, re.Pattern[str]] = {
+    NOT_DECRYPTED: re.compile(r"ENC\[AES256_GCM,data:"),
+    # ${DB_PASSWORD}    postgres://app:<no value>@db
+    NOT_RENDERED: re.compile(r"\$\{[A-Z_][A-Z0-9_]*\}\s*\Z|[^\n]{0,500}<no value>"),
+    EMPTY_VALUE: re.compile(r"\Z"),
+    TRAILING_NEWLINE: re.compile(r"[^\n]+\n\Z"),
+    # aHVudGVyMg==
+    ENCODED_TWICE: re.compile(r"(?:[A-Za-z0-9+/]{4}){1,500}[A-Za-z0-9+/]{2}[A-Za-z0-9+/=]{2}\Z"),
+    NOT_DECODED: re.compile(r"[A-Za-z0-9+/\n]{64,}={0,2}\s*\Z"),
+}
+_DESCRIPTIONS: Mapping[Rule, str] = {
+    NOT_DECRYPTED: "is still encrypted by SOPS",
+    NOT_RENDERED: "has a placeholder for which no value was substituted",
+    EMPTY_VALUE: "is empty",
+    TRAILING_NEWLINE: "ends with a newline",
+    ENCODED_TWICE: "is itself a text in base64",
+    NOT_DECODED: "is a file that is still encoded in base64",
+}
+_REPORTED_WITHOUT_LOG = (NOT_DECRYPTED, NOT_RENDERED, NOT_DECODED)
+_FILE_NAME = re.compile(r".+\.(?:crt|pem|p12|pfx|jks|keytab|sso|zip|gz|json|ya?ml|toml|conf|ini)")
+"""Formats that are never base64 alone."""
+_CREDENTIAL_NAME = re.compile(r"(?i)pass|token|secret|key")
+
+
+def flaws(plain: dict[str, str]) -> dict[str, list[str]]:
+    """Return the keys that have each flaw."""
+    found = {rule: [key for key in plain if form.match(plain[key])] for rule, form in _FORMS.items()}
+    found[ENCODED_TWICE] = [key for key in found[ENCODED_TWICE] if _hides_text(plain[key])]
+    found[NOT_DECODED] = [key for key in found[NOT_DECODED] if _FILE_NAME.fullmatch(key)]
+    return {rule.reason: keys for rule, keys in found.items() if keys}
+
+
+def _hides_text(value: str) -> bool:
+    """A random key is base64 too, but of other bytes."""
+    try:
+        return base64.b64decode(value, validate=True).decode("ascii").strip().isprintable()
+    except ValueError:
+        return False
+
+
+def _flawed_keys(snapshot: Snapshot, secret: Ref) -> list[tuple[Rule, str]]:
+    stated = table(snapshot.get(secret), FIELD)
+    return [(rule, key) for rule in _FORMS for key in stated.get(rule.reason, ())]
+
+
+def _finding(
+    rule: Rule, secret: Ref, key: str, user: Ref, *evidence: Evidence, level: Level | None = None
+) -> Finding:
+    message = f"its key {key} {_DESCRIPTIONS[rule]}, and {user} reads it"
+    return Finding.of(
+        rule, secret, message, *evidence, level=level, related=(user,), needed_by=(user,), latent=True
+    )
+
+
+def analyze(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the values in use that look wrong whatever reads them."""
+    for secret in snapshot.of("Secret"):
+        for rule, key in _flawed_keys(snapshot, secret):
+            if rule in _REPORTED_WITHOUT_LOG:
+                uses = snapshot.derived(References).to.get(secret, ())
+                yield from (_finding(rule, secret, key, user) for user, use in uses if use.key in {"", key})
+
+
+def blamed(snapshot: Snapshot, pod: Ref, container: str, log: Evidence) -> Iterator[Finding]:
+    """Yield the flawed variables of a container that its errors name, or that may be the credential that is refused.
+
+    A problem if the log names the variable, or if the container has no other credential. Also yields `ports.blamed`.
+    """
+    yield from port_variables.blamed(snapshot, pod, container, log)
+    variables = [*_variables(snapshot, pod, container)]
+    refused = REFUSED.search(log.text) is not None
+    credentials = [name for name, _, _ in variables if refused and _CREDENTIAL_NAME.search(name)]
+    workload = snapshot.derived(Pods).top(pod)
+    for name, secret, key in variables:
+        certain = credentials == [name] or re.search(rf"\b{re.escape(name)}\b", log.text)
+        for rule in (rule for rule, flawed in _flawed_keys(snapshot, secret) if flawed == key):
+            if certain:
+                yield _finding(rule, secret, key, workload, log, level="problem")
+            # Charts leave the credentials of unused features empty.
+            elif name in credentials and rule is not EMPTY_VALUE:
+                yield _finding(rule, secret, key, workload, log)
+
+
+def _variables(snapshot: Snapshot, pod: Ref, container: str) -> Iterator[tuple[str, Ref, str]]:
+    """Yield the name, the Secret and the key of each variable that a container takes from a Secret."""
+    for spec in (spec for spec in containers(snapshot.get(pod)) if spec["name"] == container):
+        for variable in tables(spec.get("env")):
+            if source := table(variable, "valueFrom", "secretKeyRef"):
+                yield variable["name"], Ref("Secret", pod.namespace, source.get("name", "")), source["key"]
+        for source in tables(spec.get("envFrom")):
+            secret = Ref("Secret", pod.namespace, table(source, "secretRef").get("name", ""))
+            for key in table(snapshot.get(secret), "data"):
+                yield source.get("prefix", "") + key, secret, key

@@ -1,0 +1,1 @@
+"""What the owner says of a cluster: what is expected, accepted or switched off."""

@@ -1,0 +1,49 @@
+"""What the owner says of a cluster, and its objects cannot."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from clusterspec.findings.rule import Rule
+from clusterspec.health.backups.restores import Drilled
+
+
+@dataclass(frozen=True, slots=True)
+class Expectations:
+    """The keys of an inventory, or the options of a check, that rules read.
+
+    Attributes:
+        optional_nodes: nodes that may be away: "laptop-*" by name, "label:KEY[=VALUE]" or "taint:KEY[=VALUE]".
+        idle_workloads: "namespace/name" of workloads that are meant to have no pods.
+        operator_files: the owner's own entries about operators.
+        disabled: the reasons of the rules that are switched off.
+        strict: warnings count as problems.
+        promised_backups: the greatest age of a backup in seconds, by patterns of "namespace/name".
+        former_backups: for each claim or database, what has backed it up before (`backups.memory`).
+        failure_domains: labels of nodes; the cluster is meant to survive the loss of any one value of each.
+        before_drain: a node is about to be taken, so what would pass by itself counts too.
+        drills: how the restores of this cluster have gone (`backups.restores`).
+
+    """
+
+    optional_nodes: tuple[str, ...] = ()
+    idle_workloads: tuple[str, ...] = ()
+    operator_files: tuple[Path, ...] = ()
+    disabled: frozenset[str] = frozenset()
+    strict: bool = False
+    promised_backups: Mapping[str, float] = field(default_factory=dict[str, float], hash=False)
+    former_backups: Mapping[str, str] = field(default_factory=dict[str, str], hash=False)
+    before_drain: bool = False
+    failure_domains: tuple[str, ...] = ()
+    drills: tuple[Drilled, ...] = ()
+
+    def is_disabled(self, reason: str, rule: Rule | None = None) -> bool:
+        """Whether findings with this reason are switched off, by their reason or by their rule's."""
+        return reason in self.disabled or (rule is not None and rule.reason in self.disabled)
+
+    @property
+    def notes(self) -> tuple[str, ...]:
+        """What the reader of a verdict must know of them."""
+        return (f"Switched off: {', '.join(sorted(self.disabled))}.",) if self.disabled else ()

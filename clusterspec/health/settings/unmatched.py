@@ -1,0 +1,183 @@
+"""What the owner has said of a cluster, and nothing in it matches. A slip there would otherwise pass for health."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from difflib import get_close_matches
+from fnmatch import fnmatchcase
+
+from clusterspec.findings import catalogue as findings_catalogue
+from clusterspec.health import catalogue
+from clusterspec.health.backups import data
+from clusterspec.health.backups.model import CLAIM
+from clusterspec.health.backups.tools import group_kind
+from clusterspec.health.nodes import optional_nodes
+from clusterspec.health.operators import descriptions
+from clusterspec.health.operators.descriptions import Entry, values_at
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.snapshots.scrubbing import REDACTED
+from clusterspec.probes.jsonobjects import JsonObject, table
+from clusterspec.reports.model import NotJudged
+from clusterspec.text import listed, sentence
+
+_SIMILAR, _A_SLIP = 0.75, 0.9
+
+
+@dataclass(frozen=True, slots=True)
+class _Unmatched:
+    """what: "promise of a backup". name: as the owner has written it."""
+
+    what: str
+    name: str
+    why: str
+    state: str = "matches nothing"
+
+    def __str__(self) -> str:
+        return f"“{self.name}” {self.state}: {self.why}"
+
+
+def notes(snapshot: Snapshot) -> list[str]:
+    """Return a sentence for each."""
+    return [sentence(f"The {each.what} {each}") for each in snapshot.derived(_every)]
+
+
+def gaps(snapshot: Snapshot) -> list[NotJudged]:
+    """Return the same for the record of a scenario."""
+    return [NotJudged(1, f"1 {each.what}", str(each)) for each in snapshot.derived(_every)]
+
+
+def _every(snapshot: Snapshot) -> list[_Unmatched]:
+    finders = (_promises, _entries, _idle_workloads, _optional_nodes, _disabled_rules)
+    return [*dict.fromkeys(each for finder in finders for each in finder(snapshot))]
+
+
+def _meant(written: str, known: Iterable[str], cutoff: float = _SIMILAR) -> str:
+    by_lower = {name.lower(): name for name in known}
+    near = get_close_matches(written[:200].lower(), by_lower, n=1, cutoff=cutoff)
+    return f"; did you mean “{by_lower[near[0]]}”?" if near else ""
+
+
+def _in_scope(snapshot: Snapshot, pattern: str) -> bool:
+    """Whether all that a pattern of "namespace/name" may mean was looked at."""
+    return not snapshot.namespace or pattern.startswith(f"{snapshot.namespace}/")
+
+
+def _promises(snapshot: Snapshot) -> Iterator[_Unmatched]:
+    for pattern in snapshot.expectations.promised_backups:
+        places = [data.place(stored.ref) for stored in data.every(snapshot)]
+        # Where all claims are known, it is a problem.
+        is_problem = not snapshot.namespace and snapshot.knows(CLAIM, pattern.rpartition("/")[0])
+        if _in_scope(snapshot, pattern) and not is_problem and not _any_fits(places, pattern):
+            why = f"no claim or database that was read has such a name{_meant(pattern, places)}"
+            yield _Unmatched("promise of a backup", pattern, why)
+        for stored in data.every(snapshot):
+            if stored.doubt and fnmatchcase(data.place(stored.ref), pattern):
+                yield _Unmatched("promise of a backup", pattern, stored.doubt, "cannot be judged")
+
+
+def _any_fits(names: Iterable[str], pattern: str) -> bool:
+    return any(fnmatchcase(name, pattern) for name in names)
+
+
+def _idle_workloads(snapshot: Snapshot) -> Iterator[_Unmatched]:
+    for pattern in snapshot.expectations.idle_workloads:
+        places = [
+            data.place(ref) for ref, item in snapshot.objects.items() if "replicas" in table(item, "spec")
+        ]
+        if _in_scope(snapshot, pattern) and snapshot.of("Deployment") and not _any_fits(places, pattern):
+            yield _Unmatched("idle workload", pattern, f"no workload has this name{_meant(pattern, places)}")
+
+
+def _optional_nodes(snapshot: Snapshot) -> Iterator[_Unmatched]:
+    nodes = snapshot.of("Node")
+    for selector in snapshot.expectations.optional_nodes if nodes else ():
+        if not any(optional_nodes.is_optional([selector], ref.name, node) for ref, node in nodes.items()):
+            yield _Unmatched("optional node", selector, "no such node is in the cluster now")
+
+
+def _disabled_rules(snapshot: Snapshot) -> Iterator[_Unmatched]:
+    """A reason may also be an operator's own word, or about websites, so only a slip of a rule's is named."""
+    for reason in sorted(snapshot.expectations.disabled):
+        if findings_catalogue.rule_of(reason) is None and (
+            meant := _meant(reason, catalogue.all_rules(), _A_SLIP)
+        ):
+            yield _Unmatched("disabled rule", reason, f"no rule has this name{meant}")
+
+
+def _entries(snapshot: Snapshot) -> Iterator[_Unmatched]:
+    entries = descriptions.of_owner(snapshot.expectations.operator_files)
+    by_kind = defaultdict[tuple[str, str], list[JsonObject]](list)
+    for item in snapshot.objects.values() if entries else ():
+        by_kind[group_kind(item)].append(item)
+    for entry in entries:
+        items = [item for kind, own in by_kind.items() if entry.is_about(*kind) for item in own]
+        whys = [*_absent_kinds(entry, [*by_kind])]
+        if items:
+            whys += (*_absent_paths(snapshot, entry, items), *_absent_keys(entry, items))
+        # Of several kinds the others still match.
+        what = "part of the operator entry" if items else "operator entry"
+        yield from (_Unmatched(what, entry.name, why) for why in whys)
+
+
+def _absent_kinds(entry: Entry, present: Sequence[tuple[str, str]]) -> Iterator[str]:
+    kinds = [kind for group, kind in present if fnmatchcase(group, entry.group)]
+    if not kinds:
+        homes = {group for group, kind in present if kind in entry.kinds}
+        meant = f"; did you mean “{homes.pop()}”?" if len(homes) == 1 else ""
+        yield f"no object has the group “{entry.group}”{meant or _meant(entry.group, dict(present))}"
+        return
+    for pattern in entry.kinds:
+        if not _any_fits(kinds, pattern):
+            yield f"no object of its group has the kind {pattern}{_meant(pattern, kinds)}"
+
+
+def _absent_paths(snapshot: Snapshot, entry: Entry, items: Sequence[JsonObject]) -> Iterator[str]:
+    # A message is there only while something is wrong.
+    quoted = entry.quote if any(entry.holds_for(snapshot, item) for item in items) else ()
+    paths = (*entry.when, entry.since, entry.schedule, entry.last_success, *entry.ignore, *quoted)
+    for path in filter(None, paths):
+        values = [value for item in items for value in values_at(item, path)]
+        if not values:
+            yield f"no object of its kinds has {path}{_meant(path, _paths_beside(path, items))}"
+        else:
+            yield from _unequal(path, values, entry.when.get(path, ()))
+
+
+def _paths_beside(path: str, items: Sequence[JsonObject]) -> Iterator[str]:
+    """Yield the path with each key that the objects have in place of the first that they lack."""
+    steps = [f"{key}[{selected}]" if selected else key for key, selected in descriptions.steps(path)]
+    for depth in reversed(range(1, len(steps))):
+        if nodes := [node for item in items for node in values_at(item, ".".join(steps[:depth]))]:
+            for key, value in {key: value for node in nodes for key, value in table(node).items()}.items():
+                types = values_at({"all": value}, "all.type") if "[" in steps[depth] else []
+                for step in [f"{key}[{name}]" for name in types] or [key]:
+                    yield ".".join((*steps[:depth], step, *steps[depth + 1 :]))
+            return
+
+
+def _absent_keys(entry: Entry, items: Sequence[JsonObject]) -> Iterator[str]:
+    wanted: Mapping[str, descriptions.Patterns] = {"label": entry.labels, "annotation": entry.annotations}
+    for noun, keys in wanted.items():
+        tables = [table(item, "metadata", f"{noun}s") for item in items] if keys else []
+        for key, patterns in keys.items():
+            if values := [own[key] for own in tables if key in own]:
+                yield from _unequal(f"the {noun} {key}", values, patterns)
+            else:
+                present = {name for own in tables for name in own}
+                yield f"no object of its kinds has the {noun} {key}{_meant(key, present)}"
+
+
+def _unequal(where: str, values: Sequence[object], patterns: Sequence[str]) -> Iterator[str]:
+    """Yield why a comparison cannot hold. That no object has the value now is what a healthy cluster looks like."""
+    texts = {descriptions.as_text(value) for value in values if not isinstance(value, dict)}
+    failing = [pattern for pattern in patterns if pattern.strip("*?") and not _any_fits(texts, pattern)]
+    if failing and not texts:
+        yield f"{where} is a table, which cannot be {listed(failing)}"
+    elif failing and any(text.startswith(REDACTED) for text in texts):
+        yield f'a snapshot drops the text of {where}, so only "" and "?*" can be compared with it'
+    else:
+        for pattern in failing:
+            for text in sorted(text for text in texts if text.lower() == pattern.lower())[:1]:
+                yield f"{where} is never “{pattern}”; did you mean “{text}”?"

@@ -1,0 +1,1 @@
+"""Takes a snapshot from a cluster or from files, without its secrets."""

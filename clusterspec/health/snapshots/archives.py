@@ -1,0 +1,231 @@
+"""The files in a folder, an archive or the input, told apart by their content; of a log only its end."""
+
+from __future__ import annotations
+
+import io
+import os
+import re
+import sys
+import zipfile
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import IO
+
+from clusterspec.health.snapshots import streams
+from clusterspec.health.snapshots.omissions import Omissions, Omitted
+from clusterspec.health.snapshots.streams import Stream
+
+LARGEST = 512 * 2**20
+"""Bytes of a file, and of all that is read from an archive or a folder."""
+HINT = "; save objects by `kubectl get … -o json`, or by `clusterspec snapshot`"
+DOCUMENT_SUFFIXES = (".json", ".yaml", ".yml")
+_PACKED_SUFFIX = re.compile(r"\.(?:gz|bz2|xz)$")
+_LOG_BYTES = 2_000_000
+_HEAD_BYTES = 16_384
+_DEEPEST = 8
+"""Archives and compressions around a file. A sos collection has the report of each node, and that has rotated logs."""
+_MOST_UNPACKED = 16
+"""Times the limit: what may be unpacked from inner archives, to find the end of each log."""
+_BINARY = re.compile(rb"\0{4}")
+"""No text has this, not even in UTF-32."""
+_COMMENT = re.compile(rb"(?m)^[ \t]*(?:#.*)?\r?\n")
+_OBJECTS = re.compile(
+    rb"(?:.*\n){0,5}?(?:"  # what a terminal has printed before
+    rb"==== START logs|"
+    rb"(?:- )?(?:apiVersion|items|kind|metadata):\s|"
+    rb'\s*(?:\[\s*)?\{\s*"(?:apiVersion|items|kind|metadata|schema)"\s*:)'
+)
+_INDENTED_JSON = re.compile(rb'\s*[\[{]\s*\n(?s:.*)"metadata": ?\{')
+_AUDIT_LOG = re.compile(rb'\{"kind":"Event","apiVersion":"audit\.k8s\.io/')
+
+
+class Unreadable(ValueError):
+    """A file is no snapshot; the message says why, and quotes none of it."""
+
+
+@dataclass
+class Files:
+    """What a recording has, by name. A file that is alone has the name "".
+
+    documents: the files that may have objects. texts: the ends of the others, which may be logs.
+    cut: the documents whose compression or archive ends within them.
+    """
+
+    documents: dict[str, bytes] = field(default_factory=dict[str, bytes])
+    texts: dict[str, bytes] = field(default_factory=dict[str, bytes])
+    cut: set[str] = field(default_factory=set[str])
+    omissions: Omissions = field(default_factory=Omissions)
+
+
+def unpack(path: Path, limit: int = LARGEST) -> Files:
+    """Return the files of a folder or an archive, also those of archives in it. "-" is the input.
+
+    Raises `Unreadable`, and the errors of reading.
+    """
+    reader = _Reader(limit)
+    if str(path) == "-":
+        reader.add("", Stream(sys.stdin.buffer), 0)
+    elif path.is_dir():
+        reader.add_folder(path)
+    else:
+        with path.open("rb") as file:
+            reader.add_file("", file)
+    return reader.files
+
+
+def read(path: Path, limit: int = LARGEST) -> dict[str, bytes]:
+    """Return the content of all the files of `unpack`, by name; in a folder by path."""
+    files = unpack(path, limit)
+    above = path.parent if path.is_dir() else None
+    return {
+        (above / name).as_posix() if above else name: content
+        for name, content in (files.documents | files.texts).items()
+    }
+
+
+def end_of(log: bytes) -> bytes:
+    """Return as much of a log as is kept."""
+    # The first line is cut, and may begin in the middle of a secret.
+    return log if len(log) <= _LOG_BYTES else log[-_LOG_BYTES:].partition(b"\n")[2]
+
+
+def _may_have_objects(name: str, head: bytes) -> bool:
+    # Without its zeros and its mark, the beginning of UTF-16 reads as ASCII.
+    text = _COMMENT.sub(b"", head.replace(b"\0", b"").lstrip(b"\xef\xbb\xbf\xfe\xff"))
+    if _AUDIT_LOG.match(text):
+        return False
+    return name.lower().endswith(DOCUMENT_SUFFIXES) or bool(
+        _OBJECTS.match(text) or _INDENTED_JSON.match(text)
+    )
+
+
+class _Reader:
+    def __init__(self, limit: int) -> None:
+        self.files = Files()
+        self._omissions = self.files.omissions
+        self._limit, self._document_bytes, self._text_bytes, self._unpacked_bytes = limit, 0, 0, 0
+
+    def add_folder(self, folder: Path) -> None:
+        """The names begin with that of the folder, which may be a namespace or a part of a bundle."""
+
+        def refused(error: OSError) -> None:
+            if Path(error.filename) == folder:
+                raise error
+            name = Path(error.filename).relative_to(folder.parent).as_posix()
+            self._omissions.add(Omitted.UNOPENED, name)
+            self._omissions.damaged(name, "cannot be opened")
+
+        walked = os.walk(folder, onerror=refused)
+        for path in sorted(Path(above, name) for above, _, names in walked for name in names):
+            name = path.relative_to(folder.parent).as_posix()
+            is_document = name.endswith(DOCUMENT_SUFFIXES)
+            try:
+                # The links of a node's report lead to its other files, or to those of this machine.
+                if (path.is_symlink() and not is_document and path.suffix != ".log") or not path.is_file():
+                    self._omissions.add(Omitted.UNOPENED, name)
+                    continue
+                with path.open("rb") as file:
+                    self.add_file(name, file)
+            except OSError:
+                self._omissions.add(Omitted.UNOPENED, name)
+                if is_document:
+                    self._omissions.damaged(name, "cannot be opened")
+
+    def add_file(self, name: str, file: io.BufferedReader) -> None:
+        if file.seekable() and streams.is_zip(file.peek(4)):
+            self._add_zip(name, file, 0)
+        else:
+            self.add(name, Stream(file, os.fstat(file.fileno()).st_size), 0)
+
+    def add(self, name: str, packed: Stream, depth: int) -> None:
+        """Take a file. depth: the number of archives and compressions around it."""
+        stream = streams.unpacked(packed)
+        if stream is not packed and depth <= _DEEPEST:
+            self.add(_PACKED_SUFFIX.sub("", name), stream, depth + 1)
+            return
+        head = packed.peek(_HEAD_BYTES)
+        is_tar = streams.is_tar(head)
+        if stream is not packed or is_tar or streams.is_zip(head):
+            self._add_archive(name, packed, depth, is_tar=is_tar)
+        elif _BINARY.search(head) and not name.endswith(".log"):
+            if not name:
+                raise Unreadable(f"it is neither text nor an archive{HINT}")
+            self._omissions.add(Omitted.NO_OBJECTS, name)
+        elif not name or _may_have_objects(name, head):
+            self._add_document(name, stream)
+        else:
+            self._add_text(name, stream)
+        self._unpacked_bytes += packed.tell() if name and depth > 1 else 0
+        while self.files.texts and self._document_bytes + self._text_bytes > self._limit:
+            last, content = self.files.texts.popitem()
+            self._text_bytes -= len(content)
+            self._omissions.add(Omitted.BEYOND_LIMIT, last)
+
+    def _add_archive(self, name: str, stream: Stream, depth: int, *, is_tar: bool) -> None:
+        if depth > _DEEPEST or self._unpacked_bytes > self._limit * _MOST_UNPACKED:
+            self._omissions.add(Omitted.BEYOND_LIMIT, name)
+            self._omissions.damaged(name, "is packed too deeply, or too large")
+        elif is_tar:
+            self._add_all(name, streams.of_tar(stream), depth)
+            if stream.cut:
+                self._omissions.damaged(name, "ends early, or is damaged")
+        elif len(content := stream.read(self._limit + 1)) <= self._limit:
+            self._add_zip(name, io.BytesIO(content), depth)
+        else:
+            raise self._too_large()
+
+    def _add_zip(self, name: str, file: IO[bytes], depth: int) -> None:
+        try:
+            with zipfile.ZipFile(file) as archive:
+                self._add_all(name, self._without_password(name, streams.of_zip(archive)), depth)
+        except zipfile.BadZipFile:
+            file.seek(0)
+            self._add_all(name, streams.of_cut_zip(Stream(file)), depth)
+            self._omissions.damaged(name, "ends early, or is damaged")
+
+    def _without_password(
+        self, name: str, members: Iterable[tuple[str, Stream]]
+    ) -> Iterator[tuple[str, Stream]]:
+        try:
+            yield from members
+        except RuntimeError:
+            if not name:
+                raise Unreadable("the archive has a password or an unknown compression: unpack it") from None
+            self._omissions.add(Omitted.UNOPENED, name)
+            self._omissions.damaged(name, "has a password or an unknown compression")
+
+    def _add_all(self, archive: str, members: Iterable[tuple[str, Stream]], depth: int) -> None:
+        for inner, stream in members:
+            # Windows' own zip has backslashes.
+            name = "/".join(filter(None, (archive, inner.replace("\\", "/").removeprefix("./")))) or "."
+            if "__MACOSX/" in name or name.rpartition("/")[2].startswith("._"):
+                self._omissions.add(Omitted.NO_OBJECTS, name)
+            else:
+                self.add(name, stream, depth + 1)
+
+    def _add_document(self, name: str, stream: Stream) -> None:
+        left = self._limit - self._document_bytes
+        if stream.size > left or len(content := stream.read(left + 1)) > left:
+            raise self._too_large()
+        self._document_bytes += len(content)
+        self.files.documents[name] = content
+        if stream.cut:
+            self.files.cut.add(name)
+
+    def _add_text(self, name: str, stream: Stream) -> None:
+        stream.seek(max(stream.size - _LOG_BYTES - 1, 0))
+        end = b""
+        while more := stream.read(streams.CHUNK):
+            end = end[-_LOG_BYTES:] + more
+            too_much = self._unpacked_bytes > self._limit * _MOST_UNPACKED
+            if not stream.size and (stream.tell() > self._limit or too_much):
+                self._omissions.add(Omitted.BEYOND_LIMIT, name)
+                return
+        # A line that is cut may end in the middle of a secret.
+        kept = end_of(end[: end.rfind(b"\n") + 1] if stream.cut else end)
+        self._text_bytes += len(kept)
+        self.files.texts[name] = kept
+
+    def _too_large(self) -> Unreadable:
+        return Unreadable(f"it has more than {self._limit // 2**20} MiB")

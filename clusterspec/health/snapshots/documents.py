@@ -1,0 +1,226 @@
+"""The JSON or YAML in a text, as far as it is whole: kubectl may have been interrupted, or have printed other text."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import dataclass, field
+from itertools import pairwise
+from typing import Any, cast
+
+import yaml
+
+from clusterspec.health.fields import WORKLOADS
+from clusterspec.health.snapshots.archives import Unreadable
+from clusterspec.health.snapshots.deduplication import Siblings
+from clusterspec.probes.jsonobjects import table
+
+ALWAYS_WITH_STATUS = frozenset({*WORKLOADS, "Job", "Node", "PersistentVolumeClaim", "Pod"})
+ENDS_EARLY = "ends early"
+_AROUND = re.compile(r"(?m)^(?:Warning: |[EIW]\d{4} \d|```|\$ |Cluster info dumped to |No resources found).*")
+"""What a terminal or a chat adds: kubectl's remarks, fences and the command. In an object such text is indented."""
+_ERROR = re.compile(
+    r"(?m)^(?:[Ee]rror: |Error from server|Unable to connect to the server|The connection to the server |\^C).*"
+)
+_NOTHING_LOST = re.compile(r"\(NotFound\)|doesn't have a resource type")
+_FIRST_SYNTAX = re.compile(
+    r'(?m)^[ \t]*(?:(?P<json>\{(?!\{)|\[[\[\s]*(?:["{\]]|\Z)|"\w+": .*[,{\[]$)|---|- |[a-z]\w*:(?:\s|\Z))'
+)
+_VISIBLE = re.compile(r"\S")
+_JSON_START = re.compile(r'\{\s*(?:["}]|\Z)|\[[\[\s]*(?:["{\]]|\Z)')
+_JSON_FRAGMENT = re.compile(r'"[^"\n]*": |[}\]],?\s*$')
+_JSON_ITEMS = re.compile(r'"items"\s*:\s*\[')
+_JSON_COMMA = re.compile(r"\s*,?\s*")
+_MOST_ERRORS = 20
+"""Each error of JSON costs a pass over the text before it."""
+_TOP_LEVEL = re.compile(r"(?m)^(?:---(?=\s|\Z)|([a-z]\w*):(?=\s))")
+_FOREIGN_LINE = re.compile(r"(?m)^(?![\s#]|-(?:\s|\Z)|[a-z]\w*:(?:\s|\Z)).+")
+_YAML_ITEMS = re.compile(r"(?m)(?:^items:[ \t]*\n|\A)(?:[ \t]*(?:#.*)?\n)*(?=( *)- )")
+_ALIAS = re.compile(r"[:\[,-] *\*\w")
+_SafeLoader: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
+
+
+class _Loader(_SafeLoader):
+    """Times stay text, as in JSON, and so does "="."""
+
+
+for _tag in ("timestamp", "value"):
+    cast("Any", _Loader).add_constructor(f"tag:yaml.org,2002:{_tag}", lambda _, node: node.value)  # pyright: ignore[reportUnknownLambdaType, reportUnknownMemberType]
+
+
+class Partial(dict[str, Any]):
+    """A list that has lost items. Those that it has are whole."""
+
+
+@dataclass
+class Parsed:
+    """damage: how objects were lost, such as "ends early". line: of the first error of syntax.
+
+    foreign_lines: the number of lines outside of the documents.
+    """
+
+    documents: list[Any] = field(default_factory=list[Any])
+    damage: str = ""
+    line: int = 0
+    foreign_lines: int = 0
+
+    def broken(self, line: int, *, at_end: bool) -> None:
+        """Note an error of syntax."""
+        self.line = self.line or line
+        self.damage = self.damage or (ENDS_EARLY if at_end else f"is damaged at line {line}")
+
+
+def parse(text: str, *, cut: bool = False) -> Parsed:
+    """Return the documents in a text. cut: it is known to lack its end. Raises `Unreadable`."""
+    parsed = Parsed()
+    if errors := _ERROR.findall(text):
+        text, parsed.foreign_lines = _ERROR.subn("", text)
+        if not all(map(_NOTHING_LOST.search, errors)):
+            parsed.damage = "has an error of kubectl"
+    text = _AROUND.sub("", text)
+    first = _FIRST_SYNTAX.search(text)
+    if first and first["json"]:
+        _parse_json(text, parsed)
+    else:
+        _parse_yaml(text, parsed, cut=cut)
+    return parsed
+
+
+def of_json(text: str) -> Iterator[Any]:
+    """Yield the documents of JSON, one after the other. Raises ValueError."""
+    decoder, end = json.JSONDecoder(object_hook=Siblings()), 0
+    while start := _VISIBLE.search(text, end):
+        document, end = decoder.raw_decode(text, start.start())
+        yield document
+
+
+def _parse_json(text: str, parsed: Parsed) -> None:
+    decoder, end, errors = json.JSONDecoder(object_hook=Siblings()), 0, 0
+    while (visible := _VISIBLE.search(text, end)) and errors < _MOST_ERRORS:
+        start = visible.start()
+        if not _JSON_START.match(text, start):
+            end = _end_of_line(text, start)
+            if not parsed.line and _JSON_FRAGMENT.match(text, start, end):
+                parsed.broken(text.count("\n", 0, start) + 1, at_end=False)
+            parsed.foreign_lines += not parsed.line
+            continue
+        try:
+            document, end = decoder.raw_decode(text, start)
+        except json.JSONDecodeError as error:
+            errors, end = errors + 1, _end_of_line(text, error.pos)
+            parsed.broken(error.lineno, at_end=not _VISIBLE.search(text, end))
+            parsed.documents += _whole_json_items(text, start, error.pos, decoder)
+            continue
+        # After an error, what is indented may be a part of an object, such as the template of a claim.
+        if not parsed.line or text[start - 1] == "\n" or table(document, "metadata").get("uid"):
+            parsed.documents.append(document)
+
+
+def _end_of_line(text: str, start: int) -> int:
+    return text.find("\n", start) + 1 or len(text)
+
+
+def _whole_json_items(text: str, start: int, stop: int, decoder: json.JSONDecoder) -> list[Partial]:
+    """Return the list that begins at start, with its items before stop; nothing if it is no list."""
+    if text[start] == "[":
+        listing, end = Partial(items=[]), start + 1
+    elif opening := _JSON_ITEMS.search(text, start, stop):
+        try:
+            listing, end = Partial(json.loads(f"{text[start : opening.end()]}]}}")), opening.end()
+        except ValueError:
+            return []
+    else:
+        return []
+    with suppress(ValueError):
+        while comma := _JSON_COMMA.match(text, end):
+            item, end = decoder.raw_decode(text, comma.end())
+            listing["items"].append(item)
+    return [listing]
+
+
+def _parse_yaml(text: str, parsed: Parsed, *, cut: bool) -> None:
+    lines_before = 0
+    for chunk, is_last in _yaml_documents(text):
+        try:
+            document = _without_foreign_lines(chunk, parsed)
+        except Unreadable:
+            raise
+        except (ValueError, yaml.YAMLError) as error:
+            line = getattr(getattr(error, "problem_mark", None), "line", 0)
+            parsed.broken(lines_before + line + 1, at_end=is_last and line >= chunk.rstrip().count("\n"))
+            document = _whole_yaml_items(chunk)
+        else:
+            if is_last and (cut or _is_cut(document, chunk)):
+                parsed.damage = parsed.damage or ENDS_EARLY
+                document = _whole_yaml_items(chunk)
+        parsed.documents += [document] if document else []
+        lines_before += chunk.count("\n")
+
+
+def _yaml_documents(text: str) -> Iterator[tuple[str, bool]]:
+    """Yield each, and whether it is the last. Appended ones have no separator, and YAML would keep only the last."""
+    start, first_key = 0, ""
+    for line in _TOP_LEVEL.finditer(text):
+        if not line[1] or line[1] == first_key:
+            yield text[start : line.start()], False
+            start, first_key = line.start() if line[1] else line.end(), ""
+        first_key = first_key or line[1] or ""
+    yield text[start:], True
+
+
+def _loaded(text: str) -> Any:
+    # kubectl writes no aliases, and a few of them can stand for gigabytes.
+    if _ALIAS.search(text) and any(
+        isinstance(event, yaml.AliasEvent) for event in cast("Any", yaml).parse(text, _Loader)
+    ):
+        raise Unreadable("it has YAML aliases, which kubectl does not write")
+    return yaml.load(text, _Loader)  # noqa: S506 - a SafeLoader
+
+
+def _without_foreign_lines(text: str, parsed: Parsed) -> Any:
+    """Return a document, although other text stands before it, after it, or between its lines."""
+    try:
+        return _loaded(text)
+    except yaml.YAMLError:
+        if not (foreign := _FOREIGN_LINE.search(text)):
+            raise
+    if "metadata:" in text[foreign.start() :]:
+        text, count = _FOREIGN_LINE.subn("", text)
+    else:
+        text, count = text[: foreign.start()], len(text[foreign.start() :].strip().splitlines())
+    document = _loaded(text)
+    parsed.foreign_lines += count
+    return document
+
+
+def _is_cut(document: Any, text: str) -> bool:
+    """Whether YAML that is well formed lacks its end. kubectl sorts the keys: last come a list's kind, and a status."""
+    last = table(document)
+    if isinstance(items := last.get("items"), list) or "items" in last:
+        if [*last] == ["apiVersion", "items"] and items != []:
+            return True
+        last = table(cast("list[Any]", items)[-1]) if items and [*last][-1] == "items" else {}
+    metadata, within_line = table(last, "metadata"), not text.endswith("\n")
+    if within_line and "apiVersion" in last and "items" not in last and not metadata.get("name"):
+        return "items" in table(document) or [*last][-1] in {"apiVersion", "kind", "metadata"}
+    stored = metadata.get("creationTimestamp") and (within_line or metadata.get("resourceVersion"))
+    return bool(stored) and str(last.get("kind")) in ALWAYS_WITH_STATUS and "status" not in last
+
+
+def _whole_yaml_items(text: str) -> Partial | None:
+    """Return a list with the items that can be read, without one in which the text ends; None if it is no list."""
+    if not (opening := _YAML_ITEMS.search(text)):
+        return None
+    closing = _TOP_LEVEL.search(text, opening.end())
+    listing = Partial()
+    with suppress(ValueError, yaml.YAMLError):
+        listing.update(table(_loaded(text[: opening.start()] + (text[closing.start() :] if closing else ""))))
+    item_start = re.compile(rf"(?m)^{opening[1]}-(?:\s|\Z)")
+    starts = item_start.finditer(text, opening.end(), closing.start() if closing else len(text))
+    listing["items"] = []
+    for start, end in pairwise([found.start() for found in (*starts, closing) if found]):
+        with suppress(ValueError, yaml.YAMLError):
+            listing["items"] += _loaded(text[start:end])
+    return listing

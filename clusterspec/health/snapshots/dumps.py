@@ -1,0 +1,255 @@
+"""The objects and logs in the files of a recording."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping
+from contextlib import suppress
+from dataclasses import dataclass, field
+from typing import Any, cast
+
+from clusterspec import userfiles
+from clusterspec.findings.ref import Ref
+from clusterspec.health.logs.paths import LogPaths, Match, names_a_log
+from clusterspec.health.logs.sources import Run
+from clusterspec.health.snapshots import archives, documents, stored_objects
+from clusterspec.health.snapshots.archives import HINT, Files, Unreadable
+from clusterspec.health.snapshots.documents import Parsed, of_json
+from clusterspec.health.snapshots.omissions import Omissions, Omitted
+from clusterspec.probes.jsonobjects import JsonObject
+
+__all__ = ["Contents", "is_plain_json", "logs", "objects", "of_json", "parse", "read", "sort", "why_empty"]
+_START = "==== START logs"
+_DUMPED_LOG = re.compile(rf"(?m)^{_START} for container (\S+) of pod ([^\s/]+)/(\S+) ====\n")
+"""In the output of `kubectl cluster-info dump`. The last line of a log may lack its line feed."""
+_END = re.compile(r"==== END logs for container .*")
+_NO_LOG = (
+    "Request log error: ",
+    "Create log request error: ",
+    "Error from server",
+    "unable to retrieve container logs",
+    "Name:  ",
+)
+"""What stands in place of a log that could not be had, and the beginning of `kubectl describe`."""
+_STORED = re.compile(
+    r'(?m)\b(?:uid|resourceVersion)"?: *"?\w|creationTimestamp"?: *["\']?\d|'
+    r'^items:|\A\s*\{\s*"(?:apiVersion|kind|items)"'
+)
+"""A file that has this is a part of the recording, and no manifest or setting that lies beside it."""
+_END_OF_LIST = re.compile(rb'(?m)^(?: {4}"kind": "List",|kind: List)\s+"?metadata')
+_NEVER_NULL = re.compile(r"""(?:continue|creationTimestamp|resourceVersion)"?: ?["']null""")
+_EMPTY = re.compile(r"""[:-] ?(?:""|'')""")
+_OF_SUPPORT_BUNDLE_KIT = re.compile(r"(?:^|/)yamls/(?:cluster|namespaced)/")
+
+
+@dataclass
+class Contents:
+    """What some files hold.
+
+    documents: each with the name of its file. unread: why a kind of a bundle could not be read.
+    logs: those between the marks of a dump. dumps: the files with such marks. errors: why a file is not, or not
+    wholly, JSON or YAML. essential: the files whose damage loses objects, unlike that of a template beside them.
+    """
+
+    documents: list[tuple[str, Any]] = field(default_factory=list[tuple[str, Any]])
+    unread: dict[str, str] = field(default_factory=dict[str, str])
+    logs: dict[Run, str] = field(default_factory=dict[Run, str])
+    errors: dict[str, str] = field(default_factory=dict[str, str])
+    parsed: dict[str, Parsed] = field(default_factory=dict[str, Parsed])
+    dumps: set[str] = field(default_factory=set[str])
+    essential: set[str] = field(default_factory=set[str])
+
+
+def read(files: Files) -> Contents:
+    """Parse the documents. Plain JSON that is alone is taken out of them, so that its bytes are freed first."""
+    contents = Contents()
+    if [*files.documents] == [""] and not files.cut and is_plain_json(files.documents[""]):
+        text = _decoded(files.documents.pop(""))
+        try:
+            contents.documents = [("", document) for document in _as_meant("", text, [*of_json(text)])]
+        except ValueError:
+            _add(contents, "", text, cut=False)
+        return contents
+    for name, content in files.documents.items():
+        # A bundle has most custom resources in both forms.
+        twin = name.endswith(".yaml") and f"{name.removesuffix('.yaml')}.json" in files.documents
+        if not (twin and stored_objects.RESOURCES in name):
+            _add(contents, name, _decoded(content), cut=name in files.cut)
+    return contents
+
+
+def _add(contents: Contents, name: str, text: str, *, cut: bool) -> None:
+    if _START in text:
+        contents.dumps.add(name)
+    text, dumped, ends_in_log = _without_logs(text)
+    contents.logs.update(dumped)
+    try:
+        parsed = documents.parse(text, cut=cut and not ends_in_log)
+    except (Unreadable, RecursionError) as error:
+        if not name:
+            raise
+        contents.errors[name] = f"{name}: {error}"
+        parsed = Parsed(damage="is not as kubectl writes it")
+    if cut or ends_in_log:
+        parsed.damage = parsed.damage or ("ends within a log" if ends_in_log else documents.ENDS_EARLY)
+    if parsed.line:
+        contents.errors[name] = f"{name or 'it'} is neither JSON nor YAML (line {parsed.line})"
+    contents.documents += [(name, document) for document in _as_meant(name, text, parsed.documents)]
+    kind, folder, below = stored_objects.place_in_bundle(name)
+    if name in contents.errors and (kind or folder == "custom-resources"):
+        contents.unread[kind.name if kind else below.partition("/")[0]] = contents.errors[name]
+    contents.parsed[name] = parsed
+    if not name or cut or name in contents.dumps or _STORED.search(text):
+        contents.essential.add(name)
+
+
+def _decoded(content: bytes) -> str:
+    """A log may have any bytes, and a cut may halve a character."""
+    with suppress(userfiles.Unreadable):
+        return userfiles.decoded(content)
+    if b"\0" in content[:4]:
+        for cut in range(1, 4):
+            with suppress(userfiles.Unreadable):
+                return userfiles.decoded(content[:-cut])
+    return content.decode("utf-8-sig", "replace").replace("\r\n", "\n")
+
+
+def _without_logs(text: str) -> tuple[str, dict[Run, str], bool]:
+    """Return a dump with empty lines in place of its logs, these logs, and whether one of them lacks its end."""
+    starts = [*_DUMPED_LOG.finditer(text)] if _START in text else []
+    rest: list[str] = []
+    found: dict[Run, str] = {}
+    position, cut = 0, False
+    for number, start in enumerate(starts, 1):
+        limit = starts[number].start() if number < len(starts) else len(text)
+        end = _END.search(text, start.end(), limit)
+        cut |= not end
+        # A line that is cut may end in the middle of a secret.
+        log = text[start.end() : end.start() if end else text.rfind("\n", 0, limit) + 1]
+        if not log.startswith(_NO_LOG) and (end or log):
+            found[Run(Ref("Pod", start[2], start[3]), start[1])] = log
+        limit = end.end() if end else limit
+        rest += (text[position : start.start()], "\n" * text.count("\n", start.start(), limit))
+        position = limit
+    last_line = text[max(text.rfind("\n") + 1, position) :]
+    if last_line and _START.startswith(last_line[: len(_START)]):
+        return "".join((*rest, text[position : -len(last_line)])), found, True
+    return "".join((*rest, text[position:])), found, cut
+
+
+def _as_meant(name: str, text: str, found: list[Any]) -> list[Any]:
+    """The collector of Harvester and Longhorn writes "null" for each empty text and each null, so it leaves no ""."""
+    has_null = '"null"' in text or "'null'" in text
+    if has_null and (
+        _OF_SUPPORT_BUNDLE_KIT.search(name) or _NEVER_NULL.search(text) or not _EMPTY.search(text)
+    ):
+        _empty_nulls(found)
+    return found
+
+
+def _empty_nulls(value: Any) -> None:
+    if not isinstance(value, dict | list):
+        return
+    holder = cast("Any", value)
+    for key, inner in [*(holder.items() if isinstance(value, dict) else enumerate(holder))]:
+        if inner != "null":
+            _empty_nulls(inner)
+        elif str(key).endswith(("Timestamp", "Time")):
+            del holder[key]
+        # The receiver of Alertmanager that drops alerts has this name.
+        elif key != "name":
+            holder[key] = ""
+
+
+def sort(files: Files, contents: Contents) -> tuple[list[stored_objects.Listing], dict[Run, str]]:
+    """Return the objects and the logs of a recording, and note all else in its omissions."""
+    omissions, listings = files.omissions, stored_objects.listings(contents.documents)
+    paths = (
+        LogPaths(item for listing in listings for item in listing.items)
+        if files.texts or len(files.documents) > 1
+        else LogPaths(())
+    )
+    # A program may log objects, and these are not the cluster's.
+    printed = {
+        name: archives.end_of(content)
+        for name, content in files.documents.items()
+        if not name.endswith(archives.DOCUMENT_SUFFIXES)
+        and name not in contents.dumps
+        and names_a_log(name)
+        and paths.match(name)
+    }
+    listings = [listing for listing in listings if listing.file not in printed]
+    for listing in listings:
+        for reason, name in listing.left_out:
+            omissions.add(reason, name)
+    used = contents.dumps | {
+        listing.file for listing in listings if listing.items or listing.whole or listing.left_out
+    }
+    for name, parsed in contents.parsed.items():
+        if name in printed:
+            continue
+        if parsed.damage and name in contents.essential:
+            omissions.damaged(name, parsed.damage)
+        if name in used:
+            omissions.add(Omitted.FOREIGN_LINE, *[name] * parsed.foreign_lines)
+        if name not in used or (name in contents.errors and name not in contents.essential):
+            omissions.add(Omitted.DAMAGED if name in contents.errors else Omitted.NO_OBJECTS, name)
+    return listings, _logs_of_files(files.texts | printed, paths, omissions) | contents.logs
+
+
+def _logs_of_files(texts: Mapping[str, bytes], paths: LogPaths, omissions: Omissions) -> dict[Run, str]:
+    matches: list[tuple[Match, str, str]] = []
+    for name, content in texts.items():
+        match = paths.match(name)
+        if match and not (text := _decoded(content)).startswith(_NO_LOG):
+            matches.append((match, name, text))
+            continue
+        omissions.add(Omitted.STRAY_LOG if names_a_log(name) else Omitted.NO_OBJECTS, name)
+        # Of a long output sosreport keeps the end.
+        if _END_OF_LIST.search(content[-200:]) and not names_a_log(name):
+            omissions.damaged(name, "lacks its beginning")
+    found: dict[Run, str] = {}
+    # Of two files of one run, one may be an empty first attempt, or have only the last lines.
+    for match, name, text in sorted(matches, key=lambda one: (not one[2], one[0].doubt[0], -len(one[2]))):
+        if match.run in found and text and text != found[match.run]:
+            omissions.add(Omitted.STRAY_LOG, name)
+        found.setdefault(match.run, text)
+    return found
+
+
+def why_empty(files: Files, contents: Contents) -> str:
+    """Return why a recording has no object."""
+    alone = len(contents.parsed) + len(files.texts) == 1
+    if errors := [why for name, why in contents.errors.items() if alone or name in contents.essential]:
+        return errors[0] + HINT
+    if incomplete := files.omissions.incomplete:
+        return f"it is damaged or incomplete, and has no whole object: {incomplete}"
+    return f"it has no Kubernetes object{HINT}"
+
+
+def is_plain_json(content: bytes) -> bool:
+    """Whether a file begins as JSON in UTF-8, and has no logs: it needs none of the copies that `parse` makes."""
+    return content[:1] == b"{" and content[1:2] != b"\0" and _START.encode() not in content
+
+
+def parse(files: Mapping[str, bytes]) -> Contents:
+    """Return the documents in files of JSON and YAML. Raises `Unreadable`, also if one has lost objects."""
+    contents = read(Files({name: content for name, content in files.items() if not name.endswith(".log")}))
+    for name, why in contents.errors.items():
+        if name in contents.essential and why not in contents.unread.values():
+            raise Unreadable(why + HINT)
+    return contents
+
+
+def objects(documents: Iterable[tuple[str, Any]]) -> tuple[list[JsonObject], dict[str, set[str]]]:
+    """Return the objects, and for each kind the namespaces of which a bundle has the whole list."""
+    listings = stored_objects.listings(documents)
+    return [item for listing in listings for item in listing.items], stored_objects.stated(listings)
+
+
+def logs(files: Mapping[str, bytes], items: Iterable[JsonObject]) -> dict[Run, str]:
+    """Return the logs of these pods: from a dump, and from files whose paths name them."""
+    dumped = {name: _without_logs(_decoded(content))[1] for name, content in files.items()}
+    others = {name: content for name, content in files.items() if not dumped[name]}
+    found = _logs_of_files(others, LogPaths(items), Omissions())
+    return found | {run: log for of_file in dumped.values() for run, log in of_file.items()}

@@ -1,0 +1,267 @@
+"""Snapshots as files: our own, the output of kubectl, and the archives of collectors."""
+
+from __future__ import annotations
+
+import copy
+import gzip
+import json
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import asdict
+from datetime import UTC, datetime
+from pathlib import Path
+
+from clusterspec import formats
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import conditions, created
+from clusterspec.health.logs import excerpts as log_excerpts
+from clusterspec.health.logs.files import FileLogs
+from clusterspec.health.logs.sources import Run
+from clusterspec.health.snapshot import EVERYWHERE, Log, Snapshot, UnreadLog, last_seen, moment, ref_of
+from clusterspec.health.snapshots import archives, dumps, stored_objects
+from clusterspec.health.snapshots.archives import LARGEST, Unreadable
+from clusterspec.health.snapshots.documents import Partial
+from clusterspec.health.snapshots.omissions import LeftOut, Omissions, Omitted
+from clusterspec.health.snapshots.scrubbing import REDACTED, Scrubber
+from clusterspec.probes.jsonobjects import JsonObject, table
+from clusterspec.redaction import shapes
+
+__all__ = [
+    "LARGEST",
+    "SCHEMA",
+    "Unreadable",
+    "from_json",
+    "load",
+    "of_objects",
+    "of_raw_logs",
+    "save",
+    "to_json",
+]
+SCHEMA = 1
+_KEYS = "namesInData"
+_KIND = "ClusterspecSnapshot"
+
+
+def of_objects(
+    items: Iterable[JsonObject],
+    logs: Iterable[Log] = (),
+    taken: datetime | None = None,
+    complete: Mapping[str, Iterable[str]] | None = None,
+) -> Snapshot:
+    """Return the redacted snapshot of objects as the API has them.
+
+    taken: by default the latest time in them. complete: as in `Snapshot`; by default a kind is complete in the
+    namespaces in which there is an object of it.
+    """
+    scrubber = Scrubber()
+    snapshot = _scrubbed(scrubber, copy.deepcopy(list(items)), taken, complete)
+    snapshot.logs = scrubber.finish(logs)
+    return snapshot
+
+
+def of_raw_logs(
+    items: Iterable[JsonObject], logs: Mapping[Run, str], taken: datetime | None = None
+) -> Snapshot:
+    """As `of_objects`, with whole logs, from which the same is chosen as from those of a cluster."""
+    return _with_logs(copy.deepcopy(list(items)), logs, taken, None)[0]
+
+
+def _with_logs(
+    items: list[JsonObject],
+    logs: Mapping[Run, str],
+    taken: datetime | None,
+    complete: Mapping[str, Iterable[str]] | None,
+) -> tuple[Snapshot, list[Run]]:
+    """Return the snapshot, and the logs that were not chosen."""
+    scrubber = Scrubber()
+    objects = _scrubbed(scrubber, items, taken, complete)
+    source = FileLogs(objects, logs)
+    excerpts, unread_logs = log_excerpts.gather(objects, source, logs.keys())
+    # A copy forgets what was derived without the logs.
+    snapshot = objects.expecting(objects.expectations)
+    snapshot.logs, snapshot.unread_logs = scrubber.finish(excerpts), tuple(unread_logs)
+    return snapshot, source.unused()
+
+
+def _scrubbed(
+    scrubber: Scrubber,
+    items: list[JsonObject],
+    taken: datetime | None,
+    complete: Mapping[str, Iterable[str]] | None,
+) -> Snapshot:
+    """Return the objects without their free values. Their messages are redacted by `Scrubber.finish`."""
+    items = [_as_core(item) for item in items]
+    now = taken or max(filter(None, map(moment, _times(items))), default=datetime.now(UTC)).astimezone(UTC)
+    items = [item for item in items if item["kind"] != "Event" or item.get("type") != "Normal"]
+    if complete is None:
+        guessed = defaultdict[str, set[str]](set)
+        for ref in map(ref_of, items):
+            guessed[ref.kind].add(ref.namespace or EVERYWHERE)
+        stored_objects.spread(guessed)
+        complete = guessed
+    scrubber.objects(items)
+    return Snapshot(items, now, complete, clock_inferred=taken is None)
+
+
+def _as_core(item: JsonObject) -> JsonObject:
+    if item["kind"] != "Event" or "regarding" not in item:
+        return item
+    said = {
+        "involvedObject": item["regarding"],
+        "message": item.get("note", ""),
+        "count": item.get("deprecatedCount"),
+    }
+    return {**item, **said, "apiVersion": "v1", "lastTimestamp": item.get("deprecatedLastTimestamp")}
+
+
+def _times(items: Iterable[JsonObject]) -> Iterator[object]:
+    for item in items:
+        yield last_seen(item) if item["kind"] == "Event" else created(item)
+        yield table(item, "spec").get("renewTime")
+        for condition in conditions(item):
+            yield from (condition.get("lastTransitionTime"), condition.get("lastHeartbeatTime"))
+
+
+def to_json(snapshot: Snapshot) -> JsonObject:
+    """Return the document that `save` writes."""
+    unread_logs = [
+        {"pod": str(log.pod), "container": log.container, "why": log.why}
+        | ({"detail": log.detail} if log.detail else {})
+        for log in snapshot.unread_logs
+    ]
+    return {
+        formats.KEY: SCHEMA,
+        "kind": _KIND,
+        "taken": snapshot.taken.isoformat(),
+        "namespace": snapshot.namespace,
+        "complete": {kind: sorted(places) for kind, places in sorted(snapshot.complete.items())},
+        "unread": snapshot.unread,
+        "items": [*map(_with_keys, snapshot.objects.values()), *snapshot.warnings],
+        "logs": [
+            {"pod": str(log.pod), "container": log.container, "previous": log.previous, "text": log.text}
+            | ({"errors": log.errors} if log.errors else {})
+            | ({"endsInError": True} if log.ends_in_error else {})
+            for log in snapshot.logs
+        ],
+        **({"unreadLogs": unread_logs} if unread_logs else {}),
+        **({"clockInferred": True} if snapshot.clock_inferred else {}),
+        **({"leftOut": [*map(asdict, snapshot.left_out)]} if snapshot.left_out else {}),
+        **({"incomplete": snapshot.incomplete} if snapshot.incomplete else {}),
+    }
+
+
+def from_json(document: JsonObject) -> Snapshot:
+    """Return the snapshot of such a document. Raises ValueError, KeyError or TypeError."""
+    formats.require(document, SCHEMA)
+    snapshot = Snapshot(
+        [_without_redacted_data(item) for item in document["items"]],
+        datetime.fromisoformat(document["taken"]).astimezone(UTC),
+        document["complete"],
+        namespace=document["namespace"],
+        unread=document["unread"],
+        logs=(
+            Log(
+                Ref.parse(log["pod"]),
+                log["container"],
+                # An earlier release knew fewer forms of secrets.
+                shapes.redacted(log["text"]),
+                log["previous"],
+                shapes.redacted(log.get("errors", "")),
+                log.get("endsInError") is True,
+            )
+            for log in document["logs"]
+        ),
+        unread_logs=(
+            UnreadLog(Ref.parse(log["pod"]), log["container"], log["why"], log.get("detail", ""))
+            for log in document.get("unreadLogs", ())
+        ),
+        clock_inferred=document.get("clockInferred") is True,
+    )
+    snapshot.left_out = tuple(
+        LeftOut(part["noun"], part["why"], part["count"], tuple(part["names"]))
+        for part in document.get("leftOut", ())
+    )
+    snapshot.incomplete = document.get("incomplete", "")
+    return snapshot
+
+
+def _without_redacted_data(item: JsonObject) -> JsonObject:
+    """The evidence of a run has a text in place of each table `data`; its keys are known only from `_with_keys`."""
+    if item.get("kind") == "Pod":
+        return item
+    found = {
+        key: _without_redacted_data(table(value)) if table(value) else value
+        for key, value in item.items()
+        if key != "data" or not (isinstance(value, str) and value.startswith("[redacted: "))
+    }
+    if keys := table(found.pop(_KEYS, None)):
+        found.setdefault("data", dict.fromkeys(keys["filled"], REDACTED) | dict.fromkeys(keys["empty"], ""))
+    return found
+
+
+def _with_keys(item: JsonObject) -> JsonObject:
+    if item["kind"] not in {"Secret", "ConfigMap"} or "data" not in item:
+        return item
+    data = table(item, "data")
+    filled, empty = [key for key in data if data[key]], [key for key in data if not data[key]]
+    return {**item, _KEYS: {"filled": filled, "empty": empty}}
+
+
+def save(snapshot: Snapshot, path: Path) -> None:
+    """Write a snapshot as JSON, compressed if the name ends in ".gz". Raises OSError."""
+    content = json.dumps(to_json(snapshot), separators=(",", ":")).encode() + b"\n"
+    path.write_bytes(gzip.compress(content, 6) if path.suffix == ".gz" else content)
+
+
+def load(path: Path) -> Snapshot:
+    """Read our own file, JSON or YAML of kubectl, or a folder or an archive with such files; "-" is the input.
+
+    Raises `Unreadable`.
+    """
+    try:
+        return _of_files(archives.unpack(path, LARGEST))
+    except Unreadable:
+        raise
+    except OSError as error:
+        raise Unreadable(error.strerror or "it is damaged") from None
+    except formats.Unknown as error:
+        raise Unreadable(str(error)) from None
+    except (AttributeError, KeyError, RecursionError, TypeError, ValueError) as error:
+        raise Unreadable(f"an object in it is not as the API has it ({type(error).__name__})") from None
+
+
+def _of_files(files: archives.Files) -> Snapshot:
+    omissions, names = files.omissions, [*files.documents, *files.texts]
+    contents = dumps.read(files)
+    if own := [pair for pair in contents.documents if table(pair[1]).get("kind") == _KIND]:
+        if len(own) > 1:
+            raise Unreadable(f"it has {len(own)} snapshots: name one")
+        omissions.add(Omitted.BESIDE_SNAPSHOT, *(name for name in names if name != own[0][0]))
+        if (parsed := contents.parsed.get(own[0][0])) and parsed.damage:
+            omissions.damaged(own[0][0], parsed.damage)
+        return _of_own(own[0][1], omissions)
+    listings, logs = dumps.sort(files, contents)
+    if not (items := [item for listing in listings for item in listing.items]):
+        raise Unreadable(dumps.why_empty(files, contents))
+    if stored_objects.are_manifests(items):
+        lost = f", and {omissions.incomplete}" if omissions.incomplete else ""
+        raise Unreadable(
+            f"it has manifests, not the state of a cluster: no object has a status{lost}{archives.HINT}"
+        )
+    stored_objects.drop_manifests(listings, omissions)
+    complete = stored_objects.complete(listings, incomplete=bool(omissions.incomplete))
+    known = {kind: places for kind, places in complete.items() if kind not in contents.unread}
+    snapshot, unused = _with_logs(stored_objects.each_once(listings), logs, None, known)
+    omissions.add(Omitted.OTHER_LOG, *(f"{run.pod}, container {run.container}" for run in unused))
+    snapshot.unread = contents.unread
+    snapshot.left_out, snapshot.incomplete = omissions.left_out, omissions.incomplete
+    return snapshot
+
+
+def _of_own(document: JsonObject, omissions: Omissions) -> Snapshot:
+    if isinstance(document, Partial):
+        document = {"namespace": "", "unread": {}, "logs": [], **document, "complete": {}}
+    snapshot = from_json(document)
+    snapshot.left_out += omissions.left_out
+    snapshot.incomplete = snapshot.incomplete or omissions.incomplete
+    return snapshot

@@ -1,0 +1,65 @@
+"""Secrets whose values are not known, in what people write: a commit's subject, an address, a rule of a route."""
+
+from __future__ import annotations
+
+import re
+
+from clusterspec.health.snapshots import tokens
+from clusterspec.redaction import shapes
+
+REDACTED = "[redacted]"
+TELLING = (
+    r"(?:pass(?:w(?:or)?d|phrase)?|pwd|secret|token|credentials?|(?:api|access|private|unseal)[-_]?key|dsn)"
+)
+"""The words that announce a secret."""
+_ASSIGNED = re.compile(
+    rf"(?i)(?P<keep>{TELLING}(?:[-_]?(?:id|key))?[\"']?(?:\s*=\s*|:\s*(?=[\"']|\S*[\d_!@#$%-]))[\"']?"
+    rf"|--[\w-]*{TELLING}\s+|{TELLING} is (?=\S*\d))(?!\[redacted|[/\s])[^\s\"',;&]+"
+)
+_ABOUT_A_SECRET = re.compile(rf"(?i)(?:{TELLING}|key|licen[cs]e)s?(?![a-z])")
+# secrets: rotate all
+_COMPONENT = re.compile(r"[\w()/!-]+: (?=[a-z]+ )")
+_QUERY = re.compile(r"\?[\w.%\[\]-]+=[^\s\"'`]*")
+_LOGIN = re.compile(r"(?<=://)(?P<user>[^\s/@:]*)(?P<password>:(?!\d+/)[^\s@]+)?@(?!sha\d+:)")
+# Traefik: Header(`X-Key`, `…`), Query(`key`, `…`), and before version 3 Query(`key=…`)
+_MATCHED = re.compile(r"(?P<keep>\b(?:Headers?|Query)(?:Regexp)?\([`\"][\w.-]+(?:[`\"],\s*[`\"]|=))[^`\"]+")
+_WORD = re.compile(r"[A-Za-z0-9]{16,}|(?:[0-9a-f]{4,}-){4}[0-9a-f]{12}")
+_DIGEST = re.compile(r"[0-9a-f]+")
+
+
+def without_assigned(text: str) -> str:
+    """Return a text without the values of `token=…` and `--password …`."""
+    return _ASSIGNED.sub(rf"\g<keep>{REDACTED}", text)
+
+
+def of_field(value: str) -> str:
+    """Return a field that is kept for its host or path, without the login, query or header that it may have."""
+    value = _LOGIN.sub(_unless_secret, _QUERY.sub("", value))
+    return shapes.redacted(_MATCHED.sub(rf"\g<keep>{REDACTED}", value))
+
+
+def without_long_tokens(text: str) -> str:
+    """Return a text without its long random words."""
+    return _WORD.sub(lambda word: REDACTED if is_token(word[0]) else word[0], text)
+
+
+def of_git(text: str) -> str:
+    """Return a commit's subject, or another text from Git, without secrets. The ids of commits stay."""
+    component = found[0] if (found := _COMPONENT.match(text)) else ""
+    rest = without_assigned(of_field(text[len(component) :]))
+    if _ABOUT_A_SECRET.search(text):
+        for token in sorted(tokens.repeated_in(rest, [rest], ()), key=len, reverse=True):
+            rest = rest.replace(token, REDACTED)
+    return component + _WORD.sub(
+        lambda word: word[0] if _DIGEST.fullmatch(word[0]) else without_long_tokens(word[0]), rest
+    )
+
+
+def is_token(word: str) -> bool:
+    """Whether it looks random."""
+    return any(tokens.repeated_in(word, [word], ()))
+
+
+def _unless_secret(login: re.Match[str]) -> str:
+    """The user git, or the bucket in s3://bucket@region, is none; but a token may stand alone."""
+    return "" if login["password"] or without_long_tokens(login["user"]) != login["user"] else login[0]

@@ -1,0 +1,62 @@
+"""Replaces known secrets so that the place of a mark does not tell them.
+
+Beside the namespace `plum-shop`, `db.[redacted: PASSWORD]-shop.svc` says more than the plain line would. So a
+secret that is a word, or a part of a name, stays inside the names that the reader sees anyway. Any other word that
+contains it is hidden whole, and its mark names no variable.
+"""
+
+from __future__ import annotations
+
+import re
+from base64 import b64encode
+from collections.abc import Collection, Mapping
+
+from clusterspec.health.snapshots.free_text import REDACTED, TELLING, is_token, without_assigned
+from clusterspec.redaction.redactor import STRONG, Redactor
+
+_WORD = re.compile(r"\w(?:[\w.-]*\w)?")
+_MARK_OR_WORD = re.compile(rf"\[redacted[^\]\n]{{0,300}}\]|{_WORD.pattern}")
+_OF_EVERY_LOG = re.compile(rf"(?i){TELLING}")
+_LONGEST_WORD = 15
+
+
+class Mask:
+    """secrets: the name of each, by its value. names: of objects, hosts and images. kept: all other kept values."""
+
+    def __init__(self, secrets: Mapping[str, str], names: Collection[str], kept: Collection[str]) -> None:
+        named = "\n".join(names)
+        words = {
+            value
+            for value in secrets
+            if _WORD.fullmatch(value)
+            and (value in named or (len(value) <= _LONGEST_WORD and not is_token(value)))
+        }
+        self._redactor = Redactor((name, value) for value, name in secrets.items() if value not in words)
+        # A mark in "password authentication failed" would tell that this is the password.
+        words = {word for word in words if not _OF_EVERY_LOG.fullmatch(word)}
+        encoded = (b64encode(word.encode()).decode() for word in words if len(word) >= STRONG)
+        self._encoded = _any_of([rf"{re.escape(form.rstrip('='))}=*" for form in encoded])
+        self._secret = _any_of(
+            [re.escape(word) if len(word) >= STRONG else rf"\b{re.escape(word)}\b" for word in words]
+        )
+        seen = set(_WORD.findall("\n".join((named, *kept)))) if words else set[str]()
+        self._public = _any_of(
+            [rf"(?<![^\W_]){re.escape(word)}(?![^\W_])" for word in seen if self._secret.search(word)]
+        )
+
+    def text(self, text: str) -> str:
+        """Return it without secrets."""
+        text = self._encoded.sub(REDACTED, self._redactor.text(text))
+        if self._secret.search(text):
+            text = _MARK_OR_WORD.sub(self._word, text)
+        return without_assigned(text)
+
+    def _word(self, found: re.Match[str]) -> str:
+        word = found[0]
+        if word.startswith("[") or not self._secret.search(word):
+            return word
+        return REDACTED if self._secret.search(self._public.sub(" ", word)) else word
+
+
+def _any_of(patterns: Collection[str]) -> re.Pattern[str]:
+    return re.compile("|".join(sorted(patterns, key=len, reverse=True)) or "(?!)")

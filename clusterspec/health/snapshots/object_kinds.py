@@ -1,0 +1,134 @@
+"""The kind of an object that does not state it. Go's typed clients leave it empty, and collectors save it so."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
+
+
+class Kind(NamedTuple):
+    """fields: the paths that each such object has. telling: no other kind has them all. aliases: in file names."""
+
+    version: str
+    name: str
+    fields: str = ""
+    telling: bool = False
+    aliases: str = ""
+
+
+_RBAC = "rbac.authorization.k8s.io/v1"
+_ADMISSION = "admissionregistration.k8s.io/v1"
+_NETWORKING = "networking.k8s.io/v1"
+_STORAGE = "storage.k8s.io/v1"
+_KINDS = (
+    Kind("v1", "ConfigMap", aliases="cm"),
+    Kind("v1", "Endpoints", aliases="ep"),
+    Kind("v1", "Event", "involvedObject", telling=True),
+    Kind("v1", "LimitRange", "spec.limits", telling=True),
+    Kind("v1", "Namespace", "status.phase", aliases="ns"),
+    Kind("v1", "Node", "status"),
+    Kind("v1", "Node", "status.nodeInfo status.conditions", telling=True),
+    Kind("v1", "PersistentVolume", "spec.capacity", aliases="pv pvs"),
+    Kind("v1", "PersistentVolume", "spec.capacity spec.persistentVolumeReclaimPolicy", telling=True),
+    Kind("v1", "PersistentVolumeClaim", "spec", aliases="pvc pvcs"),
+    Kind("v1", "PersistentVolumeClaim", "spec.accessModes spec.resources status.phase", telling=True),
+    Kind("v1", "Pod", "spec.containers status.phase", telling=True),
+    Kind("v1", "ReplicationController", "spec.template", aliases="rc"),
+    Kind("v1", "ResourceQuota", "spec.hard", telling=True),
+    Kind("v1", "Secret", "type"),
+    Kind("v1", "Service", "spec", aliases="svc"),
+    Kind("v1", "Service", "spec.sessionAffinity status.loadBalancer", telling=True),
+    Kind("v1", "ServiceAccount", aliases="sa"),
+    Kind("apps/v1", "DaemonSet", "spec.template", aliases="ds"),
+    Kind("apps/v1", "DaemonSet", "spec.template status.desiredNumberScheduled", telling=True),
+    Kind("apps/v1", "Deployment", "spec.template", aliases="deploy"),
+    Kind(
+        "apps/v1", "Deployment", "spec.template spec.strategy.type spec.progressDeadlineSeconds", telling=True
+    ),
+    Kind("apps/v1", "ReplicaSet", "spec.template", aliases="rs"),
+    Kind("apps/v1", "ReplicaSet", "spec.selector.matchLabels.pod-template-hash", telling=True),
+    Kind("apps/v1", "StatefulSet", "spec.template", aliases="sts"),
+    Kind("apps/v1", "StatefulSet", "spec.template spec.podManagementPolicy", telling=True),
+    Kind("autoscaling/v2", "HorizontalPodAutoscaler", "spec.scaleTargetRef", aliases="hpa"),
+    Kind("batch/v1", "CronJob", "spec.jobTemplate spec.schedule", telling=True),
+    Kind("batch/v1", "Job", "spec.template"),
+    Kind("batch/v1", "Job", "spec.template spec.backoffLimit spec.parallelism", telling=True),
+    Kind("policy/v1", "PodDisruptionBudget", "status.disruptionsAllowed", telling=True, aliases="pdb pdbs"),
+    Kind("apiextensions.k8s.io/v1", "CustomResourceDefinition", "spec.names spec.group", telling=True),
+    Kind("apiregistration.k8s.io/v1", "APIService", "spec.groupPriorityMinimum", telling=True),
+    Kind("coordination.k8s.io/v1", "Lease", "spec.renewTime"),
+    Kind("discovery.k8s.io/v1", "EndpointSlice", "addressType", telling=True),
+    Kind("scheduling.k8s.io/v1", "PriorityClass", "value"),
+    Kind("config.openshift.io/v1", "ClusterOperator", "status.relatedObjects"),
+    Kind("config.openshift.io/v1", "ClusterVersion", "spec.clusterID status.desired", telling=True),
+    Kind(_ADMISSION, "MutatingWebhookConfiguration", "webhooks"),
+    Kind(_ADMISSION, "ValidatingWebhookConfiguration", "webhooks"),
+    Kind(_NETWORKING, "Ingress", "spec metadata.namespace"),
+    Kind(_NETWORKING, "IngressClass", "spec.controller"),
+    Kind(_NETWORKING, "NetworkPolicy", "spec.podSelector", aliases="netpol"),
+    Kind(_RBAC, "ClusterRole", "rules"),
+    Kind(_RBAC, "ClusterRoleBinding", "roleRef.kind"),
+    Kind(_RBAC, "Role", "rules metadata.namespace"),
+    Kind(_RBAC, "RoleBinding", "roleRef.kind metadata.namespace"),
+    Kind(_STORAGE, "StorageClass", "provisioner", telling=True, aliases="sc"),
+    Kind(_STORAGE, "VolumeAttachment", "spec.attacher", telling=True),
+)
+_WORD = re.compile(r"[a-z0-9]+")
+# /apis/apps/v1/namespaces/shop/deployments/web
+_SELF_LINK = re.compile(r"/apis?/(?P<version>(?:[^/]+/)??v\d\w*)/(?:namespaces/[^/]+/)?(?P<plural>\w+)/[^/]+")
+
+
+def _spellings(kind: Kind) -> Iterator[str]:
+    name = kind.name.lower()
+    yield from (name, {"s": f"{name}es", "y": f"{name[:-1]}ies"}.get(name[-1], f"{name}s"))
+    yield from kind.aliases.split()
+
+
+_BY_WORD = {word: kind for kind in reversed(_KINDS) for word in _spellings(kind)}
+
+
+def called(name: str) -> Kind | None:
+    """Return the kind with this name, in any spelling: "pods", "pod-disruption-budgets", "pvcs"."""
+    return _BY_WORD.get("".join(_WORD.findall(name.lower())))
+
+
+def named_by(path: str) -> list[Kind]:
+    """Return the kinds that a path names, from its end: "config/pod/shop/web.json", "core_v1_pods.json"."""
+    found: list[Kind] = []
+    for component in reversed(path.lower().split("/")):
+        names = (component.partition(".")[0], *reversed(_WORD.findall(component)))
+        found += filter(None, map(called, names))
+    return found
+
+
+def of(item: JsonObject, path: str) -> Kind | None:
+    """Return the kind of an object by its link, by fields that only one kind has, or by the place of its file."""
+    if link := _SELF_LINK.fullmatch(str(table(item, "metadata").get("selfLink"))):
+        kind = _BY_WORD.get(link["plural"])
+        groups = {"extensions", _group(kind.version)} if kind else set[str]()
+        return kind if _group(link["version"]) in groups else None
+    writers = tables(table(item, "metadata").get("managedFields"))
+    groups = {_group(str(entry["apiVersion"])) for entry in writers if entry.get("apiVersion")}
+    if item.get("apiVersion"):
+        groups = {_group(str(item["apiVersion"]))}
+    candidates = (*(kind for kind in _KINDS if kind.telling), *named_by(path))
+    return next(
+        (kind for kind in candidates if (not groups or _group(kind.version) in groups) and _fits(item, kind)),
+        None,
+    )
+
+
+def _group(version: str) -> str:
+    return version.rpartition("/")[0]
+
+
+def _fits(item: JsonObject, kind: Kind) -> bool:
+    if not kind.fields:
+        return item.keys().isdisjoint(("spec", "status"))
+    if kind.name in {"Namespace", "Node"} and table(item, "metadata").get("namespace"):
+        return False
+    paths = (path.split(".") for path in kind.fields.split())
+    return all(last in table(item, *above) for *above, last in paths)

@@ -1,0 +1,391 @@
+"""Removes the secrets from objects and logs.
+
+No pattern recognises every secret, so wherever people write free values only what the analyzers need is kept: names,
+small numbers and the hosts that a value refers to. Of a Secret and a ConfigMap the keys are kept. Messages and logs are
+kept, without what looks like a secret, the values of the cluster's Secrets, and the token-like words of any setting.
+"""
+
+from __future__ import annotations
+
+import base64
+import re
+from collections.abc import Collection, Iterable, Iterator
+from dataclasses import replace
+from datetime import UTC, datetime
+from typing import Any, cast
+from urllib.parse import parse_qsl
+
+from clusterspec.health.backups import tools as backup_tools
+from clusterspec.health.certificates.x509 import public_facts
+from clusterspec.health.fields import containers, template
+from clusterspec.health.logs import signatures
+from clusterspec.health.network import corefile, port_variables
+from clusterspec.health.network.addresses import addresses, bare_addresses, listening, names_an_address
+from clusterspec.health.references.index import NAMES_A_SECRET
+from clusterspec.health.secrets.values import FIELD, flaws
+from clusterspec.health.snapshot import Log, Snapshot
+from clusterspec.health.snapshots import free_text, tokens
+from clusterspec.health.snapshots.deduplication import Siblings
+from clusterspec.health.snapshots.masking import Mask
+from clusterspec.health.storage import data_paths
+from clusterspec.health.workloads import probe_commands
+from clusterspec.probes.capacity import counts
+from clusterspec.probes.jsonobjects import JsonObject, part
+from clusterspec.redaction.redactor import STRONG
+
+REDACTED = free_text.REDACTED
+_BUILT_IN = re.compile(r"(?:(?:apps|batch|policy|autoscaling|[a-z.]+\.k8s\.io)/)?v\w+")
+_SECRET_NAME = re.compile(rf"(?i){free_text.TELLING}|key$|auth|salt")
+_PUBLIC_KEY = re.compile(
+    r"(?i)(?:^|[-_.])(?:user(?:name)?|host(?:name)?|port|(?:db)?name|database|namespace|type)$"
+)
+_PASSWORD_IN_URL = re.compile(r"://[^\s:/@]*:(\S+)@")
+_HARMLESS = re.compile(r"(?i)\d{0,5}|true|false|\[redacted\](?: //[a-z0-9.:-]+| :\d+)*")
+_OPTION = re.compile(r"--[a-z][a-z.-]{0,60}(?:=|$)|--[a-z]+(?:\.[a-z][a-zA-Z]{0,40}){1,6}(?:=|$)|-[a-zA-Z]$")
+_OBJECT = re.compile(r"(?:[a-z0-9-]+/)?[a-z0-9.-]+")
+_NAMES = re.compile(r"[a-z0-9, -]+")
+_PROGRAM = re.compile(r"[\w./+-]{1,80}")
+_KEPT_ANNOTATION = re.compile(
+    r"(?:[\w.-]+\.)?(?:kubernetes\.io|k8s\.io|cert-manager\.io|fluxcd\.io|helm\.sh|metallb\.(?:io|universe\.tf)|"
+    r"argoproj\.io|bitnami\.com)/(?!.*(?:snippet|change-cause|description|url|header|config|auth))"
+)
+_KEPT_FIELD = re.compile(
+    r"(?i:.*(?:name|names|namespace|namespaces|ref|kind|class|policy|interval|timeout|version|hosts?|port|mode|"
+    r"schedule|selector|labels|time|timestamp))|key|property|group|apiGroup|type|path|chart|branch|tag|semver|"
+    r"operator|from|image|protocol|provider|duration|renewBefore|addresses|ipAddressPools|match|storage|size|role|"
+    r"podCIDRs|time[zZ]one|cron|schedules|defaultAction|mergeType|sourceRange|clientCIDRs"
+)
+_DROPPED = frozenset(
+    {
+        "values",
+        "valuesObject",
+        "parameters",
+        "substitute",
+        "patches",
+        "encryptedData",
+        "stringData",
+        "volumeAttributes",
+        "options",
+        "mountOptions",
+        "httpHeaders",
+        "openAPIV3Schema",
+        "caBundle",
+        "request",
+        "certificate",
+        "images",
+    }
+)
+_OF_REQUESTS = frozenset({"headers", "queryParams", "set", "add"})
+"""The lists of a Gateway's route whose entries are the names and values of headers or parameters."""
+_PLAIN = re.compile(r"(?!.*://)[\w./:-]*")
+_KEY_OF_DATA = re.compile(r"[^\n=]{0,253}")
+_OFTEN_SHARED = frozenset({"args", "command", "containers", "env", "initContainers", "tolerations"})
+_TEXTS = frozenset({"message", "note", "error", "lastError", "reason"})
+_SHORTEST_PASSWORD = 4
+_LONGEST_VALUE = 8192
+
+
+class Scrubber:
+    """Give it all objects by `objects`, then call `finish` once. It changes the objects themselves."""
+
+    def __init__(self) -> None:
+        self._services: set[str] = set()
+        self._names: set[str] = set()
+        self._values: dict[str, str] = {}
+        self._texts: list[tuple[JsonObject, str]] = []
+        self._walked: dict[int, object] = {}
+        """By identity, the lists that have been scrubbed: pods share theirs."""
+        self._reduced: dict[str, str] = {}
+        self._kept: dict[str, str] = {}
+        self._queries: set[str] = set()
+        self._settings: set[str] = set()
+        self._public: set[str] = set()
+        self._unconfirmed: list[tuple[JsonObject, str, str, list[str]]] = []
+        self._directory = Snapshot((), datetime.now(UTC), {})
+
+    def objects(self, items: Collection[JsonObject]) -> None:
+        """Remove all free values."""
+        for item in items:
+            metadata = item["metadata"]
+            self._names.update((metadata["name"], metadata.get("namespace") or ""))
+            if item["kind"] == "Pod":
+                probe_commands.note(item)
+            elif item["kind"] == "Service":
+                self._services.update((metadata["name"], f"{metadata['name']}.{metadata.get('namespace')}"))
+        self._directory = Snapshot(
+            (item for item in items if item["kind"] in {"Service", "Namespace", "Secret"}),
+            datetime.now(UTC),
+            {},
+        )
+        siblings = Siblings()
+        for item in items:
+            siblings(item)
+        for item in items:
+            self._object(item)
+
+    def finish(self, logs: Iterable[Log] = ()) -> tuple[Log, ...]:
+        """Redact the messages in the objects; return the redacted logs."""
+        logs = tuple(logs)
+        logged = "\n".join(f"{log.text}\n{log.errors}" for log in logs)
+        self._drop_unconfirmed_hosts(logged)
+        whole = "\n".join({*(place[key] for place, key in self._texts), logged})
+        for token in tokens.repeated_in(whole, self._settings, (*self._names, *self._public)):
+            self._values.setdefault(token, "a setting")
+        # Only those that occur: to learn all forms of thousands of values would take seconds.
+        secrets = {
+            value: name
+            for value, name in self._values.items()
+            if value not in self._names and (value in whole or _encoded(value) in whole)
+        }
+        mask = Mask(secrets, {*self._names, *self._public}, self._kept.values())
+        queries = sorted((query for query in self._queries if query in whole), key=len, reverse=True)
+
+        def redacted(text: str) -> str:
+            for query in queries:
+                text = re.sub(rf"(?<=[\w/]){re.escape(query)}(?![\w=&])", "", text)
+            return mask.text(text)
+
+        done: dict[str, str] = {}
+        for place, key in self._texts:
+            text = place[key]
+            place[key] = done.get(text) or done.setdefault(text, redacted(text))
+        return tuple(replace(log, text=redacted(log.text), errors=redacted(log.errors)) for log in logs)
+
+    def _drop_unconfirmed_hosts(self, logged: str) -> None:
+        """`admin:1234` may be a login. It is an address if a log says that this name was not resolved."""
+        lines = logged.splitlines() if self._unconfirmed else ()
+        unresolved = set(re.findall(r"[a-z0-9-]+", " ".join(filter(signatures.UNRESOLVED.search, lines))))
+        for holder, key, without, hosts in self._unconfirmed:
+            if not any(host.partition(".")[0] in unresolved for host in hosts):
+                holder[key] = without
+
+    def _object(self, item: JsonObject) -> None:
+        metadata, version = item["metadata"], str(item.get("apiVersion") or "v1")
+        managers = [_manager(entry) for entry in metadata.pop("managedFields", None) or ()]
+        if item["kind"] in {"Secret", "ConfigMap"} and version == "v1":
+            self._data(item)
+        for container in containers(template(item)) if item["kind"] in {"Deployment", "StatefulSet"} else ():
+            if settings := data_paths.unmounted(container):
+                container[data_paths.FIELD] = settings
+        self._public.update(str(container.get("image")) for container in containers(template(item)))
+        foreign = not _BUILT_IN.fullmatch(version)
+        of_backups = backup_tools.kept_values(item)
+        self._walk(metadata, free=False, prose=False)
+        rest = {key: item[key] for key in item.keys() - {"apiVersion", "kind", "metadata", "status"}}
+        if item["kind"] == "Event":
+            self._walk(item, free=False, prose=False)
+        elif foreign or item["kind"] not in {"Secret", "ConfigMap"}:
+            self._walk(rest, free=foreign, prose=False)
+            item.update(rest)
+            for key in _DROPPED & item.keys():
+                del item[key]
+        backup_tools.put_back(item, of_backups)
+        if isinstance(item.get("status"), dict):
+            self._walk(item["status"], free=False, prose=foreign)
+        elif "status" in item:
+            del item["status"]
+        if managers and item["kind"] not in {"Pod", "Event"}:
+            metadata["managedFields"] = managers
+
+    def _data(self, item: JsonObject) -> None:
+        if item["kind"] == "ConfigMap":
+            if size := counts.notable_size(item):
+                item[counts.SIZE_FIELD] = size
+            if refused := corefile.refused_services(item, self._directory.of("Service")):
+                item[corefile.FIELD] = refused
+            item["data"] = dict(part(item, "data"))
+            for key in item["data"]:
+                self._variable(item["data"], key, key)
+            item["data"].update(dict.fromkeys(item.pop("binaryData", None) or (), REDACTED))
+            return
+        if "data" not in item and "stringData" not in item:
+            return
+        plain = {key: _decoded(str(value or "")) for key, value in part(item, "data").items()}
+        plain.update((key, str(value)) for key, value in part(item, "stringData").items())
+        item.pop("stringData", None)
+        for key, value in plain.items():
+            self._learn(key, value, secret=True)
+        if validity := public_facts(plain.get("tls.crt", "")):
+            item["status"] = validity
+        if found := flaws(plain):
+            item[FIELD] = found
+        if wrong := port_variables.wrong_ports(
+            self._directory, item["metadata"].get("namespace") or "", plain
+        ):
+            item[port_variables.FIELD] = {key: str(service) for key, service in wrong.items()}
+        item["data"] = {key: value and REDACTED for key, value in plain.items()}
+
+    def _learn(self, name: str, value: str, *, secret: bool) -> None:
+        self._values.update(dict.fromkeys(_PASSWORD_IN_URL.findall(value[:_LONGEST_VALUE]), name))
+        telling = _SECRET_NAME.search(name) and "://" not in value and not _HARMLESS.fullmatch(value)
+        public = _PUBLIC_KEY.search(name) or value.startswith((REDACTED, "/", "-----BEGIN CERT", "$("))
+        if (
+            (secret or telling)
+            and not public
+            and (_SHORTEST_PASSWORD if telling else STRONG) <= len(value) <= _LONGEST_VALUE
+        ):
+            self._values[value.strip()] = name
+        if len(value) >= STRONG and not value.startswith((REDACTED, "-----BEGIN")):
+            self._settings.add(value)
+
+    def _variable(self, holder: JsonObject, key: str, name: str) -> None:
+        """Reduce a variable, or a key of a ConfigMap. Its host stays although no such Service exists."""
+        value = str(holder[key])
+        holder[key] = reduced = self._setting(name, value)
+        bare = () if _SECRET_NAME.search(name) else bare_addresses(name, value)
+        if bare and reduced.startswith(REDACTED) and "//" not in reduced:
+            holder[key] = " ".join((reduced, *(_url(host, port) for host, port in bare)))
+            if names_an_address(name) and all(port for _, port in bare):
+                self._public.update(host for host, _ in bare)
+            else:
+                self._unconfirmed.append((holder, key, reduced, [host for host, _ in bare]))
+
+    def _setting(self, name: str, value: str) -> str:
+        self._learn(name, value, secret=False)
+        if _SECRET_NAME.search(name) and "://" not in value:
+            return value and REDACTED
+        if value not in self._reduced:
+            named = addresses(value, self._services)
+            self._public.update(host for host, _ in named)
+            hosts = (_url(host, port) for host, port in named)
+            kept = " ".join((REDACTED, *hosts, *(f":{port}" for port in listening(value))))
+            self._reduced[value] = value if _HARMLESS.fullmatch(value) else kept
+        return self._reduced[value]
+
+    def _field(self, value: str) -> str:
+        """Keep a value, but no secret in it. Messages may repeat what it loses."""
+        kept = value if _PLAIN.fullmatch(value) else free_text.of_field(value)
+        if kept != value:
+            self._learn("a setting", value, secret=False)
+        return kept
+
+    def _request(self, request: JsonObject) -> None:
+        """A probe or a hook loses its query, which the kubelet's Events and the program's log repeat."""
+        whole = str(request["path"])
+        path = re.split(r"[?#;]", whole, maxsplit=1)[0]
+        request["path"] = free_text.without_long_tokens(path)
+        if request["path"] != whole:
+            self._settings.add(whole)
+        if query := whole[len(path) :]:
+            self._queries.add(query)
+            for name, value in parse_qsl(query[1:]):
+                self._learn(name, value, secret=False)
+
+    def _words(self, words: Iterable[object], *, program: bool) -> Iterator[str]:
+        """Keep the program and the names of options."""
+        before, texts = "", [str(word) for word in words]
+        self._values.update(dict.fromkeys(tokens.after_password_option(" ".join(texts)), "-p"))
+        for number, word in enumerate(texts):
+            if program and not number and _PROGRAM.fullmatch(word):
+                yield word
+            elif option := _OPTION.match(word):
+                yield option[0] + self._setting(option[0].rstrip("="), word[option.end() :])
+            else:
+                yield self._setting(before if before.startswith("--") and "=" not in before else "", word)
+            before = word
+
+    def _walk(self, node: JsonObject, *, free: bool, prose: bool) -> None:
+        """free: people write any values here. prose: a controller does."""
+        for key, value in tuple(node.items()):
+            if isinstance(value, str):
+                node[key] = self._string(node, key, free=free, prose=prose)
+            elif key in _DROPPED and not (key == "values" and "operator" in node):
+                del node[key]
+            elif isinstance(value, dict):
+                self._mapping(key, cast("JsonObject", value), free=free, prose=prose)
+            elif isinstance(value, list):
+                node[key] = self._list(key, cast("list[Any]", value), free=free, prose=prose)
+
+    def _string(self, node: JsonObject, key: str, *, free: bool, prose: bool) -> str:
+        value: str = node[key]
+        # Beside a remoteRef, a secretKey is the name of a key.
+        if key == "secretKey" and "remoteRef" in node:
+            return value
+        if free and (not _KEPT_FIELD.fullmatch(key) or _is_a_secret(node, key)):
+            return self._setting(key, value)
+        if prose and _SECRET_NAME.search(key) and not _KEPT_FIELD.fullmatch(key):
+            return REDACTED
+        if key in _TEXTS or "://" in value or (prose and not value.isalnum() and value[-1:] != "Z"):
+            self._texts.append((node, key))
+            return value if key in _TEXTS else self._field(value)
+        return self._kept.get(value) or self._kept.setdefault(value, self._field(value))
+
+    def _mapping(self, key: str, value: JsonObject, *, free: bool, prose: bool) -> None:
+        if key == "annotations":
+            value.pop("kubectl.kubernetes.io/last-applied-configuration", None)
+            for name, text in value.items():
+                plain = _KEPT_ANNOTATION.match(name) and not _SECRET_NAME.search(name)
+                names_volumes = name in backup_tools.VOLUME_LISTS and _NAMES.fullmatch(str(text))
+                if (
+                    plain
+                    or names_volumes
+                    or (NAMES_A_SECRET.fullmatch(name) and _OBJECT.fullmatch(str(text)))
+                ):
+                    value[name] = self._field(str(text))
+                    self._texts.append((value, name))
+                else:
+                    value[name] = self._setting(name, str(text))
+        elif key in {"data", "env", "config"} and (free or prose):
+            value.update({name: self._setting(name, str(setting)) for name, setting in value.items()})
+        elif key not in {"labels", "matchLabels", "nodeSelector"}:
+            if key == "httpGet" and value.get("path"):
+                self._request(value)
+            self._walk(value, free=free, prose=prose)
+
+    def _list(self, key: str, values: list[Any], *, free: bool, prose: bool) -> list[Any]:
+        if id(values) in self._walked:
+            return values
+        if key in _OFTEN_SHARED:
+            self._walked[id(values)] = values
+        if key in {"args", "command"}:
+            values[:] = self._words(values, program=key == "command")
+            return values
+        for number, element in enumerate(values):
+            if isinstance(element, dict):
+                entry = cast("JsonObject", element)
+                is_setting = key == "env" or key in _OF_REQUESTS or free or prose
+                if is_setting and isinstance(entry.get("value"), str):
+                    self._variable(entry, "value", str(entry.get("name", "")))
+                self._walk(entry, free=free, prose=prose)
+            elif isinstance(element, list):
+                values[number] = self._list(key, cast("list[Any]", element), free=free, prose=prose)
+            elif isinstance(element, str):
+                is_kept = not (free or prose) or key == "values" or _KEPT_FIELD.fullmatch(key)
+                values[number] = self._field(element) if is_kept else self._setting(key, element)
+        return values
+
+
+def _is_a_secret(node: JsonObject, field: str) -> bool:
+    """Whether a host has a login, or `key` is no name of an entry but the key itself, as in the `tls` of a Route."""
+    value = node[field]
+    if field != "key":
+        return "@" in value and "://" not in value and field.lower().endswith("host")
+    selects = any(other.lower().endswith(("name", "operator", "property")) for other in node)
+    return not _KEY_OF_DATA.fullmatch(value) or not (selects or free_text.without_long_tokens(value) == value)
+
+
+def _url(host: str, port: int) -> str:
+    return f"//{host}:{port}" if port else f"//{host}"
+
+
+def _manager(entry: JsonObject) -> JsonObject:
+    """Who wrote when, and the fields that it owns to the second level."""
+    fields = [
+        f"{top[2:]}.{inner[2:]}"
+        for top, below in part(entry, "fieldsV1").items()
+        for inner in cast("JsonObject", below or {})
+        if inner.startswith("f:") and top != "f:status"
+    ]
+    kept = {key: entry[key] for key in ("manager", "time", "subresource", "fields") if key in entry}
+    return {"fields": fields, **kept}
+
+
+def _decoded(value: str) -> str:
+    try:
+        return base64.b64decode(value, validate=True).decode(errors="replace")
+    except ValueError:
+        return value
+
+
+def _encoded(value: str) -> str:
+    return base64.b64encode(value.encode(errors="replace")).decode()[:-4] or value

@@ -1,0 +1,198 @@
+"""The objects of a recording that a cluster has stored, and the kinds of which it has all."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Mapping
+from dataclasses import dataclass, field
+from typing import Any, cast
+
+from clusterspec.health.fields import created
+from clusterspec.health.snapshot import EVERYWHERE, kind_of, last_seen, ref_of
+from clusterspec.health.snapshots import object_kinds
+from clusterspec.health.snapshots.documents import ALWAYS_WITH_STATUS, Partial
+from clusterspec.health.snapshots.omissions import Omissions, Omitted
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
+
+RESOURCES = "cluster-resources/"
+"""In a support bundle of troubleshoot.sh: a folder or a file for each kind, and a file for each namespace."""
+_FIELD = re.compile(r"[^/_=\s]+")
+
+
+@dataclass
+class Listing:
+    """The objects of one document.
+
+    whole: it is a list that has lost nothing. kind: that of all its items, where its type or its place tells.
+    guessed: an item has no kind of its own, and no list has stated it.
+    """
+
+    file: str
+    items: list[JsonObject] = field(default_factory=list[JsonObject])
+    is_list: bool = False
+    whole: bool = False
+    kind: str = ""
+    guessed: bool = False
+    left_out: list[tuple[Omitted, str]] = field(default_factory=list[tuple[Omitted, str]])
+
+
+def place_in_bundle(name: str) -> tuple[object_kinds.Kind | None, str, str]:
+    """Return the kind of a bundle's file, its folder, and the rest of its name: mostly a namespace."""
+    folder, _, below = name.partition(RESOURCES)[2].rpartition(".")[0].partition("/")
+    return object_kinds.called(folder), folder, below
+
+
+def listings(documents: Iterable[tuple[str, Any]]) -> list[Listing]:
+    """Return the objects in each document, with their kinds."""
+    return [_listing(name, document) for name, document in documents]
+
+
+def _listing(name: str, document: Any) -> Listing:
+    top = table(document)
+    # A custom resource may have a field of this name.
+    has_items = "items" in top and not (table(top, "metadata").get("name") and "spec" in top)
+    entries: Any = top["items"] if has_items else document
+    is_list = has_items or type(document) is list
+    listing = Listing(name, is_list=is_list, whole=is_list and type(top) is not Partial)
+    version, kind = (place_in_bundle(name)[0] or ("", ""))[:2]
+    if str(top.get("kind")).endswith("List") and top["kind"] != "List":
+        version, kind = top.get("apiVersion", ""), top["kind"].removesuffix("List")
+    listing.kind = kind_of(kind, version) if has_items else ""
+    # A bundle has a list of texts where it could not read a kind.
+    listing.whole = listing.whole and (has_items or len(tables(entries)) == len(entries))
+    for item in tables(entries) if is_list else [top]:
+        if not table(item, "metadata").get("name"):
+            listing.whole = False
+            if has_items and item:
+                listing.left_out.append((Omitted.WITHOUT_NAME, name))
+            continue
+        own = {"kind": item.get("kind") or kind, "apiVersion": item.get("apiVersion") or version}
+        if not own["kind"] and (guess := object_kinds.of(item, name)):
+            own, listing.guessed = {"kind": guess.name, "apiVersion": guess.version}, True
+        if own["kind"]:
+            listing.items.append({**item, **own})
+        else:
+            listing.whole = False
+            place = f" in {name}" if name else ""
+            listing.left_out.append((Omitted.WITHOUT_KIND, f"{item['metadata']['name']}{place}"))
+    return listing
+
+
+def _is_stamped(item: JsonObject) -> bool:
+    # OpenShift gives the manifest of a static pod a uid.
+    has_uid = item["metadata"].get("uid") and (item["kind"] != "Pod" or item.get("status"))
+    return bool(created(item) or has_uid or (item["kind"] == "Event" and last_seen(item)))
+
+
+def _says_something(value: Any) -> bool:
+    """Generators write a status with nothing but zeros and empty texts."""
+    if isinstance(value, dict):
+        return any(map(_says_something, cast("JsonObject", value).values()))
+    return bool(value)
+
+
+def _has_status(item: JsonObject) -> bool:
+    status = item.get("status")
+    # Zero replicas are a state too, unless a generator has left its mark.
+    at_zero = status and item["kind"] in ALWAYS_WITH_STATUS and "creationTimestamp" not in item["metadata"]
+    return bool(at_zero) or _says_something(status)
+
+
+def are_manifests(items: Collection[JsonObject]) -> bool:
+    """Many kinds have no status even in a cluster, but there each object has a time of creation."""
+    if any(_has_status(item) or (item.get("status") and _is_stamped(item) and _runs(item)) for item in items):
+        return False
+    never_stored = not any(map(_is_stamped, items))
+    return any(_runs(item) or (never_stored and "spec" in item) for item in items)
+
+
+def _runs(item: JsonObject) -> bool:
+    return item["kind"] in ALWAYS_WITH_STATUS
+
+
+def drop_manifests(every: Collection[Listing], omissions: Omissions) -> None:
+    """Take out the objects without a uid, a time of creation and a status.
+
+    What was written or shortened by hand has no uids and times at all. There only a workload without a status is one.
+    """
+    unstamped = [(listing, item) for listing in every for item in listing.items if not _is_stamped(item)]
+    if not unstamped:
+        return
+    shortened = [listing.file for listing, item in unstamped if _says_something(item.get("status"))]
+    stamped = [item for listing in every for item in listing.items if _is_stamped(item)]
+    all_by_hand = not stamped or len(shortened) >= max(sum(map(_has_status, stamped)), 1)
+    by_hand, manifests = set(shortened), set[int]()
+    for listing, item in unstamped:
+        if all_by_hand or listing.file in by_hand:
+            is_manifest = _runs(item) and not _has_status(item)
+        else:
+            is_manifest = not _says_something(item.get("status"))
+        if is_manifest:
+            manifests.add(id(item))
+            omissions.add(Omitted.MANIFEST, str(ref_of(item)))
+    for listing in every:
+        kept = [item for item in listing.items if id(item) not in manifests]
+        listing.whole &= bool(kept) or not listing.items
+        listing.items = kept
+
+
+def each_once(every: Iterable[Listing]) -> list[JsonObject]:
+    """Return the objects; of one that was saved twice, the later version."""
+    found: dict[object, JsonObject] = {}
+    for item in (item for listing in every for item in listing.items):
+        metadata = item["metadata"]
+        key = (ref_of(item), item["apiVersion"], metadata["uid"]) if metadata.get("uid") else id(item)
+        if key not in found or _version(found[key]) <= _version(item):
+            found[key] = item
+    return [*found.values()]
+
+
+def _version(item: JsonObject) -> tuple[int, str]:
+    number = str(item["metadata"].get("resourceVersion") or "")
+    return len(number), number
+
+
+def stated(every: Collection[Listing]) -> dict[str, set[str]]:
+    """Return for each kind the namespaces whose whole list a file is by its place, even if it is empty."""
+    complete = defaultdict[str, set[str]](set)
+    namespaces = {item["metadata"].get("namespace") for listing in every for item in listing.items}
+    for listing in (listing for listing in every if listing.whole):
+        of_bundle, _, below = place_in_bundle(listing.file)
+        if of_bundle and listing.kind:
+            complete[listing.kind].add(below or EVERYWHERE)
+        elif not listing.items:
+            named = object_kinds.named_by(listing.file.rpartition("/")[2])
+            kind = listing.kind or next((kind.name for kind in named), "")
+            places = [field for field in _FIELD.findall(listing.file) if field in namespaces]
+            if kind and places:
+                complete[kind].add(places[-1])
+    return complete
+
+
+def complete(every: Collection[Listing], *, incomplete: bool) -> Mapping[str, set[str]]:
+    """Return for each kind the namespaces in which a recording has all its objects. incomplete: it has lost some."""
+    with_objects = [listing for listing in every if listing.items]
+    # Beside its lists a collector saves single objects that interest it, such as its own ConfigMap, but all nodes.
+    has_selection = len({listing.file for listing in with_objects}) > 1 and any(
+        listing.is_list or listing.guessed for listing in with_objects
+    )
+    by_place = stated(every)
+    found = defaultdict[str, set[str]](set, {kind: set(places) for kind, places in by_place.items()})
+    for listing in with_objects:
+        for ref in map(ref_of, listing.items):
+            single = not listing.is_list and not incomplete and (ref.kind == "Node" or not has_selection)
+            if listing.whole or single:
+                found["Event" if ref.kind.startswith("Event.events.") else ref.kind].add(
+                    ref.namespace or EVERYWHERE
+                )
+    if not by_place and not incomplete:
+        spread(found)
+    return found
+
+
+def spread(complete: Mapping[str, set[str]]) -> None:
+    """Who asks kubectl for several kinds gets each of them from the same namespaces, and sees no empty list."""
+    namespaces = {place for places in complete.values() for place in places} - {EVERYWHERE}
+    for places in complete.values():
+        places.update(namespaces if len(places) > 1 else ())

@@ -1,0 +1,165 @@
+"""Claims that get no volume or have lost it, and volumes that are not what their claims need."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import Pods, created, line, of_event, template
+from clusterspec.health.references import messages
+from clusterspec.health.references.index import References
+from clusterspec.health.scheduling import node_fit
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.storage import binding
+from clusterspec.health.storage.rules import (
+    CLAIM_LOST,
+    CLAIM_PENDING,
+    NO_NODE_AFFINITY,
+    NO_NODE_SELECTED,
+    NO_STORAGE_CLASS,
+    VOLUME_FAILED,
+)
+from clusterspec.probes.jsonobjects import JsonObject, part
+from clusterspec.text import listed
+
+_NO_PROVISIONER = "kubernetes.io/no-provisioner"
+
+
+@dataclass(frozen=True, slots=True)
+class _Explanation:
+    """What one volume has to do with a claim that waits."""
+
+    volume: Ref
+    text: str
+    remediation: str
+
+
+def analyze(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the findings of all claims and volumes."""
+    for ref, claim in snapshot.of("PersistentVolumeClaim").items():
+        phase = part(claim, "status").get("phase")
+        if "deletionTimestamp" in claim["metadata"]:
+            continue
+        if phase == "Lost":
+            yield Finding.of(CLAIM_LOST, ref, f"its {node_fit.volume_of(snapshot, ref)} is gone")
+        elif phase == "Pending":
+            yield from _pending(snapshot, ref, claim)
+    for ref, volume in snapshot.of("PersistentVolume").items():
+        if (status := part(volume, "status")).get("phase") == "Failed":
+            yield Finding.of(VOLUME_FAILED, ref, line(status.get("message")))
+    yield from adrift(snapshot)
+
+
+def _pending(snapshot: Snapshot, ref: Ref, claim: JsonObject) -> Iterator[Finding]:
+    spec = part(claim, "spec")
+    storage_class = snapshot.get(Ref("StorageClass", "", spec.get("storageClassName") or ""))
+    pods = [
+        (name, pod)
+        for user, _ in snapshot.derived(References).to.get(ref, ())
+        for name, pod in snapshot.derived(Pods).alive(user)
+        if ref in node_fit.claims_of(ref.namespace, part(pod, "spec"))
+    ]
+    has_node = "volume.kubernetes.io/selected-node" in part(claim, "metadata", "annotations")
+    events = snapshot.events(ref)[:1]
+    binds_late = storage_class.get("volumeBindingMode") == "WaitForFirstConsumer" and not spec.get(
+        "volumeName"
+    )
+    may_bind_late = binds_late or (not snapshot.knows("StorageClass") and spec.get("storageClassName") != "")
+    waits_for_pod = may_bind_late and not (events or has_node)
+    if waits_for_pod and not pods:
+        return
+    placed = [name for name, pod in pods if node_fit.node_of(pod).name]
+    if binds_late and not has_node and placed:
+        message = (
+            f"its class is WaitForFirstConsumer, but {placed[0]} has a nodeName, which skips the scheduler"
+        )
+        yield Finding.of(NO_NODE_SELECTED, ref, message, related=placed[:1])
+        return
+
+    provisioner = storage_class.get("provisioner", _NO_PROVISIONER)
+    static = provisioner == _NO_PROVISIONER or bool(spec.get("volumeName") or spec.get("selector"))
+    explanation = next(_explanations(snapshot, ref, static=static), None)
+    rule, notes = CLAIM_PENDING, [line(event.get("message")) for event in events]
+    remediation = f"Read its Events: `{ref.kubectl('describe')}`"
+    # An empty class is meant: it asks for a volume that was made by hand.
+    if spec.get("storageClassName") is None and not spec.get("volumeName"):
+        rule, remediation = NO_STORAGE_CLASS, NO_STORAGE_CLASS.remediation
+        notes.append("it names no StorageClass, and got no default one")
+    elif spec.get("storageClassName") == "" and not spec.get("volumeName"):
+        remediation = "Create a PersistentVolume without a class that fits it."
+        notes.append("its storageClassName is empty, and no volume without a class is there for it")
+    if explanation:
+        notes.append(explanation.text)
+        remediation = explanation.remediation if rule is CLAIM_PENDING else remediation
+
+    needs = [reference.target for reference in snapshot.derived(References).of.get(ref, ())]
+    silent = storage_class and not events and not explanation
+    provisioners = messages.controllers(snapshot, "", "persistentvolumes", "create") if silent else []
+    yield Finding.of(
+        rule,
+        ref,
+        "; ".join(notes) or f"no volume has come from {storage_class.get('provisioner') or 'its class'}",
+        *(of_event(ref, event) for event in events),
+        reason=str(events[0].get("reason") or "") if events else "",
+        remediation=remediation,
+        check="other" if waits_for_pod else None,
+        related=(*needs, *([explanation.volume] if explanation else ())),
+        because=(*needs, *provisioners),
+        young=not notes and snapshot.age(created(claim)) < CLAIM_PENDING.grace,
+        since=created(claim),
+    )
+
+
+def _explanations(snapshot: Snapshot, ref: Ref, *, static: bool) -> Iterator[_Explanation]:
+    """Yield the volumes that come nearest to a claim, the nearest first. static: no provisioner makes one for it."""
+    named = node_fit.volume_of(snapshot, ref)
+    for name, volume in snapshot.of("PersistentVolume").items():
+        meant = name == named or binding.claim_of(volume) == ref
+        if meant and part(volume, "status").get("phase") == "Released":
+            yield _Explanation(
+                name,
+                f"{name} is Released, and still reserved for an earlier claim",
+                f"If this claim is to get its data, remove spec.claimRef: `{name.kubectl('edit')}`",
+            )
+    if not static:
+        return
+    taken = binding.taken(snapshot, ref)
+    if len(taken) == 1:
+        ((name, holder),) = taken.items()
+        text = f"{name} would fit, but is already bound to {holder}"
+        yield _Explanation(name, text, "Give it a PersistentVolume of its own.")
+    for name, why in binding.misfits(snapshot, ref).items():
+        yield _Explanation(
+            name, f"{name} is free, but {why}", "Change the claim or this volume so that they match."
+        )
+    for name, holder in taken.items():
+        text = f"the {len(taken)} volumes that would fit are already bound, such as {name} to {holder}"
+        yield _Explanation(name, text, "Give it a PersistentVolume of its own.")
+
+
+def adrift(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the volumes that are a folder of whichever node their pod starts on.
+
+    One that a provisioner has made, or that several nodes may mount, is taken to be on a shared file system.
+    """
+    for ref, volume in snapshot.of("PersistentVolume").items():
+        spec, claim = part(volume, "spec"), binding.claim_of(volume)
+        provisioned = "pv.kubernetes.io/provisioned-by" in part(volume, "metadata", "annotations")
+        shared = any(mode.endswith("Many") for mode in spec.get("accessModes") or ())
+        if provisioned or shared or not spec.get("hostPath") or spec.get("nodeAffinity"):
+            continue
+        for user, _ in snapshot.derived(References).to.get(claim, ()):
+            pod = part(template(snapshot.get(user)), "spec")
+            selected = node_fit.selected(snapshot, pod)
+            nodes = [node.name for node in selected if node_fit.would_take(snapshot.get(node), pod)]
+            if pod and len(nodes) > 1 and not pod.get("nodeName") and user.kind not in {"Pod", "DaemonSet"}:
+                yield Finding.of(
+                    NO_NODE_AFFINITY,
+                    ref,
+                    f"it is the hostPath {spec['hostPath'].get('path')} without nodeAffinity, "
+                    f"so {user} finds its data on only one of {listed(nodes)}",
+                    related=(claim, user),
+                    latent=True,
+                )

@@ -1,0 +1,54 @@
+"""Settings that put a program's data on no volume. A snapshot has their names, and not their paths."""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from collections.abc import Iterator
+from itertools import pairwise
+
+from clusterspec.probes.jsonobjects import JsonObject, tables
+
+FIELD = "dataOnNoVolume"
+"""Of a workload's container in a snapshot: these variables and options."""
+DATABASE = re.compile(
+    r"(?i)PGDATA|--dbpath|--storage\.tsdb\.path|.*(?:\b|_)(?:db|database|sqlite3?)[_.-]+(?:file|path|ur[il])"
+)
+_DATA = re.compile(
+    r"(?i).*(?:\b|_)(?:(?:data|storage|uploads?)[_.-]?(?:dir(?:ectory)?|folder|path)|paths_data)"
+)
+_NOT_MEANT_TO_LAST = re.compile(
+    r"(?i)cache|(?:temp|tmp)[_.-]|geo|mmdb|static|seed|sample|test|schema|/(?:usr/share|run|dev)/"
+)
+"""What a program makes again, or only reads from its image."""
+_PATH = re.compile(r"(?:sqlite\w*:///|file:(?://)?)?(/[^\s$?]*)(?:\?.*)?")
+
+
+def unmounted(container: JsonObject) -> list[str]:
+    """Return the settings that name a place for data, unless one of them leads to a volume or has one below it."""
+    mounts = [_folder(str(mount.get("mountPath"))) for mount in tables(container.get("volumeMounts"))]
+    places = {
+        name: _folder(path[1])
+        for name, value in _settings(container)
+        if (path := _PATH.fullmatch(value))
+        and (DATABASE.fullmatch(name) or _DATA.fullmatch(name))
+        and not _NOT_MEANT_TO_LAST.search(f"{name} {value}")
+    }
+    mounted = any(
+        place.startswith(mount) or mount.startswith(place) for place in places.values() for mount in mounts
+    )
+    return [] if mounted else [*places]
+
+
+def _folder(path: str) -> str:
+    return posixpath.join(posixpath.normpath(path), "")
+
+
+def _settings(container: JsonObject) -> Iterator[tuple[str, str]]:
+    yield from (
+        (str(variable.get("name")), str(variable.get("value"))) for variable in tables(container.get("env"))
+    )
+    words = [str(word) for key in ("command", "args") for word in container.get(key) or ()]
+    for word, following in pairwise((*words, "")):
+        if option := re.fullmatch(r"(--[a-z.-]+)(?:=(.*))?", word):
+            yield option[1], option[2] or following

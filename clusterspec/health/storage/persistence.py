@@ -1,0 +1,177 @@
+"""Data that end with their pod or are left behind, although the objects show that they are meant to last."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from itertools import pairwise
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.fields import Pods, containers, created, desired, template
+from clusterspec.health.references.index import References
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.storage import data_paths
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
+
+DATA_NOT_PERSISTENT = Rule(
+    "DataNotPersistent",
+    summary="The only copy of a database, or data beside a claim, is on no lasting volume.",
+    remediation="Save the data first; then mount a claim at that path.",
+    failing="A StatefulSet with one pod has `/var/lib/postgresql/data` on an emptyDir.",
+    harmless="Three members of etcd, which restore each other, each have an emptyDir.",
+    check="references",
+    level="warning",
+    needs=("Pod",),
+)
+CLAIM_NOT_MOUNTED = Rule(
+    "ClaimNotMounted",
+    summary="A workload mounts no lasting volume, although there is a claim for it.",
+    remediation="Save the data first; then mount the claim at their folder.",
+    failing="The Deployment `web` mounts nothing, and the claim `web-data` still waits for its first pod.",
+    harmless="The waiting claim is called `web-backup`.",
+    check="references",
+    level="warning",
+    grace=60,
+    needs=("Pod", "PersistentVolumeClaim"),
+)
+CLAIM_REPLACED = Rule(
+    "ClaimReplaced",
+    summary="Within the last week a rollout has left a claim behind for a new, empty one.",
+    remediation="If the data are still needed, name the earlier claim again.",
+    failing="A new version of a chart names its claim differently.",
+    harmless="The new claim was filled from the earlier one by `dataSourceRef`.",
+    check="references",
+    level="warning",
+    needs=("ReplicaSet", "PersistentVolumeClaim"),
+)
+
+# /var/lib/postgresql/data, /bitnami/mariadb, /data/db
+_DATABASE_FOLDER = re.compile(
+    r"/(?:(?:var/lib|bitnami)/(?:postgresql|mysql|mariadb|mongodb|etcd)(?:/data)?|data/db|vault/(?:data|file))/?"
+)
+"""The folders in which the usual images keep a database."""
+_EPHEMERAL_VOLUMES = {"emptyDir", "configMap", "secret", "projected", "downwardAPI"}
+_SAME_ROLLOUT_SECONDS = 60
+_WEEK_SECONDS = 7 * 86400
+
+
+def analyze(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield all these findings."""
+    for deployment in snapshot.of("Deployment"):
+        yield from _replaced_claims(snapshot, deployment)
+    for workload, item in {**snapshot.of("Deployment"), **snapshot.of("StatefulSet")}.items():
+        if not any(snapshot.derived(Pods).alive(workload)):
+            continue
+        found: list[Finding] = []
+        if all(_EPHEMERAL_VOLUMES & volume.keys() for _, volume in _mounts(item)):
+            found = [*_unmounted_claims(snapshot, workload)] or [*_database_on_empty_dir(workload, item)]
+        yield from found or _data_beside_volumes(workload, item)
+
+
+def _mounts(item: JsonObject) -> list[tuple[JsonObject, JsonObject]]:
+    """Return each mount of a workload with its volume, which is empty for a StatefulSet's own claim."""
+    volumes = {volume.get("name"): volume for volume in tables(table(template(item), "spec").get("volumes"))}
+    return [
+        (mount, volumes.get(mount.get("name"), {}))
+        for container in containers(template(item))
+        for mount in (*tables(container.get("volumeMounts")), *tables(container.get("volumeDevices")))
+    ]
+
+
+def keeps_a_database(item: JsonObject) -> bool:
+    """Whether a workload mounts a volume where the usual images keep a database."""
+    return any(_DATABASE_FOLDER.fullmatch(mount.get("mountPath", "")) for mount, _ in _mounts(item))
+
+
+def _claim_templates(item: JsonObject) -> list[str]:
+    claims = tables(table(item, "spec").get("volumeClaimTemplates"))
+    return [table(claim, "metadata").get("name", "") for claim in claims]
+
+
+def _claims_by_volume(item: JsonObject) -> dict[str, str]:
+    return {
+        volume["name"]: claim
+        for volume in tables(table(template(item), "spec").get("volumes"))
+        if (claim := table(volume, "persistentVolumeClaim").get("claimName"))
+    }
+
+
+def _is_used(snapshot: Snapshot, claim: Ref) -> bool:
+    return bool(snapshot.derived(References).to.get(claim))
+
+
+def _data_beside_volumes(workload: Ref, item: JsonObject) -> Iterator[Finding]:
+    """Yield the data in a container's own file system. Without a claim, only a single database is meant to last."""
+    claims = {*_claims_by_volume(item), *_claim_templates(item)}
+    for container in tables(table(template(item), "spec").get("containers")):
+        lasting = [
+            mount["mountPath"]
+            for mount in tables(container.get("volumeMounts"))
+            if mount.get("name") in claims and not mount.get("readOnly")
+        ]
+        for setting in container.get(data_paths.FIELD, ()):
+            if lasting or (data_paths.DATABASE.fullmatch(setting) and desired(workload, item) == 1):
+                where = f"outside its volume at {', '.join(lasting)}" if lasting else "on no volume"
+                message = (
+                    f"{setting} puts the data of container {container['name']} {where}, "
+                    "so they end with the container"
+                )
+                yield Finding.of(DATA_NOT_PERSISTENT, workload, message, latent=True, aside=True)
+
+
+def _database_on_empty_dir(workload: Ref, item: JsonObject) -> Iterator[Finding]:
+    """A Deployment may be a queue or a cache, and replicas restore each other."""
+    if workload.kind != "StatefulSet" or desired(workload, item) != 1:
+        return
+    for mount, volume in _mounts(item):
+        if "emptyDir" in volume and _DATABASE_FOLDER.fullmatch(mount.get("mountPath", "")):
+            message = f"its database in {mount['mountPath']} is on an emptyDir, and ends with its only pod"
+            yield Finding.of(DATA_NOT_PERSISTENT, workload, message, latent=True)
+
+
+def _unmounted_claims(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
+    """Yield the claim of its template, or one with its name that no pod has asked for: a bound one may be left over."""
+    from_templates = {f"{name}-{workload.name}-0" for name in _claim_templates(snapshot.get(workload))}
+    for claim, item in snapshot.of("PersistentVolumeClaim", workload.namespace).items():
+        has_its_name = re.fullmatch(rf"{re.escape(workload.name)}(-data|-pvc|-storage)?", claim.name)
+        waits = table(item, "status").get("phase") == "Pending" and not _is_used(snapshot, claim)
+        if claim.name in from_templates or (has_its_name and waits):
+            yield Finding.of(
+                CLAIM_NOT_MOUNTED,
+                workload,
+                f"its containers do not mount {claim}, nor any other lasting volume, so its data end with its pod",
+                related=(claim,),
+                latent=True,
+                young=snapshot.age(created(item)) < CLAIM_NOT_MOUNTED.grace,
+            )
+
+
+def _replaced_claims(snapshot: Snapshot, deployment: Ref) -> Iterator[Finding]:
+    """Yield that a rollout has brought another claim. One that was made before the rollout may have been filled."""
+    owned = snapshot.derived(Pods).owned.get(deployment, ())
+    replica_sets = sorted((snapshot.get(ref) for ref in owned if ref.kind == "ReplicaSet"), key=created)
+    for volume, name in _claims_by_volume(snapshot.get(deployment)).items():
+        new = Ref("PersistentVolumeClaim", deployment.namespace, name)
+        for earlier, later in pairwise(replica_sets):
+            old = Ref(new.kind, new.namespace, _claims_by_volume(earlier).get(volume, name))
+            rollout_age = snapshot.age(created(later))
+            if old == new or _claims_by_volume(later).get(volume) != name or rollout_age >= _WEEK_SECONDS:
+                continue
+            came_with_rollout = (
+                abs(snapshot.age(created(snapshot.get(new))) - rollout_age) < _SAME_ROLLOUT_SECONDS
+            )
+            is_empty = came_with_rollout and not table(snapshot.get(new), "spec", "dataSourceRef")
+            is_left = table(snapshot.get(old), "status").get("phase") == "Bound" and not _is_used(
+                snapshot, old
+            )
+            if is_empty and is_left:
+                yield Finding.of(
+                    CLAIM_REPLACED,
+                    deployment,
+                    f"its volume {volume} is now the new claim {name}; its data are in {old}, which no pod mounts",
+                    related=(old, new),
+                    latent=True,
+                    since=created(later),
+                )

@@ -1,0 +1,51 @@
+"""Replicated storage that is degraded, by the entries of ``redundancy.toml``."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import cache
+from pathlib import Path
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import DESCRIBE, Rule
+from clusterspec.health.backups.tools import group_kind
+from clusterspec.health.fields import line
+from clusterspec.health.operators import descriptions
+from clusterspec.health.snapshot import Snapshot
+
+STORAGE_DEGRADED = Rule(
+    "StorageDegraded",
+    summary="Replicated storage has fewer copies than it should, so the next node may have the last one.",
+    remediation=f"Wait until it has recovered: {DESCRIBE}",
+    failing="Ceph reports `PG_DEGRADED`.",
+    harmless="Ceph only warns of a daemon that crashed last week.",
+    check="redundancy",
+)
+
+
+@cache
+def _entries() -> list[descriptions.Entry]:
+    with_general = descriptions.load([Path(__file__).with_suffix(".toml")])
+    return [entry for entry in with_general if entry not in descriptions.load()]
+
+
+@cache
+def _entries_about(group: str, kind: str) -> list[descriptions.Entry]:
+    return [entry for entry in _entries() if entry.is_about(group, kind)]
+
+
+def is_replicated_storage(snapshot: Snapshot, ref: Ref) -> bool:
+    """Whether an object is of a kind that says when it is degraded."""
+    return bool(_entries_about(*group_kind(snapshot.get(ref))))
+
+
+def degraded(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield each degraded object once."""
+    for ref, item in snapshot.objects.items():
+        entries = (entry for entry in _entries_about(*group_kind(item)) if entry.holds_for(snapshot, item))
+        if entry := next(entries, None):
+            quoted = "; ".join(
+                str(value) for path in entry.quote for value in descriptions.values_at(item, path)
+            )
+            yield Finding.of(STORAGE_DEGRADED, ref, ": ".join(filter(None, (entry.why, line(quoted)))))

@@ -1,0 +1,66 @@
+"""HorizontalPodAutoscalers that want more pods than they may start."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.rule import Rule
+from clusterspec.health.fields import condition, of_condition
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, table, tables
+from clusterspec.text import listed
+
+AUTOSCALER_AT_MAXIMUM = Rule(
+    "AutoscalerAtMaximum",
+    summary="A HorizontalPodAutoscaler needs more pods than its maximum allows.",
+    remediation="Find out why the pods are busy; if the load is real, raise maxReplicas or their requests.",
+    failing="It has had all 3 pods for an hour, and they use twice their request of CPU.",
+    harmless="It is held by its minimum, for which it has `ScalingLimited=True` too.",
+    check="conditions",
+    level="warning",
+    grace=120,
+    needs=("HorizontalPodAutoscaler",),
+)
+
+_ALL_OF_THE_REQUEST = 100
+
+
+def analyze(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield those that their maximum holds back."""
+    for ref, item in snapshot.of("HorizontalPodAutoscaler").items():
+        spec, limited = table(item, "spec"), condition(item, "ScalingLimited")
+        # The same condition tells of the minimum, and of a limit on the speed of scaling.
+        if (limited.get("status"), limited.get("reason")) != ("True", "TooManyReplicas"):
+            continue
+        utilization = _utilization(item)
+        is_pinned = spec.get("minReplicas", 1) == spec.get("maxReplicas")
+        if is_pinned and max(utilization.values(), default=0) <= _ALL_OF_THE_REQUEST:
+            continue
+        target, since = table(spec, "scaleTargetRef"), limited.get("lastTransitionTime") or ""
+        used = listed(
+            [f"{percent} % of their {resource} request" for resource, percent in utilization.items()]
+        )
+        yield Finding.of(
+            AUTOSCALER_AT_MAXIMUM,
+            ref,
+            f"{target.get('kind')} {target.get('name')} needs more pods than its maxReplicas of "
+            f"{spec.get('maxReplicas')}" + (f": they use {used}" if utilization else ""),
+            of_condition(ref, limited),
+            since=since,
+            young=snapshot.age(since) < AUTOSCALER_AT_MAXIMUM.grace,
+            aside=True,
+        )
+
+
+def _utilization(autoscaler: JsonObject) -> dict[str, int]:
+    """Return the pods' use of each resource, in per cent of their requests."""
+    resources = (
+        table(metric, "resource") or table(metric, "containerResource")
+        for metric in tables(table(autoscaler, "status").get("currentMetrics"))
+    )
+    return {
+        str(resource.get("name")): percent
+        for resource in resources
+        if isinstance(percent := table(resource, "current").get("averageUtilization"), int)
+    }

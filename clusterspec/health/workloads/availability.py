@@ -1,0 +1,293 @@
+"""Workloads that lack pods, and pods that do not work. The finding of a pod is on its workload."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import (
+    WORKLOADS,
+    Pods,
+    condition,
+    conditions,
+    desired,
+    is_ready,
+    labels,
+    line,
+    of_condition,
+)
+from clusterspec.health.nodes import absent_pods, memory_pressure
+from clusterspec.health.nodes.optional_nodes import is_away
+from clusterspec.health.scheduling.node_fit import node_of
+from clusterspec.health.scheduling.pending_pods import unscheduled
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.workloads import idle, pod_revisions, pod_starts, rollouts, shared_servers
+from clusterspec.health.workloads.admission import refused, refusers
+from clusterspec.health.workloads.containers import Container
+from clusterspec.health.workloads.probes import occurrences
+from clusterspec.health.workloads.restarts import statuses
+from clusterspec.health.workloads.rules import (
+    EVICTED,
+    FAILED_ATTACH_VOLUME,
+    FAILED_CREATE_POD_SAND_BOX,
+    FAILED_MOUNT,
+    IMAGE_PULL_BACK_OFF,
+    NODE_NOT_READY,
+    PROGRESS_DEADLINE_EXCEEDED,
+    READINESS_PROBE_FAILED,
+    SELECTS_NO_NODE,
+    START_RETRIED,
+    UNAVAILABLE,
+)
+from clusterspec.health.workloads.stalled_rollouts import SCALED_TO_ZERO
+from clusterspec.probes.jsonobjects import JsonObject, part
+
+__all__ = ["analyze", "of_pods", "refused", "refusers"]
+_ROLLOUT_SECONDS = 120
+"""For a new pod to become ready while others of its workload serve."""
+_EVICTION_SECONDS = 360
+"""Kubernetes moves a pod after its node has been silent for five minutes."""
+_FEWEST_ATTEMPTS = 3
+_OUTDATED = "in a pod of an earlier template, "
+_RETRIED = (
+    IMAGE_PULL_BACK_OFF,
+    FAILED_MOUNT,
+    FAILED_ATTACH_VOLUME,
+    FAILED_CREATE_POD_SAND_BOX,
+)
+
+
+def analyze(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the findings of all workloads but Jobs, and those that their pods prove of other objects."""
+    pods = snapshot.derived(Pods)
+    declared = (ref for kind in WORKLOADS for ref in snapshot.of(kind) if pods.top(ref) == ref)
+    found = [
+        defect
+        for ref in dict.fromkeys((*declared, *pods.of))
+        if ref.kind not in {"Job", "CronJob"}
+        and "deletionTimestamp" not in snapshot.get(ref)["metadata"]
+        and not absent_pods.rests(snapshot, ref)
+        for defect in _of_workload(snapshot, ref)
+    ]
+    return shared_servers.folded(snapshot, [*memory_pressure.folded(snapshot, found)])
+
+
+def _of_workload(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
+    found = [*of_pods(snapshot, ref), *pod_starts.evicted(snapshot, ref)]
+    if ref.kind in WORKLOADS:
+        found += (*refused(snapshot, ref), *rollouts.blocked(snapshot, ref))
+        found += _unexplained(snapshot, ref, [defect for defect in found if defect.object == ref])
+        found = [*_with_counts(snapshot, ref, found)]
+    yield from found
+    for container in snapshot.derived(_with_complaints).get(ref, ()):
+        yield from container.refusals()
+    for name, pod in snapshot.derived(Pods).alive(ref):
+        if is_ready(pod) and snapshot.events(name, "Unhealthy"):
+            for status in statuses(pod):
+                yield from Container(snapshot, ref, name, status, 0).flapping()
+
+
+def _with_counts(snapshot: Snapshot, ref: Ref, found: Sequence[Finding]) -> Iterator[Finding]:
+    """Yield the workload's own findings with its number of ready pods, and as latent if enough others serve."""
+    item = snapshot.get(ref)
+    troubled = {pod for defect in found for pod in defect.related}
+    serving = sum(is_ready(pod) and name not in troubled for name, pod in snapshot.derived(Pods).alive(ref))
+    wanted = desired(ref, item)
+    for defect in found:
+        if defect.object != ref:
+            yield defect
+            continue
+        stated = _with_outdated_pod(snapshot, defect) if ref.kind == "StatefulSet" else defect
+        message = f"{_ready(ref, item)} of {wanted} ready; {stated.message}"
+        yield replace(stated, message=message, latent=0 < wanted <= serving)
+
+
+def _with_outdated_pod(snapshot: Snapshot, found: Finding) -> Finding:
+    """A StatefulSet replaces no pod that is not ready, so a corrected template does not reach it."""
+    item = snapshot.get(found.object)
+    wanted = part(item, "status").get("updateRevision")
+    in_order = part(item, "spec").get("podManagementPolicy") != "Parallel"
+    # Deleting helps no pod that is merely starting, or whose kubelet is gone.
+    if not wanted or not in_order or found.young or found.rule in {NODE_NOT_READY, EVICTED}:
+        return found
+    for ref in found.related:
+        pod = snapshot.get(ref)
+        if (
+            ref.kind == "Pod"
+            and not is_ready(pod)
+            and labels(pod).get("controller-revision-hash", wanted) != wanted
+        ):
+            message = found.message.removeprefix(_OUTDATED)
+            return replace(
+                found,
+                message=f"pod {ref.name} keeps an earlier template until it is ready; {message}",
+                remediation=f"If the template is right now, let the pod be made anew: `{ref.kubectl('delete')}`",
+            )
+    return found
+
+
+def _with_complaints(snapshot: Snapshot) -> dict[Ref, list[Container]]:
+    """Return the ready containers of each workload of whose logs the snapshot has lines."""
+    found = defaultdict[Ref, list[Container]](list)
+    for log in snapshot.logs:
+        if not log.previous and is_ready(snapshot.get(log.pod)):
+            workload = snapshot.derived(Pods).top(log.pod)
+            found[workload].append(Container(snapshot, workload, log.pod, {"name": log.container}, 0))
+    return found
+
+
+def _ready(ref: Ref, item: JsonObject) -> int:
+    fields = ("numberReady",) if ref.kind == "DaemonSet" else ("readyReplicas", "availableReplicas")
+    return max(part(item, "status").get(field, 0) for field in fields)
+
+
+def of_pods(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
+    """Yield why the pods of a workload do not work; those of its present template first."""
+    alive = dict(snapshot.derived(Pods).alive(workload))
+    grace = _ROLLOUT_SECONDS if any(map(is_ready, alive.values())) else READINESS_PROBE_FAILED.grace
+    troubled = [
+        ref
+        for ref, pod in alive.items()
+        if (not is_ready(pod) or any(status.get("restartCount") for status in statuses(pod)))
+        and not absent_pods.is_excused(snapshot, ref)
+    ]
+    outdated = pod_revisions.outdated(snapshot, workload) if troubled else set[Ref]()
+    troubled = pod_revisions.newest_first(snapshot, troubled)
+    present = [
+        found for ref in troubled if ref not in outdated for found in _of_pod(snapshot, workload, ref, grace)
+    ]
+    yield from present
+    yield from _retried(snapshot, present)
+    told = {found for found in present if not found.young and found.level == "problem"}
+    for found in (
+        found for ref in troubled if ref in outdated for found in _of_pod(snapshot, workload, ref, grace)
+    ):
+        if found.object != workload:
+            yield found
+        elif found in told:
+            # The two become one finding, to which a mistake that was corrected must add nothing.
+            yield replace(found, evidence=(), because=(), outdated=True)
+        else:
+            yield replace(found, message=_OUTDATED + found.message, outdated=True)
+
+
+def _retried(snapshot: Snapshot, found: Sequence[Finding]) -> Iterator[Finding]:
+    """Yield as warnings the errors that may yet pass. Their findings stay young, so that a rollout is waited for."""
+    lasting = {defect for defect in found if not defect.young}
+    for defect in found:
+        if defect.rule in _RETRIED and defect not in lasting:
+            is_pull = defect.rule is IMAGE_PULL_BACK_OFF
+            events = snapshot.events(defect.related[0], defect.reason)
+            # The first attempts at a volume or a sandbox fail in many a healthy start.
+            if is_pull or sum(map(occurrences, events)) >= _FEWEST_ATTEMPTS:
+                yield Finding.of(
+                    START_RETRIED,
+                    defect.object,
+                    defect.message,
+                    *defect.evidence,
+                    reason="ErrImagePull" if is_pull else "",
+                    remediation=defect.remediation,
+                    related=defect.related,
+                    since=defect.since,
+                    aside=True,
+                )
+
+
+def _of_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Iterator[Finding]:
+    pod = snapshot.get(ref)
+    node, running = node_of(pod), part(pod, "status").get("phase") == "Running"
+    node_ready, scheduled = (
+        condition(snapshot.get(node), "Ready"),
+        condition(pod, "PodScheduled").get("status"),
+    )
+    if scheduled == "False" or not (node.name or scheduled or statuses(pod) or running):
+        yield from unscheduled(snapshot, workload, ref, pod)
+    elif node_ready.get("status") == "Unknown" or (node_ready.get("status") == "False" and not is_ready(pod)):
+        since = node_ready.get("lastTransitionTime") or ""
+        away = is_away(snapshot, node)
+        yield Finding.of(
+            NODE_NOT_READY,
+            workload,
+            f"pod {ref.name} is on {node}, which is {'away' if away else 'not Ready'}",
+            remediation="Keep its pods off the nodes that may be away."
+            if away
+            else f"Find out why: `{node.kubectl('describe')}`",
+            related=(ref,),
+            because=(node,),
+            young=away and snapshot.age(since) < _EVICTION_SECONDS,
+            since=since,
+        )
+    elif found := [
+        defect
+        for status in statuses(pod)
+        for defect in Container(snapshot, workload, ref, status, grace).findings()
+    ]:
+        yield from found
+    else:
+        # A task never needs to be ready.
+        is_task = part(pod, "spec").get("restartPolicy", "Always") != "Always"
+        if not is_ready(pod) and not (is_task and running):
+            yield pod_starts.not_started(snapshot, workload, ref, grace)
+
+
+def _unexplained(snapshot: Snapshot, ref: Ref, found: Sequence[Finding]) -> Iterator[Finding]:
+    """Yield what is wrong with a workload beyond the findings that it has."""
+    item = snapshot.get(ref)
+    progress, excused = condition(item, "Progressing"), absent_pods.excused_count(snapshot, ref)
+    if not desired(ref, item):
+        if not excused and not idle.zero_is_meant(snapshot, ref):
+            rule = SELECTS_NO_NODE if ref.kind == "DaemonSet" else SCALED_TO_ZERO
+            yield Finding.of(rule, ref, "it is scaled to 0")
+    elif any(not defect.young and defect.level == "problem" for defect in found):
+        return
+    elif progress.get("reason") == "ProgressDeadlineExceeded" and not excused:
+        yield from (replace(defect, young=False, level="problem") for defect in found if not defect.aside)
+        if not found:
+            yield Finding.of(
+                PROGRESS_DEADLINE_EXCEEDED,
+                ref,
+                line(progress.get("message")),
+                of_condition(ref, progress),
+                remediation=f"Find out why its new pods do not become available: `{ref.kubectl('describe')}`",
+                since=progress.get("lastTransitionTime") or "",
+            )
+    elif _ready(ref, item) + excused < desired(ref, item) and not any(defect.young for defect in found):
+        yield _unavailable(snapshot, ref)
+
+
+def _unavailable(snapshot: Snapshot, ref: Ref) -> Finding:
+    item, pods = snapshot.get(ref), snapshot.derived(Pods)
+    own = {name: snapshot.get(name) for name in pods.of.get(ref, ())}
+    deleted = {
+        name: pod["metadata"]["deletionTimestamp"]
+        for name, pod in own.items()
+        if "deletionTimestamp" in pod["metadata"]
+    }
+    changes = [
+        condition(item, "Progressing").get("lastUpdateTime"),
+        *(condition(pod, "Ready").get("lastTransitionTime") for pod in own.values()),
+        *deleted.values(),
+    ]
+    failing = [of_condition(ref, said) for said in conditions(item) if said.get("status") == "False"]
+    remediation = f"Read its Events: `{ref.kubectl('describe')}`"
+    if stranded := [name for name in deleted if is_away(snapshot, node_of(own[name]))]:
+        message = (
+            f"it waits for the end of pod {stranded[0].name} on {node_of(own[stranded[0]])}, which is away"
+        )
+        remediation = "Keep its pods off the nodes that may be away."
+    elif part(item, "spec").get("paused"):
+        message = "it is paused"
+    else:
+        message = failing[0].text if failing else "Kubernetes gives no reason"
+    return Finding.of(
+        UNAVAILABLE,
+        ref,
+        message,
+        *failing,
+        remediation=remediation,
+        because=(*deleted, *pods.labelled("kube-system", {"component": "kube-controller-manager"})),
+        young=min(map(snapshot.age, changes)) < UNAVAILABLE.grace,
+    )

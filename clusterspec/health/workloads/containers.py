@@ -1,0 +1,426 @@
+"""Why a container does not run or is not ready."""
+
+from __future__ import annotations
+
+import math
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from typing import Any
+
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.access import rights
+from clusterspec.health.fields import condition, containers, created, is_ready, line, of_event
+from clusterspec.health.logs import causes, crashes
+from clusterspec.health.logs.causes import INIT_CONTAINER_HANGS, ContainerLog
+from clusterspec.health.logs.lines import FULL
+from clusterspec.health.network.services import Service
+from clusterspec.health.references import messages
+from clusterspec.health.references.index import of_pod
+from clusterspec.health.snapshot import Snapshot, last_seen
+from clusterspec.health.workloads import image_pulls, restarts
+from clusterspec.health.workloads.probes import Kind, Probe
+from clusterspec.health.workloads.rules import (
+    CRASH_LOOP_BACK_OFF,
+    CREATE_CONTAINER_ERROR,
+    IMAGE_PULL_BACK_OFF,
+    INVALID_IMAGE_NAME,
+    LIVENESS_PROBE_FAILED,
+    NOT_READY,
+    OOM_KILLED,
+    READINESS_FLAPS,
+    READINESS_PROBE_FAILED,
+    STARTUP_PROBE_FAILED,
+)
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.text import counted
+
+STARTING = frozenset({"", "ContainerCreating", "PodInitializing"})
+"""The reasons for which a container waits while nothing is wrong."""
+_PULLING = frozenset({"ErrImagePull", "ImagePullBackOff", "RegistryUnavailable"})
+_REMEDIATIONS = (
+    (re.compile(r"exec format error"), "Use an image for the architecture of the node."),
+    (re.compile(r"executable file not found"), "Correct its command, or use an image that has it."),
+    (re.compile(r"(?i)address (?:already )?in use"), "Give it a port that nothing else in its network uses."),
+)
+_COMMAND_NOT_RUN = (126, 127)
+"""The exit codes of a shell for a command that it cannot execute or find."""
+_KILLED_BY = {"startup": STARTUP_PROBE_FAILED, "liveness": LIVENESS_PROBE_FAILED}
+_LOOP_RESTARTS = 3
+_HOUR_SECONDS = 3600
+_DAY_SECONDS = 86400
+_SETTLING_SECONDS = 30
+"""However brief its earlier runs were, a container shows only after so long that it will last."""
+_BACK_OFF_SECONDS = 10
+"""The kubelet's first pause. It restarts a container at once unless that has ended just before, too."""
+_LONGEST_BACK_OFF_SECONDS = 300
+_QUIET_INIT_SECONDS = 300
+"""For an init container that gives no sign of waiting: it may migrate a database, or set the owner of many files."""
+
+
+@dataclass(frozen=True)
+class Container:
+    """A container of a pod, with its status. grace: the seconds that it may take to become ready."""
+
+    snapshot: Snapshot
+    workload: Ref
+    ref: Ref
+    status: JsonObject
+    grace: float
+
+    @property
+    def pod(self) -> JsonObject:
+        """Its pod."""
+        return self.snapshot.get(self.ref)
+
+    @property
+    def spec(self) -> JsonObject:
+        """Its part of the pod's specification."""
+        return next((spec for spec in containers(self.pod) if spec["name"] == self._name), dict[str, Any]())
+
+    @property
+    def is_init(self) -> bool:
+        """Whether it must end before the others start."""
+        return self.spec in parts(self.pod, "spec", "initContainers") and not self.is_sidecar
+
+    @property
+    def is_sidecar(self) -> bool:
+        """Whether it is an init container that runs beside the others."""
+        return (
+            self.spec in parts(self.pod, "spec", "initContainers")
+            and self.spec.get("restartPolicy") == "Always"
+        )
+
+    @property
+    def ended(self) -> JsonObject:
+        """How it last ended; empty if it never did."""
+        return restarts.last_end(self.status)
+
+    @property
+    def _name(self) -> str:
+        return self.status["name"]
+
+    @property
+    def _restarts(self) -> int:
+        return self.status.get("restartCount", 0)
+
+    @property
+    def _started(self) -> str:
+        return part(self.status, "state", "running").get("startedAt") or ""
+
+    @property
+    def _is_running(self) -> bool:
+        return "running" in part(self.status, "state")
+
+    @property
+    def _is_task(self) -> bool:
+        return part(self.pod, "spec").get("restartPolicy", "Always") != "Always"
+
+    def findings(self) -> Iterator[Finding]:
+        """Yield its failure, and then the findings on other objects that its log proves."""
+        waiting = part(self.status, "state", "waiting")
+        reason = waiting.get("reason") or ""
+        if reason in _PULLING:
+            yield self._not_pulled(waiting)
+        elif reason not in {*STARTING, "CrashLoopBackOff"}:
+            yield self._not_created(waiting)
+        elif reason == "CrashLoopBackOff" or self._is_between_crashes():
+            crash, *proved = self.crash()
+            if self._is_undecided():
+                yield replace(crash, young=True)
+            elif self._may_be_an_accident(crash):
+                yield replace(crash, level="warning")
+            else:
+                yield from (crash, *proved)
+        elif self._is_running and self.is_init:
+            yield from self._hanging()
+        elif self._is_running and not self.status.get("ready"):
+            yield from self._unready()
+
+    def refusals(self) -> Iterator[Finding]:
+        """Yield that the API or a full volume keeps refusing it, although it is ready."""
+        log = self._log(previous=False)
+        for pattern, proved in ((rights.FORBIDDEN, log.forbidden), (FULL, log.full)):
+            if len(list(filter(pattern.search, log.text.splitlines()))) > 1:
+                yield from map(log.of_workload, proved("warning"))
+
+    def flapping(self) -> Iterator[Finding]:
+        """Yield that it is ready now, and has kept failing its readiness probe with pauses in between."""
+        probe = self._probe("readiness")
+        if self.status.get("ready") and probe.flaps(self._started, self.snapshot):
+            message = f"is ready, but has failed its readiness probe {probe.count} times since {probe.first_failure}"
+            found = self._finding(READINESS_FLAPS, message, of_event(self.ref, probe.failures[0]))
+            yield replace(found, since=probe.first_failure, aside=True)
+
+    def _finding(
+        self, rule: Rule, message: str, *evidence: Evidence, remediation: str | None = None, reason: str = ""
+    ) -> Finding:
+        return Finding.of(
+            rule,
+            self.workload,
+            f"{'init container' if self.is_init else 'container'} {self._name} {message}",
+            *evidence,
+            reason=reason,
+            remediation=remediation,
+            related=(self.ref,),
+            since=condition(self.pod, "Ready").get("lastTransitionTime") or "",
+        )
+
+    def _events(self, reason: str, beginning: str) -> list[JsonObject]:
+        # spec.containers{app}
+        own = {"", f"{self._name}}}"}
+        return [
+            event
+            for event in self.snapshot.events(self.ref, reason)
+            if part(event, "involvedObject").get("fieldPath", "").partition("{")[2] in own
+            and str(event.get("message")).startswith(beginning)
+        ]
+
+    def _probe(self, kind: Kind) -> Probe:
+        return Probe(kind, self.spec, self._events("Unhealthy", f"{kind.title()} probe"))
+
+    def _log(self, *, previous: bool) -> ContainerLog:
+        text = self.snapshot.log(self.ref, self._name, previous=previous)
+        return ContainerLog(self.snapshot, self.workload, self.ref, self._name, text)
+
+    def _read_its_log(self, *, previous: bool = False) -> str:
+        options = ("-c", self._name, *(["--previous"] if previous else ()))
+        return f"Read its log: `{self.ref.kubectl('logs', *options)}`"
+
+    def _not_pulled(self, waiting: JsonObject) -> Finding:
+        events = self._events("Failed", "Failed to pull")
+        state = Evidence(f"state of {self.ref}", f"{waiting['reason']}: {line(waiting.get('message'))}")
+        found = self._finding(
+            IMAGE_PULL_BACK_OFF, "cannot pull", of_event(self.ref, events[0]) if events else state
+        )
+        # The whole text: its reason may stand in the middle.
+        said = " ".join(str((events[0] if events else waiting).get("message") or "").split())
+        return image_pulls.explained(self.snapshot, self.ref, found, str(self.spec.get("image") or ""), said)
+
+    def _not_created(self, waiting: JsonObject) -> Finding:
+        reason, said, namespace = waiting["reason"], line(waiting.get("message")), self.ref.namespace
+        state = Evidence(f"state of {self.ref}", f"{reason}: {said}")
+        if restarts.KILLED_AT_START.search(said):
+            return self._out_of_memory("at its start", state)
+        invalid = reason in {INVALID_IMAGE_NAME.reason, *INVALID_IMAGE_NAME.own_reasons}
+        rule = INVALID_IMAGE_NAME if invalid else CREATE_CONTAINER_ERROR
+        named = [
+            need.target
+            for need in of_pod(self.snapshot, namespace, self.pod)
+            if need.need == "start" and re.search(rf'["/]{re.escape(need.target.name)}(?![\w.-])', said)
+        ]
+        advice = f"See what the {named[0].kind} has: `{named[0].kubectl('describe')}`" if named else None
+        found = self._finding(rule, f"cannot be created: {said}", state, reason=reason, remediation=advice)
+        because = (*named, *messages.blamed(self.snapshot, said, namespace))
+        return replace(found, because=tuple(dict.fromkeys(because)))
+
+    def _ended_by_itself(self) -> bool:
+        """Whether it has been restarted, and not for its node."""
+        return bool(self._restarts and self.ended) and not restarts.ended_with_node(
+            self.snapshot, self.pod, self.ended
+        )
+
+    def _is_between_crashes(self) -> bool:
+        """Whether it has ended again and again, and its present run does not show yet that this is over."""
+        ended = self.ended
+        must_last = not self._is_task and not self.is_init
+        if not ended or not (ended.get("exitCode") or must_last) or not self._ended_by_itself():
+            return False
+        since_end, lifetime = self.snapshot.age(ended.get("finishedAt")), restarts.lifetime(ended)
+        is_down = "terminated" in part(self.status, "state")
+        if ended.get("reason") == "OOMKilled":
+            return is_down or since_end < _HOUR_SECONDS
+        if is_down:
+            return lifetime < _HOUR_SECONDS and (
+                bool(ended.get("exitCode")) or self._restarts >= _LOOP_RESTARTS
+            )
+        run = min(since_end, self.snapshot.age(self._started))
+        if lifetime >= _HOUR_SECONDS or run >= max(_SETTLING_SECONDS, 2 * lifetime):
+            return False
+        return self._restarts >= _LOOP_RESTARTS or self._may_be_killed_again(run)
+
+    def _may_be_killed_again(self, run: float) -> bool:
+        """Whether a probe has killed it, and has not passed since. run: the seconds since its start."""
+        killer = self.killer()
+        if killer is None or not (killer.failures or self._restarts > 1):
+            return False
+        if not self.status.get("ready"):
+            return True
+        # Without a readiness probe it is ready until the next kill. A start may fail a probe once or twice.
+        if self._restarts > 1:
+            return killer.has_failed_since(self._started) or run < killer.allowed_seconds
+        at_first_chance = (
+            restarts.lifetime(self.ended) <= killer.allowed_seconds + self._termination_seconds()
+        )
+        return at_first_chance and killer.has_failed_since(self._started)
+
+    def _is_undecided(self) -> bool:
+        """Whether its node has only just come back, or its probe has not failed again yet."""
+        if self.ended.get("reason") == "Unknown":
+            return self.snapshot.age(self.ended.get("finishedAt")) < _LONGEST_BACK_OFF_SECONDS
+        early = (
+            self.status.get("ready")
+            and self._restarts < _LOOP_RESTARTS
+            and self.ended.get("reason") != "OOMKilled"
+        )
+        killer = self.killer() if early else None
+        return killer is not None and not killer.has_failed_since(self._started)
+
+    def _may_be_an_accident(self, crash: Finding) -> bool:
+        """Whether it is ready after one end, and its other restarts may be spread over a long life."""
+        paused = restarts.seconds_between(self.ended.get("finishedAt"), self._started) >= _BACK_OFF_SECONDS
+        age = self.snapshot.age(created(self.pod))
+        rarely = math.isfinite(age) and age > self._restarts * _DAY_SECONDS
+        backed_off = paused or bool(self._events("BackOff", "Back-off restarting"))
+        return (
+            crash.rule is CRASH_LOOP_BACK_OFF and bool(self.status.get("ready")) and rarely and not backed_off
+        )
+
+    def _termination_seconds(self) -> float:
+        return part(self.pod, "spec").get("terminationGracePeriodSeconds", 30)
+
+    def _killing_probes(self) -> tuple[Probe, Probe]:
+        return self._probe("startup"), self._probe("liveness")
+
+    def killer(self) -> Probe | None:
+        """Return the probe for which the kubelet ended it."""
+        seconds = self._termination_seconds()
+        return next(
+            (probe for probe in self._killing_probes() if probe.has_killed(self.ended, seconds)), None
+        )
+
+    def suspected_killer(self) -> Probe | None:
+        """Return the probe that fits the length of its last run, if no Event and no error tells why that ended."""
+        if self.snapshot.events(self.ref) or (self.ended.get("exitCode") and self.last_words().last_errors()):
+            return None
+        startup, liveness = self._killing_probes()
+        seconds = self._termination_seconds()
+        # The liveness probe begins when the startup probe has passed.
+        waits = ((startup, seconds), (liveness, seconds + startup.allowed_seconds))
+        return next((probe for probe, slack in waits if probe.fits(self.ended, slack)), None)
+
+    def last_words(self) -> ContainerLog:
+        """Return the log of the run that has ended, or its termination message if that tells more."""
+        return causes.last_words(self.snapshot, self.workload, self.ref, self.status)
+
+    def crash(self) -> Iterator[Finding]:
+        """Yield why it ended, as `findings`."""
+        ended, code = self.ended, self.ended.get("exitCode")
+        how = f"exit code {'?' if code is None else code}, {counted(self._restarts, 'restart')}"
+        state = Evidence(f"last state of {self.ref}", f"{ended.get('reason') or 'ended'}, {how}")
+        log = self.last_words()
+        # The runtime's own message; any other is the end of the log.
+        not_executed = line(ended.get("message")) if ended.get("reason") in restarts.NOT_EXECUTED else ""
+        if ended.get("reason") == "OOMKilled" or restarts.KILLED_AT_START.search(not_executed):
+            yield self._out_of_memory(f"({how})", state, *log.quoted())
+        elif killer := self.killer():
+            killed = f"has been killed {self._restarts} times" if self._restarts > 1 else "was killed"
+            found = self._finding(
+                _KILLED_BY[killer.kind],
+                f"{killed} by its {killer.kind} probe {killer.explain(log.complaint())}",
+                *(of_event(self.ref, event) for event in killer.failures[:1]),
+                state,
+            )
+            yield from log.explain(found, server_fails="statuscode: 50" in killer.answer)
+        elif suspect := self.suspected_killer():
+            message = f"keeps ending ({how}) after {restarts.lifetime(ended):.0f} s; suspect: "
+            message += f"its {suspect.kind} probe {suspect.explain(log.complaint())}"
+            advice = f"See in its Events whether that probe fails: `{self.ref.kubectl('describe')}`"
+            yield from log.explain(self._finding(CRASH_LOOP_BACK_OFF, message, state, remediation=advice))
+        else:
+            said = not_executed or crashes.telling_line(log.text)
+            mechanism = None if not_executed else crashes.mechanism_of(said)
+            message = f"keeps ending ({how})" if self._restarts else f"ended with exit code {code}"
+            message += f" with {mechanism.reason}" if mechanism else ""
+            message += f": {said}" if said else ""
+            remediation = self._remediation(said, mechanism)
+            yield from log.explain(
+                self._finding(CRASH_LOOP_BACK_OFF, message, state, remediation=remediation)
+            )
+
+    def _remediation(self, said: str, mechanism: Rule | None) -> str:
+        code = self.ended.get("exitCode")
+        if known := next((text for pattern, text in _REMEDIATIONS if pattern.search(said)), None):
+            return known
+        if code in _COMMAND_NOT_RUN:
+            return "Correct its command, or use an image that has it."
+        if mechanism and mechanism.remediation:
+            return mechanism.remediation
+        in_reach = any(probe.could_kill(self.ended) for probe in self._killing_probes())
+        may_be_killed = in_reach and not self.snapshot.events(self.ref)
+        if code == 0 and not may_be_killed and not crashes.error_lines(said):
+            return "Let its command stay in the foreground, or make it a Job."
+        return self._read_its_log(previous=self._is_running)
+
+    def _out_of_memory(self, how: str, *evidence: Evidence) -> Finding:
+        if limit := restarts.memory_limit(self.pod, self.spec):
+            # `kubectl edit` cannot change the limits of a pod, or of a Job's template.
+            can_be_edited = self.workload.kind not in {"Pod", "Job"}
+            how_to = f": `{self.workload.kubectl('edit')}`" if can_be_edited else "."
+            remediation = f"Raise that limit, or find what has grown{how_to}"
+            return self._finding(
+                OOM_KILLED, f"ran out of memory at {limit} {how}", *evidence, remediation=remediation
+            )
+        remediation = "Request the memory that it needs, and limit what else runs on its node."
+        message = f"has no memory limit, and was killed when its node ran out of memory {how}"
+        return self._finding(OOM_KILLED, message, *evidence, remediation=remediation)
+
+    def _seconds_starting(self) -> float:
+        """Return for how long it has been trying to become ready. A restart of its own does not begin anew."""
+        run = self.snapshot.age(self._started)
+        if not self._ended_by_itself():
+            return run
+        unready = self.snapshot.age(condition(self.pod, "Ready").get("lastTransitionTime"))
+        earlier = (
+            unready if self._restarts > 1 else min(unready, self.snapshot.age(self.ended.get("startedAt")))
+        )
+        return max(run, earlier) if math.isfinite(earlier) else run
+
+    def _is_unserved(self, ref: Ref) -> bool:
+        service = Service(self.snapshot, ref)
+        selects_pods = bool(service.spec.get("selector")) and self.snapshot.knows("Pod", ref.namespace)
+        return self.snapshot.lacks(ref) or (selects_pods and not any(map(is_ready, service.pods().values())))
+
+    def _hanging(self) -> Iterator[Finding]:
+        log = self._log(previous=False)
+        said = crashes.telling_line(log.text)
+        unserved = any(self._is_unserved(service) for service in log.called())
+        waits = unserved or bool(log.last_errors() or messages.NO_CONNECTION.search(said))
+        # A Job may do its whole work in an init container, such as a dump before the upload.
+        quiet_grace = _HOUR_SECONDS if self._is_task else _QUIET_INIT_SECONDS
+        found = self._finding(
+            INIT_CONTAINER_HANGS,
+            f"has run since {self._started} and does not end{f': {said}' if said else ''}",
+            remediation=None if waits else self._read_its_log(),
+        )
+        young = self._seconds_starting() < (self.grace if waits else quiet_grace)
+        yield from log.explain(
+            replace(found, young=young, level="problem" if waits or not self._is_task else "warning")
+        )
+
+    def _unready(self) -> Iterator[Finding]:
+        startup, readiness = self._probe("startup"), self._probe("readiness")
+        probe = startup if startup.spec and self.status.get("started") is False else readiness
+        if self._is_task and probe is readiness:
+            return  # a task never needs to be ready
+        events = [of_event(self.ref, event) for event in probe.failures[:1]]
+        log = self._log(previous=False)
+        if probe.spec or events:
+            rule = STARTUP_PROBE_FAILED if probe is startup else READINESS_PROBE_FAILED
+            message = f"fails its {probe.kind} probe {probe.explain(log.complaint())}"
+        else:
+            rule, message = NOT_READY, "runs and is not ready"
+        found = self._finding(
+            rule, message, *events, remediation=None if probe.is_hopeless else self._read_its_log()
+        )
+        run = self.snapshot.age(self._started)
+        was_ready = math.isfinite(run) and self.snapshot.age(found.since) < run - 1
+        allowed = self.grace + readiness.delay_seconds + startup.allowed_seconds
+        found = replace(
+            found,
+            young=self._seconds_starting() < allowed and not was_ready and not probe.is_hopeless,
+            since=found.since or (last_seen(probe.failures[0]) if probe.failures else ""),
+        )
+        yield from log.explain(found, server_fails="statuscode: 50" in probe.answer)

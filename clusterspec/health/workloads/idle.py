@@ -1,0 +1,108 @@
+"""What rests on purpose: workloads whose zero replicas are meant, and objects that are paused or not set up."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from fnmatch import fnmatchcase
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import WORKLOADS, condition, conditions, owner
+from clusterspec.health.operators import descriptions
+from clusterspec.health.snapshot import Snapshot, kind_of
+from clusterspec.probes.jsonobjects import JsonObject, table
+
+# The phase Stopped, the types Paused and cnpg.io/hibernation, and nmstate's Ignored for a policy that matches no node
+_RESTING = re.compile(r"(?i)(?:.*/)?(?:paused|suspended|hibernat(?:ed|ion)|stopped|ignored)")
+# Crossplane: Synced=False, with the reason ReconcilePaused
+_RESTING_REASON = re.compile(r"Paused$")
+_MINIMUM_PATHS = ("spec.minReplicas", "spec.minReplicaCount", "spec.replicas.min")
+_OWNER_LEVELS = 6
+
+
+def zero_is_meant(snapshot: Snapshot, workload: Ref) -> bool:
+    """Whether a workload that is told to have no pods is so on purpose.
+
+    It is if the owner of the cluster says so, if a working autoscaler or a starter on demand governs it, or if the
+    operator that made it rests or is Ready without it. Whether it has zero replicas is for the caller to see.
+    """
+    place = f"{workload.namespace}/{workload.name}"
+    if any(fnmatchcase(place, pattern) for pattern in snapshot.expectations.idle_workloads):
+        return True
+    if autoscalers := autoscalers_of(snapshot, workload):
+        return any(_may_stop_it(snapshot, autoscaler) for autoscaler in autoscalers)
+    item, operator = snapshot.get(workload), owner(snapshot, workload)
+    return (
+        (workload.kind not in WORKLOADS and _has_zero_replicas(item))
+        or _is_declared_idle(snapshot, item)
+        or (operator is not None and (is_at_rest(snapshot, operator) or _says_ready(snapshot.get(operator))))
+    )
+
+
+def autoscalers_of(snapshot: Snapshot, workload: Ref) -> list[Ref]:
+    """Return the objects that set the replicas of a workload."""
+    return snapshot.derived(_autoscalers).get(workload, [])
+
+
+def _autoscalers(snapshot: Snapshot) -> dict[Ref, list[Ref]]:
+    found = defaultdict[Ref, list[Ref]](list)
+    for ref, item in snapshot.objects.items():
+        # A Rollout of Argo takes the template of the Deployment in its workloadRef, and stops that.
+        target = table(item, "spec", "scaleTargetRef") or table(item, "spec", "workloadRef")
+        if target.get("name"):
+            version = str(target.get("apiVersion") or "")
+            kind = kind_of(str(target.get("kind") or "Deployment"), version)
+            found[Ref(kind, ref.namespace, str(target["name"]))].append(ref)
+    return found
+
+
+def _may_stop_it(snapshot: Snapshot, autoscaler: Ref) -> bool:
+    item = snapshot.get(autoscaler)
+    if _rests_itself(snapshot, autoscaler):
+        return True
+    if any(condition(item, name).get("status") == "False" for name in ("Ready", "AbleToScale")):
+        return False
+    minimums = [value for path in _MINIMUM_PATHS for value in descriptions.values_at(item, path)]
+    default = 1 if autoscaler.kind == "HorizontalPodAutoscaler" else 0
+    return next(iter(minimums), default) == 0 or table(item, "spec").get("idleReplicaCount") == 0
+
+
+def is_at_rest(snapshot: Snapshot, ref: Ref) -> bool:
+    """Whether an object, or one that owns it, is stopped, paused or not set up on purpose, and so may be unready."""
+    current: Ref | None = ref
+    for _ in range(_OWNER_LEVELS):
+        if current is None:
+            break
+        if _rests_itself(snapshot, current):
+            return True
+        current = owner(snapshot, current)
+    return False
+
+
+def _rests_itself(snapshot: Snapshot, ref: Ref) -> bool:
+    item = snapshot.get(ref)
+    if ref.kind in WORKLOADS or ref.kind == "Node":
+        return False
+    return _has_zero_replicas(item) or _is_declared_idle(snapshot, item) or _says_it_rests(item)
+
+
+def _has_zero_replicas(item: JsonObject) -> bool:
+    return table(item, "spec").get("replicas") == 0
+
+
+def _is_declared_idle(snapshot: Snapshot, item: JsonObject) -> bool:
+    entry = descriptions.meaning(snapshot, item)
+    return entry is not None and entry.means == "idle"
+
+
+def _says_ready(item: JsonObject) -> bool:
+    return condition(item, "Ready").get("status") == "True"
+
+
+def _says_it_rests(item: JsonObject) -> bool:
+    phases = (str(table(item, "status").get(key)) for key in ("phase", "state"))
+    return any(map(_RESTING.fullmatch, phases)) or any(
+        (said.get("status") == "True" and _RESTING.fullmatch(str(said.get("type"))))
+        or (said.get("type") == "Synced" and _RESTING_REASON.search(str(said.get("reason"))))
+        for said in conditions(item)
+    )

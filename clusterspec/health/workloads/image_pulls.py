@@ -1,0 +1,47 @@
+"""Why an image cannot be pulled, in a few words and with the one remedy that fits."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import of_event
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.workloads import pull_errors
+from clusterspec.health.workloads.rules import IMAGE_PULL_BACK_OFF
+from clusterspec.probes.jsonobjects import part, parts
+
+
+def explained(snapshot: Snapshot, pod: Ref, found: Finding, image: str, said: str) -> Finding:
+    """Return the finding that a container "cannot pull", completed by its image and by what the kubelet has said."""
+    failure, why = pull_errors.classify(said)
+    is_new = snapshot.age(part(snapshot.get(pod), "status").get("startTime")) < IMAGE_PULL_BACK_OFF.grace
+    found = replace(
+        found,
+        message=f"{found.message} {image}: {why}" if why else f"{found.message} {image}",
+        remediation=failure.remediation or f"Read its Events: `{pod.kubectl('describe')}`",
+        permanent=failure.permanent,
+        young=failure.transient and is_new,
+    )
+    if failure in {pull_errors.UNREACHED, pull_errors.SERVER_ERROR}:
+        return replace(found, because=(Ref("Host", "", image.partition("/")[0].partition(":")[0]),))
+    return _with_logins(snapshot, pod, found) if failure is pull_errors.DENIED else found
+
+
+def _with_logins(snapshot: Snapshot, pod: Ref, found: Finding) -> Finding:
+    names = (login.get("name", "") for login in parts(snapshot.get(pod), "spec", "imagePullSecrets"))
+    logins = tuple(Ref("Secret", pod.namespace, name) for name in names)
+    # Where the Secrets were not read, the kubelet tells: Unable to retrieve some image pull secrets (login); …
+    for event in snapshot.events(pod, "FailedToRetrieveImagePullSecret")[:1]:
+        absent = str(event.get("message")).partition("(")[2].partition(")")[0].split(", ")
+        for login in logins:
+            if login.name in absent and login not in snapshot.objects:
+                return replace(
+                    found,
+                    message=f"{found.message}; the kubelet does not find its pull {login}",
+                    evidence=(*found.evidence, of_event(pod, event)),
+                    remediation=f"Create {login}, or correct its name in imagePullSecrets.",
+                    because=logins,
+                )
+    return replace(found, because=logins)

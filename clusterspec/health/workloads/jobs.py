@@ -1,0 +1,292 @@
+"""Jobs that failed or cannot start, and CronJobs that no longer start any."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from datetime import datetime
+from typing import Any
+
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import (
+    Pods,
+    condition,
+    containers,
+    created,
+    labels,
+    line,
+    of_condition,
+    of_event,
+)
+from clusterspec.health.logs.lines import OMITTED
+from clusterspec.health.nodes import absent_pods
+from clusterspec.health.operators.rules import SUSPENDED
+from clusterspec.health.snapshot import Log, Snapshot
+from clusterspec.health.workloads import schedules
+from clusterspec.health.workloads.admission import refused
+from clusterspec.health.workloads.availability import of_pods
+from clusterspec.health.workloads.containers import Container
+from clusterspec.health.workloads.rules import (
+    BACKUP_INCOMPLETE,
+    JOB_FAILED,
+    JOBS_DO_NOT_END,
+    OOM_KILLED,
+    SCHEDULE_MISSED,
+)
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+
+_HISTORY_SECONDS = 86400
+"""After so long, the failure of a Job that ran once is history."""
+_HANGS_FACTOR = 10
+"""A Job hangs if it takes so many times as long as the longest one before it."""
+_USUAL_FACTOR = 2
+"""A Job that takes up to so many times as long as the longest one before it may skip any number of starts."""
+_MISSED_STARTS = 2
+"""A single start may fall into a restart of the cluster."""
+_PREVENTED_STARTS = 5
+"""So many starts that a hanging Job has prevented count at once."""
+# pg-backup, restic/restic:0.17
+_BACKUP = re.compile(r"back[- ]?up|dump|snapshot|restic|borg|kopia")
+# migrate-x7k2p, migrate-20260301, migrate-v1.4
+_GENERATED_SUFFIX = re.compile(r"-(?:[b-df-hj-np-tv-xz]{5}|[a-z]*\d[\w.]*)$")
+_GITOPS_MARKS = frozenset(
+    {
+        "kustomize.toolkit.fluxcd.io/name",
+        "helm.toolkit.fluxcd.io/name",
+        "argocd.argoproj.io/instance",
+        "argocd.argoproj.io/tracking-id",
+    }
+)
+_HOOK_MARKS = frozenset({"helm.sh/hook", "argocd.argoproj.io/hook"})
+
+
+def analyze(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the findings of CronJobs, and of the Jobs that have none."""
+    for ref, cron_job in snapshot.of("CronJob").items():
+        if part(cron_job, "spec").get("suspend"):
+            yield Finding.of(SUSPENDED, ref, "it starts no Jobs", check="other", latent=True)
+        elif not absent_pods.rests(snapshot, ref):
+            yield from _of_cron_job(snapshot, ref, cron_job)
+    for ref, job in snapshot.of("Job").items():
+        if snapshot.derived(Pods).top(ref).kind != "CronJob" and not part(job, "spec").get("suspend"):
+            yield from _unfinished(snapshot, ref, [ref])
+            if _end(job).get("type") == "Failed" and _still_counts(snapshot, ref, job):
+                yield from _failed(snapshot, ref, ref)
+    yield from _incomplete_backups(snapshot)
+
+
+def _of_cron_job(snapshot: Snapshot, ref: Ref, cron_job: JsonObject) -> Iterator[Finding]:
+    jobs = _oldest_first(snapshot, ref, "Job")
+    found = [*_unfinished(snapshot, ref, jobs), *_last_run(snapshot, ref, cron_job, jobs)]
+    yield from found
+    if all(defect.young for defect in found):
+        yield from [*_missed(snapshot, ref, cron_job, jobs)] or _piled_up(snapshot, ref, jobs)
+
+
+def _oldest_first(snapshot: Snapshot, owner: Ref, kind: str) -> list[Ref]:
+    owned = (ref for ref in snapshot.derived(Pods).owned.get(owner, ()) if ref.kind == kind)
+    return sorted(owned, key=lambda ref: (created(snapshot.get(ref)), ref))
+
+
+def _incomplete_backups(snapshot: Snapshot) -> Iterator[Finding]:
+    for log in snapshot.logs:
+        ref = snapshot.derived(Pods).top(log.pod)
+        done = part(snapshot.get(log.pod), "status").get("phase") == "Succeeded"
+        if done and ref.kind == "CronJob" and OMITTED.search(log.text) and _is_backup(snapshot, ref, log):
+            yield Finding.of(
+                BACKUP_INCOMPLETE,
+                ref,
+                f"its last Job succeeded, but left out data: {line(log.text)}",
+                Evidence(f"log of {log.pod}, container {log.container}", line(log.text)),
+                latent=True,
+            )
+
+
+def _is_backup(snapshot: Snapshot, ref: Ref, log: Log) -> bool:
+    """Other Jobs may well have nothing to do."""
+    programs = (
+        f"{container.get('image')} {container.get('command')}"
+        for container in containers(snapshot.get(log.pod))
+        if container["name"] == log.container
+    )
+    return names_a_backup(ref.name, log.container, log.text.lower(), *programs)
+
+
+def names_a_backup(*names: str) -> bool:
+    """Whether one of these names, images or commands is that of a backup."""
+    return any(map(_BACKUP.search, names))
+
+
+def _end(job: JsonObject) -> JsonObject:
+    """Return the condition by which a Job has ended; empty if it has not."""
+    ends = (condition(job, name) for name in ("Failed", "Complete"))
+    return next((end for end in ends if end.get("status") == "True"), dict[str, Any]())
+
+
+def _still_counts(snapshot: Snapshot, ref: Ref, job: JsonObject) -> bool:
+    """A failed Job is history once a later one of its name succeeds, or after a day unless Git asks for it."""
+    stem = _GENERATED_SUFFIX.sub("", ref.name)
+    if any(
+        f"{other.name}-".startswith(f"{stem}-")
+        and created(later) > created(job)
+        and _end(later).get("type") == "Complete"
+        for other, later in snapshot.of("Job", ref.namespace).items()
+    ):
+        return False
+    marks = {*labels(job), *part(job, "metadata", "annotations")}
+    # An operator may copy the labels of its own resource to the Jobs that it makes.
+    from_git = (
+        marks & _GITOPS_MARKS and not marks & _HOOK_MARKS and not parts(job, "metadata", "ownerReferences")
+    )
+    return (
+        bool(from_git) or snapshot.age(_end(job).get("lastTransitionTime") or created(job)) < _HISTORY_SECONDS
+    )
+
+
+def _unfinished(snapshot: Snapshot, ref: Ref, jobs: Sequence[Ref]) -> Iterator[Finding]:
+    found = [*of_pods(snapshot, ref)]
+    found += (defect for job in jobs if not _end(snapshot.get(job)) for defect in refused(snapshot, job))
+    return (replace(defect, check="jobs") if defect.object == ref else defect for defect in found)
+
+
+def _last_run(snapshot: Snapshot, ref: Ref, cron_job: JsonObject, jobs: Sequence[Ref]) -> Iterator[Finding]:
+    status, ended = part(cron_job, "status"), [job for job in jobs if _end(snapshot.get(job))]
+    success, start = status.get("lastSuccessfulTime") or "", status.get("lastScheduleTime") or ""
+    if ended and _end(last := snapshot.get(ended[-1]))["type"] == "Failed" and success <= created(last):
+        yield from _failed(snapshot, ref, ended[-1])
+    elif (
+        success < start
+        and not status.get("active")
+        and all(created(snapshot.get(job)) < start for job in jobs)
+    ):
+        # The Job itself has been removed, or the snapshot has none.
+        command = f"kubectl create job {ref.name[:50]}-by-hand -n {ref.namespace} --from=cronjob/{ref.name}"
+        yield Finding.of(
+            JOB_FAILED,
+            ref,
+            f"its Job of {start} did not succeed; the last success was {success or 'never'}",
+            remediation=f"Run one, and read its log: `{command}`",
+            young=snapshot.age(start) < JOB_FAILED.grace,
+            since=start,
+        )
+
+
+def _failed(snapshot: Snapshot, ref: Ref, job: Ref) -> Iterator[Finding]:
+    said, since = _end(snapshot.get(job)), created(snapshot.get(job))
+    headline = f"{job} failed: {said.get('reason')}"
+    failed = [
+        container
+        for pod in _oldest_first(snapshot, job, "Pod")[-1:]
+        for field in ("initContainerStatuses", "containerStatuses")
+        for status in parts(snapshot.get(pod), "status", field)
+        if (container := Container(snapshot, ref, pod, status, 0)).ended.get("exitCode")
+    ]
+    if not failed:
+        message = "; ".join(filter(None, (headline, line(said.get("message")))))
+        yield Finding.of(JOB_FAILED, ref, message, of_condition(job, said), related=(job,), since=since)
+        return
+    # The kubelet ends a sidecar by a signal once the other containers have ended.
+    crash, *proved = min(failed, key=lambda container: container.is_sidecar).crash()
+    yield Finding.of(
+        OOM_KILLED if crash.rule is OOM_KILLED else JOB_FAILED,
+        ref,
+        f"{headline}; {crash.message}",
+        of_condition(job, said),
+        *crash.evidence,
+        remediation=crash.remediation,
+        check="jobs",
+        related=(job, *crash.related),
+        because=crash.because,
+        since=since,
+    )
+    yield from proved
+
+
+def _piled_up(snapshot: Snapshot, ref: Ref, jobs: Sequence[Ref]) -> Iterator[Finding]:
+    """A Job may take long. Several that never end, where the earlier ones were brief, hang."""
+    statuses = {job: part(snapshot.get(job), "status") for job in jobs}
+    started = {job: status["startTime"] for job, status in statuses.items() if status.get("startTime")}
+    completed = [job for job in started if statuses[job].get("completionTime")]
+    active = [job for job in started if statuses[job].get("active") and not _end(snapshot.get(job))]
+    if not completed or len(active) <= 1:
+        return
+    oldest = min(active, key=started.__getitem__)
+    since, usual = started[oldest], _longest_seconds(snapshot, jobs)
+    overdue = snapshot.age(since) > max(JOBS_DO_NOT_END.grace, _HANGS_FACTOR * usual)
+    if overdue and all(started[job] < since for job in completed):
+        yield Finding.of(
+            JOBS_DO_NOT_END,
+            ref,
+            f"{len(active)} of its Jobs do not end, {oldest} since {since}; earlier ones took {usual:.0f} s",
+            remediation=_read_the_log_of(oldest),
+            related=(oldest,),
+            since=since,
+        )
+
+
+def _read_the_log_of(job: Ref) -> str:
+    return f"Find out what it waits for: `{job.kubectl('logs')}`"
+
+
+def _longest_seconds(snapshot: Snapshot, jobs: Sequence[Ref]) -> float:
+    """Return how long the longest Job took that has completed; 0 if none has."""
+    statuses = (part(snapshot.get(job), "status") for job in jobs)
+    return max(
+        (
+            snapshot.age(status["startTime"]) - snapshot.age(status["completionTime"])
+            for status in statuses
+            if status.get("completionTime") and status.get("startTime")
+        ),
+        default=0,
+    )
+
+
+def _first_missed(
+    snapshot: Snapshot, cron_job: JsonObject, starts: int, late_seconds: float = 0
+) -> datetime | None:
+    spec, last = part(cron_job, "spec"), part(cron_job, "status").get("lastScheduleTime")
+    return schedules.missed(
+        snapshot,
+        spec.get("schedule"),
+        last or created(cron_job),
+        spec.get("timeZone") or "",
+        starts=starts,
+        late_seconds=late_seconds,
+        last_was_due=bool(last),
+    )
+
+
+def is_overrun(snapshot: Snapshot, ref: Ref) -> bool:
+    """Whether the next start of a CronJob is past, in whichever time zone its controller is."""
+    return _first_missed(snapshot, snapshot.get(ref), 1) is not None
+
+
+def _missed(snapshot: Snapshot, ref: Ref, cron_job: JsonObject, jobs: Sequence[Ref]) -> Iterator[Finding]:
+    status, usual = part(cron_job, "status"), _longest_seconds(snapshot, jobs)
+    active = [Ref("Job", ref.namespace, job.get("name", "")) for job in parts(status, "active")]
+    running_seconds = snapshot.age(status.get("lastScheduleTime"))
+    if active and running_seconds < _USUAL_FACTOR * usual:
+        return
+    # Jobs that have succeeded and were removed may have taken as long as this one.
+    comparable = usual or not status.get("lastSuccessfulTime")
+    first = _first_missed(snapshot, cron_job, _MISSED_STARTS, SCHEDULE_MISSED.grace)
+    if not first and active and comparable and running_seconds > _HANGS_FACTOR * usual:
+        first = _first_missed(snapshot, cron_job, _PREVENTED_STARTS)
+    if not first:
+        return
+    since = first.strftime("%Y-%m-%dT%H:%M:%SZ")
+    events = [of_event(ref, event) for event in snapshot.events(ref)[:1]]
+    why = f"; {active[0]} still runs" if active else "".join(f"; {event.text}" for event in events)
+    yield Finding.of(
+        SCHEDULE_MISSED,
+        ref,
+        f"it has started no Job since the one due at {since} was missed{why}",
+        *events,
+        remediation=_read_the_log_of(active[0])
+        if active
+        else f"Read its Events: `{ref.kubectl('describe')}`",
+        related=active,
+        since=since,
+    )

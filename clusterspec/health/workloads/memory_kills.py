@@ -1,0 +1,57 @@
+"""Containers that were killed for their memory, and run again."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.rule import Rule
+from clusterspec.health.fields import Pods, containers
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+
+OOM_KILLED_WITHIN_A_DAY = Rule(
+    "OOMKilledWithinADay",
+    summary="A container was killed for its memory within the last day, and runs again; it is reported as OOMKilled.",
+    remediation="Raise its memory limit.",
+    failing="A container was last killed for its memory ten hours ago.",
+    harmless="A container was last killed for its memory three days ago.",
+    check="memory",
+    needs=("Pod",),
+    permanent=True,
+    own_reasons=("OOMKilled",),
+)
+
+_WINDOW_SECONDS = 24 * 3600
+"""A pod keeps the last end of a container for as long as it exists; a nightly run sees each kill once."""
+
+
+def recent_kills(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the workloads with a container whose last restart, within a day, followed a kill for its memory."""
+    for ref, pod in snapshot.of("Pod").items():
+        statuses = (
+            *parts(pod, "status", "initContainerStatuses"),
+            *parts(pod, "status", "containerStatuses"),
+        )
+        for status in statuses:
+            ended = part(status, "lastState", "terminated")
+            if ended.get("reason") == "OOMKilled" and snapshot.age(ended.get("finishedAt")) < _WINDOW_SECONDS:
+                name, when = status["name"], ended["finishedAt"]
+                yield Finding.of(
+                    OOM_KILLED_WITHIN_A_DAY,
+                    snapshot.derived(Pods).top(ref),
+                    f"container {name} ran out of memory at {_limit(pod, name)}, last at {when}",
+                    Evidence(f"last state of {ref}", f"OOMKilled, {status.get('restartCount', 0)} restarts"),
+                    reason=ended["reason"],
+                    related=(ref,),
+                    since=when,
+                    latent=True,
+                    aside=True,
+                )
+
+
+def _limit(pod: JsonObject, name: str) -> str:
+    for container in containers(pod):
+        if container.get("name") == name and (limit := part(container, "resources", "limits").get("memory")):
+            return f"its limit of {limit}"
+    return "the limit of its node"

@@ -1,0 +1,87 @@
+"""What the next pod of a workload needs beyond its references, and the pods that have no next one."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.fields import containers
+from clusterspec.health.operators.descriptions import is_transient
+from clusterspec.health.references.rules import NOT_FOUND
+from clusterspec.health.scheduling.listing import SnapshotObjects, pod_templates
+from clusterspec.health.snapshot import Snapshot, ref_of
+from clusterspec.probes.jsonobjects import part, parts
+
+NO_CONTROLLER = Rule(
+    "NoController",
+    summary="A pod is meant to keep running, and nothing would create it again.",
+    remediation="Run it by a Deployment or a StatefulSet.",
+    failing="A pod was made by `kubectl run`.",
+    harmless="A runner of tofu-controller has no owner.",
+    check="controllers",
+    needs=("Pod",),
+    permanent=True,
+)
+
+# postgres://db.shop.svc:5432/wiki, but not $(POD_NAME).shop.svc
+_SERVICE = re.compile(r"(?<![\w$(){}-])([a-z0-9][a-z0-9-]*)\.([a-z0-9][a-z0-9-]*)\.svc(?![\w-])")
+_PROVISIONED_BY = "pv.kubernetes.io/provisioned-by"
+
+
+def absent_storage_classes(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the classes that the claim templates of StatefulSets name, and that do not exist."""
+    if not snapshot.knows("PersistentVolume"):
+        return
+    # A class of volumes that were made by hand needs no object.
+    made_by_hand = {
+        part(volume, "spec").get("storageClassName")
+        for volume in snapshot.of("PersistentVolume").values()
+        if _PROVISIONED_BY not in part(volume, "metadata", "annotations")
+    }
+    for workload, template in snapshot.derived(pod_templates).items():
+        for claim in parts(template.item, "spec", "volumeClaimTemplates"):
+            name = part(claim, "spec").get("storageClassName")
+            if name and name not in made_by_hand and snapshot.lacks(absent := Ref("StorageClass", "", name)):
+                yield Finding.of(
+                    NOT_FOUND,
+                    absent,
+                    f"it does not exist, but {workload} needs it for its next claim",
+                    check="next-pods",
+                    related=(workload,),
+                    needed_by=(workload,),
+                    latent=True,
+                    aside=True,
+                )
+
+
+def absent_services(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the absent Services of its own namespace that a template names; a program need not use such an address."""
+    for workload, template in snapshot.derived(pod_templates).items():
+        for container in containers(template.pod):
+            values = (variable.get("value") or "" for variable in parts(container, "env"))
+            for name, namespace in _SERVICE.findall(" ".join((*(container.get("args") or ()), *values))):
+                # Another namespace may be that of an optional product.
+                if namespace == workload.namespace and snapshot.lacks(
+                    absent := Ref("Service", namespace, name)
+                ):
+                    yield Finding.of(
+                        NOT_FOUND,
+                        absent,
+                        f"it does not exist, but container {container.get('name')} of {workload} has its address",
+                        level="warning",
+                        related=(workload,),
+                        needed_by=(workload,),
+                        latent=True,
+                    )
+
+
+def without_controller(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the pods that are meant to keep running, and that nothing would create again."""
+    for pod in snapshot.derived(SnapshotObjects).running_pods():
+        lasting = pod["spec"].get("restartPolicy", "Always") == "Always"
+        if lasting and not parts(pod, "metadata", "ownerReferences") and not is_transient(snapshot, pod):
+            message = f"nothing creates it again if the node {pod['spec']['nodeName']} is drained or lost"
+            yield Finding.of(NO_CONTROLLER, ref_of(pod), message)

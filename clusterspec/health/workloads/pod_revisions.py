@@ -1,0 +1,46 @@
+"""Which pods of a workload were made from its present template."""
+
+from __future__ import annotations
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import Pods, containers, created, labels, owner, template
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, table
+
+_REVISION = "deployment.kubernetes.io/revision"
+_GENERATION = "deprecated.daemonset.template.generation"
+
+
+def outdated(snapshot: Snapshot, workload: Ref) -> set[Ref]:
+    """Return the living pods that have an earlier template: by their revision, or else by their images."""
+    pods = dict(snapshot.derived(Pods).alive(workload))
+    revisions = {ref: _revisions(snapshot, workload, ref) for ref in pods}
+    if all(own and wanted for own, wanted in revisions.values()):
+        return {ref for ref, (own, wanted) in revisions.items() if own != wanted}
+    wanted = _images(template(snapshot.get(workload)))
+    present = {ref for ref, pod in pods.items() if wanted <= _images(pod)}
+    # A webhook may rewrite the images of all pods.
+    return set(pods) - present if present else set()
+
+
+def newest_first(snapshot: Snapshot, pods: list[Ref]) -> list[Ref]:
+    """Return pods in the order in which their templates are most likely the present one."""
+    return sorted(pods, key=lambda ref: created(snapshot.get(ref)), reverse=True)
+
+
+def _revisions(snapshot: Snapshot, workload: Ref, pod: Ref) -> tuple[object, object]:
+    """Return the revision of a pod, and that which its workload wants; None where the objects do not say."""
+    item, own = snapshot.get(workload), labels(snapshot.get(pod))
+    annotations, status = table(item, "metadata", "annotations"), table(item, "status")
+    if workload.kind == "Deployment":
+        replica_set = snapshot.get(owner(snapshot, pod) or pod)
+        return table(replica_set, "metadata", "annotations").get(_REVISION), annotations.get(_REVISION)
+    if workload.kind == "DaemonSet":
+        return own.get("pod-template-generation"), annotations.get(_GENERATION)
+    if workload.kind == "Rollout":
+        return own.get("rollouts-pod-template-hash"), status.get("currentPodHash")
+    return own.get("controller-revision-hash"), status.get("updateRevision")
+
+
+def _images(pod: JsonObject) -> set[tuple[object, object]]:
+    return {(spec.get("name"), spec.get("image")) for spec in containers(pod)}

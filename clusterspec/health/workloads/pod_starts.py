@@ -1,0 +1,192 @@
+"""Why a pod that has a node does not start, where none of its containers tells; and pods that their node has ended."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import (
+    Pods,
+    condition,
+    conditions,
+    containers,
+    created,
+    desired,
+    is_ready,
+    line,
+    of_condition,
+    of_event,
+)
+from clusterspec.health.references import messages
+from clusterspec.health.references.index import of_pod
+from clusterspec.health.scheduling.node_fit import node_of
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.workloads.restarts import KILLED_AT_START, memory_limit
+from clusterspec.health.workloads.rules import (
+    CONTAINER_CREATING,
+    EVICTED,
+    FAILED_ATTACH_VOLUME,
+    FAILED_CREATE_POD_SAND_BOX,
+    FAILED_MOUNT,
+    NOT_READY,
+)
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+
+_RULE_OF_EVENT = {
+    reason: rule
+    for rule in (FAILED_ATTACH_VOLUME, FAILED_MOUNT, FAILED_CREATE_POD_SAND_BOX)
+    for reason in (rule.reason, *rule.own_reasons)
+}
+# configmap "settings" not found; references non-existent secret key: tls.crt; /media is not a directory
+_VOLUME_ABSENT = re.compile(r"not found(?! in the list)|non-existent|hostPath type check failed")
+"""A storage driver that is "not found in the list of registered CSI drivers" may be starting too."""
+_ENDED_BY_NODE = re.compile(r"Evicted|OutOf|UnexpectedAdmission")
+_FORBIDDEN_BY_NODE = re.compile(r"SysctlForbidden|AppArmor")
+_EVICTIONS_SECONDS = 3600
+
+
+def not_started(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Finding:
+    """Return why a pod is not ready. grace: the seconds that it may take once its containers are created."""
+    pod = snapshot.get(ref)
+    status, node = part(pod, "status"), node_of(pod)
+    pending = status.get("phase", "Pending") == "Pending"
+    events = snapshot.events(ref, *_RULE_OF_EVENT) if pending else ()
+    if events:
+        # The kubelet's summary of a time-out tells less than the error before it.
+        event = min(events, key=lambda event: "timed out waiting" in event.get("message", ""))
+        return _of_event(snapshot, workload, ref, event)
+    gates = [
+        condition(pod, gate["conditionType"]) or {"type": gate["conditionType"]}
+        for gate in parts(pod, "spec", "readinessGates")
+    ]
+    closed = [said for said in (*gates, condition(pod, "Ready")) if said and said.get("status") != "True"]
+    since = status.get("startTime") or created(pod)
+    if pending:
+        rule, message, grace = CONTAINER_CREATING, "does not start", CONTAINER_CREATING.grace
+    else:
+        rule, message = NOT_READY, "is not ready"
+        message += f": {line(closed[0].get('message') or closed[0]['type'])}" if closed else ""
+        since = condition(pod, "Ready").get("lastTransitionTime") or since
+    needs = of_pod(snapshot, ref.namespace, pod) if pending else ()
+    return Finding.of(
+        rule,
+        workload,
+        f"pod {ref.name} {message}",
+        *(of_condition(ref, said) for said in closed),
+        remediation=f"Read its Events: `{ref.kubectl('describe')}`",
+        related=(ref,),
+        because=(*(need.target for need in needs if need.need == "start" and "volume" in need.where), node),
+        young=_seconds_on_node(snapshot, node, since) < grace,
+        since=since,
+    )
+
+
+def _seconds_on_node(snapshot: Snapshot, node: Ref, since: object) -> float:
+    """A pod starts anew when its node comes back."""
+    return min(
+        snapshot.age(since), snapshot.age(condition(snapshot.get(node), "Ready").get("lastTransitionTime"))
+    )
+
+
+def _of_event(snapshot: Snapshot, workload: Ref, ref: Ref, event: JsonObject) -> Finding:
+    pod, rule, message = snapshot.get(ref), _RULE_OF_EVENT[event["reason"]], line(event.get("message"))
+    node, started, remediation = node_of(pod), part(pod, "status").get("startTime"), rule.remediation
+    hopeless = rule is FAILED_MOUNT and bool(_VOLUME_ABSENT.search(message))
+    if KILLED_AT_START.search(message):
+        limit = next(filter(None, (memory_limit(pod, spec) for spec in containers(pod))), "")
+        message = (
+            f"the sandbox of pod {ref.name} is OOM-killed: it runs out of memory at {limit or 'its limit'}"
+        )
+        remediation = f"Raise its memory limit, and check its unit (Mi, not m): `{workload.kubectl('edit')}`"
+        hopeless, named = True, list[Ref]()
+    elif rule is FAILED_CREATE_POD_SAND_BOX or "driver" in message.lower():
+        named = _absent_agents(snapshot, node, storage="driver" in message.lower())
+    else:
+        volumes = (
+            need for need in of_pod(snapshot, ref.namespace, pod) if need.where.startswith("the volume ")
+        )
+        named = [
+            need.target
+            for need in volumes
+            if f'"{need.where.rpartition(" ")[2]}"' in message or need.target.name in message
+        ]
+    return Finding.of(
+        rule,
+        workload,
+        message,
+        of_event(ref, event),
+        reason=event["reason"],
+        remediation=remediation,
+        related=(ref, node) if node.name else (ref,),
+        because=dict.fromkeys((*messages.blamed(snapshot, message, ref.namespace), *named)),
+        young=_seconds_on_node(snapshot, node, started) < rule.grace and not hopeless,
+        since=started or created(pod),
+    )
+
+
+def _absent_agents(snapshot: Snapshot, node: Ref, *, storage: bool) -> list[Ref]:
+    """Return the DaemonSets that install a network plugin or a storage driver on a node, and are not ready there."""
+    folder, pods = "/plugins" if storage else "/cni", snapshot.derived(Pods)
+    return [
+        ref
+        for ref, daemon_set in snapshot.of("DaemonSet").items()
+        if any(
+            folder in part(volume, "hostPath").get("path", "")
+            for volume in parts(daemon_set, "spec", "template", "spec", "volumes")
+        )
+        and not any(is_ready(pod) and node_of(pod) == node for _, pod in pods.alive(ref))
+    ]
+
+
+def evicted(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
+    """An evicted pod stays until it is collected; it counts while it is missed, or when it happens again."""
+    pods = snapshot.derived(Pods)
+    ended = sorted(
+        (_last_change(snapshot.get(ref)), ref)
+        for ref in pods.of.get(workload, ())
+        if _was_ended(snapshot.get(ref))
+    )
+    lately = [
+        (time, ref)
+        for time, ref in ended
+        if workload.kind == "Pod" or snapshot.age(time) < _EVICTIONS_SECONDS
+    ]
+    if not lately:
+        return
+    missed = sum(is_ready(pod) for _, pod in pods.alive(workload)) < desired(workload, snapshot.get(workload))
+    if missed or len(lately) > 1:
+        since, ref = lately[-1]
+        status, node = part(snapshot.get(ref), "status"), node_of(snapshot.get(ref))
+        said = line(status.get("message"))
+        forbidden = _FORBIDDEN_BY_NODE.match(status["reason"])
+        count = (
+            f"{len(lately)} of its pods were ended by their node"
+            if len(lately) > 1
+            else f"pod {ref.name} was ended by its node"
+        )
+        yield Finding.of(
+            EVICTED,
+            workload,
+            f"{count}: {said}",
+            Evidence(f"status of {ref}", said),
+            reason=status["reason"],
+            remediation="Remove this setting from the pod, unless the node is meant to allow it."
+            if forbidden
+            else None,
+            related=(ref, node),
+            because=(node,) if "node" in said.lower() else (),
+            since=since,
+        )
+
+
+def _was_ended(pod: JsonObject) -> bool:
+    status, lasts = part(pod, "status"), part(pod, "spec").get("restartPolicy", "Always") == "Always"
+    reason = status.get("reason", "")
+    by_node = _ENDED_BY_NODE.match(reason) or _FORBIDDEN_BY_NODE.match(reason)
+    return status.get("phase") == "Failed" and bool(by_node) and lasts
+
+
+def _last_change(pod: JsonObject) -> str:
+    return max((said.get("lastTransitionTime") or "" for said in conditions(pod)), default="") or created(pod)

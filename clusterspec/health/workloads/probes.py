@@ -1,0 +1,159 @@
+"""A probe of a container, and what the kubelet's Events say of it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Literal
+
+from clusterspec.health.fields import line
+from clusterspec.health.snapshot import Snapshot, last_seen
+from clusterspec.health.workloads import probe_commands
+from clusterspec.health.workloads.restarts import SIGNALLED, lifetime, seconds_between
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+
+Kind = Literal["startup", "liveness", "readiness"]
+# Readiness probe failed: HTTP probe failed with statuscode: 404
+_HOPELESS = re.compile(r"statuscode: 40[0-5]|executable file not found|HTTP response to HTTPS")
+"""Answers that are not those of a slow start."""
+_VAULT_STATES = {"429": "a standby", "501": "not initialized", "503": "sealed"}
+_KILL_SLACK_SECONDS = 3
+_FLAPPING_FAILURES = 30
+_FLAPPING_QUIET_SECONDS = 3600
+
+
+def occurrences(event: JsonObject) -> int:
+    """Return how often an Event has occurred."""
+    return part(event, "series").get("count") or event.get("count") or 1
+
+
+@dataclass(frozen=True, slots=True)
+class Probe:
+    """container: its part of the pod's specification. failures: the probe's Events, the latest first."""
+
+    kind: Kind
+    container: JsonObject
+    failures: Sequence[JsonObject]
+
+    @property
+    def spec(self) -> JsonObject:
+        """Its specification; empty if the container has no such probe."""
+        return part(self.container, f"{self.kind}Probe")
+
+    @property
+    def delay_seconds(self) -> int:
+        """From the start of the container to the first attempt."""
+        return self.spec.get("initialDelaySeconds", 0)
+
+    @property
+    def period_seconds(self) -> int:
+        """Between two attempts."""
+        return self.spec.get("periodSeconds", 10)
+
+    @property
+    def threshold(self) -> int:
+        """The failures in a row after which the kubelet acts."""
+        return self.spec.get("failureThreshold", 3)
+
+    @property
+    def allowed_seconds(self) -> int:
+        """How long a container may take to pass it; 0 if there is no such probe."""
+        return self.delay_seconds + self.period_seconds * self.threshold if self.spec else 0
+
+    @property
+    def answer(self) -> str:
+        """The kubelet's last message; "" if there is none."""
+        return line(self.failures[0].get("message")) if self.failures else ""
+
+    @property
+    def count(self) -> int:
+        """How often it has failed."""
+        return sum(map(occurrences, self.failures))
+
+    @property
+    def first_failure(self) -> str:
+        """When it first failed; "" if it never did."""
+        return min((event.get("firstTimestamp") or last_seen(event) for event in self.failures), default="")
+
+    @property
+    def _request(self) -> JsonObject:
+        return part(self.spec, "httpGet") or part(self.spec, "tcpSocket") or part(self.spec, "grpc")
+
+    @property
+    def asks_undeclared_port(self) -> bool:
+        """Whether the container declares ports, and the probe asks another. Many healthy containers do so."""
+        ports = parts(self.container, "ports")
+        known = {port.get(field) for port in ports for field in ("containerPort", "name")}
+        return bool(self._request and ports) and self._request.get("port") not in known
+
+    @property
+    def is_hopeless(self) -> bool:
+        """Whether it fails in a way that waiting does not mend."""
+        refused_throughout = "refused" in self.answer and occurrences(self.failures[0]) > self.threshold
+        return bool(_HOPELESS.search(self.answer)) or (self.asks_undeclared_port and refused_throughout)
+
+    @property
+    def _command(self) -> str:
+        """Such as "the command pg_isready"."""
+        action = part(self.spec, "exec")
+        program = action.get(probe_commands.FIELD) or next(iter(action.get("command") or ()), "")
+        return f"the command {program}" if program and not program.startswith("[") else "a command"
+
+    def describe(self) -> str:
+        """Return what it asks, such as "port 8080/healthz; within 30 s"."""
+        request = self._request
+        asked = f"port {request.get('port')}{request.get('path', '')}" if request else self._command
+        if self.asks_undeclared_port:
+            declared = ", ".join(str(port.get("containerPort")) for port in parts(self.container, "ports"))
+            asked += f", but the container declares {declared}"
+        return asked if self.kind == "readiness" else f"{asked}; within {self.allowed_seconds} s"
+
+    def explain(self, complaint: str = "") -> str:
+        """Return what it asks and what it got, for the end of a message. complaint: of the container's log."""
+        text = f"({self.describe()}): {self.answer}" if self.answer else f"({self.describe()})"
+        if "/v1/sys/health" in self._request.get("path", "") and (
+            state := _VAULT_STATES.get(self.answer[-3:])
+        ):
+            text += f", by which Vault says that it is {state}"
+        # A probe that asks the wrong thing fails whatever the server complains of.
+        if complaint and complaint not in text and not (self.is_hopeless and self._request):
+            text = f"{text.rstrip(': ')}; its log says: {complaint}"
+        return text
+
+    def could_kill(self, end: JsonObject) -> bool:
+        """Whether a run has lasted long enough for this probe to end it."""
+        return bool(self.spec) and lifetime(end) >= max(1, self.allowed_seconds - self.period_seconds)
+
+    def fits(self, end: JsonObject, termination_seconds: float) -> bool:
+        """Whether a run has lasted as long as one that never passes this probe."""
+        # An attempt that gets no answer delays the next.
+        attempt = max(self.period_seconds, self.spec.get("timeoutSeconds", 1))
+        longest = self.delay_seconds + attempt * (self.threshold + 1) + _KILL_SLACK_SECONDS
+        longest += self.spec.get("terminationGracePeriodSeconds", termination_seconds)
+        return self.could_kill(end) and lifetime(end) <= longest
+
+    def has_killed(self, end: JsonObject, termination_seconds: float) -> bool:
+        """Whether the kubelet ended a run for this probe. termination_seconds: the pod's grace period."""
+        code = end.get("exitCode")
+        # A program may answer SIGTERM with any exit code, so the length of its run must tell.
+        on_time = self.fits(end, termination_seconds)
+        often = self.count >= self.threshold
+        if code in SIGNALLED:
+            return on_time or bool(self.failures)
+        return often and (on_time or code == 0)
+
+    def flaps(self, started: str, snapshot: Snapshot) -> bool:
+        """Whether it has often and lately failed, and not in a row, as at the container's start or in one outage."""
+        if self.count < _FLAPPING_FAILURES:
+            return False
+        latest, in_a_row = last_seen(self.failures[0]), self.count * self.period_seconds
+        return (
+            seconds_between(self.first_failure, latest) > 2 * in_a_row
+            and seconds_between(started, latest) > in_a_row
+            and snapshot.age(latest) < _FLAPPING_QUIET_SECONDS
+        )
+
+    def has_failed_since(self, time: object) -> bool:
+        """Whether its latest failure came after a time."""
+        return bool(self.failures) and seconds_between(time, last_seen(self.failures[0])) > 0

@@ -1,0 +1,137 @@
+"""What a runtime's error says of a pull: by the codes of the registry protocol, by HTTP statuses, and by Go's errors.
+
+containerd, CRI-O and Docker wrap these in words of their own, and pass on a code, its message, or only the status.
+"""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+
+from clusterspec.health.fields import line
+from clusterspec.health.references import messages
+
+
+@dataclass(frozen=True, slots=True)
+class Failure:
+    """A way in which a pull fails.
+
+    Attributes:
+        pattern: of the runtime's words.
+        text: for a message; "{}" stands for these words.
+        remediation: what to do.
+        permanent: no retry mends it.
+        transient: it often passes within seconds.
+
+    """
+
+    pattern: str
+    text: str
+    remediation: str
+    permanent: bool = False
+    transient: bool = False
+
+
+def _answer(statuses: str, *codes: str) -> str:
+    """Return the pattern of an answer. A code, such as NAME_UNKNOWN, is also printed as "name unknown"."""
+    # 401 Unauthorized    status code from registry 403 (Forbidden)    StatusCode: 401    …/token: 401
+    status = (
+        rf"(?:(?<=: )|(?<=\bstatus )|(?<=\bcode )|(?<=\bregistry )|(?<=\bHTTP )|^)(?:{statuses})(?![\w.-])"
+    )
+    phrase = r"(?-i: \(?[A-Z][a-z]+(?: [A-Z][a-z]+)*\)?)?"
+    return "|".join((status + phrase, *(rf"\b{code.replace('_', '[_ ]')}\b" for code in codes)))
+
+
+DENIED = Failure(
+    _answer(
+        "40[13]",
+        "UNAUTHORIZED",
+        "(?:pull access )?(?<!permission )DENIED",
+        "FORBIDDEN",
+        "insufficient_scope",
+        # The message of UNAUTHORIZED, and what runtimes and registries say in its place.
+        "(?:authentication|authorization) (?:is )?(?:required|failed)",
+        "not authorized",
+        "(?:no basic auth|bad|invalid) credentials?",
+        "(?:invalid|incorrect) username",
+        "token has expired",
+    ),
+    'the registry answers "{}", as it does for a private image and often for a misspelt one',
+    "If the name is right, give the pod an imagePullSecret that this registry accepts.",
+)
+_REACH_IT = "Check that the registry runs, and that the node resolves and reaches its name."
+# dial tcp: lookup registry.example.org: no such host
+UNREACHED = Failure(
+    rf"{messages.NO_CONNECTION.pattern.removeprefix('(?i)')}|\bdial tcp|connection reset|\bEOF$",
+    "the node does not reach the registry ({})",
+    _REACH_IT,
+    transient=True,
+)
+SERVER_ERROR = Failure(_answer(r"5\d\d"), 'the registry answers "{}"', _REACH_IT, transient=True)
+UNKNOWN = Failure("", "{}", "")
+_FAILURES = (
+    # containerd, Docker, CRI-O
+    Failure(
+        r"no match for platform|no matching manifest|no image found in (?:manifest list|image index)",
+        "it is not built for the architecture of the node ({})",
+        "Use an image for this architecture, or select a node that fits it.",
+        permanent=True,
+    ),
+    Failure(
+        _answer("429", "TOO ?MANY ?REQUESTS", "rate limit", "QPS exceeded"),
+        "pulls are limited ({})",
+        "Wait, or pull with a login or through a mirror.",
+        transient=True,
+    ),
+    # tls: failed to verify certificate: x509: certificate signed by unknown authority
+    Failure(
+        r"x509: [^:]+|HTTP response to HTTPS client",
+        "the node does not trust the registry ({})",
+        "Give the registry a certificate that the node's runtime trusts.",
+    ),
+    # failed to extract layer sha256:…: write /var/lib/containerd/…: no space left on device
+    Failure(r"no space left on device", "the node has {}", "Free space on the node's disk."),
+    DENIED,
+    Failure(
+        _answer("404", "(?:MANIFEST|NAME)_UNKNOWN", "(?<!file )NOT_FOUND", "name not known to registry"),
+        'the registry answers "{}"',
+        "Correct the name or the tag of the image.",
+        permanent=True,
+    ),
+    SERVER_ERROR,
+    UNREACHED,
+)
+_RPC_ERROR = re.compile(r"rpc error: code = \w+ desc = ")
+_WRAPPING = re.compile(
+    r"(?i)Back-off pulling image|ErrImagePull|failed to (?:pull|resolve (?:ref|image))|ImagePullBackOff"
+)
+"""The runtime begins its error with these, whatever the cause."""
+_MIRRORS = re.compile(r"\(Mirrors also failed: (.*?\])\): ")
+"""CRI-O tells of the mirrors first, and then of the registry itself."""
+_NAME = re.compile(
+    r"(?<!\S)(?!i/o|username/)\S*/\S*?(?=:?(?:\s|$))|(?<=lookup )\S+?(?=:?\s)|(?<=manifest )\S+(?= in )"
+)
+"""Of images, URLs, hosts and tags, which may have any word or number in them."""
+
+
+def classify(message: str) -> tuple[Failure, str]:
+    """Return how a pull has failed, and a short text for it; "" if the message does not tell."""
+    message = _RPC_ERROR.sub("", message)
+    failure, text = _of_one_source(_MIRRORS.sub("", message))
+    # A cluster without a way out depends on its mirrors.
+    if failure in {UNREACHED, UNKNOWN} and (mirrors := _MIRRORS.search(message)):
+        of_mirror, mirror_text = _of_one_source(mirrors[1].strip("[]"))
+        if of_mirror not in {UNREACHED, UNKNOWN}:
+            # A cache may lack an image that the registry has.
+            return of_mirror if of_mirror is DENIED else failure, f"{text}; as for its mirror, {mirror_text}"
+    return failure, text
+
+
+def _of_one_source(message: str) -> tuple[Failure, str]:
+    clauses = [clause for clause in re.split(r": (?!certificate)", message) if not _WRAPPING.search(clause)]
+    words = _NAME.sub("…", ": ".join(clauses))
+    for failure in _FAILURES:
+        if found := re.search(failure.pattern, words, re.IGNORECASE):
+            # The end of an error is nearest to its cause.
+            return failure, failure.text.format(line(clauses[-1]) if failure is UNREACHED else found[0])
+    return UNKNOWN, line("".join(clauses[-1:]))

@@ -1,0 +1,97 @@
+"""What the status of a container says of its last end."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterator
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import condition, is_alive
+from clusterspec.health.scheduling.node_fit import node_of
+from clusterspec.health.snapshot import Snapshot, moment
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+
+SIGNALLED = (137, 143)
+"""The exit codes of SIGKILL and SIGTERM."""
+NOT_EXECUTED = frozenset({"StartError", "ContainerCannotRun"})
+"""With these reasons the message of an end is the runtime's, and not the program's."""
+# runc create failed: unable to start container process: container init was OOM-killed (memory limit too low?)
+KILLED_AT_START = re.compile(r"OOM-killed")
+_STOPPED_FROM_OUTSIDE = (0, *SIGNALLED, 255)
+"""A runtime gives 255 to the containers that it finds dead when it starts."""
+_TOGETHER_SECONDS = 120
+_STEADY_SECONDS = 120
+"""A container that had run for so long was not in a quick crash loop."""
+
+
+def statuses(pod: JsonObject) -> list[JsonObject]:
+    """Return the statuses of a pod's init containers, then those of its other containers."""
+    return [*parts(pod, "status", "initContainerStatuses"), *parts(pod, "status", "containerStatuses")]
+
+
+def last_end(status: JsonObject) -> JsonObject:
+    """Return how a container last ended; empty if it never did."""
+    return part(status, "state", "terminated") or part(status, "lastState", "terminated")
+
+
+def seconds_between(earlier: object, later: object) -> float:
+    """Return the seconds from one time of Kubernetes to another; 0 if either is not known."""
+    start, end = moment(earlier), moment(later)
+    return (end - start).total_seconds() if start and end else 0
+
+
+def lifetime(end: JsonObject) -> float:
+    """Return the seconds for which a container had run when it ended."""
+    return seconds_between(end.get("startedAt"), end.get("finishedAt"))
+
+
+def memory_limit(pod: JsonObject, container: JsonObject) -> str:
+    """Return the limit at which a container is killed, such as "its limit of 32Mi"; "" if it has none."""
+    if own := part(container, "resources", "limits").get("memory"):
+        return f"its limit of {own}"
+    shared = part(pod, "spec", "resources", "limits").get("memory")
+    return f"its pod's limit of {shared}" if shared else ""
+
+
+def ended_with_node(snapshot: Snapshot, pod: JsonObject, end: JsonObject) -> bool:
+    """Whether a container ended because its node, or the node's runtime, was restarted."""
+    if end.get("reason") == "Unknown":
+        return True
+    node = node_of(pod)
+    if not node.name or not end.get("finishedAt") or end.get("reason") == "OOMKilled":
+        return False
+    age = snapshot.age(end["finishedAt"])
+    node_changed = snapshot.age(condition(snapshot.get(node), "Ready").get("lastTransitionTime"))
+    if _was_stopped(end) and abs(node_changed - age) <= _TOGETHER_SECONDS:
+        return True
+    stopped, survivors = set[Ref](), set[Ref]()
+    for other, status in _containers_on(snapshot, node):
+        other_end, running = last_end(status), part(status, "state", "running")
+        if (
+            _was_stopped(other_end)
+            and abs(snapshot.age(other_end.get("finishedAt")) - age) <= _TOGETHER_SECONDS
+        ):
+            stopped.add(other)
+        elif running and snapshot.age(running.get("startedAt")) > age + _TOGETHER_SECONDS:
+            survivors.add(other)
+    # The clients of one server end together too, but most of the node runs on.
+    return len(stopped) > max(1, len(survivors))
+
+
+def _was_stopped(end: JsonObject) -> bool:
+    from_outside = end.get("exitCode") in _STOPPED_FROM_OUTSIDE and end.get("reason") != "OOMKilled"
+    return from_outside and lifetime(end) >= _STEADY_SECONDS
+
+
+def _containers_on(snapshot: Snapshot, node: Ref) -> Iterator[tuple[Ref, JsonObject]]:
+    for pod in snapshot.derived(_pods_by_node).get(node, ()):
+        yield from ((pod, status) for status in parts(snapshot.get(pod), "status", "containerStatuses"))
+
+
+def _pods_by_node(snapshot: Snapshot) -> dict[Ref, list[Ref]]:
+    found = defaultdict[Ref, list[Ref]](list)
+    for ref, pod in snapshot.of("Pod").items():
+        if is_alive(pod):
+            found[node_of(pod)].append(ref)
+    return found

@@ -1,0 +1,136 @@
+"""Rollouts that cannot go on, because pods on absent nodes use up what may be unavailable."""
+
+from __future__ import annotations
+
+import math
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.fields import Pods, condition, desired, is_alive, is_ready, labels, template
+from clusterspec.health.nodes import absent_pods
+from clusterspec.health.scheduling import node_fit
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import JsonObject, part
+from clusterspec.text import counted, listed
+
+ROLLOUT_BLOCKED = Rule(
+    "RolloutBlocked",
+    summary="A rollout reaches no further pod, because it waits for pods on nodes that are not Ready.",
+    remediation="Bring these nodes back, or let the rollout go on without them.",
+    failing="A laptop is away, and uses up the maxUnavailable of a DaemonSet that has been changed.",
+    harmless="The laptop is away, and all other nodes have the current template.",
+    check="workloads",
+    grace=300,
+    needs=("Pod", "Node"),
+)
+
+
+def blocked(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
+    """Yield that the ready pods of a workload keep an earlier template until a node comes back.
+
+    The finding does not lead to the node: that its absence is meant or accepted says nothing of the rollout.
+    """
+    item, absent = snapshot.get(ref), snapshot.derived(_absent_nodes)
+    strategy = part(item, "spec", "updateStrategy")
+    if not absent or strategy.get("type") == "OnDelete" or item["metadata"].get("generation") == 1:
+        return
+    pods = {pod: snapshot.get(pod) for pod in snapshot.derived(Pods).of.get(ref, ())}
+    serving = [pod for pod in pods.values() if is_ready(pod) and node_fit.node_of(pod) not in absent]
+    remediation = "Bring that node back, or let these pods run on another."
+    if ref.kind == "DaemonSet":
+        field, limit, nodes = _daemon_set_limit(snapshot, ref, [*pods.values()])
+        outdated = _outdated_daemon_pods(ref, item, serving) if len(nodes) >= limit else 0
+        why = f"use up its {field} of {limit}"
+        remediation = f"Raise {field} above the number of nodes that may be away: `{ref.kubectl('edit')}`"
+    elif ref.kind == "StatefulSet" and not part(strategy, "rollingUpdate").get("partition"):
+        nodes, wanted = _awaited_nodes(snapshot, pods), part(item, "status").get("updateRevision")
+        outdated = sum(
+            labels(pod).get("controller-revision-hash", wanted) != wanted for pod in serving if wanted
+        )
+        why = "must be ready before it replaces another"
+    elif condition(item, "Progressing").get("reason") == "ProgressDeadlineExceeded":
+        # Where a pod is not excused, its own finding says why.
+        waiting = {name: pod for name, pod in pods.items() if absent_pods.is_excused(snapshot, name)}
+        nodes, why = _awaited_nodes(snapshot, waiting), "cannot start"
+        outdated = max(
+            0, len(serving) - max(0, part(item, "status").get("updatedReplicas", 0) - len(waiting))
+        )
+    else:
+        return
+    if not nodes or not outdated:
+        return
+    since = max(absent[node] for node in nodes)
+    yield Finding.of(
+        ROLLOUT_BLOCKED,
+        ref,
+        f"its rollout is blocked, with {counted(outdated, 'pod')} still outdated: "
+        f"the pods for {listed([node.name for node in nodes])} (not Ready) {why}",
+        *(
+            Evidence(f"condition Ready of {node}", f"not True since {absent[node] or 'an unknown time'}")
+            for node in nodes
+        ),
+        remediation=remediation,
+        related=nodes,
+        young=snapshot.age(since) < ROLLOUT_BLOCKED.grace,
+        since=since,
+    )
+
+
+def _absent_nodes(snapshot: Snapshot) -> dict[Ref, str]:
+    """Return since when each node has not been Ready."""
+    states = {ref: condition(node, "Ready") for ref, node in snapshot.of("Node").items()}
+    return {
+        ref: ready.get("lastTransitionTime") or ""
+        for ref, ready in states.items()
+        if ready.get("status") in {"False", "Unknown"}
+    }
+
+
+def _daemon_set_limit(snapshot: Snapshot, ref: Ref, pods: Sequence[JsonObject]) -> tuple[str, int, list[Ref]]:
+    """Return the field that limits the rollout, its value in nodes, and the absent nodes that count against it."""
+    item, absent = snapshot.get(ref), snapshot.derived(_absent_nodes)
+    rolling, spec = part(item, "spec", "updateStrategy", "rollingUpdate"), part(template(item), "spec")
+    if surge := _in_nodes(rolling.get("maxSurge", 0), desired(ref, item)):
+        # A node is surging while it has an old and a new pod.
+        alive = Counter(node_fit.node_of(pod) for pod in pods if is_alive(pod))
+        return "maxSurge", surge, [node for node in absent if alive[node] > 1]
+    # The controller counts a node without an available pod, also while the old one is still Terminating there.
+    own = {node_fit.node_of(pod) for pod in pods}
+    own.update(
+        node for node in node_fit.selected(snapshot, spec) if node_fit.tolerates_all(snapshot.get(node), spec)
+    )
+    limit = max(1, _in_nodes(rolling.get("maxUnavailable", 1), desired(ref, item)))
+    return "maxUnavailable", limit, [node for node in absent if node in own]
+
+
+def _in_nodes(amount: object, wanted: int) -> int:
+    """Read 2 or "25%"; a DaemonSet rounds up."""
+    number = str(amount).removesuffix("%")
+    if not number.isdecimal():
+        return 0
+    return math.ceil(int(number) * wanted / 100) if str(amount).endswith("%") else int(number)
+
+
+def _outdated_daemon_pods(ref: Ref, item: JsonObject, serving: Sequence[JsonObject]) -> int:
+    updated = part(item, "status").get("updatedNumberScheduled", 0)
+    if updated >= desired(ref, item):
+        return 0
+    current = part(item, "metadata", "annotations").get("deprecated.daemonset.template.generation")
+    generations = [labels(pod).get("pod-template-generation") for pod in serving]
+    if current and all(generations):
+        return sum(generation != current for generation in generations)
+    return max(0, len(serving) - updated)
+
+
+def _awaited_nodes(snapshot: Snapshot, pods: Mapping[Ref, JsonObject]) -> list[Ref]:
+    """Return the absent nodes that one of these pods is on, or that alone could take it."""
+    absent, nodes = snapshot.derived(_absent_nodes), set[Ref]()
+    for ref, pod in pods.items():
+        node = node_fit.node_of(pod)
+        places = [node] if node.name else node_fit.eligible(snapshot, ref.namespace, part(pod, "spec"))
+        if all(place in absent for place in places):
+            nodes.update(places)
+    return sorted(nodes)

@@ -1,0 +1,63 @@
+"""Kinds of servers that many workloads share, and how a client's error tells which kind has refused it."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import containers
+from clusterspec.health.network.services import Service
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.jsonobjects import parts
+
+_FRAMES = 8
+
+
+@dataclass(frozen=True, slots=True)
+class ServerKind:
+    """programs: a pattern of the names of its images. words: of its drivers, and of refusals that only it sends."""
+
+    name: str
+    port: int
+    programs: str
+    words: str
+
+    def is_behind(self, snapshot: Snapshot, ref: Ref) -> bool:
+        """Whether a Service has the port of this kind, or is named like it, or leads to one of its images."""
+        service = Service(snapshot, ref)
+        ports = parts(service.spec, "ports")
+        images = (spec.get("image", "") for pod in service.pods().values() for spec in containers(pod)[:1])
+        names = (ref.name, *(image.rpartition("/")[2].partition(":")[0] for image in images))
+        # Not `mysql-exporter`, nor `redis-commander`.
+        program = re.compile(rf"(?:[\w-]+-)?(?:{self.programs})(?:-server|-cluster)?")
+        has_port = any(self.port in {port.get("port"), port.get("targetPort")} for port in ports)
+        return has_port or any(map(program.fullmatch, names))
+
+
+KINDS = (
+    ServerKind(
+        "PostgreSQL",
+        5432,
+        r"postgres(?:ql)?|pgbouncer|timescaledb|postgis",
+        r"(?i)postgres|psycopg|asyncpg|npgsql|\bpgx\b|\bpq: |\bPG::|PSQLException|too many clients already"
+        r"|remaining connection slots|password authentication failed",
+    ),
+    ServerKind(
+        "MySQL",
+        3306,
+        r"mysql|mariadb(?:-galera)?|percona",
+        r"(?i:mysql|mariadb|access denied for user)|Too many connections",
+    ),
+    ServerKind(
+        "Redis", 6379, r"redis|valkey", r"(?i)redis|jedis|valkey|WRONGPASS|NOAUTH|max number of clients"
+    ),
+    ServerKind("MongoDB", 27017, r"mongo(?:db)?", r"(?i)mongo"),
+    ServerKind("RabbitMQ", 5672, r"rabbitmq", r"(?i)rabbitmq|amqp|\bpika\b"),
+)
+
+
+def refusing(log: str, error: str) -> ServerKind | None:
+    """Return the kind that an error names, or else the frames below it. Other lines tell of other servers."""
+    frames = [text for text in log.rpartition(error)[2].splitlines()[1:_FRAMES] if text[:1].isspace()]
+    return next((kind for text in (error, *frames) for kind in KINDS if re.search(kind.words, text)), None)

@@ -1,0 +1,199 @@
+"""Many workloads that fail with the same refusal have one cause. Their server is named only on positive evidence."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import LOGS, Rule
+from clusterspec.health.fields import Pods, is_ready
+from clusterspec.health.logs import crashes
+from clusterspec.health.logs.causes import ContainerLog, last_words
+from clusterspec.health.logs.rules import CREDENTIALS_REFUSED, RESOURCE_EXHAUSTED
+from clusterspec.health.network.addresses import addresses
+from clusterspec.health.network.services import Service
+from clusterspec.health.references.index import service_named
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.workloads import server_kinds
+from clusterspec.health.workloads.restarts import statuses
+from clusterspec.health.workloads.server_kinds import ServerKind
+from clusterspec.probes.jsonobjects import part
+
+CLIENTS_REFUSED = Rule(
+    "ClientsRefused",
+    summary="Three or more workloads fail with the same refusal. Their server is named only if something points to it.",
+    remediation="",
+    failing="Three Deployments crash with `Too many connections` of the database that their settings name.",
+    harmless="Their Service is named in the settings of three Deployments that work.",
+    check="workloads",
+    needs=("Pod", "Service", LOGS),
+)
+
+_LEAST_CLIENTS = 3
+"""Two are often the parts of one application, with one wrong setting."""
+# Too many connections; sorry, too many clients already; max number of clients reached
+_OF_CONNECTIONS = re.compile(r"(?i)connection|clients")
+_REMEDIATIONS = {
+    CREDENTIALS_REFUSED: "Compare the accounts of {} with the credentials that its clients have.",
+    RESOURCE_EXHAUSTED: "Find what uses up the connections of {}, or raise its limit.",
+}
+"""Only refusals that the server itself sends. A failed connection may be lost anywhere on the way."""
+# connection to server at "db" (10.43.0.7), port 5432 failed    mysql://db.example.org:3306: …
+_ADDRESS = re.compile(
+    r"(?<![\w.])\d{1,3}(?:\.\d{1,3}){3}(?![\w.])|(?<=server at \")[\w.-]+|(?<=//)[a-z][\w.-]+(?=:\d+: )"
+)
+_VARYING = re.compile(r"'[^']*'|\"[^\"]*\"|\d+")
+
+
+@dataclass(frozen=True, slots=True)
+class _Client:
+    """A workload whose log ends with a refusal. error: that line."""
+
+    log: ContainerLog
+    refusal: Rule
+    error: str
+    kind: ServerKind | None
+
+    @property
+    def hosts(self) -> list[str]:
+        """Those in the refusal itself. Another error of its log may be about any server."""
+        # Access denied for user 'shop'@'10.42.0.7'
+        found = (*self._hosts_in(self.error), *_ADDRESS.findall(self.error.partition("'@'")[0]))
+        own = part(self.log.snapshot.get(self.log.pod), "status").get("podIP")
+        return [host for host in found if host != own]
+
+    def _hosts_in(self, text: str) -> list[str]:
+        local = {service.name for service in self.log.snapshot.of("Service", self.log.pod.namespace)}
+        return [host for host, _ in addresses(text, local)]
+
+    def _services(self, hosts: Iterable[str]) -> list[Ref]:
+        named = (service_named(self.log.snapshot, host, self.log.pod.namespace) for host in hosts)
+        return [service for service in named if service]
+
+    def _servers(self, services: Iterable[Ref], kind: ServerKind | None) -> set[Ref]:
+        snapshot = self.log.snapshot
+        return {
+            snapshot.derived(Pods).top(ref)
+            for service in services
+            if service in snapshot.objects and (not kind or kind.is_behind(snapshot, service))
+            for ref, pod in Service(snapshot, service).pods().items()
+            if is_ready(pod)
+        } - {self.log.workload}
+
+    def server(self) -> Ref | None:
+        """Return the workload that has refused it: by the error's address, or by its driver and a second fact."""
+        if hosts := self.hosts:
+            return _only(self._servers(self._services(hosts), None))
+        if not self.kind:
+            return None
+        in_errors = self._servers(self._services(self._hosts_in(self.log.last_errors())), self.kind)
+        called = self._servers(self.log.called(), self.kind)
+        if server := _only(in_errors) or _only(called):
+            return server
+        fitting = called or self._servers(self.log.snapshot.of("Service"), self.kind)
+        return _only({server for server in fitting if self._is_logged_by(server)})
+
+    def _is_logged_by(self, server: Ref) -> bool:
+        snapshot = self.log.snapshot
+        return any(
+            _refusal(text) is self.refusal
+            for log in snapshot.logs
+            if not log.previous and snapshot.derived(Pods).top(log.pod) == server
+            for text in f"{log.text}\n{log.errors}".splitlines()
+        )
+
+    def suspect(self) -> Ref | None:
+        """Return the only server of its namespace that fits its driver. It may as well use one outside."""
+        local = self.log.snapshot.of("Service", self.log.pod.namespace)
+        return _only(self._servers(local, self.kind)) if self.kind and not self.hosts else None
+
+    @property
+    def likeness(self) -> tuple[object, ...]:
+        """What is equal among the clients of one unknown server."""
+        words = self.kind or _VARYING.sub("", self.error)
+        return self.log.pod.namespace, self.refusal, words, *self.hosts[:1]
+
+
+def _only(servers: set[Ref]) -> Ref | None:
+    return next(iter(servers)) if len(servers) == 1 else None
+
+
+def folded(snapshot: Snapshot, found: Sequence[Finding]) -> Iterator[Finding]:
+    """Yield the findings of all workloads, those of refused clients with their one cause, and that cause."""
+    failing = {
+        pod: defect.object
+        for defect in found
+        if not defect.young and any(quote.is_log for quote in defect.evidence)
+        for pod in defect.related
+        if pod.kind == "Pod"
+    }
+    clients = {client.log.workload: client for client in _clients(snapshot, failing)}
+    named = defaultdict[tuple[Ref, Rule], list[_Client]](list)
+    alike = defaultdict[object, list[_Client]](list)
+    for client in clients.values():
+        server = client.server()
+        (named[server, client.refusal] if server else alike[client.likeness]).append(client)
+    causes = [
+        _of_server(server, group) for (server, _), group in named.items() if len(group) >= _LEAST_CLIENTS
+    ]
+    # An object has one finding of a reason, so a namespace gets that of its largest group.
+    unknown = (group for group in sorted(alike.values(), key=len) if len(group) >= _LEAST_CLIENTS)
+    causes += {cause.object: cause for cause in map(_of_unknown_server, unknown)}.values()
+    yield from causes
+    cause_of = {workload: cause.object for cause in causes for workload in cause.related}
+    for defect in found:
+        cause = cause_of.get(defect.object) if any(pod in failing for pod in defect.related) else None
+        yield replace(defect, because=(*defect.because, cause)) if cause else defect
+
+
+def _clients(snapshot: Snapshot, failing: dict[Ref, Ref]) -> Iterator[_Client]:
+    for pod, workload in failing.items():
+        for status in statuses(snapshot.get(pod)):
+            present = ContainerLog(snapshot, workload, pod, status["name"], snapshot.log(pod, status["name"]))
+            for log in (present, last_words(snapshot, workload, pod, status)):
+                error = crashes.telling_text(log.text)
+                if refusal := _refusal(error):
+                    yield _Client(log, refusal, error, server_kinds.refusing(log.text, error))
+
+
+def _refusal(text: str) -> Rule | None:
+    rule = crashes.mechanism_of(text)
+    own_limit = rule is RESOURCE_EXHAUSTED and not _OF_CONNECTIONS.search(text)
+    return rule if rule in _REMEDIATIONS and not own_limit else None
+
+
+def _of_server(server: Ref, clients: Sequence[_Client]) -> Finding:
+    remediation = _REMEDIATIONS[clients[0].refusal].format("this server")
+    return _finding(server, f"it refuses {len(clients)} workloads, which fail", remediation, clients)
+
+
+def _of_unknown_server(clients: Sequence[_Client]) -> Finding:
+    first = clients[0]
+    if first.hosts:
+        server = first.hosts[0]
+    else:
+        server = f"an unknown {first.kind.name} server" if first.kind else "an unknown server"
+    message = f"{len(clients)} workloads are refused by {server}"
+    message += f" (suspect: {suspect})" if (suspect := first.suspect()) else ""
+    if first.hosts:
+        remediation = _REMEDIATIONS[first.refusal].format(server)
+    else:
+        remediation = f"Find out which server they use: `{first.log.workload.kubectl('describe')}`"
+    return _finding(Ref("Namespace", "", first.log.pod.namespace), message, remediation, clients)
+
+
+def _finding(subject: Ref, message: str, remediation: str, clients: Sequence[_Client]) -> Finding:
+    log, workloads = clients[0].log, [client.log.workload for client in clients]
+    return Finding.of(
+        CLIENTS_REFUSED,
+        subject,
+        f"{message}: {crashes.telling_line(log.text)}",
+        *log.quoted(),
+        remediation=remediation,
+        related=workloads,
+        needed_by=workloads,
+    )

@@ -1,0 +1,104 @@
+"""What stops the next rollout or drain: old pods that stay, paused or idle workloads, strict budgets."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.fields import Pods, is_scratch
+from clusterspec.health.nodes.evictions import BLOCKS_EVICTION, is_lifted_for_a_drain
+from clusterspec.health.nodes.optional_nodes import is_away
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.workloads.idle import zero_is_meant
+from clusterspec.probes.jsonobjects import part, parts
+from clusterspec.probes.workloads.rollouts import Rollout, budget_of, rollout_of
+from clusterspec.text import counted
+
+PAUSED = Rule(
+    "Paused",
+    summary="Somebody has paused an object by hand, and has not resumed it.",
+    remediation="Resume it; if it is meant, set spec.paused in its manifest.",
+    failing="`kubectl rollout pause` has set `spec.paused` of a Deployment.",
+    harmless="Its manifest has `paused: true`.",
+    check="conditions",
+)
+ROLLOUT_UNFINISHED = Rule(
+    "RolloutUnfinished",
+    summary="A workload keeps pods of an earlier version.",
+    remediation="Find out why its new pods do not replace the old ones.",
+    failing="One of the two pods of a Deployment has its latest version.",
+    harmless="The only old pod of a DaemonSet is on a node that may be away, and is.",
+    check="rollouts",
+    needs=("Deployment", "StatefulSet", "DaemonSet"),
+)
+SCALED_TO_ZERO = Rule(
+    "ScaledToZero",
+    summary="A workload is scaled to 0. It counts only where something needs its pods.",
+    remediation="Scale it up, or list it in cluster.idle_workloads if it is meant to be idle.",
+    failing="A database has zero replicas, and its client crashes.",
+    harmless="A workload has one replica.",
+    idle=True,
+)
+
+
+def rollouts_of(snapshot: Snapshot) -> dict[Ref, Rollout]:
+    """Return the state of each workload, without those of scenarios."""
+    return {
+        ref: rollout_of(kind, workload)
+        for kind in ROLLOUT_UNFINISHED.needs
+        for ref, workload in snapshot.of(kind).items()
+        if not is_scratch(snapshot, ref)
+    }
+
+
+def unfinished(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the workloads with pods of an earlier version. A node that is away gets its new pod when it is back."""
+    for ref, rollout in rollouts_of(snapshot).items():
+        pods = snapshot.derived(Pods).of.get(ref, ()) if rollout.old and ref.kind == "DaemonSet" else ()
+        homes = {_node_of(snapshot, pod) for pod in pods}
+        if rollout.old > sum(is_away(snapshot, node) for node in homes):
+            yield Finding.of(
+                ROLLOUT_UNFINISHED,
+                ref,
+                f"it has {counted(rollout.old, 'pod')} of an earlier version",
+                remediation=f"Find out why they are not replaced: `{ref.kubectl('describe')}`",
+                because=(ref,),
+            )
+
+
+def _node_of(snapshot: Snapshot, ref: Ref) -> str:
+    """The pod of a DaemonSet names its node by an affinity until it is scheduled."""
+    spec = part(snapshot.get(ref), "spec")
+    required = part(spec, "affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution")
+    fields = (field for term in parts(required, "nodeSelectorTerms") for field in parts(term, "matchFields"))
+    return spec.get("nodeName") or next((name for field in fields for name in field.get("values") or ()), "")
+
+
+def paused(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the Deployments that ignore new versions, whoever has paused them."""
+    for ref, rollout in rollouts_of(snapshot).items():
+        if rollout.paused:
+            remediation = f"If that is not meant: `{ref.kubectl('rollout resume')}`"
+            yield Finding.of(
+                PAUSED, ref, "it is paused, so no change of it takes effect", remediation=remediation
+            )
+
+
+def without_replicas(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the Deployments and StatefulSets that are scaled to 0, unless their owner or an autoscaler means that."""
+    for ref, rollout in rollouts_of(snapshot).items():
+        if rollout.idle and not zero_is_meant(snapshot, ref):
+            remediation = "Give it replicas; if none are meant, name it in cluster.idle_workloads."
+            yield Finding.of(SCALED_TO_ZERO, ref, "it is scaled to 0", remediation=remediation)
+
+
+def strict_budgets(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the PodDisruptionBudgets that allow no eviction even while all their pods are healthy."""
+    for ref, item in snapshot.of("PodDisruptionBudget").items():
+        if (budget := budget_of(item)).blocks and not is_lifted_for_a_drain(snapshot, ref):
+            message = (
+                f"it wants {budget.needed} of {budget.pods} pods healthy, so their nodes cannot be drained"
+            )
+            yield Finding.of(BLOCKS_EVICTION, ref, message)

@@ -1,0 +1,138 @@
+"""Admission webhooks that must admit their own pods: once all of these are gone, none is created again."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.fields import Pods, is_ready, labels, selects
+from clusterspec.health.references.index import WEBHOOKS
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.cluster.listing import occupies_node
+from clusterspec.probes.jsonobjects import JsonObject, part, parts
+from clusterspec.text import listed
+
+WEBHOOK_STOPS_PODS = Rule(
+    "WebhookStopsPods",
+    summary="An admission webhook that fails closed has no ready pod, so no evicted pod would be created again.",
+    remediation="Get its pods ready, or delete the webhook if its program is gone.",
+    failing="The program behind a webhook for all new pods was uninstalled.",
+    harmless="That webhook has `failurePolicy: Ignore`.",
+    check="admission",
+    needs=("Namespace", "Pod", "Service"),
+)
+WEBHOOK_BLOCKS_ITSELF = Rule(
+    "WebhookBlocksItself",
+    summary="An admission webhook that fails closed must admit its own pods, so none returns once all are gone.",
+    remediation="Leave its own namespace out by the webhook's namespaceSelector.",
+    failing="A webhook for all new pods has `failurePolicy: Fail` and no selector.",
+    harmless="Its namespaceSelector leaves its own namespace out.",
+    check="webhooks",
+    needs=("Namespace", "Pod", "Service"),
+    permanent=True,
+)
+
+_FOR_NEW_PODS = {"operations": {"CREATE", "*"}, "apiGroups": {"", "*"}, "resources": {"pods", "*", "*/*"}}
+
+
+def in_their_own_way(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the configurations with such a webhook."""
+    for kind in WEBHOOKS:
+        for ref, configuration in snapshot.of(kind).items():
+            for webhook in filter(_stops_new_pods, parts(configuration, "webhooks")):
+                if own := _own_pods_to_admit(snapshot, webhook):
+                    yield Finding.of(
+                        WEBHOOK_BLOCKS_ITSELF,
+                        ref,
+                        f"{webhook['name']} must admit its own pods, and refuses every pod while none of them runs",
+                        Evidence("its pods", listed([pod.name for pod in own])),
+                        remediation=f"Leave the namespace {own[0].namespace} out by the webhook's namespaceSelector.",
+                        latent=True,
+                        aside=True,
+                    )
+
+
+def stopping_moved_pods(snapshot: Snapshot) -> Iterator[Finding]:
+    """Yield the webhooks that refuse new pods now, and those that would for ever once their only node is drained."""
+    in_own_way = {defect.object: defect for defect in in_their_own_way(snapshot)}
+    for kind in WEBHOOKS:
+        for ref, configuration in snapshot.of(kind).items():
+            for webhook in filter(_stops_new_pods, parts(configuration, "webhooks")):
+                service = _service(webhook)
+                nodes = _nodes_with_ready_pods(snapshot, service)
+                if nodes is not None and not nodes and (pod := _admitted_pod(snapshot, webhook)):
+                    message = (
+                        f"{webhook['name']} has no ready pod behind {service}, and must admit the next {pod}"
+                    )
+                    yield Finding.of(WEBHOOK_STOPS_PODS, ref, message, because=(service,))
+                elif (
+                    nodes and len(nodes) == 1 and ref in in_own_way and _own_pods_to_admit(snapshot, webhook)
+                ):
+                    yield in_own_way[ref]
+
+
+def _service(webhook: JsonObject) -> Ref:
+    server = part(webhook, "clientConfig", "service")
+    return Ref("Service", server.get("namespace", ""), server.get("name", ""))
+
+
+def _nodes_with_ready_pods(snapshot: Snapshot, service: Ref) -> set[str] | None:
+    """Return None if the objects do not say: for a URL, or a Service without a selector."""
+    if service.name and snapshot.lacks(service):
+        return set()
+    selector = part(snapshot.get(service), "spec", "selector")
+    if not selector or not snapshot.knows("Pod", service.namespace):
+        return None
+    pods = (
+        snapshot.get(ref)
+        for ref in snapshot.derived(Pods).labelled(service.namespace, selector)
+        if ref.kind == "Pod"
+    )
+    return {part(pod, "spec").get("nodeName", "") for pod in pods if is_ready(pod)}
+
+
+def _admitted_pod(snapshot: Snapshot, webhook: JsonObject) -> str:
+    """Return "pod of Deployment shop/wiki" for a ready pod whose successor the webhook would be asked about."""
+    of_namespaces = part(webhook, "namespaceSelector")
+    for ref, pod in snapshot.of("Pod").items():
+        namespace, workload = (
+            snapshot.get(Ref("Namespace", "", ref.namespace)),
+            snapshot.derived(Pods).top(ref),
+        )
+        in_namespace = not of_namespaces or (namespace and selects(of_namespaces, labels(namespace)))
+        is_moved = is_ready(pod) and workload.kind in {"Deployment", "StatefulSet"}
+        if is_moved and in_namespace and selects(part(webhook, "objectSelector"), labels(pod)):
+            return f"pod of {workload}"
+    return ""
+
+
+def _stops_new_pods(webhook: JsonObject) -> bool:
+    """Match conditions are not evaluated, and may well leave its own pods out."""
+    if webhook.get("failurePolicy") == "Ignore" or webhook.get("matchConditions"):
+        return False
+    return any(
+        rule.get("scope") != "Cluster"
+        and all(not words.isdisjoint(rule.get(key) or ()) for key, words in _FOR_NEW_PODS.items())
+        for rule in parts(webhook, "rules")
+    )
+
+
+def _own_pods_to_admit(snapshot: Snapshot, webhook: JsonObject) -> list[Ref]:
+    service = _service(webhook)
+    selector = part(snapshot.get(service), "spec", "selector")
+    namespace, of_namespaces = (
+        snapshot.get(Ref("Namespace", "", service.namespace)),
+        part(webhook, "namespaceSelector"),
+    )
+    # Without its object, the labels of the namespace are unknown.
+    if not selector or (of_namespaces and not (namespace and selects(of_namespaces, labels(namespace)))):
+        return []
+    return [
+        ref
+        for ref, pod in snapshot.of("Pod", service.namespace).items()
+        if occupies_node(pod)
+        and selects({"matchLabels": selector}, labels(pod))
+        and selects(part(webhook, "objectSelector"), labels(pod))
+    ]
