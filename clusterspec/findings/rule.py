@@ -30,8 +30,8 @@ class Rule:
         reason: its name, one word in CamelCase; Kubernetes' own where that tells the mechanism.
         summary: what it finds, in one sentence.
         remediation: what to do; "" where the mechanism is not known well enough to advise.
-        failing: an example that it reports, in one sentence.
-        harmless: an example that looks alike and that it does not report, in one sentence.
+        failing: an example that it reports, in one sentence; "" for the rule of a step whose scenario says it.
+        harmless: an example that looks alike and that it does not report, in one sentence; "" likewise.
         check: the scenario that reports its findings, unless a finding names another.
         level: of its findings, unless a second fact raises one.
         grace: seconds for which the state may last before it counts.
@@ -39,6 +39,7 @@ class Rule:
         permanent: its findings do not pass until somebody changes something, so no scenario waits for that.
         symptom: it says only that something is not ready; any other finding of the object says more.
         own_reasons: further reasons under which its findings appear, because the product has a word of its own.
+        former_reasons: those under which releases printed its findings. They still match in users' files and options.
         idle: its object does nothing, and nothing will start it, so no scenario waits for that.
         repeats: Kubernetes tries again and again; what has failed for a minute is taken to stay.
         under_way: the product's reasons that say only that it is still at work; such a finding is a suspect.
@@ -49,8 +50,8 @@ class Rule:
     reason: str
     summary: str
     remediation: str
-    failing: str
-    harmless: str
+    failing: str = ""
+    harmless: str = ""
     check: Check = "other"
     level: Level = "problem"
     grace: float = 0
@@ -62,6 +63,7 @@ class Rule:
     repeats: bool = False
     under_way: tuple[str, ...] = ()
     shallow: bool = False
+    former_reasons: tuple[str, ...] = ()
 
     def __repr__(self) -> str:
         return f"Rule({self.reason})"
