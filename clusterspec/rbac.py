@@ -15,7 +15,6 @@ import yaml
 from clusterspec import paths
 from clusterspec.reports.model import Run, Verdict
 from clusterspec.reports.requested import CHANGE, EVERY_KIND, READ, ROLES, SECRETS, Right, beyond_reading
-from clusterspec.reports.requested import EVERY_SECRET as EVERY_SECRET  # noqa: PLC0414 - a former name
 
 FOLDER = paths.DEPLOY / "rbac"
 RECORDED = "recorded.ini"

@@ -53,8 +53,3 @@ def _listed(products: Iterable[tuple[str, str]]) -> str:
     return ", ".join(
         f"{name} {version}" for name, version in sorted(products, key=lambda each: each[0].lower())
     )
-
-
-# Former names: the files of a checkout from which `TESTED` is written.
-RECORDED = Path("tests/recorded")
-ALONE = Path("tests/products/pins.toml")
