@@ -26,6 +26,7 @@ from clusterspec.reports import fleet, history, results, store
 from clusterspec.reports.judge import judge
 from clusterspec.reports.model import Run, Scenario, Verdict
 from clusterspec.reports.past import Past
+from clusterspec.state import atomic
 
 _RED = 0.0003
 """Probability that a scenario that passed in the recorded run fails in a simulated one."""
@@ -91,7 +92,7 @@ def _judged(out: Path, recorded: Path, number: int) -> Path:
 
 def _written(folder: Path, run: Run) -> Path:
     document = json.dumps(results.results(run, judge(run)), ensure_ascii=False)
-    store.write_unchecked(folder / store.RESULTS_FILE, document.encode("utf-8", "backslashreplace"))
+    atomic.write(folder / store.RESULTS_FILE, document.encode("utf-8", "backslashreplace"))
     return folder
 
 

@@ -14,11 +14,11 @@ from enum import StrEnum
 from pathlib import Path
 from typing import Protocol, TextIO
 
-from clusterspec import formats
-from clusterspec.inventory.problem import readable
+from clusterspec.inventory.problem import refusing_unreadable
 from clusterspec.probes.describe import describe
+from clusterspec.state.formats import Format
 
-SCHEMA = 1
+FORMAT = Format("event of a build")
 
 
 class Outcome(StrEnum):
@@ -112,7 +112,7 @@ class PhaseLog(Silence):
         """Append one line with a single write."""
         self.path.parent.mkdir(parents=True, exist_ok=True)
         with self.path.open("a", encoding="utf-8") as file:
-            file.write(json.dumps({formats.KEY: SCHEMA, **dataclasses.asdict(event)}) + "\n")
+            file.write(json.dumps(FORMAT.versioned(dataclasses.asdict(event))) + "\n")
 
 
 class Pauses(Silence):
@@ -177,9 +177,7 @@ def read(path: Path) -> tuple[PhaseEvent, ...]:
     if not path.exists():
         return ()
     complete = path.read_text(encoding="utf-8").rpartition("\n")[0]
-    lines = [json.loads(line) for line in complete.splitlines()]
-    for line in lines:
-        readable(path, line, SCHEMA)
-        line.pop(formats.KEY, None)
+    with refusing_unreadable():
+        lines = [FORMAT.current(json.loads(line), path) for line in complete.splitlines()]
     events = (PhaseEvent(**line) for line in lines)
     return tuple(dataclasses.replace(event, outcome=Outcome(event.outcome)) for event in events)

@@ -16,6 +16,7 @@ from pathlib import Path
 from clusterspec.reports import history, ignoring, store
 from clusterspec.reports.model import Verdict
 from clusterspec.reports.past import Past
+from clusterspec.state import atomic
 
 VERDICTS, FINGERPRINTS, EVIDENCE = 400, 100, 20
 _OBSERVED = frozenset({Verdict.PASS, Verdict.FAIL, Verdict.UNKNOWN})
@@ -68,7 +69,7 @@ def _keep_verdicts(folder: Path, also: Sequence[str]) -> None:
         return
     if not history.is_judged(folder):
         results = json.dumps(history.document(folder), indent=1, ensure_ascii=False)
-        store.write_unchecked(folder / store.RESULTS_FILE, results.encode("utf-8", "backslashreplace"))
+        atomic.write(folder / store.RESULTS_FILE, results.encode("utf-8", "backslashreplace"))
     for each in others:
         if each.is_dir():
             shutil.rmtree(each, ignore_errors=True)

@@ -13,10 +13,11 @@ from typing import Any, TypeVar
 
 from pydantic import TypeAdapter, ValidationError
 
-from clusterspec import formats
 from clusterspec.reports.model import SCHEMA, Run
+from clusterspec.state.formats import KEY, Format, Unreadable
 
 T = TypeVar("T")
+FORMAT = Format("run", SCHEMA)
 _SURROGATE = re.compile("[\ud800-\udfff]")
 
 
@@ -63,10 +64,10 @@ def from_json(kind: type[T], data: object) -> T:
 def _require_version(document: str | bytes) -> None:
     """Raise Malformed for a newer run, whose other differences would only hide that cause."""
     try:
-        version = json.loads(document)[formats.KEY]
+        version = json.loads(document)[KEY]
         if type(version) is int:
-            formats.require({formats.KEY: version}, SCHEMA)
-    except formats.Unknown as error:
+            FORMAT.current({KEY: version})
+    except Unreadable as error:
         raise Malformed(f"the run{str(error).removeprefix('it')}") from None
     except (ValueError, LookupError, TypeError):
         return

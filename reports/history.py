@@ -13,14 +13,15 @@ from collections.abc import Callable, Mapping
 from dataclasses import astuple, dataclass
 from functools import cache
 from pathlib import Path
-from typing import Any, TypeVar, cast
+from typing import Any, TypeVar
 
-from clusterspec import formats, text
+from clusterspec import text
 from clusterspec.reports import former, results, store
 from clusterspec.reports.findings import Seen
 from clusterspec.reports.judge import judge
 from clusterspec.reports.model import Verdict
 from clusterspec.reports.past import Past, past
+from clusterspec.state.formats import Unreadable
 
 T = TypeVar("T")
 FILE = "history.sqlite"
@@ -232,18 +233,10 @@ def document(folder: Path) -> Mapping[str, Any]:
     Raises ``store.UnreadableRun``.
     """
     if is_judged(folder):
-        file = folder / store.RESULTS_FILE
         try:
-            found = json.loads(file.read_bytes())
-        except (OSError, ValueError, RecursionError) as problem:
-            raise store.UnreadableRun(f"{file} cannot be read: {problem}") from problem
-        if not isinstance(found, dict):
-            raise store.UnreadableRun(f"{file} holds no results.")
-        found = cast("dict[str, Any]", found)
-        try:
-            formats.require(found, results.VERSION)
-        except formats.Unknown as problem:
-            raise store.UnreadableRun(f"{file} cannot be read: {problem}") from None
+            found = results.FORMAT.read(folder / store.RESULTS_FILE, results.FORMAT.versioned)
+        except Unreadable as problem:
+            raise store.UnreadableRun(str(problem)) from None
         return found if "roots" in found else former.results(found)
     run = store.load(folder)
     return results.results(run, judge(run))

@@ -13,6 +13,7 @@ from clusterspec.reports import publish, store, unfinished
 from clusterspec.reports.model import Run
 from clusterspec.reports.past import Past
 from clusterspec.reports.recorder import Recorder
+from clusterspec.state import atomic
 
 _SHARE = 0.01
 """The page takes at most this share of one processor, unless it would then seem to be of a run that has stopped."""
@@ -83,7 +84,7 @@ class LivePage:
         folder = self._recorder.folder
         for place in publish.places(self._recorder.out, folder):
             placed = page if place == folder else page.replace(b'<a href="../', b'<a href="runs/')
-            store.write_unchecked(place / publish.PAGE, placed)
+            atomic.write(place / publish.PAGE, placed)
 
     def _remove(self) -> None:
         """An older page may be of another run, or have a secret that is known by now."""

@@ -11,6 +11,7 @@ from pathlib import Path
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import attachments, codec, publish, store
 from clusterspec.reports.model import Run, Scenario, Verdict
+from clusterspec.state import atomic
 
 
 def merge(out: Path, parts: Mapping[Path, str], selection: str, *, broken_off: Iterable[Path] = ()) -> Run:
@@ -36,10 +37,10 @@ def merge(out: Path, parts: Mapping[Path, str], selection: str, *, broken_off: I
     for folder, scenario in kept.values():
         _copy_evidence(scenario, folder, into)
     for fingerprint in [file for folder in runs if (file := folder / store.FINGERPRINT_FILE).is_file()][:1]:
-        store.write_unchecked(into / store.FINGERPRINT_FILE, fingerprint.read_bytes())
+        atomic.write(into / store.FINGERPRINT_FILE, fingerprint.read_bytes())
     record = json.dumps(codec.to_json(merged), ensure_ascii=False).encode("utf-8", "backslashreplace")
     # Each part has been redacted and scanned when it was written.
-    store.write_unchecked(into / store.RUN_FILE, record)
+    atomic.write(into / store.RUN_FILE, record)
     publish.publish(out, into, merged, Redactor())
     return merged
 
@@ -81,4 +82,4 @@ def _every(groups: Iterable[tuple[codec.T, ...]]) -> tuple[codec.T, ...]:
 def _copy_evidence(scenario: Scenario, folder: Path, into: Path) -> None:
     for each in attachments.of_scenario(scenario):
         if (content := attachments.content(folder, each)) is not None and each.path:
-            store.write_unchecked(into / each.path, content)
+            atomic.write(into / each.path, content)

@@ -14,6 +14,7 @@ from clusterspec.reports.history import History, consult, whole
 from clusterspec.reports.judge import Judged, judge
 from clusterspec.reports.model import Run, Scenario
 from clusterspec.reports.past import Past
+from clusterspec.state import atomic
 
 Renderer = Callable[[Run, Judged, Path, Redactor], str]
 
@@ -55,7 +56,7 @@ def publish(
                 link, moved = f'href="{PYTEST_PAGE}"', f'href="runs/{folder.name}/{PYTEST_PAGE}"'
                 document = document.replace(link.encode(), moved.encode())
             for place in copies:
-                store.write_unchecked(place / name, document)
+                atomic.write(place / name, document)
         except Exception as problem:  # noqa: BLE001 - one broken document must not prevent the others
             problems.append(redactor.text(_message(name, problem)))
             for place in every:

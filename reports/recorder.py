@@ -25,6 +25,7 @@ from clusterspec.reports import archive, codec, ignoring, publish, store
 from clusterspec.reports.attachments import Evidence
 from clusterspec.reports.judge import Judged, judge
 from clusterspec.reports.model import Fact, Phase, Run, Scenario, Step, Verdict
+from clusterspec.state import atomic
 
 NOT_REACHED = "The run ended before this scenario was reached."
 UNFINISHED = "The run ended while this scenario was running."
@@ -322,9 +323,7 @@ class Recorder:
         own = b", ".join(b'"%s": %s' % (name.encode(), encoded) for name, encoded in self._own_fields())
         body = b",\n".join(self._written.values())
         try:
-            store.write_unchecked(
-                self.folder / store.RUN_FILE, b'{%s, "scenarios": [\n%s\n]}\n' % (own, body)
-            )
+            atomic.write(self.folder / store.RUN_FILE, b'{%s, "scenarios": [\n%s\n]}\n' % (own, body))
         except OSError as problem:
             self._note(store.unwritten(problem))
 

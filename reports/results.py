@@ -13,9 +13,11 @@ from clusterspec.reports.digest import digest
 from clusterspec.reports.judge import Judged, Result, profiles
 from clusterspec.reports.model import Run, Scenario, Verdict
 from clusterspec.reports.pins import pinned
+from clusterspec.state.formats import Format
 
 SCHEMA_FILE = Path(__file__).with_name("results.schema.json")
 VERSION = 1
+FORMAT = Format("file of results", VERSION)
 
 
 def render(run: Run, judged: Judged, _folder: Path, _redactor: Redactor) -> str:

@@ -1,4 +1,4 @@
-"""The files of a run, and the only function that writes them.
+"""The files of a run, and the function that writes them without secrets.
 
 ::
 
@@ -11,14 +11,12 @@
 
 Of older runs only ``results.json`` is left (``reports.archive``).
 
-Run ids sort by time. A file is written under another name and then renamed, so that a reader, or a kill, finds
-the old file or the new one, never a partial one.
+Run ids sort by time.
 """
 
 from __future__ import annotations
 
 import contextlib
-import os
 import re
 import secrets
 from collections.abc import Callable, Iterable
@@ -28,6 +26,7 @@ from pathlib import Path
 from clusterspec.redaction.redactor import Redactor, SecretFound
 from clusterspec.reports import codec, former
 from clusterspec.reports.model import Run
+from clusterspec.state import atomic
 
 RUN_FILE = "run.json"
 RESULTS_FILE = "results.json"
@@ -63,18 +62,7 @@ def write(path: Path, content: str | bytes, redactor: Redactor, where: Callable[
     if names := redactor.leaks_packed(data):
         path.unlink(missing_ok=True)
         raise SecretFound(path.name, names, where())
-    write_unchecked(path, data)
-
-
-def write_unchecked(path: Path, data: bytes) -> None:
-    """Write a file atomically. Only for content that has been checked for secrets."""
-    path.parent.mkdir(parents=True, exist_ok=True)
-    beside = path.with_name(f".{path.name}.{os.getpid()}.tmp")
-    try:
-        beside.write_bytes(data)
-        beside.replace(path)
-    finally:
-        beside.unlink(missing_ok=True)
+    atomic.write(path, data)
 
 
 def unwritten(problem: OSError) -> str:

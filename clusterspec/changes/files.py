@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import gzip
 import json
-import zlib
 from dataclasses import asdict
 from functools import cache
 from pathlib import Path
@@ -12,25 +11,28 @@ from typing import Any
 
 from pydantic import TypeAdapter
 
-from clusterspec import formats
 from clusterspec.changes.model import Fingerprint, State, read_ref
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import store
+from clusterspec.state import atomic
+from clusterspec.state.formats import Format, Unreadable
 
-SCHEMA = 1
 FILE = store.FINGERPRINT_FILE
 _LARGEST_BYTES = 256 * 1024 * 1024
 """Unpacked."""
 
 
-class Unreadable(ValueError):
-    """A file is no fingerprint that this release can read."""
+def _unpacked(file: Path) -> object:
+    with gzip.open(file) as packed:
+        return json.loads(packed.read(_LARGEST_BYTES))
+
+
+FORMAT = Format("fingerprint", load=_unpacked)
 
 
 def save(fingerprint: Fingerprint, file: Path, redactor: Redactor | None = None) -> None:
     """Write the file. Raises OSError, or `SecretFound` if it would have a secret that the redactor cannot remove."""
     document = {
-        formats.KEY: SCHEMA,
         "taken": fingerprint.taken,
         "cluster": fingerprint.cluster,
         "key": fingerprint.key,
@@ -40,13 +42,13 @@ def save(fingerprint: Fingerprint, file: Path, redactor: Redactor | None = None)
         "controllers": fingerprint.controllers,
         "objects": {str(ref): _of_state(state) for ref, state in fingerprint.objects.items()},
     }
-    content = json.dumps(document, separators=(",", ":"), default=str)
+    content = json.dumps(FORMAT.versioned(document), separators=(",", ":"), default=str)
     redactor = redactor or Redactor()
     if redactor.leaks(content.encode()):
         content = json.dumps(_redacted(json.loads(content), redactor), separators=(",", ":"))
         store.write(file, gzip.compress(content.encode(), mtime=0), redactor, list)
     else:
-        store.write_unchecked(file, gzip.compress(content.encode(), compresslevel=6, mtime=0))
+        atomic.write(file, gzip.compress(content.encode(), compresslevel=6, mtime=0))
 
 
 def _of_state(state: State) -> dict[str, object]:
@@ -70,17 +72,7 @@ def _redacted(document: dict[str, Any], redactor: Redactor) -> dict[str, Any]:
 
 def load(file: Path) -> Fingerprint:
     """Read the file. Raises ``Unreadable``."""
-    try:
-        with gzip.open(file) as packed:
-            document = json.loads(packed.read(_LARGEST_BYTES))
-        formats.require(document, SCHEMA)
-        return _adapter().validate_python(_with_refs(document))
-    except formats.Unknown as error:
-        raise Unreadable(f"{file} cannot be read: {error}") from None
-    except OSError as error:
-        raise Unreadable(f"{file} cannot be read: {error.strerror or error}") from None
-    except (ValueError, LookupError, TypeError, AttributeError, EOFError, RecursionError, zlib.error):
-        raise Unreadable(f"{file} cannot be read: it is not a whole fingerprint") from None
+    return FORMAT.read(file, lambda document: _adapter().validate_python(_with_refs(document)))
 
 
 def of_run(folder: Path) -> Fingerprint | None:

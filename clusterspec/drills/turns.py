@@ -2,18 +2,17 @@
 
 from __future__ import annotations
 
-import fcntl
-import json
 from collections.abc import Collection, Iterable
 from pathlib import Path
 
-from clusterspec import formats, text
+from clusterspec import text
 from clusterspec.health.backups import restores
 from clusterspec.health.backups.restores import Drilled
-from clusterspec.probes.jsonobjects import parsed
-from clusterspec.reports import store
 from clusterspec.reports.model import Verdict
+from clusterspec.state import locks
+from clusterspec.state.formats import Format, Unreadable
 
+FORMAT = Format("turn of drills")
 _RED = (Verdict.FAIL.value, Verdict.UNKNOWN.value)
 
 
@@ -37,8 +36,8 @@ def _file(out: Path, inventory: str) -> Path:
 def resting(out: Path, inventory: str, night: str) -> list[str] | None:
     """Return the drills that a night leaves out; None until `decide` was called for it."""
     try:
-        document = parsed(_file(out, inventory).read_bytes()) or {}
-    except OSError:
+        document = FORMAT.read(_file(out, inventory), dict)
+    except Unreadable:  # it is of use for one night only
         return None
     return document.get("resting") if document.get("night") == night else None
 
@@ -49,13 +48,9 @@ def decide(out: Path, inventory: str, night: str, drills: Collection[str], numbe
     out: the folder of saved runs. inventory: the name of its file. Raises OSError.
     """
     file = _file(out, inventory)
-    file.parent.mkdir(parents=True, exist_ok=True)
-    with file.with_suffix(".lock").open("a") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
+    with locks.exclusive(file.with_suffix(".lock")):
         found = resting(out, inventory, night)
         if found is None:
             found = sorted(set(drills) - set(taken(drills, restores.every(out, inventory), number)))
-            store.write_unchecked(
-                file, json.dumps({formats.KEY: 1, "night": night, "resting": found}).encode()
-            )
+            FORMAT.write(file, {"night": night, "resting": found})
     return found

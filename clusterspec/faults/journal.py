@@ -12,16 +12,15 @@ import json
 import os
 import re
 from collections.abc import Generator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import Any
 
-from clusterspec import formats
 from clusterspec.faults.fault import SavedState
-from clusterspec.inventory.problem import readable
+from clusterspec.inventory.problem import refusing_unreadable
+from clusterspec.state.formats import Format
 
-SCHEMA = 1
+FORMAT = Format("entry of the journal of faults")
 _SLUG = re.compile(r"[a-z0-9_]+")
 
 
@@ -58,14 +57,8 @@ def entry(folder: Path, fault: str, memo: SavedState, identity: str = "") -> Gen
     folder.mkdir(parents=True, exist_ok=True, mode=0o700)
     now = datetime.now(UTC).isoformat(timespec="seconds")
     made = Entry(folder / f"{fault}.json", fault, memo, now, identity)
-    said = {
-        formats.KEY: SCHEMA,
-        "fault": made.fault,
-        "started": made.started,
-        "identity": identity,
-        "memo": memo,
-    }
-    text = json.dumps(said, indent=1)
+    content = {"fault": made.fault, "started": made.started, "identity": identity, "memo": memo}
+    text = json.dumps(FORMAT.versioned(content), indent=1)
     # Written and locked under a temporary name: no process sees a partial entry, or one without a lock.
     fresh = folder / f".{fault}.{os.getpid()}"
     with fresh.open("w", encoding="utf-8") as file:
@@ -97,7 +90,13 @@ def _take(held: contextlib.ExitStack, file: Path) -> Entry | None:
             return None  # just removed, or locked by another process
         if not file.exists():
             return None
-        data: dict[str, Any] = json.load(handle)
-        readable(file, data, SCHEMA)
+        with refusing_unreadable():
+            # By the handle, since only that file is locked.
+            found = replace(FORMAT, load=lambda _: json.load(handle)).read(
+                file,
+                lambda data: Entry(
+                    file, data["fault"], data["memo"], data["started"], data.get("identity", "")
+                ),
+            )
         held.push(mine.pop_all())
-        return Entry(file, data["fault"], data["memo"], data["started"], data.get("identity", ""))
+        return found

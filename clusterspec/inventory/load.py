@@ -9,7 +9,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import cast
 
-from clusterspec import formats, userfiles
+from clusterspec import userfiles
 from clusterspec.inventory import checks, expectations, spellings
 from clusterspec.inventory.cluster import Accepted
 from clusterspec.inventory.errors import InventoryError, InventoryErrors
@@ -18,9 +18,10 @@ from clusterspec.inventory.grammar import keys
 from clusterspec.inventory.kinds import Origin
 from clusterspec.inventory.model import Inventory
 from clusterspec.inventory.read import MOST, UNKNOWN_KEY, read, slips
+from clusterspec.state.formats import KEY, Format
 from clusterspec.text import clean, listed
 
-SCHEMA = 1
+FORMAT = Format("inventory")
 _ALLOWED = "an inventory: a TOML file in UTF-8"
 _OF_A_CHECK = {"accepted": "accepted", **{key: f"cluster.{key}" for key in expectations.KEYS}}
 """The keys that a check reads, with their paths."""
@@ -55,7 +56,7 @@ def load(path: Path, *, destroyed: bool = False, note: Callable[[str], object] =
 def checked(document: dict[str, object], path: Path, *, destroyed: bool = False) -> Inventory:
     """Return the inventory of a parsed document that is, or will be, at this path. Raises as `load`."""
     _refuse_newer(document, path)
-    fields, twice = spellings.as_fields({formats.KEY: SCHEMA, **document})
+    fields, twice = spellings.as_fields(FORMAT.versioned(document))
     sections, findings = read(fields, Origin(path.absolute().parent, destroyed))
     findings += [*twice, *checks.run(sections, findings)]
     if findings:
@@ -64,11 +65,11 @@ def checked(document: dict[str, object], path: Path, *, destroyed: bool = False)
 
 
 def _refuse_newer(document: dict[str, object], path: Path) -> None:
-    version = document.get(formats.KEY)
-    if type(version) is int and SCHEMA < version < sys.maxsize:
+    version = document.get(KEY)
+    if type(version) is int and FORMAT.version < version < sys.maxsize:
         # Its other differences would only hide this cause.
-        allowed = f"{SCHEMA}; a newer inventory needs a newer clusterspec"
-        raise InventoryErrors([InventoryError(str(path), formats.KEY, str(version), allowed)])
+        allowed = f"{FORMAT.version}; a newer inventory needs a newer clusterspec"
+        raise InventoryErrors([InventoryError(str(path), KEY, str(version), allowed)])
 
 
 def _errors(findings: list[Finding], document: dict[str, object], path: Path) -> InventoryErrors:

@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from pathlib import Path
-from typing import Any
+import contextlib
+from collections.abc import Generator
 
-from clusterspec import formats
+from clusterspec.state.formats import Newer, Unreadable
 
 
 class Problem(Exception):
@@ -28,11 +27,12 @@ class Refusal(Problem):
     """Nothing was done on purpose: consent is missing, it is another cluster, or another run is in progress."""
 
 
-def readable(file: Path, document: Mapping[str, Any], newest: int) -> None:
-    """Raise Problem if what a file contains has a newer version than this release knows."""
+@contextlib.contextmanager
+def refusing_unreadable() -> Generator[None]:
+    """Raise Problem for a stored file that is damaged or newer, where nothing may go on without it."""
     try:
-        formats.require(document, newest)
-    except formats.Unknown as error:
-        raise Problem(
-            f"{file} cannot be read: {error}", "use the release that wrote it, or a later one"
-        ) from None
+        yield
+    except Newer as error:
+        raise Problem(str(error), "use the release that wrote it, or a later one") from None
+    except Unreadable as error:
+        raise Problem(str(error), "correct or restore it") from None

@@ -7,12 +7,13 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, cast
 
-from clusterspec import formats, paths, userfiles
+from clusterspec import paths, userfiles
 from clusterspec.inventory.errors import shown
 from clusterspec.inventory.finding import Finding
 from clusterspec.reports.model import Roadmap, RoadmapLine
+from clusterspec.state.formats import KEY, Format, Unreadable
 
-SCHEMA = 1
+FORMAT = Format("roadmap")
 SHIPPED = "platform"
 """The name of the roadmap that comes with the specification."""
 MOST_LINES = 1000
@@ -44,11 +45,10 @@ def read(named: str | Path) -> Roadmap:
     """Return a roadmap whose lines have their scenarios as they are written. Raises Invalid, with every error."""
     file = file_of(named)
     try:
-        document = userfiles.toml(file)
-        formats.require(document, SCHEMA)
+        document = FORMAT.current(userfiles.toml(file))
     except userfiles.Unreadable as error:
         raise Invalid(file, [Finding("", str(error), _ALLOWED)]) from None
-    except formats.Unknown as error:
+    except Unreadable as error:
         raise Invalid(file, [Finding("", f"a file that cannot be read: {error}", _ALLOWED)]) from None
     except OSError as error:
         raise Invalid(
@@ -67,7 +67,7 @@ def read(named: str | Path) -> Roadmap:
 
 
 def _errors(document: dict[str, Any]) -> Iterator[Finding]:
-    yield from _keys("", document, (formats.KEY, "title", "sections"))
+    yield from _keys("", document, (KEY, "title", "sections"))
     yield from _text("title", document.get("title", "Roadmap"))
     sections = _tables(document.get("sections"))
     if not sections:

@@ -2,18 +2,16 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from clusterspec.inventory.problem import Problem
 from clusterspec.nightly.outcome import Night, Outcome
-from clusterspec.reports import codec, store
+from clusterspec.reports import codec
 from clusterspec.reports.findings import Seen
+from clusterspec.state.formats import Document, Format, Newer
 
-SCHEMA = 2
-"""The version of the file. One without a version is of the first, which lacks ``told`` and ``alarmed``."""
 MAINTENANCE = "maintenance"
 """Takes the place of the outcome of a night in a maintenance window, so that no alert follows from it."""
 
@@ -68,29 +66,23 @@ class Memory:
         return self.told.get(fingerprint, "") if self.told else self.announced
 
 
-@dataclass(frozen=True, slots=True)
-class _Version:
-    schema: int = 1
+def _with_alarm(document: Document) -> Document:
+    """Version 1 lacks ``told`` and ``alarmed``."""
+    last_green = document.get("ended", {}).get(Outcome.GREEN.word, 0.0)
+    return {**document, "alarmed": last_green < document.get("finished", 0.0)}
+
+
+FORMAT = Format("memory of nights", 2, migrations={1: _with_alarm})
 
 
 def read(file: Path) -> Memory:
     """Return what the file remembers; nothing if it is missing or broken. Raises ``Problem`` if it is too new."""
     try:
-        content = file.read_bytes()
-        schema = codec.from_json(_Version, content).schema
-        if schema > SCHEMA:
-            raise Problem(
-                f"{file} has schema {schema}, and this version reads up to {SCHEMA}",
-                "upgrade clusterspec, or remove the file",
-            )
-        known = codec.from_json(Memory, content)
-    except (OSError, ValueError, RecursionError):
-        return Memory()
-    if schema == 1:
-        return replace(known, alarmed=known.ended.get(Outcome.GREEN.word, 0.0) < known.finished)
-    return known
+        return FORMAT.recall(file, lambda document: codec.from_json(Memory, document)) or Memory()
+    except Newer as error:
+        raise Problem(str(error), "upgrade clusterspec, or remove the file") from None
 
 
 def write(file: Path, memory: Memory) -> None:
     """Replace the file. Raises OSError."""
-    store.write_unchecked(file, json.dumps({"schema": SCHEMA, **codec.to_json(memory)}).encode())
+    FORMAT.write(file, codec.to_json(memory))

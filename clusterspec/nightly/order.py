@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 import contextlib
-import fcntl
-from collections.abc import Generator, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import NoReturn
@@ -20,6 +19,7 @@ from clusterspec.provisioning.credentials import access, directed, secret
 from clusterspec.provisioning.existing import WrongCluster
 from clusterspec.provisioning.provider import Provider
 from clusterspec.provisioning.secret import Secret
+from clusterspec.state import locks
 
 TIERS = PROFILES
 """The former name of the profiles."""
@@ -107,17 +107,12 @@ class Order:
         """The options by which a run takes only this night's drills. night: the same in all its runs."""
         return f"--drill-turn={night}", f"--drill-memory={self.out}"
 
-    @contextlib.contextmanager
-    def alone(self) -> Generator[None]:
+    def alone(self) -> contextlib.AbstractContextManager[None]:
         """Hold the lock of this inventory. Raises ``Refused`` if another night holds it."""
         file = self.out / "nights" / f"{self.file.stem}.lock"
-        file.parent.mkdir(parents=True, exist_ok=True)
-        with file.open("a") as lock:
-            try:
-                fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            except BlockingIOError:
-                raise Refused(f"Another run of {self.file} is in progress: it holds {file}.") from None
-            yield
+        return locks.exclusive(
+            file, busy=Refused(f"Another run of {self.file} is in progress: it holds {file}.")
+        )
 
     def preflight(self) -> tuple[str, ...]:
         """Try what the run needs; return a sentence for each thing that is missing. Raises as ``admit``."""

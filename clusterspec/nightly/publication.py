@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from clusterspec.reports import publish, store
+from clusterspec.state import atomic
 
 _ENDS = {".html": b"</html>", ".json": b"}", ".svg": b"</svg>", ".xml": b"</testsuites>"}
 """The last characters of a complete document."""
@@ -45,7 +46,7 @@ def _shown(name: str, content: bytes, places: list[Path]) -> Iterator[str]:
         file = place / name
         try:
             if not file.is_file() or file.read_bytes() != content:
-                store.write_unchecked(file, content)
+                atomic.write(file, content)
             if file.read_bytes() != content:
                 yield f"The report {name} in {place} differs from what was written."
         except OSError as problem:

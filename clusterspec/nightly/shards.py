@@ -25,12 +25,15 @@ from clusterspec.nightly.order import Order, Refused, Shard
 from clusterspec.nightly.profiles import PROFILES
 from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
 from clusterspec.reports import codec, merging, store
+from clusterspec.state import atomic
+from clusterspec.state.formats import Format, Newer, Unreadable
 
 _ALONE = "bootstrap or disruptive"
 """Scenarios that are never divided: the process that joins the shards runs them when all others have ended."""
 _LOOK = 2.0
 """Seconds between two looks at what the shards have left."""
 _LEFT = "left.json"
+FORMAT = Format("result of a shard")
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,7 +42,7 @@ class Left:
 
     run: str = ""
     blind: tuple[str, ...] = ()
-    schema: int = 1
+    schema: int = FORMAT.version
 
 
 def run(order: Order, shard: Shard) -> Judgement:
@@ -136,7 +139,7 @@ def _durations(order: Order, shard: Shard) -> Path:
         with suppress(store.UnreadableRun):
             last = store.load(next(iter(store.folders(order.out)), order.out))
             seconds = {each.node: each.seconds for each in last.scenarios if each.seconds}
-        store.write_unchecked(own, json.dumps(seconds).encode())
+        atomic.write(own, json.dumps(seconds).encode())
         with suppress(FileExistsError):
             os.link(own, file)
     return file
@@ -148,15 +151,16 @@ def _folder(order: Order, shard: Shard) -> Path:
 
 def _leave(folder: Path, found: Judgement) -> None:
     left = Left(found.run.id if found.run else "", found.blind)
-    store.write_unchecked(folder / _LEFT, json.dumps(codec.to_json(left)).encode())
+    FORMAT.write(folder / _LEFT, codec.to_json(left))
 
 
 def _read(folder: Path) -> Left:
     try:
-        left = codec.from_json(Left, (folder / _LEFT).read_bytes())
-    except (OSError, ValueError) as problem:
-        return Left(blind=(text.sentence(f"What it has left cannot be read: {problem}"),))
-    return left if left.schema <= Left().schema else Left(blind=("It has a newer version of clusterspec.",))
+        return FORMAT.read(folder / _LEFT, lambda document: codec.from_json(Left, document))
+    except Newer:
+        return Left(blind=("It has a newer version of clusterspec.",))
+    except Unreadable as problem:
+        return Left(blind=(text.sentence(f"What it has left cannot be read: {problem.why}"),))
 
 
 def _forget_others(order: Order, end: Shard) -> None:

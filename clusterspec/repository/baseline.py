@@ -17,9 +17,11 @@ from clusterspec.repository import stored
 from clusterspec.repository.reading import paths
 from clusterspec.repository.rule import Finding, Unsure
 from clusterspec.repository.values import Unread
+from clusterspec.state import atomic
+from clusterspec.state.formats import Format
 
 NAME = "clusterspec-baseline.toml"
-SCHEMA = 1
+FORMAT = Format("baseline")
 _CHANGES = re.compile(
     r"(?<=\.yaml):\d+|(?<=\.yml):\d+| and \d+ more$|, and there is .*|: not rendered here: .*|\b0xc[0-9a-f]{9}\b"
 )
@@ -55,7 +57,7 @@ def identity(rule: str, each: Finding | Unsure | Unread) -> Entry:
 
 def load(path: Path, shown: str) -> Counter[Entry]:
     """Read a baseline. Raises ``stored.BadFile``."""
-    document = stored.toml(path, shown, SCHEMA, stored.LARGEST)[0]
+    document = stored.toml(path, shown, FORMAT, stored.LARGEST)[0]
     listed = document.pop("findings", None)
     if document or not isinstance(listed, list) or not all(map(_is_entry, listed)):
         raise stored.BadFile(f"{shown}: it is no baseline; --write-baseline writes it anew")
@@ -76,8 +78,10 @@ def write(path: Path, entries: Iterable[Entry]) -> None:
         ", ".join(f"{key} = {json.dumps(value, ensure_ascii=False)}" for key, value in each._asdict().items())
         for each in sorted(entries)
     )
-    lines = ["# Written by: clusterspec decisions --write-baseline", f"schema = {SCHEMA}", "findings = ["]
-    beside = path.with_name(f".{path.name}.new")
+    lines = [
+        "# Written by: clusterspec decisions --write-baseline",
+        f"schema = {FORMAT.version}",
+        "findings = [",
+    ]
     text = "\n".join([*lines, *(f"  {{ {row} }}," for row in rows), "]\n"])
-    beside.write_text(text.replace("\x7f", "\\u007f"), encoding="utf-8")  # JSON leaves it, TOML refuses it.
-    beside.replace(path)
+    atomic.write(path, text.replace("\x7f", "\\u007f").encode())  # JSON leaves it, TOML refuses it.

@@ -19,9 +19,10 @@ from pathlib import Path
 from clusterspec.repository import stored
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rule import Rule
+from clusterspec.state.formats import Format
 
 NAME = "clusterspec-decisions.toml"
-SCHEMA = 1
+FORMAT = Format("file of settings")
 ALL = "all"
 _LISTS = ("enable", "disable", "exclude", "provided")
 
@@ -57,7 +58,7 @@ class Settings:
 
 def load(path: Path, rules: Collection[str]) -> Settings:
     """Read the settings. Raises ``stored.BadFile``."""
-    document = stored.toml(path, NAME, SCHEMA)[0]
+    document = stored.toml(path, NAME, FORMAT)[0]
     wrong = [
         f"the key {key!r} is not known; there are {', '.join(_LISTS)}{stored.meant(key, _LISTS)}"
         for key in document

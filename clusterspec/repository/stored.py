@@ -7,7 +7,8 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from clusterspec import formats, userfiles
+from clusterspec import userfiles
+from clusterspec.state.formats import Format, Unreadable
 
 LARGEST = 8 * 2**20
 """Bytes: a baseline of some 40,000 findings."""
@@ -17,18 +18,18 @@ class BadFile(ValueError):
     """Such a file is wrong; the message has all that is wrong with it, a line each."""
 
 
-def toml(path: Path, shown: str, schema: int, limit: int = userfiles.LARGEST) -> tuple[dict[str, Any], str]:
+def toml(
+    path: Path, shown: str, schema: Format, limit: int = userfiles.LARGEST
+) -> tuple[dict[str, Any], str]:
     """The tables of a file without ``schema``, and its text; ``shown`` is its name in messages. Raises ``BadFile``."""
     try:
-        document, text = userfiles.toml(path, limit=limit), userfiles.text(path, limit=limit)
-        formats.require(document, schema)
-    except formats.Unknown as error:
+        document, text = schema.current(userfiles.toml(path, limit=limit)), userfiles.text(path, limit=limit)
+    except Unreadable as error:
         raise BadFile(f"{shown} cannot be read: {error}") from None
     except userfiles.Unreadable as error:
         raise BadFile(f"{shown}: it is not TOML that can be read: {error}") from None
     except OSError as error:
         raise BadFile(f"{shown}: it cannot be opened: {error.strerror}") from None
-    document.pop(formats.KEY, None)
     return document, text
 
 

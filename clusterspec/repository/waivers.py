@@ -27,9 +27,10 @@ from typing import Any
 from clusterspec.repository import stored
 from clusterspec.repository.baseline import Entry
 from clusterspec.repository.values import Place, Unread
+from clusterspec.state.formats import Format
 
 NAME = "clusterspec-waivers.toml"
-SCHEMA = 1
+FORMAT = Format("file of waivers")
 UNREAD = "unread"
 OF_A_CHANGE = ("data-is-kept", "fields-can-change")
 """The rules of ``--against``. Their waivers are needed for one change, and may stay until they expire."""
@@ -108,7 +109,7 @@ class Waivers:
 
 def load(path: Path, shown: str) -> Waivers:
     """Read a file of waivers; ``shown`` is its name in messages. Raises ``BadWaivers``."""
-    document, text = stored.toml(path, shown, SCHEMA)
+    document, text = stored.toml(path, shown, FORMAT)
     lines = [number for number, line in enumerate(text.split("\n"), 1) if _HEADER.match(line)]
     wrong = [
         f"{shown}: the key {key!r} is not known{stored.meant(key, ['waiver'])}"

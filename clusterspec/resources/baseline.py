@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterable, Mapping
 from contextlib import ExitStack
 from dataclasses import dataclass, field
@@ -10,7 +9,7 @@ from pathlib import Path
 
 from pydantic import TypeAdapter, ValidationError
 
-from clusterspec import formats, userfiles
+from clusterspec import userfiles
 from clusterspec.inventory import LeftOut
 from clusterspec.inventory.problem import Problem
 from clusterspec.probes.kubernetes import Api
@@ -19,11 +18,11 @@ from clusterspec.probes.settings.holdings import HOLDINGS
 from clusterspec.probes.settings.recorded import Settings
 from clusterspec.provisioning.secret import heard_by
 from clusterspec.provisioning.target import Target
-from clusterspec.reports import store
 from clusterspec.resources.products import SOURCES, Products
+from clusterspec.state.formats import Format
 
 SUFFIX = ".settings.json"
-SCHEMA = 1
+FORMAT = Format("file of accepted settings", indented=True)
 _ALL = (*SOURCES, HOLDINGS)
 _SHORTEST = 8
 _LARGEST = 16 * 2**20
@@ -48,10 +47,8 @@ def read(file: Path) -> dict[str, Settings]:
         return {}
     try:
         document = TypeAdapter(dict[str, object]).validate_json(userfiles.text(file, limit=_LARGEST))
-        formats.require(document, SCHEMA)
-        return dict(
-            TypeAdapter(dict[str, dict[str, dict[str, str]]]).validate_python(document.get("settings"))
-        )
+        stored = FORMAT.current(document).get("settings")
+        return dict(TypeAdapter(dict[str, dict[str, dict[str, str]]]).validate_python(stored))
     except (OSError, ValueError, userfiles.Unreadable) as error:
         why = (
             f"it holds no accepted settings ({_place(error)})"
@@ -72,10 +69,7 @@ def _place(error: ValidationError) -> str:
 
 def write(file: Path, settings: Mapping[str, Settings]) -> None:
     """Replace the file. Raises OSError."""
-    text = json.dumps(
-        {formats.KEY: SCHEMA, "settings": settings}, indent=1, sort_keys=True, ensure_ascii=False
-    )
-    store.write_unchecked(file, f"{text}\n".encode())
+    FORMAT.write(file, {"settings": settings})
 
 
 def present(target: Target, sources: Iterable[str] = _ALL) -> Present:

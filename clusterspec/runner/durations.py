@@ -23,11 +23,11 @@ from clusterspec.health.scenarios.subjects import FURTHER, SUBJECTS
 from clusterspec.provisioning.lab.artifacts import cache
 from clusterspec.provisioning.terminal import reference
 from clusterspec.provisioning.terminal.forecast import stretched
-from clusterspec.reports import store
 from clusterspec.reports.model import Run, Verdict
 from clusterspec.runner import options, places, scenarios
 from clusterspec.runner.scenarios import PHASES
 from clusterspec.runner.shared import Selected
+from clusterspec.state import atomic
 
 BUILD = "the lab is built"
 """The id of the first build of a run."""
@@ -229,7 +229,7 @@ def learn(config: pytest.Config, run: Run, build: float) -> None:
     before = _read(file)
     now = {name: round((before.get(name, seconds) + seconds) / 2, 1) for name, seconds in taken.items()}
     with contextlib.suppress(OSError):  # durations are optional
-        store.write_unchecked(file, json.dumps({**before, **now}, indent=0, sort_keys=True).encode())
+        atomic.write(file, json.dumps({**before, **now}, indent=0, sort_keys=True).encode())
 
 
 @pytest.hookimpl(optionalhook=True)

@@ -28,8 +28,9 @@ from pathlib import Path
 from typing import Any
 
 from clusterspec.probes.waiting import Progress, Timeouts, eventually
-from clusterspec.reports import codec, store
+from clusterspec.reports import codec
 from clusterspec.reports.model import Scenario
+from clusterspec.state import atomic
 
 STOPPED = "! "
 
@@ -64,7 +65,7 @@ class Shared:
             }
             for each in selected
         ]
-        store.write_unchecked(self.folder / "selection.json", json.dumps(found).encode())
+        atomic.write(self.folder / "selection.json", json.dumps(found).encode())
 
     def selection(self) -> tuple[Selected, ...]:
         """The collected scenarios; empty before ``select``."""
@@ -78,7 +79,7 @@ class Shared:
 
     def break_target(self, why: str) -> None:
         """Record why there is no target: every scenario that needs it is then not run."""
-        store.write_unchecked(self.folder / "broken", why.encode("utf-8", "backslashreplace"))
+        atomic.write(self.folder / "broken", why.encode("utf-8", "backslashreplace"))
 
     def broken(self) -> str:
         """Why there is no target; empty if there is one."""

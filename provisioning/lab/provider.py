@@ -41,7 +41,7 @@ from clusterspec.provisioning.lab.layers.api import Operations
 from clusterspec.provisioning.lab.units import discovery
 from clusterspec.provisioning.lab.variants.tailnet import control
 from clusterspec.provisioning.target import Target
-from clusterspec.reports import store
+from clusterspec.state import atomic
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Sequence
@@ -370,9 +370,9 @@ class LabProvider:
         """Write the files by which the lab counts as running and can be attached to."""
         identity = kubernetes.identity(lab.api())
         # At once each: scenarios attach while the second bootstrap runs.
-        store.write_unchecked(self._recorded, json.dumps(asdict(lab.artifacts), default=str).encode())
-        store.write_unchecked(self.state / "identity", identity.encode())
-        store.write_unchecked(self.state / "variants", " ".join(self.variants).encode())
+        atomic.write(self._recorded, json.dumps(asdict(lab.artifacts), default=str).encode())
+        atomic.write(self.state / "identity", identity.encode())
+        atomic.write(self.state / "variants", " ".join(self.variants).encode())
         if not variants.standalone(self.variants):
             attached = as_existing(
                 self.inventory,

@@ -7,20 +7,20 @@ import json
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, cast
+from typing import Any
 
-from clusterspec import formats
 from clusterspec.inventory import Inventory
-from clusterspec.inventory.problem import Problem, Refusal, readable
+from clusterspec.inventory.problem import Problem, Refusal, refusing_unreadable
 from clusterspec.provisioning.consent import OPTION, PLAN_OPTION
-from clusterspec.provisioning.rebuild import gate, live, sentinels, shell, watch
+from clusterspec.provisioning.rebuild import gate, live, sentinels, shell
 from clusterspec.provisioning.rebuild.gate import Deletion
 from clusterspec.provisioning.rebuild.journal import Journal
 from clusterspec.provisioning.rebuild.site import Site
 from clusterspec.provisioning.rebuild.states import Layer
 from clusterspec.provisioning.rebuild.tool import sealed
+from clusterspec.state.formats import Format
 
-SCHEMA = 1
+FORMAT = Format("agreement", indented=True, private=True)
 Obstacles = Callable[[Path], Sequence[str]]
 """Finds what in the files of a checkout would let its rebuild fail."""
 _FILE = "agreement.json"
@@ -89,7 +89,6 @@ def propose(site: Site, identity: str, obstacles: Obstacles | None = None) -> Ag
         raise Problem("no ephemeral layer has resources", "run your procedure: there is nothing to destroy")
     site.intact(kept)
     content = {
-        formats.KEY: SCHEMA,
         "cluster": site.name,
         "identity": identity,
         "commit": site.checkout.published(),
@@ -155,11 +154,7 @@ def _plans(site: Site, journal: Journal) -> tuple[dict[str, Any], list[Mapping[s
 
 
 def _saved(journal: Journal, content: Mapping[str, Any]) -> Agreement:
-    data, new = json.dumps(content, indent=1, sort_keys=True).encode(), journal.folder / f"{_FILE}.new"
-    new.unlink(missing_ok=True)
-    with watch.private(new) as file, open(file, "wb", closefd=False) as out:
-        out.write(data)
-    new.replace(journal.folder / _FILE)
+    data = FORMAT.write(journal.folder / _FILE, content)
     journal.write("planned")
     return Agreement(hashlib.sha256(data).hexdigest(), content)
 
@@ -167,8 +162,13 @@ def _saved(journal: Journal, content: Mapping[str, Any]) -> Agreement:
 def of(journal: Journal) -> Agreement:
     """Return the agreement of a rebuild that has begun."""
     data = (journal.folder / _FILE).read_bytes()
-    readable(journal.folder / _FILE, content := json.loads(data), SCHEMA)
-    return Agreement(hashlib.sha256(data).hexdigest(), content)
+    return Agreement(hashlib.sha256(data).hexdigest(), _content(journal.folder / _FILE, data))
+
+
+def _content(file: Path, data: bytes) -> Mapping[str, Any]:
+    """The file is read once, so that the digest is that of this content."""
+    with refusing_unreadable():
+        return FORMAT.current(json.loads(data), file)
 
 
 def find(site: Site, digest: str) -> tuple[Journal, Agreement]:
@@ -177,8 +177,7 @@ def find(site: Site, digest: str) -> tuple[Journal, Agreement]:
         file = journal.folder / _FILE
         data = file.read_bytes() if file.exists() else b""
         if data and hashlib.sha256(data).hexdigest() == digest:
-            content = cast("Mapping[str, Any]", json.loads(data))
-            readable(file, content, SCHEMA)
+            content = _content(file, data)
             built = (journal.last("built") or content)["identity"]
             if content["cluster"] != site.name:
                 break
@@ -198,7 +197,7 @@ def successor(inventory: Inventory) -> str | None:
     for journal in Journal.all(inventory.cluster.name):
         built, file = journal.last("built"), journal.folder / _FILE
         if built and file.exists():
-            readable(file, content := json.loads(file.read_bytes()), SCHEMA)
+            content = _content(file, file.read_bytes())
             identity = built["identity"] if content["identity"] == identity else identity
     return identity
 

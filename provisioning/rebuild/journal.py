@@ -12,14 +12,14 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any, cast
 
-from clusterspec import formats
-from clusterspec.inventory.problem import Problem, readable
+from clusterspec.inventory.problem import Problem, refusing_unreadable
 from clusterspec.provisioning.rebuild import watch
+from clusterspec.state.formats import Format
 
 Entry = Mapping[str, Any]
 _PRIVATE_FOLDER = 0o700
-SCHEMA = 1
-"""The version of the journal, in its first entry."""
+FORMAT = Format("journal of a rebuild")
+"""Its version is in its first entry."""
 COMPLETE = "complete"
 UNDONE = "undone"
 """The entry by which a phase that was done has to be done again."""
@@ -72,7 +72,8 @@ class Journal:
         for line in complete.splitlines():
             with contextlib.suppress(json.JSONDecodeError):  # the same, and a later process has written on
                 entries.append(cast("Entry", json.loads(line)))
-        readable(folder / "journal.jsonl", entries[0] if entries else {}, SCHEMA)
+        with refusing_unreadable():
+            FORMAT.current(entries[0] if entries else {}, folder / "journal.jsonl")
         return cls(folder, entries)
 
     @property
@@ -88,7 +89,7 @@ class Journal:
 
     def write(self, what: str, **more: Any) -> None:
         """Append an entry; it is on disk when this returns."""
-        version = {} if self.entries else {formats.KEY: SCHEMA}
+        version = {} if self.entries else FORMAT.versioned({})
         entry = {**version, "what": what, "at": datetime.now(UTC).isoformat(), **more}
         path = self.folder / "journal.jsonl"
         torn = path.exists() and not path.read_bytes().endswith(b"\n")

@@ -2,22 +2,22 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Collection
 from contextlib import suppress
 from dataclasses import replace
 from fnmatch import fnmatchcase
 from pathlib import Path
 
-from clusterspec import formats, text
+from clusterspec import text
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import data, restores
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import table
-from clusterspec.reports import ignoring, store
+from clusterspec.reports import ignoring
+from clusterspec.state.formats import Document, Format, Newer
 
 FOLDER = "backups"
-_SCHEMA = 1
+FORMAT = Format("memory of backups")
 
 
 def recall(snapshot: Snapshot, out: Path, forget: Collection[str] = ()) -> Snapshot:
@@ -45,17 +45,17 @@ def recall(snapshot: Snapshot, out: Path, forget: Collection[str] = ()) -> Snaps
         ignoring.make(out)
         # The run itself reports a folder that cannot be written.
         with suppress(OSError):
-            store.write_unchecked(file, json.dumps({formats.KEY: _SCHEMA, "backups": now}, indent=1).encode())
+            FORMAT.write(file, {"backups": now})
     return recalled
 
 
 def _read(file: Path) -> dict[str, str] | None:
     """Return None for the file of a later release, which must stay as it is. A damaged one begins anew."""
     try:
-        document = table(json.loads(file.read_bytes()))
-        formats.require(document, _SCHEMA)
-        return {str(Ref.parse(name)): str(plan) for name, plan in table(document, "backups").items()}
-    except formats.Unknown:
+        return FORMAT.recall(file, _plans) or {}
+    except Newer:
         return None
-    except (OSError, ValueError):
-        return {}
+
+
+def _plans(document: Document) -> dict[str, str]:
+    return {str(Ref.parse(name)): str(plan) for name, plan in table(document, "backups").items()}

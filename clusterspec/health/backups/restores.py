@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 import hashlib
-import json
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-from clusterspec import formats, text
+from clusterspec import text
 from clusterspec.probes.jsonobjects import table
-from clusterspec.reports import codec, store
+from clusterspec.reports import codec
+from clusterspec.state.formats import Format, Newer
 
 _FOLDER = Path("backups", "drills")
-_SCHEMA = 1
+FORMAT = Format("result of a drill")
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,15 +47,8 @@ def _file(out: Path, inventory: str, scenario: str) -> Path:
 
 
 def _read(file: Path) -> Drilled | None:
-    """Return None for a missing or damaged file. Raises ``formats.Unknown`` for that of a later release."""
-    try:
-        document = table(json.loads(file.read_bytes()))
-        formats.require(document, _SCHEMA)
-        return codec.from_json(Drilled, table(document, "drill"))
-    except formats.Unknown:
-        raise
-    except (OSError, ValueError, TypeError):
-        return None
+    """Return None for a missing or damaged file. Raises ``Newer`` for that of a later release."""
+    return FORMAT.recall(file, lambda document: codec.from_json(Drilled, table(document, "drill")))
 
 
 def every(out: Path, inventory: str = "") -> Iterator[Drilled]:
@@ -64,7 +57,7 @@ def every(out: Path, inventory: str = "") -> Iterator[Drilled]:
         try:
             if drilled := _read(file):
                 yield drilled
-        except formats.Unknown:
+        except Newer:
             continue
 
 
@@ -73,10 +66,10 @@ def note(out: Path, inventory: str, now: Drilled) -> None:
     file = _file(out, inventory, now.scenario)
     try:
         before = _read(file)
-    except formats.Unknown:
+    except Newer:
         return
     kept = codec.to_json(now)
     is_the_same = before and now.cluster in {"", before.cluster} and set(now.data) <= set(before.data)
     if before and is_the_same and not now.passed:
         kept = {**codec.to_json(before), "tried": now.tried, "verdict": now.verdict}
-    store.write_unchecked(file, json.dumps({formats.KEY: _SCHEMA, "drill": kept}, indent=1).encode())
+    FORMAT.write(file, {"drill": kept})

@@ -11,7 +11,6 @@ from dataclasses import asdict
 from datetime import UTC, datetime
 from pathlib import Path
 
-from clusterspec import formats
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import conditions, created
 from clusterspec.health.logs import excerpts as log_excerpts
@@ -25,10 +24,10 @@ from clusterspec.health.snapshots.omissions import LeftOut, Omissions, Omitted
 from clusterspec.health.snapshots.scrubbing import REDACTED, Scrubber
 from clusterspec.probes.jsonobjects import JsonObject, table
 from clusterspec.redaction import shapes
+from clusterspec.state import formats
 
 __all__ = [
     "LARGEST",
-    "SCHEMA",
     "Unreadable",
     "from_json",
     "load",
@@ -37,7 +36,7 @@ __all__ = [
     "save",
     "to_json",
 ]
-SCHEMA = 1
+FORMAT = formats.Format("snapshot")
 _KEYS = "namesInData"
 _KIND = "ClusterspecSnapshot"
 
@@ -130,7 +129,7 @@ def to_json(snapshot: Snapshot) -> JsonObject:
         for log in snapshot.unread_logs
     ]
     return {
-        formats.KEY: SCHEMA,
+        formats.KEY: FORMAT.version,
         "kind": _KIND,
         "taken": snapshot.taken.isoformat(),
         "namespace": snapshot.namespace,
@@ -152,7 +151,7 @@ def to_json(snapshot: Snapshot) -> JsonObject:
 
 def from_json(document: JsonObject) -> Snapshot:
     """Return the snapshot of such a document. Raises ValueError, KeyError or TypeError."""
-    formats.require(document, SCHEMA)
+    document = FORMAT.current(document)
     snapshot = Snapshot(
         [_without_redacted_data(item) for item in document["items"]],
         datetime.fromisoformat(document["taken"]).astimezone(UTC),
@@ -224,7 +223,7 @@ def load(path: Path) -> Snapshot:
         raise
     except OSError as error:
         raise Unreadable(error.strerror or "it is damaged") from None
-    except formats.Unknown as error:
+    except formats.Unreadable as error:
         raise Unreadable(str(error)) from None
     except (AttributeError, KeyError, RecursionError, TypeError, ValueError) as error:
         raise Unreadable(f"an object in it is not as the API has it ({type(error).__name__})") from None

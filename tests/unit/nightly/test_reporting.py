@@ -244,7 +244,7 @@ def test_a_newer_memory_is_reported_and_left_as_it_is(order: Order, watchers: Se
     order.memory.parent.mkdir(parents=True)
     order.memory.write_text('{"schema": 3}')
     (problem,) = reporting.end(order, GREEN)
-    assert "has schema 3, and this version reads up to 2" in problem
+    assert "has schema 3; this version reads up to 2" in problem
     assert (order.memory.read_text(), watchers.pings[-1][0]) == ('{"schema": 3}', "fail")
 
 

@@ -21,6 +21,7 @@ from clusterspec.reports.live import LivePage
 from clusterspec.reports.model import Phase, Run, Scenario, Verdict
 from clusterspec.reports.recorder import NOT_REACHED, UNFINISHED, Recorder
 from clusterspec.reports.unfinished import Bootstrap
+from clusterspec.state import atomic
 from tests.unit.reports.made import BEGAN, at, every_verdict, phases, run, scenario
 from tests.unit.reports.pictures import chromium
 from tests.unit.reports.test_documents import HOSTILE, hostile
@@ -242,7 +243,7 @@ def test_a_full_disk_leaves_no_page_of_an_earlier_run_and_raises_nothing(
         raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
 
     (tmp_path / "index.html").write_text("all is well")
-    monkeypatch.setattr(store, "write_unchecked", full)
+    monkeypatch.setattr(atomic, "write", full)
     page.start()
     assert not (tmp_path / "index.html").exists()
 

@@ -25,6 +25,7 @@ from clusterspec.reports.attachments import Evidence
 from clusterspec.reports.judge import judge
 from clusterspec.reports.model import Attachment, Observation, Phase, Run, Scenario, Verdict
 from clusterspec.reports.recorder import NOT_REACHED, UNFINISHED, Recorder
+from clusterspec.state import atomic
 from tests.unit.reports.made import at, run, save, scenario, step
 
 ROOT = Path(__file__).parents[3]
@@ -78,7 +79,7 @@ def test_a_full_disk_is_one_reason_and_leaves_no_older_page(
         raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
 
     (tmp_path / "index.html").write_text("all is well")
-    monkeypatch.setattr(store, "write_unchecked", full)
+    monkeypatch.setattr(atomic, "write", full)
     recorder.scenario_finished(scenario("a"))
     judged = recorder.run_finished()
     assert judged.red

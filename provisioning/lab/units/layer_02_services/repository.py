@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
-from clusterspec.reports import store
+from clusterspec.state import atomic
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -39,9 +39,7 @@ def publish(lab: Lab) -> str:
 
 def start(lab: Lab) -> str:
     """Commit the manifests of Flux."""
-    store.write_unchecked(
-        known_hosts(lab), git_server.known_host(lab).encode()
-    )  # scenarios may be reading it
+    atomic.write(known_hosts(lab), git_server.known_host(lab).encode())  # scenarios may be reading it
     return _commit(lab, "Flux", "Add Flux sync manifests", "add", "--all", _FLUX)
 
 

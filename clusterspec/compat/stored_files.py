@@ -1,0 +1,41 @@
+"""The checks of a file's version from before each file had a `Format`."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from pathlib import Path
+from typing import Any
+
+from clusterspec.state import atomic
+from clusterspec.state.formats import Format
+
+
+def _format(newest: int) -> Format:
+    return Format("file", newest, migrations=dict.fromkeys(range(1, newest), dict))
+
+
+def require(document: Mapping[str, Any], newest: int) -> None:
+    """Raise Unreadable unless the document has one of the versions from 1 to ``newest``."""
+    _format(newest).current(document)
+
+
+def readable(file: Path, document: Mapping[str, Any], newest: int) -> None:
+    """Raise Problem if what a file contains has a newer version than this release knows."""
+    from clusterspec.inventory.problem import refusing_unreadable  # noqa: PLC0415 - `repository` needs no inventory
+
+    with refusing_unreadable():
+        _format(newest).current(document, file)
+
+
+def write_unchecked(path: Path, data: bytes) -> None:
+    """Write a file atomically."""
+    atomic.write(path, data)
+
+
+def taking_a_version(toml: Callable[..., Any]) -> Callable[..., Any]:
+    """Let ``repository.stored.toml`` accept the number of the newest version in place of a format."""
+
+    def call(path: Path, shown: str, schema: Format | int, *given: Any, **named: Any) -> Any:
+        return toml(path, shown, _format(schema) if isinstance(schema, int) else schema, *given, **named)
+
+    return call

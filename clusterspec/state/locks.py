@@ -1,0 +1,23 @@
+"""Lets one process at a time change a stored file."""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+from collections.abc import Generator
+from pathlib import Path
+
+
+@contextlib.contextmanager
+def exclusive(lock: Path, *, busy: Exception | None = None) -> Generator[None]:
+    """Hold the lock on a file, which is made if it is missing. The kernel releases it with this process.
+
+    busy: is raised if another process holds it; without that, it is waited for.
+    """
+    lock.parent.mkdir(parents=True, exist_ok=True)
+    with lock.open("a") as held:
+        try:
+            fcntl.flock(held, fcntl.LOCK_EX | (fcntl.LOCK_NB if busy else 0))
+        except BlockingIOError as error:
+            raise busy or error from None
+        yield

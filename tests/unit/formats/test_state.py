@@ -1,0 +1,68 @@
+"""What every stored file has in common."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from clusterspec.faults import journal
+from clusterspec.inventory.problem import Problem
+from clusterspec.state import locks
+from clusterspec.state.formats import Format, Newer, Unreadable
+
+NOTES = Format(
+    "note",
+    3,
+    migrations={1: lambda old: {"words": old["text"]}, 2: lambda old: {"words": old["words"].split()}},
+)
+
+
+def words(document):
+    return document["words"]
+
+
+@pytest.mark.parametrize(
+    "stored", [{"text": "a b"}, {"schema": 2, "words": "a b"}, {"schema": 3, "words": ["a", "b"]}]
+)
+def test_each_version_is_read_as_the_newest(tmp_path, stored):
+    (tmp_path / "note").write_text(json.dumps(stored))
+    assert NOTES.read(tmp_path / "note", words) == ["a", "b"]
+
+
+@pytest.mark.parametrize(
+    "stored", ['{"text": "a', "[]", "{}", '{"schema": "3"}', '{"schema": 0}', "[" * 10**5], ids=range(6)
+)
+def test_a_damaged_file_is_refused_or_begins_anew(tmp_path, stored):
+    (tmp_path / "note").write_text(stored)
+    with pytest.raises(Unreadable, match="note cannot be read: it"):
+        NOTES.read(tmp_path / "note", words)
+    assert NOTES.recall(tmp_path / "note", words) is None
+
+
+def test_a_newer_file_never_begins_anew(tmp_path):
+    (tmp_path / "note").write_text('{"schema": 4}')
+    with pytest.raises(Newer, match="has schema 4; this version reads up to 3"):
+        NOTES.recall(tmp_path / "note", words)
+
+
+def test_a_private_file_replaces_a_public_one_and_leaves_nothing_beside_it(tmp_path):
+    file = tmp_path / "new" / "note"
+    NOTES.write(file, {"words": []})
+    written = Format("note", private=True).write(file, {"text": "ä"})
+    assert (file.read_bytes(), file.stat().st_mode & 0o777) == (written, 0o600)
+    assert ([*file.parent.iterdir()], json.loads(written)) == ([file], {"schema": 1, "text": "ä"})
+
+
+def test_a_lock_has_one_holder_at_a_time(tmp_path):
+    lock, busy = tmp_path / "new" / "lock", Problem("it is held", "")
+    with locks.exclusive(lock), pytest.raises(Problem, match="it is held"), locks.exclusive(lock, busy=busy):
+        pass
+    with locks.exclusive(lock, busy=busy):
+        assert lock.exists()
+
+
+def test_a_damaged_entry_of_a_fault_is_named(tmp_path):
+    (tmp_path / "cut.json").write_text('{"fault": "cut"}')
+    with pytest.raises(Problem, match=r"cut\.json cannot be read"), journal.abandoned(tmp_path):
+        pass
