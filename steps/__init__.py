@@ -1,4 +1,7 @@
-"""What the sentences of `features/` mean: one module a feature, and one or two lines over a probe a sentence."""
+"""What the sentences of `features/` mean: one module a feature, and one or two lines over a probe a sentence.
+
+PYTEST_DONT_REWRITE: it has no assertion, and the catalogue of rules may import it before pytest runs.
+"""
 
 from clusterspec.compat import imports
 

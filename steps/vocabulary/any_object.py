@@ -6,10 +6,13 @@ from collections.abc import Callable
 
 from pytest_bdd import given, parsers, then
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import resources
 from clusterspec.probes.cluster.resources import Resource, Served
 from clusterspec.probes.kubernetes import Api, Workload
+from clusterspec.steps.vocabulary.rules import CONDITION_NOT_MET, WORKLOAD_INCOMPLETE
 from clusterspec.steps.vocabulary.sentences import WITHIN, Sentence, quoted
 from clusterspec.steps.wiring import Wait
 
@@ -66,12 +69,13 @@ def workload_is_available(
 
     Then the StatefulSet "wiki/database" is available with at least 2 pods.
     """
-    eventually(
-        _workload(api, kind, *sentence.named(name)),
-        lambda found: _available(found, int(pods or 1)),
-        expected=f"the {kind} {sentence.text(name)} has all its pods, up to date and ready: at least {pods or 1}",
-        timeouts=sentence.timeouts(within, "workload"),
-    )
+    with blaming(WORKLOAD_INCOMPLETE, Ref(kind, *sentence.named(name))):
+        eventually(
+            _workload(api, kind, *sentence.named(name)),
+            lambda found: _available(found, int(pods or 1)),
+            expected=f"the {kind} {sentence.text(name)} has all its pods, up to date and ready: at least {pods or 1}",
+            timeouts=sentence.timeouts(within, "workload"),
+        )
 
 
 @given(_EVERY_WORKLOAD)
@@ -80,12 +84,13 @@ def every_workload_is_available(
     eventually: Wait, api: Api, sentence: Sentence, namespace: str, within: str | None
 ) -> None:
     """Then every workload in the namespace "wiki" is available."""
-    eventually(
-        lambda: kubernetes.workloads(api, sentence.text(namespace)),
-        lambda found: any(map(_available, found)) and all(each.complete for each in found),
-        expected=f"{sentence.text(namespace)} has a workload with pods, and each has all its pods",
-        timeouts=sentence.timeouts(within, "workload"),
-    )
+    with blaming(WORKLOAD_INCOMPLETE, Ref("Namespace", "", sentence.text(namespace))):
+        eventually(
+            lambda: kubernetes.workloads(api, sentence.text(namespace)),
+            lambda found: any(map(_available, found)) and all(each.complete for each in found),
+            expected=f"{sentence.text(namespace)} has a workload with pods, and each has all its pods",
+            timeouts=sentence.timeouts(within, "workload"),
+        )
 
 
 @given(_CONDITION)
@@ -104,9 +109,10 @@ def object_meets_condition(
     Then the Cluster.postgresql.cnpg.io "wiki/database" has the condition "ContinuousArchiving".
     Then the ClusterIssuer "letsencrypt" is Ready within 30 seconds.
     """
-    eventually(
-        _resource(api, kind, *sentence.named(name)),
-        lambda found: isinstance(found, Resource) and found.meets(condition or "Ready"),
-        expected=f"the {kind} {sentence.text(name)} has {condition or 'Ready'}=True",
-        timeouts=sentence.timeouts(within, "workload"),
-    )
+    with blaming(CONDITION_NOT_MET, Ref(kind, *sentence.named(name))):
+        eventually(
+            _resource(api, kind, *sentence.named(name)),
+            lambda found: isinstance(found, Resource) and found.meets(condition or "Ready"),
+            expected=f"the {kind} {sentence.text(name)} has {condition or 'Ready'}=True",
+            timeouts=sentence.timeouts(within, "workload"),
+        )

@@ -10,8 +10,11 @@ from urllib.parse import urlsplit
 
 from pytest_bdd import given, parsers, then
 
+from clusterspec.findings.blame import blaming
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.nameservers import dns, lookup
+from clusterspec.probes.oidc.walk import host_of
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.pki import tls
 from clusterspec.probes.pki.tls import Handshake
@@ -22,6 +25,12 @@ from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.pages import Page
 from clusterspec.steps.vocabulary.certificates import PORT
 from clusterspec.steps.vocabulary.names import Table
+from clusterspec.steps.vocabulary.rules import (
+    NONE_EXISTS,
+    UNEXPECTED_ANSWER,
+    UNEXPECTED_CERTIFICATE,
+    UNEXPECTED_DNS_ANSWER,
+)
 from clusterspec.steps.vocabulary.sentences import FROM, WITHIN, Sentence, quoted
 from clusterspec.steps.wiring import JudgedObjects, Wait
 from clusterspec.websites import asking, promises
@@ -30,6 +39,7 @@ from clusterspec.websites.visitor import Visitor
 _USUAL = "website_answers"
 _EVERY_SECONDS = 10.0
 """Between two rounds of all requests to a host."""
+_PUBLISH = "Publish the host with an Ingress or a route, or correct its name in the scenario."
 _URL = quoted("url")
 _ANSWERS = parsers.re(rf'{_URL} answers(?: with "(?P<text>.+)")?{FROM}')
 _STATUS = parsers.re(rf"{_URL} answers with the status (?P<status>\d\d\d){FROM}")
@@ -100,13 +110,14 @@ def url_answers(
     Then "https://wiki.{cluster.domain}/" answers with "Welcome" from the public internet.
     """
     vantage, url, text = sentence.vantage(place), sentence.url(url), sentence.text(text or "")
-    eventually(
-        lambda: pages.visit(vantage, url, trusted_roots),
-        lambda page: isinstance(page, Page) and page.served and page.has(text),
-        expected=f"{url} answers with a status 2xx{f' and “{text}”' if text else ''}",
-        timeouts=sentence.timeouts(within, _USUAL),
-        vantage=vantage.name,
-    )
+    with blaming(UNEXPECTED_ANSWER, Ref("Host", "", host_of(url))):
+        eventually(
+            lambda: pages.visit(vantage, url, trusted_roots),
+            lambda page: isinstance(page, Page) and page.served and page.has(text),
+            expected=f"{url} answers with a status 2xx{f' and “{text}”' if text else ''}",
+            timeouts=sentence.timeouts(within, _USUAL),
+            vantage=vantage.name,
+        )
 
 
 @then(_STATUS)
@@ -121,13 +132,14 @@ def url_has_status(
 ) -> None:
     """Then "https://wiki.example.org/metrics" answers with the status 404 from the VPS."""
     vantage, url = sentence.vantage(place), sentence.url(url)
-    eventually(
-        lambda: http.get(vantage, url, verify=trusted_roots),
-        lambda answer: isinstance(answer, Response) and answer.status == int(status),
-        expected=f"{url} answers with the status {status}",
-        timeouts=sentence.timeouts(within, _USUAL),
-        vantage=vantage.name,
-    )
+    with blaming(UNEXPECTED_ANSWER, Ref("Host", "", host_of(url))):
+        eventually(
+            lambda: http.get(vantage, url, verify=trusted_roots),
+            lambda answer: isinstance(answer, Response) and answer.status == int(status),
+            expected=f"{url} answers with the status {status}",
+            timeouts=sentence.timeouts(within, _USUAL),
+            vantage=vantage.name,
+        )
 
 
 @then(_REDIRECTS)
@@ -142,13 +154,14 @@ def url_redirects(
 ) -> None:
     """Then "http://wiki.example.org/" redirects to "https://wiki.example.org/"."""
     vantage, url, location = sentence.vantage(place), sentence.url(url), sentence.url(location)
-    eventually(
-        lambda: pages.visit(vantage, url, trusted_roots),
-        lambda page: _redirects(page, location),
-        expected=f"{url} redirects to {location}",
-        timeouts=sentence.timeouts(within, _USUAL),
-        vantage=vantage.name,
-    )
+    with blaming(UNEXPECTED_ANSWER, Ref("Host", "", host_of(url))):
+        eventually(
+            lambda: pages.visit(vantage, url, trusted_roots),
+            lambda page: _redirects(page, location),
+            expected=f"{url} redirects to {location}",
+            timeouts=sentence.timeouts(within, _USUAL),
+            vantage=vantage.name,
+        )
 
 
 @then(_LOGIN)
@@ -166,13 +179,14 @@ def url_requires_login(
     Then "https://wiki.example.org/admin" requires a login at "sso.example.org".
     """
     vantage, url, provider = sentence.vantage(place), sentence.url(url), sentence.text(provider or "")
-    eventually(
-        lambda: pages.visit(vantage, url, trusted_roots, abroad=True),
-        lambda page: _asks(page, provider),
-        expected=f"{url} asks for a login{f' at {provider}' if provider else ''}",
-        timeouts=sentence.timeouts(within, _USUAL),
-        vantage=vantage.name,
-    )
+    with blaming(UNEXPECTED_ANSWER, Ref("Host", "", host_of(url))):
+        eventually(
+            lambda: pages.visit(vantage, url, trusted_roots, abroad=True),
+            lambda page: _asks(page, provider),
+            expected=f"{url} asks for a login{f' at {provider}' if provider else ''}",
+            timeouts=sentence.timeouts(within, _USUAL),
+            vantage=vantage.name,
+        )
 
 
 @given(_RESOLVES)
@@ -191,13 +205,14 @@ def name_resolves(
     Then the name "wiki.example.org" resolves to "{vips.ingress}" at the name server "{vips.dns}".
     """
     vantage, wanted = sentence.vantage(place), sentence.text(addresses or "")
-    eventually(
-        lambda: _addresses(vantage, sentence, name, server),
-        lambda found: _resolves(found, wanted),
-        expected=f"{sentence.text(name)} resolves to {wanted or 'an address'}",
-        timeouts=sentence.timeouts(within, _USUAL),
-        vantage=vantage.name,
-    )
+    with blaming(UNEXPECTED_DNS_ANSWER, Ref("Host", "", sentence.text(name))):
+        eventually(
+            lambda: _addresses(vantage, sentence, name, server),
+            lambda found: _resolves(found, wanted),
+            expected=f"{sentence.text(name)} resolves to {wanted or 'an address'}",
+            timeouts=sentence.timeouts(within, _USUAL),
+            vantage=vantage.name,
+        )
 
 
 @then(_CERTIFICATE)
@@ -215,13 +230,15 @@ def certificate_is_valid(
     Then the certificate of "wiki.example.org:8443" is valid for 14 more days.
     """
     vantage, (name, port) = sentence.vantage(place), sentence.address(host, PORT)
-    eventually(
-        lambda: tls.handshake(vantage, name, port, name, trusted_roots),
-        lambda shown: _lasts(shown, int(days or 0)),
-        expected=f"the certificate of {name} is trusted, names it, and lasts {f'{days} more days' if days else 'yet'}",
-        timeouts=sentence.timeouts(within, _USUAL),
-        vantage=vantage.name,
-    )
+    lasting = f"{days} more days" if days else "yet"
+    with blaming(UNEXPECTED_CERTIFICATE, Ref("Host", "", name)):
+        eventually(
+            lambda: tls.handshake(vantage, name, port, name, trusted_roots),
+            lambda shown: _lasts(shown, int(days or 0)),
+            expected=f"the certificate of {name} is trusted, names it, and lasts {lasting}",
+            timeouts=sentence.timeouts(within, _USUAL),
+            vantage=vantage.name,
+        )
 
 
 def _findings(survey: asking.Survey, name: str) -> tuple[Finding, ...] | str:
@@ -247,9 +264,10 @@ def host_works(
     """Then the host "wiki.example.org" works for a visitor."""
     name, visitor = sentence.text(host), replace(website_visitor, roots=trusted_roots)
     limit = sentence.timeouts(within, _USUAL)
-    eventually(
-        lambda: _findings(asking.Survey(judged_objects(), visitor, [name]), name),
-        lambda found: found == (),
-        expected=f"{name} keeps every promise of a website",
-        timeouts=Timeouts((timeouts[limit] if isinstance(limit, str) else limit).within, _EVERY_SECONDS),
-    )
+    with blaming(NONE_EXISTS, Ref("Host", "", name), _PUBLISH):
+        eventually(
+            lambda: _findings(asking.Survey(judged_objects(), visitor, [name]), name),
+            lambda found: found == (),
+            expected=f"{name} keeps every promise of a website",
+            timeouts=Timeouts((timeouts[limit] if isinstance(limit, str) else limit).within, _EVERY_SECONDS),
+        )

@@ -9,6 +9,7 @@ from urllib.parse import urlsplit
 
 import pytest
 
+from clusterspec.findings.ref import Ref
 from clusterspec.health.ingress import hosts as published
 from clusterspec.inventory import Inventory, Planned, signin
 from clusterspec.inventory.planned import as_written
@@ -33,7 +34,7 @@ class Website:
 
     entrance: Entrance
     stranger: Stranger
-    object: str
+    object: Ref
     promised: bool = False
 
     @property
@@ -112,7 +113,7 @@ def follow_logins(
             if isinstance(entrance.answer, NetworkFailure) and not entrance.login and stranger != inside:
                 stranger, entrance = inside, inside.entrance(url)
             return Website(
-                entrance, stranger, str(path.route) if path else f"Website {host_of(url)}", url in promised
+                entrance, stranger, path.route if path else Ref("Website", "", host_of(url)), url in promised
             )
 
         websites = list(at_once(visit, urls, most=AT_ONCE).values())

@@ -11,6 +11,7 @@ from typing import TypeVar
 import pytest
 import yaml
 
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Gitops, LeftOut, Planned
 from clusterspec.inventory.planned import as_written
 from clusterspec.probes.cluster.kubeapi import OURS
@@ -80,7 +81,8 @@ class Flux:
         """Return the GitRepository with the platform's manifests."""
         space, name = self.planned.namespace, self.planned.source
         found = [one for one in flux.sources(self.api) if one.kind == "GitRepository"]
-        return existing(f"GitRepository {space}/{name}", called(found, space, name))[0]
+        source = Ref("GitRepository", space, name)
+        return existing(str(source), called(found, space, name), source)[0]
 
     def kustomizations(self) -> tuple[Kustomization, ...]:
         """Return all Kustomizations."""

@@ -8,15 +8,19 @@ from pathlib import Path
 import pytest
 from pytest_bdd import given, parsers, then, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Acme, Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api, Event, Pod
 from clusterspec.probes.nodes import mirrors
 from clusterspec.probes.nodes.mirrors import Mirror
+from clusterspec.probes.oidc.walk import host_of
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.workloads import registry, workload_images
 from clusterspec.steps.vocabulary import places
+from clusterspec.steps.vocabulary.rules import IMAGE_NOT_PULLED
 from clusterspec.steps.wiring import At, Scratch, Wait
 
 PULLER = "puller"
@@ -58,6 +62,11 @@ class Cache:
             raise CannotObserve("the cache", self.workstation.name, f"no node has a mirror for {upstream}")
         return registry.images(self.workstation, endpoints[0], self.roots)
 
+    def ref(self, upstream: str) -> Ref:
+        """Return its host for an upstream registry."""
+        own = (url for mirror in self.mirrors if mirror.registry == upstream for url in mirror.endpoints)
+        return Ref("Host", "", host_of(next(own, "")) or upstream)
+
     def first_without(self, images: list[Image]) -> Image:
         """Return the first image that it does not have. Raises CannotObserve if it has all, or does not answer."""
         for image in images:
@@ -84,7 +93,7 @@ def unseen_image(cache: Cache, inventory: Planned, api: Api, eventually: Wait) -
     # The cache is behind the ingress VIP, which may still be moving when all pods are ready.
     return eventually(
         lambda: cache.first_without(unseen),
-        lambda image: image in unseen,
+        lambda _: True,
         expected="an image that neither the cache nor a node has",
         timeouts="service_answers",
     )
@@ -98,20 +107,21 @@ def pod_uses_image(scratch: Scratch, inventory: Planned, image: Image, where: st
 
 @then("the pod runs, and its node has pulled the image")
 def image_is_pulled(eventually: Wait, api: Api, scratch: Scratch, image: Image) -> None:
-    eventually(
-        lambda: kubernetes.pods(api, scratch.namespace, f"app={PULLER}"),
-        lambda pods: any(pod.ready for pod in pods),
-        expected=f"a pod runs {image}",
-        timeouts="image_pulled",
-        abort_if=_invalid,
-    )
-    # The kubelet may send the event after the pod is ready.
-    eventually(
-        lambda: _pulls(kubernetes.events(api, scratch.namespace)),
-        lambda messages: any(ALREADY_PRESENT not in each for each in messages),
-        expected=f"an event of the kubelet that it has pulled {image}",
-        timeouts="service_answers",
-    )
+    with blaming(IMAGE_NOT_PULLED, Ref("Image", "", image.reference)):
+        eventually(
+            lambda: kubernetes.pods(api, scratch.namespace, f"app={PULLER}"),
+            lambda pods: any(pod.ready for pod in pods),
+            expected=f"a pod runs {image}",
+            timeouts="image_pulled",
+            abort_if=_invalid,
+        )
+        # The kubelet may send the event after the pod is ready.
+        eventually(
+            lambda: _pulls(kubernetes.events(api, scratch.namespace)),
+            lambda messages: any(ALREADY_PRESENT not in each for each in messages),
+            expected=f"an event of the kubelet that it has pulled {image}",
+            timeouts="service_answers",
+        )
 
 
 def _invalid(pods: tuple[Pod, ...]) -> str | None:

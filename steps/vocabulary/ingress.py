@@ -4,9 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api, Pod, Service
+from clusterspec.steps.vocabulary.rules import NONE_EXISTS
 
 
 def controller_pods(api: Api, inventory: Planned) -> tuple[Pod, ...]:
@@ -23,5 +26,7 @@ def ingress_service(api: Api, inventory: Planned) -> Service:
     """Return the Service that has the ingress VIP."""
     vip = str(inventory.vips.ingress)
     holders = [one for one in kubernetes.services(api) if vip in one.external_addresses]
-    assert holders, f"no Service has {vip}"
+    advice = "Give the ingress controller's Service this address, or correct vips.ingress in the inventory."
+    with blaming(NONE_EXISTS, Ref("Host", "", vip), advice):
+        assert holders, f"no Service has {vip}"
     return holders[0]

@@ -9,6 +9,9 @@ from ipaddress import IPv4Address
 
 import pytest
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
+from clusterspec.health.network.load_balancers import NO_ADDRESS
 from clusterspec.inventory import Node, Planned, Pool
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api, Service
@@ -19,6 +22,13 @@ from clusterspec.probes.outcomes import NetworkFailure, TimedOut, Unreachable
 from clusterspec.probes.vantage import Completed, Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary.pods import Greeters
+from clusterspec.steps.vocabulary.rules import (
+    ADDRESS_NOT_ANNOUNCED,
+    NONE_EXISTS,
+    SERVICE_NOT_ANSWERING,
+    TEST_OBJECTS_REMAIN,
+)
+from clusterspec.steps.vocabulary.subjects import CLUSTER
 from clusterspec.steps.wiring import Scratch, Wait
 
 AUTO_ASSIGNED, INGRESS = "the auto-assigned pool", "the ingress pool"
@@ -28,6 +38,7 @@ PORT = 80
 CALLS = 8
 """Calls for each pod of a Service: enough for each to answer, as Services choose at random. A wait repeats the rest."""
 
+_POOL_DIFFERS = "Compare the pool's addresses with the inventory, and read the log of MetalLB's controller."
 _SECONDS = 3
 REPEATED = f"""for _ in $(seq "$2"); do timeout {_SECONDS} wget -qO- "$1" || exit; echo; done"""
 """A program for pods, with a URL and a number of calls: it prints one answer a line, until a call fails."""
@@ -84,12 +95,13 @@ class LoadBalancers:
 
     def address(self, name: str) -> str:
         """Wait until a Service has exactly one address, and return it."""
-        found = self.eventually(
-            lambda: self.addresses(name),
-            lambda addresses: len(addresses) == 1,
-            expected=f"the Service {name} has one address",
-            timeouts="address_assigned",
-        )
+        with blaming(NO_ADDRESS, Ref("Service", self.scratch.namespace, name)):
+            found = self.eventually(
+                lambda: self.addresses(name),
+                lambda addresses: len(addresses) == 1,
+                expected=f"the Service {name} has one address",
+                timeouts="address_assigned",
+            )
         return found[0]
 
     def addresses(self, name: str) -> tuple[str, ...]:
@@ -100,31 +112,38 @@ class LoadBalancers:
     def announcer(self, name: str, other_than: Collection[Node] = ()) -> Node:
         """Wait for the node that announces a Service. See the function `announcer`."""
         service = kubernetes.service(self.api, self.scratch.namespace, name)
-        assert service is not None, f"there is no Service {name}"
+        with blaming(
+            NONE_EXISTS,
+            Ref("Service", self.scratch.namespace, name),
+            "Find out what has deleted the scenario's Service.",
+        ):
+            assert service is not None, f"there is no Service {name}"
         return announcer(self.api, self.inventory, self.eventually, service, other_than)
 
     def balances(self, vantage: Vantage, address: str, greeters: Greeters) -> Balanced:
         """Wait until every echo pod answers at the address, and no call fails; return the answers."""
-        return self.eventually(
-            lambda: call(vantage, address, greeters),
-            lambda found: found == Balanced(greeters.greetings()),
-            expected=f"every echo pod answers at {address}, and no call fails",
-            timeouts="service_answers",
-            vantage=vantage.name,
-        )
+        with blaming(SERVICE_NOT_ANSWERING, Ref("Host", "", address)):
+            return self.eventually(
+                lambda: call(vantage, address, greeters),
+                lambda found: found == Balanced(greeters.greetings()),
+                expected=f"every echo pod answers at {address}, and no call fails",
+                timeouts="service_answers",
+                vantage=vantage.name,
+            )
 
     def answered(
         self, vantage: Vantage, address: str, greeters: Greeters, timeouts: str | Timeouts = "service_answers"
     ) -> Greeting | NetworkFailure:
         """Wait until one of the echo pods answers at the address, and return its answer."""
-        return self.eventually(
-            lambda: greeting.ask(vantage, address, PORT, timeout=2.0),
-            lambda answer: answer in greeters.greetings(),
-            expected=f"an echo pod of the scenario answers at {address}",
-            timeouts=timeouts,
-            abort_if=lambda answer: "another pod answers" if isinstance(answer, Greeting) else None,
-            vantage=vantage.name,
-        )
+        with blaming(SERVICE_NOT_ANSWERING, Ref("Host", "", address)):
+            return self.eventually(
+                lambda: greeting.ask(vantage, address, PORT, timeout=2.0),
+                lambda answer: answer in greeters.greetings(),
+                expected=f"an echo pod of the scenario answers at {address}",
+                timeouts=timeouts,
+                abort_if=lambda answer: "another pod answers" if isinstance(answer, Greeting) else None,
+                vantage=vantage.name,
+            )
 
     def holders(self, pool: str) -> Mapping[str, Holder]:
         """Return the Service of any namespace that has each assigned address of a pool."""
@@ -139,21 +158,23 @@ class LoadBalancers:
         """Create Services until a pool has no free address; return their names."""
         size = sum(int(each.last) - int(each.first) + 1 for each in self._planned(pool).addresses)
         # The Services of an earlier scenario may still be terminating, and would free their addresses later.
-        self.eventually(
-            lambda: address_requests.terminating(self.api),
-            lambda terminating: not terminating,
-            expected="no Service with an address is terminating",
-            timeouts="address_assigned",
-        )
+        with blaming(TEST_OBJECTS_REMAIN, CLUSTER):
+            self.eventually(
+                lambda: address_requests.terminating(self.api),
+                lambda terminating: not terminating,
+                expected="no Service with an address is terminating",
+                timeouts="address_assigned",
+            )
         names = tuple(f"one-of-many-{number}" for number in range(size - len(self.holders(pool))))
         for name in names:
             self.create(name, pods="none")
-        self.eventually(
-            lambda: len(self.holders(pool)),
-            lambda held: held == size,
-            expected=f"all {size} addresses of {pool} are assigned",
-            timeouts="address_assigned",
-        )
+        with blaming(NO_ADDRESS, Ref("IPAddressPool", "", self._planned(pool).name), _POOL_DIFFERS):
+            self.eventually(
+                lambda: len(self.holders(pool)),
+                lambda held: held == size,
+                expected=f"all {size} addresses of {pool} are assigned",
+                timeouts="address_assigned",
+            )
         return names
 
     def _planned(self, role: str) -> Pool:
@@ -168,12 +189,13 @@ def announcer(
     Without a failure it waits too: MetalLB may name no node while another one takes over.
     """
     wanted = {node.name: node for node in inventory.nodes if node not in other_than}
-    name = eventually(
-        lambda: kubernetes.l2_announcer(api, service),
-        lambda name: name in wanted,
-        expected=f"{service.namespace}/{service.name} is announced by one of {', '.join(wanted)}",
-        timeouts="announcement_moves",
-    )
+    with blaming(ADDRESS_NOT_ANNOUNCED, Ref("Service", service.namespace, service.name)):
+        name = eventually(
+            lambda: kubernetes.l2_announcer(api, service),
+            lambda name: name in wanted,
+            expected=f"{service.namespace}/{service.name} is announced by one of {', '.join(wanted)}",
+            timeouts="announcement_moves",
+        )
     return wanted[str(name)]
 
 

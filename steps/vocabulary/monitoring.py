@@ -7,7 +7,6 @@ import contextlib
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from functools import partial
-from operator import not_
 from typing import Any
 
 import pytest
@@ -21,6 +20,7 @@ from clusterspec.probes.observability.servers import Backend, Failed
 from clusterspec.probes.oidc.walk import host_of
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary.accepted import Unaccepted
+from clusterspec.steps.vocabulary.record import nothing_found
 from clusterspec.steps.wiring import CredentialFile, SayUnsupported, Wait
 
 SETTING = Timeouts(within=10.0, every=2.0)
@@ -120,7 +120,10 @@ class Settles:
     ) -> None:
         """A server that does not answer is a finding too."""
         self.eventually(
-            lambda: self.unaccepted(servers.findings(look)), not_, expected=expected, timeouts=timeouts
+            lambda: self.unaccepted(servers.findings(look)),
+            nothing_found,
+            expected=expected,
+            timeouts=timeouts,
         )
 
 

@@ -9,7 +9,9 @@ from functools import partial
 import pytest
 from pytest_bdd import given, when
 
+from clusterspec.findings.blame import blaming
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nameservers import dns, powerdns, published, search_list, serials, transfer
@@ -24,6 +26,7 @@ from clusterspec.probes.waiting import SYSTEM, Timeouts
 from clusterspec.steps.vocabulary import places
 from clusterspec.steps.vocabulary.places import AddressOf
 from clusterspec.steps.vocabulary.record import no_findings
+from clusterspec.steps.vocabulary.rules import RECORD_NOT_WRITTEN, UNEXPECTED_DNS_ANSWER, ZONE_NOT_TRANSFERRED
 from clusterspec.steps.wiring import At, InPod, SayUnsupported, Scratch, Wait
 
 NXDOMAIN = "NXDOMAIN"
@@ -47,6 +50,11 @@ class Names:
     workstation: Vantage
     internet: Vantage
 
+    @property
+    def zone(self) -> Ref:
+        """The domain's zone."""
+        return Ref("Zone", "", self.domain)
+
     def at_primary(self, name: str, rdtype: str = "A", **how: bool) -> Answer | NetworkFailure:
         """Query the primary."""
         return dns.query(self.workstation, self.primary, name, rdtype, recurse=False, **how)
@@ -59,7 +67,8 @@ class Names:
         """Return the domain's SOA at one of them."""
         answer = query(self.domain, "SOA")
         found = serials.soa(answer)
-        assert found is not None, f"no SOA of {self.domain}: {answer}"
+        with blaming(UNEXPECTED_DNS_ANSWER, self.zone):
+            assert found is not None, f"no SOA of {self.domain}: {answer}"
         return found
 
 
@@ -197,13 +206,14 @@ def await_at_primary(
     eventually: Wait, names: Names, hosts: Collection[str], timeouts: str | Timeouts = "record_written"
 ) -> Mapping[str, str]:
     """Wait until the primary has exactly the VPS' address for each host; return the hosts without it: none."""
-    return eventually(
-        lambda: lacking(names.workstation, names.primary, hosts, names.vps),
-        lambda found: not found,
-        expected=f"the primary has the VPS' address for {_some(hosts)}",
-        timeouts=timeouts,
-        vantage=names.workstation.name,
-    )
+    with blaming(RECORD_NOT_WRITTEN, names.zone):
+        return eventually(
+            lambda: lacking(names.workstation, names.primary, hosts, names.vps),
+            lambda found: not found,
+            expected=f"the primary has the VPS' address for {_some(hosts)}",
+            timeouts=timeouts,
+            vantage=names.workstation.name,
+        )
 
 
 def await_at_vps(
@@ -211,14 +221,15 @@ def await_at_vps(
 ) -> Mapping[str, str]:
     """Wait until the VPS serves exactly its own address for each host; return the hosts without it: none."""
     ask = partial(lacking, names.internet, names.vps, address=names.vps)
-    return eventually(
-        # A transfer brings all names at once, so one of them is asked for until then.
-        lambda: ask([*hosts][-1:]) or ask(hosts),
-        lambda found: not found,
-        expected=f"the VPS serves its own address for {_some(hosts)}",
-        timeouts=timeouts,
-        vantage=names.internet.name,
-    )
+    with blaming(ZONE_NOT_TRANSFERRED, names.zone):
+        return eventually(
+            # A transfer brings all names at once, so one of them is asked for until then.
+            lambda: ask([*hosts][-1:]) or ask(hosts),
+            lambda found: not found,
+            expected=f"the VPS serves its own address for {_some(hosts)}",
+            timeouts=timeouts,
+            vantage=names.internet.name,
+        )
 
 
 def _some(hosts: Collection[str]) -> str:
@@ -244,15 +255,16 @@ def is_nxdomain(answer: Answer | NetworkFailure) -> bool:
 def await_in_step(eventually: Wait, names: Names, inventory: Planned, timeouts: Timeouts) -> object:
     """Wait until the VPS has the primary's serial of now, or a later one; return its standing."""
     wanted, first_seen = names.soa(names.at_primary).serial, SYSTEM.now()
-    return eventually(
-        lambda: _standing(names, inventory, wanted, first_seen),
-        lambda found: isinstance(found, serials.InStep),
-        expected=f"the VPS has the serial {wanted}",
-        timeouts=timeouts,
-        # `Late` is not abort_if: `timeouts` includes the time of a transfer.
-        abort_if=lambda found: str(found) if isinstance(found, serials.Ahead) else None,
-        vantage=names.internet.name,
-    )
+    with blaming(ZONE_NOT_TRANSFERRED, names.zone):
+        return eventually(
+            lambda: _standing(names, inventory, wanted, first_seen),
+            lambda found: isinstance(found, serials.InStep),
+            expected=f"the VPS has the serial {wanted}",
+            timeouts=timeouts,
+            # `Late` is not abort_if: `timeouts` includes the time of a transfer.
+            abort_if=lambda found: str(found) if isinstance(found, serials.Ahead) else None,
+            vantage=names.internet.name,
+        )
 
 
 def _standing(

@@ -8,11 +8,17 @@ from dataclasses import dataclass
 import pytest
 from pytest_bdd import then
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes.pki import certificates
 from clusterspec.probes.pki.certificates import Pair
 from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.rules import NONE_EXISTS, PERSISTENT_LAYER_CHANGED
 from clusterspec.steps.wiring import CredentialFile, Provider
+
+LAYER_00 = Ref("Layer", "", "00")
+_NAME_IT = "Name the credentials sealing_certificate and sealing_key in the inventory."
 
 
 def sealing_pair(credential: CredentialFile) -> Pair:
@@ -57,5 +63,7 @@ def layer_00_is_unchanged(
     layer_00_before: Layer00,
     record: Recorder,
 ) -> None:
-    assert layer_00_before.pair or layer_00_before.states, layer_00_before
-    assert record("layer 00", _layer_00(inventory, credential, provider)) == layer_00_before
+    with blaming(NONE_EXISTS, LAYER_00, _NAME_IT):
+        assert layer_00_before.pair or layer_00_before.states, layer_00_before
+    with blaming(PERSISTENT_LAYER_CHANGED, LAYER_00):
+        assert record("layer 00", _layer_00(inventory, credential, provider)) == layer_00_before

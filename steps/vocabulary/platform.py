@@ -4,11 +4,14 @@ from __future__ import annotations
 
 from pytest_bdd import given, then
 
+from clusterspec.findings.blame import blaming
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api
 from clusterspec.steps.vocabulary.nodes import present_nodes
 from clusterspec.steps.vocabulary.power import Outages
+from clusterspec.steps.vocabulary.rules import NODE_STATE_DIFFERS, WORKLOAD_INCOMPLETE
+from clusterspec.steps.vocabulary.subjects import CLUSTER, blaming_last, first_differing
 from clusterspec.steps.wiring import Wait
 
 
@@ -16,31 +19,37 @@ from clusterspec.steps.wiring import Wait
 @then("every node of the inventory is Ready")
 def every_node_is_ready(eventually: Wait, api: Api, inventory: Planned) -> None:
     planned = {node.name: True for node in inventory.nodes}
-    eventually(
-        lambda: {node.name: node.ready for node in present_nodes(api, inventory)},
-        lambda ready: ready == planned,
-        expected=f"the nodes are exactly {', '.join(planned)}, and all are Ready",
-        timeouts="node_ready",
-    )
+    with blaming_last(NODE_STATE_DIFFERS, lambda ready: first_differing("Node", ready, planned)):
+        eventually(
+            lambda: {node.name: node.ready for node in present_nodes(api, inventory)},
+            lambda ready: ready == planned,
+            expected=f"the nodes are exactly {', '.join(planned)}, and all are Ready",
+            timeouts="node_ready",
+        )
 
 
 @then("every node of the inventory is Ready again")
 def every_node_is_ready_again(eventually: Wait, api: Api, inventory: Planned, power: Outages) -> None:
     # After a short outage the API still reports the node as Ready, from before the power cut.
     planned = {node.name: True for node in inventory.nodes}
-    eventually(
-        lambda: ({node.name: node.ready for node in present_nodes(api, inventory)}, power.outdated()),
-        lambda now: now == (planned, ()),
-        expected=f"the nodes are exactly {', '.join(planned)}, and all have reported Ready since the outage",
-        timeouts="node_ready",
-    )
+    with blaming_last(
+        NODE_STATE_DIFFERS,
+        lambda now: CLUSTER if now[0] == planned else first_differing("Node", now[0], planned),
+    ):
+        eventually(
+            lambda: ({node.name: node.ready for node in present_nodes(api, inventory)}, power.outdated()),
+            lambda now: now == (planned, ()),
+            expected=f"the nodes are exactly {', '.join(planned)}, and all have reported Ready since the outage",
+            timeouts="node_ready",
+        )
 
 
 @given("every workload of the platform has all its pods")
 def every_workload_is_complete(eventually: Wait, api: Api) -> None:
-    eventually(
-        lambda: [str(each) for each in kubernetes.workloads(api) if not each.complete],
-        lambda incomplete: not incomplete,
-        expected="every Deployment, DaemonSet and StatefulSet has all its pods",
-        timeouts="workload",
-    )
+    with blaming(WORKLOAD_INCOMPLETE, CLUSTER):
+        eventually(
+            lambda: [str(each) for each in kubernetes.workloads(api) if not each.complete],
+            lambda incomplete: not incomplete,
+            expected="every Deployment, DaemonSet and StatefulSet has all its pods",
+            timeouts="workload",
+        )

@@ -8,11 +8,14 @@ from dataclasses import dataclass
 import pytest
 from pytest_bdd import given, when
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api, Pod
 from clusterspec.probes.network.greeting import Greeting
 from clusterspec.probes.workloads.workload_images import image_of
+from clusterspec.steps.vocabulary.rules import TEST_POD_NOT_READY
 from clusterspec.steps.wiring import Scratch, Wait
 
 
@@ -48,12 +51,13 @@ class StartGreeters:
     def __call__(self, nodes: Collection[str], name: str = "greeter") -> Greeters:
         """Start one on each of these nodes, and a Service of the same name in front of them."""
         self._scratch.apply("greeters.yaml", name=name, nodes=sorted(nodes), image=self._image, sysctls={})
-        found = self._eventually(
-            lambda: kubernetes.pods(self._api, self._scratch.namespace, f"app={name}"),
-            lambda pods: {pod.node for pod in pods if pod.ready} == set(nodes),
-            expected=f"a ready pod on {', '.join(sorted(nodes))}",
-            timeouts="pod_ready",
-        )
+        with blaming(TEST_POD_NOT_READY, Ref("Namespace", "", self._scratch.namespace)):
+            found = self._eventually(
+                lambda: kubernetes.pods(self._api, self._scratch.namespace, f"app={name}"),
+                lambda pods: {pod.node for pod in pods if pod.ready} == set(nodes),
+                expected=f"a ready pod on {', '.join(sorted(nodes))}",
+                timeouts="pod_ready",
+            )
         return Greeters(self._scratch.namespace, name, {pod.node: pod for pod in found})
 
 

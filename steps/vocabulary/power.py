@@ -6,8 +6,11 @@ from typing import Protocol
 
 from pytest_bdd import parsers, when
 
+from clusterspec.findings.blame import blaming
 from clusterspec.inventory import Node, Planned
 from clusterspec.steps.vocabulary import places
+from clusterspec.steps.vocabulary.rules import POWER_NOT_SWITCHED
+from clusterspec.steps.vocabulary.subjects import first_differing
 from clusterspec.steps.wiring import Power
 
 
@@ -38,5 +41,8 @@ def switch(power: Power, nodes: tuple[Node, ...], way: str) -> tuple[Node, ...]:
     """Switch these nodes "on" or "off", and assert that they are; return them."""
     for node in nodes:
         (power.off if way == "off" else power.on)(node.name)
-    assert {node.name: power.is_on(node.name) for node in nodes} == {node.name: way == "on" for node in nodes}
+    is_on = {node.name: power.is_on(node.name) for node in nodes}
+    expected = dict.fromkeys(is_on, way == "on")
+    with blaming(POWER_NOT_SWITCHED, first_differing("Node", is_on, expected)):
+        assert is_on == expected
     return nodes

@@ -4,10 +4,13 @@ from __future__ import annotations
 
 from pytest_bdd import given, parsers, then
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.workloads import products
 from clusterspec.probes.workloads.products import Running
 from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.rules import NONE_EXISTS
 
 _PRODUCT = rf"(?P<product>{'|'.join(products.IMAGES)})"
 
@@ -16,5 +19,8 @@ _PRODUCT = rf"(?P<product>{'|'.join(products.IMAGES)})"
 @then(parsers.re(rf"{_PRODUCT} has a ready pod"))
 def ready_pods(api: Api, record: Recorder, product: str) -> tuple[Running, ...]:
     found = record(f"the ready pods of {product}", products.ready_pods(api, product))
-    assert found, f"there is no ready pod of {product}"
+    with blaming(
+        NONE_EXISTS, Ref("Application", "", product), "Install it, or find out why its pods are not ready."
+    ):
+        assert found, f"there is no ready pod of {product}"
     return found

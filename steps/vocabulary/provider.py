@@ -8,13 +8,15 @@ from pathlib import Path
 import pytest
 
 from clusterspec.applications.support import lacking
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Acme, Planned, RelyingParty
 from clusterspec.probes.oidc import codes, discovery, tokens
 from clusterspec.probes.oidc.codes import Request
 from clusterspec.probes.oidc.discovery import Discovery
 from clusterspec.probes.oidc.signin import Callback
 from clusterspec.probes.oidc.tokens import Client, RefusedExchange, Revealed, Tokens, Verifier
-from clusterspec.probes.oidc.walk import Walker
+from clusterspec.probes.oidc.walk import Walker, host_of
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import SYSTEM
@@ -22,9 +24,15 @@ from clusterspec.probes.web.http import Response
 from clusterspec.steps.vocabulary.people import Person
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.relying_parties import Kept, Wrong
+from clusterspec.steps.vocabulary.rules import CODE_NOT_ISSUED, PROVIDER_ENDPOINT_FAILS
 from clusterspec.steps.wiring import CredentialFile, SayUnsupported
 
 Exchanged = Tokens | RefusedExchange | NetworkFailure
+
+
+def provider_ref(issuer: str) -> Ref:
+    """Return the identity provider of an issuer, as findings name it."""
+    return Ref("IdentityProvider", "", host_of(issuer))
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,6 +56,16 @@ class AsClient:
     roots: Path | None
     seen: Recorder
 
+    @property
+    def ref(self) -> Ref:
+        """The client at the provider."""
+        return Ref("Client", "", self.client.client_id)
+
+    @property
+    def provider(self) -> Ref:
+        """The provider."""
+        return provider_ref(self.described.asked)
+
     def code(self, person: Person, verifier: Verifier | None = None) -> Given:
         """Sign a user in and return the code."""
         request = codes.request(
@@ -60,7 +78,8 @@ class AsClient:
         visitor = Walker(self.internet, self.roots)
         ended = codes.sign_in(visitor, self.kind, request.url, person.username, person.password)
         self.seen("the provider's answer", ended, self.internet)
-        assert isinstance(ended, Callback), f"the provider does not redirect back: {ended}"
+        with blaming(CODE_NOT_ISSUED, self.ref):
+            assert isinstance(ended, Callback), f"the provider does not redirect back: {ended}"
         return Given(request, ended, SYSTEM.now())
 
     def exchange(self, callback: Callback, verifier: Verifier | None = None) -> Exchanged:
@@ -98,7 +117,10 @@ class GetClient:
         planned = self._inventory.relying_parties[slug]
         client = Client(planned.client_id, secret, planned.redirect_uri)
         described = self.describe(planned)
-        assert isinstance(described, Discovery), f"there is no discovery document: {described}"
+        with blaming(
+            PROVIDER_ENDPOINT_FAILS, provider_ref(self._inventory.identity.issuer_of(planned.client_id))
+        ):
+            assert isinstance(described, Discovery), f"there is no discovery document: {described}"
         kind = self._inventory.identity.kind
         return AsClient(kind, planned, client, described, self._internet, self._roots, self._seen)
 

@@ -43,7 +43,7 @@ def admitted(
         asked = min(asked + seconds + _SPARE, _LONGEST)
         eventually(
             lambda: "a rate limit",
-            bool,
+            lambda _: True,
             expected="the application admits another login",
             timeouts=Timeouts(within=1.0, every=5.0, hold=seconds + asked * (logins - 1) + 1),
         )

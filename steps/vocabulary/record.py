@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Collection, Iterable
 from contextvars import ContextVar
 from typing import Protocol, TypeVar
 
 import pytest
 
+from clusterspec.findings.blame import blaming
 from clusterspec.findings.finding import Finding, Found
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes.vantage import Vantage
+from clusterspec.steps.vocabulary.rules import NONE_EXISTS
 from clusterspec.steps.wiring import Observed, SayUnsupported
 
 T = TypeVar("T")
@@ -19,9 +22,13 @@ COUNTING = ContextVar[Callable[[Iterable[Finding]], Iterable[Finding]]]("countin
 """While a scenario runs: returns those of its findings that count, and keeps the others in its record."""
 
 
-def existing(kind: str, found: T) -> T:
-    """Return the objects of a kind; fail if there are none, of which any condition would be true."""
-    assert found, f"there is no {kind}"
+def existing(kind: str, found: T, missing: Ref | None = None) -> T:
+    """Return the objects of a kind; fail if there are none, of which any condition would be true.
+
+    missing: the object to blame, if a certain one is meant.
+    """
+    with blaming(NONE_EXISTS, missing or Ref(kind, "", "")):
+        assert found, f"there is no {kind}"
     return found
 
 
@@ -29,6 +36,11 @@ def no_findings(findings: Iterable[Finding]) -> None:
     """Fail if there is a finding that is neither accepted nor a warning; the report names each one as a cause."""
     if found := tuple(COUNTING.get()(findings)):
         raise Found(found)
+
+
+def nothing_found(findings: Collection[Finding]) -> bool:
+    """The condition of a wait that fails by its findings, and so needs no `blaming`."""
+    return not findings
 
 
 class Some(Protocol):

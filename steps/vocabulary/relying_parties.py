@@ -13,6 +13,8 @@ from pytest_bdd import given, parsers, then
 from clusterspec.applications.application import Application
 from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.applications.support import lacking
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Acme, Identity, Planned, RelyingParty
 from clusterspec.probes.oidc import codes
 from clusterspec.probes.oidc.relying_party import Access, Account, Refusal, SignedIn, Start
@@ -24,6 +26,7 @@ from clusterspec.probes.waiting import SYSTEM, Timeouts
 from clusterspec.steps.vocabulary.people import People, Person
 from clusterspec.steps.vocabulary.rate_limits import admitted
 from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.rules import CODE_NOT_ISSUED, INVALID_LOGIN_NOT_REJECTED, LOGIN_NOT_STARTED
 from clusterspec.steps.wiring import CredentialFile, SayUnsupported, Wait
 
 
@@ -64,6 +67,16 @@ class Party:
     def host(self) -> str:
         """Its public host name."""
         return host_of(self.planned.redirect_uri)
+
+    @property
+    def ref(self) -> Ref:
+        """The application, by its host."""
+        return Ref("Host", "", self.host)
+
+    @property
+    def client_ref(self) -> Ref:
+        """Its client at the identity provider."""
+        return Ref("Client", "", self.planned.client_id)
 
     def name_of(self, person: Person) -> str:
         """Return the claim that becomes the user's name there."""
@@ -118,8 +131,9 @@ class Attempt:
     @property
     def callback(self) -> Callback:
         """The redirect to the relying party, with a code."""
-        assert isinstance(self.ended, Callback), f"the provider does not redirect back: {self.ended}"
-        assert self.ended.code, f"the provider issued no code: {self.ended}"
+        with blaming(CODE_NOT_ISSUED, self.party.client_ref):
+            assert isinstance(self.ended, Callback), f"the provider does not redirect back: {self.ended}"
+            assert self.ended.code, f"the provider issued no code: {self.ended}"
         return self.ended
 
     def returns(self) -> SignedIn | Refusal | NetworkFailure:
@@ -196,7 +210,10 @@ class SignIn:
         """wrongly: with a wrong password. besides: a scope that the browser adds to the request."""
         visitor = party.visitor()
         start = self._seen(f"the start of a login to {party.name}", party.begin(visitor), party.internet)
-        assert isinstance(start, Start), f"a login to {party.name} does not redirect to the provider: {start}"
+        with blaming(LOGIN_NOT_STARTED, party.ref):
+            assert isinstance(start, Start), (
+                f"a login to {party.name} does not redirect to the provider: {start}"
+            )
         password = Wrong() if wrongly else person.password
         scopes = " ".join((*start.scopes, besides))
         url = codes.altered(start.location, scope=scopes) if besides else start.location
@@ -250,4 +267,5 @@ def disabled_user(people: People) -> Person:
 @then(parsers.parse("{name:w} has no session and no account for the user"))
 def no_session_and_no_account(attempt: Attempt, person: Person) -> None:
     session = attempt.party.application.api.session(attempt.visitor, attempt.party.host)
-    assert (session, attempt.party.account(person)) == ("", None)
+    with blaming(INVALID_LOGIN_NOT_REJECTED, attempt.party.ref):
+        assert (session, attempt.party.account(person)) == ("", None)

@@ -6,9 +6,12 @@ from dataclasses import dataclass
 
 import pytest
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.secret_stores import external_secrets
 from clusterspec.probes.secret_stores.external_secrets import Store
+from clusterspec.steps.vocabulary.rules import NONE_EXISTS
 from clusterspec.steps.vocabulary.vault import ScratchKv
 from clusterspec.steps.wiring import Scratch
 
@@ -36,7 +39,9 @@ def vault_store(api: Api, scratch_kv: ScratchKv) -> Store:
     """The ClusterSecretStore for the engine in which scenarios write."""
     wanted = ("ClusterSecretStore", "vault", scratch_kv.mount)
     found = [one for one in external_secrets.stores(api) if (one.kind, one.provider, one.mount) == wanted]
-    assert found, f"no ClusterSecretStore reads Vault's engine {scratch_kv.mount}/"
+    advice = "Create one for this engine, or correct the engine's name in the inventory."
+    with blaming(NONE_EXISTS, Ref("ClusterSecretStore", "", ""), advice):
+        assert found, f"no ClusterSecretStore reads Vault's engine {scratch_kv.mount}/"
     return found[0]
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Generator, Iterable
+from collections.abc import Callable, Generator, Iterable, Mapping
 from contextlib import contextmanager
 from typing import Any, Protocol
 
@@ -10,6 +10,9 @@ from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.probes.waiting import NeverHappened
+
+CLUSTER = Ref("KubernetesCluster", "", "")
+"""For what is wrong with no single object of it."""
 
 
 class Namespaced(Protocol):
@@ -36,6 +39,12 @@ def first_named(kind: str, wrong: Iterable[str]) -> Ref:
     """Like `first`, for "NAME" or "NAMESPACE/NAME"."""
     namespace, _, name = next(iter(wrong), "").rpartition("/")
     return Ref(kind, namespace, name)
+
+
+def first_differing(kind: str, found: Mapping[str, object], expected: Mapping[str, object]) -> Ref:
+    """Like `first_named`, of the keys that only one of them has, or that have different values."""
+    equal = {key for key in found.keys() & expected.keys() if found[key] == expected[key]}
+    return first_named(kind, (key for key in (*found, *expected) if key not in equal))
 
 
 @contextmanager

@@ -8,13 +8,18 @@ from typing import Protocol
 
 from pytest_bdd import given, then
 
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.secret_stores import vault
 from clusterspec.probes.secret_stores.vault import Member, Peer, State, VaultClient
 from clusterspec.probes.together import at_once
+from clusterspec.steps.vocabulary.rules import VAULT_NOT_UNSEALED, VAULT_SERVERS_DIFFER
+from clusterspec.steps.vocabulary.subjects import blaming_last
 from clusterspec.steps.wiring import Wait
 
+VAULT = Ref("Vault", "", "")
 Members = Mapping[str, "Member | NetworkFailure"]
 """The state that each server reports, by its name."""
 
@@ -114,10 +119,15 @@ def not_unsealed(found: Members) -> dict[str, str]:
 @given("all Vault servers are running and unsealed")
 @then("all Vault servers are running and unsealed")
 def all_are_unsealed(vault_servers: VaultServers, inventory: Planned, eventually: Wait) -> None:
-    assert len(vault_servers.names) == inventory.vault.servers, vault_servers.names
-    eventually(
-        lambda: members(vault_servers),
-        lambda found: not_unsealed(found) == {},
-        expected=f"{', '.join(vault_servers.names)} are unsealed",
-        timeouts="vault",
-    )
+    with blaming(VAULT_SERVERS_DIFFER, VAULT):
+        assert len(vault_servers.names) == inventory.vault.servers, vault_servers.names
+    with blaming_last(
+        VAULT_NOT_UNSEALED,
+        lambda found: Ref("Pod", vault_servers.namespace, next(iter(not_unsealed(found)), "")),
+    ):
+        eventually(
+            lambda: members(vault_servers),
+            lambda found: not_unsealed(found) == {},
+            expected=f"{', '.join(vault_servers.names)} are unsealed",
+            timeouts="vault",
+        )

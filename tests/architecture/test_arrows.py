@@ -28,6 +28,7 @@ def test_steps_of_one_feature_do_not_use_those_of_another() -> None:
         for module in modules("steps")
         for name, node in module.imports()
         if name.startswith("steps.") and not name.startswith(shared)
+        if name != f"steps.{module.path.parent.name}.rules"
     ]
     assert wrong == []
 

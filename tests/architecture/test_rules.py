@@ -80,7 +80,8 @@ def test_every_feature_has_a_step_module_and_every_step_module_a_feature() -> No
     steps = {
         module.path.relative_to(ROOT / "steps").with_suffix("")
         for module in modules("steps")
-        if module.path.name not in {"__init__.py", "wiring.py"} and module.path.parent.name != "vocabulary"
+        if module.path.name not in {"__init__.py", "rules.py", "wiring.py"}
+        and module.path.parent.name != "vocabulary"
     }
     assert twins == steps
 
