@@ -33,7 +33,7 @@ def to_json(value: Any) -> Any:
         # JSON has neither NaN nor infinity; such a duration is not known.
         return value if math.isfinite(value) else 0.0
     if isinstance(value, str | int) or value is None:
-        return value
+        return str(value) if isinstance(value, str) else value  # xdist sends no subclass, such as `Ref`
     if isinstance(value, Mapping):
         return {str(key): to_json(item) for key, item in value.items()}  # pyright: ignore[reportUnknownVariableType, reportUnknownArgumentType]
     if isinstance(value, tuple | list):
@@ -93,7 +93,7 @@ def map_text(
 ) -> T:
     """The same record with ``change`` applied to every text and ``facts`` to every ``fact``.
 
-    Verdicts and the fields named in ``spare`` stay; a number that JSON does not have becomes 0, as in
+    Verdicts and the texts named in ``spare`` stay; a number that JSON does not have becomes 0, as in
     ``to_json``.
     """
     return _map(value, change, facts, spare)
@@ -111,6 +111,6 @@ def _map(value: Any, change: Callable[[str], str], facts: Callable[[Any], Any], 
     changed = {
         name: facts(to_json(held)) if name == "fact" else _map(held, change, facts, spare)
         for name in value.__dataclass_fields__
-        if name not in spare and (held := getattr(value, name)) is not None
+        if (held := getattr(value, name)) is not None and not (name in spare and isinstance(held, str))
     }
     return dataclasses.replace(value, **changed)

@@ -137,16 +137,21 @@ class Finding:
 
 @dataclass(frozen=True, slots=True)
 class Hop:
-    """One link of the path from a user to a cause. ``state`` is ``ok``, ``broken``, ``affected`` or ``unknown``."""
+    """One link of the path from a user to a cause. ``state`` is ``ok``, ``broken``, ``affected`` or ``unknown``.
+
+    ``ready`` and ``reason`` are what ``detail`` says of a workload: its ready pods, and the reason of its finding.
+    """
 
     name: str
     state: str = "unknown"
     detail: str = ""
+    ready: int | None = field(default=None, compare=False)
+    reason: str = field(default="", compare=False)
 
 
 @dataclass(frozen=True, slots=True)
 class Cause:
-    """An object, the reason why it fails, and the evidence.
+    """A finding as it is stored (`reports.causes`): an object, the reason why it fails, and the evidence.
 
     ``object`` is ``Kind namespace/name`` or ``Kind name``. ``message`` and ``evidence`` are in the product's own
     words. ``suspect``: no observation confirms that it causes the failure. ``slug`` is that of the known issue, if it
@@ -177,6 +182,10 @@ class Cause:
     """The whole id of the commit that made ``change``, if that is known."""
     revert: str = ""
     """The command that takes ``change`` back."""
+    rule: str = ""
+    """The name of its rule, if ``reason`` is the product's own word."""
+    symptom: str = ""
+    """How the request failed that was traced to it: ``tls``, ``http``, ``timeout`` or ``dns``."""
 
     @property
     def name(self) -> str:

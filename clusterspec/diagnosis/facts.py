@@ -2,7 +2,7 @@
 
 A dataclass, a named tuple or an enumeration becomes ``{"type": "probes.storage.StorageClass", "fields": {...}}``; all
 else becomes plain JSON. Fields with ``repr=False`` may hold secrets, and are encoded as empty. Of bytes only the length
-and SHA-256 are kept, and decoded bytes are that digest.
+and SHA-256 are kept, and decoded bytes are that digest. A finding has the fields of its `Cause`.
 
 A value of a type that has changed or no longer exists decodes to None: an old record is never an error.
 """
@@ -25,12 +25,20 @@ from typing import Any, TypeVar, cast
 from pydantic import PydanticUserError, TypeAdapter, ValidationError
 
 from clusterspec.compat import table as former
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.reports import codec
+from clusterspec.reports.causes import cause_of, finding_of
+from clusterspec.reports.model import Cause
 
 T = TypeVar("T")
 JSON = Any
 """Dicts with string keys, lists, strings, numbers, booleans, None."""
-_ROOMS = ("probes", "inventory", "diagnosis", "health")
+_ROOMS = ("probes", "inventory", "diagnosis", "health", "findings", "kube")
+_FINDING = "probes.findings.Finding"
+_DEFECT = "health.model.Defect"
+"""The findings of analyzers in the records of earlier releases."""
 _TYPE, _FIELDS = "type", "fields"
 _STORED = {"Snapshot": "Look", "Unavailable": "Unseen"}
 """Classes of this package by the names that records have for them, and that their modules keep."""
@@ -39,7 +47,7 @@ _DEEP = 24
 _AS_TEXT = (date, IPv4Address, IPv6Address, IPv4Network, IPv6Network, PurePath)
 
 
-def encode(value: object, depth: int = 0) -> JSON:  # noqa: PLR0911 - a table
+def encode(value: object, depth: int = 0) -> JSON:  # noqa: C901, PLR0911 - a table
     """Return a value as JSON; one of an unknown kind becomes its ``str``."""
     if depth > _DEEP:
         return str(value)
@@ -47,8 +55,12 @@ def encode(value: object, depth: int = 0) -> JSON:  # noqa: PLR0911 - a table
     match value:
         case Enum():
             return _typed(type(value), {"value": encode(value.value, within)})
-        case None | bool() | int() | float() | str():
+        case None | bool() | int() | float():
             return value
+        case str():
+            return str(value)  # xdist sends no subclass, such as `Ref`
+        case Finding():
+            return {_TYPE: _FINDING, _FIELDS: codec.to_json(cause_of(value))}
         case bytes():
             digest = hashlib.sha256(value).hexdigest()
             return {_TYPE: "bytes", _FIELDS: {"length": len(value), "sha256": digest}}
@@ -146,9 +158,20 @@ def _made(name: str, fields: dict[str, Any]) -> object | None:  # noqa: PLR0911 
             return kind(fields.get("value"))
         if issubclass(kind, CannotObserve):
             return kind(*(fields[each] for each in _UNSEEN))
+        if issubclass(kind, Finding):
+            return finding_of(
+                _adapter(Cause).validate_python(_of_defect(fields) if name == _DEFECT else fields)
+            )
+        if issubclass(kind, Ref | Evidence):
+            return cast("Any", kind)(**fields)
         return _adapter(cast("Any", kind)).validate_python(fields)
     except (ValidationError, PydanticUserError, NameError, ValueError, TypeError, KeyError):
         return None
+
+
+def _of_defect(fields: Mapping[str, Any]) -> dict[str, Any]:
+    rule = getattr(fields.get("rule"), "reason", "")
+    return {**fields, "rule": rule, "warning": fields.get("level") == "warning"}
 
 
 @cache
@@ -159,6 +182,8 @@ def _adapter(kind: type) -> TypeAdapter[Any]:
 @cache
 def _resolved(name: str) -> type | None:
     """Return a class of this project by its name; a record can import nothing else."""
+    if name in {_FINDING, _DEFECT}:
+        return Finding
     module, _, kind = name.rpartition(".")
     if module.partition(".")[0] not in _ROOMS:
         return None

@@ -1,4 +1,4 @@
-"""What only a request shows. These rules are about no object, so the catalogue of `health` does not have them."""
+"""What only a request shows: where it ends on its way."""
 
 from __future__ import annotations
 
@@ -60,12 +60,13 @@ NO_CONNECTION = Rule(
     harmless="The port accepts the connection, and the answer is HTTP 503.",
     shallow=True,
 )
-NO_ROUTE = Rule(
-    "NoRoute",
+TUNNEL_BROKEN = Rule(
+    "TunnelBroken",
     summary="The VPS does not reach the ingress VIP, which answers at home.",
     remediation="Check the tunnel, and that the VPS has the route to the VIPs.",
     failing="No node advertises the route to the tailnet.",
     harmless="The VPS connects to the VIP through the tunnel.",
+    former_reasons=("NoRoute",),
     shallow=True,
 )
 NOT_FORWARDED = Rule(
@@ -107,7 +108,7 @@ OF_HOPS = (
     ZONE_OUTDATED,
     WRONG_ADDRESS,
     NO_CONNECTION,
-    NO_ROUTE,
+    TUNNEL_BROKEN,
     NOT_FORWARDED,
 )
 """The ways in which a request ends before it reaches the ingress controller."""

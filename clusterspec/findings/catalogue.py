@@ -18,9 +18,7 @@ from clusterspec.findings.rule import Rule
 
 _DECLARATION = re.compile(r"^([A-Z][A-Z0-9_]*) = Rule\(", re.MULTILINE)
 _IMPORT = b"from clusterspec.findings.rule import "
-_WITHOUT_RULES = frozenset(
-    {"__pycache__", "deploy", "features", "out", "platform", "provisioning", "diagnosis"}
-)
+_WITHOUT_RULES = frozenset({"__pycache__", "deploy", "features", "out", "platform", "provisioning"})
 
 
 @cache

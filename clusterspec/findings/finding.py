@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import KW_ONLY, dataclass, field
-from typing import Self
+from dataclasses import KW_ONLY, dataclass, field, replace
+from typing import Any, Self
 
-from clusterspec.findings.ref import Ref
+from clusterspec.findings.path import Link, Symptom
+from clusterspec.findings.ref import Ref, stored_as_text
 from clusterspec.findings.rule import DESCRIBE, Check, Level, Rule
 
 
@@ -29,6 +30,10 @@ class Evidence(str):  # noqa: SLOT000 - dataclass makes them
 
     def __reduce__(self) -> tuple[type[Self], tuple[str, str]]:
         return type(self), (self.source, self.text)
+
+    @classmethod
+    def __get_pydantic_core_schema__(cls, _source: object, _handler: object) -> Any:
+        return stored_as_text(cls, lambda text: cls("", text))
 
     @property
     def is_log(self) -> bool:
@@ -63,6 +68,10 @@ class Finding:
         aside: its object works otherwise, so it explains no other finding.
         permanent: it will not pass until somebody changes something, although others of its rule may.
         outdated: it is about a pod of an earlier template.
+        path: the way from what has failed to its object, once it is traced.
+        symptom: how the request failed that was traced to it.
+        change: the commit or edit that came just before.
+        slug: that of the known issue, if it is one.
 
     """
 
@@ -87,6 +96,10 @@ class Finding:
     aside: bool = field(default=False, compare=False)
     permanent: bool = field(default=False, compare=False)
     outdated: bool = field(default=False, compare=False)
+    path: tuple[Link, ...] = field(default=(), compare=False)
+    symptom: Symptom = field(default="", compare=False)
+    change: str = field(default="", compare=False)
+    slug: str = field(default="", compare=False)
 
     @classmethod
     def of(
@@ -142,6 +155,25 @@ class Finding:
     def warning(self) -> bool:
         """Whether it rests on a log or a heuristic alone, and so fails no scenario."""
         return self.level == "warning"
+
+    @property
+    def shallow(self) -> bool:
+        """Whether it says only where a request ends, and not why."""
+        return self.rule is not None and self.rule.shallow
+
+    @property
+    def conclusive(self) -> bool:
+        """Whether it is confirmed and says why, so that no further cause need be looked for."""
+        return not self.suspect and not self.shallow
+
+    def passes(self, ref: Ref) -> bool:
+        """Tell whether its path leads through an object."""
+        return any(link.subject == ref for link in self.path)
+
+    def quoting(self, *words: str) -> Finding:
+        """Return it with further evidence."""
+        quotes = (quote if isinstance(quote, Evidence) else Evidence("", quote) for quote in words)
+        return replace(self, evidence=(*self.evidence, *quotes))
 
     def as_json(self) -> dict[str, object]:
         """Return what a command prints of it as JSON."""

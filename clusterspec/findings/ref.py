@@ -4,10 +4,22 @@ from __future__ import annotations
 
 import re
 import shlex
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass
-from typing import Self
+from fnmatch import fnmatchcase
+from typing import Any, Self
 
 _NAMESPACED = re.compile(r"([^\s/]+)/(.+)")  # shop/wiki
+
+
+def stored_as_text(kind: type, read: Callable[[str], object]) -> Any:
+    """Return pydantic's schema for a subclass of `str` that records have as a plain string."""
+    from pydantic_core import core_schema  # noqa: PLC0415 - slow to load, and only a record needs it
+
+    from_text = core_schema.no_info_after_validator_function(read, core_schema.str_schema())
+    return core_schema.json_or_python_schema(
+        from_text, core_schema.union_schema([core_schema.is_instance_schema(kind), from_text])
+    )
 
 
 @dataclass(frozen=True, slots=True, order=True, init=False)
@@ -44,6 +56,10 @@ class Ref(str):  # noqa: SLOT000 - dataclass makes them
         return type(self), (self.kind, self.namespace, self.name)
 
     @classmethod
+    def __get_pydantic_core_schema__(cls, _source: object, _handler: object) -> Any:
+        return stored_as_text(cls, cls.read)
+
+    @classmethod
     def read(cls, text: str) -> Ref:
         """Return the object that a stored file or a user's program names. Every text names one."""
         kind, _, place = text.partition(" ")
@@ -57,6 +73,10 @@ class Ref(str):  # noqa: SLOT000 - dataclass makes them
         if not ref.name or (not ref.namespace and "/" in (ref.name[0], ref.name[-1])):
             raise ValueError(f'{text!r} is not like "Deployment shop/wiki" or "Node worker-1"')
         return ref
+
+    def is_among(self, patterns: Iterable[str]) -> bool:
+        """Tell whether it fits one of these patterns, such as "Deployment shop/*"."""
+        return any(fnmatchcase(self, pattern) for pattern in patterns)
 
     def kubectl(self, verb: str, *options: str) -> str:
         """Return a command for it, quoted for a shell: "kubectl -n shop describe deployment/wiki"."""

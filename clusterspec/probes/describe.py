@@ -8,6 +8,9 @@ from typing import cast
 
 from urllib3 import BaseHTTPResponse
 
+from clusterspec.findings.finding import Evidence
+from clusterspec.findings.ref import Ref
+
 
 def describe(value: object, limit: int = 2000) -> str:
     """Return a value as readable text, with the `str` of each element, cut at `limit` characters."""
@@ -17,7 +20,7 @@ def describe(value: object, limit: int = 2000) -> str:
 
 def _text(value: object) -> str:
     match value:
-        case str():
+        case str() if not isinstance(value, Ref | Evidence):
             return repr(value)
         case Mapping():
             pairs = cast("Mapping[object, object]", value).items()

@@ -17,10 +17,10 @@ from clusterspec import text
 from clusterspec.diagnosis import facts
 from clusterspec.findings.finding import Finding as ObjectFinding
 from clusterspec.findings.finding import Found
-from clusterspec.health.scenarios.results import cause_of
 from clusterspec.health.settings.acceptance import ACCEPTED, Sorted
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import NeverHappened, NeverObserved
+from clusterspec.reports.causes import cause_of
 from clusterspec.reports.model import Attachment, Finding, NotJudged, Observation, Scenario, Step, Verdict
 from clusterspec.runner import asserted, scenarios, verdicts
 from clusterspec.runner.verdicts import Outcome

@@ -19,7 +19,7 @@ from clusterspec.diagnosis.known_issue import EACH, filled, never
 from clusterspec.diagnosis.request_rules import ERROR_ANSWER
 from clusterspec.findings.finding import Finding
 from clusterspec.health.references.missing import KEY_NOT_FOUND, covers
-from clusterspec.health.scenarios.results import cause_of
+from clusterspec.reports.causes import cause_of
 from clusterspec.reports.model import Cause, Scenario
 
 _MOST_PLACES = 20

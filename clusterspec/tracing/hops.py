@@ -177,7 +177,7 @@ def _through_vps(url: str, way: Way, before: tuple[Hop, ...]) -> Trace:
     if at_home.cause is None and isinstance(tunnel, NetworkFailure):
         message = f"the VPS does not reach {way.vip}, which answers at home: {tunnel}"
         return replace(
-            _broken_at((*before, vps), "Tunnel vps", rules.NO_ROUTE, message), inside=not at_home.works
+            _broken_at((*before, vps), "Tunnel vps", rules.TUNNEL_BROKEN, message), inside=not at_home.works
         )
     if at_home.works:
         # Only a second failure rules out that the website has just recovered.

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable
-from dataclasses import dataclass, fields, replace
+from dataclasses import dataclass, replace
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Rule
+from clusterspec.reports.causes import finding_of
 from clusterspec.reports.model import Cause, NotJudged
 from clusterspec.text import counted, listed
 
@@ -67,8 +68,7 @@ class Outcome:
     @property
     def findings(self) -> tuple[Finding, ...]:
         """The causes as a step hands them over, which is without their paths."""
-        names = [field.name for field in fields(Finding)]
-        return tuple(Finding(**{name: getattr(cause, name) for name in names}) for cause in self.causes)
+        return tuple(map(finding_of, self.causes))
 
     @property
     def is_decided(self) -> bool:

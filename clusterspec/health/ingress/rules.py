@@ -70,4 +70,5 @@ HOST_NOT_ROUTED = Rule(
     harmless="A host of another domain fails, which the cluster does not serve.",
     level="warning",
     needs=("Ingress",),
+    shallow=True,
 )

@@ -5,7 +5,6 @@ import pytest
 from clusterspec.diagnosis import named, request_rules
 from clusterspec.diagnosis.candidate import Candidate
 from clusterspec.diagnosis.signs import SIGNS
-from clusterspec.findings import catalogue as findings_catalogue
 from clusterspec.health import Ref
 from clusterspec.reports.model import Cause, Hop
 
@@ -38,11 +37,6 @@ def test_a_recorded_cause_has_its_object_and_its_rule():
         request_rules.ERROR_ANSWER,
         True,
     )
-
-
-def test_no_further_reason_of_a_request_is_also_that_of_an_object():
-    """A record has only the reason. A host without an Ingress also says no more than where a request ends."""
-    assert [reason for reason in request_rules.BY_REASON if findings_catalogue.rule_of(reason)] == ["NoRoute"]
 
 
 def test_every_sign_has_its_row():

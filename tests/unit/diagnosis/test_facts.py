@@ -14,11 +14,17 @@ from enum import Enum
 from pathlib import Path
 from typing import Any
 
+import execnet
 import pytest
 
 from clusterspec import probes
 from clusterspec.compat import table as former
 from clusterspec.diagnosis import facts
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.path import Link
+from clusterspec.findings.ref import Ref
+from clusterspec.health.causes.model import Reference
+from clusterspec.health.workloads.rules import OOM_KILLED
 from clusterspec.probes.cluster.apiserver import ApiHealth
 from clusterspec.probes.cluster.backups import NotRestored
 from clusterspec.probes.cluster.storage import StorageClass
@@ -170,6 +176,46 @@ def test_values_are_found_however_deeply_they_are_nested() -> None:
 def test_what_could_not_be_observed_is_a_fact() -> None:
     assert again(CannotObserve("x", "here", "it is down")) == CannotObserve("x", "here", "it is down")
     assert again(NotRestored("x", "here", "no archive")) == NotRestored("x", "here", "no archive")
+
+
+def test_a_finding_keeps_its_rule_and_its_path_in_plain_strings() -> None:
+    web = Ref("Deployment", "shop", "web")
+    found = Finding.of(OOM_KILLED, web, "it ends", Evidence("log", "no memory"), reason="OwnWord")
+    found = dataclasses.replace(found, level="warning", path=(Link(web, "broken", "OwnWord", 0),))
+    execnet.dumps(facts.encode({web: [found, web, found.evidence]}))
+    read: Any = again(found)
+    assert (read.rule, read.object.namespace, read.path) == (OOM_KILLED, "shop", found.path)
+    assert read.as_json() == found.as_json()
+
+
+def test_a_field_that_was_stored_as_text_is_a_reference_again() -> None:
+    read: Any = again(Reference(Ref("Secret", "shop", "web"), "its environment"))
+    assert (read.target.kind, read.target.name) == ("Secret", "web")
+
+
+@pytest.mark.parametrize(
+    ("kind", "fields"),
+    [
+        ("probes.findings.Finding", {"object": "Node a", "evidence": ["log: no memory"], "warning": True}),
+        (
+            "health.model.Defect",
+            {
+                "object": {
+                    "type": "health.model.Ref",
+                    "fields": {"kind": "Node", "namespace": "", "name": "a"},
+                },
+                "evidence": [
+                    {"type": "health.model.Evidence", "fields": {"source": "log", "text": "no memory"}}
+                ],
+                "level": "warning",
+            },
+        ),
+    ],
+)
+def test_a_finding_of_an_earlier_release_is_read(kind: str, fields: dict[str, Any]) -> None:
+    (read,) = facts.facts([{"type": kind, "fields": {"reason": "OOMKilled", **fields}}], Finding)
+    assert (read.object.name, read.rule, read.warning) == ("a", OOM_KILLED, True)
+    assert read.evidence == ("log: no memory",)
 
 
 def test_what_must_not_be_shown_is_not_recorded() -> None:

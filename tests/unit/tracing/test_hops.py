@@ -63,7 +63,7 @@ def ends(trace):
     [
         ((200, 200, 200), ""),
         ((0, 200, 200), (f"VPS {VPS}", "NoConnection")),
-        ((502, 0, 200), ("Tunnel vps", "NoRoute")),
+        ((502, 0, 200), ("Tunnel vps", "TunnelBroken")),
         ((502, 200, 200), (f"VPS {VPS}", "NotForwarded")),
         ((502, 0, 0), (f"VIP {VIP}", "NoConnection")),
         ((502, 502, 502), "http"),

@@ -164,7 +164,7 @@ def test_what_is_behind_a_host_that_answers_is_only_a_suspect():
 
 
 def test_a_broken_hop_hides_what_the_request_never_reached():
-    end = Cause("Tunnel vps", "NoRoute")
+    end = Cause("Tunnel vps", "TunnelBroken")
     found = causes(
         failure("wiki.example.org: reset"), Trace((Hop("Tunnel vps", "broken"),), end, inside=False)
     )

@@ -1,0 +1,79 @@
+"""A finding as the record of a run stores it, and back. These are the only conversions."""
+
+from __future__ import annotations
+
+import re
+from typing import cast
+
+from clusterspec.findings import catalogue
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.path import WORKLOADS, Link, Symptom
+from clusterspec.findings.ref import Ref
+from clusterspec.reports.model import Cause, Hop
+
+_DETAIL_OF_A_WORKLOAD = re.compile(r"(0|[1-9][0-9]*) ready(?:; (.+))?")  # 0 ready; CrashLoopBackOff
+
+
+def cause_of(finding: Finding, accepted: str = "") -> Cause:
+    """Return a finding as the record has it, in plain strings. accepted: why and until when."""
+    rule = finding.rule.reason if finding.rule else finding.reason
+    return Cause(
+        str(finding.object),
+        finding.reason,
+        str(finding.message),
+        finding.remediation,
+        tuple(map(str, finding.evidence)),
+        suspect=finding.suspect,
+        slug=finding.slug,
+        change=finding.change,
+        affects=tuple(map(str, finding.affects)),
+        path=tuple(map(hop_of, finding.path)),
+        warning=finding.warning,
+        latent=finding.latent,
+        since=finding.since,
+        effects=tuple(map(str, finding.effects)),
+        accepted=accepted,
+        rule="" if rule == finding.reason else rule,
+        symptom=finding.symptom,
+    )
+
+
+def finding_of(cause: Cause) -> Finding:
+    """Return the finding that a record has."""
+    return Finding(
+        Ref.read(cause.object),
+        cause.reason,
+        cause.message,
+        cause.remediation,
+        tuple(Evidence("", quote) for quote in cause.evidence),
+        rule=catalogue.rule_of(cause.rule or cause.reason),
+        level="warning" if cause.warning else "problem",
+        suspect=cause.suspect,
+        latent=cause.latent,
+        since=cause.since,
+        affects=cause.affects,
+        effects=cause.effects,
+        slug=cause.slug,
+        change=cause.change,
+        path=tuple(map(link_of, cause.path)),
+        symptom=cast("Symptom", cause.symptom),
+    )
+
+
+def hop_of(link: Link) -> Hop:
+    """Return a link as the record has it."""
+    if link.ready is None:
+        return Hop(str(link.subject), link.state, str(link.note))
+    detail = "; ".join(filter(None, (f"{link.ready} ready", link.note)))
+    return Hop(str(link.subject), link.state, detail, link.ready, link.note)
+
+
+def link_of(hop: Hop) -> Link:
+    """Return the link that a record has."""
+    subject = Ref.read(hop.name)
+    if hop.ready is not None:
+        return Link(subject, hop.state, hop.reason, hop.ready)
+    # Earlier releases stored the count only in words.
+    if subject.kind in WORKLOADS and (detail := _DETAIL_OF_A_WORKLOAD.fullmatch(hop.detail)):
+        return Link(subject, hop.state, detail[2] or "", int(detail[1]))
+    return Link(subject, hop.state, hop.detail)
