@@ -20,7 +20,6 @@ _BUILT_IN = re.compile(r"|apps|batch|policy|autoscaling|(?!gateway\.|snapshot\.)
 _WRITING = frozenset({"*", "update", "patch"})
 # serviceMonitorSelector, ruleSelector
 _SELECTOR_OF_A_KIND = re.compile(r"(\w+?)(?<!Namespace)Selector")
-_SAYS_NOTHING_OF_BEHAVIOUR = frozenset({"its dependsOn", "its healthChecks"})
 
 
 def group_of(item: JsonObject) -> str:
@@ -71,7 +70,7 @@ class Dependencies:
         """Yield what an object needs or is configured by, but for the Services that it calls."""
         snapshot, item, called = self._snapshot, self._snapshot.get(ref), self.calls(ref)
         for reference in self._references.of.get(ref, ()):
-            if reference.target not in called and reference.where not in _SAYS_NOTHING_OF_BEHAVIOUR:
+            if reference.target not in called and reference.role != "prerequisite":
                 yield reference.target
         yield from self._references.makers.get(ref, ())
         if above := owner(snapshot, ref):
@@ -103,7 +102,7 @@ class Dependencies:
     def _attached_to(self, ref: Ref) -> Iterator[Ref]:
         """An autoscaler, or a policy of the Gateway API, names the object whose behaviour it changes."""
         for other, reference in self._references.to.get(ref, ()):
-            if reference.where in {"its scaleTargetRef", "its targetRef", "its targetRefs"}:
+            if reference.role in {"scale-target", "policy-target"}:
                 yield other
 
     def _selected_by(self, ref: Ref, item: JsonObject) -> Iterator[Ref]:

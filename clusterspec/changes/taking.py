@@ -13,7 +13,8 @@ from clusterspec.changes.model import Fingerprint, Revision, State
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import is_scratch, owner
 from clusterspec.health.ingress import routes
-from clusterspec.health.references.index import ROUTES, References, published
+from clusterspec.health.network.service_names import published
+from clusterspec.health.references.index import ROUTES, References
 from clusterspec.health.snapshot import Snapshot, ref_of
 from clusterspec.health.snapshots import files, live
 from clusterspec.health.snapshots.live import Secrets
@@ -137,6 +138,6 @@ def _hosts(ref: Ref, item: JsonObject) -> list[str]:
 
 def _without_scaling(snapshot: Snapshot, ref: Ref, declared: Mapping[str, str]) -> Mapping[str, str]:
     """What an autoscaler sets is not declared."""
-    if any(use.where == "its scaleTargetRef" for _, use in snapshot.derived(References).to.get(ref, ())):
+    if any(use.role == "scale-target" for _, use in snapshot.derived(References).to.get(ref, ())):
         return {path: value for path, value in declared.items() if path != "spec.replicas"}
     return declared

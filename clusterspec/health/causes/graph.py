@@ -12,18 +12,11 @@ from clusterspec.health.causes.model import Symptom
 from clusterspec.health.fields import Pods, containers, is_ready, labels, selects, template
 from clusterspec.health.gitops.appliers import applied
 from clusterspec.health.ingress.routes import entrances, hosts, routes
+from clusterspec.health.network.service_names import published, service_named
 from clusterspec.health.network.services import Service
 from clusterspec.health.references import messages
-from clusterspec.health.references.index import (
-    CERTIFICATE,
-    ROUTES,
-    SUPPLIERS,
-    Reference,
-    References,
-    covers,
-    published,
-    service_named,
-)
+from clusterspec.health.references.index import ROUTES, References, covers
+from clusterspec.health.references.model import SUPPLIERS, Reference
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject, part, parts, table, tables
 
@@ -91,12 +84,12 @@ def _of_any_object(snapshot: Snapshot, ref: Ref, request: Request) -> Iterator[E
     yield from (Edge(maker, request.symptom == "tls") for maker in references.makers.get(ref, ()))
     for reference in _references(snapshot, ref):
         # A Certificate that is itself in question fails by its issuer, however valid its Secret still is.
-        supplies_start = ref == request.start and reference.where in SUPPLIERS
+        supplies_start = ref == request.start and reference.role in SUPPLIERS
         yield Edge(reference.target, reference.need == "now" or supplies_start, reference.port)
     owned = (child for child in pods.owned.get(ref, ()) if child.kind not in {"Pod", "ReplicaSet"})
     node_names = {part(pod, "spec").get("nodeName", "") for _, pod in pods.alive(ref)}
     nodes = (Ref("Node", "", name) for name in sorted(node_names) if name)
-    autoscalers = (user for user, use in references.to.get(ref, ()) if use.where == "its scaleTargetRef")
+    autoscalers = (user for user, use in references.to.get(ref, ()) if use.role == "scale-target")
     yield from (
         Edge(other, firm=False) for other in (*applied(snapshot, ref, item), *owned, *nodes, *autoscalers)
     )
@@ -165,7 +158,7 @@ def _of_route(snapshot: Snapshot, route: Ref, request: Request) -> Iterator[Edge
     for_host.sort(key=lambda reference: (reference.target.kind == "Service") == (request.symptom == "tls"))
     matching_path = _longest_matching_path(snapshot, request)
     for reference in for_host:
-        is_certificate = reference.where == CERTIFICATE
+        is_certificate = reference.role == "certificate"
         if is_certificate and request.symptom in {"http", "timeout"}:
             continue
         if reference.target.kind == "Service" and request.symptom == "tls":

@@ -1,4 +1,4 @@
-"""What the analyzers and the walk return."""
+"""What the walk returns."""
 
 from __future__ import annotations
 
@@ -8,26 +8,9 @@ from typing import Literal
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 
-Need = Literal["now", "start", "perhaps"]
-"""When a target is needed: all the time; at the next start or renewal; or it is optional, or may be an output."""
-CERTIFICATE = "its certificate"
-"""The `Reference.where` of the Secret that a route serves."""
 Certainty = Literal["cause", "suspect", "unknown"]
 Symptom = Literal["", "tls", "http", "timeout", "dns"]
 """How a host failed: its certificate, an answer with an error, no answer, or its name. "": not known."""
-
-
-@dataclass(frozen=True, slots=True)
-class Reference:
-    """where: the field, in words. key: of a Secret or a ConfigMap. port: of a Service. path: of a route's rule."""
-
-    target: Ref
-    where: str
-    need: Need = "now"
-    key: str = ""
-    port: int | str = 0
-    host: str = ""
-    path: str = ""
 
 
 @dataclass(frozen=True, slots=True)

@@ -22,8 +22,9 @@ from clusterspec.health.ingress.rules import HOST_NOT_ROUTED
 from clusterspec.health.network import policies
 from clusterspec.health.network.services import NO_READY_ENDPOINTS, Service
 from clusterspec.health.references import messages
-from clusterspec.health.references.index import ROUTES, SUPPLIERS, References
+from clusterspec.health.references.index import ROUTES, References
 from clusterspec.health.references.missing import SERVICE_PORT_NOT_FOUND
+from clusterspec.health.references.model import SUPPLIERS
 from clusterspec.health.references.rules import NOT_FOUND
 from clusterspec.health.snapshot import Snapshot
 
@@ -217,7 +218,7 @@ def _breaks(snapshot: Snapshot, defect: Finding, path: Path, request: Request) -
         return not _has_healthy_pod(snapshot, previous)
     blocks_renewal = request.symptom == "tls" and defect.check == "conditions"
     supplies_start = previous == request.start and any(
-        reference.target == defect.object and reference.where in SUPPLIERS
+        reference.target == defect.object and reference.role in SUPPLIERS
         for reference in snapshot.derived(References).of.get(request.start, ())
     )
     # A workload that has pods is not broken by what may be meant.

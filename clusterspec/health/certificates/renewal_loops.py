@@ -69,7 +69,7 @@ def _renew_before(spec: JsonObject, lifetime: float) -> float:
 
 def _due_at_once(snapshot: Snapshot, ref: Ref, item: JsonObject, term: _Term) -> Iterator[Finding]:
     references = snapshot.derived(References).of.get(ref, ())
-    issuer = next((found.target for found in references if found.where == "its issuerRef"), None)
+    issuer = next((found.target for found in references if found.role == "issuer"), None)
     settings = table(snapshot.get(issuer), "spec") if issuer else {}
     is_acme, server = "acme" in settings, str(table(settings, "acme").get("server"))
     is_hardly_used = term.due <= _HARDLY_USED * term.lifetime

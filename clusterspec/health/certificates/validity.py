@@ -17,8 +17,9 @@ from clusterspec.health.certificates.rules import (
     STALE_CERTIFICATE,
 )
 from clusterspec.health.fields import Pods
-from clusterspec.health.references.index import CERTIFICATE, Reference, References, covers
+from clusterspec.health.references.index import References, covers
 from clusterspec.health.references.missing import KEY_NOT_FOUND
+from clusterspec.health.references.model import Reference, Role
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject, table, tables
 from clusterspec.text import listed
@@ -35,8 +36,8 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
             yield from _in_use(snapshot, secret, uses)
     for certificate, item in snapshot.of("Certificate").items():
         secret = Ref("Secret", certificate.namespace, str(table(item, "spec").get("secretName")))
-        for issuer in _targets(snapshot, certificate, "its issuerRef"):
-            for authority in _targets(snapshot, issuer, "its ca"):
+        for issuer in _targets(snapshot, certificate, "issuer"):
+            for authority in _targets(snapshot, issuer, "authority"):
                 replaced = list(_authority_replaced(snapshot, certificate, secret, issuer, authority))
                 yield from replaced or _authority_ends_first(snapshot, certificate, authority)
     for secret, item in snapshot.of("Secret").items():
@@ -44,9 +45,9 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
             yield from _stale_mounts(snapshot, secret, issued)
 
 
-def _targets(snapshot: Snapshot, ref: Ref, where: str) -> list[Ref]:
+def _targets(snapshot: Snapshot, ref: Ref, role: Role) -> list[Ref]:
     references = snapshot.derived(References).of.get(ref, ())
-    return [reference.target for reference in references if reference.where == where]
+    return [reference.target for reference in references if reference.role == role]
 
 
 def _in_use(snapshot: Snapshot, secret: Ref, uses: Uses) -> Iterator[Finding]:
@@ -55,7 +56,7 @@ def _in_use(snapshot: Snapshot, secret: Ref, uses: Uses) -> Iterator[Finding]:
     certificate = table(item, "status")
     names: list[str] = certificate.get("dnsNames") or []
     required = [(user, reference) for user, reference in uses if reference.need != "perhaps"]
-    served = [(user, reference) for user, reference in uses if reference.where == CERTIFICATE]
+    served = [(user, reference) for user, reference in uses if reference.role == "certificate"]
     uncovered = [
         (user, reference)
         for user, reference in served

@@ -19,8 +19,9 @@ from clusterspec.health.ingress.rules import (
 )
 from clusterspec.health.logs import controllers as operators
 from clusterspec.health.network.addresses import addresses
+from clusterspec.health.network.service_names import published, service_named
 from clusterspec.health.references import messages
-from clusterspec.health.references.index import CERTIFICATE, References, published, service_named
+from clusterspec.health.references.index import References
 from clusterspec.health.references.rules import NOT_FOUND
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
@@ -87,7 +88,7 @@ def _without_certificate(snapshot: Snapshot, ingress: Ref, item: JsonObject) -> 
     """cert-manager says only in an Event or in its log why it makes no Certificate for an Ingress."""
     references = snapshot.derived(References)
     secrets = [
-        reference.target for reference in references.of.get(ingress, ()) if reference.where == CERTIFICATE
+        reference.target for reference in references.of.get(ingress, ()) if reference.role == "certificate"
     ]
     absent = [secret for secret in secrets if snapshot.lacks(secret) and not references.makers.get(secret)]
     names_issuer = _ISSUER_ANNOTATIONS & _annotations(item).keys()

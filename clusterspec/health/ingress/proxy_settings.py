@@ -11,7 +11,8 @@ from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import containers, template
 from clusterspec.health.network.addresses import addresses
 from clusterspec.health.network.services import Service
-from clusterspec.health.references.index import Reference, References
+from clusterspec.health.references.index import References
+from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject, table, tables
 

@@ -6,9 +6,9 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.causes.model import Reference
 from clusterspec.health.network.service_names import service_named
 from clusterspec.health.operators import descriptions
+from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject, table
 

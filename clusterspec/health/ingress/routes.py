@@ -8,7 +8,8 @@ from collections.abc import Iterator, Mapping
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import labels
 from clusterspec.health.ingress import traefik_rules
-from clusterspec.health.references.index import ROUTES, published
+from clusterspec.health.network.service_names import published
+from clusterspec.health.references.index import ROUTES
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject, part, parts, table, tables
 

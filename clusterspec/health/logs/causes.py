@@ -16,8 +16,9 @@ from clusterspec.health.logs import crashes
 from clusterspec.health.logs.lines import FULL
 from clusterspec.health.network.addresses import addresses
 from clusterspec.health.network.name_servers import own_name_servers
+from clusterspec.health.network.service_names import service_named
 from clusterspec.health.references import messages
-from clusterspec.health.references.index import of_pod, service_named
+from clusterspec.health.references.pods import of_pod
 from clusterspec.health.references.rules import NOT_FOUND
 from clusterspec.health.secrets import values
 from clusterspec.health.snapshot import Snapshot

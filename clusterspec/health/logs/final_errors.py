@@ -11,8 +11,8 @@ from clusterspec.health.logs import lines, origins, signatures
 from clusterspec.health.logs.lines import Line
 from clusterspec.health.logs.rules import JOB_HANGS
 from clusterspec.health.network.services import Service
-from clusterspec.health.references.index import of_pod
 from clusterspec.health.references.messages import NO_CONNECTION
+from clusterspec.health.references.pods import of_pod
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads.jobs import is_overrun
 from clusterspec.probes.jsonobjects import table, tables

@@ -18,9 +18,9 @@ from clusterspec.health.fields import (
     of_event,
     selects,
 )
+from clusterspec.health.network.service_names import published
 from clusterspec.health.operators import descriptions
 from clusterspec.health.references import messages
-from clusterspec.health.references.index import published
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.text import listed

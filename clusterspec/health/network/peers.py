@@ -11,8 +11,8 @@ from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import Pods, desired, is_ready, template
 from clusterspec.health.network.addresses import addresses
 from clusterspec.health.network.rules import SELECTOR_TOO_WIDE
+from clusterspec.health.network.service_names import service_named
 from clusterspec.health.network.services import Service
-from clusterspec.health.references.index import service_named
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads.rules import (
     LIVENESS_PROBE_FAILED,

@@ -10,10 +10,11 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import Pods, containers
 from clusterspec.health.logs import origins
 from clusterspec.health.network.addresses import addresses
+from clusterspec.health.network.service_names import service_named
 from clusterspec.health.network.services import Service
 from clusterspec.health.references import messages
-from clusterspec.health.references.index import Reference, service_named
 from clusterspec.health.references.missing import SERVICE_PORT_NOT_FOUND, lacks_port
+from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject, table, tables
 

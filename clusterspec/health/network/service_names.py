@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.causes.model import Reference
 from clusterspec.health.network.addresses import addresses
+from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject, part, table, tables
 

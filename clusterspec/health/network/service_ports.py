@@ -15,7 +15,7 @@ from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import Pods, containers, is_ready, labels
 from clusterspec.health.network.addresses import listening
 from clusterspec.health.network.rules import SELECTOR_TOO_WIDE
-from clusterspec.health.references.index import of_pod
+from clusterspec.health.references.pods import of_pod
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject, part, parts
 from clusterspec.text import listed

@@ -12,7 +12,8 @@ from clusterspec.health.gitops.appliers import applied
 from clusterspec.health.operators import descriptions, polarity, reconciliation
 from clusterspec.health.operators.status_parts import SUMMARIES
 from clusterspec.health.references import messages
-from clusterspec.health.references.index import SUPPLIERS, References
+from clusterspec.health.references.index import References
+from clusterspec.health.references.model import SUPPLIERS
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import table
 
@@ -23,7 +24,6 @@ _TIMED_OUT = re.compile(
 )
 # Source 'GitRepository/flux-system/home' is not ready; source artifact not found
 _SOURCE_NOT_READY = re.compile(r"(?i)source\W*(?:\w+ )?(?:is )?not|artifact|chart.*not ready")
-_SOURCES = frozenset({"its sourceRef", "its chartRef", "its chart"})
 
 
 def by(snapshot: Snapshot, found: Finding) -> tuple[Ref, ...]:
@@ -52,11 +52,11 @@ def _needed(snapshot: Snapshot, ref: Ref, text: str) -> Iterator[Ref]:
         target = reference.target
         if (
             reference.need == "now"
-            or reference.where in SUPPLIERS
+            or reference.role in SUPPLIERS
             or re.search(rf"[\"'/]{re.escape(target.name)}[\"']", text)
-            or (reference.where in _SOURCES and _SOURCE_NOT_READY.search(text))
+            or (reference.role == "source" and _SOURCE_NOT_READY.search(text))
             or (target.kind == "Service" and messages.NO_CONNECTION.search(text))
-            or (reference.where == "its scaleTargetRef" and polarity.NO_METRICS_YET.search(text))
+            or (reference.role == "scale-target" and polarity.NO_METRICS_YET.search(text))
         ):
             yield target
 

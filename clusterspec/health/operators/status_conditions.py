@@ -214,7 +214,7 @@ def _of_object(snapshot: Snapshot, ref: Ref, status: Status, failing: Sequence[_
         reason=reason,
         remediation=remediation,
         level=_level(snapshot, ref, said),
-        related=(reference.target for reference in references if reference.where == "its scaleTargetRef"),
+        related=(reference.target for reference in references if reference.role == "scale-target"),
         latent=status.is_ready and not first.part.path and not polarity.is_bad_type(said),
         young=young,
         since=since,

@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from typing import Any, cast
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.causes.model import CERTIFICATE, Need, Reference
 from clusterspec.health.fields import condition, template
 from clusterspec.health.ingress import route_backends
 from clusterspec.health.network.service_names import called_in
+from clusterspec.health.references.model import Need, Reference, Role
 from clusterspec.health.references.pods import of_pod, of_present_pods
 from clusterspec.health.snapshot import Snapshot, kind_of
 from clusterspec.probes.jsonobjects import JsonObject, table, tables
@@ -28,6 +28,22 @@ _KINDS_BY_FIELD = (
     (re.compile(r"providerRef"), "Provider"),
 )
 """The kind of a reference that names none."""
+_ROLES_BY_FIELD: dict[str, Role] = {
+    "certificateRefs": "certificate",
+    "issuerRef": "issuer",
+    "ca": "authority",
+    "secretStoreRef": "store",
+    "storeRef": "store",
+    "sourceRef": "source",
+    "chartRef": "source",
+    "chart": "source",
+    "dependsOn": "prerequisite",
+    "generatorRef": "generator",
+    "substituteFrom": "substitutions",
+    "scaleTargetRef": "scale-target",
+    "targetRef": "policy-target",
+    "targetRefs": "policy-target",
+}
 _NEEDED_BY_EACH_REQUEST = frozenset(
     {"backendRefs", "parentRefs", "certificateRefs", "middlewares", "extensionRef"}
 )
@@ -52,7 +68,7 @@ def of_custom(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Refere
         yield Reference(Ref("GatewayClass", "", str(spec.get("gatewayClassName"))), "its class")
     if ref.kind == "IngressRoute":
         if name := table(spec, "tls").get("secretName"):
-            yield Reference(Ref("Secret", ref.namespace, name), CERTIFICATE)
+            yield Reference(Ref("Secret", ref.namespace, name), "its certificate", role="certificate")
         spec = {
             "routes": [
                 {**route, "backendRefs": route.get("services")} for route in tables(spec.get("routes"))
@@ -62,7 +78,7 @@ def of_custom(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Refere
         spec = {key: value for key, value in spec.items() if key != "secretStoreRef"}
     if chart := table(item, "status").get("helmChart"):
         namespace, _, name = str(chart).partition("/")
-        yield Reference(Ref("HelmChart", namespace, name), "its chart", "perhaps")
+        yield Reference(Ref("HelmChart", namespace, name), "its chart", "perhaps", role="source")
     yield from _in_field(snapshot, ref, "spec", spec)
 
 
@@ -83,7 +99,8 @@ def _in_field(snapshot: Snapshot, ref: Ref, field: str, value: object) -> Iterat
             key, port = mapping.get("key") or mapping.get("valuesKey") or "", mapping.get("port")
             yield Reference(
                 target,
-                where=CERTIFICATE if field == "certificateRefs" else f"its {field}",
+                where="its certificate" if field == "certificateRefs" else f"its {field}",
+                role=_ROLES_BY_FIELD.get(field, ""),
                 need=_need(snapshot, ref, field, mapping, target),
                 key=str(key) if target.kind in {"Secret", "ConfigMap"} else "",
                 port=port if isinstance(port, int | str) else 0,

@@ -7,37 +7,21 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.causes.model import CERTIFICATE, Need, Reference
 from clusterspec.health.fields import WORKLOADS
 from clusterspec.health.ingress.classes import serves_its_secrets
 from clusterspec.health.network.addresses import addresses
-from clusterspec.health.network.service_names import published, service_named
+from clusterspec.health.network.service_names import service_named
 from clusterspec.health.references.custom_resources import of_custom
-from clusterspec.health.references.pods import of_pod, of_workload
+from clusterspec.health.references.model import Reference
+from clusterspec.health.references.pods import of_workload
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject, part, parts, table
 
-__all__ = [
-    "CERTIFICATE",
-    "NAMES_A_SECRET",
-    "ROUTES",
-    "SUPPLIERS",
-    "WEBHOOKS",
-    "Need",
-    "Reference",
-    "References",
-    "covers",
-    "of_pod",
-    "published",
-    "service_named",
-]
 ROUTES = ("Ingress", "HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute", "IngressRoute")
 WEBHOOKS = ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration")
 # nginx.ingress.kubernetes.io/auth-tls-secret: shop/clients
 NAMES_A_SECRET = re.compile(r"nginx\.ingress\.kubernetes\.io/(auth|auth-tls|proxy-ssl)-secret")
 """Annotations of an Ingress whose value is the name of a Secret."""
-SUPPLIERS = frozenset({"its issuerRef", "its secretStoreRef", "its storeRef"})
-"""References to what an object gets its content from."""
 _MIDDLEWARES_ANNOTATION = "traefik.ingress.kubernetes.io/router.middlewares"
 # shop-login@kubernetescrd
 _MIDDLEWARE = re.compile(r"([\w.-]+)@kubernetescrd")
@@ -142,7 +126,8 @@ def _of_ingress(ingress: Ref, spec: JsonObject, *, has_secrets: bool) -> Iterato
     for tls in parts(spec, "tls") if has_secrets else ():
         if tls.get("secretName"):
             secret = Ref("Secret", ingress.namespace, tls["secretName"])
-            yield from (Reference(secret, CERTIFICATE, host=host) for host in tls.get("hosts") or [""])
+            for host in tls.get("hosts") or [""]:
+                yield Reference(secret, "its certificate", host=host, role="certificate")
 
 
 def _of_annotations(snapshot: Snapshot, ingress: Ref, annotations: JsonObject) -> Iterator[Reference]:

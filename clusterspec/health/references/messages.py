@@ -10,7 +10,8 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import template
 from clusterspec.health.logs import signatures
 from clusterspec.health.network.addresses import addresses
-from clusterspec.health.references.index import WEBHOOKS, service_named
+from clusterspec.health.network.service_names import service_named
+from clusterspec.health.references.index import WEBHOOKS
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import part, parts, table
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.causes.model import Reference
 from clusterspec.health.fields import Pods, condition, containers, desired, template
 from clusterspec.health.network.service_names import called_in
+from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.jsonobjects import JsonObject, part, table, tables
 from clusterspec.probes.recovery.templates import Reading, readings
@@ -32,7 +32,7 @@ def of_workload(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Refe
     if ref.kind == "StatefulSet" and (name := part(item, "spec").get("serviceName")):
         # Only peers need the names that it gives them.
         need = "start" if desired(ref, item) > 1 else "perhaps"
-        yield Reference(Ref("Service", ref.namespace, name), "its serviceName", need)
+        yield Reference(Ref("Service", ref.namespace, name), "its serviceName", need, role="peers")
 
 
 def _is_active(ref: Ref, item: JsonObject) -> bool:
@@ -65,7 +65,8 @@ def of_pod(snapshot: Snapshot, namespace: str, pod: JsonObject) -> Iterator[Refe
     yield from _claims(namespace, spec)
     for secret in tables(spec.get("imagePullSecrets")):
         if secret.get("name"):
-            yield Reference(Ref("Secret", namespace, secret["name"]), "its imagePullSecrets", "start")
+            login = Ref("Secret", namespace, secret["name"])
+            yield Reference(login, "its imagePullSecrets", "start", role="pull-secret")
     for field, kind in _NAMED_IN_THE_SPEC.items():
         if (name := spec.get(field)) and name != "default":
             yield Reference(
@@ -76,9 +77,8 @@ def of_pod(snapshot: Snapshot, namespace: str, pod: JsonObject) -> Iterator[Refe
 def _claims(namespace: str, spec: JsonObject) -> Iterator[Reference]:
     for volume in tables(spec.get("volumes")):
         if claim := table(volume, "persistentVolumeClaim").get("claimName"):
-            yield Reference(
-                Ref("PersistentVolumeClaim", namespace, claim), f"the volume {volume.get('name')}", "start"
-            )
+            target, name = Ref("PersistentVolumeClaim", namespace, claim), str(volume.get("name"))
+            yield Reference(target, f"the volume {name}", "start", volume=name)
 
 
 def _of_reading(snapshot: Snapshot, namespace: str, reading: Reading) -> Iterator[Reference]:
@@ -86,14 +86,15 @@ def _of_reading(snapshot: Snapshot, namespace: str, reading: Reading) -> Iterato
     # Kubernetes publishes it for the account's token.
     if reading.name == "kube-root-ca.crt":
         return
+    volume = "" if reading.how == "variable" else reading.volume
     if reading.how != "variable":
-        where = f"the volume {reading.volume}"
+        where = f"the volume {volume}"
     elif reading.key:
         where = f"the variable {reading.target} of container {reading.container}"
     else:
         where = f"envFrom of container {reading.container}"
     source = Ref(reading.kind, namespace, reading.name)
-    yield Reference(source, where, "perhaps" if reading.optional else "start", reading.key)
+    yield Reference(source, where, "perhaps" if reading.optional else "start", reading.key, volume=volume)
     if reading.container and source.kind == "ConfigMap":
         for key, value in part(snapshot.get(source), "data").items():
             if reading.key in {"", key}:

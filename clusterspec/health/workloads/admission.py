@@ -10,7 +10,8 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import Pods, condition, created, desired, line, of_condition, of_event
 from clusterspec.health.references import messages
-from clusterspec.health.references.index import References, of_pod
+from clusterspec.health.references.index import References
+from clusterspec.health.references.pods import of_pod
 from clusterspec.health.snapshot import Snapshot, last_seen
 from clusterspec.health.workloads.rules import (
     ADMISSION_DENIED,

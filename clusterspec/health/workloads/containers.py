@@ -18,7 +18,7 @@ from clusterspec.health.logs.causes import INIT_CONTAINER_HANGS, ContainerLog
 from clusterspec.health.logs.lines import FULL
 from clusterspec.health.network.services import Service
 from clusterspec.health.references import messages
-from clusterspec.health.references.index import of_pod
+from clusterspec.health.references.pods import of_pod
 from clusterspec.health.snapshot import Snapshot, last_seen
 from clusterspec.health.workloads import image_pulls, restarts
 from clusterspec.health.workloads.probes import Kind, Probe

@@ -20,7 +20,7 @@ from clusterspec.health.fields import (
     of_event,
 )
 from clusterspec.health.references import messages
-from clusterspec.health.references.index import of_pod
+from clusterspec.health.references.pods import of_pod
 from clusterspec.health.scheduling.node_fit import node_of
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads.restarts import KILLED_AT_START, memory_limit
@@ -77,7 +77,7 @@ def not_started(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Fi
         *(of_condition(ref, said) for said in closed),
         remediation=f"Read its Events: `{ref.kubectl('describe')}`",
         related=(ref,),
-        because=(*(need.target for need in needs if need.need == "start" and "volume" in need.where), node),
+        because=(*(need.target for need in needs if need.need == "start" and need.volume), node),
         young=_seconds_on_node(snapshot, node, since) < grace,
         since=since,
     )
@@ -104,13 +104,9 @@ def _of_event(snapshot: Snapshot, workload: Ref, ref: Ref, event: JsonObject) ->
     elif rule is FAILED_CREATE_POD_SAND_BOX or "driver" in message.lower():
         named = _absent_agents(snapshot, node, storage="driver" in message.lower())
     else:
-        volumes = (
-            need for need in of_pod(snapshot, ref.namespace, pod) if need.where.startswith("the volume ")
-        )
+        volumes = (need for need in of_pod(snapshot, ref.namespace, pod) if need.volume)
         named = [
-            need.target
-            for need in volumes
-            if f'"{need.where.rpartition(" ")[2]}"' in message or need.target.name in message
+            need.target for need in volumes if f'"{need.volume}"' in message or need.target.name in message
         ]
     return Finding.of(
         rule,

@@ -15,8 +15,8 @@ from clusterspec.health.logs import crashes
 from clusterspec.health.logs.causes import ContainerLog, last_words
 from clusterspec.health.logs.rules import CREDENTIALS_REFUSED, RESOURCE_EXHAUSTED
 from clusterspec.health.network.addresses import addresses
+from clusterspec.health.network.service_names import service_named
 from clusterspec.health.network.services import Service
-from clusterspec.health.references.index import service_named
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads import server_kinds
 from clusterspec.health.workloads.restarts import statuses

@@ -9,10 +9,10 @@ from datetime import UTC, datetime
 from typing import Any
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.causes.model import Reference
 from clusterspec.health.references import missing, policy_targets
 from clusterspec.health.references.index import References
 from clusterspec.health.references.missing import KEY_NOT_FOUND, SERVICE_PORT_NOT_FOUND
+from clusterspec.health.references.model import Reference
 from clusterspec.health.references.rules import NOT_FOUND
 from clusterspec.health.snapshot import Snapshot, kind_of
 from clusterspec.probes.jsonobjects import parts
@@ -174,7 +174,7 @@ def _is_required(user: Object | HelmRelease, reference: Reference) -> bool:
     return (
         reference.need != "perhaps"
         and bool(reference.target.name)
-        and reference.where not in ("its imagePullSecrets", "its serviceName")
+        and reference.role not in {"pull-secret", "peers"}
         and not (isinstance(user, HelmRelease) and PLACEHOLDER.search(str(reference)))
     )
 

@@ -111,9 +111,7 @@ class Makers:
         for ref, reference in self._rendered.references.to.get(target, ()):
             user = self._rendered.users.get(ref)
             body = user.values if isinstance(user, HelmRelease) else user and user.get("metadata")
-            if reference.where == "its certificate" and any(
-                key in str(body) for key in _ASKS_FOR_A_CERTIFICATE
-            ):
+            if reference.role == "certificate" and any(key in str(body) for key in _ASKS_FOR_A_CERTIFICATE):
                 yield Maker(OPERATOR, "cert-manager", certain=True)
         for one in self._applied.objects:
             if one.name == target.name or (written_secret(one) or ("",))[0] == target.name:

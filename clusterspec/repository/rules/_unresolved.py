@@ -7,7 +7,6 @@ from collections.abc import Iterator
 from functools import cached_property
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.causes.model import CERTIFICATE
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.sources import SYSTEM, address
 from clusterspec.repository.repository import Repository
@@ -21,7 +20,7 @@ from clusterspec.repository.values import Object, get
 from clusterspec.text import listed
 
 _OF_OTHER_RULES = re.compile(r"(?:Cluster)?(?:Issuer|SecretStore)|StorageClass")
-_FIELDS_OF_OTHER_RULES = ("its dependsOn", "its generatorRef", "its issuerRef")
+_ROLES_OF_OTHER_RULES = ("prerequisite", "generator", "issuer")
 _NAMESPACED = frozenset(
     "Bucket ConfigMap DaemonSet Deployment Gateway GitRepository GRPCRoute HelmChart HelmRepository HTTPRoute "  # noqa: SIM905
     "Middleware OCIRepository PersistentVolumeClaim Role Secret Service ServiceAccount StatefulSet".split()
@@ -100,7 +99,7 @@ class Unresolved:
     def _is_judged(self, gap: Gap) -> bool:
         """Whether a reference is a matter of this rule, and names nothing that every cluster or this one is given."""
         target = gap.target
-        if _OF_OTHER_RULES.fullmatch(target.kind) or gap.reference.where in _FIELDS_OF_OTHER_RULES:
+        if _OF_OTHER_RULES.fullmatch(target.kind) or gap.reference.role in _ROLES_OF_OTHER_RULES:
             return False
         return not (_BUILT_IN.fullmatch(str(target)) or self._repo.is_provided(str(target)))
 
@@ -116,7 +115,7 @@ class Unresolved:
             return bool(is_strict and has_namespaces and target.kind in _NAMESPACED)
         if self._was_defined(target):
             return True
-        if gap.reference.where == CERTIFICATE:
+        if gap.reference.role == "certificate":
             return self._has_certificates
         # A repository that defines none of a further kind leaves that kind to the cluster.
         return target.kind in _NAMESPACED or bool(snapshot.of(target.kind))
@@ -268,7 +267,7 @@ class Unresolved:
         if target.kind in ("Gateway", "GitRepository"):
             return not snapshot.of(target.kind)
         # What a bootstrap knows reaches Flux by substituteFrom.
-        is_of_bootstrap = gap.reference.where == "its substituteFrom"
+        is_of_bootstrap = gap.reference.role == "substitutions"
         return (
             is_of_bootstrap
             or target.kind not in _NAMESPACED
